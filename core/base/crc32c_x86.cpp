@@ -35,7 +35,7 @@ static_assert(power_of_x(32) == kCrc32cPolynomial);
 
 constexpr std::size_t kWord = 8;
 constexpr std::size_t kStreamWordsMax = 256;
-constexpr std::size_t kStreamsFrom = 160;  // bytes; a single stream is faster below this
+constexpr std::size_t kThreeStreamBytesMin = 160;  // bytes; a single stream is faster below this
 
 /// kShift[n]: x^(64n - 33), the factor that moves a CRC forward by n words.
 constexpr auto kShift = [] {
@@ -51,43 +51,44 @@ constexpr auto kShift = [] {
 }();
 static_assert(kShift[1] == power_of_x(31) && kShift[3] == power_of_x(3 * 64 - 33));
 
-struct Processor {
+struct CpuFeatures {
   bool instruction = false;
   bool vectors = false;
 };
 
 /// XCR0: the registers that the operating system saves for a process. REQUIRES: OSXSAVE.
-__attribute__((target("xsave"))) u64 registers_kept() { return static_cast<u64>(_xgetbv(0)); }
+__attribute__((target("xsave"))) u64 os_saved_registers() { return static_cast<u64>(_xgetbv(0)); }
 
-Processor detect() {
+CpuFeatures detect() {
   constexpr unsigned kInstruction = bit_SSE4_2 | bit_PCLMUL;
   constexpr u64 kVectorRegisters = 0xe6;  // SSE, AVX, and the three parts of AVX-512
   unsigned eax = 0;
   unsigned ebx = 0;
   unsigned ecx = 0;
   unsigned edx = 0;
-  Processor found;
+  CpuFeatures found;
   if (__get_cpuid(1, &eax, &ebx, &ecx, &edx) == 0) return found;
   found.instruction = (ecx & kInstruction) == kInstruction;
   if (!found.instruction || (ecx & bit_OSXSAVE) == 0) return found;
-  if ((registers_kept() & kVectorRegisters) != kVectorRegisters) return found;
+  if ((os_saved_registers() & kVectorRegisters) != kVectorRegisters) return found;
   if (__get_cpuid_count(7, 0, &eax, &ebx, &ecx, &edx) == 0) return found;
   found.vectors = (ebx & bit_AVX512F) != 0 && (ecx & bit_VPCLMULQDQ) != 0;
   return found;
 }
 // All false until detect() has run. An earlier caller gets the same CRC from the tables.
-const Processor kProcessor = detect();
+const CpuFeatures kCpuFeatures = detect();
 
 /// The product of a CRC's state and a power of x, not reduced. The caller adds it to a word of the
 /// input, and the instruction reduces the sum.
-__attribute__((target("sse4.2,pclmul"))) u64 shifted(u64 state, u32 power) {
+__attribute__((target("sse4.2,pclmul"))) u64 shift_crc(u64 state, u32 power) {
   const __m128i product = _mm_clmulepi64_si128(_mm_cvtsi64_si128(static_cast<i64>(state)),
                                                _mm_cvtsi64_si128(static_cast<i64>(power)), 0);
   return static_cast<u64>(_mm_cvtsi128_si64(product));
 }
 
 /// Extends the CRC `state` over a short input, in a single stream.
-__attribute__((target("sse4.2"))) u32 one_stream(const std::byte* at, std::size_t size, u64 state) {
+__attribute__((target("sse4.2"))) u32 crc_one_stream(const std::byte* at, std::size_t size,
+                                                     u64 state) {
   for (; size >= kWord; size -= kWord, at += kWord) state = _mm_crc32_u64(state, load_le64(at));
   u32 tail = static_cast<u32>(state);
   if ((size & 4) != 0) {
@@ -101,16 +102,16 @@ __attribute__((target("sse4.2"))) u32 one_stream(const std::byte* at, std::size_
 }
 
 /// Extends the CRC over an input of any length, in three interleaved streams.
-__attribute__((target("sse4.2,pclmul"))) u32 three_streams(const std::byte* at, std::size_t size,
-                                                           u32 seed_state) {
+__attribute__((target("sse4.2,pclmul"))) u32 crc_three_streams(const std::byte* at,
+                                                               std::size_t size, u32 seed_state) {
   u64 state = seed_state;
-  while (size >= kStreamsFrom) {
+  while (size >= kThreeStreamBytesMin) {
     // Process three equally long runs, then combine their CRCs in the following word.
     std::size_t words = (size - kWord) / (3 * kWord);
     if (words > kStreamWordsMax) words = kStreamWordsMax;
     const std::byte* const second = at + words * kWord;
     const std::byte* const third = second + words * kWord;
-    const std::byte* const joint = third + words * kWord;
+    const std::byte* const combining_word = third + words * kWord;
     u64 second_state = 0;
     u64 third_state = 0;
     for (std::size_t byte = 0; byte < words * kWord; byte += kWord) {
@@ -119,18 +120,18 @@ __attribute__((target("sse4.2,pclmul"))) u32 three_streams(const std::byte* at, 
       third_state = _mm_crc32_u64(third_state, load_le64(third + byte));
     }
     const u64 before =
-        shifted(state, kShift[2 * words + 1]) ^ shifted(second_state, kShift[words + 1]);
-    state = _mm_crc32_u64(third_state, load_le64(joint) ^ before);
-    size -= static_cast<std::size_t>(joint + kWord - at);
-    at = joint + kWord;
+        shift_crc(state, kShift[2 * words + 1]) ^ shift_crc(second_state, kShift[words + 1]);
+    state = _mm_crc32_u64(third_state, load_le64(combining_word) ^ before);
+    size -= static_cast<std::size_t>(combining_word + kWord - at);
+    at = combining_word + kWord;
   }
-  return one_stream(at, size, state);
+  return crc_one_stream(at, size, state);
 }
 
 // ---- Vectors ---------------------------------------------------------------------------------
 
 constexpr std::size_t kVector = 64;
-constexpr std::size_t kVectorsFrom = 4 * kVector;
+constexpr std::size_t kVectorizedBytesMin = 4 * kVector;
 
 #define SNOWFLK_VECTORS __attribute__((target("sse4.2,pclmul,avx512f,vpclmulqdq")))
 
@@ -146,13 +147,13 @@ static_assert(fold_by(16).first == 0xf20c0dfe && fold_by(16).second == 0x493c7d2
 
 SNOWFLK_VECTORS __m512i load(const std::byte* at) { return _mm512_loadu_si512(at); }
 
-SNOWFLK_VECTORS __m512i each_lane(Fold fold) {
+SNOWFLK_VECTORS __m512i broadcast_fold(Fold fold) {
   return _mm512_set_epi64(fold.second, fold.first, fold.second, fold.first, fold.second, fold.first,
                           fold.second, fold.first);
 }
 
 /// Moves `lanes` forward by the distance of `fold`, and adds them to `onto`.
-SNOWFLK_VECTORS __m512i folded(__m512i lanes, __m512i fold, __m512i onto) {
+SNOWFLK_VECTORS __m512i fold_lanes(__m512i lanes, __m512i fold, __m512i onto) {
   const __m512i first = _mm512_clmulepi64_epi128(lanes, fold, 0x00);
   const __m512i second = _mm512_clmulepi64_epi128(lanes, fold, 0x11);
   constexpr int kXorOfThree = 0x96;
@@ -160,14 +161,14 @@ SNOWFLK_VECTORS __m512i folded(__m512i lanes, __m512i fold, __m512i onto) {
 }
 
 /// Folds the four lanes into one and reduces it.
-SNOWFLK_VECTORS u64 reduced(__m512i lanes) {
+SNOWFLK_VECTORS u64 reduce_lanes(__m512i lanes) {
   constexpr Fold kBy48 = fold_by(48);
   constexpr Fold kBy32 = fold_by(32);
   constexpr Fold kBy16 = fold_by(16);
   const __m512i fold = _mm512_set_epi64(0, 0, kBy16.second, kBy16.first, kBy32.second, kBy32.first,
                                         kBy48.second, kBy48.first);
   const __m512i last = _mm512_maskz_mov_epi64(0xc0, lanes);  // the last lane needs no shift
-  const __m512i moved = folded(lanes, fold, last);
+  const __m512i moved = fold_lanes(lanes, fold, last);
   // (The unmasked forms read an undefined vector, and g++ 12 warns about that.)
   const __m256i half = _mm256_xor_si256(_mm512_maskz_extracti64x4_epi64(0xf, moved, 0),
                                         _mm512_maskz_extracti64x4_epi64(0xf, moved, 1));
@@ -177,14 +178,14 @@ SNOWFLK_VECTORS u64 reduced(__m512i lanes) {
   return _mm_crc32_u64(state, static_cast<u64>(_mm_extract_epi64(lane, 1)));
 }
 
-/// Extends the CRC `state` over a long input. REQUIRES: size >= kVectorsFrom.
+/// Extends the CRC `state` over a long input. REQUIRES: size >= kVectorizedBytesMin.
 SNOWFLK_VECTORS u32 vectors(const std::byte* at, std::size_t size, u32 state) {
   // Keep these `constexpr`. Otherwise clang 19 computes them on every call, which takes three
   // quarters of the simulator's run time.
   constexpr Fold kBy256 = fold_by(256);
   constexpr Fold kBy64 = fold_by(64);
-  const __m512i by256 = each_lane(kBy256);
-  const __m512i by64 = each_lane(kBy64);
+  const __m512i by256 = broadcast_fold(kBy256);
+  const __m512i by64 = broadcast_fold(kBy64);
   __m512i a = _mm512_xor_si512(load(at),
                                _mm512_zextsi128_si512(_mm_cvtsi32_si128(static_cast<int>(state))));
   __m512i b = load(at + kVector);
@@ -193,38 +194,42 @@ SNOWFLK_VECTORS u32 vectors(const std::byte* at, std::size_t size, u32 state) {
   at += 4 * kVector;
   size -= 4 * kVector;
   for (; size >= 4 * kVector; size -= 4 * kVector, at += 4 * kVector) {
-    a = folded(a, by256, load(at));
-    b = folded(b, by256, load(at + kVector));
-    c = folded(c, by256, load(at + 2 * kVector));
-    d = folded(d, by256, load(at + 3 * kVector));
+    a = fold_lanes(a, by256, load(at));
+    b = fold_lanes(b, by256, load(at + kVector));
+    c = fold_lanes(c, by256, load(at + 2 * kVector));
+    d = fold_lanes(d, by256, load(at + 3 * kVector));
   }
-  a = folded(folded(folded(a, by64, b), by64, c), by64, d);
-  for (; size >= kVector; size -= kVector, at += kVector) a = folded(a, by64, load(at));
-  return one_stream(at, size, reduced(a));
+  a = fold_lanes(fold_lanes(fold_lanes(a, by64, b), by64, c), by64, d);
+  for (; size >= kVector; size -= kVector, at += kVector) a = fold_lanes(a, by64, load(at));
+  return crc_one_stream(at, size, reduce_lanes(a));
 }
 
 }  // namespace
 
-bool has_crc32c_instruction() { return kProcessor.instruction; }
-bool has_crc32c_vectors() { return kProcessor.vectors; }
+bool has_crc32c_instruction() { return kCpuFeatures.instruction; }
+bool has_crc32c_vectors() { return kCpuFeatures.vectors; }
 
 u32 crc32c(Bytes bytes, u32 seed) {
-  if (!kProcessor.instruction) return crc32c_by_table(bytes, seed);
-  if (bytes.size() < kStreamsFrom) return ~one_stream(bytes.data(), bytes.size(), ~seed);
-  if (bytes.size() < kVectorsFrom || !kProcessor.vectors) {
-    return ~three_streams(bytes.data(), bytes.size(), ~seed);
+  if (!kCpuFeatures.instruction) return crc32c_by_table(bytes, seed);
+  if (bytes.size() < kThreeStreamBytesMin) {
+    return ~crc_one_stream(bytes.data(), bytes.size(), ~seed);
+  }
+  if (bytes.size() < kVectorizedBytesMin || !kCpuFeatures.vectors) {
+    return ~crc_three_streams(bytes.data(), bytes.size(), ~seed);
   }
   return ~vectors(bytes.data(), bytes.size(), ~seed);
 }
 
 u32 crc32c_by_instruction(Bytes bytes, u32 seed) {
   SNOWFLK_ASSERT(has_crc32c_instruction());
-  return ~three_streams(bytes.data(), bytes.size(), ~seed);
+  return ~crc_three_streams(bytes.data(), bytes.size(), ~seed);
 }
 
 u32 crc32c_by_vectors(Bytes bytes, u32 seed) {
   SNOWFLK_ASSERT(has_crc32c_vectors());
-  if (bytes.size() < kVectorsFrom) return ~three_streams(bytes.data(), bytes.size(), ~seed);
+  if (bytes.size() < kVectorizedBytesMin) {
+    return ~crc_three_streams(bytes.data(), bytes.size(), ~seed);
+  }
   return ~vectors(bytes.data(), bytes.size(), ~seed);
 }
 

@@ -6,10 +6,10 @@
 namespace snowflk {
 
 // NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables)
-MarkHandler detail::mark_handler = nullptr;
+CoverageHandler detail::coverage_handler = nullptr;
 
-MarkHandler set_mark_handler(MarkHandler handler) {
-  return std::exchange(detail::mark_handler, handler);
+CoverageHandler set_coverage_handler(CoverageHandler handler) {
+  return std::exchange(detail::coverage_handler, handler);
 }
 
 }  // namespace snowflk

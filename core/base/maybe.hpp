@@ -4,7 +4,7 @@
 // Coverage points never affect behaviour. The simulator installs a handler to record the outcomes.
 // Without a handler, a coverage point costs one comparison and its condition is not evaluated. All
 // coverage points are placed in one linker section, so that those never reached can be listed too
-// (sim/scenario/coverage/marks.hpp).
+// (sim/scenario/coverage/coverage_points.hpp).
 #pragma once
 
 namespace snowflk {
@@ -18,16 +18,16 @@ struct alignas(32) Mark {
 };
 static_assert(sizeof(Mark) == 32);
 
-using MarkHandler = void (*)(const Mark&, bool holds);
+using CoverageHandler = void (*)(const Mark&, bool holds);
 
 namespace detail {
 // NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables): never affects behaviour.
-extern MarkHandler mark_handler;
+extern CoverageHandler coverage_handler;
 }  // namespace detail
 
 /// Installs a handler that is called whenever a coverage point is reached; null uninstalls it.
 /// Returns the previous handler. Not thread-safe.
-MarkHandler set_mark_handler(MarkHandler handler);
+CoverageHandler set_coverage_handler(CoverageHandler handler);
 
 }  // namespace snowflk
 
@@ -36,7 +36,7 @@ MarkHandler set_mark_handler(MarkHandler handler);
   do {                                                                                      \
     [[gnu::section("snowflk_marks"), gnu::used]] static const ::snowflk::Mark snowflk_mark{ \
         #condition, __FILE__, __LINE__};                                                    \
-    if (::snowflk::detail::mark_handler != nullptr) [[unlikely]] {                          \
-      ::snowflk::detail::mark_handler(snowflk_mark, (condition));                           \
+    if (::snowflk::detail::coverage_handler != nullptr) [[unlikely]] {                      \
+      ::snowflk::detail::coverage_handler(snowflk_mark, (condition));                       \
     }                                                                                       \
   } while (false)

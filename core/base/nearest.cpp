@@ -15,7 +15,7 @@ namespace {
 constexpr std::size_t kLongestWord = 64;  // longer words are not compared
 
 /// The Levenshtein distance, row by row. REQUIRES: neither is longer than kLongestWord.
-std::size_t edits_between(std::string_view a, std::string_view b) {
+std::size_t edit_distance(std::string_view a, std::string_view b) {
   SNOWFLK_ASSERT(b.size() <= kLongestWord);
   std::array<std::size_t, kLongestWord + 1> row{};
   std::iota(row.begin(), row.end(), std::size_t{0});
@@ -36,15 +36,15 @@ std::optional<std::string_view> nearest(std::string_view word,
                                         std::span<const std::string_view> known) {
   if (word.size() > kLongestWord) return std::nullopt;
   std::optional<std::string_view> best;
-  std::size_t fewest = 0;
+  std::size_t best_distance = 0;
   for (const auto candidate : known) {
     if (candidate.size() > kLongestWord) continue;
-    const std::size_t edits = edits_between(word, candidate);
-    if (best && edits >= fewest) continue;
+    const std::size_t edits = edit_distance(word, candidate);
+    if (best && edits >= best_distance) continue;
     best = candidate;
-    fewest = edits;
+    best_distance = edits;
   }
-  if (best && fewest > std::max<std::size_t>(2, best->size() / 3)) return std::nullopt;
+  if (best && best_distance > std::max<std::size_t>(2, best->size() / 3)) return std::nullopt;
   return best;
 }
 

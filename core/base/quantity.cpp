@@ -26,7 +26,7 @@ bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_letter(char c) { return c >= 'a' && c <= 'z'; }
 
 /// Returns count * unit, in nanoseconds. Returns nullopt if that is fractional or exceeds `most`.
-std::optional<u64> scaled(const Decimal& count, u64 unit, u64 most) {
+std::optional<u64> scale_to_nanoseconds(const Decimal& count, u64 unit, u64 most) {
   // The common factor of denominator and unit is cancelled first. Then the result is whole if the
   // rest of the denominator divides the numerator, and no product overflows 64 bits.
   const u64 shared = std::gcd(count.denominator, unit);
@@ -67,7 +67,8 @@ std::optional<Duration> parse_duration(std::string_view text, Duration longest) 
   const auto unit = std::ranges::find(kUnits, text.substr(digits), &Unit::name);
   const auto decimal = parse_decimal(text.substr(0, digits));
   if (unit == kUnits.end() || !decimal) return std::nullopt;
-  const auto value = scaled(*decimal, unit->nanoseconds, static_cast<u64>(longest.value));
+  const auto value =
+      scale_to_nanoseconds(*decimal, unit->nanoseconds, static_cast<u64>(longest.value));
   if (!value) return std::nullopt;
   return Duration{static_cast<i64>(*value)};
 }

@@ -11,8 +11,8 @@ namespace snowflk {
 
 /// Frees `buffer` if it is too large to keep for reuse. Otherwise every queue slot would retain the
 /// memory of the largest element it ever held.
-inline void release_if_large(std::vector<std::byte>& buffer, std::size_t kept_max = 16U << 10) {
-  if (buffer.capacity() > kept_max) buffer = std::vector<std::byte>{};
+inline void release_if_large(std::vector<std::byte>& buffer, std::size_t max_capacity = 16U << 10) {
+  if (buffer.capacity() > max_capacity) buffer = std::vector<std::byte>{};
 }
 
 /// If T has a release() method, it is called when an element is removed.

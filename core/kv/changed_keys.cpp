@@ -16,10 +16,10 @@ constexpr u32 kPrefetchDistance = 8;  // in entries
 
 }  // namespace
 
-u64 ChangedKeys::mark_of(u64 hash) const {
+u64 ChangedKeys::last_write_of(u64 hash) const {
   if (size_ == 0) return 0;
   for (u32 at = chains_[chain_of(hash)]; at >= oldest_; at = entries_[at].older) {
-    if (entries_[at].row.hash == hash) return entries_[at].row.mark;
+    if (entries_[at].row.hash == hash) return entries_[at].row.last_write;
   }
   return 0;
 }

@@ -17,14 +17,14 @@ class ChangedKeys {
   struct Row {
     u64 hash = 0;
     /// Encodes the log index of the key's last write; see watch_table.hpp.
-    u64 mark = 0;
+    u64 last_write = 0;
   };
 
   explicit ChangedKeys(u64 secret) : slot_hash_(secret) {}
 
   [[nodiscard]] std::size_t size() const { return size_; }
-  /// Returns the `Row::mark` stored for `hash`, or 0 if the key is not in the table.
-  [[nodiscard]] u64 mark_of(u64 hash) const;
+  /// Returns the `Row::last_write` stored for `hash`, or 0 if the key is not in the table.
+  [[nodiscard]] u64 last_write_of(u64 hash) const;
   void prefetch(u64 hash) const;
   /// Inserts or updates a key, and moves it to the end of the eviction order.
   void put(const Row& row);

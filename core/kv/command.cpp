@@ -13,16 +13,16 @@ namespace snowflk::kv {
 static_assert(kCommandHeaderBytes == bitcask::kPayloadPrefixBytes);
 namespace {
 
-bool flags_fit(const OpSpec& spec, u16 flags) {
+bool flags_are_valid(const OpSpec& spec, u16 flags) {
   if ((flags & ~spec.flags) != 0) return false;
   const u16 condition = flags & (kIfAbsent | kIfPresent | kIfEqual);
   if ((condition & (condition - 1)) != 0) return false;  // More than one of NX, XX and IFEQ.
-  const u16 deadline = flags & (kTimed | kKeepsDeadline);
+  const u16 deadline = flags & (kHasExpiry | kKeepTtl);
   if ((deadline & (deadline - 1)) != 0) return false;
   return (flags & kReturnInteger) == 0 || flags == (kIfAbsent | kReturnInteger);
 }
 
-bool key_count_fits(const OpSpec& spec, u32 count) {
+bool key_count_is_valid(const OpSpec& spec, u32 count) {
   switch (spec.keys) {
     case Keys::none: return count == 0;
     case Keys::one: return count == 1;
@@ -33,33 +33,37 @@ bool key_count_fits(const OpSpec& spec, u32 count) {
 }
 
 /// Reads and validates the records of a payload in order.
-class Records {
+class RecordReader {
  public:
-  explicit Records(Bytes rest) : rest_(rest) {}
+  explicit RecordReader(Bytes rest) : rest_(rest) {}
 
-  std::optional<CommandFault> take_keys(u32 count, bool with_values) {
+  std::optional<CommandDecodeError> take_keys(u32 count, bool with_values) {
     for (u32 i = 0; i < count; ++i) {
       const auto record = take();
       if (!record) return record.error();
-      if (!with_values && !record->value.empty()) return CommandFault::shape;
+      if (!with_values && !record->value.empty()) return CommandDecodeError::shape;
     }
     return std::nullopt;
   }
   /// Takes a record that must have no key, and returns its value.
-  std::expected<Bytes, CommandFault> take_value() {
+  std::expected<Bytes, CommandDecodeError> take_value() {
     const auto record = take();
     if (!record) return std::unexpected(record.error());
-    if (!record->key.empty()) return std::unexpected(CommandFault::shape);
+    if (!record->key.empty()) return std::unexpected(CommandDecodeError::shape);
     return record->value;
   }
   [[nodiscard]] std::size_t left() const { return rest_.size(); }
 
  private:
-  std::expected<bitcask::RecordView, CommandFault> take() {
+  std::expected<bitcask::RecordView, CommandDecodeError> take() {
     const auto record = bitcask::decode_record(rest_);
-    if (!record) return std::unexpected(CommandFault::record);
-    if (record->key.size() > machine::kKeyBytesMax) return std::unexpected(CommandFault::limit);
-    if (record->value.size() > machine::kValueBytesMax) return std::unexpected(CommandFault::limit);
+    if (!record) return std::unexpected(CommandDecodeError::record);
+    if (record->key.size() > machine::kKeyBytesMax) {
+      return std::unexpected(CommandDecodeError::limit);
+    }
+    if (record->value.size() > machine::kValueBytesMax) {
+      return std::unexpected(CommandDecodeError::limit);
+    }
     rest_ = rest_.subspan(record->bytes);
     return *record;
   }
@@ -69,16 +73,16 @@ class Records {
 
 }  // namespace
 
-std::string_view name_of(CommandFault fault) {
+std::string_view name_of(CommandDecodeError fault) {
   switch (fault) {
-    case CommandFault::too_short: return "too_short";
-    case CommandFault::too_long: return "too_long";
-    case CommandFault::version: return "version";
-    case CommandFault::op: return "op";
-    case CommandFault::flags: return "flags";
-    case CommandFault::shape: return "shape";
-    case CommandFault::record: return "record";
-    case CommandFault::limit: return "limit";
+    case CommandDecodeError::too_short: return "too_short";
+    case CommandDecodeError::too_long: return "too_long";
+    case CommandDecodeError::version: return "version";
+    case CommandDecodeError::op: return "op";
+    case CommandDecodeError::flags: return "flags";
+    case CommandDecodeError::shape: return "shape";
+    case CommandDecodeError::record: return "record";
+    case CommandDecodeError::limit: return "limit";
   }
   return "?";
 }
@@ -104,59 +108,61 @@ CommandRecord CommandView::record_at(u32 offset) const {
 
 u32 CommandView::next_record(const CommandRecord& record) { return record.offset + record.length; }
 
-std::expected<CommandView, CommandFault> decode_command(Bytes payload, u16 version) {
-  if (payload.size() < kCommandHeaderBytes) return std::unexpected(CommandFault::too_short);
-  if (payload.size() > machine::kCommandBytesMax) return std::unexpected(CommandFault::too_long);
+std::expected<CommandView, CommandDecodeError> decode_command(Bytes payload, u16 version) {
+  if (payload.size() < kCommandHeaderBytes) return std::unexpected(CommandDecodeError::too_short);
+  if (payload.size() > machine::kCommandBytesMax) {
+    return std::unexpected(CommandDecodeError::too_long);
+  }
   CommandView view;
   if (const auto fault = view.read_header(payload, 0, version)) return std::unexpected(*fault);
-  if (view.spec().has(kOnlyPart)) return std::unexpected(CommandFault::op);
+  if (view.spec().has(kOnlyInTransaction)) return std::unexpected(CommandDecodeError::op);
   if (is_transaction(view.op_)) {
     std::vector<CommandView> parts;
     if (const auto fault = view.read_parts(parts)) return std::unexpected(*fault);
     return view;
   }
   if (const auto fault = view.read_records(view.spec())) return std::unexpected(*fault);
-  if (view.end_ != payload.size()) return std::unexpected(CommandFault::shape);
+  if (view.end_ != payload.size()) return std::unexpected(CommandDecodeError::shape);
   return view;
 }
 
-std::optional<CommandFault> CommandView::read_header(Bytes payload, u32 offset, u16 version) {
+std::optional<CommandDecodeError> CommandView::read_header(Bytes payload, u32 offset, u16 version) {
   SNOWFLK_ASSERT(offset + kCommandHeaderBytes <= payload.size());
   const std::byte* at = payload.data() + offset;
-  if (machine::version_in(at[0]) != kCommandVersion) return CommandFault::version;
+  if (machine::version_in(at[0]) != kCommandVersion) return CommandDecodeError::version;
   const OpSpec* const spec = find_op(static_cast<Op>(at[1]));
-  if (spec == nullptr || spec->since > version) return CommandFault::op;
+  if (spec == nullptr || spec->since > version) return CommandDecodeError::op;
   payload_ = payload;
   records_at_ = offset + kCommandHeaderBytes;
   op_ = spec->op;
   flags_ = bitcask::load_le<u16>(at + 2);
   count_ = bitcask::load_le<u32>(at + 4);
   operand_ = bitcask::load_le<i64>(at + 8);
-  if (!flags_fit(*spec, flags_) || since() > version) return CommandFault::flags;
-  if (spec->operands == 0 && !has(kTimed) && operand_ != 0) return CommandFault::shape;
+  if (!flags_are_valid(*spec, flags_) || since() > version) return CommandDecodeError::flags;
+  if (spec->operands == 0 && !has(kHasExpiry) && operand_ != 0) return CommandDecodeError::shape;
   return std::nullopt;
 }
 
-std::optional<CommandFault> CommandView::read_parts(std::vector<CommandView>& parts) const {
+std::optional<CommandDecodeError> CommandView::read_parts(std::vector<CommandView>& parts) const {
   SNOWFLK_ASSERT(is_transaction(op_));
   SNOWFLK_ASSERT(parts.empty());
   u64 records = 0;
   for (u32 at = records_at_; at < payload_.size(); at = parts.back().end_) {
-    const auto header = Records{payload_.subspan(at)}.take_value();
+    const auto header = RecordReader{payload_.subspan(at)}.take_value();
     if (!header) return header.error();
-    if (header->size() != kCommandHeaderBytes) return CommandFault::shape;
+    if (header->size() != kCommandHeaderBytes) return CommandDecodeError::shape;
     CommandView& part = parts.emplace_back();
     // since() ignores the parts, so reject any part that is newer than the transaction op itself.
     if (const auto fault = part.read_header(payload_, at + bitcask::kRecordHeaderBytes, since())) {
       return fault;
     }
-    if (part.spec().has(kOnlyAlone)) return CommandFault::op;
-    if (op_ == Op::exec_ro && !is_read_only(part)) return CommandFault::op;
+    if (part.spec().has(kNotInTransaction)) return CommandDecodeError::op;
+    if (op_ == Op::exec_ro && !is_read_only(part)) return CommandDecodeError::op;
     if (const auto fault = part.read_records(part.spec())) return fault;
     SNOWFLK_ASSERT(part.end_ > at);
     records += 1 + u64{part.count_};
   }
-  if (records != count_) return CommandFault::shape;
+  if (records != count_) return CommandDecodeError::shape;
   return std::nullopt;
 }
 
@@ -168,39 +174,41 @@ std::vector<CommandView> CommandView::parts() const {
   return parts;
 }
 
-std::optional<machine::AdminCommand> order_of(const CommandView& command) {
+std::optional<machine::AdminCommand> admin_command_of(const CommandView& command) {
   using Kind = machine::AdminCommand::Kind;
   const bool replaces = command.op() == Op::replace_member;
   if (!replaces && command.op() != Op::give_up) return std::nullopt;
-  machine::AdminCommand order{.kind = replaces ? Kind::replace_member : Kind::give_up};
-  for (u32 at = 0; at < command.spec().operands; ++at) order.operands[at] = command.operand(at);
-  return order;
+  machine::AdminCommand admin_command{.kind = replaces ? Kind::replace_member : Kind::give_up};
+  for (u32 at = 0; at < command.spec().operands; ++at) {
+    admin_command.operands[at] = command.operand(at);
+  }
+  return admin_command;
 }
 
 /// Validates the records, and sets `end_` to the offset after the last one.
-std::optional<CommandFault> CommandView::read_records(const OpSpec& spec) {
+std::optional<CommandDecodeError> CommandView::read_records(const OpSpec& spec) {
   SNOWFLK_ASSERT(!is_transaction(op_));
   SNOWFLK_ASSERT(records_at_ <= payload_.size());
   const bool compares = has(kIfEqual);
   const u32 further_operands = spec.operands > 1 ? spec.operands - 1 : 0;
   const u32 without_key = (compares ? 1U : 0U) + (further_operands > 0 ? 1U : 0U);
-  if (count_ < without_key) return CommandFault::shape;
+  if (count_ < without_key) return CommandDecodeError::shape;
   key_count_ = count_ - without_key;
-  if (!key_count_fits(spec, key_count_)) return CommandFault::shape;
+  if (!key_count_is_valid(spec, key_count_)) return CommandDecodeError::shape;
 
-  Records records(payload_.subspan(records_at_));
+  RecordReader records(payload_.subspan(records_at_));
   const i64 deletions = op_ == Op::del_mset ? operand_ : 0;
-  if (deletions < 0 || deletions > key_count_) return CommandFault::shape;
+  if (deletions < 0 || deletions > key_count_) return CommandDecodeError::shape;
   if (const auto fault = records.take_keys(static_cast<u32>(deletions), false)) return fault;
   const u32 others = key_count_ - static_cast<u32>(deletions);
-  if (const auto fault = records.take_keys(others, spec.has(kBringsValues))) return fault;
+  if (const auto fault = records.take_keys(others, spec.has(kCarriesValues))) return fault;
   if (compares) {
     if (const auto expected = records.take_value(); !expected) return expected.error();
   }
   if (further_operands > 0) {
     const auto operands = records.take_value();
     if (!operands) return operands.error();
-    if (operands->size() != further_operands * sizeof(i64)) return CommandFault::shape;
+    if (operands->size() != further_operands * sizeof(i64)) return CommandDecodeError::shape;
     further_operands_ = *operands;
   }
   end_ = static_cast<u32>(payload_.size() - records.left());

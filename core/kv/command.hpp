@@ -8,7 +8,7 @@
 //   1  op u8
 //   2  flags u16
 //   4  count u32     the number of records
-//   8  operand i64   the first operand, or the expiry time of a set with kTimed; otherwise 0
+//   8  operand i64   the first operand, or the expiry time of a set with kHasExpiry; otherwise 0
 //  16  records       the keys, each with its value if the op carries values;
 //                    then, for a set with kIfEqual, a keyless record with the expected value;
 //                    then a keyless record with any further operands, an i64 each
@@ -52,7 +52,7 @@ std::expected<Op, CommandError> encode_del_mset(std::span<const Bytes> deleted,
                                                 std::vector<std::byte>& out);
 
 /// Why a command failed to decode.
-enum class CommandFault : u8 {
+enum class CommandDecodeError : u8 {
   too_short,
   too_long,
   version,
@@ -62,7 +62,7 @@ enum class CommandFault : u8 {
   record,  // a record is broken, or its CRC is wrong
   limit,   // a key or a value is too large
 };
-std::string_view name_of(CommandFault fault);
+std::string_view name_of(CommandDecodeError fault);
 
 /// One record of a command. `offset` is relative to the start of the payload. `length` includes the
 /// record's header and padding.
@@ -88,11 +88,11 @@ class CommandView {
   [[nodiscard]] Bytes payload() const { return payload_; }
   /// The first protocol version that supports this op with these flags.
   [[nodiscard]] u16 since() const {
-    return has(kTimed | kKeepsDeadline) ? kDeadlinesSince : spec().since;
+    return has(kHasExpiry | kKeepTtl) ? kExpiryMinVersion : spec().since;
   }
   /// Whether executing the command requires the current values of its keys.
-  [[nodiscard]] bool sees_values() const {
-    return spec().has(kSeesValues) || has(kReturnOld | kIfEqual);
+  [[nodiscard]] bool reads_values() const {
+    return spec().has(kReadsValues) || has(kReturnOld | kIfEqual);
   }
   /// The commands and preconditions of a transaction. Any other command returns just itself.
   [[nodiscard]] std::vector<CommandView> parts() const;
@@ -109,8 +109,8 @@ class CommandView {
   }
   /// Calls visit(Bytes key) for each key whose current value the command reads.
   template <class Visit>
-  void for_each_seen_key(Visit&& visit) const {
-    if (!sees_values()) return;
+  void for_each_read_key(Visit&& visit) const {
+    if (!reads_values()) return;
     visit_records(spec().keys == Keys::two ? 1 : key_count_,
                   [&](const CommandRecord& record) { visit(record.key); });
   }
@@ -120,10 +120,10 @@ class CommandView {
   [[nodiscard]] CommandRecord second() const { return record_at(next_record(first())); }
 
  private:
-  friend std::expected<CommandView, CommandFault> decode_command(Bytes payload, u16 version);
-  std::optional<CommandFault> read_header(Bytes payload, u32 offset, u16 version);
-  std::optional<CommandFault> read_records(const OpSpec& spec);
-  std::optional<CommandFault> read_parts(std::vector<CommandView>& parts) const;
+  friend std::expected<CommandView, CommandDecodeError> decode_command(Bytes payload, u16 version);
+  std::optional<CommandDecodeError> read_header(Bytes payload, u32 offset, u16 version);
+  std::optional<CommandDecodeError> read_records(const OpSpec& spec);
+  std::optional<CommandDecodeError> read_parts(std::vector<CommandView>& parts) const;
   [[nodiscard]] CommandRecord record_at(u32 offset) const;
   [[nodiscard]] static u32 next_record(const CommandRecord& record);
   template <class Visit>
@@ -149,14 +149,15 @@ class CommandView {
 
 /// Validates untrusted bytes from a peer or a file: format version, op, flags, record layout, size
 /// limits and each record's CRC. Rejects ops and flags added after protocol version `version`.
-std::expected<CommandView, CommandFault> decode_command(Bytes payload, u16 version = UINT16_MAX);
+std::expected<CommandView, CommandDecodeError> decode_command(Bytes payload,
+                                                              u16 version = UINT16_MAX);
 
 /// Whether `command` changes nothing: it is answered through ReadIndex and needs no log entry.
 [[nodiscard]] inline bool is_read_only(const CommandView& command) {
-  return !command.spec().has(kChanges);
+  return !command.spec().has(kMutates);
 }
 
 /// Returns the admin command that `command` encodes, or nullopt for a data command.
-std::optional<machine::AdminCommand> order_of(const CommandView& command);
+std::optional<machine::AdminCommand> admin_command_of(const CommandView& command);
 
 }  // namespace snowflk::kv

@@ -31,7 +31,7 @@ constexpr std::array kFlagNames = std::to_array<FlagName>({
 });
 
 /// Buffers the entries of a RESP map, because their count must be written first.
-class Members {
+class RespMapBuilder {
  public:
   /// Adds an entry. The caller appends its value to the returned buffer.
   std::vector<std::byte>& add(std::string_view name) {
@@ -69,10 +69,10 @@ std::string_view type_of(const Described& argument, const CommandSpec& spec) {
 }
 
 /// Writes the reply to one COMMAND request.
-class Answer {
+class CommandReplyWriter {
  public:
-  Answer(const CommandTable& table, std::span<const Bytes> args, wire::Protocol protocol,
-         std::vector<std::byte>& out)
+  CommandReplyWriter(const CommandTable& table, std::span<const Bytes> args,
+                     wire::Protocol protocol, std::vector<std::byte>& out)
       : table_(table), args_(args), protocol_(protocol), out_(out) {}
 
   void all() {
@@ -80,11 +80,13 @@ class Answer {
     for (const CommandSpec& spec : table_.rows()) info(spec);
   }
   void count() {
-    if (!called().empty()) return wire::append_error(out_, wrong_arity("command|count").text);
+    if (!subcommand_args().empty()) {
+      return wire::append_error(out_, wrong_arity("command|count").text);
+    }
     wire::append_integer(out_, static_cast<i64>(table_.rows().size()));
   }
   void list() {
-    if (!called().empty()) {  // Redis accepts FILTERBY here.
+    if (!subcommand_args().empty()) {  // Redis accepts FILTERBY here.
       return wire::append_error(out_, "ERR COMMAND LIST takes no filter yet");
     }
     wire::append_array(out_, table_.rows().size());
@@ -92,9 +94,9 @@ class Answer {
   }
   /// COMMAND INFO: describes the named commands (default: all). An unknown name yields null.
   void infos() {
-    if (called().empty()) return all();
-    wire::append_array(out_, called().size());
-    for (const Bytes name : called()) {
+    if (subcommand_args().empty()) return all();
+    wire::append_array(out_, subcommand_args().size());
+    for (const Bytes name : subcommand_args()) {
       if (const CommandSpec* spec = table_.find(name)) {
         info(*spec);
       } else {
@@ -104,23 +106,25 @@ class Answer {
   }
   /// COMMAND DOCS: documents the named commands (default: all). Unknown names are skipped.
   void docs() {
-    if (called().empty()) {
+    if (subcommand_args().empty()) {
       wire::append_map(out_, table_.rows().size(), protocol_);
       for (const CommandSpec& spec : table_.rows()) doc(spec);
       return;
     }
-    const auto known =
-        std::ranges::count_if(called(), [&](Bytes name) { return table_.find(name) != nullptr; });
+    const auto known = std::ranges::count_if(
+        subcommand_args(), [&](Bytes name) { return table_.find(name) != nullptr; });
     wire::append_map(out_, static_cast<u64>(known), protocol_);
-    for (const Bytes name : called()) {
+    for (const Bytes name : subcommand_args()) {
       if (const CommandSpec* spec = table_.find(name)) doc(*spec);
     }
   }
   void getkeys() {
-    if (called().empty()) return wire::append_error(out_, wrong_arity("command|getkeys").text);
-    const CommandSpec* spec = table_.find(called()[0]);
+    if (subcommand_args().empty()) {
+      return wire::append_error(out_, wrong_arity("command|getkeys").text);
+    }
+    const CommandSpec* spec = table_.find(subcommand_args()[0]);
     if (spec == nullptr) return wire::append_error(out_, "ERR Invalid command specified");
-    if (!table_.check(called())) {
+    if (!table_.check(subcommand_args())) {
       return wire::append_error(out_, "ERR Invalid number of arguments specified for command");
     }
     if (spec->first_key == 0) {
@@ -152,7 +156,7 @@ class Answer {
 
  private:
   /// The arguments after the subcommand.
-  [[nodiscard]] std::span<const Bytes> called() const { return args_.subspan(2); }
+  [[nodiscard]] std::span<const Bytes> subcommand_args() const { return args_.subspan(2); }
 
   /// Ten values, as in Redis 7. The last three are empty: tips, key specifications, subcommands.
   void info(const CommandSpec& spec) {
@@ -191,7 +195,7 @@ class Answer {
     names(all, out_);
   }
   void doc(const CommandSpec& spec) {
-    Members members;
+    RespMapBuilder members;
     wire::append_bulk(members.add("summary"), spec.summary);
     wire::append_bulk(members.add("since"), spec.since);
     wire::append_bulk(members.add("group"), spec.group);
@@ -210,7 +214,7 @@ class Answer {
                  std::vector<std::byte>& out) const {
     wire::append_array(out, all.size());
     for (const Described& argument : all) {
-      Members members;
+      RespMapBuilder members;
       wire::append_bulk(members.add("name"), argument.name);
       wire::append_bulk(members.add("type"), type_of(argument, spec));
       if (argument.name == "key") wire::append_integer(members.add("key_spec_index"), 0);
@@ -229,13 +233,13 @@ class Answer {
   }
   /// Writes the key arguments. REQUIRES: `spec` takes keys, and the request matches its arity.
   void keys(const CommandSpec& spec) {
-    const auto words = static_cast<i32>(called().size());
+    const auto words = static_cast<i32>(subcommand_args().size());
     const i32 last = spec.last_key < 0 ? words + spec.last_key : spec.last_key;
     SNOWFLK_ASSERT(last < words);
     const i32 count = (last - spec.first_key) / spec.key_step + 1;
     wire::append_array(out_, static_cast<u64>(count));
     for (i32 at = spec.first_key; at <= last; at += spec.key_step) {
-      wire::append_bulk(out_, called()[static_cast<std::size_t>(at)]);
+      wire::append_bulk(out_, subcommand_args()[static_cast<std::size_t>(at)]);
     }
   }
 
@@ -250,7 +254,7 @@ class Answer {
 void answer_command(const CommandTable& table, std::span<const Bytes> args, wire::Protocol protocol,
                     std::vector<std::byte>& out) {
   SNOWFLK_ASSERT(!args.empty());
-  Answer answer(table, args, protocol, out);
+  CommandReplyWriter answer(table, args, protocol, out);
   if (args.size() == 1) return answer.all();
   if (is_word(args[1], "count")) return answer.count();
   if (is_word(args[1], "list")) return answer.list();

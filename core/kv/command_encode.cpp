@@ -5,7 +5,7 @@
 #include "core/bitcask/format/record.hpp"
 #include "core/bitcask/io/layout.hpp"
 #include "core/kv/command.hpp"
-#include "core/kv/draft.hpp"
+#include "core/kv/parsed_command.hpp"
 #include "core/kv/transaction_encode.hpp"
 #include "core/wire/number.hpp"
 
@@ -20,9 +20,9 @@ CommandError too_large(std::string_view what, u64 size, u64 limit) {
 /// Encodes all operands but the first as the value of one record. The header holds the first.
 class FurtherOperands {
  public:
-  explicit FurtherOperands(const Draft& draft) {
-    for (u32 at = 1; at < spec_of(draft.op).operands; ++at) {
-      bitcask::store_le<i64>(bytes_.data() + size_, draft.operands[at]);
+  explicit FurtherOperands(const ParsedCommand& parsed_command) {
+    for (u32 at = 1; at < spec_of(parsed_command.op).operands; ++at) {
+      bitcask::store_le<i64>(bytes_.data() + size_, parsed_command.operands[at]);
       size_ += sizeof(i64);
     }
   }
@@ -35,14 +35,14 @@ class FurtherOperands {
 
 /// Calls visit(key, value) for each record of the command, in order.
 template <class Visit>
-void for_each_record(const Draft& draft, Visit&& visit) {
-  const bool values = spec_of(draft.op).has(kBringsValues);
-  SNOWFLK_ASSERT(!values || draft.keys.size() % 2 == 0);
-  for (std::size_t at = 0; at < draft.keys.size(); at += values ? 2 : 1) {
-    visit(draft.keys[at], values ? draft.keys[at + 1] : Bytes{});
+void for_each_record(const ParsedCommand& parsed_command, Visit&& visit) {
+  const bool values = spec_of(parsed_command.op).has(kCarriesValues);
+  SNOWFLK_ASSERT(!values || parsed_command.keys.size() % 2 == 0);
+  for (std::size_t at = 0; at < parsed_command.keys.size(); at += values ? 2 : 1) {
+    visit(parsed_command.keys[at], values ? parsed_command.keys[at + 1] : Bytes{});
   }
-  if (draft.equal_to != nullptr) visit(Bytes{}, *draft.equal_to);
-  const FurtherOperands operands(draft);
+  if (parsed_command.equal_to != nullptr) visit(Bytes{}, *parsed_command.equal_to);
+  const FurtherOperands operands(parsed_command);
   if (!operands.bytes().empty()) visit(Bytes{}, operands.bytes());
 }
 
@@ -52,10 +52,10 @@ struct Size {
 };
 
 /// Returns the encoded size, or an error if a key, a value or the whole command is too large.
-std::expected<Size, CommandError> measure(const Draft& draft) {
+std::expected<Size, CommandError> measure(const ParsedCommand& parsed_command) {
   Size size;
   std::optional<CommandError> fault;
-  for_each_record(draft, [&](Bytes key, Bytes value) {
+  for_each_record(parsed_command, [&](Bytes key, Bytes value) {
     if (fault) return;
     if (key.size() > machine::kKeyBytesMax) {
       fault = too_large("key", key.size(), machine::kKeyBytesMax);
@@ -75,35 +75,38 @@ std::expected<Size, CommandError> measure(const Draft& draft) {
 
 }  // namespace
 
-std::expected<Op, CommandError> encode_draft(const Draft& draft, std::vector<std::byte>& out) {
-  const auto size = measure(draft);
+std::expected<Op, CommandError> encode_parsed(const ParsedCommand& parsed_command,
+                                              std::vector<std::byte>& out) {
+  const auto size = measure(parsed_command);
   if (!size) return std::unexpected(size.error());
   const std::size_t start = out.size();
   out.resize(start + kCommandHeaderBytes);
-  store_header(draft, size->records, MutableBytes{out}.subspan(start));
-  for_each_record(draft, [&](Bytes key, Bytes value) { bitcask::encode_record(key, value, out); });
+  store_header(parsed_command, size->records, MutableBytes{out}.subspan(start));
+  for_each_record(parsed_command,
+                  [&](Bytes key, Bytes value) { bitcask::encode_record(key, value, out); });
   SNOWFLK_ASSERT(out.size() - start == size->bytes);
-  return draft.op;
+  return parsed_command.op;
 }
 
-void store_header(const Draft& draft, u32 records, MutableBytes command) {
+void store_header(const ParsedCommand& parsed_command, u32 records, MutableBytes command) {
   SNOWFLK_ASSERT(command.size() >= kCommandHeaderBytes);
   std::byte* at = command.data();
   at[0] = std::byte{kCommandVersion};
-  at[1] = static_cast<std::byte>(draft.op);
-  bitcask::store_le<u16>(at + 2, draft.flags);
+  at[1] = static_cast<std::byte>(parsed_command.op);
+  bitcask::store_le<u16>(at + 2, parsed_command.flags);
   bitcask::store_le<u32>(at + 4, records);
-  bitcask::store_le<i64>(at + 8, draft.operands[0]);
+  bitcask::store_le<i64>(at + 8, parsed_command.operands[0]);
 }
 
-std::expected<void, CommandError> read_words(std::span<const Bytes> words, Draft& draft) {
-  const std::size_t operands = spec_of(draft.op).operands;
+std::expected<void, CommandError> parse_default_args(std::span<const Bytes> words,
+                                                     ParsedCommand& parsed_command) {
+  const std::size_t operands = spec_of(parsed_command.op).operands;
   SNOWFLK_ASSERT(words.size() >= operands);
-  draft.keys = words.first(words.size() - operands);
+  parsed_command.keys = words.first(words.size() - operands);
   for (std::size_t at = 0; at < operands; ++at) {
-    const auto number = wire::parse_integer(as_text(words[draft.keys.size() + at]));
+    const auto number = wire::parse_integer(as_text(words[parsed_command.keys.size() + at]));
     if (!number) return std::unexpected(CommandError{std::string(kNotAnIntegerText)});
-    draft.operands[at] = *number;
+    parsed_command.operands[at] = *number;
   }
   return {};
 }
@@ -111,9 +114,9 @@ std::expected<void, CommandError> read_words(std::span<const Bytes> words, Draft
 std::expected<Op, CommandError> encode_command(std::span<const Bytes> args,
                                                std::vector<std::byte>& out) {
   SNOWFLK_ASSERT(out.size() % bitcask::kRecordAlign == 0);
-  const auto called = command_table().check(args);
-  if (!called) return std::unexpected(called.error());
-  const CommandSpec& spec = **called;
+  const auto checked_spec = command_table().check(args);
+  if (!checked_spec) return std::unexpected(checked_spec.error());
+  const CommandSpec& spec = **checked_spec;
   if (find_op(spec.op) == nullptr) {
     return std::unexpected(
         CommandError{"ERR '" + std::string(spec.name) + "' is a command of the connection"});
@@ -124,22 +127,22 @@ std::expected<Op, CommandError> encode_command(std::span<const Bytes> args,
     }
     return spec.op;
   }
-  Draft draft;
-  if (const auto done = read_call(spec, args.subspan(1), draft); !done) {
+  ParsedCommand parsed_command;
+  if (const auto done = read_call(spec, args.subspan(1), parsed_command); !done) {
     return std::unexpected(done.error());
   }
-  return encode_draft(draft, out);
+  return encode_parsed(parsed_command, out);
 }
 
 std::expected<void, CommandError> read_call(const CommandSpec& spec, std::span<const Bytes> words,
-                                            Draft& draft) {
+                                            ParsedCommand& parsed_command) {
   SNOWFLK_ASSERT(!is_transaction(spec.op));
-  draft.op = spec.op;
-  draft.flags = spec.op_flags;
-  draft.name = spec.name;
-  const ReadWords read = spec.read != nullptr ? spec.read : read_words;
-  if (auto done = read(words, draft); !done) return done;
-  if (spec_of(draft.op).has(kBringsValues) && draft.keys.size() % 2 != 0) {
+  parsed_command.op = spec.op;
+  parsed_command.flags = spec.op_flags;
+  parsed_command.name = spec.name;
+  const ArgParser read = spec.read != nullptr ? spec.read : parse_default_args;
+  if (auto done = read(words, parsed_command); !done) return done;
+  if (spec_of(parsed_command.op).has(kCarriesValues) && parsed_command.keys.size() % 2 != 0) {
     return std::unexpected(wrong_arity(spec.name));  // A key has no value: MSET a 1 b.
   }
   return {};
@@ -151,12 +154,12 @@ std::expected<Op, CommandError> encode_del_mset(std::span<const Bytes> deleted,
   SNOWFLK_ASSERT(out.size() % bitcask::kRecordAlign == 0);
   SNOWFLK_ASSERT(pairs.size() % 2 == 0 && deleted.size() + pairs.size() > 0);
   // Prefer the simpler ops: `del` is accepted even when the disk is full, and `mset` is faster.
-  if (pairs.empty()) return encode_draft({.op = Op::del, .keys = deleted}, out);
-  if (deleted.empty()) return encode_draft({.op = Op::mset, .keys = pairs}, out);
+  if (pairs.empty()) return encode_parsed({.op = Op::del, .keys = deleted}, out);
+  if (deleted.empty()) return encode_parsed({.op = Op::mset, .keys = pairs}, out);
   std::vector<Bytes> words;
   for (const Bytes key : deleted) words.insert(words.end(), {key, Bytes{}});
   words.insert(words.end(), pairs.begin(), pairs.end());
-  return encode_draft({.op = Op::del_mset, .keys = words, .operands = {std::ssize(deleted)}}, out);
+  return encode_parsed({.op = Op::del_mset, .keys = words, .operands = {std::ssize(deleted)}}, out);
 }
 
 std::expected<Op, CommandError> encode_command(std::span<const std::string_view> args,

@@ -5,7 +5,7 @@
 #include <array>
 
 #include "core/base/assert.hpp"
-#include "core/kv/readers.hpp"
+#include "core/kv/arg_parsers.hpp"
 #include "core/kv/synopsis.hpp"
 
 namespace snowflk::kv {
@@ -14,15 +14,15 @@ namespace {
 constexpr u16 kServer = kConnection | kStale | kLoading | kFast;
 
 /// Derives the arity, the read/write flag and the key positions from the synopsis and the op.
-constexpr CommandSpec completed(CommandSpec spec) {
+constexpr CommandSpec with_derived_fields(CommandSpec spec) {
   spec.arity = arity_of(spec.synopsis);
   const OpSpec* const op = find_op(spec.name == "watch" ? Op::watch : spec.op);
   if (op == nullptr) return spec;
-  if (op->op == spec.op) spec.flags |= op->has(kChanges) ? kWrite : kReadOnly;
+  if (op->op == spec.op) spec.flags |= op->has(kMutates) ? kWrite : kReadOnly;
   if (!spec.synopsis.starts_with("key")) return spec;
   spec.first_key = 1;
   spec.last_key = op->keys == Keys::many ? -1 : static_cast<i32>(op->keys);
-  spec.key_step = op->keys == Keys::many && op->has(kBringsValues) ? 2 : 1;
+  spec.key_step = op->keys == Keys::many && op->has(kCarriesValues) ? 2 : 1;
   return spec;
 }
 
@@ -58,10 +58,10 @@ constexpr std::array kCommands = [] {
       {"del", "key [key ...]", 0, "generic", "1.0.0", "Deletes one or more keys.", Op::del},
       {"delifeq", "key comparison", kFast, "string", "7.2.0", "Deletes a key if it has this value.",
        Op::delifeq},
-      {"discard", "", kServer | kGivesWay, "transactions", "2.0.0",
+      {"discard", "", kServer | kOverridable, "transactions", "2.0.0",
        "Discards the commands queued since MULTI."},
       {"echo", "message", kServer, "connection", "1.0.0", "Returns the given string."},
-      {"exec", "", kServer | kGivesWay, "transactions", "1.2.0",
+      {"exec", "", kServer | kOverridable, "transactions", "1.2.0",
        "Atomically executes the commands queued since MULTI."},
       {"exists", "key [key ...]", kFast, "generic", "1.0.0", "Counts the given keys that exist.",
        Op::exists},
@@ -77,7 +77,7 @@ constexpr std::array kCommands = [] {
        read_flush},
       {"flushdb", "[ASYNC | SYNC]", 0, "server", "1.0.0", "Deletes all keys.", Op::flush, 0,
        read_flush},
-      {"function", "subcommand [argument ...]", kServer | kGivesWay, "scripting", "7.0.0",
+      {"function", "subcommand [argument ...]", kServer | kOverridable, "scripting", "7.0.0",
        "Accepts FLUSH: there are no functions."},
       {"get", "key", kFast, "string", "1.0.0", "Returns the value of a key.", Op::get},
       {"getbit", "key offset", kFast, "bitmap", "2.2.0", "Returns one bit of a value.", Op::getbit,
@@ -110,7 +110,7 @@ constexpr std::array kCommands = [] {
        "Atomically sets the values of one or more keys.", Op::mset},
       {"msetnx", "key value [key value ...]", kDenyOom, "string", "1.0.1",
        "Sets the values of one or more keys if none of them exists.", Op::msetnx},
-      {"multi", "", kServer | kGivesWay, "transactions", "1.2.0", "Begins a transaction."},
+      {"multi", "", kServer | kOverridable, "transactions", "1.2.0", "Begins a transaction."},
       {"persist", "key", kFast, "generic", "2.2.0", "Removes the expiry time of a key.",
        Op::persist},
       {"pexpire", "key milliseconds [NX | XX | GT | LT]", kFast, "generic", "2.6.0",
@@ -123,15 +123,15 @@ constexpr std::array kCommands = [] {
        "Returns PONG, or the given string."},
       {"psetex", "key milliseconds value", kDenyOom, "string", "2.6.0",
        "Sets a value and its time to live in milliseconds.", Op::set, kFromNow, read_setex},
-      {"psubscribe", "pattern [pattern ...]", kServer | kGivesWay, "pubsub", "2.0.0",
+      {"psubscribe", "pattern [pattern ...]", kServer | kOverridable, "pubsub", "2.0.0",
        "Listens to Sentinel's channels that match a pattern."},
       {"pttl", "key", kFast, "generic", "2.6.0", "Returns a key's time to live in milliseconds.",
        Op::ttl, kFromNow},
-      {"punsubscribe", "[pattern ...]", kServer | kGivesWay, "pubsub", "2.0.0",
+      {"punsubscribe", "[pattern ...]", kServer | kOverridable, "pubsub", "2.0.0",
        "Stops listening to patterns."},
       {"quit", "[argument ...]", kServer | kNoAuth, "connection", "1.0.0",
        "Closes the connection."},
-      {"raft.change", "verb member [argument ...]", kAdmin | kOfNode, "server", "7.0.0",
+      {"raft.change", "verb member [argument ...]", kAdmin | kNodeCommand, "server", "7.0.0",
        "Adds, promotes or removes members, or changes their addresses."},
       {"raft.giveup", "member [member ...]", kAdmin | kFast, "server", "7.0.0",
        "Upgrades the cluster version without waiting for these members.", Op::give_up, 0,
@@ -141,7 +141,7 @@ constexpr std::array kCommands = [] {
        Op::replace_member},
       {"raft.status", "[option]", kServer | kAdmin, "server", "7.0.0",
        "Lists the members and their last reported status."},
-      {"raft.transfer", "[member]", kAdmin | kOfNode, "server", "7.0.0",
+      {"raft.transfer", "[member]", kAdmin | kNodeCommand, "server", "7.0.0",
        "Transfers leadership to another voter."},
       {"randomkey", "", 0, "generic", "1.0.0", "Returns a random key.", Op::randomkey},
       {"readonly", "", kServer, "cluster", "3.0.0",
@@ -157,7 +157,7 @@ constexpr std::array kCommands = [] {
       {"scan", "cursor [MATCH pattern] [COUNT count] [TYPE type]", 0, "generic", "2.8.0",
        "Returns some keys, and the cursor for the next ones.", Op::scan, 0, read_scan},
       {"select", "index", kServer, "connection", "1.0.0", "Accepts database 0."},
-      {"sentinel", "subcommand [name]", kServer | kGivesWay, "sentinel", "2.8.4",
+      {"sentinel", "subcommand [name]", kServer | kOverridable, "sentinel", "2.8.4",
        "Reports the leader and the other members to Sentinel clients."},
       {"set",
        "key value [NX | XX | IFEQ comparison] [GET] [EX seconds | PX milliseconds | EXAT "
@@ -172,19 +172,19 @@ constexpr std::array kCommands = [] {
        "Sets the value of a key that does not exist.", Op::set, kIfAbsent | kReturnInteger},
       {"setrange", "key offset value", kDenyOom, "string", "2.2.0",
        "Overwrites a part of the value of a key.", Op::setrange, 0, read_setrange},
-      {"snowflk.call", "session sequence command [argument ...]", kOfNode | kWrite, "generic",
+      {"snowflk.call", "session sequence command [argument ...]", kNodeCommand | kWrite, "generic",
        "7.0.0", "Executes a command in a session, which deduplicates retries."},
       {"snowflk.exec", "[word ...]", 0, "transactions", "7.0.0",
        "Executes a whole transaction in one call.", Op::exec},
       {"snowflk.exec_ro", "[word ...]", 0, "transactions", "7.0.0",
        "Executes several reads atomically.", Op::exec_ro},
-      {"snowflk.session", "subcommand [session]", kOfNode | kWrite, "generic", "7.0.0",
+      {"snowflk.session", "subcommand [session]", kNodeCommand | kWrite, "generic", "7.0.0",
        "Opens or closes a session."},
       {"snowflk.watch", "key [key ...]", kFast, "transactions", "7.0.0",
        "Returns a token for each key, for a precondition of SNOWFLK.EXEC.", Op::watch},
       {"strlen", "key", kFast, "string", "2.2.0", "Returns the length of the value of a key.",
        Op::strlen},
-      {"subscribe", "channel [channel ...]", kServer | kGivesWay, "pubsub", "2.0.0",
+      {"subscribe", "channel [channel ...]", kServer | kOverridable, "pubsub", "2.0.0",
        "Listens to Sentinel's channels."},
       {"substr", "key start end", 0, "string", "1.0.0", "Returns a part of the value of a key.",
        Op::getrange, 0, nullptr, "2.0.0", "`GETRANGE`"},
@@ -196,15 +196,15 @@ constexpr std::array kCommands = [] {
       {"type", "key", kFast, "generic", "1.0.0", "Returns the type of the value of a key.",
        Op::type},
       {"unlink", "key [key ...]", kFast, "generic", "4.0.0", "Deletes one or more keys.", Op::del},
-      {"unsubscribe", "[channel ...]", kServer | kGivesWay, "pubsub", "2.0.0",
+      {"unsubscribe", "[channel ...]", kServer | kOverridable, "pubsub", "2.0.0",
        "Stops listening to channels."},
-      {"unwatch", "", kServer | kGivesWay, "transactions", "2.2.0", "Forgets all watched keys."},
-      {"wait", "replicas timeout", kServer | kGivesWay, "generic", "3.0.0",
+      {"unwatch", "", kServer | kOverridable, "transactions", "2.2.0", "Forgets all watched keys."},
+      {"wait", "replicas timeout", kServer | kOverridable, "generic", "3.0.0",
        "Returns how many followers have all acknowledged writes."},
-      {"watch", "key [key ...]", kServer | kGivesWay, "transactions", "2.2.0",
+      {"watch", "key [key ...]", kServer | kOverridable, "transactions", "2.2.0",
        "Aborts the next transaction if one of these keys changes."},
   });
-  for (CommandSpec& row : rows) row = completed(row);
+  for (CommandSpec& row : rows) row = with_derived_fields(row);
   return rows;
 }();
 
@@ -219,7 +219,7 @@ char upper(char letter) {
 
 /// Appends at most `shown` bytes of client input to an error message. Control characters become
 /// spaces, because an error must be one line and may be shown on a terminal.
-void append_sent(std::string& text, Bytes sent, std::size_t shown) {
+void append_sanitized(std::string& text, Bytes sent, std::size_t shown) {
   for (const char letter : as_text(sent.first(std::min(sent.size(), shown)))) {
     const bool control = static_cast<unsigned char>(letter) < ' ' || letter == '\x7f';
     text += control ? ' ' : letter;
@@ -227,9 +227,9 @@ void append_sent(std::string& text, Bytes sent, std::size_t shown) {
 }
 
 // Redis 7 shows 128 bytes of the name, and arguments up to 128 bytes in all.
-constexpr std::size_t kShownMax = 128;
+constexpr std::size_t kEchoedBytesMax = 128;
 
-bool arity_fits(const CommandSpec& spec, std::size_t words) {
+bool arity_matches(const CommandSpec& spec, std::size_t words) {
   return spec.arity >= 0 ? words == static_cast<std::size_t>(spec.arity)
                          : words >= static_cast<std::size_t>(-spec.arity);
 }
@@ -256,20 +256,20 @@ std::expected<const CommandSpec*, CommandError> CommandTable::check(
   SNOWFLK_ASSERT(!args.empty());
   const CommandSpec* spec = find(args[0]);
   if (spec == nullptr) return std::unexpected(unknown_command(args));
-  if (!arity_fits(*spec, args.size())) return std::unexpected(wrong_arity(spec->name));
+  if (!arity_matches(*spec, args.size())) return std::unexpected(wrong_arity(spec->name));
   return spec;
 }
 
 CommandError unknown_command(std::span<const Bytes> args) {
   std::string text = "ERR unknown command '";
-  append_sent(text, args[0], kShownMax);
+  append_sanitized(text, args[0], kEchoedBytesMax);
   text += "', with args beginning with: ";
   const std::size_t before = text.size();
   for (const Bytes arg : args.subspan(1)) {
     const std::size_t used = text.size() - before;
-    if (used >= kShownMax) break;
+    if (used >= kEchoedBytesMax) break;
     text += '\'';
-    append_sent(text, arg, kShownMax - used);
+    append_sanitized(text, arg, kEchoedBytesMax - used);
     text += "' ";
   }
   return CommandError{std::move(text)};
@@ -281,7 +281,7 @@ CommandError wrong_arity(std::string_view name) {
 
 CommandError unknown_subcommand(std::string_view command, Bytes subcommand) {
   std::string text = "ERR unknown subcommand '";
-  append_sent(text, subcommand, kShownMax);
+  append_sanitized(text, subcommand, kEchoedBytesMax);
   text += "'. Try ";
   for (const char letter : command) text += upper(letter);
   text += " HELP.";
@@ -290,7 +290,7 @@ CommandError unknown_subcommand(std::string_view command, Bytes subcommand) {
 
 CommandError unsupported_option(Bytes option) {
   std::string text = "ERR Unsupported option ";
-  append_sent(text, option, kShownMax);
+  append_sanitized(text, option, kEchoedBytesMax);
   return CommandError{std::move(text)};
 }
 

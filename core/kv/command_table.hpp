@@ -30,13 +30,14 @@ inline constexpr u16 kFast = 16;
 inline constexpr u16 kStale = 32;    // answered while there is no leader
 inline constexpr u16 kLoading = 64;  // answered while the node starts
 inline constexpr u16 kAdmin = 128;
-inline constexpr u16 kNoAuth = 256;     // answered before the client has logged in
-inline constexpr u16 kOfNode = 512;     // handled by the node (machine/node_command.hpp)
-inline constexpr u16 kGivesWay = 1024;  // a user-defined type may override this name
+inline constexpr u16 kNoAuth = 256;        // answered before the client has logged in
+inline constexpr u16 kNodeCommand = 512;   // handled by the node (machine/node_command.hpp)
+inline constexpr u16 kOverridable = 1024;  // a user-defined type may override this name
 
-struct Draft;
-/// Parses the arguments after the command name into `draft`.
-using ReadWords = std::expected<void, CommandError> (*)(std::span<const Bytes> words, Draft& draft);
+struct ParsedCommand;
+/// Parses the arguments after the command name into `parsed_command`.
+using ArgParser = std::expected<void, CommandError> (*)(std::span<const Bytes> words,
+                                                        ParsedCommand& parsed_command);
 
 struct CommandSpec {
   std::string_view name;      // lower case
@@ -49,7 +50,7 @@ struct CommandSpec {
   // Set only for state machine commands.
   Op op{};
   u16 op_flags = 0;
-  ReadWords read = nullptr;  // argument parser; null selects `read_words`
+  ArgParser read = nullptr;  // argument parser; null selects `parse_default_args`
 
   // Set only for commands that Redis has deprecated.
   std::string_view deprecated_since = {};

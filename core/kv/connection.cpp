@@ -15,7 +15,7 @@ std::expected<void, CommandError> Multi::watch(std::span<const Bytes> keys,
   constexpr std::size_t kBytesPerWatch = 64;  // overhead in addition to the key
   SNOWFLK_ASSERT(!is_open);
   const auto refuse = [&](std::string error) {
-    lacks_watch = true;
+    watch_failed = true;
     return std::unexpected{CommandError{std::move(error)}};
   };
   std::vector<Bytes> words{as_bytes("snowflk.watch")};
@@ -44,15 +44,15 @@ bool Multi::take_tokens(std::span<const i64> tokens) {
     is_good = encoder.add_unchanged(as_bytes(keys[at]), tokens[at]).has_value();
     watched.insert(keys[at]);
   }
-  if (!is_good) lacks_watch = true;
+  if (!is_good) watch_failed = true;
   return is_good;
 }
 
 bool Multi::queues(const CommandSpec& spec) const {
   if (!is_open) return false;
-  constexpr auto kAtOnce =
+  constexpr auto kNeverQueued =
       std::to_array<std::string_view>({"multi", "exec", "discard", "watch", "reset", "quit"});
-  return (spec.flags & kConnection) == 0 || std::ranges::count(kAtOnce, spec.name) == 0;
+  return (spec.flags & kConnection) == 0 || std::ranges::count(kNeverQueued, spec.name) == 0;
 }
 
 std::expected<void, CommandError> Multi::queue(std::span<const Bytes> args) {
@@ -66,7 +66,7 @@ std::expected<void, CommandError> Multi::queue(std::span<const Bytes> args) {
   return added;
 }
 
-bool may_follow(std::string_view last, bool reads, const CommandSpec& next) {
+bool can_pipeline(std::string_view last, bool reads, const CommandSpec& next) {
   // Reads are served in FIFO order, so a pipeline of slow scans would delay all other clients.
   if (next.op == Op::keys || next.op == Op::scan) return false;
   // A read that follows a WATCH must not see an older state than the WATCH did.

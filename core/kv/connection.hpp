@@ -21,10 +21,10 @@ struct Multi {
   /// Adds a command to the transaction. REQUIRES: queues().
   std::expected<void, CommandError> queue(std::span<const Bytes> args);
 
-  bool is_open = false;      // between MULTI and EXEC or DISCARD
-  bool is_refused = false;   // MULTI was rejected, so the commands up to EXEC are too.
-  bool has_error = false;    // A command could not be queued.
-  bool lacks_watch = false;  // A WATCH has failed, so its keys count as changed.
+  bool is_open = false;       // between MULTI and EXEC or DISCARD
+  bool is_refused = false;    // MULTI was rejected, so the commands up to EXEC are too.
+  bool has_error = false;     // A command could not be queued.
+  bool watch_failed = false;  // A WATCH has failed, so its keys count as changed.
   u64 commands = 0;
   TransactionEncoder encoder;
   std::set<std::string, std::less<>> watched;
@@ -34,7 +34,7 @@ struct Multi {
 
 /// Whether `next` may be pipelined behind the connection's in-flight requests. `last` is the
 /// command name of the latest one, and `reads` is true if they are reads.
-bool may_follow(std::string_view last, bool reads, const CommandSpec& next);
+bool can_pipeline(std::string_view last, bool reads, const CommandSpec& next);
 
 /// A lower bound on the number of followers that store the committed entry `index`. `matches` holds
 /// their match indexes, which only a leader knows.

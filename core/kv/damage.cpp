@@ -10,58 +10,60 @@
 namespace snowflk::kv {
 namespace {
 
-constexpr std::string_view kRanWithoutValue =
+constexpr std::string_view kCorruptValueText =
     "ERR outcome unknown: the value was found damaged after the command was logged";
 
 /// Whether the command is a blind write: its effect does not depend on the keys' previous state.
 bool overwrites(const CommandView& command) {
   const Op op = command.op();
-  if (op == Op::set) return !command.has(kIfAbsent | kIfPresent | kIfEqual | kKeepsDeadline);
+  if (op == Op::set) return !command.has(kIfAbsent | kIfPresent | kIfEqual | kKeepTtl);
   return op == Op::mset || op == Op::del || op == Op::del_mset || op == Op::getdel;
 }
 
-bool depends_on_doubt(const CommandView& command, Bytes key, const bitcask::Records& records) {
-  return records.deadlines().of(key) == bitcask::kLastDeadline && !overwrites(command) &&
-         records.find(key).location == bitcask::kDamageMark;
+bool depends_on_indeterminate_key(const CommandView& command, Bytes key,
+                                  const bitcask::Records& records) {
+  return records.deadlines().of(key) == bitcask::kMaxExpiry && !overwrites(command) &&
+         records.find(key).location == bitcask::kCorruptValueLocation;
 }
 
 /// Whether the command has a single key, whose existence and expiry time afterwards can be
 /// determined without reading the corrupt value.
-bool leaves_only_value(const CommandView& command, const bitcask::Records& records) {
+bool only_value_is_unknown(const CommandView& command, const bitcask::Records& records) {
   SNOWFLK_ASSERT(!is_read_only(command));
   const Bytes key = command.first().key;
-  if (command.key_count() != 1 || depends_on_doubt(command, key, records)) return false;
+  if (command.key_count() != 1 || depends_on_indeterminate_key(command, key, records)) return false;
   if (command.op() == Op::delifeq || command.op() == Op::getex) return false;
   return !command.has(kIfEqual) ||
-         (!command.has(kTimed) && records.deadlines().of(key) == kNoDeadline);
+         (!command.has(kHasExpiry) && records.deadlines().of(key) == kNoExpiry);
 }
 
 }  // namespace
 
-std::vector<Bytes> needs_of(std::span<const CommandView> commands,
-                            const bitcask::Records& records) {
+std::vector<Bytes> read_set_of(std::span<const CommandView> commands,
+                               const bitcask::Records& records) {
   std::vector<Bytes> keys;
   std::set<std::string_view> seen;
   const auto add = [&](Bytes key) {
     if (seen.insert(as_text(key)).second) keys.push_back(key);
   };
   for (const CommandView& command : commands) {
-    command.for_each_seen_key(add);
-    if (!may_have_doubts(records)) continue;
+    command.for_each_read_key(add);
+    if (!may_have_indeterminate_keys(records)) continue;
     command.for_each_key([&](const CommandRecord& record) {
-      if (depends_on_doubt(command, record.key, records)) add(record.key);
+      if (depends_on_indeterminate_key(command, record.key, records)) add(record.key);
     });
   }
   return keys;
 }
 
-void run_without_value(const CommandView& command, machine::Change& state, WatchTable& watches) {
+void run_with_corrupt_value(const CommandView& command, machine::Change& state,
+                            WatchTable& watches) {
   SNOWFLK_ASSERT(command.op() != Op::exec);
   SNOWFLK_ASSERT(command.key_count() > 0);
-  if (is_read_only(command) || !leaves_only_value(command, state.records())) {
-    return put_in_doubt({&command, 1}, state, watches);
+  if (is_read_only(command) || !only_value_is_unknown(command, state.records())) {
+    return mark_indeterminate({&command, 1}, state, watches);
   }
-  state.reply.error(machine::ErrorKind::unknown, kRanWithoutValue);
+  state.reply.error(machine::ErrorKind::unknown, kCorruptValueText);
   StoredKeys keys{state, watches};
   const Bytes key = command.first().key;
   if (command.op() == Op::getdel) {
@@ -74,10 +76,10 @@ void run_without_value(const CommandView& command, machine::Change& state, Watch
   }
 }
 
-void put_in_doubt(std::span<const CommandView> commands, machine::Change& state,
-                  WatchTable& watches) {
+void mark_indeterminate(std::span<const CommandView> commands, machine::Change& state,
+                        WatchTable& watches) {
   SNOWFLK_ASSERT(!commands.empty());
-  state.reply.error(machine::ErrorKind::unknown, kRanWithoutValue);
+  state.reply.error(machine::ErrorKind::unknown, kCorruptValueText);
   std::vector<std::string> keys;
   if (std::ranges::count(commands, Op::flush, &CommandView::op) != 0) {
     state.records().for_each([&](Bytes key, const auto&) { keys.emplace_back(as_text(key)); });
@@ -88,7 +90,7 @@ void put_in_doubt(std::span<const CommandView> commands, machine::Change& state,
   }
   for (const std::string& key : keys) {
     state.mark_damaged(as_bytes(key));
-    state.set_deadline(as_bytes(key), bitcask::kLastDeadline);
+    state.set_deadline(as_bytes(key), bitcask::kMaxExpiry);
     watches.touch(as_bytes(key), state.index(), WatchTable::Changed::maybe);
   }
 }

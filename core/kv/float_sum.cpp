@@ -14,18 +14,18 @@
 namespace snowflk::kv {
 namespace {
 
-constexpr std::size_t kFloatLettersMax = 512;
+constexpr std::size_t kFloatCharsMax = 512;
 constexpr i64 kMagnitudeMax = 400;
 constexpr i64 kSignificantBits = 64;
 constexpr i64 kDecimals = 17;
 
 /// An arbitrary-precision unsigned integer.
-class Natural {
+class BigUnsigned {
  public:
   [[nodiscard]] i64 bits() const {
     return limbs_.empty() ? 0 : 32 * std::ssize(limbs_) - std::countl_zero(limbs_.back());
   }
-  bool operator<(const Natural& other) const {
+  bool operator<(const BigUnsigned& other) const {
     if (bits() != other.bits()) return bits() < other.bits();
     return std::lexicographical_compare(limbs_.rbegin(), limbs_.rend(), other.limbs_.rbegin(),
                                         other.limbs_.rend());
@@ -54,14 +54,14 @@ class Natural {
   /// Multiplies by base^exponent, rounding down. Returns true if the result is inexact.
   bool scale(u32 base, i64 exponent) {
     SNOWFLK_ASSERT(base >= 2);
-    bool is_cut = false;
+    bool is_inexact = false;
     for (i64 left = std::max(exponent, -exponent); left > 0;) {
       u32 power = 1;
       for (; left > 0 && power <= UINT32_MAX / base; --left) power *= base;
       if (exponent > 0) multiply_add(power, 0);
-      if (exponent < 0) is_cut = divide(power) != 0 || is_cut;
+      if (exponent < 0) is_inexact = divide(power) != 0 || is_inexact;
     }
-    return is_cut;
+    return is_inexact;
   }
   /// Divides by 2^count, and rounds to the nearest, ties to even.
   void drop_bits(i64 count) {
@@ -71,7 +71,7 @@ class Natural {
     if (has_half && (is_above_half || is_odd)) multiply_add(1, 1);
   }
   /// Adds `sign` * `other`, where `sign` is 1 or -1. REQUIRES: other <= *this.
-  void add(const Natural& other, i64 sign) {
+  void add(const BigUnsigned& other, i64 sign) {
     SNOWFLK_ASSERT(sign == 1 || sign == -1);
     SNOWFLK_ASSERT(!(*this < other));
     limbs_.push_back(0);
@@ -94,9 +94,9 @@ class Natural {
 };
 
 /// sign * mantissa * 2^exponent
-struct Binary {
+struct BigFloat {
   i64 sign = 1;
-  Natural mantissa{};
+  BigUnsigned mantissa{};
   i64 exponent = 0;
   bool is_infinite = false;
 
@@ -116,7 +116,7 @@ i64 take_sign(std::string_view& text) {
 }
 
 /// Removes an exponent suffix such as "e-3" from `text` and returns its value.
-std::optional<i64> take_power(std::string_view& text) {
+std::optional<i64> take_exponent(std::string_view& text) {
   const std::size_t at = text.find_first_of("eE");
   if (at == std::string_view::npos) return 0;
   std::string_view digits = text.substr(at + 1);
@@ -128,12 +128,12 @@ std::optional<i64> take_power(std::string_view& text) {
   return sign * power;
 }
 
-std::optional<Binary> parse_float(std::string_view text) {
-  if (text.size() > kFloatLettersMax) return std::nullopt;
-  Binary number{.sign = take_sign(text)};
+std::optional<BigFloat> parse_float(std::string_view text) {
+  if (text.size() > kFloatCharsMax) return std::nullopt;
+  BigFloat number{.sign = take_sign(text)};
   number.is_infinite = is_word(as_bytes(text), "inf") || is_word(as_bytes(text), "infinity");
   if (number.is_infinite) return number;
-  const auto written_power = take_power(text);
+  const auto written_power = take_exponent(text);
   if (!written_power || text.empty() || text == ".") return std::nullopt;
   i64 power = *written_power;
   i64 digits = 0;
@@ -148,16 +148,16 @@ std::optional<Binary> parse_float(std::string_view text) {
   if (digits == 0) return number;
   if (digits + power > kMagnitudeMax || digits + power <= -kMagnitudeMax) return std::nullopt;
   // For correct rounding, compute guard bits and a sticky bit that records any remainder.
-  const i64 spare = kSignificantBits + 2 + 4 * std::max(-power, i64{0});
-  number.mantissa.scale(2, spare);
-  const bool is_cut = number.mantissa.scale(10, power);
-  number.mantissa.multiply_add(2, is_cut ? 1 : 0);
-  number.exponent = -spare - 1;
+  const i64 guard_bits = kSignificantBits + 2 + 4 * std::max(-power, i64{0});
+  number.mantissa.scale(2, guard_bits);
+  const bool is_inexact = number.mantissa.scale(10, power);
+  number.mantissa.multiply_add(2, is_inexact ? 1 : 0);
+  number.exponent = -guard_bits - 1;
   number.round();
   return number;
 }
 
-std::string print_float(Binary number) {
+std::string print_float(BigFloat number) {
   SNOWFLK_ASSERT(!number.is_infinite);
   number.mantissa.scale(10, kDecimals);
   number.mantissa.drop_bits(-number.exponent);

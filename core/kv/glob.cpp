@@ -6,7 +6,7 @@ namespace snowflk::kv {
 namespace {
 
 /// Consumes a character class, starting after its '['. Returns whether it matches `letter`.
-bool take_set(std::string_view& pattern, char letter) {
+bool match_char_class(std::string_view& pattern, char letter) {
   const bool is_negated = pattern.starts_with('^');
   if (is_negated) pattern.remove_prefix(1);
   bool has = false;
@@ -24,12 +24,12 @@ bool take_set(std::string_view& pattern, char letter) {
 }
 
 /// Consumes one literal, '?' or character class. Returns whether it matches `letter`.
-bool take_letter(std::string_view& pattern, char letter) {
+bool match_one_char(std::string_view& pattern, char letter) {
   if (pattern.empty()) return false;
   const bool is_escaped = pattern[0] == '\\' && pattern.size() > 1;
   const char first = pattern[is_escaped ? 1 : 0];
   pattern.remove_prefix(is_escaped ? 2 : 1);
-  if (!is_escaped && first == '[') return take_set(pattern, letter);
+  if (!is_escaped && first == '[') return match_char_class(pattern, letter);
   return first == letter || (!is_escaped && first == '?');
 }
 
@@ -40,23 +40,23 @@ bool take_letter(std::string_view& pattern, char letter) {
 bool Glob::matches(std::string_view text) {
   std::string_view pattern = pattern_;
   std::string_view after_star;
-  std::string_view left_by_star;
-  for (; !is_spent(); ++steps_) {
+  std::string_view backtrack_text;
+  for (; !is_exhausted(); ++steps_) {
     if (pattern == "*") return true;
     if (pattern.starts_with('*')) {
       after_star = pattern = pattern.substr(1);
-      left_by_star = text;
+      backtrack_text = text;
       continue;
     }
     if (text.empty()) return pattern.empty();
     const std::size_t before = pattern.size();
-    const bool fits = take_letter(pattern, text[0]);
+    const bool fits = match_one_char(pattern, text[0]);
     steps_ += (before - pattern.size()) / 2;
     text.remove_prefix(1);
     if (fits) continue;
-    if (left_by_star.empty()) return false;
+    if (backtrack_text.empty()) return false;
     pattern = after_star;
-    text = left_by_star = left_by_star.substr(1);
+    text = backtrack_text = backtrack_text.substr(1);
   }
   return false;
 }

@@ -15,7 +15,7 @@ class Glob {
 
   [[nodiscard]] bool matches(std::string_view text);
   /// Whether the step budget is exhausted, in which case matches() may have missed a match.
-  [[nodiscard]] bool is_spent() const { return steps_ > kStepsMax; }
+  [[nodiscard]] bool is_exhausted() const { return steps_ > kStepsMax; }
   [[nodiscard]] u64 steps() const { return steps_; }
 
  private:

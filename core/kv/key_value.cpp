@@ -15,7 +15,7 @@ namespace {
 
 using machine::ApplyStatus;
 
-constexpr u64 kWorkOfRecord = 256;  // See machine::Query::spend().
+constexpr u64 kWorkPerRecord = 256;  // See machine::Query::spend().
 
 static_assert(kOperandsMax == machine::AdminCommand::kOperandsMax);
 
@@ -23,19 +23,19 @@ static_assert(kOperandsMax == machine::AdminCommand::kOperandsMax);
 bool has_values(const Call& call) {
   if (call.command.op() == Op::mget && call.values_exceed_reply()) return true;
   bool all = true;
-  call.command.for_each_seen_key([&](Bytes key) { all = call.state.at_hand(key) && all; });
+  call.command.for_each_read_key([&](Bytes key) { all = call.state.ensure_loaded(key) && all; });
   return all;
 }
 
 bool needs_damaged_value(const Call& call) {
-  return std::ranges::any_of(needs_of({&call.command, 1}, call.state.records()),
+  return std::ranges::any_of(read_set_of({&call.command, 1}, call.state.records()),
                              [&](Bytes key) { return call.state.is_damaged(key); });
 }
 
 /// Updates `info` for one part of a command: whether it only frees space, needs the current time,
 /// or sets a TTL.
-void judge_part(const CommandView& part, machine::CommandInfo& info) {
-  if (!is_read_only(part) && !part.spec().has(kFrees)) info.frees = false;
+void classify_part(const CommandView& part, machine::CommandInfo& info) {
+  if (!is_read_only(part) && !part.spec().has(kFreesSpace)) info.frees = false;
   if (!part.has(kFromNow)) return;
   if (part.op() == Op::ttl) info.needs_time = info.access == machine::Access::read;
   const i64 span = is_read_only(part) ? 0 : part.operand();
@@ -43,69 +43,70 @@ void judge_part(const CommandView& part, machine::CommandInfo& info) {
 }
 
 /// Peeks at the op byte of a command that has not been validated yet.
-bool names_op(Bytes command, Op op) {
+bool has_opcode(Bytes command, Op op) {
   return command.size() > 1 && static_cast<Op>(command[1]) == op;
 }
 
 class KeyValue final : public machine::Machine {
  public:
-  [[nodiscard]] machine::CommandInfo judge(Bytes command, u16 version) const override {
+  [[nodiscard]] machine::CommandInfo classify(Bytes command, u16 version) const override {
     const auto view = decode_command(command, version);
     if (!view) return {};
-    const bool reads = is_read_only(*view) && (view->op() != Op::watch || watches_.has_begun());
+    const bool reads = is_read_only(*view) && (view->op() != Op::watch || watches_.is_enabled());
     machine::CommandInfo info{
         .access = reads ? machine::Access::read : machine::Access::write,
         .since = view->since(),
-        .order = order_of(*view),
+        .admin_command = admin_command_of(*view),
         .frees = !reads,
-        .needs = !reads && view->sees_values() ? std::optional{view->first().key} : std::nullopt};
+        .needs = !reads && view->reads_values() ? std::optional{view->first().key} : std::nullopt};
     if (is_transaction(view->op())) {
-      for (const CommandView& part : view->parts()) judge_part(part, info);
+      for (const CommandView& part : view->parts()) classify_part(part, info);
     } else {
-      judge_part(*view, info);
+      classify_part(*view, info);
     }
     return info;
   }
 
-  [[nodiscard]] std::vector<Bytes> all_needs(Bytes command,
-                                             const bitcask::Records& records) const override {
-    if (!names_op(command, Op::exec) && !may_have_doubts(records)) return {};
+  [[nodiscard]] std::vector<Bytes> required_keys(Bytes command,
+                                                 const bitcask::Records& records) const override {
+    if (!has_opcode(command, Op::exec) && !may_have_indeterminate_keys(records)) return {};
     const auto view = decode_command(command);
     SNOWFLK_ASSERT(view.has_value());
-    std::vector<Bytes> needs = needs_of(view->parts(), records);
+    std::vector<Bytes> needs = read_set_of(view->parts(), records);
     u64 bytes = 0;
     for (const Bytes key : needs) bytes += records.find(key).location.length;
     // A transaction that is far too large will fail without reading.
-    if (needs.size() > kTransactionNeedsMax || bytes > 2 * kTransactionBytesMax) needs.clear();
+    if (needs.size() > kTransactionReadKeysMax || bytes > 2 * kTransactionBytesMax) needs.clear();
     return needs;
   }
 
   /// Protocol versions without key expiry accept KEEPTTL but have no flag for it, so strip the
   /// flag.
-  [[nodiscard]] std::vector<std::byte> older_form(Bytes command, u16 version) const override {
-    if (version >= kDeadlinesSince || !names_op(command, Op::set)) return {};
+  [[nodiscard]] std::vector<std::byte> downgrade_command(Bytes command,
+                                                         u16 version) const override {
+    if (version >= kExpiryMinVersion || !has_opcode(command, Op::set)) return {};
     const auto view = decode_command(command);
-    if (!view || !view->has(kKeepsDeadline)) return {};
+    if (!view || !view->has(kKeepTtl)) return {};
     std::vector<std::byte> older{command.begin(), command.end()};
-    bitcask::store_le(older.data() + 2, static_cast<u16>(view->flags() - kKeepsDeadline));
+    bitcask::store_le(older.data() + 2, static_cast<u16>(view->flags() - kKeepTtl));
     return older;
   }
 
   ApplyStatus apply(Bytes command, u16 version, machine::Change& state) override {
     const auto view = decode_command(command, version);
     if (!view) return ApplyStatus::malformed;
-    state.spend(view->count() * kWorkOfRecord);
+    state.spend(view->count() * kWorkPerRecord);
     const Op op = view->op();
     if (op == Op::scan || op == Op::keys || op == Op::randomkey) return ApplyStatus::malformed;
     if (op == Op::exec_ro) return ApplyStatus::malformed;
     if (op == Op::exec) return run_transaction(view->parts(), state, watches_);
     if (op == Op::watch) watches_.begin();
-    if (op == Op::replace_member) state.order(*order_of(*view));
+    if (op == Op::replace_member) state.admin_command(*admin_command_of(*view));
     StoredKeys keys{state, watches_, bulk_keys_};
     const Call call{*view, keys, state};
     const bool is_ready = has_values(call);
-    if ((!is_ready || may_have_doubts(state.records())) && needs_damaged_value(call)) {
-      run_without_value(*view, state, watches_);
+    if ((!is_ready || may_have_indeterminate_keys(state.records())) && needs_damaged_value(call)) {
+      run_with_corrupt_value(*view, state, watches_);
       return ApplyStatus::done;
     }
     if (!is_ready) return ApplyStatus::waits;
@@ -116,7 +117,7 @@ class KeyValue final : public machine::Machine {
   [[nodiscard]] ApplyStatus read(Bytes command, const machine::Query& state) const override {
     const auto view = decode_command(command);
     SNOWFLK_ASSERT(view && is_read_only(*view));
-    state.spend(view->count() * kWorkOfRecord);
+    state.spend(view->count() * kWorkPerRecord);
     if (view->op() == Op::exec_ro) return read_transaction(view->parts(), state, watches_);
     StoredKeys keys{state};
     const Call call{*view, keys, state};
@@ -131,13 +132,13 @@ class KeyValue final : public machine::Machine {
   }
   void set_secret(u64 secret) override { watches_.set_secret(secret); }
   void begin_version(u16 version) override {
-    if (version >= WatchTable::kExactSince) watches_.become_exact();
+    if (version >= WatchTable::kExactTrackingMinVersion) watches_.enable_exact_tracking();
   }
 
   void save(std::vector<std::byte>& out) const override { watches_.save(out); }
   [[nodiscard]] u64 saved_bytes() const override { return watches_.saved_bytes(); }
-  [[nodiscard]] machine::Loaded load(Bytes saved) override {
-    return watches_.load(saved) ? machine::Loaded{} : Machine::load(saved);
+  [[nodiscard]] machine::LoadedScenario load(Bytes saved) override {
+    return watches_.load(saved) ? machine::LoadedScenario{} : Machine::load(saved);
   }
 
   [[nodiscard]] std::unique_ptr<machine::Machine> clone() const override {
@@ -158,8 +159,8 @@ class KeyValueType final : public Service {
   }
 
  private:
-  std::expected<void, CommandError> encode_own(std::span<const Bytes> args,
-                                               std::vector<std::byte>& out) const override {
+  std::expected<void, CommandError> encode_machine_command(
+      std::span<const Bytes> args, std::vector<std::byte>& out) const override {
     const auto encoded = encode_command(args, out);
     if (!encoded) return std::unexpected{encoded.error()};
     return {};

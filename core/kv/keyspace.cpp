@@ -5,9 +5,9 @@
 namespace snowflk::kv {
 
 WallTime StoredKeys::deadline_of(Bytes key) const {
-  const bitcask::Deadlines& deadlines = state_.records().deadlines();
+  const bitcask::ExpiryTable& deadlines = state_.records().deadlines();
   const WallTime deadline = deadlines.of(key);
-  return deadlines.has_passed(deadline) ? kNoDeadline : deadline;
+  return deadlines.has_passed(deadline) ? kNoExpiry : deadline;
 }
 
 void StoredKeys::put(const CommandRecord& record) {
@@ -15,17 +15,17 @@ void StoredKeys::put(const CommandRecord& record) {
   SNOWFLK_ASSERT(record.value.size() <= machine::kValueBytesMax);
   watches_->prefetch(record.key);
   change_->put(record.offset, record.length, record.key, record.value);
-  set_deadline(record.key, kNoDeadline);
+  set_deadline(record.key, kNoExpiry);
 }
 
 void StoredKeys::put_all(const CommandView& command) {
   SNOWFLK_ASSERT(change_ != nullptr);
-  SNOWFLK_ASSERT(command.spec().has(kBringsValues));
+  SNOWFLK_ASSERT(command.spec().has(kCarriesValues));
   if (command.key_count() < bulk_keys_) return Keyspace::put_all(command);
   bitcask::BulkPuts bulk = change_->bulk();
   command.for_each_key([&](const CommandRecord& record) {
     bulk.put(record.offset, record.length, record.key);
-    set_deadline(record.key, kNoDeadline);
+    set_deadline(record.key, kNoExpiry);
   });
   bulk.flush();
 }

@@ -9,7 +9,7 @@
 
 namespace snowflk::kv {
 
-using bitcask::kNoDeadline;
+using bitcask::kNoExpiry;
 
 /// All methods treat an expired key as absent.
 class Keyspace {
@@ -21,7 +21,7 @@ class Keyspace {
 
   [[nodiscard]] virtual bool has(Bytes key) const = 0;
   /// Returns nullopt if the key is absent. The bytes are valid until the next write. REQUIRES:
-  /// `sees_values()` is true for the command.
+  /// `reads_values()` is true for the command.
   [[nodiscard]] virtual std::optional<Bytes> value_of(Bytes key) const = 0;
   /// A lower bound on the value's size that needs no disk read.
   [[nodiscard]] virtual u64 value_bytes_at_least(Bytes key) const = 0;

@@ -53,21 +53,23 @@ void run_set(const Call& call) {
   const CommandRecord record = command.first();
   const bool exists = command.has(kIfAbsent | kIfPresent) && call.keys.has(record.key);
   std::optional<Bytes> old;
-  if (command.sees_values()) old = call.keys.value_of(record.key);
+  if (command.reads_values()) old = call.keys.value_of(record.key);
 
-  bool met = true;
-  if (command.has(kIfAbsent)) met = !exists;
-  if (command.has(kIfPresent)) met = exists;
-  if (command.has(kIfEqual)) met = old && std::ranges::equal(*old, command.second().value);
+  bool condition_met = true;
+  if (command.has(kIfAbsent)) condition_met = !exists;
+  if (command.has(kIfPresent)) condition_met = exists;
+  if (command.has(kIfEqual)) {
+    condition_met = old && std::ranges::equal(*old, command.second().value);
+  }
 
   if (command.has(kReturnOld)) {
     call.answer(old);
   } else if (command.has(kReturnInteger)) {
-    call.reply.integer(met ? 1 : 0);
+    call.reply.integer(condition_met ? 1 : 0);
   } else {
-    met ? call.reply.ok() : call.reply.nil();
+    condition_met ? call.reply.ok() : call.reply.nil();
   }
-  if (met) store_value(call);  // Must come last, because it may invalidate `old`.
+  if (condition_met) store_value(call);  // Must come last, because it may invalidate `old`.
 }
 
 void run_mset(const Call& call) {
@@ -152,8 +154,8 @@ void run_delifeq(const Call& call) {
 
 void run_incrbyfloat(const Call& call) {
   const Bytes old = call.keys.value_of(call.key()).value_or(as_bytes("0"));
-  constexpr u64 kWorkOfSum = 64 << 10;  // worst-case cost, in units of Query::spend()
-  call.state.spend(kWorkOfSum);
+  constexpr u64 kWorkPerFloatSum = 64 << 10;  // worst-case cost, in units of Query::spend()
+  call.state.spend(kWorkPerFloatSum);
   const auto sum = float_sum(as_text(old), as_text(call.command.first().value));
   if (!sum) return call.fail(sum.error());
   call.reply.bulk(as_bytes(*sum));
@@ -167,7 +169,7 @@ void run_flush(const Call& call) {
 
 /// Copies the first key's value and expiry to the second key, and returns whether it did. The value
 /// must be rewritten because a Bitcask record includes its key.
-bool copy_to_second(const Call& call) {
+bool copy_to_destination(const Call& call) {
   SNOWFLK_ASSERT(call.command.key_count() == 2);
   const Bytes to = call.command.second().key;
   const auto value = call.keys.value_of(call.key());
@@ -178,11 +180,11 @@ bool copy_to_second(const Call& call) {
   return true;
 }
 
-void run_copy(const Call& call) { call.reply.integer(copy_to_second(call) ? 1 : 0); }
+void run_copy(const Call& call) { call.reply.integer(copy_to_destination(call) ? 1 : 0); }
 
 void run_rename(const Call& call) {
   if (!call.keys.has(call.key())) return call.fail("ERR no such key");
-  const bool moves = copy_to_second(call);
+  const bool moves = copy_to_destination(call);
   if (moves) call.keys.erase(call.key());
   call.command.has(kIfAbsent) ? call.reply.integer(moves ? 1 : 0) : call.reply.ok();
 }
@@ -196,7 +198,7 @@ void run_watch(const Call& call) {
   });
 }
 
-void run_say(const Call& call) {
+void run_constant_reply(const Call& call) {
   const Bytes text = call.command.first().value;
   const auto is = [&](machine::ReplyKind kind) {
     return call.command.operand() == static_cast<i64>(kind);
@@ -242,7 +244,7 @@ void run(const Call& call) {
     case Op::keys: return run_keys(call);
     case Op::randomkey: return run_randomkey(call);
     case Op::watch: return run_watch(call);
-    case Op::say: return run_say(call);
+    case Op::say: return run_constant_reply(call);
     case Op::replace_member:
     case Op::give_up: return call.reply.ok();  // The node executes admin commands itself.
     case Op::unchanged: return;
@@ -254,13 +256,12 @@ void run(const Call& call) {
 
 void store_value(const Call& call) {
   SNOWFLK_ASSERT(call.command.op() == Op::set);
-  SNOWFLK_ASSERT(!call.command.has(kKeepsDeadline) || !call.command.has(kTimed));
+  SNOWFLK_ASSERT(!call.command.has(kKeepTtl) || !call.command.has(kHasExpiry));
   const CommandRecord record = call.command.first();
-  const WallTime kept =
-      call.command.has(kKeepsDeadline) ? call.keys.deadline_of(record.key) : kNoDeadline;
+  const WallTime kept = call.command.has(kKeepTtl) ? call.keys.deadline_of(record.key) : kNoExpiry;
   call.keys.put(record);
-  if (kept != kNoDeadline) call.keys.set_deadline(record.key, kept);
-  if (call.command.has(kTimed)) give_deadline(call);
+  if (kept != kNoExpiry) call.keys.set_deadline(record.key, kept);
+  if (call.command.has(kHasExpiry)) apply_expiry(call);
 }
 
 bool Call::values_exceed_reply() const {

@@ -33,7 +33,7 @@ void store_value(const Call& call);
 
 // ops_expiry.cpp
 /// Applies the command's expiry time to its key. A time that is not in the future deletes the key.
-void give_deadline(const Call& call);
+void apply_expiry(const Call& call);
 void run_expire(const Call& call);
 void run_persist(const Call& call);
 void run_getex(const Call& call);

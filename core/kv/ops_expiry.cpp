@@ -5,25 +5,25 @@
 namespace snowflk::kv {
 namespace {
 
-WallTime deadline_in(const Call& call) {
+WallTime requested_expiry(const Call& call) {
   WallTime deadline{call.command.operand()};
   if (!call.command.has(kFromNow)) return deadline;
   const bool overflows = __builtin_add_overflow(deadline.value, call.time().value, &deadline.value);
-  return overflows ? bitcask::kLastDeadline : deadline;
+  return overflows ? bitcask::kMaxExpiry : deadline;
 }
 
-bool drop_deadline(const Call& call) {
-  SNOWFLK_ASSERT(call.command.spec().has(kChanges));
-  if (call.keys.deadline_of(call.key()) == kNoDeadline) return false;
-  call.keys.set_deadline(call.key(), kNoDeadline);
+bool clear_expiry(const Call& call) {
+  SNOWFLK_ASSERT(call.command.spec().has(kMutates));
+  if (call.keys.deadline_of(call.key()) == kNoExpiry) return false;
+  call.keys.set_deadline(call.key(), kNoExpiry);
   return true;
 }
 
 }  // namespace
 
-void give_deadline(const Call& call) {
-  SNOWFLK_ASSERT(call.command.spec().has(kChanges));
-  const WallTime deadline = deadline_in(call);
+void apply_expiry(const Call& call) {
+  SNOWFLK_ASSERT(call.command.spec().has(kMutates));
+  const WallTime deadline = requested_expiry(call);
   if (deadline > call.time()) return call.keys.set_deadline(call.key(), deadline);
   call.keys.erase(call.key());
 }
@@ -31,26 +31,31 @@ void give_deadline(const Call& call) {
 void run_expire(const Call& call) {
   const CommandView& command = call.command;
   const WallTime present = call.keys.deadline_of(call.key());
-  const bool has_one = present != kNoDeadline;
-  bool met = call.keys.has(call.key()) && !command.has(has_one ? kIfAbsent : kIfPresent);
-  if (command.has(kIfLater)) met = met && has_one && deadline_in(call) > present;
-  if (command.has(kIfEarlier)) met = met && (!has_one || deadline_in(call) < present);
-  if (met) give_deadline(call);
-  call.reply.integer(met ? 1 : 0);
+  const bool has_expiry = present != kNoExpiry;
+  bool condition_met =
+      call.keys.has(call.key()) && !command.has(has_expiry ? kIfAbsent : kIfPresent);
+  if (command.has(kIfLater)) {
+    condition_met = condition_met && has_expiry && requested_expiry(call) > present;
+  }
+  if (command.has(kIfEarlier)) {
+    condition_met = condition_met && (!has_expiry || requested_expiry(call) < present);
+  }
+  if (condition_met) apply_expiry(call);
+  call.reply.integer(condition_met ? 1 : 0);
 }
 
-void run_persist(const Call& call) { call.reply.integer(drop_deadline(call) ? 1 : 0); }
+void run_persist(const Call& call) { call.reply.integer(clear_expiry(call) ? 1 : 0); }
 
 void run_getex(const Call& call) {
   const auto value = call.keys.value_of(call.key());
   call.answer(value);
-  if (value && call.command.has(kTimed)) return give_deadline(call);
-  if (!call.command.has(kKeepsDeadline)) drop_deadline(call);
+  if (value && call.command.has(kHasExpiry)) return apply_expiry(call);
+  if (!call.command.has(kKeepTtl)) clear_expiry(call);
 }
 
 void run_ttl(const Call& call) {
   const WallTime deadline = call.keys.deadline_of(call.key());
-  if (deadline == kNoDeadline) return call.reply.integer(call.keys.has(call.key()) ? -1 : -2);
+  if (deadline == kNoExpiry) return call.reply.integer(call.keys.has(call.key()) ? -1 : -2);
   const i64 ms = deadline.value - (call.command.has(kFromNow) ? call.time().value : 0);
   call.reply.integer(call.command.has(kInSeconds) ? ms / 1000 + ms % 1000 / 500 : ms);
 }

@@ -16,23 +16,23 @@ struct Range {
 
 /// Converts the command's inclusive start and end indexes to a half-open range within `count`
 /// elements. As in Redis, negative indexes count from the end and are clamped to the start.
-Range range_in(const CommandView& command, std::size_t count) {
+Range requested_range(const CommandView& command, std::size_t count) {
   SNOWFLK_ASSERT(command.spec().operands == 2);
   const i64 first = command.operand(0);
   const i64 last = command.operand(1);
   if (first < 0 && last < 0 && first > last) return {};
   const auto size = static_cast<i64>(count);
-  const auto place_of = [&](i64 index) {
+  const auto resolve_index = [&](i64 index) {
     return std::max(index < 0 ? size + index : index, i64{0});
   };
-  const i64 from = place_of(first);
-  const i64 to = std::min(place_of(last), size - 1);
+  const i64 from = resolve_index(first);
+  const i64 to = std::min(resolve_index(last), size - 1);
   if (from > to) return {};
   return {static_cast<std::size_t>(from), static_cast<std::size_t>(to + 1)};
 }
 
 Bytes bytes_of(const Call& call) {
-  SNOWFLK_ASSERT(call.command.sees_values());
+  SNOWFLK_ASSERT(call.command.reads_values());
   return call.keys.value_of(call.key()).value_or(Bytes{});
 }
 
@@ -53,7 +53,7 @@ std::vector<std::byte> padded_to(u64 size, Bytes value) {
 
 void run_getrange(const Call& call) {
   const Bytes value = bytes_of(call);
-  const auto [begin, end] = range_in(call.command, value.size());
+  const auto [begin, end] = requested_range(call.command, value.size());
   SNOWFLK_ASSERT(begin <= end && end <= value.size());
   call.reply.bulk(value.subspan(begin, end - begin));
 }
@@ -89,7 +89,7 @@ void run_setbit(const Call& call) {
 void run_bitcount(const Call& call) {
   const Bytes value = bytes_of(call);
   const std::size_t unit = call.command.has(kInBits) ? 1 : 8;
-  const Range range = range_in(call.command, value.size() * 8 / unit);
+  const Range range = requested_range(call.command, value.size() * 8 / unit);
   const u64 end = range.end * unit;
   SNOWFLK_ASSERT(end <= value.size() * 8);
   i64 count = 0;

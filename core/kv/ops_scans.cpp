@@ -29,37 +29,37 @@ using bitcask::kKeyPositionBits;
 constexpr u64 kScanEnd = u64{1} << kKeyPositionBits;
 constexpr u64 kScanCountMax = 10'000;
 constexpr u64 kKeysMax = 100'000;
-constexpr u64 kWorkOfKey = 64;  // See machine::Query::spend().
-constexpr u64 kWorkOfStep = 4;  // cost of one glob matching step
+constexpr u64 kWorkPerKey = 64;      // See machine::Query::spend().
+constexpr u64 kWorkPerGlobStep = 4;  // cost of one glob matching step
 
 /// Collects the keys that match the command's pattern.
-class Listing {
+class KeyCollector {
  public:
-  explicit Listing(const Call& call) : call_(call), glob_(as_text(call.key())) {}
+  explicit KeyCollector(const Call& call) : call_(call), glob_(as_text(call.key())) {}
 
   void offer(Bytes key) {
-    call_.state.spend(kWorkOfKey + key.size());
-    if (is_too_much() || call_.state.records().deadlines().has_expired(key)) return;
+    call_.state.spend(kWorkPerKey + key.size());
+    if (exceeds_limits() || call_.state.records().deadlines().has_expired(key)) return;
     const u64 steps = glob_.steps();
-    const bool fits = !call_.command.has(kOfOtherType) && glob_.matches(as_text(key));
-    call_.state.spend((glob_.steps() - steps) * kWorkOfStep);
-    if (!fits) return;
+    const bool is_match = !call_.command.has(kNonStringType) && glob_.matches(as_text(key));
+    call_.state.spend((glob_.steps() - steps) * kWorkPerGlobStep);
+    if (!is_match) return;
     keys_.push_back(as_text(key));
     bytes_ += machine::ReplyWriter::kBulkHeadBytes + key.size();
   }
-  [[nodiscard]] bool is_too_slow() const { return glob_.is_spent(); }
-  [[nodiscard]] bool is_too_much() const {
+  [[nodiscard]] bool is_too_slow() const { return glob_.is_exhausted(); }
+  [[nodiscard]] bool exceeds_limits() const {
     return is_too_slow() || bytes_ > machine::kReplyBytesMax;
   }
   void refuse() const {
-    SNOWFLK_ASSERT(is_too_much());
+    SNOWFLK_ASSERT(exceeds_limits());
     call_.fail(
         is_too_slow()
             ? "ERR the pattern takes too long to match: simplify it, or SCAN with a small COUNT"
             : "ERR reply is too large: use SCAN");
   }
   void write() {
-    SNOWFLK_ASSERT(!is_too_much());
+    SNOWFLK_ASSERT(!exceeds_limits());
     std::ranges::sort(keys_);
     call_.reply.array(static_cast<u32>(keys_.size()));
     for (const std::string_view key : keys_) call_.reply.bulk(as_bytes(key));
@@ -72,12 +72,12 @@ class Listing {
   u64 bytes_ = 64;  // reply size; starts with an allowance for array headers and the cursor
 };
 
-u64 cursor_mark(const bitcask::Keydir& keys) { return keys.hash_of({}) >> 44 | 1; }
+u64 cursor_salt_tag(const bitcask::Keydir& keys) { return keys.hash_of({}) >> 44 | 1; }
 
 u64 encode_cursor(u64 position, const bitcask::Keydir& keys) {
   if (position == kScanEnd) return 0;
   if ((position & kFineMask) != 0) return kScanEnd + position;
-  return cursor_mark(keys) << kCoarseBits | position >> kFineBits;
+  return cursor_salt_tag(keys) << kCoarseBits | position >> kFineBits;
 }
 
 std::optional<u64> decode_cursor(u64 cursor, const bitcask::Keydir& keys) {
@@ -99,8 +99,8 @@ class ScanWindow {
     collect();
   }
 
-  void offer_to(Listing& listing) const {
-    for (const Candidate& candidate : candidates_) listing.offer(candidate.key);
+  void offer_to(KeyCollector& collector) const {
+    for (const Candidate& candidate : candidates_) collector.offer(candidate.key);
   }
   [[nodiscard]] u64 end() const { return range().end(); }
   /// Whether hash collisions make the window much larger than COUNT.
@@ -134,7 +134,8 @@ class ScanWindow {
                             2 * machine::kReplyBytesMax)) {
       bits_ += 1;
     }
-    state_.spend(keys_.size() / keys_.tables() * kWorkOfKey);  // the cost of walking one hash table
+    state_.spend(keys_.size() / keys_.tables() *
+                 kWorkPerKey);  // the cost of walking one hash table
     candidates_.clear();
     keys_.for_each_in_range(range(), [&](Bytes key, u64 position) {
       if (position >= position_) candidates_.push_back({.key = key, .position = position});
@@ -159,11 +160,11 @@ void run_scan(const Call& call) {
   const u64 count = std::min(static_cast<u64>(call.command.operand(1)), kScanCountMax);
   ScanWindow window{call.state, *position, count};
   while (true) {
-    Listing listing{call};
-    window.offer_to(listing);
-    if (listing.is_too_much()) {
-      if (listing.is_too_slow() && !window.exceeds_count()) return listing.refuse();
-      if (!window.shrink()) return listing.refuse();
+    KeyCollector collector{call};
+    window.offer_to(collector);
+    if (collector.exceeds_limits()) {
+      if (collector.is_too_slow() && !window.exceeds_count()) return collector.refuse();
+      if (!window.shrink()) return collector.refuse();
       continue;
     }
     const u64 next = window.end();
@@ -171,7 +172,7 @@ void run_scan(const Call& call) {
     SNOWFLK_ASSERT(next <= kScanEnd);
     call.reply.array(2);
     call.reply.bulk(as_bytes(std::to_string(encode_cursor(next, keys))));
-    return listing.write();
+    return collector.write();
   }
 }
 
@@ -180,24 +181,24 @@ void run_keys(const Call& call) {
     return call.fail("ERR KEYS is refused with more than " + std::to_string(kKeysMax) +
                      " keys: use SCAN");
   }
-  Listing listing{call};
-  call.state.records().keydir().for_each([&](Bytes key, u64) { listing.offer(key); });
-  listing.is_too_much() ? listing.refuse() : listing.write();
+  KeyCollector collector{call};
+  call.state.records().keydir().for_each([&](Bytes key, u64) { collector.offer(key); });
+  collector.exceeds_limits() ? collector.refuse() : collector.write();
 }
 
 void run_randomkey(const Call& call) {
   if (call.keys.size() == 0) return call.reply.nil();
   const bitcask::Records& records = call.state.records();
-  const u64 drawn = mix64(call.state.nonce() ^ mix64(call.state.index().value));
+  const u64 random_bits = mix64(call.state.nonce() ^ mix64(call.state.index().value));
   std::vector<Bytes> found;
-  for (u64 table = drawn >> 32; found.empty();) {
+  for (u64 table = random_bits >> 32; found.empty();) {
     table =
         records.keydir().for_each_in(table % records.keydir().tables_end(), [&](Bytes key, u64) {
-          call.state.spend(kWorkOfKey + key.size());
+          call.state.spend(kWorkPerKey + key.size());
           if (!records.deadlines().has_expired(key)) found.push_back(key);
         });
   }
-  call.reply.bulk(found[drawn % found.size()]);
+  call.reply.bulk(found[random_bits % found.size()]);
 }
 
 }  // namespace snowflk::kv

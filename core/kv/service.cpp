@@ -20,9 +20,9 @@ using Encoded = std::expected<void, CommandError>;
 constexpr std::size_t kCallWords = 3;  // SNOWFLK.CALL, the session id and the sequence number
 
 /// Parses an integer in [1, most]. Fails with the same error message as Redis.
-std::expected<u64, CommandError> number_in(Bytes word, i64 most = INT64_MAX) {
+std::expected<u64, CommandError> parse_positive(Bytes word, i64 max_value = INT64_MAX) {
   const auto number = wire::parse_integer(as_text(word));
-  if (number && *number >= 1 && *number <= most) return static_cast<u64>(*number);
+  if (number && *number >= 1 && *number <= max_value) return static_cast<u64>(*number);
   return std::unexpected{CommandError{std::string{kNotAnIntegerText}}};
 }
 
@@ -38,8 +38,8 @@ std::expected<MemberChange, CommandError> take_change(Words& words) {
   const bool has_address = adds || *verb == MemberVerb::address;
   const std::size_t count = 2 + (adds ? 1U : 0U) + (has_address ? 1U : 0U);
   if (words.size() < count) return std::unexpected{syntax_error()};
-  const auto member = number_in(words[1], UINT32_MAX);
-  const auto directory = adds ? number_in(words[2]) : std::expected<u64, CommandError>{0};
+  const auto member = parse_positive(words[1], UINT32_MAX);
+  const auto directory = adds ? parse_positive(words[2]) : std::expected<u64, CommandError>{0};
   if (!member || !directory) return std::unexpected{member ? directory.error() : member.error()};
   const MemberChange change{.verb = *verb,
                             .member = {static_cast<u32>(*member)},
@@ -54,7 +54,8 @@ Encoded encode_changes(Words words, std::vector<std::byte>& out) {
   for (std::size_t count = 0; !words.empty(); ++count) {
     const auto change = take_change(words);
     if (!change) return std::unexpected{change.error()};
-    if (count == MemberChange::kAtOnceMax || change->address.size() > machine::kKeyBytesMax / 64) {
+    if (count == MemberChange::kChangesPerCommandMax ||
+        change->address.size() > machine::kKeyBytesMax / 64) {
       return std::unexpected{CommandError{"ERR the change is too large"}};
     }
     trace::encode(*change, changes);
@@ -64,9 +65,9 @@ Encoded encode_changes(Words words, std::vector<std::byte>& out) {
 }
 
 /// Encodes a node command with an optional argument: a session id or a node id.
-Encoded encode_about(NodeOp op, Words words, i64 most, std::vector<std::byte>& out) {
+Encoded encode_node_op(NodeOp op, Words words, i64 max_value, std::vector<std::byte>& out) {
   const auto subject =
-      words.empty() ? std::expected<u64, CommandError>{0} : number_in(words[0], most);
+      words.empty() ? std::expected<u64, CommandError>{0} : parse_positive(words[0], max_value);
   if (!subject) return std::unexpected{subject.error()};
   trace::encode(NodeCommand{.op = op, .subject = *subject}, out);
   return {};
@@ -78,8 +79,8 @@ Encoded encode_session(Words words, std::vector<std::byte>& out) {
   if (!opens && !closes) {
     return std::unexpected{CommandError{"ERR SNOWFLK.SESSION takes OPEN, or CLOSE and a session"}};
   }
-  return encode_about(opens ? NodeOp::open_session : NodeOp::close_session, words.subspan(1),
-                      INT64_MAX, out);
+  return encode_node_op(opens ? NodeOp::open_session : NodeOp::close_session, words.subspan(1),
+                        INT64_MAX, out);
 }
 
 }  // namespace
@@ -93,34 +94,39 @@ Encoded Service::encode(Words args, std::vector<std::byte>& out) const {
   // Every node command has a dot in its name, so most requests can skip this table lookup.
   const bool has_dot = std::ranges::find(args[0], std::byte{'.'}) != args[0].end();
   const CommandSpec* const spec = has_dot ? commands().find(args[0]) : nullptr;
-  if (spec == nullptr || (spec->flags & kOfNode) == 0) return encode_own(args, out);
-  if (const auto called = commands().check(args); !called) return std::unexpected{called.error()};
+  if (spec == nullptr || (spec->flags & kNodeCommand) == 0) {
+    return encode_machine_command(args, out);
+  }
+  if (const auto checked_spec = commands().check(args); !checked_spec) {
+    return std::unexpected{checked_spec.error()};
+  }
   const Words words = args.subspan(1);
   if (spec->name == "snowflk.call") return encode_call(args, out);
   if (spec->name == "snowflk.session") return encode_session(words, out);
   if (spec->name == "raft.change") return encode_changes(words, out);
   if (words.size() > 1) return std::unexpected{wrong_arity(spec->name)};
-  return encode_about(NodeOp::transfer, words, UINT32_MAX, out);
+  return encode_node_op(NodeOp::transfer, words, UINT32_MAX, out);
 }
 
 Encoded Service::encode_call(Words args, std::vector<std::byte>& out) const {
-  const auto session = number_in(args[1]);
-  const auto sequence = number_in(args[2]);
+  const auto session = parse_positive(args[1]);
+  const auto sequence = parse_positive(args[2]);
   if (!session || !sequence) return std::unexpected{session ? sequence.error() : session.error()};
   const Words words = args.subspan(kCallWords);
-  const auto called = commands().check(words);
-  if (!called) return std::unexpected{called.error()};
-  if (((*called)->flags & (kConnection | kAdmin | kOfNode)) != 0 || (*called)->op == Op::watch) {
-    return std::unexpected{
-        CommandError{"ERR '" + std::string{(*called)->name} + "' cannot be called in a session"}};
+  const auto checked_spec = commands().check(words);
+  if (!checked_spec) return std::unexpected{checked_spec.error()};
+  if (((*checked_spec)->flags & (kConnection | kAdmin | kNodeCommand)) != 0 ||
+      (*checked_spec)->op == Op::watch) {
+    return std::unexpected{CommandError{"ERR '" + std::string{(*checked_spec)->name} +
+                                        "' cannot be called in a session"}};
   }
   const std::size_t start = out.size();
-  if (auto encoded = encode_own(words, out); !encoded) return encoded;
+  if (auto encoded = encode_machine_command(words, out); !encoded) return encoded;
   if (out.size() - start + machine::SessionTag::kBytes > machine::kCommandBytesMax) {
     out.resize(start);
     return std::unexpected{CommandError{"ERR command is too large for a session"}};
   }
-  machine::put_in_session({.session = *session, .sequence = *sequence}, start, out);
+  machine::add_session_tag({.session = *session, .sequence = *sequence}, start, out);
   return {};
 }
 

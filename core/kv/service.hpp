@@ -20,7 +20,7 @@
 namespace snowflk {
 class AnyType;
 namespace typed {
-struct Running;
+struct RunningCommand;
 }
 }  // namespace snowflk
 
@@ -44,13 +44,13 @@ class Service : public machine::Type {
   /// This service without the newest version of its type, or null if it has only one version.
   [[nodiscard]] virtual const Service* older() const { return nullptr; }
   /// Tracks which command of a user-defined type is executing, for diagnostics. May be null.
-  [[nodiscard]] virtual typed::Running* running() const { return nullptr; }
+  [[nodiscard]] virtual typed::RunningCommand* running() const { return nullptr; }
 
  private:
   /// Implements encode() for state machine commands, as opposed to those of
   /// machine/node_command.hpp.
-  virtual std::expected<void, CommandError> encode_own(std::span<const Bytes> args,
-                                                       std::vector<std::byte>& out) const = 0;
+  virtual std::expected<void, CommandError> encode_machine_command(
+      std::span<const Bytes> args, std::vector<std::byte>& out) const = 0;
   std::expected<void, CommandError> encode_call(std::span<const Bytes> args,
                                                 std::vector<std::byte>& out) const;
 };

@@ -13,20 +13,20 @@ namespace snowflk::kv {
 class SparseSlots {
  public:
   /// REQUIRES: `count` is a multiple of 32, and at most 2^20.
-  explicit SparseSlots(std::size_t count = 0) : numbers_(count / kBlockSlots) {}
+  explicit SparseSlots(std::size_t count = 0) : block_indexes_(count / kBlockSlots) {}
 
-  [[nodiscard]] bool empty() const { return numbers_.empty(); }
+  [[nodiscard]] bool empty() const { return block_indexes_.empty(); }
   [[nodiscard]] u64 operator[](std::size_t slot) const {
-    const std::size_t number = numbers_[slot / kBlockSlots];
+    const std::size_t number = block_indexes_[slot / kBlockSlots];
     return number == 0 ? 0 : blocks_[number - 1][slot % kBlockSlots];
   }
   void prefetch(std::size_t slot) const {
-    const std::size_t number = numbers_[slot / kBlockSlots];
+    const std::size_t number = block_indexes_[slot / kBlockSlots];
     if (number != 0) bitcask::prefetch_line(&blocks_[number - 1][slot % kBlockSlots]);
   }
   /// The reference is valid until the next call.
   u64& operator[](std::size_t slot) {
-    u16& number = numbers_[slot / kBlockSlots];
+    u16& number = block_indexes_[slot / kBlockSlots];
     if (number == 0) {
       blocks_.emplace_back();
       number = static_cast<u16>(blocks_.size());
@@ -36,10 +36,10 @@ class SparseSlots {
   /// Calls visit(slot, value) for each slot that is not zero, in ascending order.
   template <class Visit>
   void for_each(Visit&& visit) const {
-    for (std::size_t block = 0; block < numbers_.size(); ++block) {
-      if (numbers_[block] == 0) continue;
+    for (std::size_t block = 0; block < block_indexes_.size(); ++block) {
+      if (block_indexes_[block] == 0) continue;
       for (std::size_t at = 0; at < kBlockSlots; ++at) {
-        const u64 value = blocks_[numbers_[block] - 1U][at];
+        const u64 value = blocks_[block_indexes_[block] - 1U][at];
         if (value != 0) visit(block * kBlockSlots + at, value);
       }
     }
@@ -47,7 +47,8 @@ class SparseSlots {
 
  private:
   static constexpr std::size_t kBlockSlots = 32;
-  std::vector<u16> numbers_;  // per block: its 1-based index in `blocks_`, or 0 if unallocated
+  std::vector<u16>
+      block_indexes_;  // per block: its 1-based index in `blocks_`, or 0 if unallocated
   std::vector<std::array<u64, kBlockSlots>> blocks_;
 };
 

@@ -45,7 +45,7 @@ Argument option_of(std::string_view text) {
 
 /// Adds "[names ...]". If `all` ends in these names, its last arguments may be repeated. Otherwise
 /// this is a new argument, which is optional.
-void add_more(const std::vector<std::string_view>& names, std::vector<Argument>& all) {
+void add_repetition(const std::vector<std::string_view>& names, std::vector<Argument>& all) {
   Argument repeated{.name = names[0], .optional = true};
   if (all.size() >= names.size() && all[all.size() - names.size()].name == names[0]) {
     const auto first = all.end() - static_cast<std::ptrdiff_t>(names.size());
@@ -76,7 +76,7 @@ std::vector<Argument> arguments_of(std::string_view synopsis) {
       all.push_back({.name = text});
     } else if (text.remove_prefix(1); text.ends_with(kMore)) {
       text.remove_suffix(kMore.size());
-      add_more(split(text, " "), all);
+      add_repetition(split(text, " "), all);
     } else {
       all.push_back(option_of(text));
     }

@@ -13,9 +13,9 @@ namespace snowflk::kv {
 namespace {
 
 /// Overlays a transaction's buffered writes on the replica's keys.
-class GatheredKeys final : public Keyspace {
+class BufferedKeys final : public Keyspace {
  public:
-  explicit GatheredKeys(Keyspace& stored) : stored_(stored), size_(stored.size()) {}
+  explicit BufferedKeys(Keyspace& stored) : stored_(stored), size_(stored.size()) {}
 
   [[nodiscard]] bool has(Bytes key) const override {
     const Row* const row = find(key);
@@ -30,7 +30,7 @@ class GatheredKeys final : public Keyspace {
     return peek(key).value_or(Bytes{}).size();
   }
   [[nodiscard]] WallTime deadline_of(Bytes key) const override {
-    if (!has(key)) return kNoDeadline;
+    if (!has(key)) return kNoExpiry;
     const Row* const row = find(key);
     return row != nullptr ? row->deadline : stored_.deadline_of(key);
   }
@@ -81,7 +81,7 @@ class GatheredKeys final : public Keyspace {
   enum class Value : u8 { as_stored, none, logged, computed };
   struct Row {
     Value value = Value::as_stored;
-    WallTime deadline = kNoDeadline;
+    WallTime deadline = kNoExpiry;
     CommandRecord record{};
     std::string computed{};
   };
@@ -112,8 +112,9 @@ class GatheredKeys final : public Keyspace {
 
 /// Checks the WATCH preconditions. Expiry and FLUSHALL do not update the watch table; they are
 /// detected because a key that existed is now absent.
-WatchTable::Changed judge_watches(std::span<const CommandView> parts, const machine::Query& state,
-                                  const WatchTable& watches, LogIndex applied) {
+WatchTable::Changed check_watched_keys(std::span<const CommandView> parts,
+                                       const machine::Query& state, const WatchTable& watches,
+                                       LogIndex applied) {
   WatchTable::Changed worst = WatchTable::Changed::no;
   for (const CommandView& part : parts) {
     if (part.op() != Op::unchanged) continue;
@@ -128,12 +129,12 @@ WatchTable::Changed judge_watches(std::span<const CommandView> parts, const mach
 
 /// Executes the commands. Returns false, and discards the reply, if a size limit is exceeded.
 bool run_parts(std::span<const CommandView> parts, const machine::Query& state,
-               GatheredKeys& keys) {
+               BufferedKeys& keys) {
   const std::size_t reply_from = state.reply.position();
   state.reply.array(static_cast<u32>(std::ssize(parts) -
                                      std::ranges::count(parts, Op::unchanged, &CommandView::op)));
   for (const CommandView& part : parts) {
-    SNOWFLK_ASSERT(!part.spec().has(kOnlyAlone));
+    SNOWFLK_ASSERT(!part.spec().has(kNotInTransaction));
     run({part, keys, state});
     if (keys.bytes() > kTransactionBytesMax ||
         state.reply.position() - reply_from > machine::kReplyBytesMax) {
@@ -146,17 +147,17 @@ bool run_parts(std::span<const CommandView> parts, const machine::Query& state,
 
 /// Whether the read set exceeds the limits. As for MGET, the final result does not depend on which
 /// values are cached.
-bool needs_too_much(std::span<const Bytes> needs, const machine::Query& state) {
+bool read_set_too_large(std::span<const Bytes> read_keys, const machine::Query& state) {
   u64 bytes = 0;
-  for (const Bytes key : needs) bytes += state.value_bytes_at_least(key);
-  return needs.size() > kTransactionNeedsMax || bytes > kTransactionBytesMax;
+  for (const Bytes key : read_keys) bytes += state.value_bytes_at_least(key);
+  return read_keys.size() > kTransactionReadKeysMax || bytes > kTransactionBytesMax;
 }
 
 machine::ApplyStatus refuse_as_too_large(const machine::Query& state) {
   state.reply.error(
       machine::ErrorKind::command,
       "EXECABORT Transaction discarded because of: it reads the values of more than " +
-          std::to_string(kTransactionNeedsMax) +
+          std::to_string(kTransactionReadKeysMax) +
           " keys, or its values or its reply have more than " +
           std::to_string(kTransactionBytesMax) + " bytes");
   return machine::ApplyStatus::done;
@@ -168,26 +169,26 @@ machine::ApplyStatus run_transaction(std::span<const CommandView> parts, machine
                                      WatchTable& watches) {
   using machine::ApplyStatus;
   const WatchTable::Changed changed =
-      judge_watches(parts, state, watches, state.index().previous());
+      check_watched_keys(parts, state, watches, state.index().previous());
   if (changed == WatchTable::Changed::yes) {
     state.reply.nil_array();
     return ApplyStatus::done;
   }
-  const std::vector<Bytes> needs = needs_of(parts, state.records());
-  if (needs_too_much(needs, state)) return refuse_as_too_large(state);
-  bool lacks = changed == WatchTable::Changed::maybe;
+  const std::vector<Bytes> read_keys = read_set_of(parts, state.records());
+  if (read_set_too_large(read_keys, state)) return refuse_as_too_large(state);
+  bool is_unavailable = changed == WatchTable::Changed::maybe;
   bool waits = false;
-  for (const Bytes key : needs) {
-    if (state.at_hand(key)) continue;
-    (state.is_damaged(key) ? lacks : waits) = true;
+  for (const Bytes key : read_keys) {
+    if (state.ensure_loaded(key)) continue;
+    (state.is_damaged(key) ? is_unavailable : waits) = true;
   }
   if (waits) return ApplyStatus::waits;
-  if (lacks) {
-    put_in_doubt(parts, state, watches);
+  if (is_unavailable) {
+    mark_indeterminate(parts, state, watches);
     return ApplyStatus::done;
   }
   StoredKeys stored{state, watches};
-  GatheredKeys keys{stored};
+  BufferedKeys keys{stored};
   const bool fits = run_parts(parts, state, keys);
   state.spend(keys.bytes());
   if (!fits) return refuse_as_too_large(state);
@@ -198,16 +199,16 @@ machine::ApplyStatus run_transaction(std::span<const CommandView> parts, machine
 machine::ApplyStatus read_transaction(std::span<const CommandView> parts,
                                       const machine::Query& state, const WatchTable& watches) {
   using machine::ApplyStatus;
-  if (judge_watches(parts, state, watches, state.index()) != WatchTable::Changed::no) {
+  if (check_watched_keys(parts, state, watches, state.index()) != WatchTable::Changed::no) {
     state.reply.nil_array();
     return ApplyStatus::done;
   }
-  const std::vector<Bytes> needs = needs_of(parts, state.records());
-  if (needs_too_much(needs, state)) return refuse_as_too_large(state);
-  const auto lacks = [&](Bytes key) { return !state.at_hand(key); };
-  if (std::ranges::count_if(needs, lacks) != 0) return ApplyStatus::waits;
+  const std::vector<Bytes> read_keys = read_set_of(parts, state.records());
+  if (read_set_too_large(read_keys, state)) return refuse_as_too_large(state);
+  const auto is_unavailable = [&](Bytes key) { return !state.ensure_loaded(key); };
+  if (std::ranges::count_if(read_keys, is_unavailable) != 0) return ApplyStatus::waits;
   StoredKeys stored{state};
-  GatheredKeys keys{stored};
+  BufferedKeys keys{stored};
   return run_parts(parts, state, keys) ? ApplyStatus::done : refuse_as_too_large(state);
 }
 

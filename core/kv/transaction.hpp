@@ -9,7 +9,7 @@
 namespace snowflk::kv {
 
 /// The maximum number of distinct keys whose values a transaction may read.
-inline constexpr std::size_t kTransactionNeedsMax = 10'000;
+inline constexpr std::size_t kTransactionReadKeysMax = 10'000;
 /// The maximum total size of the values that a transaction reads or computes, counting repeats.
 inline constexpr u64 kTransactionBytesMax = machine::kReplyBytesMax;
 

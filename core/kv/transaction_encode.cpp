@@ -4,19 +4,19 @@
 
 #include "core/base/assert.hpp"
 #include "core/kv/command.hpp"
-#include "core/kv/draft.hpp"
+#include "core/kv/parsed_command.hpp"
 #include "core/wire/number.hpp"
 
 namespace snowflk::kv {
 
 std::expected<void, CommandError> TransactionEncoder::add(std::span<const Bytes> args) {
   using machine::ReplyKind;
-  const auto called = command_table().check(args);
-  if (!called) return std::unexpected{called.error()};
-  const CommandSpec& spec = **called;
+  const auto checked_spec = command_table().check(args);
+  if (!checked_spec) return std::unexpected{checked_spec.error()};
+  const CommandSpec& spec = **checked_spec;
   const auto say = [&](ReplyKind kind, std::string_view text) {
     const std::array words{Bytes{}, as_bytes(text)};
-    return add_draft({.op = Op::say, .keys = words, .operands = {static_cast<i64>(kind)}});
+    return add_parsed({.op = Op::say, .keys = words, .operands = {static_cast<i64>(kind)}});
   };
   if (spec.name == "unwatch") return say(ReplyKind::ok, "");
   if (spec.name == "ping" || spec.name == "echo") {
@@ -25,36 +25,39 @@ std::expected<void, CommandError> TransactionEncoder::add(std::span<const Bytes>
                             : say(ReplyKind::bulk, as_text(args[1]));
   }
   const OpSpec* const op = find_op(spec.op);
-  if (op == nullptr || op->has(kOnlyAlone)) {
+  if (op == nullptr || op->has(kNotInTransaction)) {
     return std::unexpected{CommandError{"ERR Command not allowed inside a transaction"}};
   }
-  Draft draft;
-  const auto read = read_call(spec, args.subspan(1), draft);
-  return read ? add_draft(draft) : say(ReplyKind::error, read.error().text);
+  ParsedCommand parsed_command;
+  const auto read = read_call(spec, args.subspan(1), parsed_command);
+  return read ? add_parsed(parsed_command) : say(ReplyKind::error, read.error().text);
 }
 
 std::expected<void, CommandError> TransactionEncoder::add_unchanged(Bytes key, i64 token) {
-  return add_draft({.op = Op::unchanged, .keys = {&key, 1}, .operands = {token}});
+  return add_parsed({.op = Op::unchanged, .keys = {&key, 1}, .operands = {token}});
 }
 
-std::expected<void, CommandError> TransactionEncoder::add_draft(const Draft& draft) {
-  SNOWFLK_ASSERT(!spec_of(draft.op).has(kOnlyAlone));
+std::expected<void, CommandError> TransactionEncoder::add_parsed(
+    const ParsedCommand& parsed_command) {
+  SNOWFLK_ASSERT(!spec_of(parsed_command.op).has(kNotInTransaction));
   std::vector<std::byte> command;
-  if (const auto op = encode_draft(draft, command); !op) return std::unexpected{op.error()};
+  if (const auto op = encode_parsed(parsed_command, command); !op) {
+    return std::unexpected{op.error()};
+  }
   if (kCommandHeaderBytes + bytes() + bitcask::kRecordHeaderBytes + command.size() >
       machine::kCommandBytesMax) {
     return std::unexpected{CommandError{"ERR transaction is too large (the limit is " +
                                         std::to_string(machine::kCommandBytesMax) + " bytes)"}};
   }
   constexpr u32 kFloatSumsMax = 1000;  // One INCRBYFLOAT can take 200 microseconds.
-  if (draft.op == Op::incrbyfloat && float_sums_ == kFloatSumsMax) {
+  if (parsed_command.op == Op::incrbyfloat && float_sums_ == kFloatSumsMax) {
     return std::unexpected{CommandError{"ERR a transaction takes at most " +
                                         std::to_string(kFloatSumsMax) + " INCRBYFLOAT"}};
   }
-  if (draft.op == Op::incrbyfloat) float_sums_ += 1;
+  if (parsed_command.op == Op::incrbyfloat) float_sums_ += 1;
   bitcask::encode_record({}, Bytes{command}.first(kCommandHeaderBytes), parts_);
   parts_.insert(parts_.end(), command.begin() + kCommandHeaderBytes, command.end());
-  writes_ = writes_ || spec_of(draft.op).has(kChanges);
+  writes_ = writes_ || spec_of(parsed_command.op).has(kMutates);
   records_ += 1 + bitcask::load_le<u32>(command.data() + 4);
   return {};
 }
@@ -75,10 +78,10 @@ std::expected<void, CommandError> encode_exec(Op op, std::span<const Bytes> word
     if (count < 1 || count >= std::ssize(words)) return std::unexpected{syntax_error()};
     const auto args = words.subspan(1, static_cast<std::size_t>(count));
     words = words.subspan(1 + args.size());
-    const bool is_watch = op == Op::exec && is_word(args[0], "unchanged");
+    const bool is_precondition = op == Op::exec && is_word(args[0], "unchanged");
     const i64 token = count == 3 ? wire::parse_integer(as_text(args[2])).value_or(-1) : -1;
-    if (is_watch && token < 0) return std::unexpected{syntax_error()};
-    auto added = is_watch ? encoder.add_unchanged(args[1], token) : encoder.add(args);
+    if (is_precondition && token < 0) return std::unexpected{syntax_error()};
+    auto added = is_precondition ? encoder.add_unchanged(args[1], token) : encoder.add(args);
     if (!added) return added;
   }
   if (op == Op::exec_ro && encoder.writes()) {

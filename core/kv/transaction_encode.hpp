@@ -23,7 +23,7 @@ class TransactionEncoder {
   void finish(Op op, std::vector<std::byte>& out) const;
 
  private:
-  std::expected<void, CommandError> add_draft(const Draft& draft);
+  std::expected<void, CommandError> add_parsed(const ParsedCommand& parsed_command);
 
   std::vector<std::byte> parts_;
   u32 records_ = 0;

@@ -31,41 +31,44 @@ std::pair<u64, u64> take_pair(Bytes& rest) {
 
 }  // namespace
 
-void WatchTable::become_exact() {
+void WatchTable::enable_exact_tracking() {
   if (std::exchange(is_exact_, true)) return;
-  slots_.for_each([&](std::size_t, u64 mark) { horizon_ = std::max(horizon_, {mark / 2}); });
+  slots_.for_each(
+      [&](std::size_t, u64 last_write) { horizon_ = std::max(horizon_, {last_write / 2}); });
 }
 
 void WatchTable::prefetch(Bytes key) const {
-  if (!has_begun()) return;
+  if (!is_enabled()) return;
   const u64 hash = hash64(key, 0);
   slots_.prefetch(hash % kSlots);
   keys_.prefetch(hash);
 }
 
-void WatchTable::note(const ChangedKeys::Row& change) {
-  if (std::exchange(slots_[change.hash % kSlots], change.mark) == 0) used_slots_ += 1;
+void WatchTable::record_change(const ChangedKeys::Row& change) {
+  if (std::exchange(slots_[change.hash % kSlots], change.last_write) == 0) used_slots_ += 1;
   if (!is_exact_) return;
   keys_.put(change);
-  if (keys_.size() > keys_max_) horizon_ = {keys_.take_oldest().mark / 2};
+  if (keys_.size() > keys_max_) horizon_ = {keys_.take_oldest().last_write / 2};
 }
 
 WatchTable::Changed WatchTable::since(LogIndex index, Bytes key) const {
-  if (!has_begun()) return Changed::yes;  // No WATCH has run, so the token is invalid.
+  if (!is_enabled()) return Changed::yes;  // No WATCH has run, so the token is invalid.
   const u64 hash = hash64(key, 0);
-  const u64 slot = is_exact_ && index >= horizon_ ? keys_.mark_of(hash) : slots_[hash % kSlots];
+  const u64 slot =
+      is_exact_ && index >= horizon_ ? keys_.last_write_of(hash) : slots_[hash % kSlots];
   if (slot / 2 <= index.value) return Changed::no;
   return slot % 2 == 0 ? Changed::yes : Changed::maybe;
 }
 
 void WatchTable::save(std::vector<std::byte>& out) const {
-  if (!has_begun() && !is_exact_) return;
+  if (!is_enabled() && !is_exact_) return;
   for (const std::byte byte : as_bytes(is_exact_ ? kExactMagic : kWatchMagic)) out.push_back(byte);
-  if (!has_begun()) return;
+  if (!is_enabled()) return;
   if (is_exact_) append_pair(horizon_.value, keys_.size(), out);
-  keys_.for_each([&](const ChangedKeys::Row& row) { append_pair(row.hash, row.mark, out); });
-  slots_.for_each(
-      [&](std::size_t slot, u64 mark) { append_pair(static_cast<u16>(slot), mark, out); });
+  keys_.for_each([&](const ChangedKeys::Row& row) { append_pair(row.hash, row.last_write, out); });
+  slots_.for_each([&](std::size_t slot, u64 last_write) {
+    append_pair(static_cast<u16>(slot), last_write, out);
+  });
 }
 
 u64 WatchTable::saved_bytes() const {
@@ -89,8 +92,8 @@ bool WatchTable::load(Bytes saved) {
     if (count > saved.size() / kPairBytes) return false;
     horizon_ = {horizon};
     for (u64 at = 0; at < count; ++at) {
-      const auto [hash, mark] = take_pair(saved);
-      keys_.put({hash, mark});
+      const auto [hash, last_write] = take_pair(saved);
+      keys_.put({hash, last_write});
     }
   }
   for (; saved.size() >= kWatchRowBytes; saved = saved.subspan(kWatchRowBytes)) {

@@ -39,23 +39,25 @@ struct WatchToken {
 class WatchTable {
  public:
   static constexpr std::size_t kSlots = 16384;
-  static constexpr u16 kExactSince = 6;
+  static constexpr u16 kExactTrackingMinVersion = 6;
   /// `maybe`: a write to the key had an unknown effect, because a value it needed was corrupt.
   enum class Changed : u8 { no, maybe, yes };
 
-  [[nodiscard]] bool has_begun() const { return !slots_.empty(); }
+  [[nodiscard]] bool is_enabled() const { return !slots_.empty(); }
   void begin() {
-    if (!has_begun()) slots_ = SparseSlots{kSlots};
+    if (!is_enabled()) slots_ = SparseSlots{kSlots};
   }
   void set_bound(u64 keys) { keys_max_ = keys; }
-  /// REQUIRES: !has_begun().
+  /// REQUIRES: !is_enabled().
   void set_secret(u64 secret) { keys_ = ChangedKeys{secret}; }
   /// Starts tracking recent keys by their full hash, in addition to the shared slots.
-  void become_exact();
+  void enable_exact_tracking();
   /// Prefetches what touch() will need.
   void prefetch(Bytes key) const;
   void touch(Bytes key, LogIndex index, Changed how = Changed::yes) {
-    if (has_begun()) note({hash64(key, 0), index.value * 2 + (how == Changed::maybe ? 1 : 0)});
+    if (is_enabled()) {
+      record_change({hash64(key, 0), index.value * 2 + (how == Changed::maybe ? 1 : 0)});
+    }
   }
   /// Whether an entry after `index` wrote `key`. If `index` is older than `horizon_`, a write to
   /// any key in the same slot counts too.
@@ -67,7 +69,7 @@ class WatchTable {
   [[nodiscard]] bool load(Bytes saved);
 
  private:
-  void note(const ChangedKeys::Row& change);
+  void record_change(const ChangedKeys::Row& change);
 
   SparseSlots slots_;
   u64 used_slots_ = 0;

@@ -11,11 +11,11 @@
 namespace snowflk::machine {
 
 /// Classifies an error by its prefix, as a client must: RESP has no field for the `ErrorKind`.
-constexpr ErrorKind kind_told_by(std::string_view error) {
-  constexpr auto kRefusals = std::to_array<std::string_view>(
+constexpr ErrorKind error_kind_from_text(std::string_view error) {
+  constexpr auto kRetryablePrefixes = std::to_array<std::string_view>(
       {"CLUSTERDOWN", "LOADING", "BUSY", "MISCONF", "ABORTED", "TIMEOUT no quorum"});
   const auto begins = [&](std::string_view code) { return error.starts_with(code); };
-  if (std::ranges::any_of(kRefusals, begins)) return ErrorKind::refused;
+  if (std::ranges::any_of(kRetryablePrefixes, begins)) return ErrorKind::refused;
   return begins("TIMEOUT") ? ErrorKind::unknown : ErrorKind::command;
 }
 
@@ -38,7 +38,7 @@ static_assert(kNodeErrorTexts.size() == static_cast<std::size_t>(NodeError::over
 constexpr std::string_view text_of(NodeError error) {
   return kNodeErrorTexts[static_cast<std::size_t>(error)];
 }
-constexpr ErrorKind kind_of(NodeError error) { return kind_told_by(text_of(error)); }
+constexpr ErrorKind kind_of(NodeError error) { return error_kind_from_text(text_of(error)); }
 /// Whether a command was refused because another node leads, or will lead soon.
 constexpr bool needs_other_leader(NodeError error) {
   return error == NodeError::no_leader || error == NodeError::overridden;

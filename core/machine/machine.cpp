@@ -10,7 +10,7 @@ namespace snowflk::machine {
 u64 Query::value_bytes_at_least(Bytes key) const {
   const bitcask::Found found = records_.find(key);
   if (found.where != bitcask::Found::Where::file) return found.value.size();
-  if (const auto held = given_.operands.find(found.location)) return held->size();
+  if (const auto held = loaded_.operands.find(found.location)) return held->size();
   const u64 record = u64{found.location.length} * 16 / 17;
   const u64 rest = bitcask::kRecordHeaderBytes + key.size() + bitcask::kRecordAlign;
   return found.location.length <= 128 || record <= rest ? 0 : record - rest;
@@ -18,11 +18,13 @@ u64 Query::value_bytes_at_least(Bytes key) const {
 
 bool Query::is_damaged(Bytes key) const {
   const bitcask::Found found = records_.find(key);
-  return found.where == bitcask::Found::Where::file && given_.operands.is_damaged(found.location);
+  return found.where == bitcask::Found::Where::file && loaded_.operands.is_damaged(found.location);
 }
 
-std::optional<bitcask::RecordLocation> Change::derived_before(u32 sub) const {
-  const auto rank = [](const bitcask::DerivedDurable& it) { return std::pair{it.index, it.sub}; };
+std::optional<bitcask::RecordLocation> Change::find_derived_record(u32 sub) const {
+  const auto rank = [](const bitcask::DurableDerivedRecord& it) {
+    return std::pair{it.index, it.sub};
+  };
   const std::pair wanted{head_.index, sub};
   const auto found = std::ranges::lower_bound(place_.derived, wanted, {}, rank);
   if (found == place_.derived.end() || rank(*found) != wanted) return std::nullopt;
@@ -30,9 +32,9 @@ std::optional<bitcask::RecordLocation> Change::derived_before(u32 sub) const {
 }
 
 void Change::put_unknown(Bytes key) {
-  const auto derived = derived_before(0);
+  const auto derived = find_derived_record(0);
   const bool is_known = derived && !place_.has_peers;
-  records_.put_unread(key, is_known ? *derived : bitcask::kDamageMark);
+  records_.put_uncached(key, is_known ? *derived : bitcask::kCorruptValueLocation);
 }
 
 void Change::put(u32 offset, u32 length, Bytes key, Bytes value) {
@@ -48,11 +50,11 @@ void Change::put_computed(Bytes key, Bytes value, Bytes more) {
   const Bytes whole = Bytes{computed_}.subspan(from);
   spend(whole.size());
   const u32 sub = next_sub_++;
-  if (const auto derived = derived_before(sub)) return records_.put(key, whole, *derived);
+  if (const auto derived = find_derived_record(sub)) return records_.put(key, whole, *derived);
   outcome_.derived.push_back(records_.put_computed(head_.index, sub, key, whole));
 }
 
-Loaded Machine::load(Bytes saved) {
+LoadedScenario Machine::load(Bytes saved) {
   if (saved.empty()) return {};
   return std::unexpected{"it holds the state of another type"};
 }

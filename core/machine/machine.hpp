@@ -41,12 +41,12 @@ struct EntryHead {
 };
 
 /// The location of an entry's payload in the local log. Record offsets are relative to it.
-struct EntryPlace {
+struct PayloadLocation {
   u64 segment = 0;
   u64 offset = 0;  // file offset of the payload; a multiple of 8
   /// Computed values (such as INCR results) for this and later entries that were already written to
   /// disk before a restart.
-  std::span<const bitcask::DerivedDurable> derived{};
+  std::span<const bitcask::DurableDerivedRecord> derived{};
   bool has_peers = false;  // if true, other replicas may lack the records in `derived`
 };
 
@@ -59,9 +59,9 @@ struct LoadedValues {
 /// The context of a read: access to the records, and the reply writer.
 class Query {
  public:
-  Query(const bitcask::Records& records, const LoadedValues& given, ReplyWriter& answer,
+  Query(const bitcask::Records& records, const LoadedValues& loaded, ReplyWriter& answer,
         LogIndex index, u64 nonce = 0)
-      : reply(answer), records_(records), given_(given), index_(index), nonce_(nonce) {}
+      : reply(answer), records_(records), loaded_(loaded), index_(index), nonce_(nonce) {}
 
   ReplyWriter& reply;
 
@@ -77,20 +77,20 @@ class Query {
   [[nodiscard]] u64 size() const { return records_.size(); }
   /// Returns true if the key is absent or its value is in memory. Otherwise the node reads the
   /// value and retries the command, so a command must change nothing until it has all its values.
-  [[nodiscard]] bool at_hand(Bytes key) const {
+  [[nodiscard]] bool ensure_loaded(Bytes key) const {
     const bitcask::Found found = records_.find(key);
-    if (found.where != bitcask::Found::Where::file || given_.operands.find(found.location)) {
+    if (found.where != bitcask::Found::Where::file || loaded_.operands.find(found.location)) {
       return true;
     }
-    given_.wanted.push_back(found.location);
+    loaded_.wanted.push_back(found.location);
     return false;
   }
   /// Whether the key exists but its value is corrupt.
   [[nodiscard]] bool is_damaged(Bytes key) const;
   /// Returns nullopt if the key is absent. The bytes are valid until the records change. REQUIRES:
-  /// `at_hand(key)`.
+  /// `ensure_loaded(key)`.
   [[nodiscard]] std::optional<Bytes> value_of(Bytes key) const {
-    const auto value = records_.value_of(key, given_.operands);
+    const auto value = records_.value_of(key, loaded_.operands);
     if (value) spend(value->size());
     return value;
   }
@@ -104,7 +104,7 @@ class Query {
 
  private:
   const bitcask::Records& records_;
-  const LoadedValues given_;
+  const LoadedValues loaded_;
   LogIndex index_;
   u64 nonce_;
   mutable u64 work_ = 0;
@@ -125,15 +125,15 @@ struct AdminCommand {
 struct Outcome {
   ReplyWriter& reply;                      // one reply is appended
   std::vector<bitcask::Derived>& derived;  // receives computed values that must be written to disk
-  std::optional<AdminCommand>& order;      // set if the entry is an admin command
+  std::optional<AdminCommand>& admin_command;  // set if the entry is an admin command
 };
 
 /// The context for applying a committed command. Adds write access to the records.
 class Change : public Query {
  public:
-  Change(bitcask::Records& records, const LoadedValues& given, const EntryHead& head,
-         const EntryPlace& place, const Outcome& outcome, std::vector<std::byte>& computed)
-      : Query(records, given, outcome.reply, head.index),
+  Change(bitcask::Records& records, const LoadedValues& loaded, const EntryHead& head,
+         const PayloadLocation& place, const Outcome& outcome, std::vector<std::byte>& computed)
+      : Query(records, loaded, outcome.reply, head.index),
         records_(records),
         head_(head),
         place_(place),
@@ -157,16 +157,16 @@ class Change : public Query {
   bool erase(Bytes key) { return records_.erase(key); }
   void erase_all() { records_.erase_all(); }
   void set_deadline(Bytes key, WallTime deadline) { records_.set_deadline(key, deadline); }
-  void mark_damaged(Bytes key) { records_.put_unread(key, bitcask::kDamageMark); }
+  void mark_damaged(Bytes key) { records_.put_uncached(key, bitcask::kCorruptValueLocation); }
   /// Passes an admin command to the node for execution.
-  void order(const AdminCommand& order) { outcome_.order = order; }
+  void admin_command(const AdminCommand& admin_command) { outcome_.admin_command = admin_command; }
 
  private:
-  [[nodiscard]] std::optional<bitcask::RecordLocation> derived_before(u32 sub) const;
+  [[nodiscard]] std::optional<bitcask::RecordLocation> find_derived_record(u32 sub) const;
 
   bitcask::Records& records_;
   const EntryHead& head_;
-  const EntryPlace& place_;
+  const PayloadLocation& place_;
   const Outcome outcome_;
   std::vector<std::byte>& computed_;
   u32 next_sub_ = 0;
@@ -182,11 +182,11 @@ enum class Access : u8 {
 struct CommandInfo {
   Access access = Access::malformed;
   u16 since = 0;  // the protocol version that added the command; 0 if it has always existed
-  std::optional<AdminCommand> order = std::nullopt;
+  std::optional<AdminCommand> admin_command = std::nullopt;
   bool frees = false;  // stores no value, so it may use the reserved space when the disk is full
   // The key whose current value a write reads. Points into the command.
   std::optional<Bytes> needs = std::nullopt;
-  std::optional<NodeCommand> of_node = std::nullopt;  // set only by `Replica::judge()`
+  std::optional<NodeCommand> node_command = std::nullopt;  // set only by `Replica::classify()`
   u32 type_version = 1;     // the required version of the user-defined type
   bool needs_time = false;  // a read whose reply depends on the current time, such as TTL
   i64 span_ms = 0;          // the shortest relative TTL that the command sets, or 0
@@ -204,10 +204,10 @@ enum class ApplyStatus : u8 {
 inline constexpr u64 kStateBytesMax = kShippedBounds.state_bytes_max;
 /// Since this protocol version, snapshots hold all state that affects apply(), and include field
 /// names.
-inline constexpr u16 kWholeStateSince = 5;
+inline constexpr u16 kFullStateMinVersion = 5;
 
 /// The result of loading a state. An error is a clause to be embedded in a longer message.
-using Loaded = std::expected<void, std::string>;
+using LoadedScenario = std::expected<void, std::string>;
 
 /// A replicated state machine. At each start, a node creates one, loads the snapshot and replays
 /// the later entries. save() must therefore include all state that affects apply().
@@ -219,21 +219,21 @@ class Machine {
 
   /// Validates and classifies any bytes from a client or a peer. Commands that are newer than
   /// `version` count as malformed.
-  [[nodiscard]] virtual CommandInfo judge(Bytes command, u16 version) const = 0;
+  [[nodiscard]] virtual CommandInfo classify(Bytes command, u16 version) const = 0;
   /// All keys whose values a write reads. Empty if `CommandInfo::needs` already covers them.
-  [[nodiscard]] virtual std::vector<Bytes> all_needs(Bytes /*command*/,
-                                                     const bitcask::Records& /*records*/) const {
+  [[nodiscard]] virtual std::vector<Bytes> required_keys(
+      Bytes /*command*/, const bitcask::Records& /*records*/) const {
     return {};
   }
   /// Rewrites a command for a cluster on the older protocol `version`. Returns an empty vector if
   /// that is unnecessary or impossible.
-  [[nodiscard]] virtual std::vector<std::byte> older_form(Bytes /*command*/,
-                                                          u16 /*version*/) const {
+  [[nodiscard]] virtual std::vector<std::byte> downgrade_command(Bytes /*command*/,
+                                                                 u16 /*version*/) const {
     return {};
   }
   /// Applies a committed command. Must tolerate malformed bytes.
   virtual ApplyStatus apply(Bytes command, u16 version, Change& change) = 0;
-  /// Executes a read-only command. REQUIRES: `judge()` classified it as `Access::read`.
+  /// Executes a read-only command. REQUIRES: `classify()` classified it as `Access::read`.
   virtual ApplyStatus read(Bytes command, const Query& query) const = 0;
 
   /// Returns a deep copy, so that the simulator can copy a node.
@@ -253,22 +253,22 @@ class Machine {
   [[nodiscard]] virtual LogIndex upgraded_at() const { return {}; }
   /// Upgrades to the given type version, unless already on a later one. On error the machine is
   /// unchanged.
-  [[nodiscard]] virtual Loaded switch_type(const TypeSwitch& /*wanted*/,
-                                           const EntryHead& /*head*/) {
+  [[nodiscard]] virtual LoadedScenario switch_type(const TypeSwitch& /*wanted*/,
+                                                   const EntryHead& /*head*/) {
     return std::unexpected{
         "it switches the type version, but this program has no user-defined type"};
   }
 
   /// Serializes the state that is not in the records. Once the cluster is on protocol version
-  /// `kWholeStateSince`, the output depends only on the log.
+  /// `kFullStateMinVersion`, the output depends only on the log.
   virtual void save(std::vector<std::byte>& /*out*/) const {}
   /// A cheap estimate of the size of save()'s output.
   [[nodiscard]] virtual u64 saved_bytes() const { return 0; }
   /// Restores the output of save(), which may come from a different binary.
-  [[nodiscard]] virtual Loaded load(Bytes saved);
-  /// save() and load() in the legacy positional format, used before `kWholeStateSince`.
-  virtual void save_by_place(std::vector<std::byte>& out) const { save(out); }
-  [[nodiscard]] virtual Loaded load_by_place(Bytes saved) { return load(saved); }
+  [[nodiscard]] virtual LoadedScenario load(Bytes saved);
+  /// save() and load() in the legacy positional format, used before `kFullStateMinVersion`.
+  virtual void save_positional(std::vector<std::byte>& out) const { save(out); }
+  [[nodiscard]] virtual LoadedScenario load_positional(Bytes saved) { return load(saved); }
   /// The state of the user-defined type (core/typed), or null for other machines.
   [[nodiscard]] virtual const AnyMachine* typed() const { return nullptr; }
 
@@ -277,17 +277,17 @@ class Machine {
 };
 
 /// An owning pointer that clones the machine when copied.
-class Held {
+class MachineHolder {
  public:
-  explicit Held(std::unique_ptr<Machine> machine) : machine_(std::move(machine)) {}
-  ~Held() = default;
-  Held(const Held& other) : machine_(other.machine_->clone()) {}
-  Held& operator=(const Held& other) {
+  explicit MachineHolder(std::unique_ptr<Machine> machine) : machine_(std::move(machine)) {}
+  ~MachineHolder() = default;
+  MachineHolder(const MachineHolder& other) : machine_(other.machine_->clone()) {}
+  MachineHolder& operator=(const MachineHolder& other) {
     if (this != &other) machine_ = other.machine_->clone();
     return *this;
   }
-  Held(Held&&) = default;
-  Held& operator=(Held&&) = default;
+  MachineHolder(MachineHolder&&) = default;
+  MachineHolder& operator=(MachineHolder&&) = default;
 
   Machine* operator->() { return machine_.get(); }
   const Machine* operator->() const { return machine_.get(); }
@@ -312,7 +312,7 @@ class Type {
   [[nodiscard]] virtual u32 oldest_version() const { return 1; }
   [[nodiscard]] virtual u32 newest_version() const { return 1; }
   /// A fingerprint of the schema of type version `version`. Compatible binaries have the same one.
-  [[nodiscard]] virtual u64 mark_of(u32 /*version*/) const { return 0; }
+  [[nodiscard]] virtual u64 schema_hash(u32 /*version*/) const { return 0; }
 };
 
 }  // namespace snowflk::machine

@@ -11,7 +11,7 @@ static_assert(trace::kEncodedSize<SessionTag> == SessionTag::kBytes);
 
 std::vector<std::byte> TypeSwitch::encoded() const {
   std::vector<std::byte> command;
-  const NodeOp op = anew ? NodeOp::begin_type : NodeOp::switch_type;
+  const NodeOp op = from_scratch ? NodeOp::begin_type : NodeOp::switch_type;
   trace::encode(NodeCommand{.op = op, .subject = version}, command);
   return command;
 }
@@ -19,30 +19,32 @@ std::vector<std::byte> TypeSwitch::encoded() const {
 std::optional<TypeSwitch> TypeSwitch::of(const NodeCommand& command) {
   if (command.op != NodeOp::switch_type && command.op != NodeOp::begin_type) return std::nullopt;
   return TypeSwitch{.version = static_cast<u32>(std::min<u64>(command.subject, UINT32_MAX)),
-                    .anew = command.op == NodeOp::begin_type};
+                    .from_scratch = command.op == NodeOp::begin_type};
 }
 
 std::optional<NodeCommand> decode_node_command(Bytes command) {
   if (command.empty() || command.front() != std::byte{kNodeCommandVersion}) return std::nullopt;
   const auto decoded = trace::decode<NodeCommand>(command);
   if (!decoded || !command.empty()) return std::nullopt;
-  const bool is_whole = decoded->op == NodeOp::change_members
+  const bool is_valid = decoded->op == NodeOp::change_members
                             ? decode_changes(decoded->changes).has_value()
                             : decoded->changes.empty();
-  return is_whole ? std::optional{*decoded} : std::nullopt;
+  return is_valid ? std::optional{*decoded} : std::nullopt;
 }
 
 std::optional<std::vector<MemberChange>> decode_changes(Bytes changes) {
   std::vector<MemberChange> all;
   do {
     const auto change = trace::decode<MemberChange>(changes);
-    if (!change || change->member.nobody() || all.size() == MemberChange::kAtOnceMax) return {};
+    if (!change || change->member.nobody() || all.size() == MemberChange::kChangesPerCommandMax) {
+      return {};
+    }
     all.push_back(*change);
   } while (!changes.empty());
   return all;
 }
 
-void put_in_session(const SessionTag& tag, std::size_t start, std::vector<std::byte>& out) {
+void add_session_tag(const SessionTag& tag, std::size_t start, std::vector<std::byte>& out) {
   SNOWFLK_ASSERT(start < out.size());
   out[start] |= std::byte{kInSession};
   trace::encode(tag, out);

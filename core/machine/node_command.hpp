@@ -25,7 +25,7 @@
 
 namespace snowflk::machine {
 
-inline constexpr u16 kNodeCommandsSince = 5;
+inline constexpr u16 kNodeCommandsMinVersion = 5;
 /// The first byte of a node command. State machine commands use lower values.
 inline constexpr u8 kNodeCommandVersion = 3;
 inline constexpr u8 kInSession = 0x80;
@@ -59,7 +59,8 @@ struct NodeCommand {
 /// A log entry that switches the cluster to another version of its user-defined type.
 struct TypeSwitch {
   u32 version = 0;
-  bool anew = false;  // start from a fresh state instead of upgrading; no command has been applied
+  bool from_scratch =
+      false;  // start from a fresh state instead of upgrading; no command has been applied
 
   [[nodiscard]] std::vector<std::byte> encoded() const;
   /// Returns nullopt if `command` is not a type switch.
@@ -72,14 +73,15 @@ SNOWFLK_ENUM(MemberVerb, add, promote, remove, address);
 
 struct MemberChange {
   static constexpr std::string_view kName = "member_change";
-  static constexpr std::size_t kAtOnceMax = 64;
+  static constexpr std::size_t kChangesPerCommandMax = 64;
   MemberVerb verb = MemberVerb::add;
   NodeId member{};
   u64 directory = 0;  // for `add`: the id of the member's data directory
   Bytes address{};    // for `add` and `address`
   SNOWFLK_FIELDS(MemberChange, verb, member, directory, address);
 };
-/// Decodes 1 to `kAtOnceMax` membership changes, or returns nullopt. The result borrows the bytes.
+/// Decodes 1 to `kChangesPerCommandMax` membership changes, or returns nullopt. The result borrows
+/// the bytes.
 std::optional<std::vector<MemberChange>> decode_changes(Bytes changes);
 
 struct SessionTag {
@@ -94,7 +96,7 @@ struct SessionCall {
   Bytes command;  // the state machine command, without the tag
 };
 /// Adds a session tag to the command that occupies `out` from `start` to the end.
-void put_in_session(const SessionTag& tag, std::size_t start, std::vector<std::byte>& out);
+void add_session_tag(const SessionTag& tag, std::size_t start, std::vector<std::byte>& out);
 /// Returns nullopt if `command` has no valid session tag. The result borrows the bytes.
 std::optional<SessionCall> decode_session_call(Bytes command);
 

@@ -11,55 +11,56 @@ namespace snowflk::machine {
 namespace {
 
 /// Whether the session bit is set. Such a command may reach the machine only without its tag.
-bool is_marked(Bytes command) {
+bool has_session_bit(Bytes command) {
   return !command.empty() && (command.front() & std::byte{kInSession}) != std::byte{0};
 }
 
 /// Prefixes "ERR " to an error from a user-defined type that looks like a session error. Otherwise
 /// the client would retry the already executed command in a new session.
-void keep_verdicts_apart(ReplyWriter& reply, std::size_t from) {
-  const Bytes made = reply.since(from);
-  if (made.empty() || made.front() != static_cast<std::byte>(ReplyKind::error)) return;
-  const auto decoded = decode_reply(made);
+void escape_session_error_prefix(ReplyWriter& reply, std::size_t from) {
+  const Bytes encoded = reply.since(from);
+  if (encoded.empty() || encoded.front() != static_cast<std::byte>(ReplyKind::error)) return;
+  const auto decoded = decode_reply(encoded);
   const std::string_view text = decoded ? as_text(decoded->head().bytes) : "";
   const auto has_code_of = [&](std::string_view verdict) {
     return text.starts_with(verdict.substr(0, verdict.find(' ')));
   };
   if (!has_code_of(kNoSessionText) && !has_code_of(kOutdatedCallText)) return;
-  const std::string marked = std::string{"ERR "}.append(text);
+  const std::string escaped = std::string{"ERR "}.append(text);
   reply.buffer().resize(from);
-  reply.error(ErrorKind::command, marked);
+  reply.error(ErrorKind::command, escaped);
 }
 
 }  // namespace
 
-CommandInfo Replica::judge(Bytes command, u16 version) const {
-  if (version >= kNodeCommandsSince) {
-    if (const auto own = decode_node_command(command)) {
-      return {.access = Access::write, .since = kNodeCommandsSince, .of_node = own};
+CommandInfo Replica::classify(Bytes command, u16 version) const {
+  if (version >= kNodeCommandsMinVersion) {
+    if (const auto builtin = decode_node_command(command)) {
+      return {.access = Access::write, .since = kNodeCommandsMinVersion, .node_command = builtin};
     }
     if (const auto call = decode_session_call(command)) {
-      CommandInfo judged = machine_->judge(call->command, version);
-      judged.since = std::max(judged.since, kNodeCommandsSince);
-      return judged.order ? CommandInfo{} : judged;
+      CommandInfo info = machine_->classify(call->command, version);
+      info.since = std::max(info.since, kNodeCommandsMinVersion);
+      return info.admin_command ? CommandInfo{} : info;
     }
   }
-  return is_marked(command) ? CommandInfo{} : machine_->judge(command, version);
+  return has_session_bit(command) ? CommandInfo{} : machine_->classify(command, version);
 }
 
 ApplyStatus Replica::run(const EntryHead& head, Bytes command, u16 version, Change& change) {
-  if (version >= kNodeCommandsSince) {
-    const auto own = decode_node_command(command);
-    if (own && own->op == NodeOp::open_session) {
-      change.reply.integer(static_cast<i64>(sessions_.open(own->bounds, head.index, head.time)));
+  if (version >= kNodeCommandsMinVersion) {
+    const auto builtin = decode_node_command(command);
+    if (builtin && builtin->op == NodeOp::open_session) {
+      change.reply.integer(
+          static_cast<i64>(sessions_.open(builtin->bounds, head.index, head.time)));
       return ApplyStatus::done;
     }
-    if (own && own->op == NodeOp::close_session) {
-      change.reply.integer(sessions_.close(own->subject, head.time) ? 1 : 0);
+    if (builtin && builtin->op == NodeOp::close_session) {
+      change.reply.integer(sessions_.close(builtin->subject, head.time) ? 1 : 0);
       return ApplyStatus::done;
     }
-    if (const auto wanted = own ? TypeSwitch::of(*own) : std::nullopt) {
-      const Loaded switched = machine_->switch_type(*wanted, head);
+    if (const auto wanted = builtin ? TypeSwitch::of(*builtin) : std::nullopt) {
+      const LoadedScenario switched = machine_->switch_type(*wanted, head);
       switched ? change.reply.ok() : change.reply.error(ErrorKind::command, switched.error());
       return switched ? ApplyStatus::done : ApplyStatus::stops;
     }
@@ -67,7 +68,8 @@ ApplyStatus Replica::run(const EntryHead& head, Bytes command, u16 version, Chan
       return run_in_session(head, *call, version, change);
     }
   }
-  return is_marked(command) ? ApplyStatus::malformed : machine_->apply(command, version, change);
+  return has_session_bit(command) ? ApplyStatus::malformed
+                                  : machine_->apply(command, version, change);
 }
 
 // Thesis §6.3: "If it receives a command whose serial number has already been executed, it responds
@@ -75,7 +77,7 @@ ApplyStatus Replica::run(const EntryHead& head, Bytes command, u16 version, Chan
 ApplyStatus Replica::run_in_session(const EntryHead& head, const SessionCall& call, u16 version,
                                     Change& change) {
   ReplyWriter& reply = change.reply;
-  switch (sessions_.judge(call.tag, head.time)) {
+  switch (sessions_.classify(call.tag, head.time)) {
     case Sessions::Verdict::expired: reply.error(ErrorKind::command, kNoSessionText); break;
     case Sessions::Verdict::outdated: reply.error(ErrorKind::command, kOutdatedCallText); break;
     case Sessions::Verdict::repeated: {
@@ -85,9 +87,9 @@ ApplyStatus Replica::run_in_session(const EntryHead& head, const SessionCall& ca
     }
     case Sessions::Verdict::is_new: {
       const std::size_t reply_from = reply.position();
-      const ApplyStatus ran = machine_->apply(call.command, version, change);
-      if (ran != ApplyStatus::done) return ran;
-      keep_verdicts_apart(reply, reply_from);
+      const ApplyStatus status = machine_->apply(call.command, version, change);
+      if (status != ApplyStatus::done) return status;
+      escape_session_error_prefix(reply, reply_from);
       sessions_.record(call.tag, reply.since(reply_from), head.index, head.time);
     }
   }
@@ -95,20 +97,20 @@ ApplyStatus Replica::run_in_session(const EntryHead& head, const SessionCall& ca
 }
 
 ApplyStatus Replica::apply(const EntryHead& head, Bytes command, u16 version,
-                           const EntryPlace& place, const LoadedValues& given,
+                           const PayloadLocation& place, const LoadedValues& loaded,
                            const Outcome& outcome) {
   const std::size_t reply_from = outcome.reply.position();
-  Change change{records_, given, head, place, outcome, computed_};
+  Change change{records_, loaded, head, place, outcome, computed_};
   const WallTime before = records_.deadlines().time();
   records_.set_time(head.time);
-  const ApplyStatus ran = run(head, command, version, change);
-  if (ran == ApplyStatus::waits || ran == ApplyStatus::stops) {
+  const ApplyStatus status = run(head, command, version, change);
+  if (status == ApplyStatus::waits || status == ApplyStatus::stops) {
     records_.set_time(before);  // Reads and snapshots see the state before the entry.
-    return ran;
+    return status;
   }
   last_work_ = command.size() + change.work();
   chain(head, command, outcome.reply.since(reply_from));
-  return ran;
+  return status;
 }
 
 void Replica::chain(const EntryHead& head, Bytes payload, Bytes reply) {

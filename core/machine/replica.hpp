@@ -2,7 +2,7 @@
 // Applies committed entries in log order. Usage:
 //
 //   1. Call apply(), or read() for a command that changes nothing.
-//   2. On `waits`, read and verify the values in `given.wanted`. Add each to `given.operands`,
+//   2. On `waits`, read and verify the values in `loaded.wanted`. Add each to `loaded.operands`,
 //      and call records().remember(). Then try again.
 #pragma once
 
@@ -21,17 +21,17 @@ class Replica {
     machine_->set_secret(options.secret);
   }
 
-  /// Like `Machine::judge()`, but also recognizes node commands and session tags.
-  [[nodiscard]] CommandInfo judge(Bytes command, u16 version) const;
-  [[nodiscard]] std::vector<Bytes> all_needs(Bytes command) const {
+  /// Like `Machine::classify()`, but also recognizes node commands and session tags.
+  [[nodiscard]] CommandInfo classify(Bytes command, u16 version) const;
+  [[nodiscard]] std::vector<Bytes> required_keys(Bytes command) const {
     const auto call = decode_session_call(command);
-    return machine_->all_needs(call ? call->command : command, records_);
+    return machine_->required_keys(call ? call->command : command, records_);
   }
   /// Applies the next entry. A malformed one is skipped, which is safe because every replica sees
   /// the same bytes. REQUIRES: head.index == applied().next(), the entry is durable at `place`, and
-  /// neither `command` nor `given` points into this replica.
-  ApplyStatus apply(const EntryHead& head, Bytes command, u16 version, const EntryPlace& place,
-                    const LoadedValues& given, const Outcome& outcome);
+  /// neither `command` nor `loaded` points into this replica.
+  ApplyStatus apply(const EntryHead& head, Bytes command, u16 version, const PayloadLocation& place,
+                    const LoadedValues& loaded, const Outcome& outcome);
   /// Passes over an entry that has no command. REQUIRES: head.index == applied().next().
   void skip(const EntryHead& head) {
     records_.set_time(head.time);
@@ -48,13 +48,13 @@ class Replica {
   }
   /// Executes a read against the current state. If `work` is not null, it receives the cost (see
   /// Query::spend). REQUIRES: the command is classified as `Access::read`.
-  ApplyStatus read(Bytes command, const LoadedValues& given, ReplyWriter& reply, u64 nonce = 0,
+  ApplyStatus read(Bytes command, const LoadedValues& loaded, ReplyWriter& reply, u64 nonce = 0,
                    u64* work = nullptr) const {
     const auto call = decode_session_call(command);  // Reads need no deduplication: drop the tag.
-    const Query query{records_, given, reply, applied_, nonce};
-    const ApplyStatus ran = machine_->read(call ? call->command : command, query);
+    const Query query{records_, loaded, reply, applied_, nonce};
+    const ApplyStatus status = machine_->read(call ? call->command : command, query);
     if (work != nullptr) *work = command.size() + query.work();
-    return ran;
+    return status;
   }
   /// The cost of the last applied or skipped entry, in units of Query::spend().
   [[nodiscard]] u64 last_work() const { return last_work_; }
@@ -82,7 +82,7 @@ class Replica {
   void chain(const EntryHead& head, Bytes payload, Bytes reply);
 
   bitcask::Records records_;
-  Held machine_;
+  MachineHolder machine_;
   Sessions sessions_;
   std::vector<std::byte> computed_;  // the values that the entry has computed
   u64 last_work_ = 0;

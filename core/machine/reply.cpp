@@ -106,7 +106,7 @@ bool take_value(Bytes& rest, ReplyValue& value) {
 /// Otherwise clients would resend a command that was already executed.
 void write_error(const ReplyValue& value, std::vector<std::byte>& out) {
   const std::string_view text = as_text(value.bytes);
-  if (value.error == ErrorKind::command && kind_told_by(text) != ErrorKind::command) {
+  if (value.error == ErrorKind::command && error_kind_from_text(text) != ErrorKind::command) {
     return wire::append_error(out, std::string{"ERR "}.append(text));
   }
   wire::append_error(out, text);

@@ -12,7 +12,7 @@ namespace {
 /// a restore from backup, and the extra bits make a collision with an old client's id unlikely.
 constexpr u64 kTimeBits = 16;
 /// A session's reply buffer is reused only up to this capacity.
-constexpr std::size_t kSpareBytesMax = 256;
+constexpr std::size_t kReusedBufferBytesMax = 256;
 
 struct SavedSession {
   static constexpr std::string_view kName = "session";
@@ -26,7 +26,7 @@ struct SavedSession {
 
 }  // namespace
 
-std::size_t Sessions::place_of(u64 session) const {
+std::size_t Sessions::index_of(u64 session) const {
   const auto found = std::ranges::lower_bound(sessions_, session, {}, &Session::id);
   if (found == sessions_.end() || found->id != session) return sessions_.size();
   return static_cast<std::size_t>(found - sessions_.begin());
@@ -37,9 +37,9 @@ bool Sessions::has_expired(const Session& session, WallTime time) const {
   return static_cast<u64>(time.value) - static_cast<u64>(session.used_at.value) > bounds_.idle_ms;
 }
 
-template <class Is>
-void Sessions::drop_if(Is is) {
-  std::erase_if(sessions_, is);
+template <class Predicate>
+void Sessions::drop_if(Predicate predicate) {
+  std::erase_if(sessions_, predicate);
   bytes_ = 0;
   for (const Session& session : sessions_) bytes_ += session.reply.size();
 }
@@ -51,12 +51,12 @@ u64 Sessions::open(const SessionBounds& bounds, LogIndex index, WallTime time) {
   const u64 id =
       index.value << kTimeBits | (static_cast<u64>(time.value) & ((1U << kTimeBits) - 1));
   sessions_.push_back({.id = id, .used_in = index, .used_at = time});
-  keep_bounds();
+  evict_over_limits();
   return id;
 }
 
 bool Sessions::close(u64 session, WallTime time) {
-  const std::size_t at = place_of(session);
+  const std::size_t at = index_of(session);
   if (at == sessions_.size()) return false;
   const bool was_open = !has_expired(sessions_[at], time);
   bytes_ -= sessions_[at].reply.size();
@@ -65,28 +65,28 @@ bool Sessions::close(u64 session, WallTime time) {
   return was_open;
 }
 
-Sessions::Verdict Sessions::judge(const SessionTag& call, WallTime time) const {
-  const std::size_t at = place_of(call.session);
+Sessions::Verdict Sessions::classify(const SessionTag& call, WallTime time) const {
+  const std::size_t at = index_of(call.session);
   if (at == sessions_.size() || has_expired(sessions_[at], time)) return Verdict::expired;
   if (call.sequence == sessions_[at].sequence) return Verdict::repeated;
   return call.sequence < sessions_[at].sequence ? Verdict::outdated : Verdict::is_new;
 }
 
 void Sessions::record(const SessionTag& call, Bytes reply, LogIndex index, WallTime time) {
-  SNOWFLK_ASSERT(judge(call, time) == Verdict::is_new);
-  Session& session = sessions_[place_of(call.session)];
+  SNOWFLK_ASSERT(classify(call, time) == Verdict::is_new);
+  Session& session = sessions_[index_of(call.session)];
   bytes_ = bytes_ - session.reply.size() + reply.size();
-  if (session.reply.capacity() > kSpareBytesMax) session.reply = std::vector<std::byte>{};
+  if (session.reply.capacity() > kReusedBufferBytesMax) session.reply = std::vector<std::byte>{};
   session.reply.assign(reply.begin(), reply.end());
   session.sequence = call.sequence;
   session.used_in = index;
   session.used_at = time;
-  keep_bounds();
+  evict_over_limits();
 }
 
 /// When a limit is exceeded, evicts least recently used sessions down to 7/8 of the limit, which
 /// amortizes the sort. The most recently used session always stays.
-void Sessions::keep_bounds() {
+void Sessions::evict_over_limits() {
   const bool too_many = sessions_.size() > bounds_.sessions;
   const bool too_large = bytes_ > bounds_.bytes;
   if (!too_many && !too_large) return;

@@ -33,9 +33,9 @@ class Sessions {
   /// Closes the session. Returns false if it is unknown or had expired.
   bool close(u64 session, WallTime time);
 
-  [[nodiscard]] Verdict judge(const SessionTag& call, WallTime time) const;
+  [[nodiscard]] Verdict classify(const SessionTag& call, WallTime time) const;
   /// The cached reply. REQUIRES: a request of `session` was classified as `repeated`.
-  [[nodiscard]] Bytes reply_of(u64 session) const { return sessions_[place_of(session)].reply; }
+  [[nodiscard]] Bytes reply_of(u64 session) const { return sessions_[index_of(session)].reply; }
   /// Caches the reply to a request. REQUIRES: `call` was classified as `is_new`.
   void record(const SessionTag& call, Bytes reply, LogIndex index, WallTime time);
 
@@ -59,11 +59,11 @@ class Sessions {
   };
 
   /// The session's index in `sessions_`, or size() if it is not found.
-  [[nodiscard]] std::size_t place_of(u64 session) const;
+  [[nodiscard]] std::size_t index_of(u64 session) const;
   [[nodiscard]] bool has_expired(const Session& session, WallTime time) const;
-  template <class Is>
-  void drop_if(Is is);
-  void keep_bounds();
+  template <class Predicate>
+  void drop_if(Predicate predicate);
+  void evict_over_limits();
 
   std::vector<Session> sessions_;  // ascending by id
   SessionBounds bounds_;           // from the most recent `open_session` entry

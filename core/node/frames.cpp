@@ -6,9 +6,10 @@
 namespace snowflk::node {
 namespace {
 
-void note_room(const Context& context, NodeId from, const wire::Room& room) {
+void record_peer_disk_status(const Context& context, NodeId from,
+                             const wire::DiskSpaceStatus& disk_space) {
   const Instant until = context.now + context.options.election_timeout_max;
-  context.outbox.peers().set_full_until(from, room.full ? until : Instant{});
+  context.outbox.peers().set_full_until(from, disk_space.full ? until : Instant{});
 }
 
 }  // namespace
@@ -16,8 +17,9 @@ void note_room(const Context& context, NodeId from, const wire::Room& room) {
 void Parts::on(const Context& context, const FrameReceived& input) {
   // While restarting from a leader's snapshot, the node still relays replies to forwarded commands.
   const bool only_replies = phase_ == Phase::booting && requests_.forwarded() > 0;
-  const bool hears = phase_ == Phase::running || phase_ == Phase::waiting || is_repairing();
-  if (!hears && !only_replies) return;
+  const bool accepts_frames =
+      phase_ == Phase::running || phase_ == Phase::waiting || is_repairing();
+  if (!accepts_frames && !only_replies) return;
   const NodeId from = input.from;
   const auto frame = wire::decode(options_.cluster, input.frame, options_.version);
   if (!frame) return context.emit(FrameRejected{.from = from, .fault = frame.error()});
@@ -33,31 +35,35 @@ void Parts::on(const Context& context, const FrameReceived& input) {
   if (const auto* has = std::get_if<wire::TypeVersion>(&frame->body)) {
     return membership_.type_versions().on_frame(context, from, *has);
   }
-  if (const auto said = membership_.introduced_by(context, *frame)) {
+  if (const auto peer_message = membership_.decode_handshake(context, *frame)) {
     const auto* directories = std::get_if<wire::Directories>(&frame->body);
-    return on_introduction(context, *said, directories != nullptr && directories->asks);
+    return on_directory_handshake(context, *peer_message,
+                                  directories != nullptr && directories->asks);
   }
   if (phase_ == Phase::refusing) return on_message_while_damaged(context, from, frame->body);
-  if (phase_ != Phase::running || membership_.awaits_introduction(context, *frame)) return;
-  if (membership_.takes_from(context, from, frame->body)) on_message(context, from, frame->body);
+  if (phase_ != Phase::running || membership_.awaits_handshake(context, *frame)) return;
+  if (membership_.accepts_message_from(context, from, frame->body)) {
+    on_message(context, from, frame->body);
+  }
 }
 
-void Parts::on_introduction(const Context& context, const Introduced& said, bool asks) {
-  if (!membership_.on_introduction(context, said, asks)) {
+void Parts::on_directory_handshake(const Context& context, const PeerHandshake& peer_message,
+                                   bool asks) {
+  if (!membership_.on_directory_handshake(context, peer_message, asks)) {
     // Initial members that lost their disks may have bootstrapped a second cluster while members
     // added later keep running. The two logs would then hold different entries with the same index
     // and term, which Raft cannot detect.
-    if (said.table.has_changed() && !membership_.directories().table().has_changed()) {
+    if (peer_message.table.has_changed() && !membership_.directories().table().has_changed()) {
       return halt(context, HaltKind::refused,
-                  "the cluster of member " + std::to_string(said.from.value) +
+                  "the cluster of member " + std::to_string(peer_message.from.value) +
                       " expects a different data directory for this node, and has changed its "
                       "membership without this one. " +
-                      std::string{kJoinAnewAdvice});
+                      std::string{kRejoinAdvice});
     }
-    return give_up_directory(context, said.from);
+    return discard_directory_id(context, peer_message.from);
   }
   if (phase_ == Phase::refusing) return;
-  if (said.begun) auditor_.hurry(context.now);
+  if (peer_message.begun) auditor_.cap_think_time(context.now);
   update_phase(context);
 }
 
@@ -72,7 +78,9 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
         replicator_.on_append_entries(context.now, *raft_, membership_, from, view, takes);
         handle_raft_output(context, &view);
       },
-      [&](const wire::Forward& forward) { requests_.on_forward(lend(context), from, forward); },
+      [&](const wire::Forward& forward) {
+        requests_.on_forward(request_dependencies(context), from, forward);
+      },
       [&](const wire::ForwardReply& reply) { requests_.on_forward_reply(context, from, reply); },
       [&](const wire::InstallSnapshot& part) { installer_.on_part(context, from, part, {}); },
       [&](const wire::InstallState& state) {
@@ -90,18 +98,22 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
           step_down(context, raft::StepDownReason::newer_term);
         }
       },
-      [&](const wire::Room& room) { note_room(context, from, room); },
-      [&](const wire::Compare& question) { auditor_.on_question(context, from, question); },
+      [&](const wire::DiskSpaceStatus& disk_space) {
+        record_peer_disk_status(context, from, disk_space);
+      },
+      [&](const wire::Compare& question) { auditor_.on_hash_request(context, from, question); },
       [&](const wire::CompareReply& reply) { auditor_.on_reply(context.now, from, reply); },
-      [&](const wire::Compared& table) {
-        auditor_.on_table(context, membership_, from, table);
+      [&](const wire::ComparisonResult& table) {
+        auditor_.on_round_hashes(context, membership_, from, table);
         update_phase(context);
       },
-      [&](const wire::Acknowledged& said) {
-        if (Membership::is_older_copy(context, said)) give_up_directory(context, from);
+      [&](const wire::Acknowledged& peer_message) {
+        if (Membership::proves_rollback(context, peer_message)) discard_directory_id(context, from);
       },
-      [&](const wire::Behind& told) { on_behind(context, from, told); },
-      [&](const wire::NoRoom& said) { catch_up_.on_no_room(context, from, said); },
+      [&](const wire::FollowerBehind& notice) { on_behind(context, from, notice); },
+      [&](const wire::NoDiskSpace& peer_message) {
+        catch_up_.on_no_room(context, from, peer_message);
+      },
       [&](const wire::ClockReading& it) { clock.voters().on_reading(context, from, it); },
       [&](const wire::ClockProbe& it) { clock.voters().on_probe(context, from, it); },
       [](const wire::RepairReply&) {},  // Late replies: the repair is over.
@@ -111,21 +123,23 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
       [](const wire::Introduction&) {},
       [](const wire::Directories&) {},
       [](const wire::Report&) {},
-      [](const wire::Replicates&) {},
+      [](const wire::ReplicatedTypeInfo&) {},
       [](const wire::TypeVersion&) {},
       [&]<class Message>(const Message& message) {
         if constexpr (std::is_same_v<Message, raft::TimeoutNow>) {
           if (!is_fit_to_lead(context)) return;
         } else if constexpr (std::is_same_v<Message, raft::LeaseRequest>) {
-          if (message.term >= context.term()) membership_.want_promise(context, message.duration);
+          if (message.term >= context.term()) {
+            membership_.raise_lease_duration(context, message.duration);
+          }
         } else if constexpr (std::is_same_v<Message, raft::RequestVote> ||
                              std::is_same_v<Message, raft::TransferVote>) {
-          LogClock::tell(context, membership_.versions(), from);
+          LogClock::send_reading(context, membership_.versions(), from);
         }
         raft_->on(context.now, from, message, {}, replicator_.raft_output());
         handle_raft_output(context);
         if constexpr (std::is_same_v<Message, raft::AppendEntriesReply>) {
-          membership_.doubt_refusal(context, from, message);
+          membership_.probe_for_rollback(context, from, message);
         }
       },
   };
@@ -148,7 +162,7 @@ void Parts::on_message_while_damaged(const Context& context, NodeId from, const 
       [&](const wire::InstallState& state) {
         take(state.part, StatePiece{state.offset, state.hash});
       },
-      [&](const wire::Behind& told) { on_behind(context, from, told); },
+      [&](const wire::FollowerBehind& notice) { on_behind(context, from, notice); },
       [](const auto&) {},
   };
   std::visit(route, body);
@@ -159,14 +173,14 @@ void Parts::on_repair(const Context& context, NodeId from, const wire::Repair& r
   repairer_.on_request(context, from, request);
 }
 
-void Parts::on_behind(const Context& context, NodeId from, const wire::Behind& told) {
-  const Installer::Facts facts{
+void Parts::on_behind(const Context& context, NodeId from, const wire::FollowerBehind& notice) {
+  const Installer::NodeStatus node_status{
       .is_merging = compactor_.is_merging(),
-      .refuses_entries = disk_.out_of_space(context) || disk_.has_spent_its_share(context),
+      .refuses_entries = disk_.out_of_space(context) || disk_.reserve_quota_exhausted(context),
       .may_drop_data = options_.repairs && options_.reserves && !stopping_,
-      .can_be_rebuilt = repairer_.accepts({told.held_term, told.held_index}),
-      .reserve_bytes = disk_.room().reserve_bytes};
-  if (!installer_.on_behind(context, from, told, facts)) return;
+      .can_be_rebuilt = repairer_.accepts({notice.held_term, notice.held_index}),
+      .reserve_bytes = disk_.disk_space().reserve_bytes};
+  if (!installer_.on_behind(context, from, notice, node_status)) return;
   repairer_.begin_drop(context);
   refuse(context);
 }

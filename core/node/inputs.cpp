@@ -22,7 +22,7 @@ void Parts::step(const Now& now, const Input& input, Effects& effects) {
   std::visit([&](const auto& happened) { on(context, happened); }, input);
   const auto* request = std::get_if<ClientRequest>(&input);
   const bool more_follow = ran && request != nullptr && request->more_follow;
-  if (more_follow && requests_.may_gather(context) && !disk_.out_of_space(context)) {
+  if (more_follow && requests_.can_batch_more(context) && !disk_.out_of_space(context)) {
     end_effects(context);
     effects.deadline = Instant{0};
     return;
@@ -46,8 +46,8 @@ void Parts::on(const Context& context, const Booted& input) {
 }
 
 void Parts::on(const Context& context, const DeadlinePassed&) {
-  outbox_.budget().renew_work();
-  requests_.expire(lend(context), context.now);
+  outbox_.budget().reset_work_budget();
+  requests_.expire(request_dependencies(context), context.now);
   if (phase_ == Phase::waiting && context.now >= membership_.deadline()) {
     membership_.wait_for_cluster(context);
   }
@@ -62,7 +62,7 @@ void Parts::on(const Context& context, const DeadlinePassed&) {
 void Parts::on(const Context& context, const PeerUp& input) {
   outbox_.peers().up(input.peer, input.epoch);
   if (outbox_.peers().epoch(input.peer) != input.epoch) return;
-  auditor_.hurry(context.now);
+  auditor_.cap_think_time(context.now);
   if (context.members.votes(input.peer)) replicator_.clock().expect_reading();
   membership_.on_peer_up(context, input.peer);
 }
@@ -74,15 +74,15 @@ void Parts::on(const Context& context, const PeerDown& input) {
 }
 
 void Parts::on(const Context& context, const ClientRequest& input) {
-  if (input.more_follow && raft_ && gathers_entries(options_)) replicator_.gather();
-  requests_.on_request(lend(context), input);
+  if (input.more_follow && raft_ && batches_proposals(options_)) replicator_.gather();
+  requests_.on_request(request_dependencies(context), input);
 }
 
 void Parts::on(const Context&, const ClientGone& input) { requests_.on_client_gone(input.client); }
 
 void Parts::on(const Context& context, const Stop&) {
   stopping_ = true;
-  stop_deadline_ = context.now + longest_stop(options_);
+  stop_deadline_ = context.now + shutdown_timeout(options_);
   // A node that is restarting from a snapshot may still have pending requests.
   if (phase_ == Phase::booting && requests_.under_way() + requests_.parked() > 0) return;
   if (phase_ != Phase::running) halt(context, HaltKind::stopped, "stopped as asked");
@@ -108,7 +108,7 @@ void Parts::on(const Context& context, const DiskDone& input) {
       const bool waited = phase_ == Phase::waiting;
       update_phase(context);
       // If that started the node, start() has already announced the directory ids.
-      if (!waited || phase_ != Phase::running) membership_.introduce_to_all(context);
+      if (!waited || phase_ != Phase::running) membership_.send_handshake_to_all(context);
     }
     compactor_.on_done(context, input.up_to);
     installer_.on_done(context, input.up_to);
@@ -123,12 +123,12 @@ void Parts::on(const Context& context, const DiskDone& input) {
 
 void Parts::on(const Context& context, const DiskRefused& input) {
   const auto fail = [&](std::string_view reason) { halt(context, HaltKind::disk_failed, reason); };
-  listing_.on_refused(input.lane, input.sequence);
+  listing_.on_disk_error(input.lane, input.sequence);
   if (repairer_.data_drop().owns_disk()) {
     return fail("the disk failed while the node was deleting its data to free space");
   }
   const bool in_background = input.lane == bitcask::Lane::background;
-  if (in_background && disk_.on_refused(input.sequence)) return;
+  if (in_background && disk_.on_disk_error(input.sequence)) return;
   const bool no_room = in_background && input.error == bitcask::DiskError::no_space;
   if (is_repairing() && store_.survey() == nullptr && !no_room) {  // The store would ignore it.
     return fail("the disk failed before a repair could begin");
@@ -137,11 +137,11 @@ void Parts::on(const Context& context, const DiskRefused& input) {
     return fail("the members' data directory ids could not be stored");
   }
   if (no_room && compactor_.on_copy_refused(input)) return;
-  if (in_background && (compactor_.on_refused(input) || installer_.on_refused(input))) {
+  if (in_background && (compactor_.on_disk_error(input) || installer_.on_disk_error(input))) {
     return disk_.on_no_space(context);
   }
   if (no_room && store_.log_end().owns(input.sequence)) disk_.on_no_space(context);
-  store_.on_refused(input.lane, input.sequence, input.error, context.out());
+  store_.on_disk_error(input.lane, input.sequence, input.error, context.out());
   if (store_.lacks_space()) disk_.on_no_space(context);
   update_phase(context);
 }
@@ -165,8 +165,8 @@ void Parts::on_read_while_running(const Context& context, const ReadDone& input)
   if (read.status == bitcask::ReadStatus::failed) {
     return halt(context, HaltKind::disk_failed, "the disk could not read a log entry");
   }
-  if (read.place && !applier_.rot_is_in_value()) {
-    return store_.refuse_rotten(*read.place, context.out());
+  if (read.place && !applier_.corruption_is_in_value()) {
+    return store_.enter_corrupt_state(*read.place, context.out());
   }
   // The remaining components handle their own read failures.
   if (!read.is_mine()) read = requests_.on_read(context, input);
@@ -177,7 +177,7 @@ void Parts::on_read_while_running(const Context& context, const ReadDone& input)
   if (!read.is_mine()) read = installer_.on_read(context, input);
   if (!read.is_mine()) read = repairer_.on_read(context, input);
   if (read.status != bitcask::ReadStatus::rot) return;
-  if (read.place) return on_rotten_value(context, *read.place);
+  if (read.place) return on_corrupt_value(context, *read.place);
   compactor_.renew_snapshot(context);
 }
 
@@ -187,13 +187,15 @@ void Parts::on_read_while_not_running(const Context& context, const ReadDone& in
     return;
   }
   if (const ReadResult read = logged_.on_read(context, input); read.is_mine()) {
-    if (read.place) store_.refuse_rotten(*read.place, context.out());
+    if (read.place) store_.enter_corrupt_state(*read.place, context.out());
     if (read.status != bitcask::ReadStatus::failed) return;
     return halt(context, HaltKind::disk_failed, "the disk could not read a log entry");
   }
   const bitcask::ReadStatus status =
       restore_.on_read(input.id, input.bytes, applier_.replica(), context.out());
-  if (status == bitcask::ReadStatus::rot) store_.refuse_rotten(restore_.rotten(), 0, context.out());
+  if (status == bitcask::ReadStatus::rot) {
+    store_.enter_corrupt_state(restore_.rotten(), 0, context.out());
+  }
   if (status != bitcask::ReadStatus::failed) return;
   if (restore_.refusal().empty()) {
     return halt(context, HaltKind::disk_failed, "the disk could not read the snapshot");
@@ -201,9 +203,9 @@ void Parts::on_read_while_not_running(const Context& context, const ReadDone& in
   halt(context, HaltKind::refused, "the snapshot is refused: " + restore_.refusal());
 }
 
-void Parts::on_rotten_value(const Context& context, const bitcask::RecordLocation& location) {
-  if (!context.serves_with_damage()) return store_.refuse_rotten(location, context.out());
-  store_.report_rotten(location, context.out());
+void Parts::on_corrupt_value(const Context& context, const bitcask::RecordLocation& location) {
+  if (!context.serves_with_damage()) return store_.enter_corrupt_state(location, context.out());
+  store_.report_corrupt_record(location, context.out());
   // Retire the corrupt segment, or the next recovery would reject the log. Skip this on a full
   // disk, where a new segment may not fit.
   if (!disk_.is_full()) store_.retire(location.segment);

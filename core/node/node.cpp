@@ -42,7 +42,7 @@ bool Node::can_compact() const {
   return raft() != nullptr && parts_->membership_.can_compact(options(), *raft());
 }
 bool Node::is_compacting() const { return parts_->compactor_.is_active(); }
-bool Node::was_told_to_merge() const { return parts_->compactor_.compacts_all(); }
+bool Node::manual_compaction_pending() const { return parts_->compactor_.compacts_all(); }
 bool Node::is_snapshotting() const { return parts_->compactor_.is_snapshotting(); }
 bool Node::is_merging() const { return parts_->compactor_.is_merging(); }
 bool Node::is_installing() const {
@@ -54,7 +54,7 @@ const std::string& Node::refused_install() const {
 }
 
 bool Node::is_full() const { return parts_->disk_.is_known_full(); }
-bool Node::is_short_of_room() const { return parts_->disk_.room().is_short; }
+bool Node::is_low_on_space() const { return parts_->disk_.disk_space().is_low; }
 std::span<const bitcask::FoundFile> Node::files() const { return parts_->listing_.files(); }
 u64 Node::file_bytes() const { return parts_->listing_.bytes(); }
 bool Node::disk_is_settled() const { return parts_->disk_is_settled(); }

@@ -81,7 +81,7 @@ class Node {
   [[nodiscard]] bool can_compact() const;
   /// Whether a snapshot or merge is in progress, or pending after a `Compact` input.
   [[nodiscard]] bool is_compacting() const;
-  [[nodiscard]] bool was_told_to_merge() const;
+  [[nodiscard]] bool manual_compaction_pending() const;
   [[nodiscard]] bool is_snapshotting() const;
   [[nodiscard]] bool is_merging() const;
   /// Whether the node is sending, receiving or installing a snapshot.
@@ -92,7 +92,7 @@ class Node {
   /// Whether the disk is full, apart from the reserve.
   [[nodiscard]] bool is_full() const;
   /// Whether the disk is full, or nearly full given the files retained for followers.
-  [[nodiscard]] bool is_short_of_room() const;
+  [[nodiscard]] bool is_low_on_space() const;
   /// The files in the data directory. Valid until the next step.
   [[nodiscard]] std::span<const bitcask::FoundFile> files() const;
   [[nodiscard]] u64 file_bytes() const;
@@ -110,7 +110,7 @@ class Node {
   /// Whether the node is scanning its data directory. SNOWFLK_STATE omits some state during the
   /// scan.
   [[nodiscard]] bool is_recovering() const {
-    return phase() == Phase::booting || store().is_surveying();
+    return phase() == Phase::booting || store().is_scanning_damage();
   }
   /// The complete internal state, for hashing, printing and saving.
   [[nodiscard]] const Parts& parts() const { return *parts_; }

@@ -48,25 +48,25 @@ class Parts {
   void on(const Context& context, const Compact& input);
   void on_read_while_running(const Context& context, const ReadDone& input);
   void on_read_while_not_running(const Context& context, const ReadDone& input);
-  void on_rotten_value(const Context& context, const bitcask::RecordLocation& location);
+  void on_corrupt_value(const Context& context, const bitcask::RecordLocation& location);
 
   // frames.cpp: dispatches peer messages to components.
   void on(const Context& context, const FrameReceived& input);
-  void on_introduction(const Context& context, const Introduced& said, bool asks);
+  void on_directory_handshake(const Context& context, const PeerHandshake& peer_message, bool asks);
   void on_message(const Context& context, NodeId from, const wire::Body& body);
   void on_message_while_damaged(const Context& context, NodeId from, const wire::Body& body);
   void on_repair(const Context& context, NodeId from, const wire::Repair& request);
-  void on_behind(const Context& context, NodeId from, const wire::Behind& told);
+  void on_behind(const Context& context, NodeId from, const wire::FollowerBehind& notice);
 
   // settle.cpp: polls the components after each input.
   void settle(const Context& context, bool ran);
-  void send_gathered(const Context& context);
-  void probe_while_in_doubt(const Context& context);
+  void send_batched_proposals(const Context& context);
+  void probe_followers_while_suspect(const Context& context);
   void watch_transferee(const Context& context);
-  void hand_over(const Context& context, raft::StepDownReason why, bool waits);
+  void resign_leadership(const Context& context, raft::StepDownReason why, bool waits);
   void apply_committed(const Context& context);
   void compact(const Context& context);
-  void tend_storage(const Context& context);
+  void poll_storage(const Context& context);
   void receive_snapshot(const Context& context);
   void install(const Context& context);
   void repair(const Context& context);
@@ -83,22 +83,22 @@ class Parts {
   void start(const Context& context);
   void start_raft(const Context& context);
   void refuse(const Context& context);
-  void give_up_directory(const Context& context, NodeId told_by);
+  void discard_directory_id(const Context& context, NodeId told_by);
   void leave_raft(const Context& context);
-  void leave_if_stopping(const Context& context);
-  [[nodiscard]] bool may_leave_at_once() const;
+  void poll_shutdown(const Context& context);
+  [[nodiscard]] bool can_halt_immediately() const;
   void leave(const Context& context);
   void halt(const Context& context, HaltKind kind, std::string_view reason);
 
   /// Must be called after every call into Raft that takes an `Output`.
   void handle_raft_output(const Context& context, const wire::AppendEntriesView* view = nullptr) {
-    requests_.on_raft_output(context, replicator_.carry_out(context, membership_, view));
+    requests_.on_raft_output(context, replicator_.process_raft_output(context, membership_, view));
   }
   void step_down(const Context& context, raft::StepDownReason why) {
     raft_->step_down(context.now, why, replicator_.raft_output());
     handle_raft_output(context);
   }
-  Requests::Lent lend(const Context& context) {
+  Requests::Dependencies request_dependencies(const Context& context) {
     return {context, raft_,        replicator_, membership_,
             disk_,   incarnation_, stopping_,   refusing_reason_};
   }
@@ -107,7 +107,8 @@ class Parts {
   }
   /// Whether conditions outside Raft allow the node to start an election.
   [[nodiscard]] bool is_fit_to_lead(const Context& context) const {
-    return !stopping_ && !disk_.is_unfit(context) && !membership_.directories().is_removed();
+    return !stopping_ && !disk_.is_full_or_stalled(context) &&
+           !membership_.directories().is_removed();
   }
   [[nodiscard]] bool disk_is_settled() const { return listing_.is_settled(outbox_.disk()); }
   /// Whether a compaction or snapshot install needs the released reserve, so that it must not be

@@ -45,12 +45,13 @@ void Parts::reopen(const Context& context) {
   refusing_reason_.clear();
   reopens_ = false;
   auditor_ = Auditor{options_};
-  bitcask::StoreOptions anew =
+  bitcask::StoreOptions new_options =
       store_options(options_, random_.next(), membership_.directories().own());
-  anew.first_number = store_.next_number();
-  anew.synced = store_.synced();
-  store_ = bitcask::Store(anew);
-  applier_ = Applier(*options_.type, records_options(options_, anew.entropy), options_.version);
+  new_options.first_number = store_.next_number();
+  new_options.synced = store_.synced();
+  store_ = bitcask::Store(new_options);
+  applier_ =
+      Applier(*options_.type, records_options(options_, new_options.entropy), options_.version);
   cancel_background_work();
   membership_.versions().truncated(LogIndex{1});
   disk_.size_segments(context);
@@ -89,12 +90,12 @@ void Parts::update_phase(const Context& context) {
     store_.refuse_all(bitcask::rules::kStateDiffers, std::string{kStateDiffersText});
     return refuse(context);
   }
-  if (phase_ == Phase::booting && knows_ids(options_) && !store_.recovered().has_ids) {
-    directories.is_early();
+  if (phase_ == Phase::booting && supports_directory_ids(options_) && !store_.recovered().has_ids) {
+    directories.mark_legacy();
   }
   if (phase_ == Phase::booting && !directories.begun()) {
     const bool has_term = store_.recovered().term != Term{};
-    if (audits(options_) && has_term) directories.has_lost_ids();
+    if (supports_consistency_checks(options_) && has_term) directories.mark_ids_lost();
     phase_ = Phase::waiting;
     context.emit(Waiting{});
     membership_.wait_for_cluster(context);
@@ -104,7 +105,7 @@ void Parts::update_phase(const Context& context) {
     if (options_.compacts) context.records().track();
     restore_.begin(store_, listing_.files(), options_, context.replica, context.out());
   }
-  if (restore_.done() && logged_.go_on(context)) start(context);
+  if (restore_.done() && logged_.make_progress(context)) start(context);
 }
 
 void Parts::start_raft(const Context& context) {
@@ -121,7 +122,8 @@ void Parts::start_raft(const Context& context) {
   }
   raft::Log log = log_of(recovered, restore_.terms());
   const auto configure = [&](const raft::Configured& entry) {
-    log.configure(entry.index, membership_.meant_by(entry.index, entry.configuration));
+    log.configure(entry.index,
+                  membership_.effective_configuration(entry.index, entry.configuration));
   };
   if (restore_.configured()) configure(*restore_.configured());
   std::ranges::for_each(logged_.found(), configure);
@@ -157,7 +159,7 @@ void Parts::start(const Context& context) {
     versions.appended(index, raft_->log().entry(index).kind);
   }
   // The metadata may lag: the version arrived in a snapshot, or a crash preceded the update.
-  store_.need_format(meta_format_of(versions.begun_by(store_.last_index()).second));
+  store_.require_format(meta_format_of(versions.last_activation_at(store_.last_index()).second));
   auditor_.start(membership_);
   installer_.start(context);
   store_.forget_recovered();
@@ -166,8 +168,8 @@ void Parts::start(const Context& context) {
   compactor_.expect_repairs(context);
   repairer_.pause_scrub(context);
   phase_ = Phase::running;
-  membership_.introduce_to_all(context);
-  membership_.type_versions().introduce_to_all(context);
+  membership_.send_handshake_to_all(context);
+  membership_.type_versions().send_handshake_to_all(context);
 }
 
 /// Takes the node out of service after corruption or divergence. Its data cannot be trusted, so it
@@ -178,14 +180,14 @@ void Parts::refuse(const Context& context) {
   phase_ = Phase::refusing;
   leave_raft(context);
   context.emit(Refusing{});
-  membership_.introduce_to_all(context);
+  membership_.send_handshake_to_all(context);
 }
 
 /// Leaves Raft after a rollback was detected. The node reopens once its new directory id is
 /// durable.
-void Parts::give_up_directory(const Context& context, NodeId told_by) {
+void Parts::discard_directory_id(const Context& context, NodeId told_by) {
   SNOWFLK_ASSERT(phase_ == Phase::running);
-  context.emit(OlderCopy{.told_by = told_by});
+  context.emit(RollbackDetected{.told_by = told_by});
   membership_.directories().give_up(public_entropy(options_, random_.next()));
   phase_ = Phase::booting;
   reopens_ = true;
@@ -196,7 +198,7 @@ void Parts::leave_raft(const Context& context) {
   SNOWFLK_ASSERT(phase_ != Phase::running);
   raft_.reset();
   replicator_.cancel();
-  requests_.expire(lend(context), kNever);  // Fail all pending requests.
+  requests_.expire(request_dependencies(context), kNever);  // Fail all pending requests.
 }
 
 /// Completes a graceful shutdown once all accepted requests are answered, all writes are durable
@@ -208,7 +210,7 @@ void Parts::leave_raft(const Context& context) {
 /// failure instead of an unknown outcome. It lingers for one heartbeat interval after it learns of
 /// the successor, because followers may learn later. It also lingers that long after its last
 /// reply, so that closing the stream does not discard the reply.
-void Parts::leave_if_stopping(const Context& context) {
+void Parts::poll_shutdown(const Context& context) {
   SNOWFLK_ASSERT(stopping_ && phase_ == Phase::running);
   const Instant now = context.now;
   const auto reaches = [&](NodeId peer) { return context.peers().epoch(peer) != 0; };
@@ -226,13 +228,13 @@ void Parts::leave_if_stopping(const Context& context) {
   if (hand_over_deadline_ != kNever) return;
   if (requests_.under_way() == 0) store_.close();
   if (!store_.log_end().is_settled() && now < stop_deadline_) return;
-  const bool owes = requests_.under_way() > 0 || store_.durable_ticket() < store_.ticket();
-  if (owes && now < stop_deadline_) return;
+  const bool has_pending = requests_.under_way() > 0 || store_.durable_ticket() < store_.ticket();
+  if (has_pending && now < stop_deadline_) return;
   leave(context);
 }
 
 /// A stopping node that has dropped out of Raft has nothing to drain and can halt immediately.
-bool Parts::may_leave_at_once() const {
+bool Parts::can_halt_immediately() const {
   return stopping_ && (phase_ == Phase::waiting || phase_ == Phase::refusing);
 }
 
@@ -240,7 +242,7 @@ bool Parts::may_leave_at_once() const {
 void Parts::leave(const Context& context) {
   SNOWFLK_ASSERT(stopping_);
   const u64 given_up = requests_.under_way();
-  requests_.expire(lend(context), kNever);
+  requests_.expire(request_dependencies(context), kNever);
   halt(context, HaltKind::stopped, "stopped as asked");
   context.effects.halt.back().given_up = given_up;
 }

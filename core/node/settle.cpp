@@ -9,33 +9,33 @@
 namespace snowflk::node {
 namespace {
 
-void begin_version_if_due(const Requests::Lent& lent, Requests& requests) {
-  if (const u16 version = lent.membership.version_to_begin(lent.context); version != 0) {
-    requests.propose_version(lent, version);
+void activate_version_if_due(const Requests::Dependencies& deps, Requests& requests) {
+  if (const u16 version = deps.membership.version_to_activate(deps.context); version != 0) {
+    requests.propose_version(deps, version);
   }
 }
 
 /// Whether applying must pause until derived values are flushed. A small entry can compute a large
 /// value, which stays in memory until it is written.
-bool awaits_computed(const Context& context) {
+bool awaits_derived_flush(const Context& context) {
   constexpr u16 kSince = 6;
   return context.options.version >= kSince &&
-         context.store.derived_load() > context.options.bounds.derived_bytes_max;
+         context.store.buffered_derived_bytes() > context.options.bounds.derived_bytes_max;
 }
 
 /// Whether the leader may need to append entries on its own: ticks for key expiry, or type
 /// upgrades.
-bool may_append_own(const Context& context, const Membership& membership) {
-  return context.leads() && (context.records().deadlines().next() != bitcask::kNoDeadline ||
+bool may_append_internal_entry(const Context& context, const Membership& membership) {
+  return context.leads() && (context.records().deadlines().next() != bitcask::kNoExpiry ||
                              membership.type_versions().is_due(context));
 }
 
 /// Runs the consistency check. Returns true if snapshot sending must be polled again: a leader
 /// stops sending while it suspects that its state has diverged, and resumes once that is resolved.
 bool audit(const Context& context, Auditor& auditor, Membership& membership, bool is_sending) {
-  const bool was_in_doubt = auditor.comparison().is_in_doubt();
-  auditor.go_on(context, membership);
-  return auditor.comparison().is_in_doubt() ? is_sending : was_in_doubt;
+  const bool was_suspect = auditor.comparison().is_state_suspect();
+  auditor.make_progress(context, membership);
+  return auditor.comparison().is_state_suspect() ? is_sending : was_suspect;
 }
 
 }  // namespace
@@ -45,8 +45,8 @@ bool audit(const Context& context, Auditor& auditor, Membership& membership, boo
 void Parts::settle(const Context& context, bool ran) {
   more_work_ = false;
   if (phase_ == Phase::booting && context.now >= stop_deadline_) return leave(context);
-  if (may_leave_at_once()) return leave(context);
-  if (reopens_ && phase_ == Phase::booting && !membership_.directories().owes_reason() &&
+  if (can_halt_immediately()) return leave(context);
+  if (reopens_ && phase_ == Phase::booting && !membership_.directories().must_persist_exclusion() &&
       disk_is_settled()) {
     reopen(context);
   }
@@ -55,28 +55,28 @@ void Parts::settle(const Context& context, bool ran) {
   if (phase_ != Phase::running) return;
   // This input may have completed a snapshot, and Raft must not send compacted entries.
   raft_->compact(store_.floor());
-  const Requests::Lent lent = lend(context);
-  send_gathered(context);
+  const Requests::Dependencies deps = request_dependencies(context);
+  send_batched_proposals(context);
   membership_.allow_leases(context, *raft_);
   watch_transferee(context);
-  probe_while_in_doubt(context);
+  probe_followers_while_suspect(context);
   do {
     while (replicator_.has_durable_message(store_)) {
       if (replicator_.release_message(context, *raft_, membership_)) handle_raft_output(context);
     }
-    replicator_.clock().go_on(context, membership_.versions());
-    begin_version_if_due(lent, requests_);
+    replicator_.clock().make_progress(context, membership_.versions());
+    activate_version_if_due(deps, requests_);
     apply_committed(context);
     if (phase_ == Phase::stopped) return;
-    requests_.propose_switch(lent);
+    requests_.propose_switch(deps);
     const LogIndex configured = raft_->configuration_index();
-    requests_.go_on(lent);
+    requests_.make_progress(deps);
     // A smaller quorum may have confirmed a ReadIndex round after the reads were polled.
     if (raft_->configuration_index() != configured) more_work_ = true;
   } while (replicator_.has_durable_message(store_));
   if (requests_.wants_round(context)) more_work_ = true;
-  reaper_.go_on(context.now, context.records(), options_.bounds);
-  tend_storage(context);
+  reaper_.make_progress(context.now, context.records(), options_.bounds);
+  poll_storage(context);
   if (phase_ != Phase::running) return;
   // A stopping leader transfers leadership, even if it was only just elected. It drains its
   // requests first, because the next leader could overwrite uncommitted entries. A sole voter has
@@ -84,14 +84,14 @@ void Parts::settle(const Context& context, bool ran) {
   if (stopping_ && context.leads() && !context.is_only_voter() &&
       requests_.proposed() + requests_.reading() == 0) {
     hand_over_deadline_ = std::min(stop_deadline_, context.now + options_.election_timeout_max * 2);
-    hand_over(context, raft::StepDownReason::stopping, true);
+    resign_leadership(context, raft::StepDownReason::stopping, true);
   }
   more_work_ |= audit(context, auditor_, membership_, catch_up_.sender().active());
-  if (stopping_ && ran) leave_if_stopping(context);
+  if (stopping_ && ran) poll_shutdown(context);
 }
 
-void Parts::send_gathered(const Context& context) {
-  if (!replicator_.end_gathering()) return;
+void Parts::send_batched_proposals(const Context& context) {
+  if (!replicator_.end_batching()) return;
   raft_->send_proposals(replicator_.raft_output());
   handle_raft_output(context);
 }
@@ -99,8 +99,8 @@ void Parts::send_gathered(const Context& context) {
 /// A follower reports an installed snapshot only in reply to a chunk, and a leader with suspect
 /// state sends none. Before each consistency check, such a leader therefore probes whether the
 /// followers that await a snapshot can now catch up from the log.
-void Parts::probe_while_in_doubt(const Context& context) {
-  if (context.now < auditor_.deadline() || !auditor_.comparison().is_in_doubt()) return;
+void Parts::probe_followers_while_suspect(const Context& context) {
+  if (context.now < auditor_.deadline() || !auditor_.comparison().is_state_suspect()) return;
   const LogIndex compacted = raft_->log().first_index().previous();
   for (const NodeId member : raft_->configuration().ids()) {
     raft_->on_snapshot(member, compacted, replicator_.raft_output());
@@ -110,40 +110,40 @@ void Parts::probe_while_in_doubt(const Context& context) {
 
 /// Polls free space, compaction, scrubbing and snapshot transfers. A fully received snapshot takes
 /// the node out of the running phase.
-void Parts::tend_storage(const Context& context) {
+void Parts::poll_storage(const Context& context) {
   // The reserve and the compactor depend on snapshot transfers but are polled first, so detect
   // changes and request another step.
   const auto installs = [&] { return std::pair{needs_reserve(), catch_up_.sender().index()}; };
   const auto before = installs();
-  if (disk_.watch_room(context, needs_reserve())) compactor_.compact_all(context, membership_);
+  if (disk_.poll_free_space(context, needs_reserve())) compactor_.compact_all(context, membership_);
   const auto strands_member = [&] {
-    return compactor_.lacks_room_to_renew(store_) && CatchUp::owes_snapshot(context) &&
+    return compactor_.lacks_space_to_rewrite(store_) && CatchUp::follower_needs_snapshot(context) &&
            !membership_.successor(context).nobody();
   };
   const bool strands = strands_member();
-  if (strands || disk_.gives_way(context)) {
-    hand_over(context, raft::StepDownReason::disk_full, true);
+  if (strands || disk_.should_yield_leadership(context)) {
+    resign_leadership(context, raft::StepDownReason::disk_full, true);
   }
   if (options_.compacts) compact(context);
   repairer_.scrub(context, membership_);
-  catch_up_.go_on(context, membership_,
-                  {.is_full = disk_.is_full(),
-                   .is_in_doubt = auditor_.comparison().is_in_doubt(),
-                   .has_snapshot = compactor_.has_intact_snapshot(store_)});
+  catch_up_.make_progress(context, membership_,
+                          {.is_full = disk_.is_full(),
+                           .is_state_suspect = auditor_.comparison().is_state_suspect(),
+                           .has_snapshot = compactor_.has_intact_snapshot(store_)});
   receive_snapshot(context);
   if (phase_ != Phase::running) return;
   if (installs() != before) more_work_ = true;
   if (!strands && strands_member()) more_work_ = true;
-  const bool awaited_room = disk_.awaits_room();
-  if (const auto why = disk_.watch_progress(context)) hand_over(context, *why, false);
-  if (!awaited_room || disk_.awaits_room()) return;
-  if (requests_.parked() != 0 || may_append_own(context, membership_)) more_work_ = true;
+  const bool awaited_space = disk_.awaits_space();
+  if (const auto why = disk_.check_for_stall(context)) resign_leadership(context, *why, false);
+  if (!awaited_space || disk_.awaits_space()) return;
+  if (requests_.parked() != 0 || may_append_internal_entry(context, membership_)) more_work_ = true;
 }
 
 /// Gives up leadership: tries one transfer per term, and steps down if that fails. If `waits` is
 /// false, sends TimeoutNow only to a successor that is already caught up, and steps down
 /// immediately.
-void Parts::hand_over(const Context& context, raft::StepDownReason why, bool waits) {
+void Parts::resign_leadership(const Context& context, raft::StepDownReason why, bool waits) {
   SNOWFLK_ASSERT(context.leads());
   if (std::exchange(handed_over_in_, context.term()) != context.term()) {
     const NodeId next = membership_.successor(context);
@@ -158,9 +158,12 @@ void Parts::hand_over(const Context& context, raft::StepDownReason why, bool wai
 /// Handles an unreachable transfer target. A leader that has to resign picks another target;
 /// otherwise the transfer is aborted.
 void Parts::watch_transferee(const Context& context) {
-  if (raft_->transferee().nobody() || !Membership::is_gone(context, raft_->transferee())) return;
-  const bool must_go = handed_over_in_ == context.term() || !context.members.votes(options_.self);
-  const NodeId next = must_go ? membership_.successor(context) : NodeId{};
+  if (raft_->transferee().nobody() || !Membership::is_unreachable(context, raft_->transferee())) {
+    return;
+  }
+  const bool must_resign =
+      handed_over_in_ == context.term() || !context.members.votes(options_.self);
+  const NodeId next = must_resign ? membership_.successor(context) : NodeId{};
   if (next.nobody()) {
     raft_->give_up_transfer(context.now, replicator_.raft_output());
   } else {
@@ -175,7 +178,7 @@ void Parts::apply_committed(const Context& context) {
   // A majority may commit an entry before it is durable here. Wait for local durability, because
   // the keydir points to values inside the log files.
   const LogIndex last = std::min(raft_->commit_index(), store_.durable_index());
-  while (outbox_.budget().may_apply() && !awaits_computed(context)) {
+  while (outbox_.budget().may_apply() && !awaits_derived_flush(context)) {
     const auto entry = applier_.next(last, raft_->log(), store_, context.out());
     if (!entry) return;
     if (entry->stops) {
@@ -192,13 +195,13 @@ void Parts::apply_committed(const Context& context) {
         membership_.versions().in_use(entry->index) >= wire::Compare::kSince) {
       context.replica.restart_digest();
     }
-    if (entry->lacked_value) context.emit(ValueLacked{.index = entry->index});
+    if (entry->needed_corrupt_value) context.emit(CorruptValueSkipped{.index = entry->index});
     context.emit(Applied{.index = entry->index,
                          .term = entry->term,
                          .payload_hash = entry->payload_hash,
                          .digest = context.replica.digest()});
     if (const u16 version = raft::version_of(kind); version != 0) {
-      context.emit(VersionBegun{.version = version});
+      context.emit(VersionActivated{.version = version});
     }
     if (const auto& replaced = entry->replacement) {
       membership_.directories().replace(replaced->member, replaced->directory, entry->index,
@@ -213,22 +216,23 @@ void Parts::apply_committed(const Context& context) {
 }
 
 void Parts::compact(const Context& context) {
-  disk_.look_ahead(context, catch_up_.keeps_files(context, disk_.room()), listing_.bytes());
-  const DiskRoom room = disk_.room();
+  disk_.monitor_free_space(context, catch_up_.keeps_files(context, disk_.disk_space()),
+                           listing_.bytes());
+  const DiskSpace disk_space = disk_.disk_space();
   const bool was_sending = catch_up_.sender().active();
-  if (!options_.compacts_on_request) catch_up_.bound_what_is_kept(context, room);
+  if (!options_.compacts_on_request) catch_up_.enforce_retention_limit(context, disk_space);
   if (was_sending && !catch_up_.sender().active()) {
     more_work_ = true;  // The next transfer must be checked against the limit too.
   }
   const Compactor::Outcome outcome =
-      compactor_.go_on(context, membership_,
-                       {.room = room,
-                        .kept_after = catch_up_.kept_after(context, room),
-                        .rebuild_waits = catch_up_.rebuild_waits(context),
-                        .last_stamp = replicator_.clock().applied_stamp(context),
-                        .files = listing_.files()});
+      compactor_.make_progress(context, membership_,
+                               {.disk_space = disk_space,
+                                .kept_after = catch_up_.kept_after(context, disk_space),
+                                .rebuild_waits = catch_up_.rebuild_waits(context),
+                                .last_timestamp = replicator_.clock().applied_timestamp(context),
+                                .files = listing_.files()});
   if (outcome.has_more_work || outcome.took_snapshot) more_work_ = true;
-  if (outcome.is_at_rest) catch_up_.on_merged();
+  if (outcome.compaction_idle) catch_up_.on_merged();
   if (outcome.took_snapshot) replicator_.forget_pending_sends();
 }
 
@@ -237,16 +241,17 @@ void Parts::receive_snapshot(const Context& context) {
   installer_.resume(context);
   if (!installer_.is_active()) return;
   // After deleting its data, the node can reallocate its reserve, which allows large files again.
-  if (!raft_ && disk_.is_full() && !needs_reserve()) disk_.take_reserve_back(context);
+  if (!raft_ && disk_.is_full() && !needs_reserve()) disk_.reallocate_reserve(context);
   const bool lacked_space = installer_.lacks_space();
-  const bool goes_on = installer_.go_on(context, raft_ ? context.term() : repairer_.sender_term());
-  if (goes_on || (lacked_space && !installer_.lacks_space())) more_work_ = true;
+  const bool has_more =
+      installer_.make_progress(context, raft_ ? context.term() : repairer_.sender_term());
+  if (has_more || (lacked_space && !installer_.lacks_space())) more_work_ = true;
   if (!installer_.is_installing()) return;
   more_work_ = true;
   if (phase_ == Phase::running) phase_ = Phase::booting;
   raft_.reset();
   replicator_.cancel();
-  requests_.give_up_proposals(context);  // A snapshot does not reveal their outcomes.
+  requests_.fail_proposals(context);  // A snapshot does not reveal their outcomes.
   catch_up_.end_install(store_);
 }
 
@@ -255,14 +260,14 @@ void Parts::install(const Context& context) {
   SNOWFLK_ASSERT(!raft_);
   if (store_.installed()) {
     if (!disk_is_settled()) return;
-    membership_.directories().set_differs(false);
-    membership_.directories().set_doubt(0);
+    membership_.directories().set_diverged(false);
+    membership_.directories().set_suspect_slice(0);
     return reopen(context);
   }
   if (compactor_.busy() || !store_.at_rest()) return;
   if (phase_ == Phase::refusing) {
     if (!disk_is_settled()) return;
-    repairer_.give_up_files();
+    repairer_.cancel_block_repair();
   }
   installer_.install(context);
 }
@@ -274,17 +279,17 @@ void Parts::repair(const Context& context) {
     // After the deletion, recovery finds the data missing and requests a snapshot.
     if (!disk_is_settled()) return;
     cancel_background_work();
-    if (!repairer_.data_drop().go_on(listing_.files(), context.out().disk)) return;
+    if (!repairer_.data_drop().make_progress(listing_.files(), context.out().disk)) return;
     phase_ = Phase::booting;  // Keeps reopen() from emitting `Repaired`.
     return reopen(context);
   }
-  const bool settled = disk_is_settled() && !membership_.directories().owes_reason();
+  const bool settled = disk_is_settled() && !membership_.directories().must_persist_exclusion();
   if (store_.survey() == nullptr) {
-    if (store_.is_surveying() || !settled) return;
+    if (store_.is_scanning_damage() || !settled) return;
     cancel_background_work();
-    return store_.begin_survey(listing_.files(), context.out());
+    return store_.begin_damage_scan(listing_.files(), context.out());
   }
-  if (repairer_.go_on(context, membership_, random_)) {
+  if (repairer_.make_progress(context, membership_, random_)) {
     if (settled) reopen(context);
     return;
   }
@@ -297,13 +302,13 @@ void Parts::flush(const Context& context) {
   const std::size_t sealed = store_.sealed_segments();
   const bool was_quiet = store_.is_quiet();
   const bool had_space = !disk_.out_of_space(context);
-  const bool awaited = awaits_computed(context);
+  const bool awaited = awaits_derived_flush(context);
   store_.flush(context.now, raft_->commit_index(), context.out());
-  if (awaited && !awaits_computed(context)) more_work_ = true;
+  if (awaited && !awaits_derived_flush(context)) more_work_ = true;
   if (had_space && disk_.out_of_space(context)) more_work_ = true;  // A leader steps down.
   // Writing a batch frees append capacity. A sealed segment or a sync marker may trigger a
   // snapshot.
-  if (disk_.awaits_room() && outbox_.disk().operations().size() != operations) more_work_ = true;
+  if (disk_.awaits_space() && outbox_.disk().operations().size() != operations) more_work_ = true;
   if (!options_.compacts) return;
   if (store_.sealed_segments() != sealed || (store_.is_quiet() && !was_quiet)) more_work_ = true;
 }
@@ -328,7 +333,7 @@ void Parts::end_effects(const Context& context) {
 
 Instant Parts::deadline(const Context& context) const {
   if (more_work_ && phase_ != Phase::stopped) return Instant{0};
-  if (may_leave_at_once()) return Instant{0};
+  if (can_halt_immediately()) return Instant{0};
   switch (phase_) {
     case Phase::stopped: return kNever;
     case Phase::waiting:
@@ -336,7 +341,7 @@ Instant Parts::deadline(const Context& context) const {
     case Phase::booting: return std::min({store_.deadline(), requests_.expiry(), stop_deadline_});
     case Phase::refusing:
       if (installer_.is_installing()) return store_.deadline();
-      if (repairer_.is_dropping() || !is_repairing() || !repairer_.is_under_way()) return kNever;
+      if (repairer_.is_dropping() || !is_repairing() || !repairer_.is_in_progress()) return kNever;
       return std::min(repairer_.deadline(), installer_.deadline());
     case Phase::running: break;
   }

@@ -24,12 +24,12 @@ void Raft::on(Instant now, NodeId from, const RequestVote& m, Output& out) {
     SNOWFLK_ASSERT(role_ == Role::follower || role_ == Role::pre_candidate);
     SNOWFLK_MAYBE(hard_state_.voted_for == from);  // The request may be a duplicate.
     role_ = Role::follower;
-    const bool anew = hard_state_.voted_for.nobody();
+    const bool is_new_vote = hard_state_.voted_for.nobody();
     hard_state_.voted_for = from;
     // "If election timeout elapses without receiving AppendEntries RPC from current leader or
     // granting vote to candidate: convert to candidate"
     reset_election_deadline(now);
-    if (anew) out.events.emplace_back(VoteGranted{.term = m.term, .candidate = from});
+    if (is_new_vote) out.events.emplace_back(VoteGranted{.term = m.term, .candidate = from});
   }
   // Persist before replying: a voter that lost its vote in a crash could vote twice in a term.
   send(from, Gate::durable,
@@ -120,10 +120,10 @@ void Raft::start_election(Instant now, Output& out, bool is_transfer) {
        RequestVoteReply{.term = hard_state_.current_term, .vote_granted = true}, out);
   // "Send RequestVote RPCs to all other servers". Persist first: a candidate that lost its
   // self-vote in a crash could vote for another server in the same term.
-  const TransferVote urged{.term = hard_state_.current_term,
-                           .last_log_index = log_.last_index(),
-                           .last_log_term = log_.last_term()};
-  const Message request = is_transfer ? Message{urged} : Message{urged.request()};
+  const TransferVote transfer_vote{.term = hard_state_.current_term,
+                                   .last_log_index = log_.last_index(),
+                                   .last_log_term = log_.last_term()};
+  const Message request = is_transfer ? Message{transfer_vote} : Message{transfer_vote.request()};
   for (const NodeId voter : configuration().ids()) {
     if (voter == options_.self || !configuration().votes(voter)) continue;
     send(voter, Gate::durable, request, out);

@@ -77,7 +77,7 @@ void Raft::append_configuration(Instant now, Configuration next, Output& out) {
 /// previous configuration index.
 void Raft::adopt_configurations(const Entries& entries, LogIndex before, Output& out) {
   if (out.stored.count == 0) return;
-  bool is_other = configuration_index() != before;
+  bool config_changed = configuration_index() != before;
   std::size_t given = 0;
   for (u32 at = 0; at < entries.infos.size(); ++at) {
     if (entries.infos[at].kind != EntryKind::configuration) continue;
@@ -85,9 +85,9 @@ void Raft::adopt_configurations(const Entries& entries, LogIndex before, Output&
     given += 1;
     if (at < out.stored.skipped) continue;
     log_.configure(out.stored.first + (at - out.stored.skipped), entries.configurations[given - 1]);
-    is_other = true;
+    config_changed = true;
   }
-  if (is_other) report_configuration(out);
+  if (config_changed) report_configuration(out);
 }
 
 void Raft::report_configuration(Output& out) const {

@@ -48,7 +48,7 @@ void Raft::start_waiting_reads(Output& out) {
   if (role_ != Role::leader || pending_reads_.empty()) return;
   if (pending_reads_.back().round != 0) return;  // All reads already have a round.
   if (!committed_in_current_term()) return;
-  const bool round_under_way = confirmed_round() < read_round_;
+  const bool round_in_flight = confirmed_round() < read_round_;
   for (PendingRead& pending : pending_reads_) {
     if (pending.round != 0) continue;
     // 2. "The leader saves its current commit index in a local variable readIndex."
@@ -56,7 +56,7 @@ void Raft::start_waiting_reads(Output& out) {
     pending.round = read_round_ + 1;
   }
   read_round_wanted_ = true;
-  if (!round_under_way) start_read_round(out);
+  if (!round_in_flight) start_read_round(out);
 }
 
 // 3. "The leader needs to make sure it hasn't been superseded by a newer leader of which it is
@@ -76,9 +76,9 @@ void Raft::start_read_round(Output& out) {
 u64 Raft::call_roll(Output& out) {
   read_round_wanted_ = true;
   start_read_round(out);
-  const ReadRound question{.term = hard_state_.current_term, .round = read_round_};
+  const ReadRound round_request{.term = hard_state_.current_term, .round = read_round_};
   for (const Member& member : configuration().members()) {
-    if (!member.votes()) send(member.id, Gate::open, question, out);
+    if (!member.votes()) send(member.id, Gate::open, round_request, out);
   }
   return read_round_;
 }

@@ -27,14 +27,15 @@ namespace detail {
 template <class T>
 inline constexpr bool kIsBytes = std::is_same_v<T, Bytes>;
 
-/// Whether T has a fixed encoded size. This and size_at_least() must not be consteval, or clang 19
-/// for WebAssembly takes the wrong branch of `if constexpr`.
+/// Whether T has a fixed encoded size. This and min_encoded_size() must not be consteval, or clang
+/// 19 for WebAssembly takes the wrong branch of `if constexpr`.
 template <class T>
-constexpr bool fixed() {
+constexpr bool has_fixed_size() {
   if constexpr (kIsBytes<T>) {
     return false;
   } else if constexpr (Described<T>) {
-    return with_fields<T>([]<class... M>(const Field<T, M>&...) { return (fixed<M>() && ...); });
+    return with_fields<T>(
+        []<class... M>(const Field<T, M>&...) { return (has_fixed_size<M>() && ...); });
   } else {
     return true;
   }
@@ -42,12 +43,12 @@ constexpr bool fixed() {
 
 /// The encoded size of T when all its `Bytes` fields are empty.
 template <class T>
-constexpr std::size_t size_at_least() {
+constexpr std::size_t min_encoded_size() {
   if constexpr (kIsBytes<T>) {
     return sizeof(u32);
   } else if constexpr (Described<T>) {
     return with_fields<T>([]<class... M>(const Field<T, M>&...) {
-      return (std::size_t{0} + ... + size_at_least<M>());
+      return (std::size_t{0} + ... + min_encoded_size<M>());
     });
   } else if constexpr (Scalar<T>) {
     return sizeof(T::value);
@@ -75,8 +76,8 @@ U little_endian(U word) {
 
 /// The encoded size of a struct without Bytes.
 template <class T>
-  requires(detail::fixed<T>())
-inline constexpr std::size_t kEncodedSize = detail::size_at_least<T>();
+  requires(detail::has_fixed_size<T>())
+inline constexpr std::size_t kEncodedSize = detail::min_encoded_size<T>();
 
 /// Encodes `value` at `at` and returns the end. REQUIRES: encoded_size(value) writable bytes.
 template <class T>
@@ -118,8 +119,8 @@ T loaded(const std::byte* at) {
 /// The number of bytes that encode(value, …) appends.
 template <class T>
 constexpr std::size_t encoded_size(const T& value) {
-  if constexpr (detail::fixed<T>()) {
-    return detail::size_at_least<T>();
+  if constexpr (detail::has_fixed_size<T>()) {
+    return detail::min_encoded_size<T>();
   } else if constexpr (detail::kIsBytes<T>) {
     return sizeof(u32) + value.size();
   } else {
@@ -148,8 +149,8 @@ class Reader {
   /// input buffer.
   template <class T>
   void read(T& value) {
-    if constexpr (detail::fixed<T>()) {
-      const Bytes taken = take(detail::size_at_least<T>());
+    if constexpr (detail::has_fixed_size<T>()) {
+      const Bytes taken = take(detail::min_encoded_size<T>());
       if (ok()) load(taken.data(), value);
     } else if constexpr (detail::kIsBytes<T>) {
       u32 size = 0;

@@ -44,7 +44,7 @@ class JsonWriter {
   }
   JsonWriter& value(const char* text) { return value(std::string_view{text}); }
   JsonWriter& value(Bytes bytes) { return value(as_text(bytes)); }
-  JsonWriter& value(bool truth) { return raw(truth ? "true" : "false"); }
+  JsonWriter& value(bool flag) { return raw(flag ? "true" : "false"); }
   template <std::integral I>
     requires(!std::is_same_v<I, bool>)
   JsonWriter& value(I number) {

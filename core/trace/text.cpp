@@ -7,17 +7,17 @@ namespace {
 
 constexpr std::string_view kHexDigits = "0123456789abcdef";
 
-void append_letter(std::string& out, char letter, std::string_view byte_prefix) {
-  switch (letter) {
+void append_escaped_char(std::string& out, char ch, std::string_view byte_prefix) {
+  switch (ch) {
     case '"': out += "\\\""; return;
     case '\\': out += "\\\\"; return;
     case '\n': out += "\\n"; return;
     case '\r': out += "\\r"; return;
     case '\t': out += "\\t"; return;
   }
-  const auto byte = static_cast<u8>(letter);
+  const auto byte = static_cast<u8>(ch);
   if (byte >= 0x20 && byte < 0x7f) {
-    out += letter;
+    out += ch;
     return;
   }
   out += byte_prefix;
@@ -32,7 +32,7 @@ void append_hex(std::string& out, u64 word) {
 }
 
 void append_escaped(std::string& out, Bytes bytes, std::string_view byte_prefix) {
-  for (const char letter : as_text(bytes)) append_letter(out, letter, byte_prefix);
+  for (const char ch : as_text(bytes)) append_escaped_char(out, ch, byte_prefix);
 }
 
 void append_quoted(std::string& out, Bytes bytes, std::size_t shown_max) {

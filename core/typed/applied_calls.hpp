@@ -19,7 +19,7 @@ struct AppliedCall {
 
 /// Like make_service(), but its machines append each applied command to `applied`, which the driver
 /// drains after each step. Retries that a session deduplicates are not appended.
-std::unique_ptr<kv::Service> make_noting_service(const AnyType& type,
-                                                 std::vector<AppliedCall>& applied);
+std::unique_ptr<kv::Service> make_recording_service(const AnyType& type,
+                                                    std::vector<AppliedCall>& applied);
 
 }  // namespace snowflk::typed

@@ -9,13 +9,14 @@
 namespace snowflk::typed {
 namespace {
 
-/// At least `bound_` / `kMeasuringsMax` bytes of commands are applied between two measurements.
-constexpr u64 kMeasuringsMax = 256;
-constexpr u64 kLeastCommandBytes = 64;  // charged per command, in addition to its fields
-constexpr i64 kRefusalStandsMs = 1000;
+/// At least `bound_` / `kMeasureIntervalDivisor` bytes of commands are applied between two
+/// measurements.
+constexpr u64 kMeasureIntervalDivisor = 256;
+constexpr u64 kCommandOverheadBytes = 64;  // charged per command, in addition to its fields
+constexpr i64 kRejectionCacheMs = 1000;
 
 /// Discards the reply of a dry run.
-class NoAnswer final : public Answer {
+class DiscardedAnswer final : public Answer {
  public:
   void done() override {}
   void nothing() override {}
@@ -27,108 +28,108 @@ class NoAnswer final : public Answer {
 
 }  // namespace
 
-Bounded::Bounded(const AnyType& type) : type_(&type), state_(type.make()) {}
+BoundedState::BoundedState(const AnyType& type) : type_(&type), state_(type.make()) {}
 
-Bounded::Bounded(const Bounded& other)
+BoundedState::BoundedState(const BoundedState& other)
     : type_(other.type_),
       state_(other.state_->clone()),
       bound_(other.bound_),
-      is_whole_(other.is_whole_),
+      saves_full_state_(other.saves_full_state_),
       bytes_(other.bytes_),
-      since_(other.since_),
-      refusals_(other.refusals_) {}
+      bytes_since_measured_(other.bytes_since_measured_),
+      rejections_(other.rejections_) {}
 
 /// Older snapshots lack the counters, so replicas may disagree on them. Measuring at this entry
 /// brings them back in sync.
-void Bounded::begin_version(u16 version) {
-  if (is_whole_ || version < machine::kWholeStateSince) return;
-  is_whole_ = true;
+void BoundedState::begin_version(u16 version) {
+  if (saves_full_state_ || version < machine::kFullStateMinVersion) return;
+  saves_full_state_ = true;
   measure();
 }
 
-void Bounded::replace(const AnyType& type, std::unique_ptr<AnyMachine> state) {
+void BoundedState::replace(const AnyType& type, std::unique_ptr<AnyMachine> state) {
   type_ = &type;
   state_ = std::move(state);
-  refusals_.clear();
+  rejections_.clear();
   measure();
 }
 
-void Bounded::measure() {
-  trial_.reset();
+void BoundedState::measure() {
+  dry_run_state_.reset();
   bytes_ = state_->records() == nullptr ? state_->saved_size() : 0;
-  since_ = 0;
+  bytes_since_measured_ = 0;
 }
 
-bool Bounded::apply(std::size_t command, std::string_view fields, const Context& context,
-                    Answer& answer) {
-  if (bytes_ > bound_) return apply_past_bound(command, fields, context, answer);
+bool BoundedState::apply(std::size_t command, std::string_view fields, const Context& context,
+                         Answer& answer) {
+  if (bytes_ > bound_) return apply_over_limit(command, fields, context, answer);
   if (!state_->apply(command, fields, context, answer)) return false;
-  since_ += kLeastCommandBytes + fields.size();
-  if (since_ >= std::max(bound_ / kMeasuringsMax, bytes_ / 4)) measure();
+  bytes_since_measured_ += kCommandOverheadBytes + fields.size();
+  if (bytes_since_measured_ >= std::max(bound_ / kMeasureIntervalDivisor, bytes_ / 4)) measure();
   return true;
 }
 
-bool Bounded::apply_past_bound(std::size_t command, std::string_view fields, const Context& context,
-                               Answer& answer) {
+bool BoundedState::apply_over_limit(std::size_t command, std::string_view fields,
+                                    const Context& context, Answer& answer) {
   const i64 now = context.time.time_since_epoch().count();
-  if (command < refusals_.size()) {
-    const auto [size, until] = refusals_[command];
+  if (command < rejections_.size()) {
+    const auto [size, until] = rejections_[command];
     if (now < until && fields.size() >= size) return refuse(answer);
   }
-  if (trial_ == nullptr) trial_ = state_->clone();
-  NoAnswer unheard;
-  if (!trial_->apply(command, fields, context, unheard)) return false;
-  const u64 after = trial_->saved_size();
+  if (dry_run_state_ == nullptr) dry_run_state_ = state_->clone();
+  DiscardedAnswer discarded;
+  if (!dry_run_state_->apply(command, fields, context, discarded)) return false;
+  const u64 after = dry_run_state_->saved_size();
   if (after > bytes_) {
-    trial_.reset();
-    if (is_whole_) {
-      refusals_.resize(std::max(refusals_.size(), command + 1), {0, INT64_MIN});
-      refusals_[command] = {fields.size(),
-                            std::min(now, INT64_MAX - kRefusalStandsMs) + kRefusalStandsMs};
+    dry_run_state_.reset();
+    if (saves_full_state_) {
+      rejections_.resize(std::max(rejections_.size(), command + 1), {0, INT64_MIN});
+      rejections_[command] = {fields.size(),
+                              std::min(now, INT64_MAX - kRejectionCacheMs) + kRejectionCacheMs};
     }
     return refuse(answer);
   }
   bytes_ = after;
   if (bytes_ <= bound_) {
-    trial_.reset();
-    refusals_.clear();
+    dry_run_state_.reset();
+    rejections_.clear();
   }
   return state_->apply(command, fields, context, answer);
 }
 
-bool Bounded::refuse(Answer& answer) const {
+bool BoundedState::refuse(Answer& answer) const {
   answer.error("OOM the state of " + std::string{type_->name()} + " has " + std::to_string(bytes_) +
                " bytes, and may have " + std::to_string(bound_) +
                ": only commands that add nothing are done");
   return true;
 }
 
-void Bounded::save(std::string& out) const {
+void BoundedState::save(std::string& out) const {
   Encoder encoder{out};
   encoder.add(std::string{type_->shape()});
-  encoder.add(std::tie(is_whole_, bytes_, since_, refusals_));
+  encoder.add(std::tie(saves_full_state_, bytes_, bytes_since_measured_, rejections_));
   state_->save_by_name(out);
 }
 
-machine::Loaded Bounded::load(std::string_view saved) {
+machine::LoadedScenario BoundedState::load(std::string_view saved) {
   Decoder decoder{saved};
   std::string shape;
-  std::tuple<bool, u64, u64, std::vector<Refusal>> counts;
+  std::tuple<bool, u64, u64, std::vector<CachedRejection>> counts;
   decoder.take(shape);
   decoder.take(counts);
   if (decoder.ok()) {
-    if (auto why = shape_difference(*type_, shape)) return std::unexpected{*std::move(why)};
+    if (auto why = schema_mismatch(*type_, shape)) return std::unexpected{*std::move(why)};
   }
   if (!decoder.ok() || !state_->load_by_name(decoder.rest())) {
     return std::unexpected{"it holds no valid state of " + std::string{type_->name()}};
   }
-  trial_.reset();
-  std::tie(is_whole_, bytes_, since_, refusals_) = std::move(counts);
+  dry_run_state_.reset();
+  std::tie(saves_full_state_, bytes_, bytes_since_measured_, rejections_) = std::move(counts);
   return {};
 }
 
-machine::Loaded Bounded::load_by_place(std::string_view saved) {
-  trial_.reset();
+machine::LoadedScenario BoundedState::load_positional(std::string_view saved) {
+  dry_run_state_.reset();
   if (state_->load(saved)) return {};
   std::string names;
   for (const FieldShape& field : type_->fields()) {

@@ -6,7 +6,7 @@
 // Under the limit, the size is measured again only after commands totaling a quarter of it have
 // been applied. This amortizes the cost, but lets the state overshoot the limit.
 //
-// Since protocol version `kWholeStateSince`, snapshots include these counters, so all replicas
+// Since protocol version `kFullStateMinVersion`, snapshots include these counters, so all replicas
 // measure at the same entries. A rejection is then also cached for one second of log time: commands
 // of the same kind and at least the same size are rejected without a dry run.
 #pragma once
@@ -22,24 +22,24 @@
 
 namespace snowflk::typed {
 
-class Bounded {
+class BoundedState {
  public:
   /// Creates the initial state of `type`, which must outlive this object.
-  explicit Bounded(const AnyType& type);
-  Bounded(const Bounded& other);
-  Bounded& operator=(const Bounded&) = delete;
-  ~Bounded() = default;
+  explicit BoundedState(const AnyType& type);
+  BoundedState(const BoundedState& other);
+  BoundedState& operator=(const BoundedState&) = delete;
+  ~BoundedState() = default;
 
   /// See the corresponding methods of machine::Machine.
   void set_bound(u64 bytes) { bound_ = bytes; }
   void begin_version(u16 version);
   void save(std::string& out) const;
   [[nodiscard]] u64 saved_bytes() const { return bytes_; }
-  [[nodiscard]] machine::Loaded load(std::string_view saved);
-  void save_by_place(std::string& out) const { state_->save(out); }
-  [[nodiscard]] machine::Loaded load_by_place(std::string_view saved);
+  [[nodiscard]] machine::LoadedScenario load(std::string_view saved);
+  void save_positional(std::string& out) const { state_->save(out); }
+  [[nodiscard]] machine::LoadedScenario load_positional(std::string_view saved);
 
-  [[nodiscard]] bool is_whole() const { return is_whole_; }
+  [[nodiscard]] bool saves_full_state() const { return saves_full_state_; }
   /// Replaces the state with one of another version of the type.
   void replace(const AnyType& type, std::unique_ptr<AnyMachine> state);
 
@@ -49,9 +49,9 @@ class Bounded {
 
  private:
   /// A cached rejection: the command's encoded size, and the log time (ms) at which it expires.
-  using Refusal = std::pair<u64, i64>;
+  using CachedRejection = std::pair<u64, i64>;
 
-  bool apply_past_bound(std::size_t command, std::string_view fields, const Context& context,
+  bool apply_over_limit(std::size_t command, std::string_view fields, const Context& context,
                         Answer& answer);
   void measure();
   bool refuse(Answer& answer) const;
@@ -59,12 +59,12 @@ class Bounded {
   const AnyType* type_;
   std::unique_ptr<AnyMachine> state_;
   /// A copy of `state_` that is reused between dry runs, or null. Purely an optimization.
-  std::unique_ptr<AnyMachine> trial_;
+  std::unique_ptr<AnyMachine> dry_run_state_;
   u64 bound_ = machine::kStateBytesMax;
-  bool is_whole_ = false;          // the cluster has reached `kWholeStateSince`
-  u64 bytes_ = 0;                  // state size at the last measurement
-  u64 since_ = 0;                  // command bytes applied since the last measurement
-  std::vector<Refusal> refusals_;  // indexed by command
+  bool saves_full_state_ = false;            // the cluster has reached `kFullStateMinVersion`
+  u64 bytes_ = 0;                            // state size at the last measurement
+  u64 bytes_since_measured_ = 0;             // command bytes applied since the last measurement
+  std::vector<CachedRejection> rejections_;  // indexed by command
 };
 
 }  // namespace snowflk::typed

@@ -15,11 +15,11 @@ std::string_view take_line(std::string_view& text) {
   return line;
 }
 
-constexpr std::string_view kBeforeVersion = " version ";
+constexpr std::string_view kVersionSeparator = " version ";
 
 std::string first_line(std::string_view name, u32 version) {
   if (version == 1) return std::string{name};
-  return std::string{name}.append(kBeforeVersion).append(std::to_string(version));
+  return std::string{name}.append(kVersionSeparator).append(std::to_string(version));
 }
 
 std::string name_of_type(std::string_view description) {
@@ -27,11 +27,11 @@ std::string name_of_type(std::string_view description) {
   return std::string{take_line(description)};
 }
 
-/// Whether the command `here` is new, or is `there` with fields appended.
-bool is_grown(std::string_view here, std::string_view there) {
-  if (there.empty()) return true;
-  if (!here.starts_with(there) || here.size() == there.size()) return false;
-  return here[there.size()] == (there.contains(' ') ? ',' : ' ');
+/// Whether the command `local` is new, or is `remote` with fields appended.
+bool extends_command(std::string_view local, std::string_view remote) {
+  if (remote.empty()) return true;
+  if (!local.starts_with(remote) || local.size() == remote.size()) return false;
+  return local[remote.size()] == (remote.contains(' ') ? ',' : ' ');
 }
 
 std::string quoted(std::string_view line) { return "'" + std::string{line.substr(0, 200)} + "'"; }
@@ -67,7 +67,7 @@ const ShapeLine* first_extra(const std::vector<ShapeLine>& lines,
 }  // namespace
 
 std::string describe(const AnyType& type, u32 version) {
-  const Program program{type};
+  const SupportedVersions program{type};
   version = std::clamp(version, program.oldest(), program.newest());
   std::string text = first_line(type.name(), version) + "\n";
   for (const CommandShape& command : program.type(version).commands()) {
@@ -84,10 +84,11 @@ std::string describe(const AnyType& type, u32 version) {
 
 u32 version_in(std::string_view description) {
   const std::string_view line = take_line(description);
-  const std::size_t at = line.rfind(kBeforeVersion);
+  const std::size_t at = line.rfind(kVersionSeparator);
   u32 version = 1;
   if (at != line.npos) {
-    std::from_chars(line.data() + at + kBeforeVersion.size(), line.data() + line.size(), version);
+    std::from_chars(line.data() + at + kVersionSeparator.size(), line.data() + line.size(),
+                    version);
   }
   return version;
 }
@@ -101,14 +102,16 @@ std::string one_line(std::string_view text) {
 
 bool is_other_version(const AnyType* own, std::string_view other) {
   const u32 version = version_in(other);
-  return own != nullptr && !Program{*own}.has(version) &&
+  return own != nullptr && !SupportedVersions{*own}.has(version) &&
          take_line(other) == first_line(own->name(), version);
 }
 
-std::optional<std::string> program_difference(const AnyType* own, std::string_view other,
-                                              Growth growth) {
+std::optional<std::string> type_mismatch(const AnyType* own, std::string_view other,
+                                         Growth growth) {
   const u32 version = version_in(other);
-  if (is_other_version(own, other)) return "it replicates " + Program{*own}.lacks(version);
+  if (is_other_version(own, other)) {
+    return "it replicates " + SupportedVersions{*own}.unsupported_version_text(version);
+  }
   return difference(own != nullptr ? describe(*own, version) : "", other, growth);
 }
 
@@ -120,31 +123,31 @@ std::optional<std::string> difference(std::string_view own, std::string_view oth
   take_line(own);
   take_line(other);
   while (!own.empty() || !other.empty()) {
-    const std::string_view here = take_line(own);
-    const std::string_view there = take_line(other);
-    if (here == there) continue;
-    if (growth == Growth::allowed && is_grown(here, there)) continue;
+    const std::string_view local = take_line(own);
+    const std::string_view remote = take_line(other);
+    if (local == remote) continue;
+    if (growth == Growth::allowed && extends_command(local, remote)) continue;
     const std::string what = "its " + theirs + " differs from that of this program: ";
-    if (there.empty()) return what + "it lacks the command " + quoted(here);
-    if (here.empty()) return what + "it also has the command " + quoted(there);
-    return what + "it has " + quoted(there) + ", and not " + quoted(here);
+    if (remote.empty()) return what + "it lacks the command " + quoted(local);
+    if (local.empty()) return what + "it also has the command " + quoted(remote);
+    return what + "it has " + quoted(remote) + ", and not " + quoted(local);
   }
   return std::nullopt;
 }
 
-std::optional<std::string> shape_difference(const AnyType& type, std::string_view other) {
-  const std::vector<ShapeLine> here = shape_lines(type.shape());
-  const std::vector<ShapeLine> there = shape_lines(other);
-  const std::string its = "its " + std::string{type.name()};
-  if (const ShapeLine* gone = first_extra(there, here)) {
-    return its + " has the field " + quoted(gone->path) + ", which this program's type lacks";
+std::optional<std::string> schema_mismatch(const AnyType& type, std::string_view other) {
+  const std::vector<ShapeLine> local = shape_lines(type.shape());
+  const std::vector<ShapeLine> remote = shape_lines(other);
+  const std::string prefix = "its " + std::string{type.name()};
+  if (const ShapeLine* removed = first_extra(remote, local)) {
+    return prefix + " has the field " + quoted(removed->path) + ", which this program's type lacks";
   }
-  if (const ShapeLine* added = first_extra(here, there)) {
-    return its + " lacks the field " + quoted(added->path) + ", which this program's type has";
+  if (const ShapeLine* added = first_extra(local, remote)) {
+    return prefix + " lacks the field " + quoted(added->path) + ", which this program's type has";
   }
-  const auto [ours, theirs] = std::ranges::mismatch(here, there);
-  if (ours == here.end()) return std::nullopt;
-  return its + " has the field " + quoted(theirs->path) + " as " + quoted(theirs->kind) +
+  const auto [ours, theirs] = std::ranges::mismatch(local, remote);
+  if (ours == local.end()) return std::nullopt;
+  return prefix + " has the field " + quoted(theirs->path) + " as " + quoted(theirs->kind) +
          ", but this program declares it as " + quoted(ours->kind);
 }
 

@@ -35,13 +35,12 @@ std::optional<std::string> difference(std::string_view own, std::string_view oth
 
 /// Like `difference()`, using the version of `own` that `other` names. A null `own` stands for the
 /// key-value store.
-std::optional<std::string> program_difference(const AnyType* own, std::string_view other,
-                                              Growth growth);
+std::optional<std::string> type_mismatch(const AnyType* own, std::string_view other, Growth growth);
 /// Whether `other` describes a version of `own` that this binary does not support.
 bool is_other_version(const AnyType* own, std::string_view other);
 
 /// Compares the state schema of `type` with `other` (snowflk/shape.hpp). On a mismatch, returns an
 /// error message that names the field.
-std::optional<std::string> shape_difference(const AnyType& type, std::string_view other);
+std::optional<std::string> schema_mismatch(const AnyType& type, std::string_view other);
 
 }  // namespace snowflk::typed

@@ -18,14 +18,15 @@ bool extends(const CommandShape& newer, const CommandShape& older) {
 
 }  // namespace
 
-Program::Program(const AnyType& type, u32 newest) : type_(&type), newest_(newest) {
+SupportedVersions::SupportedVersions(const AnyType& type, u32 newest)
+    : type_(&type), newest_(newest) {
   for (const AnyType* one = type_; one != nullptr; one = one->previous()) {
     oldest_ = one->version().since;
   }
   SNOWFLK_ASSERT(oldest_ <= newest && newest <= type.version().number);
 }
 
-const AnyType& Program::type(u32 version) const {
+const AnyType& SupportedVersions::type(u32 version) const {
   const u32 nearest = std::clamp(version, oldest_, newest_);
   const AnyType* found = type_;
   while (found->version().since > nearest) {
@@ -35,14 +36,14 @@ const AnyType& Program::type(u32 version) const {
   return *found;
 }
 
-std::string Program::lacks(u32 version) const {
+std::string SupportedVersions::unsupported_version_text(u32 version) const {
   const std::string own =
       oldest_ == newest_ ? "version " : "versions " + std::to_string(oldest_) + " to ";
   return "version " + std::to_string(version) + " of " + std::string{type_->name()} +
          ", and this program has only " + own + std::to_string(newest_);
 }
 
-std::optional<std::string> Program::invalid() const {
+std::optional<std::string> SupportedVersions::invalid() const {
   const std::string name{type_->name()};
   if (newest_ - oldest_ >= kVersionsMax) {
     return name + " has more than " + std::to_string(kVersionsMax) + " versions: remove the oldest";

@@ -10,14 +10,15 @@
 namespace snowflk::typed {
 
 /// The `AnyType` must outlive this object.
-class Program {
+class SupportedVersions {
  public:
   static constexpr u32 kVersionsMax = 64;
 
   /// All versions of `type`.
-  explicit Program(const AnyType& type) : Program(type, type.version().number) {}
+  explicit SupportedVersions(const AnyType& type)
+      : SupportedVersions(type, type.version().number) {}
   /// The versions of `type` up to `newest`. REQUIRES: `type` includes that version.
-  Program(const AnyType& type, u32 newest);
+  SupportedVersions(const AnyType& type, u32 newest);
 
   [[nodiscard]] u32 oldest() const { return oldest_; }
   [[nodiscard]] u32 newest() const { return newest_; }
@@ -26,7 +27,7 @@ class Program {
   [[nodiscard]] const AnyType& type(u32 version = UINT32_MAX) const;
   /// Error text for an unsupported version: "version 1 of Bank, and this program has only version
   /// 2".
-  [[nodiscard]] std::string lacks(u32 version) const;
+  [[nodiscard]] std::string unsupported_version_text(u32 version) const;
   /// Returns an error message if there are too many versions, or if one is not backward compatible
   /// with the commands of its predecessor.
   [[nodiscard]] std::optional<std::string> invalid() const;

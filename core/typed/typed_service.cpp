@@ -16,7 +16,7 @@ namespace snowflk::typed {
 namespace {
 
 constexpr u8 kVersion = 2;
-constexpr std::size_t kNeedsOffset = 8;
+constexpr std::size_t kTypeVersionOffset = 8;
 
 /// Encodes the result of user code as a reply. Error messages are reduced to one line, and an
 /// oversized reply is replaced by an error.
@@ -55,53 +55,54 @@ class ReplyAnswer final : public Answer {
   machine::ReplyWriter reply_;
 };
 
-/// Publishes the executing command in `Running` for the duration of a scope.
-class Current {
+/// Publishes the executing command in `RunningCommand` for the duration of a scope.
+class RunningScope {
  public:
-  Current(Running now, Running* running) : running_(running) {
+  RunningScope(RunningCommand now, RunningCommand* running) : running_(running) {
     if (running_ == nullptr) return;
     now.begun = running_->begun + 1;
     *running_ = now;
   }
-  ~Current() {
+  ~RunningScope() {
     if (running_ != nullptr) *running_ = {.begun = running_->begun};
   }
-  Current(const Current&) = delete;
-  Current& operator=(const Current&) = delete;
+  RunningScope(const RunningScope&) = delete;
+  RunningScope& operator=(const RunningScope&) = delete;
 
  private:
-  Running* running_;
+  RunningCommand* running_;
 };
 
 /// Decodes an admin command such as RAFT.REPLACE. These use the key-value encoding for all types.
-std::optional<kv::CommandView> order_in(Bytes payload, u16 version) {
+std::optional<kv::CommandView> decode_admin_command(Bytes payload, u16 version) {
   const auto command = kv::decode_command(payload, version);
-  if (!command || !kv::order_of(*command)) return std::nullopt;
+  if (!command || !kv::admin_command_of(*command)) return std::nullopt;
   return *command;
 }
 
 /// The minimum type version for `payload`, or 0 if it is not a command of a user-defined type.
-u32 needed_by(Bytes payload) {
+u32 required_type_version(Bytes payload) {
   if (payload.size() <= bitcask::kPayloadPrefixBytes || payload[1] != std::byte{0} ||
       machine::version_in(payload[0]) != kVersion) {
     return 0;
   }
-  return std::max(bitcask::load_le<u32>(payload.data() + kNeedsOffset), 1U);
+  return std::max(bitcask::load_le<u32>(payload.data() + kTypeVersionOffset), 1U);
 }
 
 class TypedMachine final : public machine::Machine {
  public:
-  TypedMachine(const Program& program, Running* running, std::vector<AppliedCall>* applied)
+  TypedMachine(const SupportedVersions& program, RunningCommand* running,
+               std::vector<AppliedCall>* applied)
       : type_(program.type()), running_(running), applied_(applied), state_(program) {}
 
-  [[nodiscard]] machine::CommandInfo judge(Bytes command, u16 version) const override {
-    if (const auto order = order_in(command, version)) {
+  [[nodiscard]] machine::CommandInfo classify(Bytes command, u16 version) const override {
+    if (const auto admin_command = decode_admin_command(command, version)) {
       return {.access = machine::Access::write,
-              .since = order->spec().since,
-              .order = kv::order_of(*order)};
+              .since = admin_command->spec().since,
+              .admin_command = kv::admin_command_of(*admin_command)};
     }
-    const Program& program = state_.program();
-    const u32 needs = std::max(needed_by(command), program.oldest());
+    const SupportedVersions& program = state_.program();
+    const u32 needs = std::max(required_type_version(command), program.oldest());
     if (needs > program.newest()) return {.access = machine::Access::write, .type_version = needs};
     const auto call = read_call(type_, command);
     if (!call) return {};
@@ -113,14 +114,15 @@ class TypedMachine final : public machine::Machine {
   }
 
   machine::ApplyStatus apply(Bytes command, u16 version, machine::Change& change) override {
-    if (const auto order = order_in(command, version)) {
-      change.order(*kv::order_of(*order));
+    if (const auto admin_command = decode_admin_command(command, version)) {
+      change.admin_command(*kv::admin_command_of(*admin_command));
       change.reply.ok();
       return machine::ApplyStatus::done;
     }
-    if (const Program& program = state_.program(); !program.has(state_.version())) {
-      change.reply.error(machine::ErrorKind::command,
-                         "it is a command of " + program.lacks(state_.version()));
+    if (const SupportedVersions& program = state_.program(); !program.has(state_.version())) {
+      change.reply.error(
+          machine::ErrorKind::command,
+          "it is a command of " + program.unsupported_version_text(state_.version()));
       return machine::ApplyStatus::stops;
     }
     const auto call = read_call(type_, command);
@@ -128,15 +130,15 @@ class TypedMachine final : public machine::Machine {
     Context context = Context::at(change.index().value, change.time().value);
     context.version = state_.version();
     const std::size_t reply_from = change.reply.position();
-    const machine::ApplyStatus ran = run(*call, context, change);
-    if (applied_ != nullptr && ran == machine::ApplyStatus::done) {
+    const machine::ApplyStatus status = run(*call, context, change);
+    if (applied_ != nullptr && status == machine::ApplyStatus::done) {
       const Bytes reply = change.reply.since(reply_from);
       applied_->push_back({.context = context,
                            .command = call->command,
                            .fields = std::string{call->fields},
                            .reply = {reply.begin(), reply.end()}});
     }
-    return ran;
+    return status;
   }
 
   [[nodiscard]] machine::ApplyStatus read(Bytes command,
@@ -157,25 +159,27 @@ class TypedMachine final : public machine::Machine {
   void begin_version(u16 version) override { state_.begin_version(version); }
   [[nodiscard]] u32 type_version() const override { return state_.version(); }
   [[nodiscard]] LogIndex upgraded_at() const override { return state_.upgraded_at(); }
-  [[nodiscard]] machine::Loaded switch_type(const machine::TypeSwitch& wanted,
-                                            const machine::EntryHead& head) override {
-    const Current current{{.upgrades_to = wanted.version}, running_};
+  [[nodiscard]] machine::LoadedScenario switch_type(const machine::TypeSwitch& wanted,
+                                                    const machine::EntryHead& head) override {
+    const RunningScope current{{.upgrades_to = wanted.version}, running_};
     return state_.switch_to(wanted, Context::at(head.index.value, head.time.value));
   }
 
-  void save(std::vector<std::byte>& out) const override { append(&Versioned::save, out); }
+  void save(std::vector<std::byte>& out) const override { append(&VersionedState::save, out); }
   [[nodiscard]] u64 saved_bytes() const override { return state_.saved_bytes(); }
-  [[nodiscard]] machine::Loaded load(Bytes saved) override { return state_.load(as_text(saved)); }
-  void save_by_place(std::vector<std::byte>& out) const override {
-    append(&Versioned::save_by_place, out);
+  [[nodiscard]] machine::LoadedScenario load(Bytes saved) override {
+    return state_.load(as_text(saved));
   }
-  [[nodiscard]] machine::Loaded load_by_place(Bytes saved) override {
-    return state_.load_by_place(as_text(saved));
+  void save_positional(std::vector<std::byte>& out) const override {
+    append(&VersionedState::save_positional, out);
+  }
+  [[nodiscard]] machine::LoadedScenario load_positional(Bytes saved) override {
+    return state_.load_positional(as_text(saved));
   }
   [[nodiscard]] const AnyMachine* typed() const override { return &state_.state(); }
 
  private:
-  void append(void (Versioned::*form)(std::string&) const, std::vector<std::byte>& out) const {
+  void append(void (VersionedState::*form)(std::string&) const, std::vector<std::byte>& out) const {
     std::string bytes;
     (state_.*form)(bytes);
     const Bytes saved = as_bytes(bytes);
@@ -207,7 +211,7 @@ class TypedMachine final : public machine::Machine {
         if (change == nullptr) break;
         return query.reply.integer(change->erase(key) ? 1 : 0), machine::ApplyStatus::done;
       case StoredAs::get: {
-        if (!query.at_hand(key)) return machine::ApplyStatus::waits;
+        if (!query.ensure_loaded(key)) return machine::ApplyStatus::waits;
         const auto held = query.value_of(key);
         if (!held) return query.reply.nil(), machine::ApplyStatus::done;
         ReplyAnswer answer{query.reply.buffer()};
@@ -226,14 +230,15 @@ class TypedMachine final : public machine::Machine {
   }
 
   const AnyType& type_;
-  Running* running_;
+  RunningCommand* running_;
   std::vector<AppliedCall>* applied_;  // may be null
-  Versioned state_;
+  VersionedState state_;
 };
 
 class TypedService final : public kv::Service {
  public:
-  TypedService(const Program& program, Running* running, std::vector<AppliedCall>* applied)
+  TypedService(const SupportedVersions& program, RunningCommand* running,
+               std::vector<AppliedCall>* applied)
       : program_(program),
         type_(program.type()),
         running_(running),
@@ -241,7 +246,7 @@ class TypedService final : public kv::Service {
         name_(type_.name()) {
     const AnyType& type = type_;
     for (const kv::CommandSpec& spec : kv::command_table().rows()) {
-      if (is_of_server(spec) &&
+      if (is_builtin(spec) &&
           std::ranges::count(type.commands(), spec.name, &CommandShape::name) == 0) {
         rows_.push_back(spec);
       }
@@ -269,26 +274,27 @@ class TypedService final : public kv::Service {
   }
 
   /// Builds the service for the newest version of `type`, chained to one for each older version.
-  static std::unique_ptr<TypedService> of(const AnyType& type, Running* running,
+  static std::unique_ptr<TypedService> of(const AnyType& type, RunningCommand* running,
                                           std::vector<AppliedCall>* applied) {
-    const Program all{type};
+    const SupportedVersions all{type};
     std::unique_ptr<TypedService> made;
     for (u32 version = all.oldest(); all.has(version); ++version) {
-      auto newer = std::make_unique<TypedService>(Program{type, version}, running, applied);
+      auto newer =
+          std::make_unique<TypedService>(SupportedVersions{type, version}, running, applied);
       newer->older_ = std::move(made);
       made = std::move(newer);
     }
     return made;
   }
 
-  static bool is_of_server(const kv::CommandSpec& spec) {
-    return (spec.flags & (kv::kConnection | kv::kAdmin | kv::kOfNode)) != 0;
+  static bool is_builtin(const kv::CommandSpec& spec) {
+    return (spec.flags & (kv::kConnection | kv::kAdmin | kv::kNodeCommand)) != 0;
   }
 
   [[nodiscard]] std::string_view name() const override { return name_; }
   [[nodiscard]] const kv::CommandTable& commands() const override { return table_; }
   [[nodiscard]] const AnyType* type() const override { return &type_; }
-  [[nodiscard]] Running* running() const override { return running_; }
+  [[nodiscard]] RunningCommand* running() const override { return running_; }
   [[nodiscard]] std::string description() const override {
     std::string text;
     for (u32 version = program_.oldest(); program_.has(version); ++version) {
@@ -299,7 +305,7 @@ class TypedService final : public kv::Service {
   [[nodiscard]] const kv::Service* older() const override { return older_.get(); }
   [[nodiscard]] u32 oldest_version() const override { return program_.oldest(); }
   [[nodiscard]] u32 newest_version() const override { return program_.newest(); }
-  [[nodiscard]] u64 mark_of(u32 version) const override {
+  [[nodiscard]] u64 schema_hash(u32 version) const override {
     return hash64(as_bytes(describe(type_, version).append(program_.type(version).shape())), 0);
   }
   [[nodiscard]] std::unique_ptr<machine::Machine> make() const override {
@@ -316,7 +322,7 @@ class TypedService final : public kv::Service {
   }
 
   /// The oldest version of the type in which the command has `fields` fields, or null.
-  [[nodiscard]] const AnyType* first_with(u32 command, std::size_t fields) const {
+  [[nodiscard]] const AnyType* oldest_version_with(u32 command, std::size_t fields) const {
     const AnyType* first = nullptr;
     for (const AnyType* one = &type_; one != nullptr; one = one->previous()) {
       const std::vector<CommandShape>& shapes = one->commands();
@@ -327,42 +333,44 @@ class TypedService final : public kv::Service {
 
   /// Drops trailing fields that have their default values, so that older type versions can apply
   /// the command. On entry, `fields` is `words` as encoded by `first`. Returns the minimum version.
-  u32 shorten(u32 command, std::span<const std::string_view> words, const AnyType* first,
-              std::string& fields) const {
-    const auto meaning = [&](std::string_view encoded) {
-      std::vector<std::string> meant;
-      static_cast<void>(type_.words_of(command, encoded, meant));
-      return meant;
+  u32 drop_default_fields(u32 command, std::span<const std::string_view> words,
+                          const AnyType* first, std::string& fields) const {
+    const auto decoded_args = [&](std::string_view encoded) {
+      std::vector<std::string> decoded;
+      static_cast<void>(type_.words_of(command, encoded, decoded));
+      return decoded;
     };
     for (const AnyType* one = first->previous(); one != nullptr; one = one->previous()) {
       if (command >= one->commands().size()) break;
       std::string shorter;
       one->encode(command, words.first(one->commands()[command].fields.size()), shorter);
-      if (meaning(shorter) != meaning(fields)) break;
+      if (decoded_args(shorter) != decoded_args(fields)) break;
       fields = std::move(shorter);
       first = one;
     }
     return first->version().since;
   }
 
-  std::expected<void, kv::CommandError> encode_own(std::span<const Bytes> args,
-                                                   std::vector<std::byte>& out) const override {
-    const auto called = table_.check(args);
-    if (!called) return std::unexpected{called.error()};
-    if (is_of_server(**called)) {
+  std::expected<void, kv::CommandError> encode_machine_command(
+      std::span<const Bytes> args, std::vector<std::byte>& out) const override {
+    const auto checked_spec = table_.check(args);
+    if (!checked_spec) return std::unexpected{checked_spec.error()};
+    if (is_builtin(**checked_spec)) {
       const auto encoded = kv::encode_command(args, out);
       if (!encoded) return std::unexpected{encoded.error()};
       return {};
     }
-    const u32 number = (*called)->number;
+    const u32 number = (*checked_spec)->number;
     std::vector<std::string_view> words;
     for (const Bytes arg : args.subspan(1)) words.push_back(as_text(arg));
-    const AnyType* const first = first_with(number, words.size());
-    if (first == nullptr) return std::unexpected{kv::wrong_arity((*called)->name)};
+    const AnyType* const first = oldest_version_with(number, words.size());
+    if (first == nullptr) return std::unexpected{kv::wrong_arity((*checked_spec)->name)};
     std::string fields;
-    const std::size_t fitting = first->encode(number, words, fields);
-    if (fitting < words.size()) return std::unexpected{misfit(number, fitting, words[fitting])};
-    const u32 needs = shorten(number, words, first, fields);
+    const std::size_t parsed_count = first->encode(number, words, fields);
+    if (parsed_count < words.size()) {
+      return std::unexpected{invalid_argument_error(number, parsed_count, words[parsed_count])};
+    }
+    const u32 needs = drop_default_fields(number, words, first, fields);
     if (fields.size() > machine::kValueBytesMax) {
       return std::unexpected{kv::CommandError{
           "ERR command is too large (" + std::to_string(fields.size()) + " bytes; the limit is " +
@@ -373,7 +381,7 @@ class TypedService final : public kv::Service {
     out[start] = std::byte{kVersion};
     bitcask::store_le<u16>(out.data() + start + 2, static_cast<u16>(number));
     bitcask::store_le<u32>(out.data() + start + 4, 1);
-    bitcask::store_le<u32>(out.data() + start + kNeedsOffset, needs == 1 ? 0 : needs);
+    bitcask::store_le<u32>(out.data() + start + kTypeVersionOffset, needs == 1 ? 0 : needs);
     const std::size_t key_bytes = type_.key_bytes(number, fields);
     if (key_bytes > machine::kKeyBytesMax) {
       out.resize(start);
@@ -385,16 +393,17 @@ class TypedService final : public kv::Service {
   }
 
   /// The error for an argument that does not parse as the type of field `at`.
-  [[nodiscard]] kv::CommandError misfit(u32 number, std::size_t at, std::string_view word) const {
+  [[nodiscard]] kv::CommandError invalid_argument_error(u32 number, std::size_t at,
+                                                        std::string_view word) const {
     const CommandShape& shape = type_.commands()[number];
     const FieldShape& field = shape.fields[at];
     return {"ERR " + shape.name + ": '" + one_line(word.substr(0, 128)) + "' does not fit '" +
             field.name + "' (" + field.kind + ")"};
   }
 
-  Program program_;
+  SupportedVersions program_;
   const AnyType& type_;  // the newest version
-  Running* running_;
+  RunningCommand* running_;
   std::vector<AppliedCall>* applied_;
   std::unique_ptr<TypedService> older_;
   std::string name_;
@@ -407,7 +416,7 @@ class TypedService final : public kv::Service {
 
 std::optional<Call> read_call(const AnyType& type, Bytes payload) {
   constexpr std::size_t kPrefix = bitcask::kPayloadPrefixBytes;
-  const u32 needs = needed_by(payload);
+  const u32 needs = required_type_version(payload);
   if (needs == 0) return std::nullopt;
   const u16 number = bitcask::load_le<u16>(payload.data() + 2);
   const bool is_known = number < type.commands().size();
@@ -425,31 +434,31 @@ std::optional<Call> read_call(const AnyType& type, Bytes payload) {
 }
 
 std::string phrase(const AnyType& type, const Call& call) {
-  constexpr std::size_t kShown = 40;  // bytes shown per argument
+  constexpr std::size_t kArgBytesShown = 40;  // bytes shown per argument
   std::vector<std::string> words;
   static_cast<void>(type.words_of(call.command, call.fields, words));
-  const std::vector<CommandShape>& sent = Program{type}.type(call.needs).commands();
+  const std::vector<CommandShape>& sent = SupportedVersions{type}.type(call.needs).commands();
   if (call.command < sent.size() && words.size() > sent[call.command].fields.size()) {
     words.resize(sent[call.command].fields.size());  // Omit fields added by newer versions.
   }
   std::string text = type.commands()[call.command].name;
-  for (const std::string& word : words) text += " " + word.substr(0, kShown);
+  for (const std::string& word : words) text += " " + word.substr(0, kArgBytesShown);
   return text;
 }
 
-bool apply(Versioned& machine, const Call& call, const Context& context,
-           std::vector<std::byte>& reply, Running* running) {
+bool apply(VersionedState& machine, const Call& call, const Context& context,
+           std::vector<std::byte>& reply, RunningCommand* running) {
   if (call.needs > machine.version()) return false;  // Leaders reject it until the upgrade.
-  const Current current{{.call = &call, .index = context.index}, running};
+  const RunningScope current{{.call = &call, .index = context.index}, running};
   ReplyAnswer answer{reply};
   if (!machine.apply(call.command, call.fields, context, answer)) return false;
   answer.finish();
   return true;
 }
 
-bool read(const Versioned& machine, const Call& call, std::vector<std::byte>& reply,
-          Running* running) {
-  const Current current{{.call = &call}, running};
+bool read(const VersionedState& machine, const Call& call, std::vector<std::byte>& reply,
+          RunningCommand* running) {
+  const RunningScope current{{.call = &call}, running};
   ReplyAnswer answer{reply};
   if (const u32 needs = std::max(call.needs, machine.program().oldest());
       needs > machine.version()) {
@@ -474,24 +483,24 @@ std::optional<std::string> invalid(const AnyType& type) {
     if (!plain) return what + " needs a name of lower-case letters, digits, '_', '.' and '-'";
     const kv::CommandSpec* const known = kv::command_table().find(as_bytes(shape.name));
     // These server commands were added later, so existing types may already use their names.
-    const bool gives_way = known != nullptr && (known->flags & kv::kGivesWay) != 0;
-    if (known != nullptr && TypedService::is_of_server(*known) && !gives_way) {
+    const bool is_overridable = known != nullptr && (known->flags & kv::kOverridable) != 0;
+    if (known != nullptr && TypedService::is_builtin(*known) && !is_overridable) {
       return what + " has the name of a built-in command: give it a command_name";
     }
     if (std::ranges::count(commands, shape.name, &CommandShape::name) > 1) {
       return "two commands" + of_type + " are named " + shape.name;
     }
   }
-  return Program{type}.invalid();
+  return SupportedVersions{type}.invalid();
 }
 
-std::unique_ptr<kv::Service> make_service(const AnyType& type, Running* running) {
+std::unique_ptr<kv::Service> make_service(const AnyType& type, RunningCommand* running) {
   SNOWFLK_ASSERT(!invalid(type));
   return TypedService::of(type, running, nullptr);
 }
 
-std::unique_ptr<kv::Service> make_noting_service(const AnyType& type,
-                                                 std::vector<AppliedCall>& applied) {
+std::unique_ptr<kv::Service> make_recording_service(const AnyType& type,
+                                                    std::vector<AppliedCall>& applied) {
   SNOWFLK_ASSERT(!invalid(type));
   return TypedService::of(type, nullptr, &applied);
 }

@@ -37,7 +37,7 @@ std::optional<Call> read_call(const AnyType& type, Bytes payload);
 std::string phrase(const AnyType& type, const Call& call);
 
 /// Tracks the executing command, so that a crash or a hang in user code can be attributed to it.
-struct Running {
+struct RunningCommand {
   const Call* call = nullptr;  // null if no command is executing
   u64 begun = 0;               // the number of commands started so far
   u64 index = 0;               // the command's log index; 0 for a read
@@ -47,16 +47,16 @@ struct Running {
 /// Executes a command on `machine` and appends the reply. Returns false if its fields do not
 /// decode. If it needs a newer type version, apply() returns false and read() replies with an
 /// error. `running` may be null.
-bool apply(Versioned& machine, const Call& call, const Context& context,
-           std::vector<std::byte>& reply, Running* running);
-bool read(const Versioned& machine, const Call& call, std::vector<std::byte>& reply,
-          Running* running);
+bool apply(VersionedState& machine, const Call& call, const Context& context,
+           std::vector<std::byte>& reply, RunningCommand* running);
+bool read(const VersionedState& machine, const Call& call, std::vector<std::byte>& reply,
+          RunningCommand* running);
 
 /// Returns an error message if `type` is unusable, for example if a command name is reserved.
 std::optional<std::string> invalid(const AnyType& type);
 
 /// `type` and `running` must outlive the service. Nodes that share a `running` must run on one
 /// thread. REQUIRES: `type` passes `invalid()` without an error.
-std::unique_ptr<kv::Service> make_service(const AnyType& type, Running* running = nullptr);
+std::unique_ptr<kv::Service> make_service(const AnyType& type, RunningCommand* running = nullptr);
 
 }  // namespace snowflk::typed

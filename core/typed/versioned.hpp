@@ -27,22 +27,23 @@
 
 namespace snowflk::typed {
 
-class Versioned {
+class VersionedState {
  public:
-  explicit Versioned(const Program& program) : program_(program), state_(program.type(1)) {}
+  explicit VersionedState(const SupportedVersions& program)
+      : program_(program), state_(program.type(1)) {}
 
   /// See the corresponding methods of machine::Machine.
   void set_bound(u64 bytes) { state_.set_bound(bytes); }
   void begin_version(u16 version) { state_.begin_version(version); }
   [[nodiscard]] u32 version() const { return last_.version; }
-  [[nodiscard]] machine::Loaded switch_to(const machine::TypeSwitch& wanted,
-                                          const Context& context);
+  [[nodiscard]] machine::LoadedScenario switch_to(const machine::TypeSwitch& wanted,
+                                                  const Context& context);
   [[nodiscard]] LogIndex upgraded_at() const { return {upgraded_at_}; }
   void save(std::string& out) const;
   [[nodiscard]] u64 saved_bytes() const { return state_.saved_bytes(); }
-  [[nodiscard]] machine::Loaded load(std::string_view saved);
-  void save_by_place(std::string& out) const { state_.save_by_place(out); }
-  [[nodiscard]] machine::Loaded load_by_place(std::string_view saved);
+  [[nodiscard]] machine::LoadedScenario load(std::string_view saved);
+  void save_positional(std::string& out) const { state_.save_positional(out); }
+  [[nodiscard]] machine::LoadedScenario load_positional(std::string_view saved);
 
   /// See the corresponding methods of AnyMachine. REQUIRES: this binary supports version().
   bool apply(std::size_t command, std::string_view fields, Context context, Answer& answer);
@@ -50,12 +51,12 @@ class Versioned {
     return state().read_at(command, fields, last_, answer);
   }
 
-  [[nodiscard]] const Program& program() const { return program_; }
+  [[nodiscard]] const SupportedVersions& program() const { return program_; }
   [[nodiscard]] const AnyMachine& state() const { return state_.state(); }
 
  private:
-  Program program_;
-  Bounded state_;
+  SupportedVersions program_;
+  BoundedState state_;
   /// The context of the last command or upgrade, which is passed to reads. Its index and time stay
   /// 0 until the cluster's snapshot format can store them.
   Context last_;

@@ -34,7 +34,7 @@ struct CompareReply {
 };
 
 /// The state hashes that the leader has collected from the members.
-struct Compared {
+struct ComparisonResult {
   static constexpr std::string_view kName = "compared";
   static constexpr u8 kFrameKind = 27;
   static constexpr u16 kSince = 5;
@@ -42,7 +42,7 @@ struct Compared {
   u64 slice = 0;
   Bytes hashes{};         // one u64 per member, in id order; 0 if missing
   LogIndex configured{};  // index of the configuration with these members; 0: the initial one
-  SNOWFLK_FIELDS(Compared, index, slice, hashes, configured);
+  SNOWFLK_FIELDS(ComparisonResult, index, slice, hashes, configured);
   [[nodiscard]] constexpr bool is_possible() const {
     return index.value > 0 && !hashes.empty() && hashes.size() % sizeof(u64) == 0;
   }

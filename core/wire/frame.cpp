@@ -13,10 +13,10 @@ namespace snowflk::wire {
 namespace {
 
 static_assert(trace::kEncodedSize<FrameHeader> == kFrameHeaderBytes);
-static_assert(trace::kEncodedSize<Term> == kEntryRowSize);
-static_assert(kEntryRowSize + sizeof(u32) == kEntryRowKind);
-static_assert(trace::kEncodedSize<raft::EntryInfo> == kEntryRowTime);
-static_assert(kEntryRowTime + sizeof(u64) == kEntryRowBytes);
+static_assert(trace::kEncodedSize<Term> == kEntryRowSizeOffset);
+static_assert(kEntryRowSizeOffset + sizeof(u32) == kEntryRowKindOffset);
+static_assert(trace::kEncodedSize<raft::EntryInfo> == kEntryRowTimeOffset);
+static_assert(kEntryRowTimeOffset + sizeof(u64) == kEntryRowBytes);
 static_assert(
     []<class... T>(std::type_identity<std::variant<T...>>) {
       return ((name_of(kKindOf<T>) == T::kName) && ...);
@@ -33,7 +33,7 @@ static_assert(
 }
 
 /// Checks the magic, version and length limit. `minor` is the receiver's protocol version.
-std::optional<FrameFault> judge_preamble(const FrameHeader& header, u16 minor) {
+std::optional<FrameFault> check_preamble(const FrameHeader& header, u16 minor) {
   if (header.magic != kFrameMagic) return FrameFault::magic;
   if (header.major != kFrameMajor) return FrameFault::version;
   if (header.minor + 1 < minor || header.minor > minor + 1) return FrameFault::version;
@@ -47,16 +47,16 @@ u32 frame_crc(Bytes frame) {
 
 // ---- Body validation -----------------------------------------------------------------------
 
-bool countable(u64 count) { return count <= kCountMax; }
+bool counters_in_range(u64 count) { return count <= kCountMax; }
 
 /// Whether all terms and indexes are small enough that incrementing them cannot overflow.
 template <Described T>
-bool countable(const T& body) {
+bool counters_in_range(const T& body) {
   bool all = true;
   for_each_field(body, [&](std::string_view, const auto& member) {
     using Member = std::remove_cvref_t<decltype(member)>;
     if constexpr (std::is_same_v<Member, Term> || std::is_same_v<Member, LogIndex>) {
-      all = all && countable(member.value);
+      all = all && counters_in_range(member.value);
     }
   });
   return all;
@@ -64,14 +64,14 @@ bool countable(const T& body) {
 
 /// Decodes a T. Returns false if bytes are missing or left over, or if a field is invalid.
 template <Described T>
-[[gnu::flatten]] bool decode_whole(Bytes bytes, T& into) {
+[[gnu::flatten]] bool decode_exact(Bytes bytes, T& into) {
   trace::Reader reader(bytes);
   reader.read(into);
-  return reader.ok() && reader.rest().empty() && countable(into) && into.is_possible();
+  return reader.ok() && reader.rest().empty() && counters_in_range(into) && into.is_possible();
 }
 
 /// Terms never decrease along a log, and no entry has a newer term than the leader that sends it.
-bool possible_row(const raft::EntryInfo& row, Term before, Term leader) {
+bool is_valid_entry_row(const raft::EntryInfo& row, Term before, Term leader) {
   if (row.term < before || row.term > leader || row.term.value == 0) return false;
   if (row.size > kEntryBytesMax) return false;
   if (row.kind == raft::EntryKind::none || !is_named(row.kind)) return false;
@@ -87,7 +87,7 @@ bool decode_append_entries(Bytes body, AppendEntriesView& into) {
   reader.read(into.message);
   if (!reader.ok()) return false;
   const raft::AppendEntries& message = into.message;
-  if (!countable(message) || !message.is_possible()) return false;
+  if (!counters_in_range(message) || !message.is_possible()) return false;
   if (message.entry_count > kEntriesPerMessageMax) return false;
   into.rows_ = reader.take(message.entry_count * kEntryRowBytes);
   if (!reader.ok()) return false;
@@ -97,7 +97,7 @@ bool decode_append_entries(Bytes body, AppendEntriesView& into) {
   Term before = message.prev_log_term;
   for (u32 i = 0; i < message.entry_count; ++i) {
     const raft::EntryInfo row = into.info(i);
-    if (!possible_row(row, before, message.term)) return false;
+    if (!is_valid_entry_row(row, before, message.term)) return false;
     if (row.kind == raft::EntryKind::configuration) {
       if (payload_bytes + row.size > into.payloads_.size()) return false;
       const Bytes payload = into.payloads_.subspan(payload_bytes, row.size);
@@ -113,12 +113,12 @@ bool decode_append_entries(Bytes body, AppendEntriesView& into) {
 
 namespace {
 
-bool decode_whole(Bytes bytes, AppendEntriesView& into) {
+bool decode_exact(Bytes bytes, AppendEntriesView& into) {
   return decode_append_entries(bytes, into);
 }
 
 /// The protocol version that introduced each message type; UINT16_MAX for unknown types.
-constexpr auto kKnownSince = []<class... T>(std::type_identity<std::variant<T...>>) {
+constexpr auto kIntroducedInVersion = []<class... T>(std::type_identity<std::variant<T...>>) {
   std::array<u16, UINT8_MAX + 1> since{};
   since.fill(UINT16_MAX);
   ((since[T::kFrameKind] = kSinceOf<T>), ...);
@@ -126,23 +126,23 @@ constexpr auto kKnownSince = []<class... T>(std::type_identity<std::variant<T...
 }(std::type_identity<Body>{});
 
 std::optional<FrameKind> kind_of(const FrameHeader& header, u16 minor) {
-  if (header.kind > UINT8_MAX || kKnownSince[header.kind] > minor) return std::nullopt;
+  if (header.kind > UINT8_MAX || kIntroducedInVersion[header.kind] > minor) return std::nullopt;
   return static_cast<FrameKind>(header.kind);
 }
 
 bool decode_body(FrameKind kind, Bytes bytes, Body& into) {
-  bool whole = false;
+  bool complete = false;
   visit_kind(kind, [&]<class T>(std::type_identity<T>) {
-    whole = decode_whole(bytes, into.emplace<T>());
+    complete = decode_exact(bytes, into.emplace<T>());
   });
-  return whole;
+  return complete;
 }
 
 /// Validates `bytes` and decodes them into `into`, whose contents are unspecified on error.
 std::optional<FrameFault> decode_into(ClusterId cluster, Bytes bytes, u16 minor, Frame& into) {
   if (bytes.size() < kFrameHeaderBytes) return FrameFault::too_short;
   const FrameHeader header = read_header(bytes);
-  if (const auto fault = judge_preamble(header, minor)) return fault;
+  if (const auto fault = check_preamble(header, minor)) return fault;
   const Bytes body = bytes.subspan(kFrameHeaderBytes);
   if (body.size() < header.body_length) return FrameFault::too_short;
   if (body.size() > header.body_length) return FrameFault::too_long;
@@ -198,12 +198,12 @@ std::expected<std::optional<u32>, FrameFault> frame_length(ClusterId cluster, By
   if (!std::equal(magic, magic + seen, stream.begin())) return std::unexpected(FrameFault::magic);
   if (stream.size() < kFrameHeaderBytes) return std::nullopt;
   const FrameHeader header = read_header(stream);
-  if (const auto fault = judge_preamble(header, kFrameMinor)) return std::unexpected(*fault);
+  if (const auto fault = check_preamble(header, kFrameMinor)) return std::unexpected(*fault);
   if (header.cluster != cluster) return std::unexpected(FrameFault::cluster);
   return static_cast<u32>(kFrameHeaderBytes) + header.body_length;
 }
 
-bool ends_stream(const FrameFault& fault) {
+bool must_close_stream(const FrameFault& fault) {
   return fault != FrameFault::kind && fault != FrameFault::entry;
 }
 

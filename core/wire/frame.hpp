@@ -84,9 +84,9 @@ inline constexpr std::size_t kFrameCrcOffset = 28;
 /// A row of AppendEntries is {term u64, size u32, kind u8, time_ms u64}. These are its length and
 /// the offsets of its fields.
 inline constexpr std::size_t kEntryRowBytes = 21;
-inline constexpr std::size_t kEntryRowSize = 8;
-inline constexpr std::size_t kEntryRowKind = 12;
-inline constexpr std::size_t kEntryRowTime = 13;
+inline constexpr std::size_t kEntryRowSizeOffset = 8;
+inline constexpr std::size_t kEntryRowKindOffset = 12;
+inline constexpr std::size_t kEntryRowTimeOffset = 13;
 
 // ---- Bodies --------------------------------------------------------------------------------
 // Further messages are in core/raft/messages.hpp (Raft), storage_messages.hpp (repair and full
@@ -185,12 +185,12 @@ struct Report {
 
 /// Describes the user-defined type that the sender replicates (core/typed/description.hpp). Sent
 /// after `hello`; the key-value store does not send it.
-struct Replicates {
+struct ReplicatedTypeInfo {
   static constexpr std::string_view kName = "replicates";
   static constexpr u8 kFrameKind = 23;
   static constexpr u16 kSince = 4;
   Bytes type;  // the type's name and commands, one per line, in the directory's active version
-  SNOWFLK_FIELDS(Replicates, type);
+  SNOWFLK_FIELDS(ReplicatedTypeInfo, type);
   [[nodiscard]] constexpr bool is_possible() const { return !type.empty(); }
 };
 
@@ -280,11 +280,11 @@ struct InstallSnapshotReply {
 };
 
 /// All peer messages that are not in `raft::Message`.
-using Message =
-    std::variant<Forward, ForwardReply, Hello, Ping, Introduction, Replicates, InstallSnapshot,
-                 InstallSnapshotReply, Repair, RepairReply, Rebuild, RebuildReply, Room, Compare,
-                 CompareReply, Compared, Acknowledged, InstallState, Behind, NoRoom, Directories,
-                 Report, TypeVersion, ClockReading, ClockProbe>;
+using Message = std::variant<Forward, ForwardReply, Hello, Ping, Introduction, ReplicatedTypeInfo,
+                             InstallSnapshot, InstallSnapshotReply, Repair, RepairReply, Rebuild,
+                             RebuildReply, DiskSpaceStatus, Compare, CompareReply, ComparisonResult,
+                             Acknowledged, InstallState, FollowerBehind, NoDiskSpace, Directories,
+                             Report, TypeVersion, ClockReading, ClockProbe>;
 
 /// A log entry on the wire: its Raft metadata, the leader's timestamp and the payload.
 struct Entry {
@@ -309,10 +309,12 @@ class AppendEntriesView {
   [[nodiscard]] raft::EntryInfo info(u32 i) const {
     const std::byte* at = row(i);
     return {.term = trace::loaded<Term>(at),
-            .size = trace::loaded<u32>(at + kEntryRowSize),
-            .kind = static_cast<raft::EntryKind>(at[kEntryRowKind])};
+            .size = trace::loaded<u32>(at + kEntryRowSizeOffset),
+            .kind = static_cast<raft::EntryKind>(at[kEntryRowKindOffset])};
   }
-  [[nodiscard]] u64 time_ms(u32 i) const { return trace::loaded<u64>(row(i) + kEntryRowTime); }
+  [[nodiscard]] u64 time_ms(u32 i) const {
+    return trace::loaded<u64>(row(i) + kEntryRowTimeOffset);
+  }
   /// The minimum protocol version needed to accept these entries (`raft::version_of`); 0 if any.
   [[nodiscard]] u16 version() const { return version_; }
   /// All payloads, one after another, in the order of the entries.

@@ -25,6 +25,6 @@ SNOWFLK_ENUM(FrameFault,
 /// message types or entries; such frames are simply skipped. After any other error, the peer cannot
 /// be trusted or framing is lost. (The parameter is a reference because GCC and Clang pass small
 /// enums by value differently, and tools/coverage links code from both.)
-bool ends_stream(const FrameFault& fault);
+bool must_close_stream(const FrameFault& fault);
 
 }  // namespace snowflk::wire

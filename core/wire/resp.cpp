@@ -8,26 +8,24 @@
 namespace snowflk::wire {
 namespace {
 
-bool is_blank(char letter) {
-  return letter == ' ' || (letter >= '\t' && letter <= '\r') || letter == '\0';
-}
+bool is_blank(char ch) { return ch == ' ' || (ch >= '\t' && ch <= '\r') || ch == '\0'; }
 
-int hex_digit(char letter) {
-  if (letter >= '0' && letter <= '9') return letter - '0';
-  if (letter >= 'a' && letter <= 'f') return letter - 'a' + 10;
-  if (letter >= 'A' && letter <= 'F') return letter - 'A' + 10;
+int hex_digit(char ch) {
+  if (ch >= '0' && ch <= '9') return ch - '0';
+  if (ch >= 'a' && ch <= 'f') return ch - 'a' + 10;
+  if (ch >= 'A' && ch <= 'F') return ch - 'A' + 10;
   return -1;
 }
 
-char unescape(char letter) {
-  switch (letter) {
+char unescape(char ch) {
+  switch (ch) {
     case 'n': return '\n';
     case 'r': return '\r';
     case 't': return '\t';
     case 'b': return '\b';
     case 'a': return '\a';
   }
-  return letter;
+  return ch;
 }
 
 /// Reads one word of a line and its quotes, as Redis' sdssplitargs does.
@@ -43,9 +41,9 @@ class WordReader {
   /// Reads one word. Returns false if its quoting is malformed.
   bool word() {
     while (at_ < line_.size() && !is_blank(line_[at_])) {
-      const char letter = line_[at_++];
-      if (letter == '"' || letter == '\'') return quoted(letter);
-      put(letter);
+      const char ch = line_[at_++];
+      if (ch == '"' || ch == '\'') return quoted(ch);
+      put(ch);
     }
     return true;
   }
@@ -53,24 +51,24 @@ class WordReader {
  private:
   bool quoted(char quote) {
     while (at_ < line_.size()) {
-      const char letter = line_[at_++];
-      if (letter == quote) return at_ == line_.size() || is_blank(line_[at_]);
-      if (letter == '\\' && at_ < line_.size()) {
+      const char ch = line_[at_++];
+      if (ch == quote) return at_ == line_.size() || is_blank(line_[at_]);
+      if (ch == '\\' && at_ < line_.size()) {
         escape(quote);
       } else {
-        put(letter);
+        put(ch);
       }
     }
     return false;
   }
   void escape(char quote) {
-    const char letter = line_[at_];
+    const char ch = line_[at_];
     if (quote == '\'') {  // Only the quote itself can be escaped.
-      if (letter == '\'') ++at_;
-      put(letter == '\'' ? '\'' : '\\');
+      if (ch == '\'') ++at_;
+      put(ch == '\'' ? '\'' : '\\');
       return;
     }
-    if (letter == 'x' && at_ + 2 < line_.size()) {
+    if (ch == 'x' && at_ + 2 < line_.size()) {
       const int high = hex_digit(line_[at_ + 1]);
       const int low = hex_digit(line_[at_ + 2]);
       if (high >= 0 && low >= 0) {
@@ -80,9 +78,9 @@ class WordReader {
       }
     }
     ++at_;
-    put(unescape(letter));
+    put(unescape(ch));
   }
-  void put(char letter) { out_->push_back(static_cast<std::byte>(letter)); }
+  void put(char ch) { out_->push_back(static_cast<std::byte>(ch)); }
 
   std::string_view line_;
   std::size_t at_ = 0;
@@ -120,10 +118,10 @@ RequestParser::Status RequestParser::parse(Bytes unread, RequestLimits limits) {
   if (returned_) restart();
   while (true) {
     switch (start(unread, limits)) {
-      case Step::done: continue;
-      case Step::more: return Status::need_more;
-      case Step::fault: return Status::fault;
-      case Step::request:
+      case ParseStep::done: continue;
+      case ParseStep::more: return Status::need_more;
+      case ParseStep::fault: return Status::fault;
+      case ParseStep::request:
         consumed_ = at_;
         returned_ = true;
         return Status::request;
@@ -156,17 +154,17 @@ void RequestParser::restart() {
 
 /// Parses the next part of a request: its first line or its next bulk string. Empty lines and empty
 /// arrays are skipped.
-RequestParser::Step RequestParser::start(Bytes unread, RequestLimits limits) {
+RequestParser::ParseStep RequestParser::start(Bytes unread, RequestLimits limits) {
   if (bulks_left_ > 0) return bulk(unread, limits);
   if (at_ >= unread.size()) {
     consumed_ = at_;
     at_ = 0;
     scanned_ = 0;
-    return Step::more;
+    return ParseStep::more;
   }
-  const Step step =
+  const ParseStep step =
       unread[at_] == std::byte{'*'} ? count(unread, limits) : inline_command(unread, limits);
-  if (step == Step::more && at_ > 0) {
+  if (step == ParseStep::more && at_ > 0) {
     consumed_ = at_;  // Empty lines before the request: the caller drops them.
     scanned_ -= std::min(scanned_, at_);
     at_ = 0;
@@ -174,10 +172,10 @@ RequestParser::Step RequestParser::start(Bytes unread, RequestLimits limits) {
   return step;
 }
 
-RequestParser::Step RequestParser::fail(std::string_view why) {
+RequestParser::ParseStep RequestParser::fail(std::string_view why) {
   fault_ = "ERR Protocol error: ";
   fault_ += why;
-  return Step::fault;
+  return ParseStep::fault;
 }
 
 bool RequestParser::line(Bytes unread, std::string_view& text, std::size_t& next) {
@@ -194,34 +192,34 @@ bool RequestParser::line(Bytes unread, std::string_view& text, std::size_t& next
   return true;
 }
 
-RequestParser::Step RequestParser::inline_command(Bytes unread, RequestLimits limits) {
+RequestParser::ParseStep RequestParser::inline_command(Bytes unread, RequestLimits limits) {
   std::string_view text;
   std::size_t next = 0;
-  const bool whole = line(unread, text, next);
-  if ((whole ? next : unread.size()) - at_ >
+  const bool complete = line(unread, text, next);
+  if ((complete ? next : unread.size()) - at_ >
       (limits.authenticated ? kInlineBytesMax : kUnauthenticatedBulkBytesMax)) {
     return fail("too big inline request");
   }
-  if (!whole) return Step::more;
+  if (!complete) return ParseStep::more;
   if (!split_line(text, words_)) return fail("unbalanced quotes in request");
   if (words_.size() > kUnauthenticatedArgumentsMax && !limits.authenticated) {
     return fail("unauthenticated multibulk length");
   }
   at_ = next;
   scanned_ = next;
-  if (words_.size() == 0) return Step::done;
+  if (words_.size() == 0) return ParseStep::done;
   inline_ = true;
-  return Step::request;
+  return ParseStep::request;
 }
 
-RequestParser::Step RequestParser::count(Bytes unread, RequestLimits limits) {
+RequestParser::ParseStep RequestParser::count(Bytes unread, RequestLimits limits) {
   std::string_view text;
   std::size_t next = 0;
-  const bool whole = line(unread, text, next);
-  if ((whole ? next : unread.size()) - at_ > kInlineBytesMax) {
+  const bool complete = line(unread, text, next);
+  if ((complete ? next : unread.size()) - at_ > kInlineBytesMax) {
     return fail("too big mbulk count string");
   }
-  if (!whole) return Step::more;
+  if (!complete) return ParseStep::more;
   const auto number = parse_integer(text.substr(1));
   if (!number || *number > i64{kArgumentsMax}) {
     return fail("invalid multibulk length");
@@ -231,18 +229,18 @@ RequestParser::Step RequestParser::count(Bytes unread, RequestLimits limits) {
   }
   at_ = next;
   scanned_ = next;
-  if (*number <= 0) return Step::done;
+  if (*number <= 0) return ParseStep::done;
   bulks_left_ = static_cast<u32>(*number);
-  return Step::done;
+  return ParseStep::done;
 }
 
-RequestParser::Step RequestParser::bulk(Bytes unread, RequestLimits limits) {
+RequestParser::ParseStep RequestParser::bulk(Bytes unread, RequestLimits limits) {
   if (bulk_size_ < 0) {
-    const Step step = bulk_head(unread, limits);
-    if (step != Step::done) return step;
+    const ParseStep step = bulk_head(unread, limits);
+    if (step != ParseStep::done) return step;
   }
   const auto size = static_cast<std::size_t>(bulk_size_);
-  if (unread.size() - at_ < size + 2) return Step::more;
+  if (unread.size() - at_ < size + 2) return ParseStep::more;
   if (as_text(unread.subspan(at_ + size, 2)) != "\r\n") {
     return fail("expected a line end after a bulk");
   }
@@ -251,18 +249,18 @@ RequestParser::Step RequestParser::bulk(Bytes unread, RequestLimits limits) {
   scanned_ = at_;
   bulk_size_ = -1;
   bulks_left_ -= 1;
-  return bulks_left_ == 0 ? Step::request : Step::done;
+  return bulks_left_ == 0 ? ParseStep::request : ParseStep::done;
 }
 
-RequestParser::Step RequestParser::bulk_head(Bytes unread, RequestLimits limits) {
+RequestParser::ParseStep RequestParser::bulk_head(Bytes unread, RequestLimits limits) {
   if (at_ < unread.size() && unread[at_] != std::byte{'$'}) return unexpected(unread[at_]);
   std::string_view text;
   std::size_t next = 0;
-  const bool whole = line(unread, text, next);
-  if ((whole ? next : unread.size()) - at_ > kInlineBytesMax) {
+  const bool complete = line(unread, text, next);
+  if ((complete ? next : unread.size()) - at_ > kInlineBytesMax) {
     return fail("too big bulk count string");
   }
-  if (!whole) return Step::more;
+  if (!complete) return ParseStep::more;
   const auto number = parse_integer(text.substr(1));
   if (!number || *number < 0 || *number > i64{kBulkBytesMax}) {
     return fail("invalid bulk length");
@@ -274,13 +272,13 @@ RequestParser::Step RequestParser::bulk_head(Bytes unread, RequestLimits limits)
   at_ = next;
   scanned_ = next;
   bulk_size_ = *number;
-  return Step::done;
+  return ParseStep::done;
 }
 
-RequestParser::Step RequestParser::unexpected(std::byte got) {
+RequestParser::ParseStep RequestParser::unexpected(std::byte got) {
   std::string why = "expected '$', got '";
-  const char letter = static_cast<char>(got);
-  why += letter == '\r' || letter == '\n' ? ' ' : letter;  // Error replies must be a single line.
+  const char ch = static_cast<char>(got);
+  why += ch == '\r' || ch == '\n' ? ' ' : ch;  // Error replies must be a single line.
   why += '\'';
   return fail(why);
 }

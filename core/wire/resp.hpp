@@ -72,15 +72,15 @@ class RequestParser {
     u32 from = 0;
     u32 size = 0;
   };
-  enum class Step : u8 { request, more, done, fault };
+  enum class ParseStep : u8 { request, more, done, fault };
 
-  Step start(Bytes unread, RequestLimits limits);
-  Step inline_command(Bytes unread, RequestLimits limits);
-  Step count(Bytes unread, RequestLimits limits);
-  Step bulk(Bytes unread, RequestLimits limits);
-  Step bulk_head(Bytes unread, RequestLimits limits);
-  Step unexpected(std::byte got);
-  Step fail(std::string_view why);
+  ParseStep start(Bytes unread, RequestLimits limits);
+  ParseStep inline_command(Bytes unread, RequestLimits limits);
+  ParseStep count(Bytes unread, RequestLimits limits);
+  ParseStep bulk(Bytes unread, RequestLimits limits);
+  ParseStep bulk_head(Bytes unread, RequestLimits limits);
+  ParseStep unexpected(std::byte got);
+  ParseStep fail(std::string_view why);
   /// Sets `text` to the line at at_, without its newline. Returns false if the line is incomplete.
   bool line(Bytes unread, std::string_view& text, std::size_t& next);
   void restart();

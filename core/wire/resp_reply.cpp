@@ -27,8 +27,8 @@ void append_head(std::vector<std::byte>& out, char type, I number) {
 
 void append_line(std::vector<std::byte>& out, char type, std::string_view text) {
   out.push_back(static_cast<std::byte>(type));
-  for (const char letter : text) {
-    out.push_back(static_cast<std::byte>(letter == '\r' || letter == '\n' ? ' ' : letter));
+  for (const char ch : text) {
+    out.push_back(static_cast<std::byte>(ch == '\r' || ch == '\n' ? ' ' : ch));
   }
   append_text(out, "\r\n");
 }
@@ -192,13 +192,13 @@ bool ReplyParser::begin(char type, std::string_view line) {
       finish(std::move(*value));
       return true;
     }
-    case Framing::sized: return begin_sized(type, line);
-    case Framing::counted: return begin_counted(type, line);
+    case Framing::sized: return begin_bulk(type, line);
+    case Framing::counted: return begin_aggregate(type, line);
   }
   return false;
 }
 
-bool ReplyParser::begin_sized(char type, std::string_view line) {
+bool ReplyParser::begin_bulk(char type, std::string_view line) {
   const auto size = parse_integer(line);
   if (!size || *size < -1 || *size > i64{kBulkBytesMax}) return fail("an invalid bulk length");
   if (*size < 0) {
@@ -210,7 +210,7 @@ bool ReplyParser::begin_sized(char type, std::string_view line) {
   return true;
 }
 
-bool ReplyParser::begin_counted(char type, std::string_view line) {
+bool ReplyParser::begin_aggregate(char type, std::string_view line) {
   const auto count = parse_integer(line);
   if (!count || *count < -1 || *count > i64{kArgumentsMax}) return fail("an invalid count");
   if (*count < 0) {
@@ -228,7 +228,7 @@ bool ReplyParser::begin_counted(char type, std::string_view line) {
   }
   if (open_.size() >= kReplyDepthMax) return fail("arrays nested too deep");
   const u64 left = static_cast<u64>(*count) * (map ? 2 : 1);
-  open_.push_back(Open{.value = std::move(value), .left = left});
+  open_.push_back(PartialAggregate{.value = std::move(value), .left = left});
   return true;
 }
 
@@ -251,7 +251,7 @@ bool ReplyParser::sized(Bytes unread) {
 /// Puts a complete value into the innermost array, which may then be complete itself.
 void ReplyParser::finish(RespValue value) {
   while (!open_.empty()) {
-    Open& innermost = open_.back();
+    PartialAggregate& innermost = open_.back();
     innermost.value.items.push_back(std::move(value));
     innermost.left -= 1;
     if (innermost.left > 0) return;

@@ -79,20 +79,20 @@ class ReplyParser {
   [[nodiscard]] std::string_view fault() const { return fault_; }
 
  private:
-  struct Open {
+  struct PartialAggregate {
     RespValue value;
     u64 left = 0;
   };
   /// Parses the next line or bulk payload. Returns false on error or if more bytes are needed.
   bool item(Bytes unread);
   bool begin(char type, std::string_view line);
-  bool begin_sized(char type, std::string_view line);
-  bool begin_counted(char type, std::string_view line);
+  bool begin_bulk(char type, std::string_view line);
+  bool begin_aggregate(char type, std::string_view line);
   bool sized(Bytes unread);
   void finish(RespValue value);
   bool fail(std::string_view why);
 
-  std::vector<Open> open_;  // arrays whose items are not complete, outermost first
+  std::vector<PartialAggregate> open_;  // arrays whose items are not complete, outermost first
   RespValue reply_;
   std::string_view fault_;
   std::size_t consumed_ = 0;

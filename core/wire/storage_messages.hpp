@@ -64,18 +64,18 @@ struct RebuildReply {
 };
 
 /// Reports whether the sender's disk is full. Repeated every heartbeat interval while it is.
-struct Room {
+struct DiskSpaceStatus {
   static constexpr std::string_view kName = "room";
   static constexpr u8 kFrameKind = 24;
   static constexpr u16 kSince = 4;
   bool full = false;
-  SNOWFLK_FIELDS(Room, full);
+  SNOWFLK_FIELDS(DiskSpaceStatus, full);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
 /// Sent by the leader every heartbeat interval to a follower that needs a snapshot, or that lags
 /// because its disk is full.
-struct Behind {
+struct FollowerBehind {
   static constexpr std::string_view kName = "behind";
   static constexpr u8 kFrameKind = 31;
   static constexpr u16 kSince = 5;
@@ -84,19 +84,19 @@ struct Behind {
   LogIndex held_index;
   Term held_term;
   u64 bytes = 0;  // size of the leader's data
-  SNOWFLK_FIELDS(Behind, held_index, held_term, bytes);
+  SNOWFLK_FIELDS(FollowerBehind, held_index, held_term, bytes);
   [[nodiscard]] constexpr bool is_possible() const {
     return (held_index.value == 0) == (held_term.value == 0) && bytes < 1ULL << 56;
   }
 };
 
 /// Response to `behind`: for some time, the sender has lacked disk space for its missing entries.
-struct NoRoom {
+struct NoDiskSpace {
   static constexpr std::string_view kName = "no_room";
   static constexpr u8 kFrameKind = 32;
   static constexpr u16 kSince = 5;
   bool for_snapshot = false;  // the snapshot being received did not fit either
-  SNOWFLK_FIELDS(NoRoom, for_snapshot);
+  SNOWFLK_FIELDS(NoDiskSpace, for_snapshot);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 

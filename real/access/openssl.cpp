@@ -12,7 +12,7 @@ namespace {
 
 int no_passphrase(char* /*buffer*/, int /*size*/, int /*writes*/, void* /*data*/) { return -1; }
 
-Owned<BIO> reader_of(const std::string& text) {
+Owned<BIO> memory_bio(const std::string& text) {
   ERR_clear_error();
   return Owned<BIO>{BIO_new_mem_buf(text.data(), static_cast<int>(text.size()))};
 }
@@ -32,11 +32,11 @@ Result<std::string> read_pem(const std::string& path) {
 }
 
 /// Counts the BEGIN CERTIFICATE and END CERTIFICATE delimiters in `text`.
-std::size_t count_borders(std::string_view text) {
-  constexpr std::string_view kBorder = " CERTIFICATE--";
+std::size_t count_pem_delimiters(std::string_view text) {
+  constexpr std::string_view kPemDelimiter = " CERTIFICATE--";
   std::size_t count = 0;
-  for (auto at = text.find(kBorder); at != std::string_view::npos;
-       at = text.find(kBorder, at + 1)) {
+  for (auto at = text.find(kPemDelimiter); at != std::string_view::npos;
+       at = text.find(kPemDelimiter, at + 1)) {
     count += 1;
   }
   return count;
@@ -51,7 +51,7 @@ std::string address_text(const std::string& bytes) {
 
 }  // namespace
 
-AlternativeNames names_in(const X509* certificate) {
+AlternativeNames subject_alt_names(const X509* certificate) {
   if (certificate == nullptr) return {};
   const Owned<GENERAL_NAMES> names{static_cast<GENERAL_NAMES*>(
       X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr))};
@@ -83,19 +83,20 @@ Result<std::vector<Owned<X509>>> read_certificates(const std::string& path) {
   if (auto ready = load(); !ready) return std::unexpected{ready.error()};
   const auto text = read_pem(path);
   if (!text) return std::unexpected{text.error()};
-  const Owned<BIO> reader = reader_of(*text);
+  const Owned<BIO> reader = memory_bio(*text);
   std::vector<Owned<X509>> all;
   while (X509* next = PEM_read_bio_X509(reader.get(), nullptr, no_passphrase, nullptr)) {
     all.emplace_back(next);
   }
-  const bool is_whole = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
+  const bool reached_eof = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
   const std::string why = take_error();
-  if (!is_whole) return lasting_failure(path + " has a damaged certificate: " + why);
-  if (all.empty()) return lasting_failure(path + " has no certificate in the PEM format");
-  if (count_borders(*text) != 2 * all.size() || text->contains('\0')) {
-    return lasting_failure(path +
-                           " has a certificate that cannot be read: each must be text, between the "
-                           "lines -----BEGIN CERTIFICATE----- and -----END CERTIFICATE-----");
+  if (!reached_eof) return permanent_failure(path + " has a damaged certificate: " + why);
+  if (all.empty()) return permanent_failure(path + " has no certificate in the PEM format");
+  if (count_pem_delimiters(*text) != 2 * all.size() || text->contains('\0')) {
+    return permanent_failure(
+        path +
+        " has a certificate that cannot be read: each must be text, between the "
+        "lines -----BEGIN CERTIFICATE----- and -----END CERTIFICATE-----");
   }
   return all;
 }
@@ -105,12 +106,12 @@ Result<Owned<EVP_PKEY>> read_private_key(const std::string& path) {
   const auto text = read_pem(path);
   if (!text) return std::unexpected{text.error()};
   Owned<EVP_PKEY> key{
-      PEM_read_bio_PrivateKey(reader_of(*text).get(), nullptr, no_passphrase, nullptr)};
+      PEM_read_bio_PrivateKey(memory_bio(*text).get(), nullptr, no_passphrase, nullptr)};
   ERR_clear_error();
   if (key) return key;
-  return lasting_failure(path + (text->contains("ENCRYPTED")
-                                     ? " has a passphrase: remove it with openssl pkey"
-                                     : " has no private key in the PEM format"));
+  return permanent_failure(path + (text->contains("ENCRYPTED")
+                                       ? " has a passphrase: remove it with openssl pkey"
+                                       : " has no private key in the PEM format"));
 }
 
 }  // namespace snowflk::real::openssl

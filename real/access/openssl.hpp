@@ -27,7 +27,7 @@ struct AlternativeNames {
   std::vector<std::string> hosts;
 };
 /// `certificate` may be null.
-AlternativeNames names_in(const X509* certificate);
+AlternativeNames subject_alt_names(const X509* certificate);
 
 /// Returns the reason for this thread's last OpenSSL failure, and clears its error queue.
 std::string take_error();

@@ -40,7 +40,7 @@ Result<void> load() {
     library.addresses[at] = handle != nullptr ? ::dlsym(handle, kSymbolNames[at]) : nullptr;
     if (library.addresses[at] != nullptr) continue;
     const std::string why = ::dlerror();  // NOLINT(concurrency-mt-unsafe): it is thread-local.
-    return lasting_failure("TLS and passwords need OpenSSL 3 (on Debian: libssl3): " + why);
+    return permanent_failure("TLS and passwords need OpenSSL 3 (on Debian: libssl3): " + why);
   }
   library.is_loaded = true;
   return {};

@@ -28,7 +28,7 @@ const char* read_hex_digits(const char* at, std::span<u8> bytes) {
 
 }  // namespace
 
-bool are_equal(const PasswordDigest& one, const PasswordDigest& other) {
+bool constant_time_equal(const PasswordDigest& one, const PasswordDigest& other) {
   return CRYPTO_memcmp(one.data(), other.data(), one.size()) == 0;
 }
 
@@ -70,7 +70,7 @@ std::optional<PasswordDigest> PasswordHash::derive(std::string_view password) co
 
 bool PasswordHash::accepts(std::string_view password) const {
   const auto digest = derive(password);
-  return digest && are_equal(*digest, digest_);
+  return digest && constant_time_equal(*digest, digest_);
 }
 
 // The password is the key of the HMAC, as it is in scrypt.
@@ -82,14 +82,14 @@ PasswordDigest PasswordHash::quick_digest(std::string_view password) const {
   return digest;
 }
 
-Result<std::string> password_in(std::string_view text, const std::string& origin) {
+Result<std::string> parse_password(std::string_view text, const std::string& origin) {
   const auto plain = without_byte_order_mark(text, origin);
   if (!plain) return std::unexpected{plain.error()};
   const std::string_view line = plain->substr(0, plain->find_first_of("\r\n"));
-  if (line.empty()) return lasting_failure(origin + " has no password in its first line");
+  if (line.empty()) return permanent_failure(origin + " has no password in its first line");
   if (!is_password(line)) {
-    return lasting_failure(fmt::format("{}: a password has at most {} bytes, and no zero byte",
-                                       origin, kPasswordBytesMax));
+    return permanent_failure(fmt::format("{}: a password has at most {} bytes, and no zero byte",
+                                         origin, kPasswordBytesMax));
   }
   return std::string{line};
 }
@@ -97,7 +97,7 @@ Result<std::string> password_in(std::string_view text, const std::string& origin
 Result<std::string> read_password_file(const std::string& path) {
   const auto text = read_text_file(path);
   if (!text) return text;
-  return password_in(*text, path);
+  return parse_password(*text, path);
 }
 
 }  // namespace snowflk::real

@@ -19,7 +19,7 @@ inline bool is_password(std::string_view text) {
 
 using PasswordDigest = std::array<u8, 32>;
 /// Constant-time comparison.
-bool are_equal(const PasswordDigest& one, const PasswordDigest& other);
+bool constant_time_equal(const PasswordDigest& one, const PasswordDigest& other);
 
 class PasswordHash {
  public:
@@ -46,7 +46,7 @@ class PasswordHash {
 };
 
 /// Returns the first line of `text` without its line ending. `origin` is for error messages.
-Result<std::string> password_in(std::string_view text, const std::string& origin);
+Result<std::string> parse_password(std::string_view text, const std::string& origin);
 Result<std::string> read_password_file(const std::string& path);
 
 }  // namespace snowflk::real

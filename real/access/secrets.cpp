@@ -21,17 +21,17 @@ Result<TlsContext> read_own_certificate(const Config& config) {
   auto context = TlsContext::load(config.tls);
   if (!context) return context;
   const std::string& path = config.tls.cert;
-  if (const i64 end = context->ends(); end <= std::time(nullptr)) {
-    return lasting_failure(fmt::format("{} or its CA expired at {}Z", path, utc_text(end)));
+  if (const i64 end = context->expires_at(); end <= std::time(nullptr)) {
+    return permanent_failure(fmt::format("{} or its CA expired at {}Z", path, utc_text(end)));
   }
   if (config.tls_peers == TlsMode::off) return context;
   const PeerName self{config.options.cluster, config.options.self};
   if (context->name() != self) {
-    return lasting_failure(fmt::format("{} names {}, but this is {}, whose URI is {}", path,
-                                       text_of(context->name()), text_of(self), uri_of(self)));
+    return permanent_failure(fmt::format("{} names {}, but this is {}, whose URI is {}", path,
+                                         text_of(context->name()), text_of(self), uri_of(self)));
   }
   if (const std::string why = context->why_untrusted(); !why.empty()) {
-    return lasting_failure(fmt::format("{} is not valid under {}: {}", path, config.tls.ca, why));
+    return permanent_failure(fmt::format("{} is not valid under {}: {}", path, config.tls.ca, why));
   }
   return context;
 }
@@ -44,26 +44,26 @@ Result<void> Secrets::read(const Config& config) {
        {config.users_file, config.tls.cert, config.tls.key, config.tls.ca}) {
     std::error_code unknown;
     if (std::filesystem::is_other(path, unknown)) {
-      return lasting_failure(path + " is not a regular file");
+      return permanent_failure(path + " is not a regular file");
     }
   }
-  std::string wrong;
+  std::string errors;
   if (!config.users_file.empty()) {
     if (auto next = read_users(config.users_file)) {
       users = std::move(*next);
     } else {
-      wrong = next.error().text;
+      errors = next.error().text;
     }
   }
   if (config.tls_clients != TlsMode::off || config.tls_peers != TlsMode::off) {
     if (auto next = read_own_certificate(config)) {
-      certificate_ends = next->ends();
+      certificate_expiry = next->expires_at();
       tls = std::move(*next);
     } else {
-      wrong += (wrong.empty() ? "" : "; ") + next.error().text;
+      errors += (errors.empty() ? "" : "; ") + next.error().text;
     }
   }
-  if (!wrong.empty()) return lasting_failure(wrong);
+  if (!errors.empty()) return permanent_failure(errors);
   return {};
 }
 
@@ -73,10 +73,11 @@ std::string Secrets::summary(const Config& config) const {
     text =
         fmt::format("{} user{}{}", users.size(), users.size() == 1 ? "" : "s", tls ? ", and " : "");
   }
-  return tls ? text + "a certificate that expires at " + utc_text(certificate_ends) + "Z" : text;
+  return tls ? text + "a certificate that expires at " + utc_text(certificate_expiry) + "Z" : text;
 }
 
-std::vector<std::string> warnings_of(OpenPorts open, const Config& config, const Users& users) {
+std::vector<std::string> exposure_warnings(OpenPorts open, const Config& config,
+                                           const Users& users) {
   std::vector<std::string> warnings;
   const auto warn = [&](std::string_view port, std::string_view what) {
     warnings.push_back(fmt::format("other machines can reach the port for {}, and {}", port, what));

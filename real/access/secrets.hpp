@@ -14,7 +14,7 @@ namespace snowflk::real {
 struct Secrets {
   Users users;
   std::optional<TlsContext> tls;  // nullopt if neither port uses TLS
-  i64 certificate_ends = 0;       // expiry, in Unix seconds
+  i64 certificate_expiry = 0;     // expiry, in Unix seconds
 
   /// Loads the users and the certificates. If either fails to load, it keeps its previous value.
   Result<void> read(const Config& config);
@@ -29,6 +29,7 @@ struct OpenPorts {
   bool metrics = false;
 };
 /// Returns a warning for each reachable port that lacks authentication or encryption.
-std::vector<std::string> warnings_of(OpenPorts open, const Config& config, const Users& users);
+std::vector<std::string> exposure_warnings(OpenPorts open, const Config& config,
+                                           const Users& users);
 
 }  // namespace snowflk::real

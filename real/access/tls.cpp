@@ -14,14 +14,14 @@ using openssl::Owned;
 
 constexpr long kChainBytesMax = 32 << 10;
 
-i64 end_of_certificate(const X509* certificate) {
+i64 certificate_expiry_of(const X509* certificate) {
   std::tm time{};
   ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &time);
   return ::timegm(&time);
 }
 
 /// Verifies the context's own certificate. The result has the error, and the chain that was found.
-Owned<X509_STORE_CTX> verify_own(SSL_CTX* context, int purpose) {
+Owned<X509_STORE_CTX> verify_own_certificate(SSL_CTX* context, int purpose) {
   Owned<X509_STORE_CTX> check{X509_STORE_CTX_new()};
   STACK_OF(X509)* chain = nullptr;
   SSL_CTX_get0_chain_certs(context, static_cast<void*>(&chain));
@@ -34,7 +34,7 @@ Owned<X509_STORE_CTX> verify_own(SSL_CTX* context, int purpose) {
   return check;
 }
 
-Result<void> use_authorities(SSL_CTX* context, const std::string& path) {
+Result<void> load_trusted_cas(SSL_CTX* context, const std::string& path) {
   if (path.empty()) {
     SSL_CTX_set_default_verify_dir(context);
     return {};
@@ -43,7 +43,7 @@ Result<void> use_authorities(SSL_CTX* context, const std::string& path) {
   if (!authorities) return std::unexpected{authorities.error()};
   for (const auto& authority : *authorities) {
     if (X509_STORE_add_cert(SSL_CTX_get_cert_store(context), authority.get()) != 1) {
-      return lasting_failure(path + ": " + openssl::take_error());
+      return permanent_failure(path + ": " + openssl::take_error());
     }
   }
   return {};
@@ -51,7 +51,7 @@ Result<void> use_authorities(SSL_CTX* context, const std::string& path) {
 
 Result<void> use_certificate(SSL_CTX* context, const TlsFiles& files) {
   if (files.cert.empty() != files.key.empty()) {
-    return lasting_failure("a certificate and its key must be given together");
+    return permanent_failure("a certificate and its key must be given together");
   }
   if (files.cert.empty()) return {};
   const auto chain = openssl::read_certificates(files.cert);
@@ -59,19 +59,20 @@ Result<void> use_certificate(SSL_CTX* context, const TlsFiles& files) {
   const auto key = openssl::read_private_key(files.key);
   if (!key) return std::unexpected{key.error()};
   if (X509_check_private_key(chain->front().get(), key->get()) != 1) {
-    return lasting_failure(files.key + " is not the key of the first certificate in " + files.cert);
+    return permanent_failure(files.key + " is not the key of the first certificate in " +
+                             files.cert);
   }
   bool used = SSL_CTX_use_certificate(context, chain->front().get()) == 1 &&
               SSL_CTX_use_PrivateKey(context, key->get()) == 1;
-  for (const auto& above : std::span{*chain}.subspan(1)) {
-    used = used && SSL_CTX_add1_chain_cert(context, above.get()) == 1;
+  for (const auto& intermediate : std::span{*chain}.subspan(1)) {
+    used = used && SSL_CTX_add1_chain_cert(context, intermediate.get()) == 1;
   }
-  if (!used) return lasting_failure(files.cert + ": " + openssl::take_error());
+  if (!used) return permanent_failure(files.cert + ": " + openssl::take_error());
   return {};
 }
 
 /// Compares subject and public key only, because a CA certificate may be reissued with new dates.
-bool is_same_authority(const X509* a, const X509* b) {
+bool is_same_ca(const X509* a, const X509* b) {
   return X509_subject_name_cmp(a, b) == 0 &&
          EVP_PKEY_eq(X509_get0_pubkey(a), X509_get0_pubkey(b)) == 1;
 }
@@ -92,7 +93,9 @@ Result<TlsContext> TlsContext::load(const TlsFiles& files) {
   // Threads of a node or a client may still use OpenSSL while the program exits.
   OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
   SSL_CTX* const context = SSL_CTX_new(TLS_method());
-  if (context == nullptr) return lasting_failure("cannot initialize TLS: " + openssl::take_error());
+  if (context == nullptr) {
+    return permanent_failure("cannot initialize TLS: " + openssl::take_error());
+  }
   TlsContext loaded;
   loaded.context_.reset(context, SSL_CTX_free);
   // Keep a higher minimum version if the system configuration sets one.
@@ -106,21 +109,21 @@ Result<TlsContext> TlsContext::load(const TlsFiles& files) {
   SSL_CTX_set_num_tickets(context, 0);
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN);
   SSL_CTX_set_max_cert_list(context, kChainBytesMax);
-  if (auto used = use_authorities(context, files.ca); !used) return std::unexpected{used.error()};
+  if (auto used = load_trusted_cas(context, files.ca); !used) return std::unexpected{used.error()};
   if (auto used = use_certificate(context, files); !used) return std::unexpected{used.error()};
   return loaded;
 }
 
 std::optional<PeerName> TlsContext::name() const {
-  return openssl::names_in(SSL_CTX_get0_certificate(context_.get())).peer;
+  return openssl::subject_alt_names(SSL_CTX_get0_certificate(context_.get())).peer;
 }
 
-i64 TlsContext::ends() const {
-  const auto check = verify_own(context_.get(), X509_PURPOSE_SSL_SERVER);
+i64 TlsContext::expires_at() const {
+  const auto check = verify_own_certificate(context_.get(), X509_PURPOSE_SSL_SERVER);
   const auto* chain = X509_STORE_CTX_get0_chain(check.get());
-  i64 first = end_of_certificate(SSL_CTX_get0_certificate(context_.get()));
+  i64 first = certificate_expiry_of(SSL_CTX_get0_certificate(context_.get()));
   for (int at = 0; at < sk_X509_num(chain); ++at) {
-    first = std::min(first, end_of_certificate(sk_X509_value(chain, at)));
+    first = std::min(first, certificate_expiry_of(sk_X509_value(chain, at)));
   }
   return first;
 }
@@ -128,7 +131,8 @@ i64 TlsContext::ends() const {
 std::string TlsContext::why_untrusted() const {
   for (const int purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
     if (purpose == X509_PURPOSE_SSL_SERVER && !name()) continue;  // client certificate
-    const int error = X509_STORE_CTX_get_error(verify_own(context_.get(), purpose).get());
+    const int error =
+        X509_STORE_CTX_get_error(verify_own_certificate(context_.get(), purpose).get());
     if (error == X509_V_ERR_INVALID_PURPOSE) return "it needs the usages serverAuth and clientAuth";
     if (error != X509_V_OK) return X509_verify_cert_error_string(error);
   }
@@ -138,7 +142,7 @@ std::string TlsContext::why_untrusted() const {
 // ---- Sessions --------------------------------------------------------------------------------
 
 /// OpenSSL reads from received_ and writes to wire_ through this.
-BIO* TlsSession::make_pipe() {
+BIO* TlsSession::make_bio() {
   static const BIO_METHOD* const kMethod = [] {
     BIO_METHOD* method = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "snowflk");
     SNOWFLK_ASSERT(method != nullptr);
@@ -168,7 +172,7 @@ BIO* TlsSession::make_pipe() {
 
 TlsSession::TlsSession(const TlsContext& context, const TlsRole& role)
     : ssl_(SSL_new(context.context_.get())) {
-  BIO* const pipe = ssl_ != nullptr && expect_host(ssl_, role.host) ? make_pipe() : nullptr;
+  BIO* const pipe = ssl_ != nullptr && expect_host(ssl_, role.host) ? make_bio() : nullptr;
   if (pipe == nullptr) {
     failure_ = "cannot start TLS: " + openssl::take_error();
     return;
@@ -234,7 +238,7 @@ bool TlsSession::fail() {
 
 std::optional<PeerName> TlsSession::peer() const {
   if (!established_ || SSL_get_verify_result(ssl_) != X509_V_OK) return std::nullopt;
-  return openssl::names_in(SSL_get0_peer_certificate(ssl_)).peer;
+  return openssl::subject_alt_names(SSL_get0_peer_certificate(ssl_)).peer;
 }
 
 // Does not re-verify signatures, because the event loop calls this for every connection.
@@ -245,7 +249,7 @@ bool TlsSession::is_distrusted_by(const TlsContext& context) const {
   const auto* trusted = X509_STORE_get0_objects(SSL_CTX_get_cert_store(context.context_.get()));
   for (int at = 0; at < sk_X509_OBJECT_num(trusted); ++at) {
     const X509* const authority = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(trusted, at));
-    if (authority != nullptr && is_same_authority(authority, root)) return false;
+    if (authority != nullptr && is_same_ca(authority, root)) return false;
   }
   return true;
 }

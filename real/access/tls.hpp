@@ -28,7 +28,7 @@ class TlsContext {
   // The next three methods require that a certificate was loaded.
   [[nodiscard]] std::optional<PeerName> name() const;
   /// The earliest expiry in the certificate chain, in Unix seconds.
-  [[nodiscard]] i64 ends() const;
+  [[nodiscard]] i64 expires_at() const;
   /// Why a peer with the same CAs would reject this certificate now. Empty if it is valid.
   [[nodiscard]] std::string why_untrusted() const;
 
@@ -72,7 +72,7 @@ class TlsSession {
   [[nodiscard]] bool is_distrusted_by(const TlsContext& context) const;
 
  private:
-  bio_st* make_pipe();
+  bio_st* make_bio();
   bool fail();
 
   ssl_st* ssl_;

@@ -14,7 +14,7 @@ namespace {
 constexpr std::string_view kNoPassword = "nopass";
 
 /// Parses one line of the users file. Returns nullopt for a blank line or a comment.
-std::expected<std::optional<User>, std::string_view> user_in(const std::string& line) {
+std::expected<std::optional<User>, std::string_view> parse_user_line(const std::string& line) {
   std::string name;
   std::string rights;
   std::string hash;
@@ -62,15 +62,16 @@ Result<Users> Users::parse(std::string_view text, const std::string& path) {
   std::istringstream lines{with_lf_endings(text)};
   std::string line;
   for (u64 number = 1; std::getline(lines, line); ++number) {
-    const auto read = user_in(line);
-    if (!read) return lasting_failure(fmt::format("{}:{}: {}", path, number, read.error()));
+    const auto read = parse_user_line(line);
+    if (!read) return permanent_failure(fmt::format("{}:{}: {}", path, number, read.error()));
     const std::optional<User>& user = *read;
     if (user && !users.by_name_.emplace(user->name, std::make_shared<User>(*user)).second) {
-      return lasting_failure(fmt::format("{}:{}: an earlier line has the same user", path, number));
+      return permanent_failure(
+          fmt::format("{}:{}: an earlier line has the same user", path, number));
     }
   }
   if (users.size() == 0) {
-    return lasting_failure(path + " has no users: create one with 'snowflk password'");
+    return permanent_failure(path + " has no users: create one with 'snowflk password'");
   }
   for (const auto& [name, user] : users.by_name_) {
     users.digest_ = static_cast<u32>(hash64(as_bytes(user->line()), users.digest_));

@@ -64,7 +64,7 @@ AdminResult<DataDirectory> DataDirectory::open(const std::string& path) {
 AdminResult<DataDirectory> DataDirectory::open(const std::string& path, const AnyType* type) {
   auto directory = open(path);
   if (!directory) return directory;
-  const auto other = typed::program_difference(type, read_type(path), typed::Growth::allowed);
+  const auto other = typed::type_mismatch(type, read_type(path), typed::Growth::allowed);
   if (other) return admin_error(AdminError::bad_argument, path + ": " + *other);
   return directory;
 }

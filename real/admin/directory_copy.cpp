@@ -79,15 +79,15 @@ u64 log_fingerprint(bitcask::Recovery& recovery, DataDirectory& directory) {
 /// Builds a LOG_END record for the last batch that is not a sync marker. The directory id is left
 /// 0.
 std::optional<bitcask::LogEndRecord> last_batch_of(const bitcask::Recovery& recovery) {
-  const bitcask::LogJudgement& classes = recovery.judgement();
+  const bitcask::LogAnalysis& classes = recovery.analysis();
   for (auto kept = classes.kept.rbegin(); kept != classes.kept.rend(); ++kept) {
-    const bitcask::JudgedPiece& classified = classes.pieces[*kept];
+    const bitcask::ClassifiedRegion& classified = classes.regions[*kept];
     const bitcask::SegmentScan& scan = recovery.scans()[classified.segment];
-    const bitcask::Piece& piece = scan.pieces[classified.piece];
-    if ((piece.header.flags & bitcask::kBatchWitness) != 0) continue;
+    const bitcask::SegmentRegion& region = scan.regions[classified.region];
+    if ((region.header.flags & bitcask::kSyncMarkerFlag) != 0) continue;
     return bitcask::LogEndRecord{.batch = {scan.header.incarnation, classified.sequence},
                                  .segment = scan.header.segment,
-                                 .offset = piece.offset,
+                                 .offset = region.offset,
                                  .seed = bitcask::segment_seed(scan.header)};
   }
   return std::nullopt;
@@ -100,8 +100,8 @@ class Copier {
 
   /// The backup marker is written first and removed last, so that no node starts on a partial copy.
   AdminResult<CopyStats> run() {
-    const Fd marker{::openat(to_.fd(), kBackupMark, O_WRONLY | O_CREAT | O_CLOEXEC, 0600)};
-    if (!marker.open()) fail(system_failure(std::string{"make "} + kBackupMark).text);
+    const Fd marker{::openat(to_.fd(), kBackupMarkerFile, O_WRONLY | O_CREAT | O_CLOEXEC, 0600)};
+    if (!marker.open()) fail(system_failure(std::string{"make "} + kBackupMarkerFile).text);
     const std::string type = read_type(source_.directory.path());
     const auto typed = type.empty() ? Result<void>{} : write_type(to_, type);
     if (!typed) fail(typed.error().text);
@@ -163,8 +163,8 @@ class Copier {
                                                      });
       if (!read) return;
       u64& end = ends_[file] = bitcask::kSegmentHeaderBytes;
-      for (const bitcask::Piece& piece : scan.pieces) {
-        if (piece.head == bitcask::HeadState::both) end = piece.offset + piece.bytes;
+      for (const bitcask::SegmentRegion& region : scan.regions) {
+        if (region.head == bitcask::HeadState::both) end = region.offset + region.bytes;
       }
       if (end != bitcask::kSegmentHeaderBytes) return;
     }
@@ -238,7 +238,7 @@ class Copier {
   /// member may have the value, and members that are restored one by one could end up different.
   [[nodiscard]] bool may_mark_corrupt() const {
     const std::vector<NodeId> members = restore_ ? restore_->members : source_.members();
-    return members.size() == 1 && source_.meta.format >= bitcask::kSizedFormat;
+    return members.size() == 1 && source_.meta.format >= bitcask::kSmallLengthsFormat;
   }
 
   /// Adds a hint file that marks the keys whose values are corrupt in the source.
@@ -253,7 +253,7 @@ class Copier {
     bitcask::HintEncoder encoder{number};
     std::vector<std::byte> bytes;
     for (const std::string& key : found.corrupt_keys) {
-      encoder.row(as_bytes(key), bitcask::kDamageMark.pack(), bytes);
+      encoder.row(as_bytes(key), bitcask::kCorruptValueLocation.pack(), bytes);
     }
     encoder.finish(bytes);
     bytes.resize(bitcask::align_up(bytes.size(), bitcask::kBlockBytes));
@@ -318,8 +318,8 @@ class Copier {
       ids.ids.push_back(own ? bitcask::restored_id(entropy(), fingerprint_) : 0);
     }
     if (!write_ids(ids)) return;
-    if (::unlinkat(to_.fd(), kBackupMark, 0) != 0) {
-      fail(system_failure(std::string{"remove "} + kBackupMark).text);
+    if (::unlinkat(to_.fd(), kBackupMarkerFile, 0) != 0) {
+      fail(system_failure(std::string{"remove "} + kBackupMarkerFile).text);
     }
     perform(bitcask::SyncDirectory{});
   }

@@ -9,31 +9,32 @@ namespace snowflk::real {
 namespace {
 
 using bitcask::BatchHeader;
+using bitcask::ClassifiedRegion;
 using bitcask::file_name;
 using bitcask::FileKind;
-using bitcask::JudgedPiece;
-using bitcask::LogJudgement;
+using bitcask::LogAnalysis;
 using bitcask::Meta;
-using bitcask::Piece;
 using bitcask::Recovery;
 using bitcask::RecoveryStep;
+using bitcask::SegmentRegion;
 using bitcask::SegmentScan;
 using Json = nlohmann::ordered_json;
 
-Json piece_as_json(const SegmentScan& scan, const Piece& piece, const JudgedPiece& classified) {
+Json piece_as_json(const SegmentScan& scan, const SegmentRegion& region,
+                   const ClassifiedRegion& classified) {
   Json json;
   json["file"] = file_name({FileKind::segment, scan.header.segment});
-  json["offset"] = piece.offset;
-  json["bytes"] = piece.bytes;
+  json["offset"] = region.offset;
+  json["bytes"] = region.bytes;
   json["incarnation"] = scan.header.incarnation.value;
   json["batch"] = classified.sequence;
   json["class"] = name_of(classified.classification.verdict);
   json["rule"] = classified.classification.rule;
   json["standing"] = name_of(classified.standing);
-  json["head"] = name_of(piece.head);
-  json["body"] = name_of(piece.body);
-  if (!piece.headed()) return json;
-  const BatchHeader& header = piece.header;
+  json["head"] = name_of(region.head);
+  json["body"] = name_of(region.body);
+  if (!region.has_header()) return json;
+  const BatchHeader& header = region.header;
   json["first_index"] = header.first_index;
   json["entries"] = header.count;
   json["derived"] = header.derived_count;
@@ -42,19 +43,19 @@ Json piece_as_json(const SegmentScan& scan, const Piece& piece, const JudgedPiec
   json["commit"] = header.commit;
   json["durable_upto"] = header.durable_upto;
   if (header.trunc_from != 0) json["trunc_from"] = header.trunc_from;
-  if (header.rehome()) json["kept"] = {header.kept_incarnation, header.kept_sequence};
+  if (header.is_recovery_batch()) json["kept"] = {header.kept_incarnation, header.kept_sequence};
   return json;
 }
 
-std::string piece_as_line(const SegmentScan& scan, const Piece& piece,
-                          const JudgedPiece& classified) {
+std::string piece_as_line(const SegmentScan& scan, const SegmentRegion& region,
+                          const ClassifiedRegion& classified) {
   std::string line =
       fmt::format("{}  offset={:<8} batch={}/{} class={:<6} rule={}",
-                  file_name({FileKind::segment, scan.header.segment}), piece.offset,
+                  file_name({FileKind::segment, scan.header.segment}), region.offset,
                   scan.header.incarnation.value, classified.sequence,
                   name_of(classified.classification.verdict), classified.classification.rule);
-  if (!piece.headed()) return line;
-  const BatchHeader& header = piece.header;
+  if (!region.has_header()) return line;
+  const BatchHeader& header = region.header;
   if (header.count != 0) {
     line +=
         fmt::format(" entries={}..{}", header.first_index, header.first_index + header.count - 1);
@@ -62,7 +63,7 @@ std::string piece_as_line(const SegmentScan& scan, const Piece& piece,
   line += fmt::format(" term={} vote={} commit={}", header.term.value, header.vote.value,
                       header.commit);
   if (header.trunc_from != 0) line += fmt::format(" trunc_from={}", header.trunc_from);
-  if (header.rehome()) {
+  if (header.is_recovery_batch()) {
     line += fmt::format(" kept={}/{}", header.kept_incarnation, header.kept_sequence);
   }
   return line;
@@ -134,7 +135,7 @@ std::string snapshot_as_lines(const bitcask::Manifest& manifest, const SnapshotR
 
 }  // namespace
 
-std::string inspect_as_json(Recovery& recovery, const LogJudgement& classes,
+std::string inspect_as_json(Recovery& recovery, const LogAnalysis& classes,
                             const SnapshotReport& snapshot) {
   const Meta& meta = recovery.meta();
   Json json;
@@ -151,24 +152,24 @@ std::string inspect_as_json(Recovery& recovery, const LogJudgement& classes,
     json["log_end"] = {end->batch.incarnation.value, end->batch.sequence};
   }
   json["batches"] = Json::array();
-  for (const JudgedPiece& classified : classes.pieces) {
+  for (const ClassifiedRegion& classified : classes.regions) {
     const SegmentScan& scan = recovery.scans()[classified.segment];
-    json["batches"].push_back(piece_as_json(scan, scan.pieces[classified.piece], classified));
+    json["batches"].push_back(piece_as_json(scan, scan.regions[classified.region], classified));
   }
   json["snapshot"] = snapshot_as_json(recovery.manifest(), snapshot);
   return json.dump();
 }
 
-std::string inspect_as_text(Recovery& recovery, const LogJudgement& classes,
+std::string inspect_as_text(Recovery& recovery, const LogAnalysis& classes,
                             const SnapshotReport& snapshot) {
   const Meta& meta = recovery.meta();
   std::string text =
       fmt::format("node={} cluster={} generation={} term={} vote={} incarnation={}",
                   meta.identity.node.value, meta.identity.cluster.value, meta.generation,
                   meta.term.value, meta.vote.value, meta.incarnation.value);
-  for (const JudgedPiece& classified : classes.pieces) {
+  for (const ClassifiedRegion& classified : classes.regions) {
     const SegmentScan& scan = recovery.scans()[classified.segment];
-    text += "\n" + piece_as_line(scan, scan.pieces[classified.piece], classified);
+    text += "\n" + piece_as_line(scan, scan.regions[classified.region], classified);
   }
   if (const auto end = recovery.log_end().newest()) {
     text += fmt::format("\nlog_end={}/{}", end->batch.incarnation.value, end->batch.sequence);

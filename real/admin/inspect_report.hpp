@@ -10,10 +10,10 @@
 namespace snowflk::real {
 
 // REQUIRES: `recovery` has finished, successfully or not, and `classes` covers all that it read.
-std::string inspect_as_json(bitcask::Recovery& recovery, const bitcask::LogJudgement& classes,
+std::string inspect_as_json(bitcask::Recovery& recovery, const bitcask::LogAnalysis& classes,
                             const SnapshotReport& snapshot = {});
 /// Returns several lines, without a trailing newline.
-std::string inspect_as_text(bitcask::Recovery& recovery, const bitcask::LogJudgement& classes,
+std::string inspect_as_text(bitcask::Recovery& recovery, const bitcask::LogAnalysis& classes,
                             const SnapshotReport& snapshot = {});
 
 }  // namespace snowflk::real

@@ -36,7 +36,7 @@ class SnapshotChecker {
     if (!report_.hint_error.empty()) return std::move(report_);  // The live keys are unknown.
     report_.keys = keys_.size();
     keys_.for_each([&](Bytes key, u64 place) {
-      if (place == bitcask::kDamageMark.pack()) {
+      if (place == bitcask::kCorruptValueLocation.pack()) {
         trace::append_escaped(report_.marked_keys.emplace_back(), key, "\\x");
       } else {
         live_[bitcask::RecordLocation::unpack(place).segment].push_back({place, key});
@@ -74,7 +74,7 @@ class SnapshotChecker {
     bitcask::HintDecoder decoder{hint.number};
     const auto apply_row = [&](Bytes key, u64 place) {
       item.count += 1;
-      if (bitcask::Records::is_placed(place)) {
+      if (bitcask::Records::is_on_disk(place)) {
         keys_.put(key, place);
       } else {
         keys_.erase(key);
@@ -111,7 +111,7 @@ class SnapshotChecker {
     const auto place = bitcask::RecordLocation::unpack(live.place);
     const Bytes bytes = directory_.read(file, place.offset, place.length).value_or(Bytes{});
     const auto record =
-        bitcask::decode_record(bytes, bitcask::place_mask(place.segment, place.offset));
+        bitcask::decode_record(bytes, bitcask::location_mask(place.segment, place.offset));
     const bool intact = record && std::ranges::equal(record->key, live.key);
     if (intact && filter_ != RecordFilter::all) return true;
     std::string key;

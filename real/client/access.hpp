@@ -9,11 +9,11 @@
 
 namespace snowflk::real {
 
-struct Access {
+struct ClientAccess {
   std::string user{kDefaultUser};
   std::string password{};           // empty: the client does not log in
   std::optional<TlsContext> tls{};  // nullopt to connect without TLS
-  friend bool operator==(const Access&, const Access&) = default;
+  friend bool operator==(const ClientAccess&, const ClientAccess&) = default;
 
   /// Enables TLS if `wanted` is true or any of the files is given.
   Result<void> use_tls(bool wanted, const TlsFiles& files) {
@@ -26,7 +26,7 @@ struct Access {
 };
 
 /// Whether `error` means access denied: a missing login, permission or TLS.
-inline bool is_denial(std::string_view error) {
+inline bool is_access_denied(std::string_view error) {
   return error.starts_with("NOAUTH ") || error.starts_with("NOPERM ") ||
          error.starts_with("DENIED ");
 }

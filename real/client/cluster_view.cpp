@@ -12,7 +12,7 @@ namespace {
 
 constexpr Duration kContactTimeout = seconds(2);
 constexpr Duration kCallTimeout = seconds(10);
-constexpr Duration kReportPatience = milliseconds(500);
+constexpr Duration kReportTimeout = milliseconds(500);
 constexpr std::size_t kContactsMax = 64;
 
 bool can_report(const Report& node) {
@@ -20,14 +20,14 @@ bool can_report(const Report& node) {
 }
 
 /// Discards reports older than `age`. Returns true if every node that can report has a fresh one.
-bool keep_recent(std::vector<Report>& nodes, Duration age) {
-  bool is_whole = true;
+bool drop_stale_reports(std::vector<Report>& nodes, Duration age) {
+  bool all_fresh = true;
   for (Report& node : nodes) {
     const bool is_old = node.number("age_us") > static_cast<u64>(age.value / 1000);
     if (is_old) node = Report{node.lines().substr(0, node.lines().find("\nage_us:"))};
-    if (can_report(node) && node.text("state").empty()) is_whole = false;
+    if (can_report(node) && node.text("state").empty()) all_fresh = false;
   }
-  return is_whole;
+  return all_fresh;
 }
 
 }  // namespace
@@ -47,20 +47,20 @@ const Report* ClusterView::leader() const {
   return found;
 }
 
-const Report& ClusterView::best_informed() const {
-  if (const Report* leads = leader()) return *leads;
-  const auto knowledge = [](const Report& node) {
+const Report& ClusterView::most_up_to_date() const {
+  if (const Report* current_leader = leader()) return *current_leader;
+  const auto freshness = [](const Report& node) {
     return std::tuple{node.number("configuration"), node.number("commit"), node.number("highest")};
   };
   const Report* best = &of(cluster.id("asked"));
   for (const Report& node : nodes) {
-    if (knowledge(node) > knowledge(*best)) best = &node;
+    if (freshness(node) > freshness(*best)) best = &node;
   }
   return *best;
 }
 
 std::vector<NodeId> ClusterView::members() const {
-  std::vector<NodeId> ids = best_informed().ids("members");
+  std::vector<NodeId> ids = most_up_to_date().ids("members");
   if (!ids.empty()) return ids;
   for (const Report& node : nodes) {
     if (node.number("member") != 0) ids.push_back(node.id("id"));
@@ -68,7 +68,7 @@ std::vector<NodeId> ClusterView::members() const {
   return ids;
 }
 
-std::vector<Report> ClusterView::members_but(NodeId id) const {
+std::vector<Report> ClusterView::members_except(NodeId id) const {
   std::vector<Report> reports;
   for (const NodeId member : members()) {
     if (member != id) reports.push_back(of(member));
@@ -76,7 +76,7 @@ std::vector<Report> ClusterView::members_but(NodeId id) const {
   return reports;
 }
 
-std::vector<NodeId> ClusterView::newcomers() const {
+std::vector<NodeId> ClusterView::joining_nodes() const {
   const std::vector<NodeId> listed = members();
   std::vector<NodeId> ids;
   for (const Report& node : nodes) {
@@ -97,14 +97,14 @@ std::optional<Member> ClusterView::addresses_of(NodeId id) const {
   return std::nullopt;
 }
 
-Result<wire::RespValue> ClusterContact::call(std::span<const std::string> words) {
+Result<wire::RespValue> AdminClient::call(std::span<const std::string> words) {
   if (direct_) return direct_(words);
   const auto failed = [&](const Failure& failure) {
     client_.reset();
-    return fail_at_node(failure.text, failure.lasting);
+    return fail_at_node(failure.text, failure.permanent);
   };
   if (!client_) {
-    auto connected = RespClient::connect(addresses_[at_], kContactTimeout, access_);
+    auto connected = RespClient::connect(addresses_[current_], kContactTimeout, access_);
     if (!connected) return failed(connected.error());
     client_ = std::move(*connected);
   }
@@ -112,18 +112,18 @@ Result<wire::RespValue> ClusterContact::call(std::span<const std::string> words)
   // RAFT.STATUS is answered locally. Other commands wait for a quorum.
   auto answer = client_->call(views, words[0] == "RAFT.STATUS" ? kContactTimeout : kCallTimeout);
   if (!answer) return failed(answer.error());
-  if (answer->is_error() && is_denial(answer->text)) {
-    return failed({.text = answer->text.substr(0, 200), .lasting = true});
+  if (answer->is_error() && is_access_denied(answer->text)) {
+    return failed({.text = answer->text.substr(0, 200), .permanent = true});
   }
   return answer;
 }
 
-void ClusterContact::turn_to_another() {
+void AdminClient::try_next_node() {
   client_.reset();
-  at_ = (at_ + 1) % addresses_.size();
+  current_ = (current_ + 1) % addresses_.size();
 }
 
-Result<ClusterView> ClusterContact::ask(std::span<const std::string> words) {
+Result<ClusterView> AdminClient::ask(std::span<const std::string> words) {
   const auto answer = call(words);
   if (!answer) return std::unexpected{answer.error()};
   if (answer->is_error() && !answer->text.starts_with("ERR unknown command")) {
@@ -146,15 +146,15 @@ Result<ClusterView> ClusterContact::ask(std::span<const std::string> words) {
   return view;
 }
 
-Result<ClusterView> ClusterContact::look() {
-  const Instant begun = monotonic_now();
+Result<ClusterView> AdminClient::fetch_view() {
+  const Instant started_at = monotonic_now();
   for (Duration pause = milliseconds(1);; pause = pause * 2) {
-    // The node computes report ages after this point, so any report from before `begun` is
+    // The node computes report ages after this point, so any report from before `started_at` is
     // discarded.
-    const Duration passed = monotonic_now() - begun;
+    const Duration passed = monotonic_now() - started_at;
     auto view = ask(std::array<std::string, 1>{"RAFT.STATUS"});
     if (!view) return view;
-    if (keep_recent(view->nodes, passed) || passed >= kReportPatience) {
+    if (drop_stale_reports(view->nodes, passed) || passed >= kReportTimeout) {
       learn_addresses(*view);
       return view;
     }
@@ -162,13 +162,13 @@ Result<ClusterView> ClusterContact::look() {
   }
 }
 
-Result<NodeId> ClusterContact::take_number() {
+Result<NodeId> AdminClient::assign_node_id() {
   const auto view = ask(std::array<std::string, 2>{"RAFT.STATUS", "NEWCOMER"});
   if (!view) return std::unexpected{view.error()};
   return view->cluster.id("offered");
 }
 
-void ClusterContact::learn_addresses(const ClusterView& view) {
+void AdminClient::learn_addresses(const ClusterView& view) {
   for (const NodeId id : view.members()) {
     const auto member = view.addresses_of(id);
     if (!member || !member->clients.can_be_dialled() || addresses_.size() >= kContactsMax) continue;

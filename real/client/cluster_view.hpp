@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "real/client/resp_client.hpp"
-#include "real/peers/report.hpp"
+#include "real/peers/status_report.hpp"
 
 namespace snowflk::real {
 
@@ -25,51 +25,51 @@ struct ClusterView {
   /// Returns null if no responding node is the leader.
   [[nodiscard]] const Report* leader() const;
   /// The leader; or else the node with the latest configuration.
-  [[nodiscard]] const Report& best_informed() const;
+  [[nodiscard]] const Report& most_up_to_date() const;
   [[nodiscard]] std::vector<NodeId> members() const;
   /// The reports of the members, except that of `id`.
-  [[nodiscard]] std::vector<Report> members_but(NodeId id) const;
+  [[nodiscard]] std::vector<Report> members_except(NodeId id) const;
   /// The joining nodes: connected non-members that are waiting to be added.
-  [[nodiscard]] std::vector<NodeId> newcomers() const;
+  [[nodiscard]] std::vector<NodeId> joining_nodes() const;
   /// The advertised addresses of `id`, or nullopt if unknown.
   [[nodiscard]] std::optional<Member> addresses_of(NodeId id) const;
 };
 
 /// An admin connection to one node at a time. It can fail over to the other members it discovers.
-class ClusterContact {
+class AdminClient {
  public:
   /// `first` is the client address of any node.
-  explicit ClusterContact(Address first, Access access = {})
+  explicit AdminClient(Address first, ClientAccess access = {})
       : addresses_{std::move(first)}, access_(std::move(access)) {}
   /// Sends a command to a node in this process. There is no failover in this mode.
   using Direct = std::function<Result<wire::RespValue>(std::span<const std::string> words)>;
-  explicit ClusterContact(Direct direct) : addresses_(1), direct_(std::move(direct)) {}
+  explicit AdminClient(Direct direct) : addresses_(1), direct_(std::move(direct)) {}
 
   /// Fetches the cluster's status, waiting briefly for fresh reports from all connected nodes.
-  Result<ClusterView> look();
+  Result<ClusterView> fetch_view();
   /// Reserves a node id, which the contacted node will not offer to other joining nodes for a
   /// while.
-  Result<NodeId> take_number();
+  Result<NodeId> assign_node_id();
   /// Sends a command. After a failure its outcome is unknown. Access denied is a permanent failure.
   Result<wire::RespValue> call(std::span<const std::string> words);
   Result<wire::RespValue> call(std::initializer_list<std::string> words) {
     return call(std::span{words.begin(), words.size()});
   }
-  void turn_to_another();
+  void try_next_node();
 
  private:
   Result<ClusterView> ask(std::span<const std::string> words);
   /// Returns a failure prefixed with the current node's address.
   [[nodiscard]] std::unexpected<Failure> fail_at_node(const std::string& why,
-                                                      bool lasting = false) const {
-    return fail(text_of(addresses_[at_]) + ": " + why, lasting);
+                                                      bool permanent = false) const {
+    return fail(text_of(addresses_[current_]) + ": " + why, permanent);
   }
   void learn_addresses(const ClusterView& view);
 
   std::vector<Address> addresses_;
-  Access access_;
+  ClientAccess access_;
   Direct direct_;  // may be null
-  std::size_t at_ = 0;
+  std::size_t current_ = 0;
   std::optional<RespClient> client_;
   u64 cluster_ = 0;  // cluster id from the first reply
 };

@@ -15,16 +15,16 @@ namespace snowflk::real {
 namespace {
 
 /// How long to retry. A script may start a joining node right after the node it contacts.
-constexpr Duration kJoinPatience = seconds(3);
+constexpr Duration kJoinTimeout = seconds(3);
 
 /// Explicit settings win. If they do not match the directory, the node reports that at startup.
-void take_identity(Config& config, const bitcask::Identity& identity) {
+void apply_stored_identity(Config& config, const bitcask::Identity& identity) {
   if (!config.given("cluster_id")) config.options.cluster = identity.cluster;
   if (!config.given("node_id")) config.options.self = identity.node;
 }
 
 /// Treats the identity in the node's certificate as explicitly configured.
-void take_name(Config& config, PeerName name) {
+void apply_certificate_identity(Config& config, PeerName name) {
   if (config.options.cluster.value == 0) config.options.cluster = name.cluster;
   if (!config.options.self.nobody()) return;
   config.options.self = name.node;
@@ -35,9 +35,10 @@ Result<void> check_own_address(const Config& config) {
   const Address own = own_addresses(config).address;
   if (own.can_be_dialled()) return {};
   if (!own.given()) {
-    return lasting_failure("listen_peers is missing: where do the other members reach this node?");
+    return permanent_failure(
+        "listen_peers is missing: where do the other members reach this node?");
   }
-  return lasting_failure(fmt::format(
+  return permanent_failure(fmt::format(
       "the other members cannot connect to {}. Give listen_peers an address at which they reach "
       "this node, or give node_id, and name that address in peers",
       text_of(own)));
@@ -47,12 +48,12 @@ Result<void> check_own_address(const Config& config) {
 Result<void> check_cluster(ClusterId own, const ClusterView& view) {
   const u64 cluster = view.cluster.number("cluster");
   if (own.value == 0 || own.value == cluster) return {};
-  return lasting_failure(fmt::format(
+  return permanent_failure(fmt::format(
       "it belongs to cluster {}, but this node belongs to cluster {}", cluster, own.value));
 }
 
 Result<std::vector<Member>> members_in(const ClusterView& view, const Address& asked) {
-  if (view.best_informed().text("members").empty()) {
+  if (view.most_up_to_date().text("members").empty()) {
     return fail("its cluster has not bootstrapped, or it cannot reach a running member");
   }
   std::vector<Member> members;
@@ -60,43 +61,45 @@ Result<std::vector<Member>> members_in(const ClusterView& view, const Address& a
     Member member = view.addresses_of(id).value_or(Member{.id = id, .address = {}});
     // The queried node may know only its wildcard listen address. Use the host we reached it at.
     if (!member.address.given() && id == view.cluster.id("asked")) {
-      const auto wide = parse_addresses(id, view.of(id).text("own_address"));
-      if (wide) member.address = {.host = asked.host, .port = wide->address.port};
+      const auto listen_addresses = parse_addresses(id, view.of(id).text("own_address"));
+      if (listen_addresses) {
+        member.address = {.host = asked.host, .port = listen_addresses->address.port};
+      }
     }
     members.push_back(std::move(member));
   }
   return members;
 }
 
-Result<void> take_cluster(Config& config, const ClusterView& view) {
+Result<void> apply_cluster_view(Config& config, const ClusterView& view) {
   if (auto same = check_cluster(config.options.cluster, view); !same) return same;
   const AnyType* const own_type = config.service().type();
-  if (auto why = typed::program_difference(own_type, view.type, typed::Growth::refused)) {
-    return lasting_failure(*std::move(why));
+  if (auto why = typed::type_mismatch(own_type, view.type, typed::Growth::refused)) {
+    return permanent_failure(*std::move(why));
   }
   auto members = members_in(view, config.join);
   if (!members) return std::unexpected{members.error()};
   config.options.cluster = {view.cluster.number("cluster")};
   if (config.founders.empty()) config.founders = view.cluster.ids("founders");
-  config.told = *std::move(members);
+  config.discovered_members = *std::move(members);
   return {};
 }
 
 /// Chooses or validates the node id for a new data directory. Using an existing member's id means
 /// that this directory replaces a lost one.
-Result<void> take_number(Config& config, const ClusterView& view, ClusterContact& contact) {
+Result<void> assign_node_id(Config& config, const ClusterView& view, AdminClient& contact) {
   NodeId& self = config.options.self;
   if (view.of(self).number("connected") != 0) {
     return fail(fmt::format(
         "node {} is already running: stop it, or {}", self.value,
         config.tls.cert.empty() ? "leave node_id out" : "issue a certificate for a new node id"));
   }
-  const Report& known = view.best_informed();
+  const Report& known = view.most_up_to_date();
   if (known.lists("members", self)) return {};
   const Address own = own_addresses(config).address;
-  for (const Member& member : config.told) {
+  for (const Member& member : config.discovered_members) {
     if (member.address != own || config.given("node_id")) continue;
-    return lasting_failure(fmt::format(
+    return permanent_failure(fmt::format(
         "{0} is the address of member {1}. If this node has lost its disk, give --node-id {1}",
         text_of(own), member.id.value));
   }
@@ -105,23 +108,23 @@ Result<void> take_number(Config& config, const ClusterView& view, ClusterContact
   }
   const NodeId highest = known.id("highest");
   if (!config.given("node_id")) {
-    const auto offered = contact.take_number();
+    const auto offered = contact.assign_node_id();
     if (!offered) return std::unexpected{offered.error()};
     self = std::max(*offered, NodeId{highest.value + 1});
   }
   if (self > highest) return {};
-  return lasting_failure(fmt::format(
+  return permanent_failure(fmt::format(
       "the id of a joining node must be higher than {}, but it is {}", highest.value, self.value));
 }
 
 /// The query does not compare the replicated types, because the peer handshake does.
-JoinQuery make_query(Config config, const Access& access) {
+JoinQuery make_query(Config config, const ClientAccess& access) {
   config.options.type = nullptr;  // The query may outlive the type.
   return [config = std::move(config), access]() mutable -> Result<JoinAnswer> {
-    auto view = ClusterContact{config.join, access}.look();
-    if (!view && view.error().lasting) {  // The password or a certificate may have been renewed.
+    auto view = AdminClient{config.join, access}.fetch_view();
+    if (!view && view.error().permanent) {  // The password or a certificate may have been renewed.
       if (const auto renewed = prepare_to_join(config)) {
-        view = ClusterContact{config.join, *renewed}.look();
+        view = AdminClient{config.join, *renewed}.fetch_view();
       }
     }
     if (!view) return std::unexpected{view.error()};
@@ -133,28 +136,28 @@ JoinQuery make_query(Config config, const Access& access) {
   };
 }
 
-Result<void> ask_cluster(Config& config, const Access& access, bool is_new) {
-  ClusterContact contact{config.join, access};
-  const auto view = contact.look();
+Result<void> query_cluster(Config& config, const ClientAccess& access, bool is_new) {
+  AdminClient contact{config.join, access};
+  const auto view = contact.fetch_view();
   if (!view && view.error().text.contains(": NOAUTH ")) {
-    return lasting_failure(text_of(config.join) +
-                           ": it needs a login: set join_user and join_password_file");
+    return permanent_failure(text_of(config.join) +
+                             ": it needs a login: set join_user and join_password_file");
   }
   if (!view) return std::unexpected{view.error()};
-  Result<void> learned = take_cluster(config, *view);
-  if (learned && is_new) learned = take_number(config, *view, contact);
+  Result<void> learned = apply_cluster_view(config, *view);
+  if (learned && is_new) learned = assign_node_id(config, *view, contact);
   if (!learned) learned.error().text.insert(0, text_of(config.join) + ": ");
   return learned;
 }
 
 /// Used when the node cannot start without a reply from the cluster.
-Result<void> ask_with_retries(Config& config, const Access& access, bool is_new) {
-  const Instant end = monotonic_now() + kJoinPatience;
+Result<void> query_with_retries(Config& config, const ClientAccess& access, bool is_new) {
+  const Instant end = monotonic_now() + kJoinTimeout;
   for (Duration backoff = milliseconds(25);; backoff = std::min(backoff * 2, milliseconds(400))) {
-    Result<void> learned = ask_cluster(config, access, is_new);
+    Result<void> learned = query_cluster(config, access, is_new);
     if (learned) return learned;
-    if (learned.error().lasting || monotonic_now() >= end) {
-      return fail("cannot join " + learned.error().text, learned.error().lasting);
+    if (learned.error().permanent || monotonic_now() >= end) {
+      return fail("cannot join " + learned.error().text, learned.error().permanent);
     }
     sleep_for(backoff);
   }
@@ -162,22 +165,24 @@ Result<void> ask_with_retries(Config& config, const Access& access, bool is_new)
 
 }  // namespace
 
-Result<Access> prepare_to_join(Config& config) {
-  if (auto settled = settle_tls(config); !settled) return lasting_failure(settled.error().text);
-  Access access{.user = config.join_user};
+Result<ClientAccess> prepare_to_join(Config& config) {
+  if (auto settled = finalize_tls_config(config); !settled) {
+    return permanent_failure(settled.error().text);
+  }
+  ClientAccess access{.user = config.join_user};
   if (config.tls_clients != TlsMode::off || config.tls_peers != TlsMode::off) {
     const auto context = TlsContext::load(config.tls);
     if (!context) return std::unexpected{context.error()};
     if (config.tls_clients != TlsMode::off) access.tls = *context;
-    if (const auto name = context->name()) take_name(config, *name);
+    if (const auto name = context->name()) apply_certificate_identity(config, *name);
   }
   if (auto reached = check_own_address(config); !reached) return std::unexpected{reached.error()};
   if (config.join_password_file.empty()) {
     if (!config.given("join_user")) return access;
-    return lasting_failure("join_password_file is missing: what is the password of join_user?");
+    return permanent_failure("join_password_file is missing: what is the password of join_user?");
   }
   if (config.users_file.empty()) {
-    return lasting_failure(
+    return permanent_failure(
         "users_file is missing: without it, this node would open its cluster to everybody");
   }
   auto password = read_password_file(config.join_password_file);
@@ -186,21 +191,21 @@ Result<Access> prepare_to_join(Config& config) {
   return access;
 }
 
-Result<void> learn_of_cluster(Config& config, std::string& warning) {
+Result<void> discover_cluster(Config& config, std::string& warning) {
   const bool joins = config.join.given();
   if (config.data_dir.empty()) {
     if (!joins) return {};
-    return lasting_failure("data_dir is missing: set it to the node's data directory");
+    return permanent_failure("data_dir is missing: set it to the node's data directory");
   }
-  const auto ids = ids_in(config.data_dir);
+  const auto ids = read_directory_ids(config.data_dir);
   if (ids && (joins || !ids->founders.empty())) {
-    take_identity(config, ids->identity);
+    apply_stored_identity(config, ids->identity);
     config.founders = ids->founders;
   }
   if (!joins || (ids && ids->begun && !ids->members.empty())) return {};
   if (config.founders.empty()) {
     if (const auto found = manifest_in(config.data_dir)) {
-      take_identity(config, found->identity);
+      apply_stored_identity(config, found->identity);
       config.founders = found->members;
     }
   }
@@ -208,14 +213,14 @@ Result<void> learn_of_cluster(Config& config, std::string& warning) {
   if (!access) return std::unexpected{access.error()};
   if (!ids) config.options.bootstrap = true;
   if (config.founders.empty()) {
-    if (auto learned = ask_with_retries(config, *access, !ids); !learned) return learned;
-  } else if (const Result<void> learned = ask_cluster(config, *access, false); !learned) {
+    if (auto learned = query_with_retries(config, *access, !ids); !learned) return learned;
+  } else if (const Result<void> learned = query_cluster(config, *access, false); !learned) {
     warning = learned.error().text + ". Starting with the locally known members";
   }
   config.join_query = make_query(config, *access);
   if (warning.empty() && ids && !ids->begun && !ids->founders.empty()) {
     const auto answer = config.join_query();
-    if (answer) return answer->check_number(config.options.self, ids->ids.front());
+    if (answer) return answer->check_node_id(config.options.self, ids->ids.front());
   }
   return {};
 }

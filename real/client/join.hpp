@@ -11,10 +11,10 @@ namespace snowflk::real {
 /// Completes `config` from the data directory, or from the node at `config.join` if the directory
 /// has no member list. Writes nothing to disk. Sets `warning` if the query failed but the node can
 /// start anyway; the server then retries with `config.join_query`.
-Result<void> learn_of_cluster(Config& config, std::string& warning);
+Result<void> discover_cluster(Config& config, std::string& warning);
 
 /// The local part of joining: checks this node's address, takes its id from its certificate, and
 /// loads the credentials for `config.join`.
-Result<Access> prepare_to_join(Config& config);
+Result<ClientAccess> prepare_to_join(Config& config);
 
 }  // namespace snowflk::real

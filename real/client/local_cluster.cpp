@@ -16,7 +16,7 @@
 #include <map>
 
 #include "core/base/hash.hpp"
-#include "real/access/authority.hpp"
+#include "real/access/certificate_authority.hpp"
 #include "real/client/cluster_view.hpp"
 #include "real/net/socket.hpp"
 #include "real/os/clock.hpp"
@@ -26,7 +26,7 @@ namespace {
 
 constexpr std::string_view kClusterId = "cluster_id: ";
 constexpr std::string_view kJoin = "join: ";
-constexpr const char* kRemovedMark = ".removed";
+constexpr const char* kRemovedMarkerSuffix = ".removed";
 
 /// Reuses the cluster id of an earlier demo in this directory, even if the directory has moved.
 /// Otherwise derives one from the path, so that another cluster that reuses our ports has a
@@ -41,7 +41,7 @@ u64 cluster_id(const LocalOptions& options, const LocalNode& node) {
   return found != 0 ? found : hash64(as_bytes(options.directory), 0) | 1;
 }
 
-LocalNode node_in(const std::string& directory, std::size_t id) {
+LocalNode make_local_node(const std::string& directory, std::size_t id) {
   const std::string base = directory + "/node" + std::to_string(id);
   LocalNode node;
   node.id = NodeId{static_cast<u32>(id)};
@@ -50,7 +50,7 @@ LocalNode node_in(const std::string& directory, std::size_t id) {
   node.data = base;
   node.journal = base + ".journal";
   std::error_code ignored;
-  node.removed = std::filesystem::exists(base + kRemovedMark, ignored);
+  node.removed = std::filesystem::exists(base + kRemovedMarkerSuffix, ignored);
   return node;
 }
 
@@ -78,7 +78,7 @@ Result<Fd> claim_port(u16 port) {
 }
 
 /// Locks the directory itself, so that no lock file stays behind.
-Result<Fd> take_directory(const std::string& path) {
+Result<Fd> lock_cluster_directory(const std::string& path) {
   Fd directory{::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (!directory.open()) return fail_errno("open the directory " + path);
   if (::flock(directory.get(), LOCK_EX | LOCK_NB) == 0) return directory;
@@ -101,29 +101,29 @@ Result<std::vector<u16>> free_ports(u16 first, std::size_t count) {
   return ports;
 }
 
-Result<HeldPort> hold_port(u16 first) {
+Result<ReservedPort> reserve_port(u16 first) {
   for (unsigned port = first; port <= UINT16_MAX; ++port) {
     const auto unused = free_ports(static_cast<u16>(port), 1);
     if (!unused) return std::unexpected{unused.error()};
     port = unused->front();
     auto claim = claim_port(unused->front());
-    if (claim) return HeldPort{.port = unused->front(), .claim = std::move(*claim)};
+    if (claim) return ReservedPort{.port = unused->front(), .claim = std::move(*claim)};
     if (claim.error().error != EADDRINUSE) return std::unexpected{claim.error()};
   }
   return fail("no port from " + std::to_string(first) + " on is free");
 }
 
 Result<LocalCluster> LocalCluster::make(const LocalOptions& options) {
-  auto lock = take_directory(options.directory);
+  auto lock = lock_cluster_directory(options.directory);
   if (!lock) return std::unexpected{lock.error()};
   LocalCluster cluster{options, std::move(*lock)};
   std::vector<LocalNode>& nodes = cluster.nodes_;
   for (;;) {
-    LocalNode node = node_in(options.directory, nodes.size() + 1);
+    LocalNode node = make_local_node(options.directory, nodes.size() + 1);
     if (nodes.size() >= options.nodes && !has_joined(node)) break;
     nodes.push_back(std::move(node));
   }
-  if (auto taken = cluster.take_ports(); !taken) return std::unexpected{taken.error()};
+  if (auto taken = cluster.allocate_ports(); !taken) return std::unexpected{taken.error()};
   cluster.cluster_id_ = cluster_id(options, nodes.front());
   // After a membership change, `peers` no longer lists the initial members.
   const bool changed = std::ranges::any_of(
@@ -137,30 +137,30 @@ Result<LocalCluster> LocalCluster::make(const LocalOptions& options) {
   return cluster;
 }
 
-Result<void> LocalCluster::take_port(u16& port) {
-  auto held = hold_port(ports_.empty() ? options_.first_port : ports_.back().port);
+Result<void> LocalCluster::allocate_port(u16& port) {
+  auto held = reserve_port(ports_.empty() ? options_.first_port : ports_.back().port);
   if (!held) return std::unexpected{held.error()};
   port = held->port;
   ports_.push_back(std::move(*held));
   return {};
 }
 
-Result<void> LocalCluster::take_ports() {
+Result<void> LocalCluster::allocate_ports() {
   for (LocalNode& node : nodes_) {
-    if (auto taken = take_port(node.port); !taken) return taken;
+    if (auto taken = allocate_port(node.port); !taken) return taken;
     const u32 wanted = options_.first_port + node.id.value - 1;
     if (options_.exact_ports && node.port != wanted) {
       return fail("port " + std::to_string(wanted) + " is in use");
     }
   }
   for (LocalNode& node : nodes_) {
-    if (auto taken = take_port(node.peer_port); !taken) return taken;
+    if (auto taken = allocate_port(node.peer_port); !taken) return taken;
   }
   return {};
 }
 
-Result<TlsFiles> LocalCluster::certify(LocalNode& node) const {
-  if (auto made = make_authority(certificates()); !made) return std::unexpected{made.error()};
+Result<TlsFiles> LocalCluster::issue_node_certificate(LocalNode& node) const {
+  if (auto made = create_ca(certificates()); !made) return std::unexpected{made.error()};
   auto files =
       issue_certificate(certificates(), CertificateRequest::for_node({{cluster_id_}, node.id}));
   if (!files) return files;
@@ -172,7 +172,7 @@ Result<TlsFiles> LocalCluster::certify(LocalNode& node) const {
 }
 
 Result<void> LocalCluster::write_config(LocalNode& node, u16 join_at) const {
-  const auto tls = options_.tls ? certify(node) : TlsFiles{};
+  const auto tls = options_.tls ? issue_node_certificate(node) : TlsFiles{};
   if (!tls) return std::unexpected{tls.error()};
   std::ofstream file{node.config, std::ios::trunc};
   file << kClusterId << cluster_id_ << "\nnode_id: " << node.id.value << "\npeers:\n";
@@ -195,12 +195,12 @@ Result<void> LocalCluster::write_config(LocalNode& node, u16 join_at) const {
 }
 
 Result<LocalNode*> LocalCluster::add() {
-  LocalNode node = node_in(options_.directory, nodes_.size() + 1);
+  LocalNode node = make_local_node(options_.directory, nodes_.size() + 1);
   node.joins = true;
   node.authority = nodes_.front().authority;
   node.access = nodes_.front().access;
-  if (auto taken = take_port(node.port); !taken) return std::unexpected{taken.error()};
-  if (auto taken = take_port(node.peer_port); !taken) return std::unexpected{taken.error()};
+  if (auto taken = allocate_port(node.port); !taken) return std::unexpected{taken.error()};
+  if (auto taken = allocate_port(node.peer_port); !taken) return std::unexpected{taken.error()};
   return &nodes_.emplace_back(std::move(node));
 }
 
@@ -212,13 +212,13 @@ Result<void> LocalCluster::join(LocalNode& node, u16 at) {
 void LocalCluster::retire(LocalNode& node) {
   node.process.reset();
   node.removed = true;
-  std::ofstream{node.data + kRemovedMark} << "node " << node.id.value << " was removed\n";
+  std::ofstream{node.data + kRemovedMarkerSuffix} << "node " << node.id.value << " was removed\n";
 }
 
 Result<void> LocalCluster::start(LocalNode& node) {
   std::vector<std::string> words{options_.program, "serve", "--config", node.config};
   if (!node.joins && !std::filesystem::exists(node.data)) words.emplace_back("--bootstrap");
-  words.insert(words.end(), options_.extra_words.begin(), options_.extra_words.end());
+  words.insert(words.end(), options_.extra_args.begin(), options_.extra_args.end());
   auto process = Process::start(words, node.log);
   if (!process) return std::unexpected{process.error()};
   node.process = std::move(*process);
@@ -253,7 +253,7 @@ void LocalCluster::remove_files() {
   for (const auto& node : nodes_) {
     std::filesystem::remove(node.config, ignored);
     std::filesystem::remove(node.log, ignored);
-    std::filesystem::remove(node.data + kRemovedMark, ignored);
+    std::filesystem::remove(node.data + kRemovedMarkerSuffix, ignored);
     for (const char* const end : {"", ".new", ".old", ".1", ".1.old", ".2", ".3"}) {
       std::filesystem::remove(node.journal + end, ignored);
     }
@@ -280,13 +280,13 @@ Report LocalCluster::status(LocalNode& node, Duration timeout) {
 
 LocalNode* LocalCluster::wait_for_leader(Duration timeout, const std::function<bool()>& give_up) {
   const Instant end = monotonic_now() + timeout;
-  constexpr Duration kAnswers = milliseconds(200);
+  constexpr Duration kStatusTimeout = milliseconds(200);
   while (monotonic_now() < end && !(give_up && give_up())) {
     LocalNode* leader = nullptr;
     u64 term = 0;
     std::map<std::pair<NodeId, u64>, std::size_t> supporters;  // by leader and term
     for (auto& node : nodes_) {
-      const Report info = status(node, kAnswers);
+      const Report info = status(node, kStatusTimeout);
       const u64 node_term = info.number("raft_current_term");
       supporters[{info.id("raft_leader_id"), node_term}] += 1;
       if (info.text("role") == "master" && node_term >= term) {

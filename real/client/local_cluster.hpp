@@ -11,30 +11,30 @@
 
 #include "real/client/resp_client.hpp"
 #include "real/os/process.hpp"
-#include "real/peers/report.hpp"
+#include "real/peers/status_report.hpp"
 
 namespace snowflk::real {
 
 struct LocalOptions {
-  std::string program;                        // the path of `snowflk`
-  std::string directory;                      // must exist; for configurations, logs and data
-  unsigned nodes = 3;                         // 1 to 9
-  u16 first_port = 7001;                      // uses free ports from here on
-  std::vector<std::string> extra_lines;       // appended to every node's configuration
-  bool journals = false;                      // whether nodes record their inputs for replay
-  bool exact_ports = false;                   // require consecutive client ports from first_port
-  std::vector<std::string> extra_words = {};  // extra command-line arguments for every node
-  bool tls = false;                           // generate certificates and require TLS
+  std::string program;                       // the path of `snowflk`
+  std::string directory;                     // must exist; for configurations, logs and data
+  unsigned nodes = 3;                        // 1 to 9
+  u16 first_port = 7001;                     // uses free ports from here on
+  std::vector<std::string> extra_lines;      // appended to every node's configuration
+  bool journals = false;                     // whether nodes record their inputs for replay
+  bool exact_ports = false;                  // require consecutive client ports from first_port
+  std::vector<std::string> extra_args = {};  // extra command-line arguments for every node
+  bool tls = false;                          // generate certificates and require TLS
 };
 
 /// A free port, reserved against other local clusters for this object's lifetime. This lets a node
 /// reuse its ports after a restart, and lets clusters start concurrently.
-struct HeldPort {
+struct ReservedPort {
   u16 port = 0;
   Fd claim;
 };
 /// Reserves the first free port at or above `first`.
-Result<HeldPort> hold_port(u16 first);
+Result<ReservedPort> reserve_port(u16 first);
 
 struct LocalNode {
   NodeId id;
@@ -47,7 +47,7 @@ struct LocalNode {
   bool joins = false;     // joins an existing cluster instead of bootstrapping
   bool removed = false;   // was removed from the cluster
   std::string authority;  // path of the CA certificate; empty without TLS
-  Access access;          // credentials for connecting to this node
+  ClientAccess access;    // credentials for connecting to this node
   std::optional<Process> process;
 
   [[nodiscard]] bool running() { return process && process->running(); }
@@ -87,16 +87,16 @@ class LocalCluster {
  private:
   LocalCluster(LocalOptions options, Fd lock)
       : options_(std::move(options)), lock_(std::move(lock)) {}
-  Result<void> take_port(u16& port);
-  Result<void> take_ports();
+  Result<void> allocate_port(u16& port);
+  Result<void> allocate_ports();
   [[nodiscard]] Result<void> write_config(LocalNode& node, u16 join_at) const;
-  [[nodiscard]] Result<TlsFiles> certify(LocalNode& node) const;
+  [[nodiscard]] Result<TlsFiles> issue_node_certificate(LocalNode& node) const;
   [[nodiscard]] std::string certificates() const { return options_.directory + "/demo-certs"; }
 
   LocalOptions options_;
   Fd lock_;  // directory lock; the kernel releases it on exit
   u64 cluster_id_ = 0;
-  std::vector<HeldPort> ports_;
+  std::vector<ReservedPort> ports_;
   std::vector<LocalNode> nodes_;
 };
 

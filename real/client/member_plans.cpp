@@ -11,45 +11,45 @@
 #include "core/node/membership/versions.hpp"
 #include "real/os/clock.hpp"
 #include "real/os/text.hpp"
-#include "real/peers/protection.hpp"
+#include "real/peers/security_settings.hpp"
 
 namespace snowflk::real {
 namespace {
 
-constexpr Duration kStepPause = milliseconds(20);
+constexpr Duration kPlanPollInterval = milliseconds(20);
 constexpr u64 kTransfersMax = 3;  // Each leadership transfer blocks writes.
 
-using StepKind = NextStep::Kind;
+using StepKind = PlanStep::Kind;
 
 // ---- Executing steps -------------------------------------------------------------------------
 
-NextStep step_after_error(const std::string& error, ClusterContact& contact) {
+PlanStep step_after_error(const std::string& error, AdminClient& contact) {
   const std::string why = error.substr(error.find(' ') + 1);
   if (error.starts_with("ERR ")) {
-    return {error.contains("no majority") ? StepKind::doubt : StepKind::refuse, why};
+    return {error.contains("no majority") ? StepKind::tentative_refusal : StepKind::refuse, why};
   }
   if (error.starts_with("BUSY ")) return {StepKind::wait, why};
-  contact.turn_to_another();
+  contact.try_next_node();
   return {StepKind::wait, error};
 }
 
-NextStep send_step(NextStep step, ClusterContact& contact) {
+PlanStep send_step(PlanStep step, AdminClient& contact) {
   const auto answer = contact.call(step.words);
   if (!answer) {
-    return {answer.error().lasting ? StepKind::refuse : StepKind::wait, answer.error().text};
+    return {answer.error().permanent ? StepKind::refuse : StepKind::wait, answer.error().text};
   }
   return answer->is_error() ? step_after_error(answer->text, contact) : step;
 }
 
-NextStep plan_step(const Result<ClusterView>& view, ClusterContact& contact, const Planner& plan,
+PlanStep plan_step(const Result<ClusterView>& view, AdminClient& contact, const Planner& plan,
                    u64 accepted) {
-  const u64 uses = view ? view->best_informed().number("uses") : 0;
-  if (uses != 0 && uses < raft::kWholeRaftSince) {
-    return {StepKind::doubt, "not all members know this command: upgrade them first"};
+  const u64 protocol_version = view ? view->most_up_to_date().number("uses") : 0;
+  if (protocol_version != 0 && protocol_version < raft::kWholeRaftSince) {
+    return {StepKind::tentative_refusal, "not all members know this command: upgrade them first"};
   }
   const Report* leader = view ? view->leader() : nullptr;
   if (leader == nullptr) {
-    contact.turn_to_another();
+    contact.try_next_node();
     return {StepKind::wait, view ? "there is no leader" : view.error().text};
   }
   if (leader->number("changing") != 0) {
@@ -58,32 +58,32 @@ NextStep plan_step(const Result<ClusterView>& view, ClusterContact& contact, con
   if (!leader->id("transferee").nobody() || !leader->lists("voters", leader->id("id"))) {
     return {StepKind::wait, "a leadership transfer is in progress"};
   }
-  NextStep step = plan(*view, *leader, accepted);
+  PlanStep step = plan(*view, *leader, accepted);
   return step.kind == StepKind::send ? send_step(std::move(step), contact) : step;
 }
 
 /// Decides when a command gives up.
-class StepPatience {
+class PlanTimeout {
  public:
-  explicit StepPatience(Duration timeout) : timeout_(timeout) {}
+  explicit PlanTimeout(Duration timeout) : timeout_(timeout) {}
 
   /// Returns the failure that aborts the command after `step`, or nullopt to continue.
-  std::optional<Failure> end_after(const NextStep& step) {
+  std::optional<Failure> check_step(const PlanStep& step) {
     const Instant now = monotonic_now();
     if (step.kind == StepKind::refuse) return Failure{step.text, true};
     if (step.kind == StepKind::fail) return Failure{step.text};
-    if (step.kind == StepKind::doubt) {
-      doubted_ = std::min(doubted_, now);
-      if (now - doubted_ < std::min(timeout_, kDoubtPatience)) return std::nullopt;
+    if (step.kind == StepKind::tentative_refusal) {
+      rejected_since_ = std::min(rejected_since_, now);
+      if (now - rejected_since_ < std::min(timeout_, kRejectionGracePeriod)) return std::nullopt;
       return Failure{step.text, true};
     }
-    doubted_ = kNever;
+    rejected_since_ = kNever;
     if (step.kind == StepKind::send ||
         (step.progress != 0 && std::exchange(progress_, step.progress) != step.progress)) {
-      moved_ = now;
+      last_progress_ = now;
       return std::nullopt;
     }
-    if (now - moved_ < timeout_) return std::nullopt;
+    if (now - last_progress_ < timeout_) return std::nullopt;
     return Failure{fmt::format("no progress for {}: {}. Run the same command again to continue",
                                print(timeout_), step.text)};
   }
@@ -91,29 +91,29 @@ class StepPatience {
  private:
   Duration timeout_;
   u64 progress_ = 0;
-  Instant moved_ = monotonic_now();
-  Instant doubted_ = kNever;  // when the current run of tentative rejections began
+  Instant last_progress_ = monotonic_now();
+  Instant rejected_since_ = kNever;  // when the current run of tentative rejections began
 };
 
 // ---- Membership changes ----------------------------------------------------------------------
 
 /// Keeps the `ids` that are in the leader's list `name` (if `listed`) or not in it (otherwise).
-std::vector<NodeId> those_listed(std::vector<NodeId> ids, const Report& leader,
-                                 std::string_view name, bool listed) {
+std::vector<NodeId> filter_by_list(std::vector<NodeId> ids, const Report& leader,
+                                   std::string_view name, bool listed) {
   std::erase_if(ids, [&](NodeId id) { return leader.lists(name, id) != listed; });
   return ids;
 }
 
 /// Returns a rejection, or nullopt if all nodes in `added` can be added.
-std::optional<NextStep> doubt_newcomers(const std::vector<NodeId>& added, const ClusterView& view,
-                                        NodeId highest) {
+std::optional<PlanStep> check_joining_nodes(const std::vector<NodeId>& added,
+                                            const ClusterView& view, NodeId highest) {
   if (added.front() <= highest) {
-    return NextStep{StepKind::refuse,
+    return PlanStep{StepKind::refuse,
                     fmt::format("the id of a joining node must be higher than {}. Start node {} "
                                 "with --join on an empty directory, and without node_id",
                                 highest.value, added.front().value)};
   }
-  const std::vector<NodeId> waiting = view.newcomers();
+  const std::vector<NodeId> waiting = view.joining_nodes();
   for (const NodeId id : added) {
     if (std::ranges::find(waiting, id) != waiting.end()) continue;
     std::string text =
@@ -122,26 +122,28 @@ std::optional<NextStep> doubt_newcomers(const std::vector<NodeId>& added, const 
     for (const NodeId other : waiting) {
       text += fmt::format("; node {} is waiting to join", other.value);
     }
-    return NextStep{StepKind::doubt, text};
+    return PlanStep{StepKind::tentative_refusal, text};
   }
   for (const NodeId id : waiting) {
     if (id <= highest || id > added.back() || std::ranges::binary_search(added, id)) continue;
-    return NextStep{StepKind::doubt, fmt::format("node {} is also waiting to join, and cannot be "
-                                                 "added after {}: add it first, or stop it",
-                                                 id.value, added.back().value)};
+    return PlanStep{StepKind::tentative_refusal,
+                    fmt::format("node {} is also waiting to join, and cannot be "
+                                "added after {}: add it first, or stop it",
+                                id.value, added.back().value)};
   }
   return std::nullopt;
 }
 
 /// Returns a rejection if one of `others` already uses the peer address of `member`. Client
 /// addresses may coincide, e.g. when each machine uses loopback.
-std::optional<NextStep> refuse_taken(const Member& member, const std::vector<NodeId>& others,
-                                     const ClusterView& view) {
+std::optional<PlanStep> check_address_unused(const Member& member,
+                                             const std::vector<NodeId>& others,
+                                             const ClusterView& view) {
   for (const NodeId id : others) {
     const auto other = view.addresses_of(id);
     if (id == member.id || !other) continue;
     if (member.address != other->address && member.address != other->clients) continue;
-    return NextStep{StepKind::refuse,
+    return PlanStep{StepKind::refuse,
                     fmt::format("{} is an address of member {}, so node {} cannot have it",
                                 text_of(member.address), id.value, member.id.value)};
   }
@@ -149,10 +151,12 @@ std::optional<NextStep> refuse_taken(const Member& member, const std::vector<Nod
 }
 
 /// The same change records the initial members' addresses, so that later members can reach them.
-NextStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId>& removed,
+PlanStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId>& removed,
                       const ClusterView& view, const Report& leader) {
-  if (auto doubt = doubt_newcomers(added, view, leader.id("highest"))) return *std::move(doubt);
-  NextStep step{StepKind::send, "added as a learner: " + node::text_of(added), {"RAFT.CHANGE"}};
+  if (auto tentative_refusal = check_joining_nodes(added, view, leader.id("highest"))) {
+    return *std::move(tentative_refusal);
+  }
+  PlanStep step{StepKind::send, "added as a learner: " + node::text_of(added), {"RAFT.CHANGE"}};
   std::vector<NodeId> ids = leader.ids("without_address");
   ids.insert(ids.end(), added.begin(), added.end());
   // A joining node may take over the address of a member that it replaces.
@@ -168,7 +172,7 @@ NextStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId
     }
     const bool is_new = std::ranges::binary_search(added, id);
     if (is_new) {
-      if (auto taken = refuse_taken(*member, staying, view)) return *std::move(taken);
+      if (auto taken = check_address_unused(*member, staying, view)) return *std::move(taken);
       staying.push_back(id);
     }
     step.words.insert(step.words.end(), {is_new ? "ADD" : "ADDRESS", std::to_string(id.value)});
@@ -180,13 +184,13 @@ NextStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId
 
 std::string members_text(const Report& leader) {
   std::string text = "voters: " + std::string{leader.text("voters")};
-  const auto learners = those_listed(leader.ids("members"), leader, "voters", false);
+  const auto learners = filter_by_list(leader.ids("members"), leader, "voters", false);
   if (!learners.empty()) text += "; learners: " + join_ids(learners);
   return fmt::format("{}; leader: {}", text, leader.number("id"));
 }
 
-NextStep change_voters(const std::vector<NodeId>& promoted, const std::vector<NodeId>& removed) {
-  NextStep step{StepKind::send, "", {"RAFT.CHANGE"}};
+PlanStep change_voters(const std::vector<NodeId>& promoted, const std::vector<NodeId>& removed) {
+  PlanStep step{StepKind::send, "", {"RAFT.CHANGE"}};
   for (const NodeId id : promoted) {
     step.words.insert(step.words.end(), {"PROMOTE", std::to_string(id.value)});
   }
@@ -205,19 +209,19 @@ NodeId unknown_member(const WantedMembers& wanted, const Report& leader) {
   for (const NodeId id : wanted.removed) {
     if (id > leader.id("highest")) return id;
   }
-  for (const NodeId id : those_listed(wanted.promoted, leader, "members", false)) {
+  for (const NodeId id : filter_by_list(wanted.promoted, leader, "members", false)) {
     if (!std::ranges::binary_search(wanted.added, id)) return id;
   }
   return {};
 }
 
-NextStep plan_change(const WantedMembers& wanted, const ClusterView& view, const Report& leader,
+PlanStep plan_change(const WantedMembers& wanted, const ClusterView& view, const Report& leader,
                      u64 accepted) {
   if (const NodeId id = unknown_member(wanted, leader); !id.nobody()) {
     return {StepKind::refuse, "there is no " + node::text_of({id})};
   }
   if (wanted.moved && accepted == 0) {
-    auto taken = refuse_taken(*wanted.moved, leader.ids("members"), view);
+    auto taken = check_address_unused(*wanted.moved, leader.ids("members"), view);
     if (taken) return *std::move(taken);
     const std::string id = std::to_string(wanted.moved->id.value);
     Member moved = *wanted.moved;
@@ -228,9 +232,9 @@ NextStep plan_change(const WantedMembers& wanted, const ClusterView& view, const
             fmt::format("member {} has the address {}", id, address),
             {"RAFT.CHANGE", "ADDRESS", id, address}};
   }
-  const auto added = those_listed(wanted.added, leader, "members", false);
+  const auto added = filter_by_list(wanted.added, leader, "members", false);
   for (const NodeId id : added) {
-    const auto why = why_too_weak(id, view);
+    const auto why = weak_security_error(id, view);
     if (why && !wanted.allows_weaker) return {StepKind::refuse, *why};
   }
   if (!added.empty()) return add_learners(added, wanted.removed, view, leader);
@@ -238,49 +242,49 @@ NextStep plan_change(const WantedMembers& wanted, const ClusterView& view, const
     auto wait = wait_for_member(id, leader.number("configuration"), view, leader);
     if (wait) return *std::move(wait);
   }
-  const auto promoted = those_listed(wanted.promoted, leader, "voters", false);
-  const auto removed = those_listed(wanted.removed, leader, "members", true);
+  const auto promoted = filter_by_list(wanted.promoted, leader, "voters", false);
+  const auto removed = filter_by_list(wanted.removed, leader, "members", true);
   if (promoted.empty() && removed.empty()) return {StepKind::done, members_text(leader)};
   return change_voters(promoted, removed);
 }
 
 }  // namespace
 
-Result<std::string> follow_plan(ClusterContact& contact, Duration timeout, const Planner& plan,
-                                const std::function<void(const NextStep&)>& show) {
-  auto view = contact.look();
+Result<std::string> execute_plan(AdminClient& contact, Duration timeout, const Planner& plan,
+                                 const std::function<void(const PlanStep&)>& show) {
+  auto view = contact.fetch_view();
   if (!view) return std::unexpected{view.error()};
-  StepPatience patience{timeout};
-  for (u64 accepted = 0;; view = contact.look()) {
-    const NextStep step = plan_step(view, contact, plan, accepted);
+  PlanTimeout plan_timeout{timeout};
+  for (u64 accepted = 0;; view = contact.fetch_view()) {
+    const PlanStep step = plan_step(view, contact, plan, accepted);
     if (step.kind == StepKind::done) return step.text;
-    if (auto failure = patience.end_after(step)) return std::unexpected{*std::move(failure)};
+    if (auto failure = plan_timeout.check_step(step)) return std::unexpected{*std::move(failure)};
     show(step);
     if (step.kind == StepKind::send) {
       accepted += 1;
     } else {
-      sleep_for(kStepPause);
+      sleep_for(kPlanPollInterval);
     }
   }
 }
 
-std::optional<NextStep> wait_for_member(NodeId id, u64 index, const ClusterView& view,
+std::optional<PlanStep> wait_for_member(NodeId id, u64 index, const ClusterView& view,
                                         const Report& leader) {
   const Report& node = view.of(id);
   if (node.text("state") == "running" && node.number("applied") >= index) return std::nullopt;
   const std::string name = node::text_of({id});
   if (node.text("state").empty()) {
-    return NextStep{StepKind::wait, name + " does not answer. Start it, or remove it"};
+    return PlanStep{StepKind::wait, name + " does not answer. Start it, or remove it"};
   }
   std::string text =
       fmt::format("{} is catching up: entry {} of {}, {} MiB", name, node.number("applied"),
                   leader.number("commit"), node.number("bytes") >> 20);
   if (!node.text("problem").empty()) text = fmt::format("{} says: {}", name, node.text("problem"));
-  return NextStep{StepKind::wait, text, {}, node.number("applied") + node.number("bytes")};
+  return PlanStep{StepKind::wait, text, {}, node.number("applied") + node.number("bytes")};
 }
 
-std::optional<std::string> why_too_weak(NodeId id, const ClusterView& view) {
-  const std::string weakness = weakness_of(view.of(id), view.members_but(id));
+std::optional<std::string> weak_security_error(NodeId id, const ClusterView& view) {
+  const std::string weakness = describe_weaker_security(view.of(id), view.members_except(id));
   if (weakness.empty()) return std::nullopt;
   return fmt::format(
       "node {} has weaker security settings than the members: {}. Restart it with their settings, "
@@ -292,21 +296,22 @@ Planner plan_members(const WantedMembers& wanted) { return std::bind_front(plan_
 
 Planner plan_transfer(NodeId target) {
   return [target, first = NodeId{}](const ClusterView& view, const Report& leader,
-                                    u64 accepted) mutable -> NextStep {
-    const NodeId leads = leader.id("id");
-    if (first.nobody()) first = leads;
-    if (target.nobody() ? leads != first : leads == target) {
-      return {StepKind::done,
-              fmt::format("member {} leads in term {}", leads.value, leader.number("term"))};
+                                    u64 accepted) mutable -> PlanStep {
+    const NodeId current_leader = leader.id("id");
+    if (first.nobody()) first = current_leader;
+    if (target.nobody() ? current_leader != first : current_leader == target) {
+      return {StepKind::done, fmt::format("member {} leads in term {}", current_leader.value,
+                                          leader.number("term"))};
     }
     if (accepted == kTransfersMax) {
       return {StepKind::fail, fmt::format("member {} still leads, after {} failed transfers",
-                                          leads.value, accepted)};
+                                          current_leader.value, accepted)};
     }
     if (leader.lists("voters", target) && view.of(target).text("state") != "running") {
-      return {StepKind::doubt, node::text_of({target}) + " does not answer, or does not run"};
+      return {StepKind::tentative_refusal,
+              node::text_of({target}) + " does not answer, or does not run"};
     }
-    NextStep step{StepKind::send, "", {"RAFT.TRANSFER"}};
+    PlanStep step{StepKind::send, "", {"RAFT.TRANSFER"}};
     if (!target.nobody()) step.words.push_back(std::to_string(target.value));
     return step;
   };

@@ -13,15 +13,15 @@
 
 namespace snowflk::real {
 
-inline constexpr Duration kDoubtPatience = seconds(3);
+inline constexpr Duration kRejectionGracePeriod = seconds(3);
 
-struct NextStep {
+struct PlanStep {
   enum class Kind : u8 {
     done,
     send,
     wait,
     // Rejected if the condition persists. A node may just be starting, or the leader be new.
-    doubt,
+    tentative_refusal,
     refuse,
     fail,
   };
@@ -32,7 +32,7 @@ struct NextStep {
 };
 
 /// Computes the next step. `accepted` counts the plan's commands that the cluster has accepted.
-using Planner = std::function<NextStep(const ClusterView&, const Report& leader, u64 accepted)>;
+using Planner = std::function<PlanStep(const ClusterView&, const Report& leader, u64 accepted)>;
 
 /// The requested membership change. All lists are in ascending order.
 struct WantedMembers {
@@ -44,17 +44,17 @@ struct WantedMembers {
 };
 
 /// Returns an error message if the security settings of `id` are weaker than the members'.
-std::optional<std::string> why_too_weak(NodeId id, const ClusterView& view);
+std::optional<std::string> weak_security_error(NodeId id, const ClusterView& view);
 Planner plan_members(const WantedMembers& wanted);
 /// Plans a leadership transfer. An unset `target` means any other voter.
 Planner plan_transfer(NodeId target);
 /// Returns a `wait` step, or nullopt once `id` has applied the entry at `index`.
-std::optional<NextStep> wait_for_member(NodeId id, u64 index, const ClusterView& view,
+std::optional<PlanStep> wait_for_member(NodeId id, u64 index, const ClusterView& view,
                                         const Report& leader);
 
 /// Executes `plan`, passing each step but the last to `show`, and returns the last step's message.
 /// Fails after `timeout` without progress. A rejected plan is a permanent failure.
-Result<std::string> follow_plan(ClusterContact& contact, Duration timeout, const Planner& plan,
-                                const std::function<void(const NextStep&)>& show);
+Result<std::string> execute_plan(AdminClient& contact, Duration timeout, const Planner& plan,
+                                 const std::function<void(const PlanStep&)>& show);
 
 }  // namespace snowflk::real

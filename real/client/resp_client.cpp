@@ -9,26 +9,26 @@
 namespace snowflk::real {
 
 Result<RespClient> RespClient::connect(const Address& address, Duration timeout,
-                                       const Access& access) {
+                                       const ClientAccess& access) {
   const auto endpoints = Endpoint::find(address);
   if (!endpoints) return std::unexpected{endpoints.error()};
   return dial_any(*endpoints, timeout, access);
 }
 
 Result<RespClient> RespClient::dial_any(std::span<const Endpoint> endpoints, Duration timeout,
-                                        const Access& access) {
+                                        const ClientAccess& access) {
   const Instant end = monotonic_now() + timeout;
   Result<RespClient> client = fail("the host has no address");
   for (; !client && !endpoints.empty(); endpoints = endpoints.subspan(1)) {
     const Duration left = end - monotonic_now();
     client = dial(endpoints.front(), left / std::ssize(endpoints), access);
-    if (!client && client.error().lasting) break;
+    if (!client && client.error().permanent) break;
   }
   return client;
 }
 
 Result<RespClient> RespClient::dial(const Endpoint& endpoint, Duration timeout,
-                                    const Access& access) {
+                                    const ClientAccess& access) {
   auto fd = endpoint.dial();
   if (!fd) return std::unexpected{fd.error()};
   RespClient client{std::move(*fd)};
@@ -38,14 +38,14 @@ Result<RespClient> RespClient::dial(const Endpoint& endpoint, Duration timeout,
   const int error = connect_error(client.fd_.get());
   if (error != 0) return fail_errno("connect", error);
   Result<void> admitted;
-  if (access.tls) admitted = client.shake_hands(*access.tls, endpoint.host(), end);
+  if (access.tls) admitted = client.run_handshake(*access.tls, endpoint.host(), end);
   if (admitted && !access.password.empty()) admitted = client.log_in(access, end - monotonic_now());
   if (!admitted) return std::unexpected{admitted.error()};
   return client;
 }
 
-Result<void> RespClient::shake_hands(const TlsContext& context, const std::string& host,
-                                     Instant end) {
+Result<void> RespClient::run_handshake(const TlsContext& context, const std::string& host,
+                                       Instant end) {
   tls_ = std::make_unique<TlsSession>(context, TlsRole{.is_client = true, .host = host});
   Result<void> step = decrypt({}, end);
   while (step && !tls_->is_established()) step = receive(end);
@@ -55,13 +55,13 @@ Result<void> RespClient::shake_hands(const TlsContext& context, const std::strin
   return step;
 }
 
-Result<void> RespClient::log_in(const Access& access, Duration timeout) {
+Result<void> RespClient::log_in(const ClientAccess& access, Duration timeout) {
   const auto answer = call({"AUTH", access.user, access.password}, timeout);
   if (!answer) return std::unexpected{answer.error()};
   if (!answer->is_error()) return {};
   // Pass on only known errors: another kind of server might echo the password.
-  if (answer->text.starts_with("WRONGPASS") || is_denial(answer->text)) {
-    return lasting_failure(answer->text.substr(0, 200));
+  if (answer->text.starts_with("WRONGPASS") || is_access_denied(answer->text)) {
+    return permanent_failure(answer->text.substr(0, 200));
   }
   return fail("the server is not accepting logins now");
 }
@@ -78,7 +78,9 @@ Result<wire::RespValue> RespClient::call(std::span<const std::string_view> words
     input_.consume(parser_.consumed());
     if (status == wire::ReplyParser::Status::reply) return parser_.take();
     if (status == wire::ReplyParser::Status::fault) return fail(std::string{parser_.fault()});
-    if (auto came = receive(end); !came) return std::unexpected{came.error()};
+    if (auto receive_result = receive(end); !receive_result) {
+      return std::unexpected{receive_result.error()};
+    }
   }
 }
 
@@ -98,7 +100,7 @@ Result<void> RespClient::decrypt(Bytes received, Instant end) {
   std::vector<std::byte> records;
   tls_->decrypt(received, input_.back(), records);
   Result<void> sent = send_all(fd_.get(), records, end);
-  if (!tls_->failure().empty()) return lasting_failure(tls_->failure());
+  if (!tls_->failure().empty()) return permanent_failure(tls_->failure());
   return sent;
 }
 

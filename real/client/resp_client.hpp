@@ -20,12 +20,12 @@ class RespClient {
   /// Connects to the first address of the host that accepts, and logs in. A rejected certificate or
   /// password is a permanent failure.
   static Result<RespClient> connect(const Address& address, Duration timeout,
-                                    const Access& access = {});
+                                    const ClientAccess& access = {});
   /// Tries `endpoints` in their order, each with an equal share of the time that is left.
   static Result<RespClient> dial_any(std::span<const Endpoint> endpoints, Duration timeout,
-                                     const Access& access = {});
+                                     const ClientAccess& access = {});
   static Result<RespClient> dial(const Endpoint& endpoint, Duration timeout,
-                                 const Access& access = {});
+                                 const ClientAccess& access = {});
 
   /// Sends a request and waits for its reply. After a failure, the outcome of the request is
   /// unknown and the connection can no longer be used.
@@ -36,8 +36,8 @@ class RespClient {
 
  private:
   explicit RespClient(Fd fd) : fd_(std::move(fd)) {}
-  Result<void> shake_hands(const TlsContext& context, const std::string& host, Instant end);
-  Result<void> log_in(const Access& access, Duration timeout);
+  Result<void> run_handshake(const TlsContext& context, const std::string& host, Instant end);
+  Result<void> log_in(const ClientAccess& access, Duration timeout);
   Result<void> receive(Instant end);
   Result<void> decrypt(Bytes received, Instant end);
 

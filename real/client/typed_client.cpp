@@ -6,7 +6,7 @@
 
 #include "core/machine/error_codes.hpp"
 #include "core/typed/description.hpp"
-#include "real/client/answers.hpp"
+#include "real/client/replies.hpp"
 #include "real/client/resp_client.hpp"
 #include "real/os/clock.hpp"
 #include "real/os/text.hpp"
@@ -19,7 +19,7 @@ using Kind = wire::RespValue::Kind;
 using machine::ErrorKind;
 using real::ends_session;
 
-constexpr Duration kPause = milliseconds(50);  // delay before trying the next node
+constexpr Duration kNextNodeDelay = milliseconds(50);  // delay before trying the next node
 
 /// Error messages of older servers, which do not reserve their error prefixes. A user-defined type
 /// can use the same prefixes there, so the whole text is compared. These texts are released and
@@ -47,8 +47,8 @@ real::Address address_of(const std::string& text) {
   return {.host = has_brackets ? text.substr(1, colon - 2) : text.substr(0, colon), .port = port};
 }
 
-real::Access access_with(const Credentials& given) {
-  real::Access access{.user = given.user, .password = given.password};
+real::ClientAccess access_from_credentials(const Credentials& given) {
+  real::ClientAccess access{.user = given.user, .password = given.password};
   const auto loaded =
       access.use_tls(given.tls, {.cert = given.tls_cert, .key = given.tls_key, .ca = given.tls_ca});
   if (!loaded) throw std::invalid_argument{loaded.error().text};
@@ -57,7 +57,7 @@ real::Access access_with(const Credentials& given) {
 
 /// Extracts the server's type description (core/typed/description.hpp) from INFO. Returns the
 /// newest version that `own` also has, or else the oldest.
-std::string type_in(const std::string& info, const AnyType& own) {
+std::string parse_server_type(const std::string& info, const AnyType& own) {
   std::vector<std::string> versions(1);
   for (std::size_t at = 0; at < info.size();) {
     const std::size_t end = std::min(info.find("\r\n", at), info.size());
@@ -74,9 +74,9 @@ std::string type_in(const std::string& info, const AnyType& own) {
 }
 
 /// Round-robin over all addresses of all nodes. Host names are resolved again on every pass.
-class NodeRound {
+class EndpointRotation {
  public:
-  explicit NodeRound(const std::vector<std::string>& addresses) {
+  explicit EndpointRotation(const std::vector<std::string>& addresses) {
     for (const std::string& text : addresses) addresses_.push_back(address_of(text));
     if (addresses.empty()) throw std::invalid_argument{"a client needs an address"};
   }
@@ -96,7 +96,9 @@ class NodeRound {
     address_ = (address_ + 1) % addresses_.size();
   }
   /// Whether there is no other node to ask.
-  [[nodiscard]] bool has_one() const { return addresses_.size() == 1 && endpoints_.size() == 1; }
+  [[nodiscard]] bool is_single_endpoint() const {
+    return addresses_.size() == 1 && endpoints_.size() == 1;
+  }
 
  private:
   std::vector<real::Address> addresses_;
@@ -106,26 +108,28 @@ class NodeRound {
 };
 
 /// The deadline of one call, and the timeout for each attempt within it.
-class CallTime {
+class CallDeadline {
  public:
-  explicit CallTime(Duration timeout) : end_(real::monotonic_now() + timeout) {}
+  explicit CallDeadline(Duration timeout) : end_(real::monotonic_now() + timeout) {}
 
   [[nodiscard]] Duration left() const { return end_ - real::monotonic_now(); }
-  [[nodiscard]] Duration turn() const { return std::min(turn_, left() / 2); }
+  [[nodiscard]] Duration attempt_timeout() const { return std::min(attempt_timeout_, left() / 2); }
   /// Doubles the per-attempt timeout if this attempt timed out, in case all nodes are slow.
-  void end_turn(Instant begun) {
-    if (real::monotonic_now() - begun >= turn_) turn_ = turn_ * 2;
+  void finish_attempt(Instant started_at) {
+    if (real::monotonic_now() - started_at >= attempt_timeout_) {
+      attempt_timeout_ = attempt_timeout_ * 2;
+    }
   }
 
  private:
   Instant end_;
-  Duration turn_ = milliseconds(500);
+  Duration attempt_timeout_ = milliseconds(500);
 };
 
 using NodeAnswer = real::Result<wire::RespValue>;
 
 /// Converts an error reply into a failure.
-NodeAnswer without_error(NodeAnswer answer) {
+NodeAnswer error_to_failure(NodeAnswer answer) {
   if (answer && answer->is_error()) return real::fail(answer->text);
   return answer;
 }
@@ -140,7 +144,7 @@ struct ClientSession {
 };
 
 /// Whether `error` means that the node or its cluster does not support SNOWFLK.CALL.
-bool knows_no_calls(std::string_view error) {
+bool is_call_unsupported(std::string_view error) {
   return error.starts_with("ERR unknown command 'SNOWFLK.CALL'") ||
          error.starts_with("ERR not all members know this command");
 }
@@ -149,33 +153,33 @@ bool knows_no_calls(std::string_view error) {
 
 struct AnyClient::State {
   const AnyType& type;
-  NodeRound nodes;
+  EndpointRotation nodes;
   Duration timeout;
-  real::Access access;
+  real::ClientAccess access;
   std::optional<real::RespClient> connection;
   bool reserves_codes = false;  // the connected node reserves its error prefixes
   ClientSession session{};
 
   /// The timeout for a request that can be retried on another node.
-  [[nodiscard]] Duration wait(const CallTime& time) const {
-    return nodes.has_one() ? time.left() : time.turn();
+  [[nodiscard]] Duration wait(const CallDeadline& time) const {
+    return nodes.is_single_endpoint() ? time.left() : time.attempt_timeout();
   }
 
   /// Connects to the current node, and checks what it replicates.
-  NodeAnswer connect(const CallTime& time) {
+  NodeAnswer connect(const CallDeadline& time) {
     const auto endpoint = nodes.current();
     if (!endpoint) return std::unexpected{endpoint.error()};
     auto made = real::RespClient::dial(*endpoint, wait(time), access);
-    NodeAnswer info = made ? without_error(made->call({"INFO", "server"}, wait(time)))
+    NodeAnswer info = made ? error_to_failure(made->call({"INFO", "server"}, wait(time)))
                            : std::unexpected{made.error()};
     if (!info &&
-        (info.error().text.starts_with("WRONGPASS") || real::is_denial(info.error().text))) {
+        (info.error().text.starts_with("WRONGPASS") || real::is_access_denied(info.error().text))) {
       throw CommandError{endpoint->text() + ": " + info.error().text};
     }
-    if (!info && info.error().lasting) info.error().text.insert(0, endpoint->text() + ": ");
+    if (!info && info.error().permanent) info.error().text.insert(0, endpoint->text() + ": ");
     if (!info) return info;
     const auto other =
-        typed::program_difference(&type, type_in(info->text, type), typed::Growth::refused);
+        typed::type_mismatch(&type, parse_server_type(info->text, type), typed::Growth::refused);
     if (other) throw CommandError{endpoint->text() + ": " + *other};
     reserves_codes = info->text.contains("\nerror_codes:reserved\r");
     connection = std::move(*made);
@@ -183,21 +187,23 @@ struct AnyClient::State {
   }
 
   /// Classifies `error`: the command failed, was not executed, or has an unknown outcome.
-  ErrorKind kind_of(const std::string& error, const CallTime& time) {
-    const ErrorKind told = machine::kind_told_by(error);
-    if (reserves_codes) return told;
-    if (std::ranges::find(kErrorsOfOlderServers, error) != kErrorsOfOlderServers.end()) return told;
+  ErrorKind kind_of(const std::string& error, const CallDeadline& time) {
+    const ErrorKind prefix_kind = machine::error_kind_from_text(error);
+    if (reserves_codes) return prefix_kind;
+    if (std::ranges::find(kErrorsOfOlderServers, error) != kErrorsOfOlderServers.end()) {
+      return prefix_kind;
+    }
     // A node with corrupt data appends a reason to this prefix, and reports the same reason in
     // INFO.
     constexpr std::string_view kDamaged = "MISCONF ";
     if (!error.starts_with(kDamaged)) return ErrorKind::command;
-    const auto info = without_error(connection->call({"INFO", "raft"}, time.left()));
+    const auto info = error_to_failure(connection->call({"INFO", "raft"}, time.left()));
     if (!info) return ErrorKind::unknown;
     const std::string line = "\nraft_refusing_reason:" + error.substr(kDamaged.size()) + "\r";
     return info->text.contains(line) ? ErrorKind::refused : ErrorKind::command;
   }
 
-  NodeAnswer read(Request request, const CallTime& time) {
+  NodeAnswer read(Request request, const CallDeadline& time) {
     if (!connection) {
       if (auto info = connect(time); !info) return info;
     }
@@ -205,36 +211,38 @@ struct AnyClient::State {
     if (reply && reply->is_error() && kind_of(reply->text, time) == ErrorKind::command) {
       throw CommandError{reply->text};
     }
-    return without_error(std::move(reply));
+    return error_to_failure(std::move(reply));
   }
 
   /// Opens a session if there is none, or else sends PING. This checks that the node is alive
   /// before it gets a write: since the last call it may have been paused or have closed the
   /// connection.
-  NodeAnswer prepare_write(const CallTime& time) {
+  NodeAnswer prepare_write(const CallDeadline& time) {
     if (!connection) {
       if (auto info = connect(time); !info || session.is_open()) return info;
     }
-    if (session.is_open()) return without_error(connection->call({"PING"}, wait(time)));
+    if (session.is_open()) return error_to_failure(connection->call({"PING"}, wait(time)));
     NodeAnswer opened = connection->call({"SNOWFLK.SESSION", "OPEN"}, wait(time));
     if (opened && opened->kind == Kind::integer) session = {.id = std::to_string(opened->integer)};
     if (!opened || !opened->is_error()) return opened;
-    return real::has_no_sessions(opened->text) ? opened : without_error(std::move(opened));
+    return real::sessions_unavailable(opened->text) ? opened : error_to_failure(std::move(opened));
   }
 
-  NodeAnswer write_without_session(Request request, const CallTime& time) {
+  NodeAnswer write_without_session(Request request, const CallDeadline& time) {
     NodeAnswer reply = connection->call(request, time.left());
     if (reply && !reply->is_error()) return reply;
     const std::string why = reply ? reply->text : reply.error().text;
     const ErrorKind kind = reply ? kind_of(why, time) : ErrorKind::unknown;
     if (kind == ErrorKind::command) throw CommandError{why};
     if (kind == ErrorKind::refused) return real::fail(why);
-    leave();
+    try_next_endpoint();
     throw OutcomeUnknown{std::string{request.front()} + ": " + why};
   }
 
-  /// `doubt` holds the error of an earlier attempt whose outcome is unknown, or is empty.
-  NodeAnswer write_in_session(Request request, const CallTime& time, std::string& doubt) {
+  /// `indeterminate_error` holds the error of an earlier attempt whose outcome is unknown, or is
+  /// empty.
+  NodeAnswer write_in_session(Request request, const CallDeadline& time,
+                              std::string& indeterminate_error) {
     const std::string sequence = std::to_string(session.sequence);
     std::vector<std::string_view> call{"SNOWFLK.CALL", session.id, sequence};
     call.insert(call.end(), request.begin(), request.end());
@@ -245,57 +253,60 @@ struct AnyClient::State {
     if (why == "ERR command is too large for a session") {
       return write_without_session(request, time);
     }
-    const ErrorKind kind = reply ? machine::kind_told_by(why) : ErrorKind::unknown;
-    if (kind == ErrorKind::unknown) doubt = why;
+    const ErrorKind kind = reply ? machine::error_kind_from_text(why) : ErrorKind::unknown;
+    if (kind == ErrorKind::unknown) indeterminate_error = why;
     // The permission may have been revoked after an earlier attempt was executed.
-    if (!doubt.empty() && real::is_denial(why)) return real::fail(why);
+    if (!indeterminate_error.empty() && real::is_access_denied(why)) return real::fail(why);
     if (reply && ends_session(why)) {
       session = {};
-      if (!doubt.empty()) throw OutcomeUnknown{std::string{request.front()} + ": " + why};
-    } else if (kind == ErrorKind::command && !knows_no_calls(why)) {
+      if (!indeterminate_error.empty()) {
+        throw OutcomeUnknown{std::string{request.front()} + ": " + why};
+      }
+    } else if (kind == ErrorKind::command && !is_call_unsupported(why)) {
       throw CommandError{why};
     }
     return real::fail(why);
   }
 
-  NodeAnswer write(Request request, const CallTime& time, std::string& doubt) {
+  NodeAnswer write(Request request, const CallDeadline& time, std::string& indeterminate_error) {
     try {
       if (auto ready = prepare_write(time); !ready) return ready;
     } catch (const CommandError& other_type) {
-      if (doubt.empty()) throw;
+      if (indeterminate_error.empty()) throw;
       return real::fail(other_type.what());
     }
-    return session.is_open() ? write_in_session(request, time, doubt)
+    return session.is_open() ? write_in_session(request, time, indeterminate_error)
                              : write_without_session(request, time);
   }
 
   /// Tries the nodes in turn until one replies. Throws on a timeout or a non-retryable error.
-  wire::RespValue ask(const CommandShape& shape, Request request) {
-    CallTime time{timeout};
+  wire::RespValue call_with_retries(const CommandShape& shape, Request request) {
+    CallDeadline time{timeout};
     std::string why = "no node could be reached";
-    std::string doubt;
+    std::string indeterminate_error;
     while (time.left() > Duration{0}) {
-      const Instant begun = real::monotonic_now();
-      NodeAnswer reply = shape.reads ? read(request, time) : write(request, time, doubt);
+      const Instant started_at = real::monotonic_now();
+      NodeAnswer reply =
+          shape.reads ? read(request, time) : write(request, time, indeterminate_error);
       if (reply) return std::move(*reply);
-      if (connection || reply.error().lasting) why = reply.error().text;
+      if (connection || reply.error().permanent) why = reply.error().text;
       if (ends_session(reply.error().text)) continue;
-      time.end_turn(begun);
-      leave();
-      real::sleep_for(kPause);
+      time.finish_attempt(started_at);
+      try_next_endpoint();
+      real::sleep_for(kNextNodeDelay);
     }
-    if (!doubt.empty()) throw OutcomeUnknown{shape.name + ": " + doubt};
-    if (knows_no_calls(why)) session = {};
+    if (!indeterminate_error.empty()) throw OutcomeUnknown{shape.name + ": " + indeterminate_error};
+    if (is_call_unsupported(why)) session = {};
     throw Unavailable{shape.name + ": " + why};
   }
 
   /// If this fails, the session expires later.
   void close_session() {
     if (!connection || !session.is_open()) return;
-    std::ignore = connection->call({"SNOWFLK.SESSION", "CLOSE", session.id}, kPause);
+    std::ignore = connection->call({"SNOWFLK.SESSION", "CLOSE", session.id}, kNextNodeDelay);
   }
 
-  void leave() {
+  void try_next_endpoint() {
     connection.reset();
     nodes.advance();
   }
@@ -304,9 +315,9 @@ struct AnyClient::State {
 AnyClient::AnyClient(const AnyType& type, const std::vector<std::string>& addresses,
                      std::chrono::milliseconds patience, const Credentials& credentials)
     : state_(new State{.type = type,
-                       .nodes = NodeRound{addresses},
+                       .nodes = EndpointRotation{addresses},
                        .timeout = milliseconds(patience.count()),
-                       .access = access_with(credentials),
+                       .access = access_from_credentials(credentials),
                        .connection = {}}) {}
 AnyClient::~AnyClient() {
   if (state_) state_->close_session();
@@ -320,7 +331,7 @@ Received AnyClient::call(std::size_t command, const std::vector<std::string>& wo
   request.insert(request.end(), words.begin(), words.end());
   // Every write gets a new sequence number, whatever the outcome of the previous one.
   if (!shape.reads) state_->session.sequence += 1;
-  return real::received(state_->ask(shape, request));
+  return real::received(state_->call_with_retries(shape, request));
 }
 
 }  // namespace snowflk

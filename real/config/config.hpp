@@ -63,7 +63,7 @@ struct Limits {
   Duration client_idle_timeout = Duration{0};  // zero: no limit
   Duration peer_timeout = seconds(3);          // idle timeout and handshake timeout
   Duration login_timeout = seconds(10);        // for a client's TLS handshake and login
-  u64 strangers_max = 64;                      // peer port connections from non-members
+  u64 non_member_connections_max = 64;         // peer port connections from non-members
 };
 
 /// The server's defaults. The core's election timeout is the Raft paper's 150 to 300 ms, which
@@ -104,8 +104,8 @@ struct Config {
   Address join;  // client address of a member to join through; optional
   /// The initial members, if learned from the data directory or from the node at `join`.
   std::vector<NodeId> founders;
-  std::vector<Member> told;  // the current members, as reported by the node at `join`
-  JoinQuery join_query;      // null if there is no need to query the node at `join`
+  std::vector<Member> discovered_members;  // the current members, as reported by the node at `join`
+  JoinQuery join_query;                    // null if there is no need to query the node at `join`
   Address listen_clients{.host = "127.0.0.1", .port = 6379};  // if unset, there is no client port
   Address listen_peers;    // defaults to this node's address in `peers`
   Address listen_metrics;  // if unset, there is no metrics port
@@ -183,10 +183,10 @@ Result<std::string_view> without_byte_order_mark(std::string_view text, const st
 Member own_addresses(const Config& config);
 
 /// Whether `host` appears in this node's entry in `peers`.
-bool is_own_name(const Config& config, const std::string& host);
+bool is_own_host(const Config& config, const std::string& host);
 
 /// The TLS part of `settle`. A joining node needs it before it has discovered its cluster.
-Result<void> settle_tls(Config& config);
+Result<void> finalize_tls_config(Config& config);
 /// Fills in derived values (voters, listen addresses, some timeouts and sizes) and validates the
 /// result. An error names the key, where it was set and what was expected. On success, the
 /// configuration can start a node.

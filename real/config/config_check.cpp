@@ -28,17 +28,19 @@ constexpr u64 kBufferBytesMin = 64ULL << 10;
 constexpr u64 kClientBytesMin = 16ULL << 20;
 constexpr u64 kPeerBufferBytesMin = 2ULL * wire::kFrameBytesMax;
 
-using Wrong = std::optional<std::string>;
+using RuleError = std::optional<std::string>;
 
 std::string shown(const Config& config, std::string_view name) {
   return show(config, *std::ranges::find(keys(), name, &Key::name));
 }
 
-Wrong expect(bool holds, const std::string& what) {
+RuleError expect(bool holds, const std::string& what) {
   if (holds) return std::nullopt;
   return "expected " + what;
 }
-Wrong expect_positive(Duration span) { return expect(span > Duration{0}, "a time longer than 0s"); }
+RuleError expect_positive(Duration span) {
+  return expect(span > Duration{0}, "a time longer than 0s");
+}
 
 /// Expands `localhost` to both loopback addresses. Other hosts are not resolved.
 std::vector<std::string> hosts_of(const Address& address) {
@@ -46,12 +48,14 @@ std::vector<std::string> hosts_of(const Address& address) {
   return {address.host};
 }
 
-Wrong wrong_peers(const Config& config) {
+RuleError validate_peers(const Config& config) {
   if (config.founders.empty() && config.peers.size() > raft::kVotersMax) {
     return "expected 1 to 9 members";
   }
-  const auto twice = std::ranges::adjacent_find(config.peers, {}, &Member::id);
-  if (twice != config.peers.end()) return fmt::format("member {} is named twice", twice->id.value);
+  const auto duplicate = std::ranges::adjacent_find(config.peers, {}, &Member::id);
+  if (duplicate != config.peers.end()) {
+    return fmt::format("member {} is named twice", duplicate->id.value);
+  }
   std::map<std::string, u64> taken;
   for (const Member& member : config.peers) {
     const u64 id = member.id.value;
@@ -73,7 +77,7 @@ Wrong wrong_peers(const Config& config) {
   return std::nullopt;
 }
 
-Wrong wrong_node_id(const Config& config) {
+RuleError validate_node_id(const Config& config) {
   if (config.options.self.nobody()) return "expected a positive integer";
   if (!config.founders.empty()) return std::nullopt;
   std::string ids;
@@ -84,7 +88,7 @@ Wrong wrong_node_id(const Config& config) {
   return "expected one of those in peers (" + ids + ")";
 }
 
-Wrong wrong_log_level(const Config& config) {
+RuleError validate_log_level(const Config& config) {
   if (std::ranges::find(kLogLevels, config.log_level) != kLogLevels.end()) return std::nullopt;
   std::string text = "expected trace, debug, info, warn, error or off";
   if (const auto near = nearest(config.log_level, kLogLevels)) {
@@ -93,17 +97,17 @@ Wrong wrong_log_level(const Config& config) {
   return text;
 }
 
-Wrong wrong_batch_size(const Config& config) {
-  const u64 most = std::min<u64>(bitcask::kBatchBytesMax, config.options.segment_bytes / 4);
+RuleError validate_batch_size(const Config& config) {
+  const u64 max_bytes = std::min<u64>(bitcask::kBatchBytesMax, config.options.segment_bytes / 4);
   const u64 bytes = config.options.batch_bytes_max;
-  return expect(bytes >= 1 && bytes <= most,
+  return expect(bytes >= 1 && bytes <= max_bytes,
                 "a size from 1B to 4MiB, and to a quarter of segment_size (" +
                     shown(config, "segment_size") + ")");
 }
 
 struct Rule {
   std::string key;
-  Wrong wrong;
+  RuleError violation;
   std::string_view related = {};  // another key that the rule compares with
 };
 
@@ -116,9 +120,9 @@ std::vector<Rule> apply_rules(const Config& config) {
   const u64 segment = options.segment_bytes;
   return {
       {"cluster_id", expect(options.cluster.value != 0, "a positive integer")},
-      {"peers", wrong_peers(config)},
-      {"node_id", wrong_node_id(config)},
-      {"log_level", wrong_log_level(config)},
+      {"peers", validate_peers(config)},
+      {"node_id", validate_node_id(config)},
+      {"log_level", validate_log_level(config)},
       {"sentinel_name",
        expect(!config.sentinel_name.empty() && is_graphic(config.sentinel_name), "one word")},
       {"log_format",
@@ -143,7 +147,7 @@ std::vector<Rule> apply_rules(const Config& config) {
       {"segment_size", expect(segment >= kSegmentBytesMin && segment % kBlockBytes == 0 &&
                                   segment <= bitcask::kSegmentBytesMax,
                               "a multiple of 4KiB from 64KiB to 1GiB")},
-      {"batch_size", wrong_batch_size(config)},
+      {"batch_size", validate_batch_size(config)},
       {"connections_max", expect(limits.connections_max > 0, "a positive integer")},
       {"query_buffer_max",
        expect(limits.query_bytes_max >= kBufferBytesMin, "a size of at least 64KiB")},
@@ -162,13 +166,13 @@ std::vector<Rule> apply_rules(const Config& config) {
 }
 
 Result<void> check_rules(const Config& config) {
-  for (const auto& [key, wrong, related] : apply_rules(config)) {
-    if (!wrong) continue;
+  for (const auto& [key, violation, related] : apply_rules(config)) {
+    if (!violation) continue;
     // If the invalid value is a default, point to where the related key was set.
     const auto origin = config.origins.find(config.given(key) ? key : related);
     const std::string where = origin == config.origins.end() ? "" : origin->second + ": ";
     const std::string found = key == "peers" ? "" : ", found '" + shown(config, key) + "'";
-    return fail(fmt::format("{}{}: {}{}", where, key, *wrong, found));
+    return fail(fmt::format("{}{}: {}{}", where, key, *violation, found));
   }
   return {};
 }
@@ -190,7 +194,7 @@ Result<void> find_missing(const Config& config) {
 }
 
 /// Adapts defaults that would contradict the given values.
-void give_way(Config& config) {
+void adjust_defaults(Config& config) {
   auto& options = config.options;
   if (!config.given("batch_size")) {
     options.batch_bytes_max = std::min<u64>(options.batch_bytes_max, options.segment_bytes / 4);
@@ -226,12 +230,12 @@ Member own_addresses(const Config& config) {
   return own;
 }
 
-bool is_own_name(const Config& config, const std::string& host) {
+bool is_own_host(const Config& config, const std::string& host) {
   const auto self = std::ranges::find(config.peers, config.options.self, &Member::id);
   return self != config.peers.end() && (self->address.host == host || self->clients.host == host);
 }
 
-Result<void> settle_tls(Config& config) {
+Result<void> finalize_tls_config(Config& config) {
   // Reject empty paths: an unset shell variable must not disable authentication or TLS.
   for (const std::string key : {"users_file", "tls_cert", "tls_key", "tls_ca"}) {
     if (!config.given(key) || !shown(config, key).empty()) continue;
@@ -252,10 +256,10 @@ Result<void> settle_tls(Config& config) {
 }
 
 Result<void> settle(Config& config) {
-  if (auto settled = settle_tls(config); !settled) return settled;
+  if (auto settled = finalize_tls_config(config); !settled) return settled;
   if (auto missing = find_missing(config); !missing) return missing;
   std::ranges::sort(config.peers, {}, &Member::id);
-  give_way(config);
+  adjust_defaults(config);
   if (auto checked = check_rules(config); !checked) return checked;
   config.options.drift_ppm_max = static_cast<u32>(config.drift_ppm);
   config.options.joins = !config.founders.empty();

@@ -33,7 +33,7 @@ Result<void> read_config_file(Config& config, const std::string& path) {
 
 Result<std::string> read_text_file(const std::string& path) {
   const auto bytes = read_small_file(path);
-  if (!bytes) return lasting_failure(bytes.error().text);
+  if (!bytes) return permanent_failure(bytes.error().text);
   const auto text = without_byte_order_mark(*bytes, path);
   if (!text) return std::unexpected{text.error()};
   return with_lf_endings(*text);
@@ -49,7 +49,7 @@ std::string with_lf_endings(std::string_view text) {
 
 Result<std::string_view> without_byte_order_mark(std::string_view text, const std::string& origin) {
   if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")) {
-    return lasting_failure(origin + " is in UTF-16: save it as UTF-8");
+    return permanent_failure(origin + " is in UTF-16: save it as UTF-8");
   }
   return text.substr(text.starts_with("\xef\xbb\xbf") ? 3 : 0);
 }

@@ -23,14 +23,14 @@ constexpr std::array<Unit, 4> kSizes{
 constexpr Duration kLongestTime = seconds(24 * 3600);
 constexpr u64 kLargestSize = 1ULL << 40;
 
-std::unexpected<Failure> expected_text(std::string_view what, std::string_view got) {
+std::unexpected<Failure> value_error(std::string_view what, std::string_view got) {
   constexpr std::size_t kShownMax = 60;
   std::string shown{got.substr(0, kShownMax)};
   if (got.size() > kShownMax) shown += "...";
   return fail("expected " + std::string{what} + ", found '" + shown + "'");
 }
 
-std::string_view without_padding(std::string_view text) {
+std::string_view trim_whitespace(std::string_view text) {
   constexpr std::string_view kBlanks = " \t\r\n";
   text = text.substr(0, text.find_last_not_of(kBlanks) + 1);
   return text.substr(std::min(text.find_first_not_of(kBlanks), text.size()));
@@ -46,12 +46,12 @@ std::string_view without_line_ending(std::string_view text) {
 template <class Integer>
 Result<Integer> parse_count(std::string_view text) {
   if (const auto count = parse_int<Integer>(text)) return *count;
-  return expected_text("a whole number", text);
+  return value_error("a whole number", text);
 }
 
 Result<Duration> parse_time(std::string_view text) {
   if (const auto span = parse_duration(text, kLongestTime)) return *span;
-  return expected_text("a time up to 24h such as 150ms or 2s", text);
+  return value_error("a time up to 24h such as 150ms or 2s", text);
 }
 
 Result<u64> parse_size(std::string_view text) {
@@ -59,7 +59,7 @@ Result<u64> parse_size(std::string_view text) {
   const auto count = parse_int<u64>(text.substr(0, digits));
   const auto unit = std::ranges::find(kSizes, text.substr(digits), &Unit::name);
   if (!count || unit == kSizes.end() || *count > kLargestSize / unit->factor) {
-    return expected_text("a size up to 1024GiB such as 64MiB or 4096B", text);
+    return value_error("a size up to 1024GiB such as 64MiB or 4096B", text);
   }
   return *count * unit->factor;
 }
@@ -74,7 +74,7 @@ Result<Member> parse_member(std::string_view text) {
   const auto sign = text.find('=');
   const NodeId id{parse_int<u32>(text.substr(0, sign)).value_or(0)};
   if (sign == std::string_view::npos || id.nobody()) {
-    return expected_text("id=host:port such as 1=127.0.0.1:7001", text);
+    return value_error("id=host:port such as 1=127.0.0.1:7001", text);
   }
   return parse_addresses(id, text.substr(sign + 1));
 }
@@ -82,7 +82,7 @@ Result<Member> parse_member(std::string_view text) {
 Result<std::vector<Member>> parse_members(std::string_view text) {
   std::vector<Member> members;
   while (!text.empty()) {
-    auto member = parse_member(without_padding(take_field(text, ',')));
+    auto member = parse_member(trim_whitespace(take_field(text, ',')));
     if (!member) return std::unexpected{member.error()};
     members.push_back(std::move(*member));
   }
@@ -93,7 +93,7 @@ Result<std::vector<Member>> parse_members(std::string_view text) {
 Result<bool> parse_switch(std::string_view text) {
   if (text == "on" || text == "true") return true;
   if (text == "off" || text == "false") return false;
-  return expected_text("on or off", text);
+  return value_error("on or off", text);
 }
 
 Result<TlsMode> parse_tls_mode(std::string_view text) {
@@ -101,7 +101,7 @@ Result<TlsMode> parse_tls_mode(std::string_view text) {
   for (const TlsMode mode : {TlsMode::optional, TlsMode::mutual}) {
     if (text == name_of(mode)) return mode;
   }
-  return expected_text("off, optional, on or mutual", text);
+  return value_error("off, optional, on or mutual", text);
 }
 
 template <class T>
@@ -131,22 +131,22 @@ bool is_numeric(const std::string& host) {
 Result<Address> parse_address(std::string_view text) {
   const auto colon = text.rfind(':');
   if (colon == std::string_view::npos || colon == 0) {
-    return expected_text("host:port such as 127.0.0.1:7001", text);
+    return value_error("host:port such as 127.0.0.1:7001", text);
   }
   std::string_view host = text.substr(0, colon);
   if (host.front() == '[' && host.back() == ']') host = host.substr(1, host.size() - 2);
   const auto port = parse_int<u16>(text.substr(colon + 1));
-  if (!port) return expected_text("a port from 0 to 65535", text);
+  if (!port) return value_error("a port from 0 to 65535", text);
   if (host.empty() || host.size() > kHostBytesMax || !is_graphic(host)) {
-    return expected_text("host:port such as 127.0.0.1:7001", text);
+    return value_error("host:port such as 127.0.0.1:7001", text);
   }
   return Address{.host = std::string{host}, .port = *port};
 }
 
 std::string text_of(const Address& address) {
   if (!address.given()) return "";
-  const bool six = address.host.find(':') != std::string::npos;
-  return (six ? "[" + address.host + "]" : address.host) + ":" + std::to_string(address.port);
+  const bool is_ipv6 = address.host.find(':') != std::string::npos;
+  return (is_ipv6 ? "[" + address.host + "]" : address.host) + ":" + std::to_string(address.port);
 }
 
 Result<Member> parse_addresses(NodeId id, std::string_view text) {
@@ -165,7 +165,7 @@ std::string addresses_of(const Member& member) {
 
 Result<void> set(Config& config, const Key& key, std::string_view text) {
   const bool is_string = std::holds_alternative<std::string*>(key.slot(config));
-  text = is_string ? without_line_ending(text) : without_padding(text);
+  text = is_string ? without_line_ending(text) : trim_whitespace(text);
   return std::visit(
       Overloaded{
           [&](ClusterId* id) { return assign(id->value, parse_count<u64>(text)); },

@@ -18,14 +18,14 @@ namespace {
 /// Nesting limit. A valid configuration needs only a list of maps inside the top-level map.
 constexpr std::size_t kDepthMax = 8;
 
-std::string place(std::string_view name, const YAML::Mark& mark) {
+std::string source_position(std::string_view name, const YAML::Mark& mark) {
   return std::string{name} + ":" + std::to_string(mark.line + 1) + ":" +
          std::to_string(mark.column + 1);
 }
 
-std::unexpected<Failure> complain(std::string_view name, const YAML::Mark& mark,
-                                  std::string_view what) {
-  return fail(place(name, mark) + ": " + std::string{what});
+std::unexpected<Failure> yaml_error(std::string_view name, const YAML::Mark& mark,
+                                    std::string_view what) {
+  return fail(source_position(name, mark) + ": " + std::string{what});
 }
 
 std::string unknown(std::string_view word, std::span<const std::string_view> known) {
@@ -41,10 +41,10 @@ template <class Each>
 Result<void> for_each_pair(const YAML::Node& map, std::string_view name, Each&& each) {
   std::set<std::string> seen;
   for (const auto& pair : map) {
-    if (!pair.first.IsScalar()) return complain(name, pair.first.Mark(), "a key must be a word");
+    if (!pair.first.IsScalar()) return yaml_error(name, pair.first.Mark(), "a key must be a word");
     const auto& key = pair.first.Scalar();
     if (!seen.insert(key).second) {
-      return complain(name, pair.first.Mark(), "'" + key + "' is given twice");
+      return yaml_error(name, pair.first.Mark(), "'" + key + "' is given twice");
     }
     if (auto done = each(key, pair.first, pair.second); !done) return done;
   }
@@ -55,20 +55,22 @@ Result<void> for_each_pair(const YAML::Node& map, std::string_view name, Each&& 
 /// "1=127.0.0.1:7001@127.0.0.1:6379".
 Result<std::string> member_text(const YAML::Node& node, std::string_view name) {
   static constexpr std::array<std::string_view, 3> kWords{"id", "address", "clients"};
-  if (!node.IsMap()) return complain(name, node.Mark(), "a peer is { id: 1, address: host:port }");
+  if (!node.IsMap()) {
+    return yaml_error(name, node.Mark(), "a peer is { id: 1, address: host:port }");
+  }
   std::array<std::string, 3> values;
   const auto read_field = [&](const std::string& key, const YAML::Node& at,
                               const YAML::Node& value) -> Result<void> {
     const auto word = std::ranges::find(kWords, key);
-    if (word == kWords.end()) return complain(name, at.Mark(), unknown(key, kWords));
-    if (!value.IsScalar()) return complain(name, value.Mark(), key + " must be one value");
+    if (word == kWords.end()) return yaml_error(name, at.Mark(), unknown(key, kWords));
+    if (!value.IsScalar()) return yaml_error(name, value.Mark(), key + " must be one value");
     values[static_cast<std::size_t>(word - kWords.begin())] = value.Scalar();
     return {};
   };
   const auto read = for_each_pair(node, name, read_field);
   if (!read) return std::unexpected{read.error()};
-  if (values[0].empty()) return complain(name, node.Mark(), "the peer has no id");
-  if (values[1].empty()) return complain(name, node.Mark(), "the peer has no address");
+  if (values[0].empty()) return yaml_error(name, node.Mark(), "the peer has no id");
+  if (values[1].empty()) return yaml_error(name, node.Mark(), "the peer has no address");
   return values[0] + "=" + values[1] + (values[2].empty() ? "" : "@" + values[2]);
 }
 
@@ -79,7 +81,7 @@ Result<void> read_members(Config& config, const Key& key, const YAML::Node& valu
     const auto text = member_text(node, name);
     if (!text) return std::unexpected{text.error()};
     if (auto one = set(config, key, *text); !one) {
-      return complain(name, node.Mark(), one.error().text);
+      return yaml_error(name, node.Mark(), one.error().text);
     }
     members.insert(members.end(), config.peers.begin(), config.peers.end());
   }
@@ -96,36 +98,38 @@ std::string unknown_key(const std::string& word) {
 Result<void> read_pair(Config& config, const std::string& word, const YAML::Node& at,
                        const YAML::Node& value, std::string_view name) {
   const auto key = std::ranges::find(keys(), word, &Key::name);
-  if (key == keys().end()) return complain(name, at.Mark(), unknown_key(word));
+  if (key == keys().end()) return yaml_error(name, at.Mark(), unknown_key(word));
   const bool members = std::holds_alternative<std::vector<Member>*>(key->slot(config));
   // For a missing value, yaml-cpp gives the position of the next token, so report the key's.
-  if (value.IsNull()) return complain(name, at.Mark(), word + " has no value");
+  if (value.IsNull()) return yaml_error(name, at.Mark(), word + " has no value");
   if (members && value.IsSequence()) {
-    config.origins.insert_or_assign(word, place(name, at.Mark()));
+    config.origins.insert_or_assign(word, source_position(name, at.Mark()));
     return read_members(config, *key, value, name);
   }
   if (!value.IsScalar()) {
-    return complain(
+    return yaml_error(
         name, value.Mark(),
         members ? "peers must be a list of { id, address }" : word + " must be one value");
   }
-  return set_from(config, *key, value.Scalar(), place(name, value.Mark()));
+  return set_from(config, *key, value.Scalar(), source_position(name, value.Mark()));
 }
 
 /// Reads a document without building a tree. It refuses too deep nesting, and remembers where the
 /// content begins.
-class Outline final : public YAML::EventHandler {
+class StructureChecker final : public YAML::EventHandler {
  public:
   /// Where the content begins; nothing if the document is empty.
   [[nodiscard]] const std::optional<YAML::Mark>& first() const { return first_; }
 
   void OnDocumentStart(const YAML::Mark& /*mark*/) override {}
   void OnDocumentEnd() override {}
-  void OnNull(const YAML::Mark& mark, YAML::anchor_t /*anchor*/) override { see(mark); }
-  void OnAlias(const YAML::Mark& mark, YAML::anchor_t /*anchor*/) override { see(mark); }
+  void OnNull(const YAML::Mark& mark, YAML::anchor_t /*anchor*/) override { record_position(mark); }
+  void OnAlias(const YAML::Mark& mark, YAML::anchor_t /*anchor*/) override {
+    record_position(mark);
+  }
   void OnScalar(const YAML::Mark& mark, const std::string& /*tag*/, YAML::anchor_t /*anchor*/,
                 const std::string& /*value*/) override {
-    see(mark);
+    record_position(mark);
   }
   void OnSequenceStart(const YAML::Mark& mark, const std::string& /*tag*/,
                        YAML::anchor_t /*anchor*/, YAML::EmitterStyle::value /*style*/) override {
@@ -139,11 +143,11 @@ class Outline final : public YAML::EventHandler {
   void OnMapEnd() override { depth_ -= 1; }
 
  private:
-  void see(const YAML::Mark& mark) {
+  void record_position(const YAML::Mark& mark) {
     if (!first_) first_ = mark;
   }
   void enter(const YAML::Mark& mark) {
-    see(mark);
+    record_position(mark);
     depth_ += 1;
     if (depth_ > kDepthMax) throw YAML::ParserException{mark, "nested too deeply"};
   }
@@ -156,8 +160,8 @@ class Outline final : public YAML::EventHandler {
 void require_one_document(const std::string& text) {
   std::istringstream stream{text};
   YAML::Parser parser{stream};
-  Outline first;
-  Outline second;
+  StructureChecker first;
+  StructureChecker second;
   if (!parser.HandleNextDocument(first) || !parser.HandleNextDocument(second)) return;
   throw YAML::ParserException{second.first().value_or(YAML::Mark{}),
                               "a second document; the file must hold one"};
@@ -168,13 +172,13 @@ Result<void> read_document(Config& config, const std::string& text, std::string_
     require_one_document(text);
     const YAML::Node root = YAML::Load(text);
     if (root.IsNull()) return {};
-    if (!root.IsMap()) return complain(name, root.Mark(), "expected 'key: value' lines");
+    if (!root.IsMap()) return yaml_error(name, root.Mark(), "expected 'key: value' lines");
     return for_each_pair(
         root, name, [&](const std::string& word, const YAML::Node& at, const YAML::Node& value) {
           return read_pair(config, word, at, value, name);
         });
   } catch (const YAML::Exception& error) {
-    return complain(name, error.mark, error.msg);
+    return yaml_error(name, error.mark, error.msg);
   }
 }
 
@@ -205,8 +209,8 @@ Result<void> read_yaml(Config& config, const std::string& text, std::string_view
   // YAML allows CR as a line break, but yaml-cpp does not. It decodes UTF-16 and UTF-32 itself.
   const bool is_wide = text.contains('\0');
   if (is_wide && text.contains('\r') && !text.contains('\n')) {
-    return lasting_failure(std::string{name} +
-                           " has CR line endings and is not UTF-8: save it as UTF-8");
+    return permanent_failure(std::string{name} +
+                             " has CR line endings and is not UTF-8: save it as UTF-8");
   }
   const std::string lines = is_wide ? text : with_lf_endings(text);
   auto read = read_document(config, lines, name);

@@ -14,10 +14,10 @@ struct JoinAnswer {
   u64 directory = 0;
 
   /// Fails if another node has this node's id, which can happen while a joining node is down.
-  [[nodiscard]] Result<void> check_number(NodeId self, u64 own_directory) const {
+  [[nodiscard]] Result<void> check_node_id(NodeId self, u64 own_directory) const {
     if (directory == 0 || directory == own_directory) return {};
-    return lasting_failure("another node is running with id " + std::to_string(self.value) +
-                           ". To get a new id, join with an empty data directory");
+    return permanent_failure("another node is running with id " + std::to_string(self.value) +
+                             ". To get a new id, join with an empty data directory");
   }
 };
 

@@ -19,7 +19,7 @@
 namespace snowflk::real {
 namespace {
 
-constexpr const char* kRefusedMark = "REFUSED";
+constexpr const char* kRefusedMarkerFile = "REFUSED";
 constexpr mode_t kDirectoryMode = 0700;
 
 /// Creates a directory and any missing parents, appending each new path to `made`.
@@ -43,8 +43,8 @@ Result<void> make_directory(const std::filesystem::path& path, std::vector<std::
 }
 
 /// Whether `name` in the directory `path` is the journal or one of its rotated or temporary files.
-bool is_of_journal(const std::string& path, const std::string& name,
-                   const std::filesystem::path& journal) {
+bool is_journal_file(const std::string& path, const std::string& name,
+                     const std::filesystem::path& journal) {
   if (journal.empty() || !(name + ".").starts_with(journal.filename().native() + ".")) return false;
   std::error_code error;
   return std::filesystem::equivalent(journal.parent_path() / ".", path, error);
@@ -52,7 +52,7 @@ bool is_of_journal(const std::string& path, const std::string& name,
 
 /// Refuses to bootstrap among foreign files: the path is probably mistyped. If one of our own files
 /// is there, an earlier bootstrap was interrupted, or is complete.
-Result<void> refuse_foreign(const std::string& path, const std::string& journal) {
+Result<void> reject_foreign_files(const std::string& path, const std::string& journal) {
   const auto names = names_in(path);
   if (!names) return std::unexpected{names.error()};
   std::string foreign;
@@ -61,16 +61,16 @@ Result<void> refuse_foreign(const std::string& path, const std::string& journal)
     // Allow a stale lock file, TYPE files from an interrupted bootstrap, and lost+found.
     const bool harmless =
         name == "LOCK" || name == "TYPE" || name == "TYPE.new" || name == "lost+found";
-    if (harmless || is_of_journal(path, name, journal)) continue;
+    if (harmless || is_journal_file(path, name, journal)) continue;
     if (foreign.empty() || name < foreign) foreign = name;
   }
   if (foreign.empty()) return {};
-  return lasting_failure("the directory " + path + " holds '" + foreign.substr(0, 60) +
-                         "', which is not a snowflk file: bootstrap in a new or empty directory");
+  return permanent_failure("the directory " + path + " holds '" + foreign.substr(0, 60) +
+                           "', which is not a snowflk file: bootstrap in a new or empty directory");
 }
 
 /// Reads the beginning of a file. A missing one leaves `into` as it is.
-Result<void> read_if_there(const std::string& path, MutableBytes into) {
+Result<void> read_if_exists(const std::string& path, MutableBytes into) {
   const Fd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (!fd.open() && errno == ENOENT) return {};
   if (!fd.open()) return fail_errno("open " + path);
@@ -81,8 +81,8 @@ Result<void> read_if_there(const std::string& path, MutableBytes into) {
 
 /// Reads one of the two ids files into its slice of `all`.
 Result<void> read_ids_file(const std::string& directory, u64 file, MutableBytes all) {
-  return read_if_there(path_of(directory, {bitcask::FileKind::ids, file}),
-                       all.subspan(file * bitcask::kIdsFileBytes, bitcask::kIdsFileBytes));
+  return read_if_exists(path_of(directory, {bitcask::FileKind::ids, file}),
+                        all.subspan(file * bitcask::kIdsFileBytes, bitcask::kIdsFileBytes));
 }
 
 }  // namespace
@@ -98,7 +98,7 @@ Result<std::vector<std::string>> names_in(const std::string& path) {
   return names;
 }
 
-std::optional<bitcask::DirectoryIds> ids_in(const std::string& path) {
+std::optional<bitcask::DirectoryIds> read_directory_ids(const std::string& path) {
   std::vector<std::byte> bytes(bitcask::kIdsFiles * bitcask::kIdsFileBytes);
   for (u64 file = 0; file < bitcask::kIdsFiles; ++file) {
     // Startup reads these files again and reports any error then.
@@ -112,7 +112,7 @@ std::optional<bitcask::Manifest> manifest_in(const std::string& path) {
     std::error_code error;
     const auto size = std::filesystem::file_size(path_of(path, file), error);
     std::vector<std::byte> bytes(error ? 0 : size);
-    std::ignore = read_if_there(path_of(path, file), bytes);
+    std::ignore = read_if_exists(path_of(path, file), bytes);
     return bytes;
   };
   bitcask::MetaSlots slots;
@@ -129,7 +129,7 @@ std::optional<bitcask::Manifest> manifest_in(const std::string& path) {
 
 Result<void> check_type_is_readable(const std::string& path) {
   std::array<std::byte, 1> first{};
-  return read_if_there(path + "/" + kTypeFile, first);
+  return read_if_exists(path + "/" + kTypeFile, first);
 }
 
 bool take_lock(int fd, Duration timeout, bool shared) {
@@ -149,11 +149,13 @@ Result<Directory> Directory::open(const std::string& path, bool create, Duration
     const auto whole = std::filesystem::absolute(path).lexically_normal();
     // A slash at the end would make the directory its own parent.
     const auto named = whole.has_filename() ? whole : whole.parent_path();
-    if (auto made = make_directory(named, directory.made_); !made) {
+    if (auto made = make_directory(named, directory.created_paths_); !made) {
       directory.undo_open();
       return std::unexpected{made.error()};
     }
-    if (auto ours = refuse_foreign(path, journal); !ours) return std::unexpected{ours.error()};
+    if (auto ours = reject_foreign_files(path, journal); !ours) {
+      return std::unexpected{ours.error()};
+    }
   }
   const auto locked = directory.lock(timeout);
   if (locked) return directory;
@@ -172,21 +174,22 @@ Result<Directory> Directory::open_to_read(const std::string& path) {
 int Directory::open_flags() const { return (is_read_only_ ? O_RDONLY : O_RDWR) | O_CLOEXEC; }
 
 Result<void> Directory::mark_refused() const {
-  const Fd mark{::openat(fd(), kRefusedMark, O_WRONLY | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR)};
+  const Fd mark{
+      ::openat(fd(), kRefusedMarkerFile, O_WRONLY | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR)};
   if (mark.open() && ::fsync(fd()) == 0) return {};
-  return fail_errno("write " + path_ + "/" + kRefusedMark);
+  return fail_errno("write " + path_ + "/" + kRefusedMarkerFile);
 }
 
 Result<void> Directory::lock(Duration timeout) {
   directory_ = Fd{::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (!directory_.open()) return fail_errno("open the directory " + path_);
-  if (::faccessat(fd(), kRefusedMark, F_OK, 0) == 0) {
-    return lasting_failure("the cluster has refused the directory " + path_ + ". " +
-                           std::string{node::kJoinAnewAdvice});
+  if (::faccessat(fd(), kRefusedMarkerFile, F_OK, 0) == 0) {
+    return permanent_failure("the cluster has refused the directory " + path_ + ". " +
+                             std::string{node::kRejoinAdvice});
   }
-  if (::faccessat(fd(), kBackupMark, F_OK, 0) == 0) {
-    return lasting_failure("the directory " + path_ +
-                           " is a backup, or a restore was interrupted: see snowflk restore");
+  if (::faccessat(fd(), kBackupMarkerFile, F_OK, 0) == 0) {
+    return permanent_failure("the directory " + path_ +
+                             " is a backup, or a restore was interrupted: see snowflk restore");
   }
   if (errno != ENOENT) return fail_errno("access the directory " + path_);
   const Failure in_use{"another server uses the directory " + path_};
@@ -198,7 +201,7 @@ Result<void> Directory::lock(Duration timeout) {
   const std::string lock = path_ + "/LOCK";
   if (::faccessat(fd(), "LOCK", F_OK, 0) != 0) {
     if (is_read_only_) return {};
-    made_.push_back(lock);
+    created_paths_.push_back(lock);
   }
   lock_ = Fd{::openat(fd(), "LOCK", open_flags() | (is_read_only_ ? 0 : O_CREAT), kFileMode)};
   if (!lock_.open()) return fail_errno("open " + lock);
@@ -207,7 +210,7 @@ Result<void> Directory::lock(Duration timeout) {
 }
 
 void Directory::undo_open() const {
-  std::for_each(made_.rbegin(), made_.rend(),
+  std::for_each(created_paths_.rbegin(), created_paths_.rend(),
                 [](const std::string& path) { std::remove(path.c_str()); });
 }
 

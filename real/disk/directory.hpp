@@ -13,7 +13,7 @@
 namespace snowflk::real {
 
 /// This empty file marks a backup. It lacks later votes and entries, so no node may start on it.
-inline constexpr const char* kBackupMark = "BACKUP";
+inline constexpr const char* kBackupMarkerFile = "BACKUP";
 
 /// The directory contents that a node needs to boot.
 struct BootFiles {
@@ -62,7 +62,7 @@ class Directory {
   Fd directory_;
   Fd lock_;
   bool is_read_only_ = false;
-  std::vector<std::string> made_;  // paths that open() created, in order
+  std::vector<std::string> created_paths_;  // paths that open() created, in order
 };
 
 /// The names of all entries of the directory `path`.
@@ -70,7 +70,7 @@ Result<std::vector<std::string>> names_in(const std::string& path);
 
 /// Reads the directory ids stored in `path` without locking. Returns nullopt if they are
 /// unreadable.
-std::optional<bitcask::DirectoryIds> ids_in(const std::string& path);
+std::optional<bitcask::DirectoryIds> read_directory_ids(const std::string& path);
 
 /// Reads the current manifest in `path` without locking. Returns nullopt if it is unreadable.
 std::optional<bitcask::Manifest> manifest_in(const std::string& path);

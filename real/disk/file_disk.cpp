@@ -16,18 +16,18 @@
 namespace snowflk::real {
 namespace {
 
-constexpr int kTriesAtFailure = 5;
-constexpr Duration kPauseAtFailure = milliseconds(20);
+constexpr int kTransientReadAttempts = 5;
+constexpr Duration kTransientReadDelay = milliseconds(20);
 
 /// Whether the read failed for a reason that may be transient, such as ENOMEM. Such failures are
 /// not reported to the core, so they must be retried here.
-bool may_pass(const ReadResult& result) {
+bool is_transient_failure(const ReadResult& result) {
   return !result.bytes && !is_unreadable(result.bytes.error().error);
 }
 
 unsigned at(bitcask::Lane lane) { return static_cast<unsigned>(lane); }
 
-void ring(int eventfd) {
+void signal_eventfd(int eventfd) {
   const int result = ::eventfd_write(eventfd, 1);
   // If the counter is full, the write fails, but the descriptor is readable all the same.
   SNOWFLK_ASSERT(result == 0 || errno == EAGAIN);
@@ -69,7 +69,7 @@ FileDisk::FileDisk(const Directory& directory, Fd ready, std::size_t open_max)
     : directory_(directory),
       ready_(std::move(ready)),
       operations_open_max_(std::min(FileTable::kOpenMax, open_max / 2)),
-      reading_(directory, open_max - operations_open_max_ - 2) {}
+      read_files_(directory, open_max - operations_open_max_ - 2) {}
 
 FileDisk::~FileDisk() {
   {
@@ -83,48 +83,48 @@ FileDisk::~FileDisk() {
 
 void FileDisk::submit(const bitcask::DiskRead& read) {
   if (auto result = read_from_cache(read)) {
-    read_at_once_.push_back(std::move(*result));
+    cached_reads_.push_back(std::move(*result));
     return;
   }
-  gathered_reads_.push_back({.read = read, .file = reading_.open(read.file)});
+  queued_reads_.push_back({.read = read, .file = read_files_.open(read.file)});
 }
 
 void FileDisk::kick() {
-  if (!gathered_.empty() || !gathered_reads_.empty()) {
+  if (!queued_ops_.empty() || !queued_reads_.empty()) {
     const std::lock_guard lock{mutex_};
-    for (const auto& op : gathered_) {
+    for (const auto& op : queued_ops_) {
       // The last close of an unlinked file frees its blocks. Close ours first, so that the event
       // loop does not pay for that.
-      if (std::holds_alternative<bitcask::Unlink>(op.action)) reading_.forget(op.action);
+      if (std::holds_alternative<bitcask::Unlink>(op.action)) read_files_.forget(op.action);
       lanes_[at(op.lane)].push_back(op);
       unfinished_[at(op.lane)].push_back(op);
     }
-    for (auto& read : gathered_reads_) reads_.push_back(std::move(read));
+    for (auto& read : queued_reads_) reads_.push_back(std::move(read));
   }
-  if (!gathered_.empty()) work_.notify_one();
-  if (!gathered_reads_.empty()) read_work_.notify_one();
-  gathered_.clear();
-  gathered_reads_.clear();
-  if (!read_at_once_.empty()) ring(ready_.get());
+  if (!queued_ops_.empty()) work_.notify_one();
+  if (!queued_reads_.empty()) read_work_.notify_one();
+  queued_ops_.clear();
+  queued_reads_.clear();
+  if (!cached_reads_.empty()) signal_eventfd(ready_.get());
 }
 
 void FileDisk::collect(std::vector<DiskResult>& results) {
   eventfd_t count = 0;
   ::eventfd_read(ready_.get(), &count);
-  for (auto& read : read_at_once_) results.emplace_back(std::move(read));
-  read_at_once_.clear();
+  for (auto& read : cached_reads_) results.emplace_back(std::move(read));
+  cached_reads_.clear();
   const std::size_t first = results.size();
   {
     const std::lock_guard lock{mutex_};
     std::ranges::move(results_, std::back_inserter(results));
     results_.clear();
-    has_rung_ = false;
+    wakeup_pending_ = false;
   }
   // Later reads must open a renamed or replaced file again.
   const auto finish = [&](bitcask::Lane lane, u64 up_to) {
     auto& unfinished = unfinished_[at(lane)];
     while (!unfinished.empty() && unfinished.front().sequence <= up_to) {
-      reading_.forget(unfinished.front().action);
+      read_files_.forget(unfinished.front().action);
       unfinished.erase(unfinished.begin());
     }
   };
@@ -156,17 +156,17 @@ void FileDisk::run_operations() {
     lane.erase(lane.begin());
     if (&lane == &background && delegate_sync(op, files)) continue;
     lock.unlock();
-    const Instant begun = monotonic_now();
-    const auto why_not = files.perform(op.action);
-    const Duration took = monotonic_now() - begun;
+    const Instant started_at = monotonic_now();
+    const auto op_failure = files.perform(op.action);
+    const Duration took = monotonic_now() - started_at;
     lock.lock();
     if (std::holds_alternative<bitcask::Sync>(op.action)) sync_latency_.add(took);
-    post(result_of(op, why_not));
+    post(result_of(op, op_failure));
     // The core waits only for a batch's sync, so skip the wakeup for its write.
     const bool sync_follows = &lane == &log && std::holds_alternative<bitcask::Write>(op.action) &&
                               !log.empty() &&
                               std::holds_alternative<bitcask::Sync>(log.front().action);
-    if (why_not || !sync_follows) wake_loop(lock);
+    if (op_failure || !sync_follows) wake_loop(lock);
   }
 }
 
@@ -207,8 +207,8 @@ void FileDisk::run_reads() {
     lock.unlock();
     ReadResult result{
         .id = pending.read.id, .file = pending.read.file, .bytes = read_from_disk(pending)};
-    for (int tried = 1; tried < kTriesAtFailure && may_pass(result); ++tried) {
-      sleep_for(kPauseAtFailure);
+    for (int tried = 1; tried < kTransientReadAttempts && is_transient_failure(result); ++tried) {
+      sleep_for(kTransientReadDelay);
       result.bytes = read_from_disk(pending);
     }
     lock.lock();
@@ -247,15 +247,15 @@ void FileDisk::post(DiskResult result) {
 
 /// Releases the mutex while signalling, so that the event loop does not immediately block on it.
 void FileDisk::wake_loop(std::unique_lock<std::mutex>& lock) {
-  if (std::exchange(has_rung_, true)) return;
+  if (std::exchange(wakeup_pending_, true)) return;
   lock.unlock();
-  ring(ready_.get());
+  signal_eventfd(ready_.get());
   lock.lock();
 }
 
 /// The bytes, if the page cache has all of them. Never waits for the disk.
 std::optional<ReadResult> FileDisk::read_from_cache(const bitcask::DiskRead& read) {
-  const auto file = reading_.open(read.file);
+  const auto file = read_files_.open(read.file);
   if (!file) return std::nullopt;  // The reader's thread will report the error.
   std::vector<std::byte> bytes(read.length);
   const iovec into{.iov_base = bytes.data(), .iov_len = bytes.size()};

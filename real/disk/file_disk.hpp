@@ -56,7 +56,7 @@ class FileDisk {
   [[nodiscard]] int ready_fd() const { return ready_.get(); }
 
   /// Queues `op` until the next kick().
-  void submit(const bitcask::DiskOp& op) { gathered_.push_back(op); }
+  void submit(const bitcask::DiskOp& op) { queued_ops_.push_back(op); }
   void submit(const bitcask::DiskRead& read);
   /// Hands the queued operations to the threads.
   void kick();
@@ -96,10 +96,10 @@ class FileDisk {
   std::size_t operations_open_max_;
 
   // Used only by the event loop thread:
-  FileTable reading_;
-  std::vector<bitcask::DiskOp> gathered_;
-  std::vector<PendingRead> gathered_reads_;
-  std::vector<ReadResult> read_at_once_;
+  FileTable read_files_;
+  std::vector<bitcask::DiskOp> queued_ops_;
+  std::vector<PendingRead> queued_reads_;
+  std::vector<ReadResult> cached_reads_;
   Queue<bitcask::DiskOp> unfinished_[bitcask::kLaneCount];
 
   std::mutex mutex_;
@@ -108,7 +108,7 @@ class FileDisk {
   std::condition_variable sync_work_;
   // Under mutex_:
   bool stopping_ = false;
-  bool has_rung_ = false;  // the event loop was woken since the last collect()
+  bool wakeup_pending_ = false;  // the event loop was woken since the last collect()
   Histogram sync_latency_;
   Queue<bitcask::DiskOp> lanes_[bitcask::kLaneCount];
   Queue<PendingRead> reads_;

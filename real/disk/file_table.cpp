@@ -94,7 +94,7 @@ bool preallocate(int fd, u64 size, const struct statfs& disk) {
 
 /// Whether the file was unlinked. Does not request timestamps, because the kernel would then switch
 /// to fine-grained ones, which slows every write.
-bool has_no_name(int fd) {
+bool is_unlinked(int fd) {
   struct statx status{};
   return ::statx(fd, "", AT_EMPTY_PATH, STATX_NLINK, &status) == 0 &&
          (status.stx_mask & STATX_NLINK) != 0 && status.stx_nlink == 0;
@@ -170,15 +170,15 @@ std::optional<Failure> FileTable::perform(const bitcask::DiskAction& action) {
 }
 
 std::shared_ptr<Fd> FileTable::open(bitcask::FileId file) {
-  const OpenFile* const taken = take(file);
+  const OpenFile* const taken = get_or_open(file);
   return taken == nullptr ? nullptr : taken->fd;
 }
 
 /// Returns null and sets errno if the file cannot be opened.
-FileTable::OpenFile* FileTable::take(bitcask::FileId file, int flags) {
+FileTable::OpenFile* FileTable::get_or_open(bitcask::FileId file, int flags) {
   auto known = open_.find(file);
   if (known == open_.end()) {
-    if (open_.size() >= open_max_) close_one();
+    if (open_.size() >= open_max_) evict_one();
     const std::string name = bitcask::file_name(file);
     const auto try_to_open = [&] {
       return ::openat(directory_.fd(), name.c_str(), directory_.open_flags() | flags, kFileMode);
@@ -187,17 +187,17 @@ FileTable::OpenFile* FileTable::take(bitcask::FileId file, int flags) {
     for (; fd < 0; fd = try_to_open()) {
       if (errno == EINTR) continue;
       if ((errno != EMFILE && errno != ENFILE) || open_.empty()) return nullptr;
-      close_one();
+      evict_one();
     }
     known = open_.emplace(file, OpenFile{.fd = std::make_shared<Fd>(fd)}).first;
   }
-  known->second.used = ++uses_;
+  known->second.used = ++access_counter_;
   return &known->second;
 }
 
 /// Evicts the least recently used file. Unsynced files go last, because the kernel may forget a
 /// writeback error once nobody has the file open.
-void FileTable::close_one() {
+void FileTable::evict_one() {
   open_.erase(std::ranges::min_element(open_, {}, [](const auto& entry) {
     return std::pair{entry.second.unsynced, entry.second.used};
   }));
@@ -229,7 +229,7 @@ bool FileTable::create(const bitcask::Create& create) {
   const bool refills =
       create.file.kind == bitcask::FileKind::reserve &&
       ::faccessat(directory_.fd(), bitcask::file_name(create.file).c_str(), F_OK, 0) == 0;
-  OpenFile* const file = take(create.file, O_CREAT | O_TRUNC);
+  OpenFile* const file = get_or_open(create.file, O_CREAT | O_TRUNC);
   if (file == nullptr) return false;
   const int fd = file->fd->get();
   struct statfs disk{};
@@ -249,7 +249,7 @@ bool FileTable::create(const bitcask::Create& create) {
 }
 
 bool FileTable::write(const bitcask::Write& write) {
-  OpenFile* const file = take(write.file);
+  OpenFile* const file = get_or_open(write.file);
   if (file == nullptr) return false;
   file->unsynced = true;
   const u64 end = write.offset + write.bytes.size();
@@ -267,10 +267,10 @@ bool FileTable::write(const bitcask::Write& write) {
 }
 
 bool FileTable::sync(const bitcask::Sync& sync) {
-  OpenFile* const file = take(sync.file);
+  OpenFile* const file = get_or_open(sync.file);
   if (file == nullptr || ::fdatasync(file->fd->get()) != 0) return false;
   file->unsynced = false;
-  if (!has_no_name(file->fd->get())) return true;
+  if (!is_unlinked(file->fd->get())) return true;
   errno = ENOENT;
   return false;
 }

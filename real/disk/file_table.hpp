@@ -64,7 +64,7 @@ class FileTable {
  private:
   struct OpenFile {
     std::shared_ptr<Fd> fd;
-    u64 used = 0;  // value of uses_ at the last access, for LRU eviction
+    u64 used = 0;  // value of access_counter_ at the last access, for LRU eviction
     bool unsynced = false;
     u64 small_writes = 0;  // consecutive small writes
     // The preallocated range that is still unwritten. Known only if this table created the segment.
@@ -72,8 +72,8 @@ class FileTable {
     u64 unwritten_end = 0;
   };
 
-  OpenFile* take(bitcask::FileId file, int flags = 0);
-  void close_one();
+  OpenFile* get_or_open(bitcask::FileId file, int flags = 0);
+  void evict_one();
   // On failure, these return false and set errno.
   bool create(const bitcask::Create& create);
   bool write(const bitcask::Write& write);
@@ -83,7 +83,7 @@ class FileTable {
 
   const Directory& directory_;
   std::size_t open_max_;
-  u64 uses_ = 0;
+  u64 access_counter_ = 0;
   std::map<bitcask::FileId, OpenFile> open_;
 };
 

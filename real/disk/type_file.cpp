@@ -28,7 +28,7 @@ Result<void> write_type(const Directory& directory, const std::string& text) {
 namespace {
 
 /// Empty if there is no such file.
-Result<std::string> held_type(const std::string& directory) {
+Result<std::string> read_type_file(const std::string& directory) {
   const std::string path = directory + "/" + kTypeFile;
   const Fd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   std::string text;
@@ -45,34 +45,37 @@ Result<std::string> held_type(const std::string& directory) {
 
 }  // namespace
 
-std::string read_type(const std::string& path) { return held_type(path).value_or(""); }
+std::string read_type(const std::string& path) { return read_type_file(path).value_or(""); }
 
-Result<void> claim_for(const Directory& directory, const AnyType* type) {
+Result<void> check_or_record_type(const Directory& directory, const AnyType* type) {
   const std::string description = type != nullptr ? typed::describe(*type, 1) : "";
-  const auto held = held_type(directory.path());
+  const auto held = read_type_file(directory.path());
   if (!held) return std::unexpected{held.error()};
   if (*held == description) return {};
   const auto files = directory.files();
   if (!files) return std::unexpected{files.error()};
   if (held->empty() && files->empty()) return write_type(directory, description);
-  const auto why = typed::program_difference(type, *held, typed::Growth::allowed);
-  if (why) return lasting_failure("the directory " + directory.path() + " is refused: " + *why);
+  const auto why = typed::type_mismatch(type, *held, typed::Growth::allowed);
+  if (why) return permanent_failure("the directory " + directory.path() + " is refused: " + *why);
   return {};
 }
 
-Result<void> TypeRenewal::follow(const node::Node& node, const Directory& directory) {
+Result<void> TypeFileUpdater::follow(const node::Node& node, const Directory& directory) {
   const AnyType* const type = kv::service_of(node.options().type).type();
   if (type == nullptr) return {};
   if (version_ == 0) version_ = typed::version_in(read_type(directory.path()));
-  if (const u32 begun = node.replica().machine().type_version(); begun > version_) {
-    version_ = begun;
+  if (const u32 active_version = node.replica().machine().type_version();
+      active_version > version_) {
+    version_ = active_version;
     done_ = true;
-    news_ = "uses version " + std::to_string(begun) + " of " + std::string{type->name()};
+    log_message_ =
+        "uses version " + std::to_string(active_version) + " of " + std::string{type->name()};
     // A failure here (e.g. a full disk) is not fatal: an older program would stop at the log entry
     // that activates the version anyway.
-    const auto named = write_type(directory, typed::describe(*type, version_));
-    if (!named) {
-      news_ += ". The TYPE file will be updated at the next startup: " + named.error().text;
+    const auto written = write_type(directory, typed::describe(*type, version_));
+    if (!written) {
+      log_message_ +=
+          ". The TYPE file will be updated at the next startup: " + written.error().text;
     }
   }
   if (done_) return {};

@@ -28,27 +28,27 @@ Result<void> write_type(const Directory& directory, const std::string& text);
 
 /// Checks that the directory holds some version of `type` (null means the key-value store). In a
 /// new directory, records the oldest version.
-Result<void> claim_for(const Directory& directory, const AnyType* type);
+Result<void> check_or_record_type(const Directory& directory, const AnyType* type);
 
 /// Keeps TYPE up to date when the type gains a command or a field, or a new version is activated.
 ///
 /// Older programs reject the directory after an update. Additions are therefore recorded only once
 /// the node has a leader, which shows that its snapshot and its peers are compatible. No new entry
 /// can arrive before then.
-class TypeRenewal {
+class TypeFileUpdater {
  public:
   /// To be called after each step of `node`, before its effects are performed. REQUIRES:
-  /// claim_for() has succeeded.
+  /// check_or_record_type() has succeeded.
   Result<void> follow(const node::Node& node, const Directory& directory);
   /// The newest type version that has been activated in this directory.
   [[nodiscard]] u32 version() const { return version_; }
   /// Returns a log message once after each change of version(), and otherwise an empty string.
-  std::string take_news() { return std::exchange(news_, {}); }
+  std::string take_log_message() { return std::exchange(log_message_, {}); }
 
  private:
   u32 version_ = 0;  // 0: TYPE is not read yet
   bool done_ = false;
-  std::string news_;
+  std::string log_message_;
 };
 
 }  // namespace snowflk::real

@@ -8,9 +8,9 @@
 #include "core/kv/service.hpp"
 #include "core/trace/text.hpp"
 #include "real/disk/type_file.hpp"
-#include "real/embedded/gathered.hpp"
 #include "real/embedded/inline_driver.hpp"
 #include "real/embedded/store_error.hpp"
+#include "real/embedded/write_buffer.hpp"
 #include "real/os/clock.hpp"
 #include "snowflk/bitcask.hpp"
 
@@ -23,8 +23,8 @@ constexpr NodeId kSelf{1};
 constexpr node::ClientId kCaller{1};
 
 /// With this many commands or bytes in flight, the caller waits for all but the last command.
-constexpr u64 kUnderWayMax = 256;
-constexpr u64 kBytesUnderWayMax = real::Gathered::kBytesMax / 2;
+constexpr u64 kCommandsInFlightMax = 256;
+constexpr u64 kCommandBytesInFlightMax = real::WriteBuffer::kBytesMax / 2;
 
 static_assert(Bitcask::Batch::kChangeBytes >= bitcask::kRecordHeaderBytes + bitcask::kRecordAlign);
 static_assert(Bitcask::Batch::kBytesMax + kv::kCommandHeaderBytes <= machine::kCommandBytesMax);
@@ -45,12 +45,12 @@ node::Options node_options(const Bitcask::Options& wanted) {
   options.bootstrap = options.compacts = options.reserves = !wanted.read_only;
   options.segment_bytes = wanted.read_only ? bitcask::kSegmentBytesMin : wanted.segment_bytes;
   options.batch_bytes_max = std::min(options.batch_bytes_max, options.segment_bytes / 4);
-  options.value_cache_bytes = 8 * real::Gathered::kBytesMax;       // Gets use the page cache.
+  options.value_cache_bytes = 8 * real::WriteBuffer::kBytesMax;    // Gets use the page cache.
   options.park_timeout = options.request_timeout = seconds(3600);  // The caller waits for the disk.
   return options;
 }
 
-real::InlineDriver opened(const std::string& path, const Bitcask::Options& wanted) {
+real::InlineDriver open_driver(const std::string& path, const Bitcask::Options& wanted) {
   const node::Options options = node_options(wanted);
   auto directory =
       wanted.read_only ? real::Directory::open_to_read(path) : real::Directory::open(path, true);
@@ -71,9 +71,9 @@ void check_sizes(std::string_view key, std::string_view value) {
   if (value.size() > machine::kValueBytesMax) throw BitcaskError{"the value is larger than 1 MiB"};
 }
 
-BitcaskError damage_of(std::string_view key, const bitcask::RecordLocation& location) {
+BitcaskError corrupt_value_error(std::string_view key, const bitcask::RecordLocation& location) {
   std::string text;
-  if (location != bitcask::kDamageMark) {
+  if (location != bitcask::kCorruptValueLocation) {
     text = file_name(bitcask::data_file(location.segment)) + " is damaged at byte " +
            std::to_string(location.offset) + ": ";
   }
@@ -85,60 +85,63 @@ BitcaskError damage_of(std::string_view key, const bitcask::RecordLocation& loca
 }  // namespace
 
 struct Bitcask::State {
-  State(const std::string& path, const Options& options) : driver(opened(path, options)) {}
+  State(const std::string& path, const Options& options) : driver(open_driver(path, options)) {}
 
   void check_writable() const {
     if (driver.is_read_only()) throw BitcaskError{"the store is open for reading only"};
   }
 
   /// Buffers a put, or an erase if `value` is nullopt.
-  void gather(std::string_view key, std::optional<std::string_view> value) {
+  void buffer_change(std::string_view key, std::optional<std::string_view> value) {
     check_writable();
     check_sizes(key, value.value_or(""));
-    const real::Gathered::Change change{
+    const real::WriteBuffer::Change change{
         .key = as_bytes(key), .value = value ? std::optional{as_bytes(*value)} : std::nullopt};
-    if (!gathered.takes(change)) {
+    if (!write_buffer.can_add(change)) {
       submit();
-      keep_up();
+      apply_backpressure();
     }
-    gathered.add(change);
+    write_buffer.add(change);
   }
 
   /// Submits the buffered changes to the node as one command.
   void submit() {
-    if (!gathered.empty()) ask_to_write(gathered.take_command());
+    if (!write_buffer.empty()) send_write(write_buffer.take_command());
   }
 
-  void ask_to_write(Bytes encoded) {
-    if (driver.node().is_full()) driver.tend(real::monotonic_now());  // Space may be free again.
-    bytes_under_way += encoded.size();
-    ask(encoded);
+  void send_write(Bytes encoded) {
+    if (driver.node().is_full()) {
+      driver.run_maintenance(real::monotonic_now());  // Space may be free again.
+    }
+    bytes_in_flight += encoded.size();
+    send_request(encoded);
   }
 
-  void ask(Bytes encoded) {
-    asked += 1;
-    driver.step(node::ClientRequest{.client = kCaller, .request = {asked}, .command = encoded});
+  void send_request(Bytes encoded) {
+    submitted += 1;
+    driver.step(node::ClientRequest{.client = kCaller, .request = {submitted}, .command = encoded});
   }
 
-  void keep_up() {
-    if (bytes_under_way >= kBytesUnderWayMax || asked - driver.answered() >= kUnderWayMax) {
-      wait_for(asked - 1);
+  void apply_backpressure() {
+    if (bytes_in_flight >= kCommandBytesInFlightMax ||
+        submitted - driver.answered() >= kCommandsInFlightMax) {
+      wait_for(submitted - 1);
     }
   }
 
   /// Blocks until the first `count` commands are durable and applied, or rejected.
   void wait_for(u64 count) {
-    if (driver.answered() == asked) return;
+    if (driver.answered() == submitted) return;
     const Instant begun = real::monotonic_now();
     driver.wait_until([&] { return driver.answered() >= count; });
-    bytes_under_way = 0;
+    bytes_in_flight = 0;
     driver.begin_write();
-    driver.tend(begun);
+    driver.run_maintenance(begun);
   }
 
   void finish() {
     submit();
-    wait_for(asked);
+    wait_for(submitted);
     driver.record_log_end(real::LogEndWrite::cached);  // The next call may be hours away.
     const std::string error = driver.take_error();
     if (!error.empty()) throw real::store_error(error);
@@ -151,7 +154,7 @@ struct Bitcask::State {
       const node::Node& node = driver.node();
       while ((node.is_snapshotting() || !node.store().can_edit()) && driver.advance()) {
       }
-      driver.witness_last_batch();
+      driver.write_sync_marker();
     } catch (const BitcaskError&) {
       // A full disk rejects the latest changes, but the earlier ones are stored.
       driver.record_log_end(real::LogEndWrite::durable);
@@ -174,26 +177,26 @@ struct Bitcask::State {
   /// Makes the node read `key`, so that it detects the corruption too. If the record is still in
   /// the Raft log, the node compacts that segment away, so that the directory can be reopened.
   /// REQUIRES: no command is in flight.
-  void show_damage(std::string_view key) {
+  void trigger_corruption_check(std::string_view key) {
     if (driver.is_read_only()) return;
     const std::string earlier = driver.take_error();
     command.clear();
     const auto encoded = kv::encode_command(std::array{std::string_view{"STRLEN"}, key}, command);
     SNOWFLK_ASSERT(encoded.has_value());
-    ask(command);
+    send_request(command);
     const node::Node& node = driver.node();
     driver.wait_until([&] {
-      if (driver.answered() != asked || node.phase() != node::Phase::running) return false;
+      if (driver.answered() != submitted || node.phase() != node::Phase::running) return false;
       return !node.store().is_retiring() || node.is_full();
     });
     driver.set_error(earlier);
   }
 
   real::InlineDriver driver;
-  u64 asked = 0;
-  u64 bytes_under_way = 0;
+  u64 submitted = 0;
+  u64 bytes_in_flight = 0;
   std::vector<std::byte> command;  // scratch buffer for encoding a batch or a read
-  real::Gathered gathered;
+  real::WriteBuffer write_buffer;
 };
 
 void Bitcask::Batch::change(std::string_view key, std::optional<std::string> value) {
@@ -227,9 +230,11 @@ Bitcask& Bitcask::operator=(Bitcask&& other) noexcept {
   return *this;
 }
 
-void Bitcask::put(std::string_view key, std::string_view value) { state_->gather(key, value); }
+void Bitcask::put(std::string_view key, std::string_view value) {
+  state_->buffer_change(key, value);
+}
 
-void Bitcask::erase(std::string_view key) { state_->gather(key, std::nullopt); }
+void Bitcask::erase(std::string_view key) { state_->buffer_change(key, std::nullopt); }
 
 // The batch becomes one command and thus one log entry, which makes it atomic across crashes and on
 // a full disk.
@@ -251,23 +256,23 @@ void Bitcask::write(const Batch& batch) {
   state_->command.clear();
   const auto encoded = kv::encode_del_mset(erased, pairs, state_->command);
   SNOWFLK_ASSERT(encoded.has_value());
-  state_->ask_to_write(state_->command);
+  state_->send_write(state_->command);
   state_->finish();
 }
 
 void Bitcask::sync() { state_->finish(); }
 
 std::optional<std::string> Bitcask::get(std::string_view key) {
-  if (const auto change = state_->gathered.find(as_bytes(key))) {
+  if (const auto change = state_->write_buffer.find(as_bytes(key))) {
     if (!change->value) return std::nullopt;
     return std::string{as_text(*change->value)};
   }
-  state_->wait_for(state_->asked);
+  state_->wait_for(state_->submitted);
   const bitcask::Found found = state_->records().find(as_bytes(key));
   if (found.where == bitcask::Found::Where::absent) return std::nullopt;
   if (const auto value = state_->value_of(found)) return std::string{*value};
-  state_->show_damage(key);
-  throw damage_of(key, found.location);
+  state_->trigger_corruption_check(key);
+  throw corrupt_value_error(key, found.location);
 }
 
 void Bitcask::fold(const std::function<void(std::string_view, std::string_view)>& visit) {
@@ -282,8 +287,8 @@ void Bitcask::fold(const std::function<void(std::string_view, std::string_view)>
       damaged.emplace_back(as_text(key), found.location);
     }
   });
-  for (const auto& [key, location] : damaged) state_->show_damage(key);
-  if (!damaged.empty()) throw damage_of(damaged.front().first, damaged.front().second);
+  for (const auto& [key, location] : damaged) state_->trigger_corruption_check(key);
+  if (!damaged.empty()) throw corrupt_value_error(damaged.front().first, damaged.front().second);
 }
 
 std::uint64_t Bitcask::size() {
@@ -298,8 +303,8 @@ void Bitcask::merge() {
   driver.step(node::Compact{});
   driver.wait_until([&] { return !driver.node().is_compacting(); });
   // Wait until the node has probed whether the merge freed enough space.
-  const u64 before = driver.refusals();
-  driver.wait_until([&] { return !driver.node().is_full() || driver.refusals() != before; });
+  const u64 before = driver.disk_failures();
+  driver.wait_until([&] { return !driver.node().is_full() || driver.disk_failures() != before; });
 }
 
 }  // namespace snowflk

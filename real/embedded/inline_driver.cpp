@@ -13,23 +13,23 @@ namespace snowflk::real {
 namespace {
 
 /// wait_until() gives up after this many failed disk operations, which takes a few seconds.
-constexpr u64 kRefusedFilesMax = 40;
+constexpr u64 kDiskFailuresMax = 40;
 /// The minimum time slice for merges and snapshots in progress.
-constexpr Duration kTendingMin = microseconds(500);
+constexpr Duration kMaintenanceSliceMin = microseconds(500);
 /// For a smaller batch, a thread costs about as much time as it saves.
-constexpr std::size_t kErrandBatchBytesMin = 64U << 10;
+constexpr std::size_t kAsyncBatchBytesMin = 64U << 10;
 /// Smaller files are synced and removed quickly.
-constexpr off_t kErrandFileBytesMin = 1 << 20;
+constexpr off_t kAsyncFileBytesMin = 1 << 20;
 /// While a background task runs, the caller may write tens of megabytes. A store with smaller
 /// segments than this is meant to stay small, so it does that work inline.
-constexpr u64 kErrandSegmentBytesMin = 32U << 20;
+constexpr u64 kAsyncSegmentBytesMin = 32U << 20;
 /// Each lane's background task may hold one more file open.
 constexpr std::size_t kOwnFilesMax = FileTable::kOpenMax - bitcask::kLaneCount;
 
 bool is_large(const Directory& directory, bitcask::FileId file) {
   struct stat status{};
   return ::fstatat(directory.fd(), bitcask::file_name(file).c_str(), &status, 0) == 0 &&
-         status.st_size >= kErrandFileBytesMin;
+         status.st_size >= kAsyncFileBytesMin;
 }
 
 bool needs_no_file(const bitcask::DiskOp& op) {
@@ -39,9 +39,10 @@ bool needs_no_file(const bitcask::DiskOp& op) {
 
 }  // namespace
 
-InlineDriver::Away::Away(FileTable files, std::span<const bitcask::DiskOp> operations)
-    : errand([this, table = std::move(files),
-              all = std::vector(operations.begin(), operations.end())]() mutable {
+InlineDriver::OffloadedOps::OffloadedOps(FileTable files,
+                                         std::span<const bitcask::DiskOp> operations)
+    : task([this, table = std::move(files),
+            all = std::vector(operations.begin(), operations.end())]() mutable {
         for (; done < all.size(); ++done) {
           failure = table.perform(all[done].action);
           if (failure) return;
@@ -64,16 +65,16 @@ InlineDriver::InlineDriver(const node::Options& options, Directory directory, co
   });
   // A new directory gets its LOG_END before the first write.
   while (!has_file(node_.files(), bitcask::kLogEndFile, bitcask::kLogEndBytes) &&
-         operate(bitcask::Lane::background)) {
+         execute_next(bitcask::Lane::background)) {
   }
 }
 
 node::Now InlineDriver::node_time() const {
-  return {.monotonic = monotonic_now() + skipped_, .wall = wall_now()};
+  return {.monotonic = monotonic_now() + clock_offset_, .wall = wall_now()};
 }
 
 void InlineDriver::check_node() const {
-  if (!halted_.empty()) throw store_error(halted_);
+  if (!halt_reason_.empty()) throw store_error(halt_reason_);
   if (!node_.refusing_reason().empty() && !node_.is_repairing()) {
     throw store_error(node_.refusing_reason());
   }
@@ -83,11 +84,11 @@ void InlineDriver::step(const node::Input& input) {
   check_node();
   forks_ = fork_count();
   node_.step(node_time(), input, effects_);
-  take_effects();
+  queue_effects();
 }
 
-void InlineDriver::take_effects() {
-  for (const auto& op : effects_.disk) waiting_in(op.lane).push_back(op);
+void InlineDriver::queue_effects() {
+  for (const auto& op : effects_.disk) lane_queue(op.lane).push_back(op);
   reads_.insert(reads_.end(), effects_.reads.begin(), effects_.reads.end());
   for (const auto& reply : effects_.replies) {
     answered_ += 1;
@@ -96,43 +97,45 @@ void InlineDriver::take_effects() {
       error_ = as_text(view->head().bytes);
     }
   }
-  if (!effects_.halt.empty()) halted_ = effects_.halt.front().reason;
+  if (!effects_.halt.empty()) halt_reason_ = effects_.halt.front().reason;
 }
 
 /// If a failed system call halts the node, reports that failure as the reason, because the core
 /// knows neither the path nor the errno.
 void InlineDriver::step_after_failure(const node::Input& input, const Failure& failure) {
   step(input);
-  if (!halted_.empty()) halted_ = failure.text;
+  if (!halt_reason_.empty()) halt_reason_ = failure.text;
 }
 
 /// Executes the next operation of `lane` and reports it to the node. Returns false if there is
 /// none.
-bool InlineDriver::operate(bitcask::Lane lane) {
+bool InlineDriver::execute_next(bitcask::Lane lane) {
   check_node();
-  auto& waiting = waiting_in(lane);
+  auto& waiting = lane_queue(lane);
   if (waiting.empty()) return false;
-  const bool of_log = lane == bitcask::Lane::log;
-  if (of_log ? batch_sync_ : background_) {
-    of_log ? end_batch_sync() : end_background_errand();
+  const bool is_log_lane = lane == bitcask::Lane::log;
+  if (is_log_lane ? batch_sync_ : background_) {
+    is_log_lane ? end_batch_sync() : finish_background_task();
     return true;
   }
   const bitcask::DiskAction action = waiting.front().action;
-  let_go(action);
+  release_unlinked_file(action);
   report(lane, is_read_only() ? overlay_.perform(action) : files_.perform(action));
   const auto* write = std::get_if<bitcask::Write>(&action);
-  if (of_log && write != nullptr && write->bytes.size() >= kErrandBatchBytesMin) begin_batch_sync();
+  if (is_log_lane && write != nullptr && write->bytes.size() >= kAsyncBatchBytesMin) {
+    begin_batch_sync();
+  }
   return true;
 }
 
 /// Reports the result of the first operation of `lane` to the node.
 void InlineDriver::report(bitcask::Lane lane, const std::optional<Failure>& failure) {
-  auto& waiting = waiting_in(lane);
+  auto& waiting = lane_queue(lane);
   const bitcask::DiskOp op = waiting.front();
   waiting.erase(waiting.begin());
   if (failure) {
-    refusals_ += 1;
-    last_refusal_ = failure->text;
+    disk_failures_ += 1;
+    last_disk_error_ = failure->text;
     step_after_failure(
         node::DiskRefused{.lane = lane, .sequence = op.sequence, .error = disk_error_of(*failure)},
         *failure);
@@ -142,8 +145,8 @@ void InlineDriver::report(bitcask::Lane lane, const std::optional<Failure>& fail
 }
 
 void InlineDriver::begin_batch_sync() {
-  const auto& waiting = waiting_in(bitcask::Lane::log);
-  if (waiting.empty() || is_read_only() || !halted_.empty()) return;
+  const auto& waiting = lane_queue(bitcask::Lane::log);
+  if (waiting.empty() || is_read_only() || !halt_reason_.empty()) return;
   const auto* sync = std::get_if<bitcask::Sync>(&waiting.front().action);
   if (sync == nullptr) return;
   if (auto files = files_.share(sync->file)) {
@@ -158,26 +161,27 @@ void InlineDriver::begin_batch_sync() {
 /// sync halts the node anyway.
 void InlineDriver::end_batch_sync() {
   SNOWFLK_ASSERT(batch_sync_.has_value());
-  auto& waiting = waiting_in(bitcask::Lane::log);
+  auto& waiting = lane_queue(bitcask::Lane::log);
   const node::DiskDone synced{.lane = bitcask::Lane::log, .up_to = waiting.front().sequence};
-  halted_ = machine::kDiskErrorText;  // If an exception skips the wait, the node must stay halted.
+  halt_reason_ =
+      machine::kDiskErrorText;  // If an exception skips the wait, the node must stay halted.
   node_.step(node_time(), synced, effects_);
-  batch_sync_->errand.wait();
-  halted_ = batch_sync_->failure ? batch_sync_->failure->text : "";
+  batch_sync_->task.wait();
+  halt_reason_ = batch_sync_->failure ? batch_sync_->failure->text : "";
   batch_sync_.reset();
   check_node();
   waiting.erase(waiting.begin());
-  take_effects();
+  queue_effects();
 }
 
 /// Starts a background task if the next operation on the background lane is slow. Returns whether
 /// such a task is running.
-bool InlineDriver::keeps_background_away() {
+bool InlineDriver::offload_background() {
   check_node();
-  if (background_) return !background_->errand.is_done();
-  const auto& waiting = waiting_in(bitcask::Lane::background);
+  if (background_) return !background_->task.is_done();
+  const auto& waiting = lane_queue(bitcask::Lane::background);
   if (waiting.empty() || is_read_only()) return false;
-  if (node_.options().segment_bytes < kErrandSegmentBytesMin) return false;
+  if (node_.options().segment_bytes < kAsyncSegmentBytesMin) return false;
   const auto* sync = std::get_if<bitcask::Sync>(&waiting.front().action);
   const auto* unlink = std::get_if<bitcask::Unlink>(&waiting.front().action);
   if (sync == nullptr && unlink == nullptr) return false;
@@ -186,26 +190,27 @@ bool InlineDriver::keeps_background_away() {
   if (!files) return false;
   const std::span operations{waiting.begin(),
                              std::find_if_not(waiting.begin() + 1, waiting.end(), needs_no_file)};
-  for (const bitcask::DiskOp& op : operations) let_go(op.action);
+  for (const bitcask::DiskOp& op : operations) release_unlinked_file(op.action);
   background_.emplace(*std::move(files), operations);
   return true;
 }
 
-void InlineDriver::end_background_errand() {
+void InlineDriver::finish_background_task() {
   SNOWFLK_ASSERT(background_.has_value());
-  background_->errand.wait();
+  background_->task.wait();
   const std::size_t done = background_->done;
   const std::optional<Failure> failure = background_->failure;
   background_.reset();
   for (std::size_t at = 0; at < done; ++at) {
-    let_go(waiting_in(bitcask::Lane::background).front().action);  // A read may have reopened it.
+    release_unlinked_file(
+        lane_queue(bitcask::Lane::background).front().action);  // A read may have reopened it.
     report(bitcask::Lane::background, std::nullopt);
   }
   if (failure) report(bitcask::Lane::background, failure);
 }
 
 /// Closes and unmaps a file that `action` unlinks, so that its disk space is released.
-void InlineDriver::let_go(const bitcask::DiskAction& action) {
+void InlineDriver::release_unlinked_file(const bitcask::DiskAction& action) {
   const auto* unlink = std::get_if<bitcask::Unlink>(&action);
   if (unlink == nullptr) return;
   mapped_.forget(unlink->file);
@@ -213,9 +218,9 @@ void InlineDriver::let_go(const bitcask::DiskAction& action) {
 }
 
 void InlineDriver::begin_write() {
-  const auto& waiting = waiting_in(bitcask::Lane::log);
+  const auto& waiting = lane_queue(bitcask::Lane::log);
   if (waiting.empty() || !std::holds_alternative<bitcask::Write>(waiting.front().action)) return;
-  operate(bitcask::Lane::log);
+  execute_next(bitcask::Lane::log);
 }
 
 /// The result is short at end of file.
@@ -232,67 +237,69 @@ Result<Bytes> InlineDriver::read(const bitcask::DiskRead& read) {
   return Bytes{buffer_}.first(*got);
 }
 
-void InlineDriver::answer(const bitcask::DiskRead& wanted) {
+void InlineDriver::complete_read(const bitcask::DiskRead& wanted) {
   const Result<Bytes> bytes = read(wanted);
   if (bytes) return step(node::ReadDone{.id = wanted.id, .bytes = *bytes});
   if (!is_unreadable(bytes.error().error)) {
-    halted_ = bytes.error().text;
-    throw BitcaskError{halted_};
+    halt_reason_ = bytes.error().text;
+    throw BitcaskError{halt_reason_};
   }
   step_after_failure(
       node::ReadDone{.id = wanted.id, .bytes = std::unexpected{bitcask::DiskError::io}},
       bytes.error());
 }
 
-bool InlineDriver::advance() { return operate(bitcask::Lane::log) || advance_besides_log(true); }
+bool InlineDriver::advance() {
+  return execute_next(bitcask::Lane::log) || advance_background(true);
+}
 
 /// With `waits`, blocks on slow operations instead of leaving them to a background task.
-bool InlineDriver::advance_besides_log(bool waits) {
+bool InlineDriver::advance_background(bool waits) {
   if (!reads_.empty()) {
     const bitcask::DiskRead next = reads_.front();
     reads_.erase(reads_.begin());
-    answer(next);
+    complete_read(next);
     return true;
   }
-  if ((waits || !keeps_background_away()) && operate(bitcask::Lane::background)) return true;
+  if ((waits || !offload_background()) && execute_next(bitcask::Lane::background)) return true;
   if (effects_.deadline > monotonic_now()) return false;
   step(node::DeadlinePassed{});
   return true;
 }
 
 void InlineDriver::wait_until(const std::function<bool()>& done) {
-  const u64 before = refusals_;
+  const u64 before = disk_failures_;
   while (!done()) {
     if (advance()) continue;
-    if (refusals_ - before > kRefusedFilesMax) {
-      throw store_error(std::string{machine::kDiskFullText} + " (" + last_refusal_ + ")");
+    if (disk_failures_ - before > kDiskFailuresMax) {
+      throw store_error(std::string{machine::kDiskFullText} + " (" + last_disk_error_ + ")");
     }
     const i64 left = (effects_.deadline - monotonic_now()).value / 1'000'000;
     ::poll(nullptr, 0, static_cast<int>(std::clamp<i64>(left, 1, 100)));
   }
 }
 
-void InlineDriver::tend(Instant begun) {
+void InlineDriver::run_maintenance(Instant begun) {
   const Instant now = monotonic_now();
-  const Instant end = now + std::max(now - begun, kTendingMin);
+  const Instant end = now + std::max(now - begun, kMaintenanceSliceMin);
   // On a full disk, wait for unlinks, because the caller needs the space now.
-  while (advance_besides_log(node_.is_full()) && monotonic_now() < end) {
+  while (advance_background(node_.is_full()) && monotonic_now() < end) {
   }
 }
 
 // The node writes a sync marker after an idle delay, which is skipped by advancing its clock. If
 // the segment is full, it first creates a new one and then needs a second delay.
-void InlineDriver::witness_last_batch() {
+void InlineDriver::write_sync_marker() {
   if (forks_ != fork_count()) return;  // The other process may have appended to the log.
-  const auto is_witnessed = [this] {
-    while (operate(bitcask::Lane::log)) {
+  const auto has_sync_marker = [this] {
+    while (execute_next(bitcask::Lane::log)) {
     }
     return node_.store().is_quiet();
   };
-  for (int pauses = 0; pauses < 2 && !is_witnessed(); ++pauses) {
-    skipped_ = skipped_ + bitcask::Store::kWitnessAfter;
+  for (int pauses = 0; pauses < 2 && !has_sync_marker(); ++pauses) {
+    clock_offset_ = clock_offset_ + bitcask::Store::kSyncMarkerDelay;
     step(node::DeadlinePassed{});
-    while (!is_witnessed() && operate(bitcask::Lane::background)) {
+    while (!has_sync_marker() && execute_next(bitcask::Lane::background)) {
     }
   }
 }
@@ -300,13 +307,13 @@ void InlineDriver::witness_last_batch() {
 void InlineDriver::record_log_end(LogEndWrite how) {
   const bitcask::LogEndRecord& last = node_.store().log_end().wanted();
   // After a failed sync, the node wrongly considers the batch durable (see `end_batch_sync`).
-  if (!halted_.empty() || last.batch.sequence == 0 || is_read_only()) return;
+  if (!halt_reason_.empty() || last.batch.sequence == 0 || is_read_only()) return;
   if (std::exchange(recorded_, last.batch) == last.batch && how == LogEndWrite::cached) return;
   static_cast<void>(real::record_log_end(files_, last, how));
 }
 
 std::optional<Bytes> InlineDriver::value_at(const bitcask::RecordLocation& place) {
-  if (place == bitcask::kDamageMark) return std::nullopt;
+  if (place == bitcask::kCorruptValueLocation) return std::nullopt;
   const bitcask::DiskRead wanted{.id = {},
                                  .file = bitcask::data_file(place.segment),
                                  .offset = place.offset,

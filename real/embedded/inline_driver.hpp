@@ -12,7 +12,7 @@
 #include "core/node/node.hpp"
 #include "real/disk/file_table.hpp"
 #include "real/disk/mapped_files.hpp"
-#include "real/embedded/errand.hpp"
+#include "real/embedded/background_task.hpp"
 #include "real/embedded/log_end_file.hpp"
 #include "real/embedded/overlay.hpp"
 
@@ -34,10 +34,10 @@ class InlineDriver {
   void begin_write();
   /// Runs merges and snapshots for as long as foreground work has taken since `begun`. With a
   /// smaller share of the time they would fall ever further behind.
-  void tend(Instant begun);
+  void run_maintenance(Instant begun);
   /// Writes a sync marker after the last batch, if there is space. Without it, later corruption of
   /// that batch could look like a torn write. Only record_log_end() may be called afterwards.
-  void witness_last_batch();
+  void write_sync_marker();
   /// Records the last durable batch in LOG_END, if the disk allows. This leaves the log alone, so
   /// it is safe after a fork(), whichever process continues to write.
   void record_log_end(LogEndWrite how);
@@ -51,35 +51,35 @@ class InlineDriver {
   std::string take_error() { return std::exchange(error_, {}); }
   void set_error(std::string error) { error_ = std::move(error); }
   /// The number of failed disk operations.
-  [[nodiscard]] u64 refusals() const { return refusals_; }
+  [[nodiscard]] u64 disk_failures() const { return disk_failures_; }
 
  private:
   /// Operations from the front of a lane that a background task executes, up to the first failure.
-  struct Away {
-    Away(FileTable files, std::span<const bitcask::DiskOp> operations);
+  struct OffloadedOps {
+    OffloadedOps(FileTable files, std::span<const bitcask::DiskOp> operations);
 
     std::size_t done = 0;
     std::optional<Failure> failure;  // the error of operation number `done`, if it failed
-    Errand errand;
+    BackgroundTask task;
   };
 
-  std::vector<bitcask::DiskOp>& waiting_in(bitcask::Lane lane) {
+  std::vector<bitcask::DiskOp>& lane_queue(bitcask::Lane lane) {
     return lanes_[static_cast<unsigned>(lane)];
   }
   [[nodiscard]] node::Now node_time() const;
   void check_node() const;
-  void take_effects();
-  bool operate(bitcask::Lane lane);
+  void queue_effects();
+  bool execute_next(bitcask::Lane lane);
   void report(bitcask::Lane lane, const std::optional<Failure>& failure);
   void begin_batch_sync();
   void end_batch_sync();
-  bool keeps_background_away();
-  void end_background_errand();
-  void let_go(const bitcask::DiskAction& action);
-  bool advance_besides_log(bool waits);
+  bool offload_background();
+  void finish_background_task();
+  void release_unlinked_file(const bitcask::DiskAction& action);
+  bool advance_background(bool waits);
   void step_after_failure(const node::Input& input, const Failure& failure);
   Result<Bytes> read(const bitcask::DiskRead& read);
-  void answer(const bitcask::DiskRead& wanted);
+  void complete_read(const bitcask::DiskRead& wanted);
 
   Directory directory_;
   FileTable files_;
@@ -90,17 +90,17 @@ class InlineDriver {
   std::vector<bitcask::DiskOp> lanes_[bitcask::kLaneCount];
   std::vector<bitcask::DiskRead> reads_;
   std::vector<std::byte> buffer_;  // holds the result of the last read
-  std::string halted_;
+  std::string halt_reason_;
   std::string error_;
   u64 answered_ = 0;
-  u64 refusals_ = 0;
-  std::string last_refusal_;
+  u64 disk_failures_ = 0;
+  std::string last_disk_error_;
   u64 forks_ = 0;              // fork_count() at the last step
-  Duration skipped_;           // how far the node's clock was advanced to skip timers
+  Duration clock_offset_;      // how far the node's clock was advanced to skip timers
   bitcask::BatchId recorded_;  // the last batch written by record_log_end()
   // Declared last, so that their threads are joined while the directory is still locked.
-  std::optional<Away> batch_sync_;
-  std::optional<Away> background_;
+  std::optional<OffloadedOps> batch_sync_;
+  std::optional<OffloadedOps> background_;
 };
 
 }  // namespace snowflk::real

@@ -9,18 +9,18 @@ namespace snowflk::real {
 namespace {
 
 struct Rewording {
-  std::string_view of_node;
-  std::string_view of_store;
+  std::string_view node_text;
+  std::string_view store_text;
 };
 
 // Only prefixes and suffixes are replaced, because a path in between may contain any text.
-constexpr auto kBeginnings = std::to_array<Rewording>({
+constexpr auto kPrefixRewordings = std::to_array<Rewording>({
     {"another server uses ", "another Bitcask or program uses "},
     {machine::kDiskFullText, "the disk is full: erase keys, or free disk space"},
     {machine::kDiskErrorText, "the disk has failed: open the store again"},
     {"MISCONF ", ""},
 });
-constexpr auto kEndings = std::to_array<Rewording>({
+constexpr auto kSuffixRewordings = std::to_array<Rewording>({
     {"not a snowflk file: bootstrap in a new or empty directory",
      "not a store file: use a new or empty directory"},
     {", and the node was not told to bootstrap", ""},
@@ -36,12 +36,12 @@ constexpr auto kEndings = std::to_array<Rewording>({
 
 BitcaskError store_error(std::string_view text) {
   std::string worded{text};
-  for (const auto& [of_node, of_store] : kBeginnings) {
-    if (worded.starts_with(of_node)) worded.replace(0, of_node.size(), of_store);
+  for (const auto& [node_text, store_text] : kPrefixRewordings) {
+    if (worded.starts_with(node_text)) worded.replace(0, node_text.size(), store_text);
   }
-  for (const auto& [of_node, of_store] : kEndings) {
-    if (!worded.ends_with(of_node)) continue;
-    worded.replace(worded.size() - of_node.size(), of_node.size(), of_store);
+  for (const auto& [node_text, store_text] : kSuffixRewordings) {
+    if (!worded.ends_with(node_text)) continue;
+    worded.replace(worded.size() - node_text.size(), node_text.size(), store_text);
   }
   return BitcaskError{worded};
 }

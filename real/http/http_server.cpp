@@ -33,13 +33,13 @@ std::expected<HttpRequest, HttpResponse> read_request(int fd, std::span<std::byt
 
 }  // namespace
 
-HttpServer::HttpServer(Poller poller, Answer answer, Duration timeout)
+HttpServer::HttpServer(Poller poller, RequestHandler answer, Duration timeout)
     : poller_(std::move(poller)),
-      answer_(std::move(answer)),
+      handler_(std::move(answer)),
       timeout_(timeout),
       wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {}
 
-Result<std::unique_ptr<HttpServer>> HttpServer::start(const Address& address, Answer answer,
+Result<std::unique_ptr<HttpServer>> HttpServer::start(const Address& address, RequestHandler answer,
                                                       Duration timeout) {
   auto poller = Poller::make();
   if (!poller) return std::unexpected{poller.error()};
@@ -70,7 +70,7 @@ HttpServer::Connection::~Connection() { ::shutdown(fd.get(), SHUT_RDWR); }
 void HttpServer::serve(const std::stop_token& stop) {
   const ThreadLog silence{"off", {}};  // Do not write to the log of an embedding application.
   while (!stop.stop_requested()) {
-    poller_.wait(ListeningPort::kRest);
+    poller_.wait(ListeningPort::kAcceptRetryDelay);
     port_->on_time(monotonic_now());
     connections_.remove_if([](const Connection& it) { return it.stage == Stage::done; });
     if (auto fd = port_->accept(monotonic_now())) adopt(std::move(*fd));
@@ -85,18 +85,18 @@ void HttpServer::adopt(Fd fd) {
   }
   Connection& connection = connections_.emplace_back(std::move(fd));
   try {
-    connection.thread = std::jthread{[this, &connection] { talk(connection); }};
+    connection.thread = std::jthread{[this, &connection] { handle_connection(connection); }};
   } catch (const std::system_error&) {
     connections_.pop_back();
   }
 }
 
-void HttpServer::talk(Connection& connection) const {
+void HttpServer::handle_connection(Connection& connection) const {
   const int fd = connection.fd.get();
   std::array<std::byte, kHeadBytesMax> buffer{};
   const auto request = read_request(fd, buffer, monotonic_now() + timeout_);
   if (request) connection.stage = Stage::answering;
-  const HttpResponse response = request ? answer_(*request) : request.error();
+  const HttpResponse response = request ? handler_(*request) : request.error();
   std::string text = head_of(response);
   if (!request || request->method != "HEAD") text += response.body;
   const Instant end = monotonic_now() + timeout_;

@@ -21,10 +21,10 @@ class HttpServer {
   static constexpr std::size_t kDescriptors = kConnectionsMax + 8;
   static constexpr std::size_t kHeadBytesMax = 8192;
 
-  using Answer = std::function<HttpResponse(const HttpRequest&)>;
+  using RequestHandler = std::function<HttpResponse(const HttpRequest&)>;
   /// `answer` is called concurrently from several threads. `timeout` applies separately to reading
   /// the request and to sending the response.
-  static Result<std::unique_ptr<HttpServer>> start(const Address& address, Answer answer,
+  static Result<std::unique_ptr<HttpServer>> start(const Address& address, RequestHandler answer,
                                                    Duration timeout = seconds(5));
   HttpServer(const HttpServer&) = delete;
   HttpServer& operator=(const HttpServer&) = delete;
@@ -35,7 +35,7 @@ class HttpServer {
   [[nodiscard]] bool is_exposed() const { return port_->is_exposed(); }
 
  private:
-  enum class Stage : u8 { asking, answering, done };
+  enum class Stage : u8 { reading_request, answering, done };
   struct Connection {
     explicit Connection(Fd accepted) : fd(std::move(accepted)) {}
     Connection(const Connection&) = delete;
@@ -43,17 +43,17 @@ class HttpServer {
     ~Connection();
 
     Fd fd;
-    std::atomic<Stage> stage = Stage::asking;
+    std::atomic<Stage> stage = Stage::reading_request;
     std::jthread thread;
   };
 
-  HttpServer(Poller poller, Answer answer, Duration timeout);
+  HttpServer(Poller poller, RequestHandler answer, Duration timeout);
   void serve(const std::stop_token& stop);
   void adopt(Fd fd);
-  void talk(Connection& connection) const;
+  void handle_connection(Connection& connection) const;
 
   Poller poller_;
-  Answer answer_;
+  RequestHandler handler_;
   Duration timeout_;
   Fd wake_;
   std::unique_ptr<ListeningPort> port_;

@@ -7,11 +7,11 @@
 namespace snowflk::real {
 
 Result<ListeningPort> ListeningPort::start(const Address& address, Source source, Poller& poller,
-                                           bool may_widen) {
+                                           bool may_bind_wildcard) {
   ListeningPort port{address, source, poller};
   if (!address.given()) return port;
   const auto endpoints = Endpoint::find(address);
-  if (!endpoints && !may_widen) {
+  if (!endpoints && !may_bind_wildcard) {
     return fail("cannot listen at " + text_of(address) + ": " + endpoints.error().text);
   }
   if (!endpoints) {
@@ -19,10 +19,10 @@ Result<ListeningPort> ListeningPort::start(const Address& address, Source source
     log(LogLevel::warn, "{}; listens at all addresses of this machine", endpoints.error().text);
   }
   const auto listens =
-      port.listen(endpoints ? *endpoints : std::vector{Endpoint::everywhere(address.port)});
+      port.listen(endpoints ? *endpoints : std::vector{Endpoint::wildcard(address.port)});
   if (!listens) return std::unexpected{listens.error()};
-  port.narrow_ = endpoints && !is_numeric(address.host) &&
-                 std::ranges::all_of(*endpoints, &Endpoint::is_loopback);
+  port.loopback_only_name_ = endpoints && !is_numeric(address.host) &&
+                             std::ranges::all_of(*endpoints, &Endpoint::is_loopback);
   return port;
 }
 
@@ -47,18 +47,18 @@ Result<void> ListeningPort::listen(const std::vector<Endpoint>& endpoints) {
   }
   sockets_ = std::move(sockets);
   exposed_ = !std::ranges::all_of(endpoints, &Endpoint::is_loopback);
-  watch();
+  update_poller();
   return {};
 }
 
-void ListeningPort::watch() {
-  const bool takes = open_ && rests_until_ == kNever;
-  for (const Fd& fd : sockets_) poller_->change(fd.get(), {.source = source_}, takes, false);
+void ListeningPort::update_poller() {
+  const bool accepting = open_ && paused_until_ == kNever;
+  for (const Fd& fd : sockets_) poller_->change(fd.get(), {.source = source_}, accepting, false);
 }
 
 void ListeningPort::set_open(bool open) {
   open_ = open;
-  watch();
+  update_poller();
 }
 
 std::optional<Fd> ListeningPort::accept(Instant now) {
@@ -66,39 +66,39 @@ std::optional<Fd> ListeningPort::accept(Instant now) {
     int error = 0;
     auto fd = accept_one(listening.get(), error);
     if (fd) {
-      told_ = false;
+      failure_logged_ = false;
       return fd;
     }
     if (error == 0) continue;
-    if (!told_) {
+    if (!failure_logged_) {
       log(LogLevel::warn, "{}; it will be tried again every second",
           system_failure("accept connections at " + text(), error).text);
     }
-    told_ = true;
-    rest_until(now + kRest);
+    failure_logged_ = true;
+    pause_until(now + kAcceptRetryDelay);
     return std::nullopt;
   }
   return std::nullopt;
 }
 
 void ListeningPort::on_time(Instant now) {
-  if (now >= rests_until_) rest_until(kNever);
+  if (now >= paused_until_) pause_until(kNever);
 }
 
-void ListeningPort::rest_until(Instant end) {
-  rests_until_ = end;
-  watch();
+void ListeningPort::pause_until(Instant end) {
+  paused_until_ = end;
+  update_poller();
 }
 
 void ListeningPort::close() {
   sockets_.clear();
-  narrow_ = false;  // A closed port must not be rebound.
+  loopback_only_name_ = false;  // A closed port must not be rebound.
 }
 
-Result<void> ListeningPort::widen() {
-  narrow_ = false;
+Result<void> ListeningPort::rebind_to_wildcard() {
+  loopback_only_name_ = false;
   sockets_.clear();  // Release the port before rebinding it.
-  auto widened = listen({Endpoint::everywhere(address_.port)});
+  auto widened = listen({Endpoint::wildcard(address_.port)});
   if (widened) return widened;
   if (const auto before = Endpoint::find(address_)) {
     if (auto restored = listen(*before); !restored) return restored;

@@ -20,32 +20,32 @@ class ListeningPort {
  public:
   /// How long to pause after accept() fails, e.g. with EMFILE. Without a pause the event loop would
   /// spin.
-  static constexpr Duration kRest = seconds(1);
+  static constexpr Duration kAcceptRetryDelay = seconds(1);
 
   /// Listens on every address that `address` resolves to. Fails if none is available or a port is
   /// in use. `poller` reports connections under `source`, and must outlive the result. If `address`
   /// is unset, nothing is opened. If it does not resolve, binds the wildcard address if
-  /// `may_widen`, and fails otherwise.
+  /// `may_bind_wildcard`, and fails otherwise.
   static Result<ListeningPort> start(const Address& address, Source source, Poller& poller,
-                                     bool may_widen = false);
+                                     bool may_bind_wildcard = false);
 
   /// Enables or disables accepting connections. Initially enabled.
   void set_open(bool open);
   /// Pauses accepting until `end`. New connections wait in the listen backlog.
-  void rest_until(Instant end);
+  void pause_until(Instant end);
   /// Refuses connections from now on.
   void close();
   /// Returns the next pending connection, if any.
   std::optional<Fd> accept(Instant now);
   void on_time(Instant now);
-  [[nodiscard]] Instant deadline() const { return rests_until_; }
+  [[nodiscard]] Instant deadline() const { return paused_until_; }
 
   /// Whether the host is a name that resolves only to loopback addresses.
-  [[nodiscard]] bool is_narrow() const { return narrow_; }
+  [[nodiscard]] bool is_loopback_only_name() const { return loopback_only_name_; }
   /// Whether it listens on any non-loopback address.
   [[nodiscard]] bool is_exposed() const { return exposed_; }
   /// Rebinds to the wildcard address. On failure, tries to restore the previous sockets.
-  Result<void> widen();
+  Result<void> rebind_to_wildcard();
 
   /// "127.0.0.1:7001, [::1]:7001"
   [[nodiscard]] std::string text() const;
@@ -54,7 +54,7 @@ class ListeningPort {
   ListeningPort(Address address, Source source, Poller& poller)
       : address_(std::move(address)), poller_(&poller), source_(source) {}
   Result<void> listen(const std::vector<Endpoint>& endpoints);
-  void watch();
+  void update_poller();
 
   Address address_;
   Poller* poller_;
@@ -62,9 +62,9 @@ class ListeningPort {
   std::vector<Fd> sockets_;
   bool open_ = true;
   bool exposed_ = false;
-  bool narrow_ = false;
-  Instant rests_until_ = kNever;
-  bool told_ = false;  // an accept() failure was logged since the last success
+  bool loopback_only_name_ = false;
+  Instant paused_until_ = kNever;
+  bool failure_logged_ = false;  // an accept() failure was logged since the last success
 };
 
 }  // namespace snowflk::real

@@ -19,7 +19,7 @@ Token unpack(u64 word) {
                .number = word & ((1ULL << kSourceShift) - 1)};
 }
 
-epoll_event wish(Token token, bool readable, bool writable) {
+epoll_event make_epoll_event(Token token, bool readable, bool writable) {
   epoll_event event{};
   event.events = (readable ? u32{EPOLLIN} : 0U) | (writable ? u32{EPOLLOUT} : 0U);
   event.data.u64 = pack(token);
@@ -41,7 +41,7 @@ Result<Poller> Poller::make() {
 }
 
 Result<void> Poller::add(int fd, Token token, bool writable) {
-  epoll_event event = wish(token, true, writable);
+  epoll_event event = make_epoll_event(token, true, writable);
   if (::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, fd, &event) != 0) {
     return fail_errno("watch a descriptor");
   }
@@ -49,7 +49,7 @@ Result<void> Poller::add(int fd, Token token, bool writable) {
 }
 
 void Poller::change(int fd, Token token, bool readable, bool writable) {
-  epoll_event event = wish(token, readable, writable);
+  epoll_event event = make_epoll_event(token, readable, writable);
   const int result = ::epoll_ctl(epoll_.get(), EPOLL_CTL_MOD, fd, &event);
   SNOWFLK_ASSERT(result == 0);
 }

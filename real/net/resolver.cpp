@@ -17,7 +17,7 @@ Result<Resolver> Resolver::start(Poller& poller) {
   return Resolver{std::move(results)};
 }
 
-void Resolver::Results::add(FoundHost host) {
+void Resolver::Results::add(ResolvedHost host) {
   const std::lock_guard lock{mutex};
   found.push_back(std::move(host));
   // If the counter is full, the write fails, but the descriptor is readable all the same.
@@ -39,7 +39,7 @@ void Resolver::ask(NodeId member, const Address& address) {
   }
 }
 
-std::vector<FoundHost> Resolver::collect() {
+std::vector<ResolvedHost> Resolver::collect() {
   const std::lock_guard lock{results_->mutex};
   eventfd_t count = 0;
   ::eventfd_read(results_->ready.get(), &count);

@@ -12,7 +12,7 @@
 namespace snowflk::real {
 
 /// The result of a lookup: the addresses of `member`, or why there are none.
-struct FoundHost {
+struct ResolvedHost {
   NodeId member;
   Result<std::vector<Endpoint>> endpoints;
 };
@@ -25,15 +25,15 @@ class Resolver {
   /// Starts a lookup. Lookups still running at shutdown are abandoned.
   void ask(NodeId member, const Address& address);
   /// The results since the last call.
-  std::vector<FoundHost> collect();
+  std::vector<ResolvedHost> collect();
 
  private:
   /// Shared with the threads, which may outlive the resolver.
   struct Results {
     Fd ready;  // an eventfd
     std::mutex mutex;
-    std::vector<FoundHost> found;
-    void add(FoundHost host);
+    std::vector<ResolvedHost> found;
+    void add(ResolvedHost host);
   };
   explicit Resolver(std::shared_ptr<Results> results) : results_(std::move(results)) {}
   std::shared_ptr<Results> results_;

@@ -22,7 +22,7 @@ void set_option(int fd, int level, int option, int value) {
 }
 
 /// Disables Nagle's algorithm, because we batch writes ourselves.
-void send_at_once(int fd) { set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1); }
+void disable_nagle(int fd) { set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1); }
 
 std::string name_of_address(const sockaddr_storage& address, socklen_t size) {
   char host[NI_MAXHOST];
@@ -31,8 +31,8 @@ std::string name_of_address(const sockaddr_storage& address, socklen_t size) {
                     sizeof port, NI_NUMERICHOST | NI_NUMERICSERV) != 0) {
     return "?:0";
   }
-  const bool six = address.ss_family == AF_INET6;
-  return (six ? "[" + std::string{host} + "]" : std::string{host}) + ":" + port;
+  const bool is_ipv6 = address.ss_family == AF_INET6;
+  return (is_ipv6 ? "[" + std::string{host} + "]" : std::string{host}) + ":" + port;
 }
 
 /// `query` is getpeername or getsockname.
@@ -46,12 +46,12 @@ std::string socket_name(int fd, int (*query)(int, sockaddr*, socklen_t*)) {
 }  // namespace
 
 Result<std::vector<Endpoint>> Endpoint::find(const Address& address) {
-  addrinfo wish{};
-  wish.ai_family = AF_UNSPEC;
-  wish.ai_socktype = SOCK_STREAM;
+  addrinfo hints{};
+  hints.ai_family = AF_UNSPEC;
+  hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
   const std::string port = std::to_string(address.port);
-  const int error = ::getaddrinfo(address.host.c_str(), port.c_str(), &wish, &found);
+  const int error = ::getaddrinfo(address.host.c_str(), port.c_str(), &hints, &found);
   if (error != 0) {
     return fail("cannot find the host " + address.host + ": " + ::gai_strerror(error));
   }
@@ -68,19 +68,19 @@ Result<std::vector<Endpoint>> Endpoint::find(const Address& address) {
   return endpoints;
 }
 
-Endpoint Endpoint::everywhere(u16 port) {
+Endpoint Endpoint::wildcard(u16 port) {
   const bool has_ipv6 = Fd{::socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0)}.open();
   // A numeric address needs no name service.
   Endpoint endpoint = find({.host = has_ipv6 ? "::" : "0.0.0.0", .port = port}).value().front();
-  endpoint.text_ = endpoint.numbers();
+  endpoint.text_ = endpoint.numeric_text();
   return endpoint;
 }
 
-std::expected<Fd, int> Endpoint::listen(bool alone) const {
+std::expected<Fd, int> Endpoint::listen(bool ipv6_only) const {
   Fd fd{::socket(family_, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
   if (!fd.open()) return std::unexpected{errno};
   set_option(fd.get(), SOL_SOCKET, SO_REUSEADDR, 1);
-  if (family_ == AF_INET6) set_option(fd.get(), IPPROTO_IPV6, IPV6_V6ONLY, alone ? 1 : 0);
+  if (family_ == AF_INET6) set_option(fd.get(), IPPROTO_IPV6, IPV6_V6ONLY, ipv6_only ? 1 : 0);
   const auto* address = reinterpret_cast<const sockaddr*>(bytes_.data());
   if (::bind(fd.get(), address, static_cast<socklen_t>(bytes_.size())) != 0 ||
       ::listen(fd.get(), kBacklog) != 0) {
@@ -92,7 +92,7 @@ std::expected<Fd, int> Endpoint::listen(bool alone) const {
 Result<Fd> Endpoint::dial() const {
   Fd fd{::socket(family_, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
   if (!fd.open()) return fail_errno("create a socket");
-  send_at_once(fd.get());
+  disable_nagle(fd.get());
   const auto* address = reinterpret_cast<const sockaddr*>(bytes_.data());
   if (::connect(fd.get(), address, static_cast<socklen_t>(bytes_.size())) != 0 &&
       errno != EINPROGRESS) {
@@ -112,7 +112,7 @@ bool Endpoint::is_loopback() const {
   return IN6_IS_ADDR_LOOPBACK(&address.sin6_addr) != 0;
 }
 
-std::string Endpoint::numbers() const {
+std::string Endpoint::numeric_text() const {
   sockaddr_storage address{};
   std::memcpy(&address, bytes_.data(), bytes_.size());
   return name_of_address(address, static_cast<socklen_t>(bytes_.size()));
@@ -127,11 +127,11 @@ std::optional<Fd> accept_one(int listener, int& error) {
     if (errno != EAGAIN && errno != ECONNABORTED && errno != EINTR) error = errno;
     return std::nullopt;
   }
-  send_at_once(fd.get());
+  disable_nagle(fd.get());
   return fd;
 }
 
-void keep_unsent_few(int fd) { set_option(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, 128 << 10); }
+void limit_unsent_bytes(int fd) { set_option(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, 128 << 10); }
 
 void keep_alive(int fd) {
   set_option(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
@@ -159,11 +159,11 @@ Result<void> wait_for(int fd, short events, Instant end) {
 
 Result<void> send_all(int fd, Bytes bytes, Instant end) {
   while (!bytes.empty()) {
-    const ssize_t took = ::send(fd, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    if (took >= 0) {
-      bytes = bytes.subspan(static_cast<std::size_t>(took));
+    const ssize_t bytes_sent = ::send(fd, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    if (bytes_sent >= 0) {
+      bytes = bytes.subspan(static_cast<std::size_t>(bytes_sent));
     } else if (errno == EAGAIN) {
-      if (auto room = wait_for(fd, POLLOUT, end); !room) return room;
+      if (auto writable = wait_for(fd, POLLOUT, end); !writable) return writable;
     } else if (errno != EINTR) {
       return fail_errno("send");
     }
@@ -173,7 +173,9 @@ Result<void> send_all(int fd, Bytes bytes, Instant end) {
 
 Result<Bytes> receive_some(int fd, std::span<std::byte> buffer, Instant end) {
   for (;;) {
-    if (auto came = wait_for(fd, POLLIN, end); !came) return std::unexpected{came.error()};
+    if (auto readable = wait_for(fd, POLLIN, end); !readable) {
+      return std::unexpected{readable.error()};
+    }
     const ssize_t got = ::recv(fd, buffer.data(), buffer.size(), 0);
     if (got >= 0) return buffer.first(static_cast<std::size_t>(got));
     if (errno != EAGAIN && errno != EINTR) return fail_errno("receive");

@@ -16,18 +16,18 @@ class Endpoint {
   /// Resolves `address` to one or more endpoints. May block on DNS.
   static Result<std::vector<Endpoint>> find(const Address& address);
   /// The wildcard address: dual-stack if IPv6 is available, and otherwise IPv4.
-  static Endpoint everywhere(u16 port);
+  static Endpoint wildcard(u16 port);
 
-  /// Returns a listening socket, or the errno. `alone` sets IPV6_V6ONLY, so that another socket can
-  /// bind the same port for IPv4.
-  [[nodiscard]] std::expected<Fd, int> listen(bool alone = false) const;
+  /// Returns a listening socket, or the errno. `ipv6_only` sets IPV6_V6ONLY, so that another socket
+  /// can bind the same port for IPv4.
+  [[nodiscard]] std::expected<Fd, int> listen(bool ipv6_only = false) const;
   /// Starts a non-blocking connect to this address.
   [[nodiscard]] Result<Fd> dial() const;
 
   /// Whether only this machine can reach it.
   [[nodiscard]] bool is_loopback() const;
   /// The numeric form, e.g. "127.0.0.1:7001".
-  [[nodiscard]] std::string numbers() const;
+  [[nodiscard]] std::string numeric_text() const;
   /// The address as configured, e.g. "n1.example:7001".
   [[nodiscard]] const std::string& text() const { return text_; }
   [[nodiscard]] std::string host() const { return text_.substr(0, text_.rfind(':')); }
@@ -44,7 +44,7 @@ std::optional<Fd> accept_one(int listener, int& error);
 
 /// Limits unsent data in the kernel (TCP_NOTSENT_LOWAT). The rest stays in our queue, where an
 /// urgent frame can still overtake it.
-void keep_unsent_few(int fd);
+void limit_unsent_bytes(int fd);
 
 /// Enables TCP keepalive, which detects a dead host after about two minutes.
 void keep_alive(int fd);

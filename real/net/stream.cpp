@@ -10,10 +10,10 @@
 namespace snowflk::real {
 namespace {
 
-constexpr std::size_t kReceiveBytes = 64 << 10;    // limit per recv() call
-constexpr std::size_t kReceivesPerTurn = 4;        // so that one stream cannot starve the others
-constexpr std::size_t kKeptBytes = 256 << 10;      // memory that an empty buffer may keep
-constexpr std::size_t kEncryptedBytes = 64 << 10;  // plaintext encrypted at a time
+constexpr std::size_t kReceiveBytes = 64 << 10;   // limit per recv() call
+constexpr std::size_t kReceivesPerIteration = 4;  // so that one stream cannot starve the others
+constexpr std::size_t kIdleBufferBytesMax = 256 << 10;  // memory that an empty buffer may keep
+constexpr std::size_t kEncryptedBytes = 64 << 10;       // plaintext encrypted at a time
 
 bool try_again() { return errno == EAGAIN || errno == EINTR; }
 
@@ -28,7 +28,7 @@ void ByteQueue::consume(std::size_t count) {
 }
 
 void ByteQueue::shrink_if_empty() {
-  if (!empty() || bytes_.capacity() <= kKeptBytes) return;
+  if (!empty() || bytes_.capacity() <= kIdleBufferBytesMax) return;
   bytes_ = std::vector<std::byte>{};  // Assigning {} would keep the capacity.
   from_ = 0;
 }
@@ -45,7 +45,7 @@ Result<Stream> Stream::adopt(Fd fd, Poller& poller, Token token, bool connecting
 void Stream::start_tls(const TlsContext& context) {
   context_ = &context;
   tls_ = std::make_unique<TlsSession>(context, TlsRole{.is_client = true});
-  take({});
+  on_received({});
 }
 
 void Stream::offer_tls(const TlsContext& context, bool needs_certificate) {
@@ -61,7 +61,7 @@ void Stream::end_tls() {
 
 /// Appends received bytes to `input`, decrypting them if needed. Returns false if the stream must
 /// close.
-bool Stream::take(Bytes received) {
+bool Stream::on_received(Bytes received) {
   if (!tls_ && (is_plain() || received.front() != kTlsFirstByte)) {
     context_ = nullptr;
     input.append(received);
@@ -76,18 +76,18 @@ bool Stream::take(Bytes received) {
          records_.size() < 2 * kEncryptedBytes;
 }
 
-Stream::Health Stream::receive(std::size_t most) {
+Stream::Health Stream::receive(std::size_t max_bytes) {
   // Only the bytes that recv wrote are read.  NOLINTNEXTLINE(*-pro-type-member-init)
   std::array<std::byte, kReceiveBytes> scratch;
-  for (std::size_t i = 0; i < kReceivesPerTurn && input.size() < most; ++i) {
-    const std::size_t room = std::min(kReceiveBytes, most - input.size());
-    const ssize_t got = ::recv(fd_.get(), scratch.data(), room, 0);
+  for (std::size_t i = 0; i < kReceivesPerIteration && input.size() < max_bytes; ++i) {
+    const std::size_t capacity = std::min(kReceiveBytes, max_bytes - input.size());
+    const ssize_t got = ::recv(fd_.get(), scratch.data(), capacity, 0);
     if (got == 0) return Health::closed;
     if (got < 0) return try_again() ? Health::open : fail();
     const auto count = static_cast<std::size_t>(got);
     received_ += count;
-    if (!take(std::span{scratch}.first(count))) return Health::closed;
-    if (count < room) break;
+    if (!on_received(std::span{scratch}.first(count))) return Health::closed;
+    if (count < capacity) break;
   }
   return Health::open;
 }
@@ -95,12 +95,12 @@ Stream::Health Stream::receive(std::size_t most) {
 Stream::Health Stream::send_from(ByteQueue& queue) {
   while (!queue.empty()) {
     const Bytes waiting = queue.unread();
-    const ssize_t took = ::send(fd_.get(), waiting.data(), waiting.size(), MSG_NOSIGNAL);
-    if (took < 0 && errno == EINTR) continue;
-    if (took < 0 && !try_again()) return fail();
-    if (took < 0) break;
-    sent_ += static_cast<u64>(took);
-    queue.consume(static_cast<std::size_t>(took));
+    const ssize_t bytes_sent = ::send(fd_.get(), waiting.data(), waiting.size(), MSG_NOSIGNAL);
+    if (bytes_sent < 0 && errno == EINTR) continue;
+    if (bytes_sent < 0 && !try_again()) return fail();
+    if (bytes_sent < 0) break;
+    sent_ += static_cast<u64>(bytes_sent);
+    queue.consume(static_cast<std::size_t>(bytes_sent));
   }
   return Health::open;
 }
@@ -120,7 +120,7 @@ Stream::Health Stream::flush_tls() {
 Stream::Health Stream::flush() {
   if ((is_plain() ? send_from(output) : flush_tls()) == Health::closed) return Health::closed;
   output.shrink_if_empty();
-  watch(watches_input_, !(is_plain() ? output : records_).empty());
+  update_poller(watches_input_, !(is_plain() ? output : records_).empty());
   return Health::open;
 }
 
@@ -136,9 +136,9 @@ std::string Stream::why_closed() const {
   return system_failure("use the connection", error_).text;
 }
 
-void Stream::want_input(bool wanted) { watch(wanted, watches_output_); }
+void Stream::want_input(bool wanted) { update_poller(wanted, watches_output_); }
 
-void Stream::watch(bool readable, bool writable) {
+void Stream::update_poller(bool readable, bool writable) {
   if (readable == watches_input_ && writable == watches_output_) return;
   poller_->change(fd_.get(), token_, readable, writable);
   watches_input_ = readable;

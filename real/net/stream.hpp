@@ -53,7 +53,7 @@ class Stream {
 
   [[nodiscard]] bool is_plain() const { return context_ == nullptr; }
   /// Whether TLS detection or the handshake is still pending.
-  [[nodiscard]] bool is_shaking_hands() const {
+  [[nodiscard]] bool is_handshaking() const {
     return !is_plain() && !(tls_ && tls_->is_established());
   }
   /// Null until a handshake has begun.
@@ -62,9 +62,9 @@ class Stream {
   /// Sends a TLS close_notify, if that is possible without blocking.
   void end_tls();
 
-  /// Reads until `input` holds `most` bytes (with TLS, up to one record more). Returns `closed` on
-  /// EOF or error.
-  Health receive(std::size_t most);
+  /// Reads until `input` holds `max_bytes` bytes (with TLS, up to one record more). Returns
+  /// `closed` on EOF or error.
+  Health receive(std::size_t max_bytes);
   /// Sends as much of `output` as the socket accepts, and polls for writability if some remains.
   Health flush();
   /// Why receive() or flush() returned `closed`, for the log.
@@ -83,9 +83,9 @@ class Stream {
  private:
   Stream(Fd fd, Poller& poller, Token token)
       : fd_(std::move(fd)), poller_(&poller), token_(token) {}
-  void watch(bool readable, bool writable);
+  void update_poller(bool readable, bool writable);
   Health fail();
-  bool take(Bytes received);
+  bool on_received(Bytes received);
   Health send_from(ByteQueue& queue);
   Health flush_tls();
 

@@ -5,9 +5,9 @@
 #include <atomic>
 #include <utility>
 
-#include "real/client/answers.hpp"
 #include "real/client/member_plans.hpp"
-#include "real/node/call_room.hpp"
+#include "real/client/replies.hpp"
+#include "real/node/call_limiter.hpp"
 #include "real/node/node_thread.hpp"
 #include "real/node/running_nodes.hpp"
 #include "real/os/threads.hpp"
@@ -21,7 +21,8 @@ std::atomic<std::size_t>& count_of_nodes() {
   return count;
 }
 
-void end_call(detail::PendingCall& pending, const std::string& name, real::CallEnd end) {
+void complete_call(detail::PendingCall& pending, const std::string& name,
+                   real::LocalCallResult end) {
   try {
     if (end) return pending.answer(real::received(std::move(*end)));
     const auto& [kind, text] = end.error();
@@ -33,7 +34,7 @@ void end_call(detail::PendingCall& pending, const std::string& name, real::CallE
   }
 }
 
-NodeId member_named(std::uint32_t id) {
+NodeId checked_member_id(std::uint32_t id) {
   if (id == 0) throw CommandError{"there is no member 0"};
   return {id};
 }
@@ -45,7 +46,7 @@ std::size_t real::running_nodes() { return count_of_nodes(); }
 struct AnyNode::State {
   const AnyType& type;
   std::shared_ptr<const void> reserved_ports;
-  real::CallRoom room;
+  real::CallLimiter limiter;
   real::CallbackThread callbacks;
   real::NodeThread thread;
   std::atomic<bool> is_counted = true;
@@ -53,7 +54,7 @@ struct AnyNode::State {
   State(const AnyType& of, const NodeConfig& config, detail::AnyCallbacks given)
       : type(of),
         reserved_ports(config.reserved_ports),
-        room(config),
+        limiter(config),
         callbacks(config),
         thread(type, config, std::move(given), callbacks) {
     count_of_nodes() += 1;
@@ -64,7 +65,7 @@ struct AnyNode::State {
 
   void stop() {
     thread.close();
-    room.close();
+    limiter.close();
     thread.stop();
     callbacks.finish();
     if (is_counted.exchange(false)) count_of_nodes() -= 1;
@@ -85,23 +86,23 @@ struct AnyNode::State {
   wire::RespValue reports() {
     using Kind = wire::RespValue::Kind;
     wire::RespValue answer{.kind = Kind::array, .text = {}, .items = {{}}};
-    for (const real::Report& report : thread.survey()) {
+    for (const real::Report& report : thread.cluster_reports()) {
       answer.items.push_back(
           {.kind = Kind::bulk, .text = std::string{report.lines()}, .items = {}});
     }
     return answer;
   }
 
-  wire::RespValue order(std::span<const std::string> words) {
-    std::promise<real::CallEnd> promise;
-    std::future<real::CallEnd> future = promise.get_future();
-    thread.send({.kind = real::LocalCall::Kind::order,
+  wire::RespValue admin_command(std::span<const std::string> words) {
+    std::promise<real::LocalCallResult> promise;
+    std::future<real::LocalCallResult> future = promise.get_future();
+    thread.send({.kind = real::LocalCall::Kind::admin_command,
                  .command = encode(words[0], words.subspan(1)),
                  .deadline = {},
-                 .end = [promise = std::move(promise)](real::CallEnd end) mutable {
+                 .end = [promise = std::move(promise)](real::LocalCallResult end) mutable {
                    promise.set_value(std::move(end));
                  }});
-    const real::CallEnd end = future.get();
+    const real::LocalCallResult end = future.get();
     if (end) return *end;
     return {.kind = wire::RespValue::Kind::error, .text = end.error().text, .items = {}};
   }
@@ -110,18 +111,19 @@ struct AnyNode::State {
   /// result may never arrive.
   void follow(const real::Planner& plan, std::chrono::milliseconds timeout, NodeId leaving = {}) {
     bool has_sent = false;
-    real::ClusterContact contact{[&](std::span<const std::string> words) {
+    real::AdminClient contact{[&](std::span<const std::string> words) {
       if (thread.status().state == "removed") throw Unavailable{std::string{machine::kRemovedText}};
       if (words[0] == "RAFT.STATUS") return reports();
       has_sent = true;
-      return order(words);
+      return admin_command(words);
     }};
     const std::chrono::milliseconds longest = std::chrono::hours{24};
     try {
-      const auto done = real::follow_plan(contact, milliseconds(std::min(timeout, longest).count()),
-                                          plan, [](const real::NextStep&) {});
+      const auto done =
+          real::execute_plan(contact, milliseconds(std::min(timeout, longest).count()), plan,
+                             [](const real::PlanStep&) {});
       if (done) return;
-      if (done.error().lasting) throw CommandError{done.error().text};
+      if (done.error().permanent) throw CommandError{done.error().text};
       throw Unavailable{done.error().text};
     } catch (const Unavailable& error) {
       const NodeStatus status = thread.status();
@@ -154,11 +156,11 @@ void AnyNode::call(std::size_t command, const std::vector<std::string>& words,
                    std::shared_ptr<detail::PendingCall> pending) {
   State& state = *state_;
   const CommandShape& shape = state.type.commands()[command];
-  auto end = [&state, &shape, pending = std::move(pending)](real::CallEnd how) mutable {
-    end_call(*pending, shape.name, std::move(how));
-    if (!pending->has_callback()) return state.room.leave();
+  auto end = [&state, &shape, pending = std::move(pending)](real::LocalCallResult how) mutable {
+    complete_call(*pending, shape.name, std::move(how));
+    if (!pending->has_callback()) return state.limiter.leave();
     state.callbacks.post(0, [&state, pending = std::move(pending)] {
-      state.room.leave();
+      state.limiter.leave();
       pending->call_back();
     });
   };
@@ -167,11 +169,11 @@ void AnyNode::call(std::size_t command, const std::vector<std::string>& words,
                        .command = state.encode(shape.name, words),
                        .deadline = {},
                        .end = std::move(end)};
-  state.room.enter(state.callbacks.is_current());
+  state.limiter.enter(state.callbacks.is_current());
   try {
     state.thread.send(std::move(call));
   } catch (...) {
-    state.room.leave();
+    state.limiter.leave();
     throw;
   }
 }
@@ -183,20 +185,20 @@ NodeStatus AnyNode::status() const {
 }
 
 void AnyNode::add_learner(std::uint32_t id, std::chrono::milliseconds timeout) {
-  state_->follow(real::plan_members({.added = {member_named(id)}}), timeout);
+  state_->follow(real::plan_members({.added = {checked_member_id(id)}}), timeout);
 }
 
 void AnyNode::promote(std::uint32_t id, std::chrono::milliseconds timeout) {
-  state_->follow(real::plan_members({.promoted = {member_named(id)}}), timeout);
+  state_->follow(real::plan_members({.promoted = {checked_member_id(id)}}), timeout);
 }
 
 void AnyNode::add_member(std::uint32_t id, std::chrono::milliseconds timeout) {
-  const NodeId member = member_named(id);
+  const NodeId member = checked_member_id(id);
   state_->follow(real::plan_members({.added = {member}, .promoted = {member}}), timeout);
 }
 
 void AnyNode::remove_member(std::uint32_t id, std::chrono::milliseconds timeout) {
-  const NodeId member = member_named(id);
+  const NodeId member = checked_member_id(id);
   state_->follow(real::plan_members({.removed = {member}}), timeout, member);
 }
 

@@ -62,11 +62,11 @@ std::string CallbackThread::last_error() const {
 void CallbackThread::finish() {
   {
     const std::lock_guard lock{shared_->mutex};
-    shared_->ends = true;
+    shared_->stopping = true;
   }
   shared_->changed.notify_one();
   if (is_current()) return;
-  const std::lock_guard lock{joining_};
+  const std::lock_guard lock{join_mutex_};
   if (thread_.joinable()) thread_.join();
 }
 
@@ -87,7 +87,7 @@ void CallbackThread::Shared::run() {
 /// Waits for the next task. Returns null when the thread should exit.
 CallbackThread::Task CallbackThread::Shared::next() {
   std::unique_lock lock{mutex};
-  changed.wait(lock, [&] { return ends || !tasks.empty(); });
+  changed.wait(lock, [&] { return stopping || !tasks.empty(); });
   if (tasks.empty()) return nullptr;
   auto [size, task] = std::move(tasks.front());
   tasks.pop_front();

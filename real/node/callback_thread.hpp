@@ -48,7 +48,7 @@ class CallbackThread {
     std::deque<std::pair<std::size_t, Task>> tasks;
     std::size_t bytes = 0;
     bool is_full = false;
-    bool ends = false;
+    bool stopping = false;
     std::thread::id thread;
     std::string last_error;
 
@@ -58,7 +58,7 @@ class CallbackThread {
   };
 
   std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
-  std::mutex joining_;
+  std::mutex join_mutex_;
   std::thread thread_;
 };
 

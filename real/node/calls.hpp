@@ -15,7 +15,7 @@
 #include "core/machine/node_command.hpp"
 #include "core/machine/reply.hpp"
 #include "core/wire/resp_reply.hpp"
-#include "real/server/resident.hpp"
+#include "real/server/in_process_client.hpp"
 
 namespace snowflk::real {
 
@@ -23,27 +23,27 @@ struct CallError {
   machine::ErrorKind kind{};
   std::string text;
 };
-using CallEnd = std::expected<wire::RespValue, CallError>;
+using LocalCallResult = std::expected<wire::RespValue, CallError>;
 
 /// Converts a reply from the core into what a RESP client would receive.
-CallEnd end_of(Bytes reply);
+LocalCallResult decode_call_result(Bytes reply);
 
 struct LocalCall {
   enum class Kind : u8 {
     read,
     write,
-    order,  // a membership change or leadership transfer; never retried
+    admin_command,  // a membership change or leadership transfer; never retried
   };
   Kind kind = Kind::read;
   std::vector<std::byte> command;
   Instant deadline;
-  std::move_only_function<void(CallEnd)> end;  // completion callback, called exactly once
+  std::move_only_function<void(LocalCallResult)> end;  // completion callback, called exactly once
 };
 
-class LocalCalls {
+class LocalCallTracker {
  public:
-  /// `sessions` limits concurrent writes. `patience` is the timeout of each call.
-  LocalCalls(std::size_t sessions, Duration patience);
+  /// `sessions` limits concurrent writes. `timeout` is the timeout of each call.
+  LocalCallTracker(std::size_t sessions, Duration timeout);
 
   void add(LocalCall call);
   /// Saves the replies that belong to our calls, to be handled after the current step.
@@ -64,46 +64,47 @@ class LocalCalls {
     opening,     // a request to open a session
     in_session,  // the command in its session
   };
-  struct Begun {
+  struct ActiveCall {
     LocalCall call;
     machine::SessionTag tag{};  // for writes; the session id is 0 until one is open
     Attempt attempt = Attempt::plain;
-    bool goes_plain = false;  // sessions are unavailable, so the next attempt uses none
+    bool skip_session = false;  // sessions are unavailable, so the next attempt uses none
     Instant not_before{0};
-    std::string refusal{};  // the error of the last attempt
-    std::string doubt{};    // nonempty if an attempt has an unknown outcome; says why
+    std::string last_error{};           // the error of the last attempt
+    std::string indeterminate_error{};  // nonempty if an attempt has an unknown outcome; says why
 
-    [[nodiscard]] bool changes() const {
+    [[nodiscard]] bool may_modify_state() const {
       return call.kind != LocalCall::Kind::read && attempt != Attempt::opening;
     }
   };
 
-  void judge_replies(Instant now);
-  void judge_opening(Begun begun, const CallEnd& reply, Instant now);
-  void judge_error(Begun begun, CallError error, Instant now);
-  void try_again(Begun begun, Instant when);
-  void finish(Begun begun, CallEnd end);
-  void give_up(Begun begun, const std::string& why);
-  void follow_leader(const node::Node& node, StepTarget& target);
+  void handle_replies(Instant now);
+  void on_session_opened(ActiveCall active, const LocalCallResult& reply, Instant now);
+  void handle_error(ActiveCall active, CallError error, Instant now);
+  void try_again(ActiveCall active, Instant when);
+  void finish(ActiveCall active, LocalCallResult end);
+  void give_up(ActiveCall active, const std::string& why);
+  void resend_on_leader_change(const node::Node& node, StepTarget& target);
   void expire(const node::Node& node, StepTarget& target, Instant now);
-  void give_sessions();
+  void assign_sessions();
   void send_due(StepTarget& target, Instant now);
-  void send(Begun begun, StepTarget& target);
+  void send(ActiveCall active, StepTarget& target);
 
   std::size_t sessions_max_;
-  Duration least_time_;                    // minimum time left to start another attempt
-  std::size_t writing_ = 0;                // writes in due_ and sent_
-  std::vector<machine::SessionTag> idle_;  // unused sessions, with their last sequence numbers
-  std::deque<LocalCall> queued_;           // writes that wait for a session
-  std::deque<Begun> due_;                  // calls waiting for a leader or for a retry delay
-  std::map<u64, Begun> sent_;              // calls in flight, keyed by the attempt's client id
-  std::vector<std::pair<u64, CallEnd>> replies_;
-  u64 last_client_ = Resident::kFirstClient;
+  Duration min_attempt_time_;      // minimum time left to start another attempt
+  std::size_t active_writes_ = 0;  // writes in due_ and sent_
+  std::vector<machine::SessionTag>
+      idle_sessions_;               // unused sessions, with their last sequence numbers
+  std::deque<LocalCall> queued_;    // writes that wait for a session
+  std::deque<ActiveCall> due_;      // calls waiting for a leader or for a retry delay
+  std::map<u64, ActiveCall> sent_;  // calls in flight, keyed by the attempt's client id
+  std::vector<std::pair<u64, LocalCallResult>> replies_;
+  u64 last_client_ = InProcessClient::kFirstClient;
   Term term_;  // term of the last known leader
   Instant held_until_{0};
   Instant send_at_ = kNever;
   Instant expire_at_ = kNever;  // No call has an earlier deadline.
-  std::string closed_;          // the reason given to close(); empty while open
+  std::string close_reason_;    // the reason given to close(); empty while open
 };
 
 }  // namespace snowflk::real

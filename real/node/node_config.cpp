@@ -19,11 +19,11 @@ void require(const real::Result<void>& done) {
   if (!done) throw std::invalid_argument{done.error().text};
 }
 
-void require(bool holds, const std::string& sentence) {
-  if (!holds) throw std::invalid_argument{sentence};
+void require(bool holds, const std::string& message) {
+  if (!holds) throw std::invalid_argument{message};
 }
 
-void check_own_members(const NodeConfig& given) {
+void validate_node_limits(const NodeConfig& given) {
   require(given.patience.count() > 0 && given.patience <= std::chrono::hours{24},
           "patience: expected a time from 1ms to 24h");
   require(given.sessions >= 1 && given.sessions <= kSessionsMax,
@@ -33,7 +33,7 @@ void check_own_members(const NodeConfig& given) {
 }
 
 /// The fields of `given` that are also configuration keys, as text. Unset fields are empty.
-std::map<std::string, std::string> keys_in(const NodeConfig& given) {
+std::map<std::string, std::string> settings_from_fields(const NodeConfig& given) {
   const auto number = [](u64 value) { return value == 0 ? "" : std::to_string(value); };
   std::string peers;
   for (const auto& [id, address] : given.peers) {
@@ -50,9 +50,9 @@ std::map<std::string, std::string> keys_in(const NodeConfig& given) {
 
 /// A node configuration with two free loopback ports.
 NodeConfig local_node(const std::string& data_dir) {
-  const auto held = std::make_shared<std::vector<real::HeldPort>>();
+  const auto held = std::make_shared<std::vector<real::ReservedPort>>();
   const auto take_address = [&] {
-    auto port = real::hold_port(kFirstLocalPort);
+    auto port = real::reserve_port(kFirstLocalPort);
     if (!port) throw std::runtime_error{port.error().text};
     return "127.0.0.1:" + std::to_string(held->emplace_back(std::move(*port)).port);
   };
@@ -91,7 +91,7 @@ NodeConfig local_newcomer(const NodeConfig& member, const std::string& data_dir)
 }
 
 real::Config real::read_node_config(const NodeConfig& given, const kv::Service& service) {
-  check_own_members(given);
+  validate_node_limits(given);
   Config config;
   config.options.type = &service;
   config.options.bootstrap = given.bootstrap;
@@ -101,7 +101,7 @@ real::Config real::read_node_config(const NodeConfig& given, const kv::Service& 
   for (const auto& [name, text] : given.settings) {
     require(set_named(config, name, text, "settings"));
   }
-  for (const auto& [name, text] : keys_in(given)) {
+  for (const auto& [name, text] : settings_from_fields(given)) {
     if (!text.empty()) require(set_named(config, name, text, "NodeConfig"));
   }
   require(config.journal.empty(), "journal: supported only by the serve command, not by a Node");
@@ -115,7 +115,7 @@ real::Config real::read_node_config(const NodeConfig& given, const kv::Service& 
 
 void real::complete_node_config(Config& config) {
   std::string warning;
-  if (const auto learned = learn_of_cluster(config, warning); !learned) {
+  if (const auto learned = discover_cluster(config, warning); !learned) {
     throw std::runtime_error{learned.error().text};
   }
   if (!warning.empty()) log(LogLevel::warn, "{}", warning);

@@ -46,11 +46,11 @@ snowflk::NodeStatus status_for_user(const Server& server, NodeId self) {
 NodeThread::NodeThread(const AnyType& type, const NodeConfig& config,
                        detail::AnyCallbacks callbacks, CallbackThread& callback_thread)
     : callback_thread_(callback_thread),
-      news_(std::move(callbacks), callback_thread),
-      service_(news_.make_service(type)),
+      notifier_(std::move(callbacks), callback_thread),
+      service_(notifier_.make_service(type)),
       config_(read_node_config(config, *service_)),
-      patience_(milliseconds(config.patience.count())),
-      calls_(config.sessions, patience_),
+      timeout_(milliseconds(config.patience.count())),
+      calls_(config.sessions, timeout_),
       wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
   if (!wake_.open()) throw std::runtime_error{system_failure("create an eventfd").text};
 }
@@ -58,14 +58,14 @@ NodeThread::NodeThread(const AnyType& type, const NodeConfig& config,
 void NodeThread::close() {
   {
     const std::lock_guard lock{mutex_};
-    if (closed_.empty()) closed_ = kStoppedText;
+    if (close_reason_.empty()) close_reason_ = kStoppedText;
   }
   wake();
 }
 
 void NodeThread::stop() {
   close();
-  const std::lock_guard lock{joining_};
+  const std::lock_guard lock{join_mutex_};
   if (thread_.joinable()) thread_.join();
 }
 
@@ -74,16 +74,16 @@ void NodeThread::wake() { ::eventfd_write(wake_.get(), 1); }
 void NodeThread::send(LocalCall call) {
   {
     const std::lock_guard lock{mutex_};
-    if (!closed_.empty()) throw Unavailable{closed_};
-    call.deadline = monotonic_now() + patience_;
+    if (!close_reason_.empty()) throw Unavailable{close_reason_};
+    call.deadline = monotonic_now() + timeout_;
     new_calls_.push_back(std::move(call));
     if (new_calls_.size() > 1) return;  // An earlier call has already woken the thread.
   }
   wake();
 }
 
-bool NodeThread::look_at_server(const std::function<void(Server&)>& look) {
-  std::packaged_task<void(Server&)> task{look};
+bool NodeThread::run_on_server(const std::function<void(Server&)>& action) {
+  std::packaged_task<void(Server&)> task{action};
   std::future<void> done = task.get_future();
   {
     const std::lock_guard lock{mutex_};
@@ -101,21 +101,25 @@ bool NodeThread::look_at_server(const std::function<void(Server&)>& look) {
 
 snowflk::NodeStatus NodeThread::status() {
   snowflk::NodeStatus status;
-  const auto look = [&](Server& server) { status = status_for_user(server, config_.options.self); };
-  if (look_at_server(look)) return status;
+  const auto action = [&](Server& server) {
+    status = status_for_user(server, config_.options.self);
+  };
+  if (run_on_server(action)) return status;
   const std::lock_guard lock{mutex_};
   return last_status_;
 }
 
-std::vector<Report> NodeThread::survey() {
+std::vector<Report> NodeThread::cluster_reports() {
   std::vector<Report> reports;
-  if (look_at_server([&](Server& server) { reports = server.survey(false); })) return reports;
+  if (run_on_server([&](Server& server) { reports = server.cluster_reports(false); })) {
+    return reports;
+  }
   throw Unavailable{std::string{kStoppedText}};
 }
 
 void NodeThread::reload() {
   Result<void> read;
-  if (!look_at_server([&](Server& server) { read = server.reload(); })) {
+  if (!run_on_server([&](Server& server) { read = server.reload(); })) {
     throw Unavailable{std::string{kStoppedText}};
   }
   if (!read) throw std::runtime_error{read.error().text};
@@ -141,7 +145,7 @@ void NodeThread::run() {
   std::vector<LocalCall> late;
   {
     const std::lock_guard lock{mutex_};
-    closed_ = why;
+    close_reason_ = why;
     has_ended_ = true;
     last_status_.id = config_.options.self.value;
     last_status_.state = "stopped";
@@ -152,7 +156,7 @@ void NodeThread::run() {
   }
   for (LocalCall& call : late) calls_.add(std::move(call));
   calls_.abandon(why);
-  news_.end(failure);
+  notifier_.end(failure);
 }
 
 /// Returns why the node has failed; empty if it was asked to stop.
@@ -163,12 +167,12 @@ std::string NodeThread::serve() {
       !unreachable) {
     return "there is no directory " + config_.data_dir + std::string{kBootstrapAdvice};
   }
-  const DescriptorShares descriptors = borrow_descriptors(config_);
+  const DescriptorBudget descriptors = embedded_descriptor_budget(config_);
   const auto server = Server::start(config_, {.descriptors = descriptors,
                                               .control = wake_.get(),
                                               .on_control = [this](Server& it) { on_wake(it); },
                                               .watcher = nullptr,
-                                              .resident = this});
+                                              .in_process_client = this});
   if (!server) return server.error().text;
   const node::Halt end = (*server)->run();
   snowflk::NodeStatus status = status_for_user(**server, config_.options.self);
@@ -185,7 +189,7 @@ void NodeThread::on_wake(Server& server) {
   std::unique_lock lock{mutex_};
   std::vector<LocalCall> calls = std::exchange(new_calls_, {});
   std::vector<Task> tasks = std::exchange(tasks_, {});
-  const bool is_closed = !closed_.empty();
+  const bool is_closed = !close_reason_.empty();
   lock.unlock();
   for (LocalCall& call : calls) calls_.add(std::move(call));
   for (Task& task : tasks) task(server);
@@ -196,18 +200,18 @@ void NodeThread::on_wake(Server& server) {
 
 void NodeThread::after(const node::Node& node, const node::Effects& effects) {
   calls_.take(effects.replies);
-  if (news_.follow(node, effects.events)) has_news_ = true;
+  if (notifier_.follow(node, effects.events)) leader_changed_ = true;
 }
 
 void NodeThread::settle(const node::Node& node, StepTarget& target, Instant now) {
   const bool has_booted =
       node.phase() != node::Phase::booting && node.phase() != node::Phase::stopped;
   if (has_booted && !std::exchange(has_started_, true)) start_.set_value();
-  has_news_ = false;
-  news_.catch_up();
+  leader_changed_ = false;
+  notifier_.catch_up();
   calls_.settle(node, target, now);
 }
 
-Instant NodeThread::deadline() const { return has_news_ ? Instant{0} : calls_.deadline(); }
+Instant NodeThread::deadline() const { return leader_changed_ ? Instant{0} : calls_.deadline(); }
 
 }  // namespace snowflk::real

@@ -9,14 +9,14 @@
 #include <thread>
 #include <vector>
 
+#include "real/node/callback_notifier.hpp"
 #include "real/node/calls.hpp"
-#include "real/node/news.hpp"
 #include "real/server/server.hpp"
 
 namespace snowflk::real {
 
 /// The public methods are thread-safe, but must not be called from the node's own thread.
-class NodeThread final : private Resident {
+class NodeThread final : private InProcessClient {
  public:
   /// Throws std::invalid_argument. `callback_thread` must outlive this object.
   NodeThread(const AnyType& type, const NodeConfig& config, detail::AnyCallbacks callbacks,
@@ -38,16 +38,17 @@ class NodeThread final : private Resident {
   void send(LocalCall call);
   /// The current status, or the final one if the node has stopped.
   snowflk::NodeStatus status();
-  /// See `StatusSource::survey`. Throws Unavailable if the node has stopped.
-  std::vector<Report> survey();
+  /// See `StatusSource::cluster_reports`. Throws Unavailable if the node has stopped.
+  std::vector<Report> cluster_reports();
   /// See AnyNode::reload().
   void reload();
 
  private:
   using Task = std::move_only_function<void(Server&)>;
 
-  /// Runs `look` on the server's thread and waits for it. Returns false if the server has stopped.
-  bool look_at_server(const std::function<void(Server&)>& look);
+  /// Runs `action` on the server's thread and waits for it. Returns false if the server has
+  /// stopped.
+  bool run_on_server(const std::function<void(Server&)>& action);
   void wake();
 
   // ---- Run on the node's thread --------------------------------------------------------------
@@ -60,24 +61,24 @@ class NodeThread final : private Resident {
   void hold_until(Instant end) override { calls_.hold_until(end); }
 
   CallbackThread& callback_thread_;
-  News news_;
+  CallbackNotifier notifier_;
   std::unique_ptr<kv::Service> service_;
   Config config_;
-  Duration patience_;
-  LocalCalls calls_;
+  Duration timeout_;
+  LocalCallTracker calls_;
   Fd wake_;
   std::promise<void> start_;
   std::shared_future<void> started_ = start_.get_future();
   bool has_started_ = false;
   bool is_stopping_ = false;
-  bool has_news_ = false;  // the leader changed, so pending calls must be polled
-  std::mutex joining_;
+  bool leader_changed_ = false;  // the leader changed, so pending calls must be polled
+  std::mutex join_mutex_;
   std::thread thread_;
 
   std::mutex mutex_;  // guards the members below
   std::vector<LocalCall> new_calls_;
   std::vector<Task> tasks_;
-  std::string closed_;  // why new calls are rejected; empty while open
+  std::string close_reason_;  // why new calls are rejected; empty while open
   bool has_ended_ = false;
   snowflk::NodeStatus last_status_;
 };

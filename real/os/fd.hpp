@@ -15,19 +15,19 @@ namespace snowflk::real {
 /// An error with a human-readable message (no trailing full stop).
 struct Failure {
   std::string text;
-  bool lasting = false;  // retrying will not help
-  int error = 0;         // the errno, if a system call has failed
+  bool permanent = false;  // retrying will not help
+  int error = 0;           // the errno, if a system call has failed
 };
 
 template <class T>
 using Result = std::expected<T, Failure>;
 
 /// Builds a failed Result.
-inline std::unexpected<Failure> fail(std::string text, bool lasting = false) {
-  return std::unexpected{Failure{.text = std::move(text), .lasting = lasting}};
+inline std::unexpected<Failure> fail(std::string text, bool permanent = false) {
+  return std::unexpected{Failure{.text = std::move(text), .permanent = permanent}};
 }
 
-inline std::unexpected<Failure> lasting_failure(std::string text) {
+inline std::unexpected<Failure> permanent_failure(std::string text) {
   return fail(std::move(text), true);
 }
 

@@ -36,16 +36,16 @@ class DroppingSink final : public spdlog::sinks::base_sink<std::mutex> {
       : self_(self), as_json_(as_json), write_(std::move(write)) {}
 
  protected:
-  void sink_it_(const spdlog::details::log_msg& said) override {
+  void sink_it_(const spdlog::details::log_msg& entry) override {
     spdlog::memory_buf_t text;
-    if (untold_ != 0) {
-      const std::string gap =
-          fmt::format("{} lines were dropped here, because nobody read the log in time", untold_);
-      append_line({said.logger_name, spdlog::level::warn, gap}, text);
+    if (suppressed_ != 0) {
+      const std::string gap = fmt::format(
+          "{} lines were dropped here, because nobody read the log in time", suppressed_);
+      append_line({entry.logger_name, spdlog::level::warn, gap}, text);
     }
-    append_line(said, text);
-    untold_ = write_({text.data(), text.size()}) ? 0 : untold_ + 1;
-    if (untold_ != 0) count_of_dropped() += 1;
+    append_line(entry, text);
+    suppressed_ = write_({text.data(), text.size()}) ? 0 : suppressed_ + 1;
+    if (suppressed_ != 0) count_of_dropped() += 1;
   }
   void flush_() override {}
 
@@ -60,7 +60,7 @@ class DroppingSink final : public spdlog::sinks::base_sink<std::mutex> {
   NodeId self_;
   bool as_json_;
   std::function<bool(std::string_view)> write_;
-  u64 untold_ = 0;
+  u64 suppressed_ = 0;
 };
 
 }  // namespace
@@ -75,7 +75,8 @@ std::string json_log_line(LogLevel level, NodeId self, std::string_view message)
 }
 
 ThreadLog::ThreadLog(std::string_view level, Write write)
-    : least_(static_cast<std::size_t>(std::ranges::find(kLevelNames, level) - kLevelNames.begin())),
+    : min_level_(
+          static_cast<std::size_t>(std::ranges::find(kLevelNames, level) - kLevelNames.begin())),
       write_(std::move(write)) {
   thread_log = this;
 }
@@ -83,7 +84,7 @@ ThreadLog::ThreadLog(std::string_view level, Write write)
 ThreadLog::~ThreadLog() { thread_log = nullptr; }
 
 void ThreadLog::write(LogLevel level, std::string_view line) const {
-  if (takes(level)) write_(kLevelNames[std::to_underlying(level)], line);
+  if (is_enabled(level)) write_(kLevelNames[std::to_underlying(level)], line);
 }
 
 void start_log(std::string_view level, NodeId self, bool as_json,
@@ -100,7 +101,8 @@ void end_log() { spdlog::default_logger_raw()->set_level(spdlog::level::off); }
 u64 dropped_log_lines() { return count_of_dropped(); }
 
 bool logs(LogLevel level) {
-  return thread_log != nullptr ? thread_log->takes(level) : spdlog::should_log(level_of(level));
+  return thread_log != nullptr ? thread_log->is_enabled(level)
+                               : spdlog::should_log(level_of(level));
 }
 
 void log_line(LogLevel level, std::string_view line) {

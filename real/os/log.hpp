@@ -35,11 +35,13 @@ class ThreadLog {
   ThreadLog& operator=(const ThreadLog&) = delete;
   ~ThreadLog();
 
-  [[nodiscard]] bool takes(LogLevel level) const { return std::to_underlying(level) >= least_; }
+  [[nodiscard]] bool is_enabled(LogLevel level) const {
+    return std::to_underlying(level) >= min_level_;
+  }
   void write(LogLevel level, std::string_view line) const;
 
  private:
-  std::size_t least_;  // minimum LogLevel; a value above `error` means off
+  std::size_t min_level_;  // minimum LogLevel; a value above `error` means off
   Write write_;
 };
 

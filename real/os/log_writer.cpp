@@ -31,8 +31,8 @@ struct LogWriter::Backlog {
         continue;
       }
       if (errno != EAGAIN && errno != EINTR) return;
-      pollfd room{.fd = descriptor, .events = POLLOUT, .revents = 0};
-      ::poll(&room, 1, -1);
+      pollfd writable{.fd = descriptor, .events = POLLOUT, .revents = 0};
+      ::poll(&writable, 1, -1);
     }
   }
 
@@ -87,9 +87,9 @@ bool LogWriter::write(std::string_view line) {
   return true;
 }
 
-bool LogWriter::flush(Duration patience) {
+bool LogWriter::flush(Duration timeout) {
   std::unique_lock lock{backlog_->mutex};
-  return backlog_->changed.wait_for(lock, std::chrono::nanoseconds{patience.value},
+  return backlog_->changed.wait_for(lock, std::chrono::nanoseconds{timeout.value},
                                     [this] { return backlog_->lines.empty(); });
 }
 

@@ -25,7 +25,7 @@ class LogWriter {
   /// Queues `line`, or drops it and returns false if the backlog is full. Thread-safe.
   bool write(std::string_view line);
   /// Waits until all lines are written. Returns false on timeout.
-  bool flush(Duration patience);
+  bool flush(Duration timeout);
 
  private:
   struct Backlog;

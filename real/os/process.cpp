@@ -11,8 +11,8 @@ namespace snowflk::real {
 namespace {
 
 /// Runs in the child between fork and exec. Makes only calls that are safe there.
-[[noreturn]] void become(char* const* words, char* const* variables, int log, int errors,
-                         pid_t parent) {
+[[noreturn]] void exec_child(char* const* words, char* const* variables, int log, int errors,
+                             pid_t parent) {
   constexpr int kCannotStart = 127;
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != parent) ::_exit(kCannotStart);  // The parent ended before prctl.
@@ -22,9 +22,9 @@ namespace {
   sigset_t none;
   ::sigemptyset(&none);
   ::pthread_sigmask(SIG_SETMASK, &none, nullptr);
-  const int nothing = ::open("/dev/null", O_RDONLY);
-  if (nothing < 0) ::_exit(kCannotStart);
-  ::dup2(nothing, STDIN_FILENO);
+  const int dev_null = ::open("/dev/null", O_RDONLY);
+  if (dev_null < 0) ::_exit(kCannotStart);
+  ::dup2(dev_null, STDIN_FILENO);
   ::dup2(log, STDOUT_FILENO);
   ::dup2(errors, STDERR_FILENO);
   ::execve(words[0], words, variables);
@@ -33,7 +33,7 @@ namespace {
 
 }  // namespace
 
-std::string text_of(ProcessEnd end) {
+std::string text_of(ProcessExit end) {
   if (end.signal != 0) return "by signal " + std::to_string(end.signal);
   return "with exit code " + std::to_string(end.exit_code);
 }
@@ -65,7 +65,7 @@ Result<Process> Process::start(std::vector<std::string> words, const std::string
   const pid_t id = ::fork();
   if (id != 0) ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
   if (id < 0) return fail_errno("start a process");
-  if (id == 0) become(pointers.data(), variables.data(), file.get(), error_file.get(), parent);
+  if (id == 0) exec_child(pointers.data(), variables.data(), file.get(), error_file.get(), parent);
   return Process{id};
 }
 
@@ -90,16 +90,16 @@ void Process::signal(int number) {
   if (running()) ::kill(id_, number);
 }
 
-std::optional<ProcessEnd> Process::ended() {
+std::optional<ProcessExit> Process::ended() {
   if (end_ || id_ == 0) return end_;
   int status = 0;
   if (::waitpid(id_, &status, WNOHANG) != id_) return std::nullopt;
-  end_ = WIFSIGNALED(status) ? ProcessEnd{.signal = WTERMSIG(status)}
-                             : ProcessEnd{.exit_code = WEXITSTATUS(status)};
+  end_ = WIFSIGNALED(status) ? ProcessExit{.signal = WTERMSIG(status)}
+                             : ProcessExit{.exit_code = WEXITSTATUS(status)};
   return end_;
 }
 
-std::optional<ProcessEnd> Process::wait(int milliseconds) {
+std::optional<ProcessExit> Process::wait(int milliseconds) {
   constexpr int kStep = 5;
   for (int waited = 0; !ended() && waited < milliseconds; waited += kStep) {
     ::poll(nullptr, 0, kStep);

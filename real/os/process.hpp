@@ -12,12 +12,12 @@
 namespace snowflk::real {
 
 /// How a process ended.
-struct ProcessEnd {
+struct ProcessExit {
   int exit_code = 0;
   int signal = 0;  // the terminating signal, or 0 for a normal exit
 };
 /// "with exit code 2", "by signal 9".
-std::string text_of(ProcessEnd end);
+std::string text_of(ProcessExit end);
 
 /// Optional settings for a child process.
 struct ProcessSettings {
@@ -44,14 +44,14 @@ class Process {
   /// Does nothing if the process has ended.
   void signal(int number);
   /// The exit status, or nullopt while the process is running.
-  std::optional<ProcessEnd> ended();
+  std::optional<ProcessExit> ended();
   /// Waits up to `milliseconds` for the process to exit.
-  std::optional<ProcessEnd> wait(int milliseconds);
+  std::optional<ProcessExit> wait(int milliseconds);
 
  private:
   explicit Process(pid_t id) : id_(id) {}
   pid_t id_ = 0;
-  std::optional<ProcessEnd> end_;
+  std::optional<ProcessExit> end_;
 };
 
 }  // namespace snowflk::real

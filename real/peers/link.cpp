@@ -4,28 +4,28 @@ namespace snowflk::real {
 namespace {
 
 /// Limit on ordered frames in the stream's buffer, where urgent frames can no longer overtake them.
-constexpr std::size_t kOnItsWayBytes = 64 << 10;
+constexpr std::size_t kOrderedBufferBytes = 64 << 10;
 
 }  // namespace
 
 void Link::send_in_order(Bytes frame) {
-  if (later.empty() && stream.output.size() < kOnItsWayBytes) {
+  if (backlog.empty() && stream.output.size() < kOrderedBufferBytes) {
     stream.output.append(frame);
     return;
   }
-  later.emplace_back(frame.begin(), frame.end());
-  later_bytes += frame.size();
+  backlog.emplace_back(frame.begin(), frame.end());
+  backlog_bytes += frame.size();
 }
 
 Stream::Health Link::flush() {
   for (;;) {
-    while (!later.empty() && stream.output.size() < kOnItsWayBytes) {
-      stream.output.append(later.front());
-      later_bytes -= later.front().size();
-      later.pop_front();
+    while (!backlog.empty() && stream.output.size() < kOrderedBufferBytes) {
+      stream.output.append(backlog.front());
+      backlog_bytes -= backlog.front().size();
+      backlog.pop_front();
     }
     if (stream.flush() == Stream::Health::closed) return Stream::Health::closed;
-    if (later.empty() || !stream.output.empty()) return Stream::Health::open;
+    if (backlog.empty() || !stream.output.empty()) return Stream::Health::open;
   }
 }
 

@@ -8,7 +8,7 @@
 namespace snowflk::real {
 namespace {
 
-constexpr u64 kOwnLinks = 8;  // Further links use the descriptor budget for non-members.
+constexpr u64 kReservedMemberLinks = 8;  // Further links use the descriptor budget for non-members.
 
 }  // namespace
 
@@ -22,7 +22,7 @@ Links::Links(const Config& config, const Secrets& secrets, Poller& poller, StepT
       sender_{.cluster = config.options.cluster, .self = config.options.self},
       port_(std::move(port)),
       resolver_(std::move(resolver)) {
-  follow(config.peers, Dialling::lower_ids, Instant{0});
+  follow(config.peers, DialPolicy::lower_ids, Instant{0});
   port_.set_open(false);
 }
 
@@ -47,14 +47,14 @@ void Links::cut_off(bool cut) {
   for (auto& [number, link] : links_) end(link, "this node is cut off");
 }
 
-void Links::follow_secrets() {
+void Links::on_secrets_reloaded() {
   for (auto& [number, link] : links_) {
     if (link.stream.is_distrusted()) end(link, kDistrustedText);
   }
 }
 
 void Links::end(Link& link, std::string_view why) {
-  if (link.ending.empty()) link.ending = why;
+  if (link.close_reason.empty()) link.close_reason = why;
 }
 
 std::string Links::fault_text(wire::FrameFault fault) {
@@ -62,14 +62,16 @@ std::string Links::fault_text(wire::FrameFault fault) {
 }
 
 Link* Links::adopt(Fd fd, bool connecting, Instant now) {
-  if (links_.size() >= kOwnLinks + config_.limits.strangers_max) return nullptr;
+  if (links_.size() >= kReservedMemberLinks + config_.limits.non_member_connections_max) {
+    return nullptr;
+  }
   const u64 number = ++last_number_;
-  keep_unsent_few(fd.get());
+  limit_unsent_bytes(fd.get());
   auto stream =
       Stream::adopt(std::move(fd), poller_, {.source = Source::peer, .number = number}, connecting);
   if (!stream) {
-    refusals_.log(LogLevel::warn, now, "adopt",
-                  "the connection of a peer was dropped: " + stream.error().text);
+    limited_log_.log(LogLevel::warn, now, "adopt",
+                     "the connection of a peer was dropped: " + stream.error().text);
     return nullptr;
   }
   return &links_.try_emplace(number, number, std::move(*stream), now).first->second;
@@ -77,32 +79,35 @@ Link* Links::adopt(Fd fd, bool connecting, Instant now) {
 
 // ---- Time ------------------------------------------------------------------------------------
 
-void Links::watch_silence(Link& link, Instant now) {
-  const Duration silence = now - link.heard;
+void Links::check_liveness(Link& link, Instant now) {
+  const Duration silence = now - link.last_received;
   if (silence >= config_.limits.peer_timeout) {
     return end(link, "it has sent nothing for too long (peer_timeout)");
   }
-  const Duration asks_after = config_.limits.peer_timeout / 4;
-  if (link.state != LinkState::up || silence < asks_after || now - link.pinged < asks_after) return;
-  link.pinged = now;
+  const Duration ping_after = config_.limits.peer_timeout / 4;
+  if (link.state != LinkState::up || silence < ping_after || now - link.last_ping < ping_after) {
+    return;
+  }
+  link.last_ping = now;
   wire::encode(sender_, wire::Ping{.token = link.number, .answer = false},
                link.stream.output.back());
 }
 
 void Links::on_time(Instant now) {
-  for (auto& [number, link] : links_) watch_silence(link, now);
+  for (auto& [number, link] : links_) check_liveness(link, now);
   port_.on_time(now);
   if (!open_) return;
   for (auto& peer : peers_) {
-    if (needs_address(peer) && peer.dial_at <= now) look_up(peer, now);
+    if (needs_address(peer) && peer.dial_at <= now) resolve_address(peer, now);
   }
 }
 
 Instant Links::deadline() const {
   Instant first = port_.deadline();
   for (const auto& [number, link] : links_) {
-    const Instant asks = std::max(link.heard, link.pinged) + config_.limits.peer_timeout / 4;
-    const Instant ends = link.heard + config_.limits.peer_timeout;
+    const Instant asks =
+        std::max(link.last_received, link.last_ping) + config_.limits.peer_timeout / 4;
+    const Instant ends = link.last_received + config_.limits.peer_timeout;
     first = std::min({first, ends, link.state == LinkState::up ? asks : ends});
   }
   if (!open_) return first;
@@ -115,16 +120,16 @@ Instant Links::deadline() const {
 // ---- End of an event loop iteration ----------------------------------------------------------
 
 bool Links::settle(Instant now) {
-  ending_.clear();
+  closing_.clear();
   for (auto& [number, link] : links_) {
     const bool is_connected = link.state != LinkState::connecting;
     // Flush even a closing link, so that the peer can log what went wrong.
     if (is_connected && link.flush() == Stream::Health::closed) end(link, link.stream.why_closed());
-    if (!link.ending.empty()) ending_.push_back(number);
+    if (!link.close_reason.empty()) closing_.push_back(number);
   }
   bool stepped = false;
-  for (const u64 number : ending_) stepped = close(number, now) || stepped;
-  if (!ending_.empty()) forget_unlisted();
+  for (const u64 number : closing_) stepped = close(number, now) || stepped;
+  if (!closing_.empty()) forget_unlisted();
   return stepped;
 }
 
@@ -133,7 +138,7 @@ bool Links::close(u64 number, Instant now) {
   const auto found = links_.find(number);
   const Link& link = found->second;
   const std::string from = remote_name(link.stream.fd());
-  const std::string why = link.ending;
+  const std::string why = link.close_reason;
   const NodeId id = link.peer;
   const u64 epoch = link.epoch;
   const bool was_up = link.state == LinkState::up;
@@ -141,8 +146,9 @@ bool Links::close(u64 number, Instant now) {
   links_.erase(found);
   Peer* peer = find_peer(id);
   if (peer == nullptr) {
-    refusals_.log(LogLevel::warn, now, why,
-                  fmt::format("a connection to the peer port, from {}, is closed: {}", from, why));
+    limited_log_.log(
+        LogLevel::warn, now, why,
+        fmt::format("a connection to the peer port, from {}, is closed: {}", from, why));
     return false;
   }
   if (peer->link == number || peer->dialled == number) {
@@ -151,7 +157,9 @@ bool Links::close(u64 number, Instant now) {
   }
   if (has_failed_tls) peer->tries_plain = config_.tls_peers == TlsMode::optional;
   // Reset the count, so that a lost link and each new kind of TLS failure is logged once.
-  if (was_up || (has_failed_tls && std::exchange(peer->refusal, why) != why)) peer->failures = 0;
+  if (was_up || (has_failed_tls && std::exchange(peer->last_tls_error, why) != why)) {
+    peer->failures = 0;
+  }
   if (peer->link == 0) log_failure(*peer, why, now);
   if (epoch == 0) return false;
   target_.step(node::PeerDown{.peer = id, .epoch = epoch});

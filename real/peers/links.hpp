@@ -30,17 +30,17 @@
 #include "real/net/poller.hpp"
 #include "real/net/resolver.hpp"
 #include "real/net/step_target.hpp"
-#include "real/os/refusals.hpp"
+#include "real/os/log_rate_limiter.hpp"
 #include "real/peers/link.hpp"
 
 namespace snowflk::real {
 
 /// Redial interval for the sole initial member of a cluster. If that node loses its disk and
 /// bootstraps again, it must hear from the other members before it serves any client.
-inline constexpr Duration kFounderDial = milliseconds(100);
+inline constexpr Duration kSoleInitialMemberRedial = milliseconds(100);
 
 /// Which of the listed peers a node dials.
-enum class Dialling : u8 { lower_ids, all, none };
+enum class DialPolicy : u8 { lower_ids, all, none };
 
 class Links {
  public:
@@ -54,9 +54,9 @@ class Links {
   void set_type_version(u32 version) { type_version_ = version; }
   /// Replaces the peer list. Existing links stay open, so that a removed member can learn of its
   /// removal.
-  void follow(std::span<const Member> listed, Dialling dialling, Instant now);
+  void follow(std::span<const Member> listed, DialPolicy dialling, Instant now);
   /// Call after reloading certificates. Closes links whose CA is no longer trusted.
-  void follow_secrets();
+  void on_secrets_reloaded();
   /// Starts or ends a simulated partition that isolates this node from all peers.
   void cut_off(bool cut);
   [[nodiscard]] bool is_cut_off() const { return cut_off_; }
@@ -64,7 +64,7 @@ class Links {
   // ---- Events of the poller -----------------------------------------------------------------
   void on_listener(Instant now);
   /// Handles completed DNS lookups.
-  void on_names(Instant now);
+  void on_resolved(Instant now);
   void on_ready(const Ready& ready, Instant now);
   /// Dials peers, pings silent ones, and closes links that were silent for too long.
   void on_time(Instant now);
@@ -73,8 +73,8 @@ class Links {
 
   // ---- Effects of the core ------------------------------------------------------------------
   void send(const node::Send& send);
-  /// Call when the core rejects a frame from `peer`. Depending on `wire::ends_stream`, skips the
-  /// frame or schedules the link to close.
+  /// Call when the core rejects a frame from `peer`. Depending on `wire::must_close_stream`, skips
+  /// the frame or schedules the link to close.
   void refuse_frame(NodeId peer, wire::FrameFault fault);
   /// Closes the link to `peer` at the end of this event loop iteration.
   void refuse(NodeId peer, std::string_view why);
@@ -86,18 +86,18 @@ class Links {
 
   // ---- Reports -------------------------------------------------------------------------------
   /// Sets the function that builds this node's status report when a peer requests it.
-  void answer_with(std::function<Report()> describe) { describe_ = std::move(describe); }
+  void set_report_provider(std::function<Report()> describe) { describe_ = std::move(describe); }
   void ask_for_report(NodeId peer);
   void ask_for_reports();
   /// The peers whose links are up, listed or not, ascending.
   [[nodiscard]] std::vector<NodeId> connected() const;
   /// Node ids that two nodes appear to be using at the same time.
-  [[nodiscard]] std::vector<NodeId> contested(Instant now) const;
+  [[nodiscard]] std::vector<NodeId> duplicate_ids(Instant now) const;
   /// Returns null unless the link to `id` is up.
   [[nodiscard]] const Link* link_to(NodeId id) const;
 
   /// How many frames of unknown kinds were skipped. Newer versions send them.
-  [[nodiscard]] u64 frames_passed_over() const { return frames_passed_over_; }
+  [[nodiscard]] u64 frames_skipped() const { return frames_skipped_; }
   /// The number of connections rejected for failed or missing TLS.
   [[nodiscard]] u64 handshakes_refused() const { return handshakes_refused_; }
   [[nodiscard]] bool is_exposed() const { return port_.is_exposed(); }
@@ -105,29 +105,29 @@ class Links {
   [[nodiscard]] std::string listening_at() const { return port_.text(); }
   /// Whether the port was rebound to the wildcard address, because this node's name resolves to
   /// loopback while another member is remote.
-  [[nodiscard]] bool is_widened() const { return widened_; }
+  [[nodiscard]] bool is_rebound_to_wildcard() const { return rebound_to_wildcard_; }
 
  private:
   struct Peer {
     NodeId id;
-    Address address{};         // unset if unknown
-    bool listed = false;       // unlisted peers are dropped when their link closes
-    bool asked = false;        // a DNS lookup is in progress
-    std::size_t tries = 0;     // number of connection attempts
-    u64 link = 0;              // number of the established link, or 0
-    u64 dialled = 0;           // number of the outgoing link that is not up yet, or 0
-    u64 epochs = 0;            // epoch of the latest link
-    Instant dial_at{0};        // time of the next connection attempt
-    Duration backoff{0};       // current reconnect delay
-    bool tries_plain = false;  // TLS is optional and the last handshake failed
-    std::string refusal{};     // the last TLS error that was logged
-    u64 failures = 0;          // failures since the link was last up
-    u64 takeovers = 0;         // times in quick succession that a new link replaced a live one
-    Instant contested_until{0};
+    Address address{};             // unset if unknown
+    bool listed = false;           // unlisted peers are dropped when their link closes
+    bool resolving = false;        // a DNS lookup is in progress
+    std::size_t tries = 0;         // number of connection attempts
+    u64 link = 0;                  // number of the established link, or 0
+    u64 dialled = 0;               // number of the outgoing link that is not up yet, or 0
+    u64 last_epoch = 0;            // epoch of the latest link
+    Instant dial_at{0};            // time of the next connection attempt
+    Duration backoff{0};           // current reconnect delay
+    bool tries_plain = false;      // TLS is optional and the last handshake failed
+    std::string last_tls_error{};  // the last TLS error that was logged
+    u64 failures = 0;              // failures since the link was last up
+    u64 takeovers = 0;             // times in quick succession that a new link replaced a live one
+    Instant duplicate_id_until{0};
 
-    [[nodiscard]] bool is_contested(Instant now) const {
+    [[nodiscard]] bool has_duplicate_id(Instant now) const {
       constexpr u64 kTakeoversTolerated = 4;
-      return takeovers > kTakeoversTolerated && now < contested_until;
+      return takeovers > kTakeoversTolerated && now < duplicate_id_until;
     }
   };
 
@@ -138,33 +138,33 @@ class Links {
   Peer& find_or_add(NodeId id);
   void forget_unlisted();
   [[nodiscard]] bool dials(const Peer& peer) const {
-    return dialling_ == Dialling::all || (dialling_ == Dialling::lower_ids && peer.id < self_);
+    return dialling_ == DialPolicy::all || (dialling_ == DialPolicy::lower_ids && peer.id < self_);
   }
   [[nodiscard]] u64 count_unlisted() const;
-  [[nodiscard]] std::string_view why_unwanted(const Link& link, NodeId from) const;
+  [[nodiscard]] std::string_view rejection_reason(const Link& link, NodeId from) const;
 
   [[nodiscard]] bool needs_address(const Peer& peer) const;
-  void look_up(Peer& peer, Instant now);
+  void resolve_address(Peer& peer, Instant now);
   void dial(Peer& peer, const Endpoint& endpoint, Instant now);
   void log_failure(Peer& peer, std::string_view why, Instant now);
   void note_new_link(Peer& peer, const Link& link);
-  void widen(const Peer& peer, const Endpoint& endpoint);
+  void rebind_to_wildcard(const Peer& peer, const Endpoint& endpoint);
   void dial_later(Peer& peer, Instant now) const;
   Link* adopt(Fd fd, bool connecting, Instant now);
-  bool make_room_for_stranger(Instant now);
+  bool evict_pending_handshake(Instant now);
   void check_tls(Link& link);
   void check_certificate(Link& link, NodeId from);
   void refuse_tls(Link& link, std::string_view why);
   void on_connected(Link& link);
-  void say_hello(Link& link, NodeId to);
+  void send_hello(Link& link, NodeId to);
   void read_frames(Link& link, Instant now);
   void on_frame(Link& link, Bytes frame, Instant now);
   void on_hello(Link& link, Bytes bytes);
   void on_type(Link& link, Bytes bytes);
   void on_ping(Link& link, Bytes bytes);
   void on_report(Link& link, Bytes bytes);
-  void come_up(Link& link);
-  void watch_silence(Link& link, Instant now);
+  void establish(Link& link);
+  void check_liveness(Link& link, Instant now);
   bool close(u64 number, Instant now);
   static void end(Link& link, std::string_view why);
   static std::string fault_text(wire::FrameFault fault);
@@ -179,18 +179,18 @@ class Links {
   ListeningPort port_;
   Resolver resolver_;
   bool open_ = false;
-  bool widened_ = false;
+  bool rebound_to_wildcard_ = false;
   bool cut_off_ = false;
-  u64 frames_passed_over_ = 0;
+  u64 frames_skipped_ = 0;
   u64 handshakes_refused_ = 0;
-  RepeatedLines refusals_;
+  RateLimitedLog limited_log_;
   u64 last_number_ = 0;
-  u64 forgotten_epochs_ = 0;  // highest epoch of any dropped peer, so that epochs are not reused
-  Dialling dialling_ = Dialling::lower_ids;
+  u64 dropped_epoch_max_ = 0;  // highest epoch of any dropped peer, so that epochs are not reused
+  DialPolicy dialling_ = DialPolicy::lower_ids;
   std::function<Report()> describe_;
   std::vector<Peer> peers_;  // sorted by id
   std::map<u64, Link> links_;
-  std::vector<u64> ending_;  // scratch list of links to close
+  std::vector<u64> closing_;  // scratch list of links to close
 };
 
 }  // namespace snowflk::real

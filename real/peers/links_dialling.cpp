@@ -10,7 +10,8 @@ namespace {
 
 constexpr Duration kBackoffMin = milliseconds(20);
 constexpr Duration kBackoffMax = seconds(1);
-constexpr Duration kSecondDial = milliseconds(250);  // head start for the node with the higher id
+constexpr Duration kLowerIdDialDelay =
+    milliseconds(250);  // head start for the node with the higher id
 
 }  // namespace
 
@@ -29,11 +30,11 @@ Links::Peer* Links::find_peer(NodeId id) {
 Links::Peer& Links::find_or_add(NodeId id) {
   const auto at = std::ranges::lower_bound(peers_, id, {}, &Peer::id);
   if (at != peers_.end() && at->id == id) return *at;
-  return *peers_.insert(at, {.id = id, .epochs = forgotten_epochs_});
+  return *peers_.insert(at, {.id = id, .last_epoch = dropped_epoch_max_});
 }
 
-void Links::follow(std::span<const Member> listed, Dialling dialling, Instant now) {
-  const bool dialled_all = std::exchange(dialling_, dialling) == Dialling::all;
+void Links::follow(std::span<const Member> listed, DialPolicy dialling, Instant now) {
+  const bool dialled_all = std::exchange(dialling_, dialling) == DialPolicy::all;
   for (Peer& peer : peers_) peer.listed = false;
   for (const Member& member : listed) {
     if (member.id == self_) continue;
@@ -42,15 +43,15 @@ void Links::follow(std::span<const Member> listed, Dialling dialling, Instant no
     if (peer.address == member.address && (dialled_all || peer.id < self_)) continue;
     peer.address = member.address;
     peer.backoff = Duration{0};
-    peer.dial_at = peer.id > self_ && dials(peer) ? now + kSecondDial : now;
+    peer.dial_at = peer.id > self_ && dials(peer) ? now + kLowerIdDialDelay : now;
   }
   forget_unlisted();
 }
 
 void Links::forget_unlisted() {
   std::erase_if(peers_, [&](const Peer& peer) {
-    if (peer.listed || peer.asked || peer.link != 0 || peer.dialled != 0) return false;
-    forgotten_epochs_ = std::max(forgotten_epochs_, peer.epochs);
+    if (peer.listed || peer.resolving || peer.link != 0 || peer.dialled != 0) return false;
+    dropped_epoch_max_ = std::max(dropped_epoch_max_, peer.last_epoch);
     return true;
   });
 }
@@ -71,9 +72,9 @@ std::vector<NodeId> Links::connected() const {
 // ---- Dialling ---------------------------------------------------------------------------------
 
 void Links::dial_later(Peer& peer, Instant now) const {
-  const Duration least = peer.id > self_ && dials(peer) ? kSecondDial : kBackoffMin;
+  const Duration least = peer.id > self_ && dials(peer) ? kLowerIdDialDelay : kBackoffMin;
   peer.backoff = std::clamp(peer.backoff * 2, least, kBackoffMax);
-  if (config_.options.voters == std::vector{peer.id}) peer.backoff = kFounderDial;
+  if (config_.options.voters == std::vector{peer.id}) peer.backoff = kSoleInitialMemberRedial;
   peer.dial_at = now + peer.backoff;
 }
 
@@ -81,45 +82,47 @@ void Links::dial_later(Peer& peer, Instant now) const {
 /// machine.
 bool Links::needs_address(const Peer& peer) const {
   if (!peer.listed || !peer.address.given() || peer.link != 0 || peer.dialled != 0) return false;
-  return dials(peer) || port_.is_narrow();
+  return dials(peer) || port_.is_loopback_only_name();
 }
 
 /// Names are looked up for each dial, because their addresses may change or come later.
-void Links::look_up(Peer& peer, Instant now) {
+void Links::resolve_address(Peer& peer, Instant now) {
   dial_later(peer, now);
-  if (peer.asked) return;
-  peer.asked = true;
+  if (peer.resolving) return;
+  peer.resolving = true;
   resolver_.ask(peer.id, peer.address);
 }
 
-void Links::on_names(Instant now) {
-  for (const FoundHost& host : resolver_.collect()) {
+void Links::on_resolved(Instant now) {
+  for (const ResolvedHost& host : resolver_.collect()) {
     Peer& peer = *find_peer(host.member);
-    peer.asked = false;
+    peer.resolving = false;
     if (!host.endpoints) {
       log_failure(peer, host.endpoints.error().text, now);
       continue;
     }
     const Endpoint& endpoint = (*host.endpoints)[peer.tries % host.endpoints->size()];
-    if (port_.is_narrow() && !endpoint.is_loopback()) widen(peer, endpoint);
+    if (port_.is_loopback_only_name() && !endpoint.is_loopback()) {
+      rebind_to_wildcard(peer, endpoint);
+    }
     if (dials(peer) && needs_address(peer)) dial(peer, endpoint, now);
   }
   forget_unlisted();
 }
 
-void Links::widen(const Peer& peer, const Endpoint& endpoint) {
+void Links::rebind_to_wildcard(const Peer& peer, const Endpoint& endpoint) {
   const std::string before = port_.text();
-  const auto widened = port_.widen();
+  const auto widened = port_.rebind_to_wildcard();
   if (!widened) {
     return log(LogLevel::error,
                "this node's name {} resolves only to a loopback address ({}), and {}",
                config_.listen_peers.host, before, widened.error().text);
   }
-  widened_ = true;
+  rebound_to_wildcard_ = true;
   log(LogLevel::warn,
       "this node's name {} resolves only to a loopback address ({}), but peer {} is at {}: listens "
       "at all addresses instead ({}). See /etc/hosts, or set listen_peers",
-      config_.listen_peers.host, before, peer.id.value, endpoint.numbers(), port_.text());
+      config_.listen_peers.host, before, peer.id.value, endpoint.numeric_text(), port_.text());
 }
 
 void Links::dial(Peer& peer, const Endpoint& endpoint, Instant now) {
@@ -140,7 +143,8 @@ void Links::log_failure(Peer& peer, std::string_view why, Instant now) {
   peer.failures += 1;
   if (peer.failures > 1) return;
   const std::string line = fmt::format("peer {} is down: {}", peer.id.value, why);
-  peer.listed ? log(LogLevel::warn, "{}", line) : refusals_.log(LogLevel::info, now, "down", line);
+  peer.listed ? log(LogLevel::warn, "{}", line)
+              : limited_log_.log(LogLevel::info, now, "down", line);
 }
 
 }  // namespace snowflk::real

@@ -26,7 +26,7 @@ bool is_urgent(const node::Send& send) {
 
 void Links::on_ready(const Ready& ready, Instant now) {
   const auto found = links_.find(ready.token.number);
-  if (found == links_.end() || !found->second.ending.empty()) return;
+  if (found == links_.end() || !found->second.close_reason.empty()) return;
   Link& link = found->second;
   if (link.state == LinkState::connecting) {
     if (ready.writable) on_connected(link);
@@ -40,7 +40,7 @@ void Links::on_ready(const Ready& ready, Instant now) {
 }
 
 void Links::read_frames(Link& link, Instant now) {
-  while (link.ending.empty()) {
+  while (link.close_reason.empty()) {
     const Bytes unread = link.stream.input.unread();
     const auto length = wire::frame_length(sender_.cluster, unread);
     if (!length) return end(link, fault_text(length.error()));
@@ -51,13 +51,13 @@ void Links::read_frames(Link& link, Instant now) {
 }
 
 void Links::on_frame(Link& link, Bytes frame, Instant now) {
-  link.heard = now;
+  link.last_received = now;
   Bytes rest = frame;
   const auto header = trace::decode<wire::FrameHeader>(rest);
   SNOWFLK_ASSERT(header.has_value());  // frame_length() has checked the header.
   const auto kind = wire::frame_kind(frame);
   if (kind == wire::kKindOf<wire::Hello>) return on_hello(link, frame);
-  if (link.state == LinkState::naming || kind == wire::kKindOf<wire::Replicates>) {
+  if (link.state == LinkState::awaiting_type || kind == wire::kKindOf<wire::ReplicatedTypeInfo>) {
     return on_type(link, frame);
   }
   if (link.state != LinkState::up) return end(link, "it sent a frame before its hello");
@@ -80,11 +80,11 @@ void Links::on_ping(Link& link, Bytes bytes) {
 void Links::on_report(Link& link, Bytes bytes) {
   const auto frame = wire::decode(sender_.cluster, bytes);
   if (!frame) return end(link, fault_text(frame.error()));
-  const auto& said = std::get<wire::Report>(frame->body);
-  if (!said.asks) {
-    link.report = Report{as_text(said.text)};
-    link.reported = link.heard;
-    link.owes_report = false;
+  const auto& message = std::get<wire::Report>(frame->body);
+  if (!message.asks) {
+    link.report = Report{as_text(message.text)};
+    link.reported = link.last_received;
+    link.report_pending = false;
     return;
   }
   if (!describe_ || link.waiting() > 2 * config_.limits.peer_backlog_bytes_max) return;
@@ -95,8 +95,8 @@ void Links::on_report(Link& link, Bytes bytes) {
 
 void Links::ask_for_report(NodeId peer) {
   Link* link = find_link(peer);
-  if (link == nullptr || link->owes_report || link->minor < wire::Report::kSince) return;
-  link->owes_report = true;
+  if (link == nullptr || link->report_pending || link->minor < wire::Report::kSince) return;
+  link->report_pending = true;
   wire::encode(sender_, wire::Report{.asks = true}, link->stream.output.back());
 }
 
@@ -110,17 +110,17 @@ void Links::send(const node::Send& send) {
   Link* link = find_link(send.to);
   if (link == nullptr) return;  // A datagram is lost. For the stream, the core gets PeerDown.
   const u64 waiting = link->waiting() + send.frame.size();
-  const u64 room = config_.limits.peer_backlog_bytes_max;
+  const u64 backlog_max = config_.limits.peer_backlog_bytes_max;
   if (send.channel == node::Channel::datagram) {
-    if (waiting > room) return;  // Raft retransmits lost messages.
+    if (waiting > backlog_max) return;  // Raft retransmits lost messages.
   } else {
     if (send.epoch != link->epoch) return;
-    // Datagrams never use more than `room`, so the excess is stream frames that the peer is not
-    // reading.
-    if (waiting > 2 * room) return end(*link, "it does not read what we send");
+    // Datagrams never use more than `backlog_max`, so the excess is stream frames that the peer is
+    // not reading.
+    if (waiting > 2 * backlog_max) return end(*link, "it does not read what we send");
   }
   if (is_urgent(send)) {
-    link->send_ahead(send.frame);
+    link->send_urgent(send.frame);
   } else {
     link->send_in_order(send.frame);
   }
@@ -128,13 +128,13 @@ void Links::send(const node::Send& send) {
 
 // Logs only the first skipped frame of a link: a newer version may send many.
 void Links::refuse_frame(NodeId peer, wire::FrameFault fault) {
-  if (wire::ends_stream(fault)) {
+  if (wire::must_close_stream(fault)) {
     return refuse(peer, "it sent an invalid frame (" + std::string{name_of(fault)} + ")");
   }
-  frames_passed_over_ += 1;
+  frames_skipped_ += 1;
   Link* link = find_link(peer);
-  if (link == nullptr || link->passed_over) return;
-  link->passed_over = true;
+  if (link == nullptr || link->skipped_unknown_frame) return;
+  link->skipped_unknown_frame = true;
   log(LogLevel::info, "peer {} has a newer version: frames of unknown kinds are skipped",
       peer.value);
 }

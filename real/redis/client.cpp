@@ -6,12 +6,13 @@
 
 namespace snowflk::real {
 
-node::RequestId Client::enter_line(bool muted, Weight weight, u64* reply_size, Instant now) {
-  line_.push_back({.muted = muted,
-                   .kind = waiting_kind,
-                   .weight = weight,
-                   .reply_size = reply_size,
-                   .begun = now});
+node::RequestId Client::enqueue_request(bool muted, RequestMemory weight, u64* reply_size,
+                                        Instant now) {
+  queue_.push_back({.muted = muted,
+                    .kind = in_flight_kind,
+                    .weight = weight,
+                    .reply_size = reply_size,
+                    .started_at = now});
   weight_.request_bytes += weight.request_bytes;
   weight_.reply_bytes += weight.reply_bytes;
   weight_.predicted_bytes += weight.predicted_bytes;
@@ -22,54 +23,54 @@ bool Client::awaits(node::RequestId request) const {
   if (request.value < first_request_ || request.value >= first_request_ + unanswered()) {
     return false;
   }
-  return !line_[front_ + (request.value - first_request_)].answered;
+  return !queue_[front_ + (request.value - first_request_)].answered;
 }
 
 void Client::answer(node::RequestId request, Bytes resp) {
   SNOWFLK_ASSERT(awaits(request));
-  Place& place = line_[front_ + (request.value - first_request_)];
-  place.answered = true;
-  weight_.request_bytes -= place.weight.request_bytes;
-  weight_.reply_bytes -= place.weight.reply_bytes;
-  weight_.predicted_bytes -= place.weight.predicted_bytes;
-  u64& expected = expected_[static_cast<std::size_t>(place.kind)];
+  QueueEntry& entry = queue_[front_ + (request.value - first_request_)];
+  entry.answered = true;
+  weight_.request_bytes -= entry.weight.request_bytes;
+  weight_.reply_bytes -= entry.weight.reply_bytes;
+  weight_.predicted_bytes -= entry.weight.predicted_bytes;
+  u64& expected = expected_[static_cast<std::size_t>(entry.kind)];
   expected = std::max<u64>({resp.size(), expected / 2, kExpectedBytesMin});
-  if (place.reply_size != nullptr) *place.reply_size = resp.size();
+  if (entry.reply_size != nullptr) *entry.reply_size = resp.size();
   if (request.value == first_request_) {
-    if (!place.muted) stream.output.append(resp);
-    place.muted = true;  // Already written, so `move_on` must skip it.
-    move_on();
-  } else if (!place.muted) {
-    place.resp.assign(resp.begin(), resp.end());
-    bytes_in_line_ += resp.size();
+    if (!entry.muted) stream.output.append(resp);
+    entry.muted = true;  // Already written, so `flush_ready_replies` must skip it.
+    flush_ready_replies();
+  } else if (!entry.muted) {
+    entry.resp.assign(resp.begin(), resp.end());
+    queued_reply_bytes_ += resp.size();
   }
 }
 
-void Client::answer_in_turn(Bytes resp, bool muted) {
+void Client::enqueue_local_reply(Bytes resp, bool muted) {
   if (unanswered() == 0) {
     if (!muted) stream.output.append(resp);
     return;
   }
   if (muted) resp = {};
-  line_.push_back({.answered = true, .muted = muted, .resp = {resp.begin(), resp.end()}});
-  bytes_in_line_ += resp.size();
+  queue_.push_back({.answered = true, .muted = muted, .resp = {resp.begin(), resp.end()}});
+  queued_reply_bytes_ += resp.size();
 }
 
 /// Sends the replies at the front of the queue, up to the first request that has none yet.
-void Client::move_on() {
-  while (front_ < line_.size() && line_[front_].answered) {
-    Place& place = line_[front_];
-    if (!place.muted) stream.output.append(place.resp);
-    bytes_in_line_ -= place.resp.size();
-    place.resp = std::vector<std::byte>{};  // Free the memory now; the entry is erased later.
+void Client::flush_ready_replies() {
+  while (front_ < queue_.size() && queue_[front_].answered) {
+    QueueEntry& entry = queue_[front_];
+    if (!entry.muted) stream.output.append(entry.resp);
+    queued_reply_bytes_ -= entry.resp.size();
+    entry.resp = std::vector<std::byte>{};  // Free the memory now; the entry is erased later.
     front_ += 1;
     first_request_ += 1;
   }
-  if (front_ == line_.size()) {
-    line_.clear();
+  if (front_ == queue_.size()) {
+    queue_.clear();
     front_ = 0;
-  } else if (front_ > line_.size() / 2) {
-    line_.erase(line_.begin(), line_.begin() + static_cast<std::ptrdiff_t>(front_));
+  } else if (front_ > queue_.size() / 2) {
+    queue_.erase(queue_.begin(), queue_.begin() + static_cast<std::ptrdiff_t>(front_));
     front_ = 0;
   }
 }

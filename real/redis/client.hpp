@@ -22,7 +22,7 @@ inline constexpr std::size_t kRequestKinds = 2;
 
 /// Memory charged to requests in flight in the core: their own size, plus space reserved for
 /// replies.
-struct Weight {
+struct RequestMemory {
   u64 request_bytes = 0;  // includes estimated work (work_estimate.hpp)
   u64 reply_bytes = 0;
   u64 predicted_bytes = 0;  // the part of reply_bytes predicted for these specific commands
@@ -32,8 +32,8 @@ struct Weight {
 struct MemoryUse {
   u64 input = 0;      // received and not yet parsed
   u64 unsent = 0;     // replies not yet sent
-  u64 promised = 0;   // reserved for requests in flight and their replies
-  u64 predicted = 0;  // sum of `Weight::predicted_bytes`
+  u64 reserved = 0;   // reserved for requests in flight and their replies
+  u64 predicted = 0;  // sum of `RequestMemory::predicted_bytes`
 };
 
 class Client {
@@ -41,28 +41,28 @@ class Client {
   static constexpr u64 kExpectedBytesMin = 4 << 10;
   static constexpr u64 kFirstReadBytes = 512 << 10;
 
-  Client(Session& of_whom, Stream through, Instant now)
-      : session(of_whom), stream(std::move(through)), moved(now) {}
+  Client(Session& client_session, Stream connection, Instant now)
+      : session(client_session), stream(std::move(connection)), last_progress(now) {}
 
   /// Adds a request to the end of the queue and returns the id that the core will use for it.
   /// `muted`: its reply is dropped. `reply_size`, if not null, receives the size of the reply.
-  node::RequestId enter_line(bool muted, Weight weight, u64* reply_size, Instant now);
+  node::RequestId enqueue_request(bool muted, RequestMemory weight, u64* reply_size, Instant now);
   /// When `request` entered the queue. REQUIRES: awaits(request).
-  [[nodiscard]] Instant begun(node::RequestId request) const {
-    return line_[front_ + (request.value - first_request_)].begun;
+  [[nodiscard]] Instant started_at(node::RequestId request) const {
+    return queue_[front_ + (request.value - first_request_)].started_at;
   }
   /// Stores the RESP reply to `request`, and outputs it once all earlier requests are answered.
   void answer(node::RequestId request, Bytes resp);
   /// Queues a locally generated reply behind those of all pending requests.
-  void answer_in_turn(Bytes resp, bool muted);
+  void enqueue_local_reply(Bytes resp, bool muted);
   /// The number of requests in the queue.
-  [[nodiscard]] std::size_t unanswered() const { return line_.size() - front_; }
+  [[nodiscard]] std::size_t unanswered() const { return queue_.size() - front_; }
   /// Whether `request` is still unanswered.
   [[nodiscard]] bool awaits(node::RequestId request) const;
   /// The memory charged to this client's requests in flight.
-  [[nodiscard]] Weight waiting_weight() const { return weight_; }
+  [[nodiscard]] RequestMemory in_flight_memory() const { return weight_; }
   /// Bytes of unsent replies, including those queued behind an unanswered request.
-  [[nodiscard]] u64 unsent() const { return stream.output.size() + bytes_in_line_; }
+  [[nodiscard]] u64 unsent() const { return stream.output.size() + queued_reply_bytes_; }
 
   /// Estimates the length of a reply to a request of `kind`. A longer reply raises the estimate at
   /// once; a shorter one at most halves it. The estimate for reads starts high, because any read
@@ -74,53 +74,53 @@ class Client {
   /// Marks the connection to be closed later in this loop iteration. Only the first reason is
   /// logged.
   void end(std::string_view why) {
-    if (ending.empty()) ending = why;
+    if (close_reason.empty()) close_reason = why;
   }
 
   /// Whether the TLS handshake or the login is still pending (clients_access.cpp).
-  [[nodiscard]] bool is_stranger() const { return stranger_since != kNever; }
+  [[nodiscard]] bool is_unauthenticated() const { return unauthenticated_since != kNever; }
 
   Session& session;
   Stream stream;
   wire::RequestParser parser;
-  RequestKind waiting_kind = RequestKind::read;  // kind of the requests in flight
-  u32 waiting = 0;                               // number of requests in flight
-  u64 longest_value = 0;                         // largest value that those requests may create
-  bool held = false;                             // a parsed request is blocked (Clients::must_wait)
-  bool starved = false;           // The client is at a limit, so its input is not parsed for now.
-  bool leaving = false;           // read no more; close when all replies are sent
+  RequestKind in_flight_kind = RequestKind::read;  // kind of the requests in flight
+  u32 waiting = 0;                                 // number of requests in flight
+  u64 longest_value = 0;                           // largest value that those requests may create
+  bool blocked = false;           // a parsed request is blocked (Clients::must_wait)
+  bool throttled = false;         // The client is at a limit, so its input is not parsed for now.
+  bool draining = false;          // read no more; close when all replies are sent
   bool input_ended = false;       // EOF was received
   bool broken = false;            // the connection is dead in both directions
-  bool touched = false;           // it is in the list of clients with work to do
-  bool crowded_out = false;       // blocked until other clients use less memory
+  bool scheduled = false;         // it is in the list of clients with work to do
+  bool memory_blocked = false;    // blocked until other clients use less memory
   bool awaits_handshake = false;  // TLS handshake input is waiting to be processed
-  bool awaits_verdict = false;    // a password check is in progress
-  std::optional<SharedUser> verdict;  // result of the password check; null if it failed
-  u64 demand = 0;                     // bytes that the blocked request needs, or 0
-  u64 rank = 0;                       // priority while blocked on memory; lower goes first
-  Instant stranger_since = kNever;
-  Instant stalled = kNever;  // when sending replies last made progress; kNever if none wait
-  Instant moved;             // time of the last request or successful send
-  MemoryUse counted;         // its share of the total in Clients
-  std::string ending;        // why the connection will be closed; empty otherwise
+  bool awaits_login = false;      // a password check is in progress
+  std::optional<SharedUser> login_result;  // result of the password check; null if it failed
+  u64 memory_needed = 0;                   // bytes that the blocked request needs, or 0
+  u64 rank = 0;                            // priority while blocked on memory; lower goes first
+  Instant unauthenticated_since = kNever;
+  Instant stalled_since = kNever;  // when sending replies last made progress; kNever if none wait
+  Instant last_progress;           // time of the last request or successful send
+  MemoryUse accounted_memory;      // its share of the total in Clients
+  std::string close_reason;        // why the connection will be closed; empty otherwise
 
  private:
-  struct Place {
+  struct QueueEntry {
     bool answered = false;
     bool muted = false;
     RequestKind kind = RequestKind::read;
-    Weight weight{};
+    RequestMemory weight{};
     u64* reply_size = nullptr;
-    Instant begun{};
+    Instant started_at{};
     std::vector<std::byte> resp{};
   };
-  void move_on();
+  void flush_ready_replies();
 
-  std::vector<Place> line_;
+  std::vector<QueueEntry> queue_;
   std::size_t front_ = 0;
-  u64 first_request_ = 1;  // the id of line_[front_]
-  u64 bytes_in_line_ = 0;  // bytes of replies buffered in `line_`
-  Weight weight_;
+  u64 first_request_ = 1;       // the id of queue_[front_]
+  u64 queued_reply_bytes_ = 0;  // bytes of replies buffered in `queue_`
+  RequestMemory weight_;
   std::array<u64, kRequestKinds> expected_{kFirstReadBytes, kExpectedBytesMin};
 };
 

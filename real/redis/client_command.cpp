@@ -20,13 +20,13 @@ std::string_view user_name_of(const Session& session) {
   return session.user ? session.user->name : kDefaultUser;
 }
 
-std::string line_of(const Session& session, Instant now) {
+std::string client_info_line(const Session& session, Instant now) {
   const kv::Multi& transaction = session.transaction;
   return fmt::format(
       "id={} addr={} laddr={} fd={} name={} age={} idle={} flags=N db=0 sub={} psub={} ssub=0 "
       "multi={} cmd={} user={} redir=-1 resp={} lib-name={} lib-ver={}\n",
       session.id, session.address, session.local_address, session.fd, session.name,
-      whole_seconds(now - session.since), whole_seconds(now - session.asked),
+      whole_seconds(now - session.since), whole_seconds(now - session.last_active),
       session.channels.size(), session.patterns.size(),
       transaction.is_open ? std::to_string(transaction.commands) : "-1", session.last,
       user_name_of(session), static_cast<int>(session.protocol), session.library_name,
@@ -54,7 +54,7 @@ void list(Call& call) {
   std::string text;
   for (const auto& [id, session] : call.server.sessions) {
     if (none || (!only.empty() && std::ranges::find(only, id) == only.end())) continue;
-    text += line_of(session, call.server.now.monotonic);
+    text += client_info_line(session, call.server.now.monotonic);
   }
   wire::append_bulk(call.out, text);
 }
@@ -127,7 +127,8 @@ std::expected<bool, std::string> has(const Session& session, Bytes name, Bytes w
 }
 
 /// Whether `session` matches all `filters`, which are name and value pairs.
-std::expected<bool, std::string> has_all(const Session& session, std::span<const Bytes> filters) {
+std::expected<bool, std::string> matches_all_filters(const Session& session,
+                                                     std::span<const Bytes> filters) {
   bool all = true;
   for (std::size_t i = 0; i < filters.size(); i += 2) {
     if (is_word(filters[i], "skipme")) continue;
@@ -153,7 +154,7 @@ void end_session(Call& call, u64 id) {
   if (id == call.session.id) {
     call.closes = true;  // after sending the reply
   } else {
-    call.ended.push_back(id);
+    call.killed_sessions.push_back(id);
   }
 }
 
@@ -180,7 +181,7 @@ void kill(Call& call) {
   if (!skips) return answer_error(call, kv::syntax_error().text);
   std::vector<u64> found;
   for (const auto& [id, session] : call.server.sessions) {
-    const auto fits = has_all(session, filters);
+    const auto fits = matches_all_filters(session, filters);
     if (!fits) return answer_error(call, fits.error());
     const bool spared = *skips && id == call.session.id;
     if (*fits && !spared) found.push_back(id);
@@ -192,7 +193,7 @@ void kill(Call& call) {
 void answer_id(Call& call) { wire::append_integer(call.out, static_cast<i64>(call.session.id)); }
 
 void answer_info(Call& call) {
-  wire::append_bulk(call.out, line_of(call.session, call.server.now.monotonic));
+  wire::append_bulk(call.out, client_info_line(call.session, call.server.now.monotonic));
 }
 
 void answer_name(Call& call) {
@@ -221,7 +222,7 @@ constexpr std::array<std::string_view, 16> kClientHelp{
 struct Subcommand {
   std::string_view name;
   std::size_t words;  // arity, including CLIENT; 0 means any
-  void (*carry_out)(Call&);
+  void (*execute)(Call&);
 };
 constexpr std::array kSubcommands{
     Subcommand{"caching", 3, refuse_caching},
@@ -241,7 +242,7 @@ constexpr std::array kSubcommands{
 
 }  // namespace
 
-void carry_out_client(Call& call) {
+void execute_client(Call& call) {
   const std::string name = lower_case(call.args[1]);
   const auto subcommand = std::ranges::find(kSubcommands, name, &Subcommand::name);
   if (subcommand == kSubcommands.end()) {
@@ -250,7 +251,7 @@ void carry_out_client(Call& call) {
   if (subcommand->words != 0 && call.args.size() != subcommand->words) {
     return answer_wrong_arity(call, subcommand->name);
   }
-  subcommand->carry_out(call);
+  subcommand->execute(call);
 }
 
 }  // namespace snowflk::real

@@ -16,16 +16,16 @@
 namespace snowflk::real {
 namespace {
 
-constexpr u32 kWaitingMax = 256;                    // requests in flight per client
-constexpr u64 kWaitingBytesMax = 4 << 20;           // bytes in flight per client (soft limit)
-constexpr std::size_t kReadAheadBytes = 256 << 10;  // input buffered for a blocked client
-constexpr u64 kReplyRoomBytes = 1 << 20;            // buffered plus expected replies per client
-constexpr u64 kStrangerReplyBytes = 1 << 10;        // reply limit before login
-constexpr int kAcceptsPerTurn = 64;
-constexpr Duration kClientsTurn = milliseconds(5);     // time budget per pass over the clients
-constexpr Duration kClientsRound = milliseconds(100);  // divided equally among busy clients
-constexpr Duration kLookInterval = milliseconds(100);
-constexpr Duration kBacklogPatience = seconds(1);
+constexpr u32 kClientInFlightMax = 256;              // requests in flight per client
+constexpr u64 kClientInFlightBytesMax = 4 << 20;     // bytes in flight per client (soft limit)
+constexpr std::size_t kReadAheadBytes = 256 << 10;   // input buffered for a blocked client
+constexpr u64 kClientReplyBudgetBytes = 1 << 20;     // buffered plus expected replies per client
+constexpr u64 kUnauthenticatedReplyBytes = 1 << 10;  // reply limit before login
+constexpr int kAcceptsPerIteration = 64;
+constexpr Duration kClientPassBudget = milliseconds(5);     // time budget per pass over the clients
+constexpr Duration kClientRoundBudget = milliseconds(100);  // divided equally among busy clients
+constexpr Duration kClientCheckInterval = milliseconds(100);
+constexpr Duration kBacklogGracePeriod = seconds(1);
 
 /// Returns 40 random hex digits.
 std::string random_id() {
@@ -44,22 +44,26 @@ Clients::Clients(const Config& config, const Secrets& secrets, Poller& poller, S
       started_(monotonic_now()),
       run_id_(random_id()),
       port_(std::move(port)) {
-  if (config.limits.client_idle_timeout > Duration{0}) look_at_ = started_ + kLookInterval;
+  if (config.limits.client_idle_timeout > Duration{0}) {
+    next_check_at_ = started_ + kClientCheckInterval;
+  }
 }
 
 Result<std::unique_ptr<Clients>> Clients::start(const Config& config, const Secrets& secrets,
                                                 Poller& poller, StepTarget& target,
                                                 StatusSource& status) {
   auto port = ListeningPort::start(config.listen_clients, Source::client_listener, poller,
-                                   is_own_name(config, config.listen_clients.host));
+                                   is_own_host(config, config.listen_clients.host));
   if (!port) return std::unexpected{port.error()};
   return std::unique_ptr<Clients>{
       new Clients{config, secrets, poller, target, status, std::move(*port)}};
 }
 
-void Clients::widen() {
-  if (!port_.is_narrow() || config_.listen_clients.host != config_.listen_peers.host) return;
-  if (const auto widened = port_.widen(); !widened) {
+void Clients::rebind_to_wildcard() {
+  if (!port_.is_loopback_only_name() || config_.listen_clients.host != config_.listen_peers.host) {
+    return;
+  }
+  if (const auto widened = port_.rebind_to_wildcard(); !widened) {
     return log(LogLevel::error, "clients cannot connect from other machines: {}",
                widened.error().text);
   }
@@ -71,48 +75,50 @@ void Clients::widen() {
 void Clients::leave() {
   port_.close();
   for (auto& [id, client] : clients_) {
-    client.leaving = true;
-    touch(client);
+    client.draining = true;
+    schedule(client);
   }
 }
 
-Instant Clients::sends_away_at() const {
-  return std::max(sentinel_.gives_up_at(), sent_away_ + kLookInterval);
+Instant Clients::leaderless_disconnect_at() const {
+  return std::max(sentinel_.gives_up_at(), last_leaderless_disconnect_ + kClientCheckInterval);
 }
 
 void Clients::follow_leader(NodeId leader, std::span<const Member> members, Instant now) {
   const std::vector<Notification> all = sentinel_.follow(leader, members, now);
-  const bool sends_away = now >= sends_away_at();
-  if (all.empty() && !sends_away) return;
-  if (sends_away) sent_away_ = now;
+  const bool disconnects = now >= leaderless_disconnect_at();
+  if (all.empty() && !disconnects) return;
+  if (disconnects) last_leaderless_disconnect_ = now;
   for (auto& [id, client] : clients_) {
-    if (!client.session.follows_leader || client.leaving) continue;
+    if (!client.session.close_if_leaderless || client.draining) continue;
     resp_.clear();
-    for (const Notification& news : all) append_messages(client.session, news, resp_);
-    client.answer_in_turn(resp_, false);
-    client.leaving = sends_away;
-    touch(client);
+    for (const Notification& notification : all) {
+      append_messages(client.session, notification, resp_);
+    }
+    client.enqueue_local_reply(resp_, false);
+    client.draining = disconnects;
+    schedule(client);
   }
 }
 
 // ---- Accepting and closing -------------------------------------------------------------------
 
 void Clients::on_listener(Instant now) {
-  for (int taken = 0; taken < kAcceptsPerTurn; ++taken) {
+  for (int taken = 0; taken < kAcceptsPerIteration; ++taken) {
     auto fd = port_.accept(now);
     if (!fd) return;
-    if (clients_.size() >= config_.limits.connections_max && !strangers_.empty()) {
-      drop_oldest_stranger("it has not logged in, and all connections are in use", now);
+    if (clients_.size() >= config_.limits.connections_max && !unauthenticated_.empty()) {
+      evict_oldest_unauthenticated("it has not logged in, and all connections are in use", now);
     }
     if (clients_.size() >= config_.limits.connections_max) {
-      turn_away(std::move(*fd));
+      reject_connection(std::move(*fd));
     } else {
       adopt(std::move(*fd), now);
     }
   }
 }
 
-void Clients::turn_away(Fd fd) {
+void Clients::reject_connection(Fd fd) {
   counters_.connections_rejected += 1;
   constexpr std::string_view kFull = "-ERR max number of clients reached\r\n";
   // Best effort: a new socket's send buffer normally has space for this line.
@@ -126,7 +132,7 @@ void Clients::adopt(Fd fd, Instant now) {
   auto stream =
       Stream::adopt(std::move(fd), poller_, {.source = Source::client, .number = id}, false);
   if (!stream) {
-    refusals_.log(LogLevel::warn, now, "adopt", "a client was refused: " + stream.error().text);
+    limited_log_.log(LogLevel::warn, now, "adopt", "a client was refused: " + stream.error().text);
     return;
   }
   counters_.connections += 1;
@@ -136,30 +142,30 @@ void Clients::adopt(Fd fd, Instant now) {
   session.local_address = local_name(number);
   session.fd = number;
   session.since = now;
-  session.asked = now;
+  session.last_active = now;
   session.user = secrets_.users.anonymous();
   if (config_.tls_clients != TlsMode::off) {
     stream->offer_tls(*secrets_.tls, config_.tls_clients == TlsMode::mutual);
   }
-  review(clients_.try_emplace(id, session, std::move(*stream), now).first->second, now);
+  update_auth_state(clients_.try_emplace(id, session, std::move(*stream), now).first->second, now);
 }
 
 void Clients::close(u64 id, Instant now) {
   const auto found = clients_.find(id);
   Client& client = found->second;
   const bool known_to_core = client.waiting > 0;
-  if (!client.ending.empty()) counters_.connections_cut += 1;
-  if (client.ending.empty()) {
+  if (!client.close_reason.empty()) counters_.connections_evicted += 1;
+  if (client.close_reason.empty()) {
     client.stream.end_tls();
-  } else if (client.is_stranger()) {
-    log_refusal(client, client.ending, now);
+  } else if (client.is_unauthenticated()) {
+    log_refusal(client, client.close_reason, now);
   } else {
-    refusals_.log(LogLevel::info, now, client.ending,
-                  fmt::format("client {} ({}) is disconnected: {}", id, client.session.address,
-                              client.ending));
+    limited_log_.log(LogLevel::info, now, client.close_reason,
+                     fmt::format("client {} ({}) is disconnected: {}", id, client.session.address,
+                                 client.close_reason));
   }
   set_memory_use(client, {});
-  strangers_.erase({client.stranger_since, id});
+  unauthenticated_.erase({client.unauthenticated_since, id});
   handshakes_.erase(id);
   polling_.erase(id);
   logins_.forget(id);
@@ -168,10 +174,10 @@ void Clients::close(u64 id, Instant now) {
   if (known_to_core) target_.step(node::ClientGone{.client = node::ClientId{id}});
 }
 
-void Clients::touch(Client& client) {
-  if (client.touched) return;
-  client.touched = true;
-  touched_.push_back(client.session.id);
+void Clients::schedule(Client& client) {
+  if (client.scheduled) return;
+  client.scheduled = true;
+  scheduled_.push_back(client.session.id);
 }
 
 // ---- Bytes in --------------------------------------------------------------------------------
@@ -180,45 +186,46 @@ void Clients::on_ready(const Ready& ready, Instant now) {
   const auto found = clients_.find(ready.token.number);
   if (found == clients_.end()) return;
   Client& client = found->second;
-  touch(client);
+  schedule(client);
   if (ready.broken) {
-    client.leaving = true;
+    client.draining = true;
     client.input_ended = true;
     client.stream.input.consume(client.stream.input.size());
     client.stream.output.consume(client.stream.output.size());
     client.broken = true;
     return;
   }
-  if (!ready.readable || client.leaving || client.input_ended) return;
+  if (!ready.readable || client.draining || client.input_ended) return;
   if (is_overfull()) return;  // Free memory in this iteration, and read in the next.
-  if (!client.stream.is_shaking_hands()) return receive(client, now);
+  if (!client.stream.is_handshaking()) return receive(client, now);
   client.awaits_handshake = true;
   handshakes_.insert(client.session.id);
 }
 
 void Clients::receive(Client& client, Instant now) {
-  touch(client);
+  schedule(client);
   const u64 before = client.stream.received();
-  const std::size_t most =
-      takes_long_input(client) ? config_.limits.query_bytes_max : kReadAheadBytes;
-  if (client.stream.receive(most) == Stream::Health::closed) client.input_ended = true;
+  const std::size_t max_bytes =
+      may_buffer_large_request(client) ? config_.limits.query_bytes_max : kReadAheadBytes;
+  if (client.stream.receive(max_bytes) == Stream::Health::closed) client.input_ended = true;
   counters_.input_bytes += client.stream.received() - before;
-  client.session.asked = now;
+  client.session.last_active = now;
   count(client);
 }
 
 /// Whether `client` may buffer up to query_buffer_max: it is authenticated and not blocked, so its
 /// input is one incomplete request.
-bool Clients::takes_long_input(const Client& client) const {
-  return !client.held && !client.starved && has_room(client) && !client.is_stranger();
+bool Clients::may_buffer_large_request(const Client& client) const {
+  return !client.blocked && !client.throttled && has_capacity(client) &&
+         !client.is_unauthenticated();
 }
 
 /// Whether `client` may begin another request.
-bool Clients::has_room(const Client& client) const {
-  const Weight waiting = client.waiting_weight();
-  return client.waiting < kWaitingMax && waiting.request_bytes < kWaitingBytesMax &&
+bool Clients::has_capacity(const Client& client) const {
+  const RequestMemory waiting = client.in_flight_memory();
+  return client.waiting < kClientInFlightMax && waiting.request_bytes < kClientInFlightBytesMax &&
          client.unsent() + waiting.reply_bytes <
-             (client.session.user ? kReplyRoomBytes : kStrangerReplyBytes);
+             (client.session.user ? kClientReplyBudgetBytes : kUnauthenticatedReplyBytes);
 }
 
 // ---- Replies ---------------------------------------------------------------------------------
@@ -241,12 +248,12 @@ void Clients::reply(const node::Reply& reply) {
   client.waiting -= 1;
   client.answer(reply.request, resp_);
   count(client);
-  touch(client);
+  schedule(client);
 }
 
 /// Updates the statistics for the reply in resp_.
 void Clients::measure_reply(const Client& client, node::RequestId request) {
-  const bool reads = client.waiting_kind == RequestKind::read;
+  const bool reads = client.in_flight_kind == RequestKind::read;
   const char first = resp_.empty() ? '-' : static_cast<char>(resp_[0]);
   if (first == '-') counters_.errors += 1;
   if (reads && (first == '$' || first == '_')) {
@@ -255,9 +262,9 @@ void Clients::measure_reply(const Client& client, node::RequestId request) {
   }
   if (!config_.listen_metrics.given()) return;
   (reads ? counters_.read_latency : counters_.write_latency)
-      .add(monotonic_now() - client.begun(request));
+      .add(monotonic_now() - client.started_at(request));
   if (!reads && as_text(resp_).starts_with('-') &&
-      machine::kind_told_by(as_text(resp_).substr(1)) != machine::ErrorKind::command) {
+      machine::error_kind_from_text(as_text(resp_).substr(1)) != machine::ErrorKind::command) {
     counters_.writes_failed += 1;
   }
 }
@@ -267,18 +274,18 @@ void Clients::send(Client& client, Instant now) {
   const u64 before = client.stream.sent();
   if (client.stream.flush() == Stream::Health::closed) client.broken = true;
   counters_.output_bytes += client.stream.sent() - before;
-  if (client.stream.sent() != before) client.moved = now;
+  if (client.stream.sent() != before) client.last_progress = now;
   if (client.stream.output.empty()) {
-    client.stalled = kNever;
-  } else if (client.stalled == kNever || client.stream.sent() != before) {
-    client.stalled = now;
-    look_at_ = std::min(look_at_, now + kLookInterval);
+    client.stalled_since = kNever;
+  } else if (client.stalled_since == kNever || client.stream.sent() != before) {
+    client.stalled_since = now;
+    next_check_at_ = std::min(next_check_at_, now + kClientCheckInterval);
   }
 }
 
 /// Flushes before a slow-client check, so that a client is not blamed for the server's own delay.
-void Clients::send_before_judging(Client& client, Instant now) {
-  if (!client.touched) return;
+void Clients::flush_before_check(Client& client, Instant now) {
+  if (!client.scheduled) return;
   send(client, now);
   count(client);
 }
@@ -286,51 +293,52 @@ void Clients::send_before_judging(Client& client, Instant now) {
 /// Polls `client` for input only while it has capacity for more requests.
 void Clients::watch(Client& client) {
   const bool full = client.stream.input.size() >= kReadAheadBytes;
-  const bool stuck = full && !takes_long_input(client);
-  client.stream.want_input(!client.leaving && !client.input_ended && !stuck &&
+  const bool stuck = full && !may_buffer_large_request(client);
+  client.stream.want_input(!client.draining && !client.input_ended && !stuck &&
                            !client.awaits_handshake);
 }
 
 /// Whether `client` sends no more requests and has all its replies.
-bool Clients::is_through(const Client& client) {
-  const bool asks_no_more = client.input_ended && !client.held && !client.starved;
-  if (!client.leaving && !asks_no_more) return false;
+bool Clients::is_finished(const Client& client) {
+  const bool input_exhausted = client.input_ended && !client.blocked && !client.throttled;
+  if (!client.draining && !input_exhausted) return false;
   return client.unanswered() == 0 && client.stream.output.empty();
 }
 
 bool Clients::settle(node::Now now) {
-  let_in_crowded_out();
-  turn_.swap(touched_);
-  touched_.clear();
-  const Instant end = monotonic_now() + kClientsTurn;
-  for (auto next = turn_.begin(); next != turn_.end(); ++next) {
-    const Instant begun = monotonic_now();
-    turn_ends_ = std::min(end, begun + kClientsRound / std::ssize(turn_));
-    if (next != turn_.begin() && begun >= end) {
-      touched_.insert(touched_.begin(), next, turn_.end());  // They come first in the next call.
+  resume_memory_blocked();
+  serving_.swap(scheduled_);
+  scheduled_.clear();
+  const Instant end = monotonic_now() + kClientPassBudget;
+  for (auto next = serving_.begin(); next != serving_.end(); ++next) {
+    const Instant started_at = monotonic_now();
+    time_slice_end_ = std::min(end, started_at + kClientRoundBudget / std::ssize(serving_));
+    if (next != serving_.begin() && started_at >= end) {
+      scheduled_.insert(scheduled_.begin(), next,
+                        serving_.end());  // They come first in the next call.
       break;
     }
     const u64 id = *next;
     const auto found = clients_.find(id);
     if (found == clients_.end()) continue;
     Client& client = found->second;
-    client.touched = false;
-    go_on(client, now);
+    client.scheduled = false;
+    process_requests(client, now);
     send(client, now.monotonic);
     client.stream.input.shrink_if_empty();
     count(client);
-    if (client.broken || !client.ending.empty() || is_through(client)) {
+    if (client.broken || !client.close_reason.empty() || is_finished(client)) {
       close(id, now.monotonic);
       continue;
     }
     watch(client);
     // It was blocked or preempted, but can now continue.
-    if (client.starved && has_room(client)) touch(client);
+    if (client.throttled && has_capacity(client)) schedule(client);
   }
   measure_rate(now.monotonic);
-  make_room(now.monotonic);
-  let_in_crowded_out();
-  return !touched_.empty();
+  enforce_memory_limit(now.monotonic);
+  resume_memory_blocked();
+  return !scheduled_.empty();
 }
 
 void Clients::measure_rate(Instant now) {
@@ -346,41 +354,43 @@ void Clients::measure_rate(Instant now) {
 
 Instant Clients::deadline() const {
   if (!handshakes_.empty()) return started_;
-  const Instant late =
-      strangers_.empty() ? kNever : strangers_.begin()->first + config_.limits.login_timeout;
-  return std::min(
-      {look_at_, poll_at_, port_.deadline(), logins_.deadline(), late, sends_away_at()});
+  const Instant late = unauthenticated_.empty()
+                           ? kNever
+                           : unauthenticated_.begin()->first + config_.limits.login_timeout;
+  return std::min({next_check_at_, poll_at_, port_.deadline(), logins_.deadline(), late,
+                   leaderless_disconnect_at()});
 }
 
 void Clients::on_time(Instant now) {
   port_.on_time(now);
-  admit(now);
+  poll_authentication(now);
   if (now >= poll_at_) {
     poll_at_ = kNever;
-    for (const u64 id : std::exchange(polling_, {})) touch(clients_.at(id));
+    for (const u64 id : std::exchange(polling_, {})) schedule(clients_.at(id));
   }
-  if (now < look_at_) return;
+  if (now < next_check_at_) return;
   const Duration idle_max = config_.limits.client_idle_timeout;
-  look_at_ = idle_max > Duration{0} ? now + kLookInterval : kNever;
+  next_check_at_ = idle_max > Duration{0} ? now + kClientCheckInterval : kNever;
   for (auto& [id, client] : clients_) {
-    send_before_judging(client, now);
-    if (client.stalled != kNever) {
-      look_at_ = now + kLookInterval;
+    flush_before_check(client, now);
+    if (client.stalled_since != kNever) {
+      next_check_at_ = now + kClientCheckInterval;
       // A large backlog alone is fine. Disconnect only clients that have stopped reading.
       if (client.unsent() > config_.limits.backlog_bytes_max &&
-          now - client.moved >= kBacklogPatience) {
+          now - client.last_progress >= kBacklogGracePeriod) {
         client.end("too many of its replies wait to be read (reply_backlog_max)");
       }
-      if (now - client.stalled >= config_.limits.slow_client_timeout) {
+      if (now - client.stalled_since >= config_.limits.slow_client_timeout) {
         client.end("it does not read its replies (slow_client_timeout)");
       }
     }
     const bool idle = client.unanswered() == 0 && client.session.subscriptions() == 0 &&
-                      !client.session.awaited_replicas && now - client.session.asked >= idle_max;
+                      !client.session.awaited_replicas &&
+                      now - client.session.last_active >= idle_max;
     if (idle_max > Duration{0} && idle) {
       client.end("it has sent nothing for too long (client_idle_timeout)");
     }
-    if (!client.ending.empty()) touch(client);
+    if (!client.close_reason.empty()) schedule(client);
   }
 }
 

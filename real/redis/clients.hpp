@@ -17,7 +17,7 @@
 #include "real/net/listening_port.hpp"
 #include "real/net/poller.hpp"
 #include "real/net/step_target.hpp"
-#include "real/os/refusals.hpp"
+#include "real/os/log_rate_limiter.hpp"
 #include "real/redis/client.hpp"
 #include "real/redis/logins.hpp"
 #include "real/redis/server_view.hpp"
@@ -50,10 +50,12 @@ class Clients {
   [[nodiscard]] bool is_exposed() const { return port_.is_exposed(); }
   [[nodiscard]] u64 connected() const { return clients_.size(); }
   [[nodiscard]] const Counters& counters() const { return counters_; }
-  void note_turn(Duration took) { counters_.longest_turn = std::max(counters_.longest_turn, took); }
+  void record_iteration_time(Duration took) {
+    counters_.longest_iteration = std::max(counters_.longest_iteration, took);
+  }
   /// Call after reloading users and certificates, to update each connection's rights. A connection
   /// whose user, password or CA is gone closes once its requests are answered.
-  void follow_secrets();
+  void on_secrets_reloaded();
   /// Notifies subscribers of a leader change. The arguments are passed to `Sentinel`.
   void follow_leader(NodeId leader, std::span<const Member> members, Instant now);
   /// Stops accepting connections and requests. Each connection closes once its requests are
@@ -61,44 +63,45 @@ class Clients {
   void leave();
   /// Call when the peer port was rebound to the wildcard address. Rebinds the client port too if it
   /// uses the same loopback-only host name.
-  void widen();
+  void rebind_to_wildcard();
   /// New clients wait until `end`.
-  void hold_until(Instant end) { port_.rest_until(end); }
+  void hold_until(Instant end) { port_.pause_until(end); }
 
  private:
   Clients(const Config& config, const Secrets& secrets, Poller& poller, StepTarget& target,
           StatusSource& status, ListeningPort port);
-  void turn_away(Fd fd);
+  void reject_connection(Fd fd);
   void adopt(Fd fd, Instant now);
-  void touch(Client& client);
+  void schedule(Client& client);
   void receive(Client& client, Instant now);
 
   // ---- Handshakes and logins (clients_access.cpp) -------------------------------------------
-  void review(Client& client, Instant now);
-  void drop_oldest_stranger(std::string_view why, Instant now);
-  void admit(Instant now);
-  void shake_hands(Client& client, Instant now);
+  void update_auth_state(Client& client, Instant now);
+  void evict_oldest_unauthenticated(std::string_view why, Instant now);
+  void poll_authentication(Instant now);
+  void run_handshake(Client& client, Instant now);
   void log_refusal(const Client& client, std::string_view why, Instant now);
   bool deny(Client& client, const kv::CommandSpec* spec, std::span<const Bytes> args);
 
   // ---- Requests (clients_requests.cpp) ------------------------------------------------------
   /// Parses and executes the requests of `client` until it reaches a limit.
-  void go_on(Client& client, node::Now now);
+  void process_requests(Client& client, node::Now now);
   bool next_request(Client& client);
-  void take_request(Client& client, std::span<const Bytes> args, node::Now now);
-  void carry_out_next(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args,
-                      node::Now now);
-  void carry_out_here(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args,
-                      node::Now now);
-  void ask_core(Client& client, RequestKind kind, std::span<const Bytes> args, Instant now);
+  void handle_request(Client& client, std::span<const Bytes> args, node::Now now);
+  void execute_next(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args,
+                    node::Now now);
+  void execute_locally(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args,
+                       node::Now now);
+  void encode_and_submit(Client& client, RequestKind kind, std::span<const Bytes> args,
+                         Instant now);
   void submit(Client& client, RequestKind kind, Bytes command, bool muted, Instant now);
   void enqueue(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args);
   void fail(Client& client, std::string_view error);
-  [[nodiscard]] bool has_room(const Client& client) const;
-  [[nodiscard]] bool takes_long_input(const Client& client) const;
+  [[nodiscard]] bool has_capacity(const Client& client) const;
+  [[nodiscard]] bool may_buffer_large_request(const Client& client) const;
   [[nodiscard]] bool must_wait(Client& client, const kv::CommandSpec& spec,
                                std::span<const Bytes> args);
-  [[nodiscard]] static bool is_through(const Client& client);
+  [[nodiscard]] static bool is_finished(const Client& client);
 
   // ---- Global client memory limit -----------------------------------------------------------
   struct Prediction {
@@ -109,23 +112,24 @@ class Clients {
   Prediction predict_if_due(std::string_view name, Bytes command);
   void note_reply_size(u64 bytes);
   u64 request_bytes(Bytes command, u64& longest_value) const;
-  u64 demand_of(const Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args);
+  u64 memory_needed_for(const Client& client, const kv::CommandSpec& spec,
+                        std::span<const Bytes> args);
   bool waits_for_memory(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args);
   void measure_rate(Instant now);
   void count(Client& client);
   void set_memory_use(Client& client, const MemoryUse& use);
   [[nodiscard]] bool is_half_full() const;
-  [[nodiscard]] bool is_crowded() const;
+  [[nodiscard]] bool has_memory_pressure() const;
   [[nodiscard]] bool is_overfull() const;
   bool may_keep_reply(Client& client, u64 bytes);
-  void let_in_crowded_out();
-  void make_room(Instant now);
-  void end_largest(Instant now, Duration timeout, u64 (*bytes_of)(const Client&), u64 goal);
+  void resume_memory_blocked();
+  void enforce_memory_limit(Instant now);
+  void evict_largest(Instant now, Duration timeout, u64 (*bytes_of)(const Client&), u64 goal);
 
   void measure_reply(const Client& client, node::RequestId request);
   void send(Client& client, Instant now);
-  void send_before_judging(Client& client, Instant now);
-  [[nodiscard]] Instant sends_away_at() const;
+  void flush_before_check(Client& client, Instant now);
+  [[nodiscard]] Instant leaderless_disconnect_at() const;
   void watch(Client& client);
   void close(u64 id, Instant now);
 
@@ -141,27 +145,28 @@ class Clients {
   Sessions sessions_;
   std::map<u64, Client> clients_;
   Sentinel sentinel_{config_};
-  Instant sent_away_{0};  // when clients were last disconnected for lack of a leader
+  Instant last_leaderless_disconnect_{
+      0};  // when clients were last disconnected for lack of a leader
   Logins logins_{secrets_.users};
-  std::set<std::pair<Instant, u64>> strangers_;  // unauthenticated clients: (since, id)
-  std::set<u64> handshakes_;                     // clients with TLS handshake input to process
-  RepeatedLines refusals_;
+  std::set<std::pair<Instant, u64>> unauthenticated_;  // unauthenticated clients: (since, id)
+  std::set<u64> handshakes_;  // clients with TLS handshake input to process
+  RateLimitedLog limited_log_;
   Counters counters_;
   Instant measured_at_{0};
   u64 measured_commands_ = 0;
   MemoryUse memory_;  // total over all clients
-  std::vector<u64> crowded_out_;
+  std::vector<u64> memory_blocked_;
   u64 rank_base_ = 0;       // grows over time, so that large requests do not starve
   u64 submitted_ = 0;       // requests that have gone to the core
   u64 predicts_until_ = 0;  // Every reply is predicted until submitted_ reaches this.
   std::map<std::string_view, u64> last_replies_;  // last reply size, by command name
   std::set<u64> polling_;  // the clients whose WAIT is tried again at poll_at_
   Instant poll_at_ = kNever;
-  Instant make_room_at_{0};
-  Instant look_at_ = kNever;
-  Instant turn_ends_{0};
-  std::vector<u64> touched_;
-  std::vector<u64> turn_;           // the clients being served in this iteration
+  Instant next_eviction_at_{0};
+  Instant next_check_at_ = kNever;
+  Instant time_slice_end_{0};
+  std::vector<u64> scheduled_;
+  std::vector<u64> serving_;        // the clients being served in this iteration
   std::vector<std::byte> command_;  // scratch: borrowed by the core for one step
   std::vector<std::byte> resp_;     // scratch
 };

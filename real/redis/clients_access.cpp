@@ -12,25 +12,25 @@ namespace {
 
 /// Handshake budget per loop iteration. Each takes about 1 ms, so a burst could otherwise starve
 /// Raft.
-constexpr Duration kHandshakesPerTurn = milliseconds(1);
+constexpr Duration kHandshakeTimeBudget = milliseconds(1);
 
 }  // namespace
 
 /// Updates whether `client` is tracked as unauthenticated.
-void Clients::review(Client& client, Instant now) {
+void Clients::update_auth_state(Client& client, Instant now) {
   const bool lacks_tls = requires_tls(config_.tls_clients) && !client.session.has_tls;
-  const bool is_stranger = !client.session.user || lacks_tls ||
-                           (client.stream.tls() != nullptr && !client.session.has_tls);
-  if (is_stranger == client.is_stranger()) return;
-  strangers_.erase({client.stranger_since, client.session.id});
-  client.stranger_since = is_stranger ? now : kNever;
-  if (is_stranger) strangers_.emplace(now, client.session.id);
+  const bool is_unauthenticated = !client.session.user || lacks_tls ||
+                                  (client.stream.tls() != nullptr && !client.session.has_tls);
+  if (is_unauthenticated == client.is_unauthenticated()) return;
+  unauthenticated_.erase({client.unauthenticated_since, client.session.id});
+  client.unauthenticated_since = is_unauthenticated ? now : kNever;
+  if (is_unauthenticated) unauthenticated_.emplace(now, client.session.id);
 }
 
-void Clients::drop_oldest_stranger(std::string_view why, Instant now) {
-  const u64 id = strangers_.begin()->second;
+void Clients::evict_oldest_unauthenticated(std::string_view why, Instant now) {
+  const u64 id = unauthenticated_.begin()->second;
   Client& client = clients_.at(id);
-  if (client.awaits_verdict) {
+  if (client.awaits_login) {
     // LOADING is the only error after which redis-py tries the next Sentinel.
     fail(client, "LOADING too many logins are pending");
     send(client, now);
@@ -40,29 +40,31 @@ void Clients::drop_oldest_stranger(std::string_view why, Instant now) {
   close(id, now);
 }
 
-void Clients::admit(Instant now) {
-  for (Logins::Verdict& verdict : logins_.settle(now)) {
-    const auto found = clients_.find(verdict.client);
-    if (!verdict.user) counters_.logins_refused += 1;
+void Clients::poll_authentication(Instant now) {
+  for (Logins::LoginResult& login_result : logins_.settle(now)) {
+    const auto found = clients_.find(login_result.client);
+    if (!login_result.user) counters_.logins_refused += 1;
     if (found == clients_.end()) continue;
     Client& client = found->second;
     // The name is not logged: people type their password there by mistake.
-    if (!verdict.user) log_refusal(client, "its name or its password is wrong", now);
-    client.awaits_verdict = false;
-    client.verdict = std::move(verdict.user);
-    touch(client);
+    if (!login_result.user) log_refusal(client, "its name or its password is wrong", now);
+    client.awaits_login = false;
+    client.login_result = std::move(login_result.user);
+    schedule(client);
   }
-  while (!strangers_.empty() && now - strangers_.begin()->first >= config_.limits.login_timeout) {
-    drop_oldest_stranger("it has not finished its handshake and login (login_timeout)", now);
+  while (!unauthenticated_.empty() &&
+         now - unauthenticated_.begin()->first >= config_.limits.login_timeout) {
+    evict_oldest_unauthenticated("it has not finished its handshake and login (login_timeout)",
+                                 now);
   }
   if (handshakes_.empty()) return;
-  const Instant end = monotonic_now() + kHandshakesPerTurn;
+  const Instant end = monotonic_now() + kHandshakeTimeBudget;
   for (bool first = true; !handshakes_.empty() && (first || monotonic_now() < end); first = false) {
-    shake_hands(clients_.at(handshakes_.extract(handshakes_.begin()).value()), now);
+    run_handshake(clients_.at(handshakes_.extract(handshakes_.begin()).value()), now);
   }
 }
 
-void Clients::shake_hands(Client& client, Instant now) {
+void Clients::run_handshake(Client& client, Instant now) {
   client.awaits_handshake = false;
   receive(client, now);
   const TlsSession* const tls = client.stream.tls();
@@ -73,8 +75,8 @@ void Clients::shake_hands(Client& client, Instant now) {
     fail(client, kOnlyTlsText);
   }
   if (client.stream.is_distrusted()) why = kDistrustedText;
-  if (why.empty()) return review(client, now);
-  client.leaving = true;
+  if (why.empty()) return update_auth_state(client, now);
+  client.draining = true;
   counters_.handshakes_refused += 1;
   log_refusal(client, why, now);
 }
@@ -82,7 +84,7 @@ void Clients::shake_hands(Client& client, Instant now) {
 void Clients::log_refusal(const Client& client, std::string_view why, Instant now) {
   const std::string what =
       fmt::format("the client at {} is refused: {}", client.session.address, why);
-  refusals_.log(LogLevel::warn, now, why, what);
+  limited_log_.log(LogLevel::warn, now, why, what);
 }
 
 /// If the client may not run this command, replies with an error and returns true. `spec` is null
@@ -96,18 +98,18 @@ bool Clients::deny(Client& client, const kv::CommandSpec* spec, std::span<const 
   return true;
 }
 
-void Clients::follow_secrets() {
+void Clients::on_secrets_reloaded() {
   const auto renewed = [&](const SharedUser& user) {
     const SharedUser next = user ? secrets_.users.find(user->name) : nullptr;
     return next && next->password == user->password ? next : nullptr;
   };
   for (auto& [id, client] : clients_) {
-    if (client.verdict) client.verdict = renewed(*client.verdict);
+    if (client.login_result) client.login_result = renewed(*client.login_result);
     const bool had_user = client.session.user != nullptr;
     client.session.user = renewed(client.session.user);
     if ((had_user && !client.session.user) || client.stream.is_distrusted()) {
-      client.leaving = true;
-      touch(client);
+      client.draining = true;
+      schedule(client);
     }
   }
 }

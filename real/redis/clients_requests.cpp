@@ -16,23 +16,24 @@ namespace {
 constexpr u32 kRequestsPerClockCheck = 16;
 constexpr std::size_t kSmallRequestBytes = 1024;
 constexpr Duration kPollInterval = milliseconds(5);
-constexpr std::size_t kKeptWords = 1024;  // A parser's memory is freed after more arguments.
+constexpr std::size_t kParserRetainedArgsMax =
+    1024;  // A parser's memory is freed after more arguments.
 
 /// Detects HTTP, to block cross-protocol scripting: a web page can make a browser send a request
 /// here, whose body would otherwise be executed as commands.
-bool is_of_http(Bytes word) { return kv::is_word(word, "post") || kv::is_word(word, "host:"); }
+bool looks_like_http(Bytes word) { return kv::is_word(word, "post") || kv::is_word(word, "host:"); }
 
 /// Looks up the command. A read wrapped in a session call counts as a read, because the core does
 /// not order it with writes.
 auto spec_of(const kv::CommandTable& commands, std::span<const Bytes> args) {
   auto spec = commands.check(args);
-  if (!spec || ((*spec)->flags & kv::kOfNode) == 0) return spec;
+  if (!spec || ((*spec)->flags & kv::kNodeCommand) == 0) return spec;
   const kv::CommandSpec* inner = commands.find(kv::without_session(args)[0]);
   if (inner != nullptr && (inner->flags & kv::kReadOnly) != 0) spec = inner;
   return spec;
 }
 
-bool takes_reply(Session& session) {
+bool should_send_reply(Session& session) {
   if (session.replies == ReplyMode::skip_next) {
     session.replies = ReplyMode::on;
     return false;
@@ -44,41 +45,42 @@ bool takes_reply(Session& session) {
 
 /// Whether the next request of `client` must wait: for those before it, or for memory.
 bool Clients::must_wait(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args) {
-  const bool reads = client.waiting_kind == RequestKind::read;
-  if (client.waiting > 0 && !kv::may_follow(client.session.last, reads, spec)) return true;
+  const bool reads = client.in_flight_kind == RequestKind::read;
+  if (client.waiting > 0 && !kv::can_pipeline(client.session.last, reads, spec)) return true;
   if ((spec.flags & kv::kConnection) != 0 && spec.name != "exec") return false;
-  return is_crowded() && waits_for_memory(client, spec, args);
+  return has_memory_pressure() && waits_for_memory(client, spec, args);
 }
 
-void Clients::go_on(Client& client, node::Now now) {
-  client.starved = false;
-  while (!client.leaving && client.ending.empty() && !client.awaits_verdict) {
-    client.starved = !has_room(client);
-    if (client.starved) return;
-    if (!client.held && !next_request(client)) return;
+void Clients::process_requests(Client& client, node::Now now) {
+  client.throttled = false;
+  while (!client.draining && client.close_reason.empty() && !client.awaits_login) {
+    client.throttled = !has_capacity(client);
+    if (client.throttled) return;
+    if (!client.blocked && !next_request(client)) return;
     const auto args = client.parser.args(client.stream.input.unread());
-    if (is_of_http(args[0])) {
+    if (looks_like_http(args[0])) {
       client.end("it speaks HTTP: a page in a browser may have sent it (cross-protocol scripting)");
       return;
     }
-    take_request(client, args, now);
-    if (client.held) return;
-    client.demand = 0;
-    client.moved = now.monotonic;
+    handle_request(client, args, now);
+    if (client.blocked) return;
+    client.memory_needed = 0;
+    client.last_progress = now.monotonic;
     counters_.commands += 1;
     // Small requests cost little more than reading the clock, so check the time only occasionally.
     const bool is_quick = client.waiting % kRequestsPerClockCheck != 0 &&
                           client.parser.consumed() < kSmallRequestBytes;
-    if (!client.leaving) client.stream.input.consume(client.parser.consumed());
-    if (args.size() > kKeptWords) client.parser = wire::RequestParser{};
-    client.starved = !is_quick && !client.stream.input.empty() && monotonic_now() >= turn_ends_;
-    if (client.starved) return;
+    if (!client.draining) client.stream.input.consume(client.parser.consumed());
+    if (args.size() > kParserRetainedArgsMax) client.parser = wire::RequestParser{};
+    client.throttled =
+        !is_quick && !client.stream.input.empty() && monotonic_now() >= time_slice_end_;
+    if (client.throttled) return;
   }
 }
 
-/// Answers or submits the request, or sets `client.held` if it must wait.
-void Clients::take_request(Client& client, std::span<const Bytes> args, node::Now now) {
-  client.held = false;
+/// Answers or submits the request, or sets `client.blocked` if it must wait.
+void Clients::handle_request(Client& client, std::span<const Bytes> args, node::Now now) {
+  client.blocked = false;
   const auto spec = spec_of(config_.service().commands(), args);
   if (deny(client, spec.value_or(nullptr), args)) return;
   if (!spec && kv::is_word(args[0], "exec") && config_.service().type() == nullptr) {
@@ -87,8 +89,8 @@ void Clients::take_request(Client& client, std::span<const Bytes> args, node::No
   if (!spec) return fail(client, spec.error().text);
   if (client.session.transaction.queues(**spec)) return enqueue(client, **spec, args);
   if (const auto error = refuse_for_subscriber(client.session, **spec)) return fail(client, *error);
-  client.held = must_wait(client, **spec, args);
-  if (!client.held) carry_out_next(client, **spec, args, now);
+  client.blocked = must_wait(client, **spec, args);
+  if (!client.blocked) execute_next(client, **spec, args, now);
 }
 
 /// Parses the next request. Returns false if it is incomplete or malformed.
@@ -99,28 +101,28 @@ bool Clients::next_request(Client& client) {
     case Status::request: return true;
     case Status::fault:
       fail(client, client.parser.fault());
-      client.leaving = true;
+      client.draining = true;
       return false;
     case Status::need_more: break;
   }
   input.consume(client.parser.consumed());
   if (input.size() >= config_.limits.query_bytes_max) {
     fail(client, "ERR Protocol error: the request is larger than query_buffer_max");
-    client.leaving = true;
+    client.draining = true;
   }
   return false;
 }
 
-void Clients::carry_out_next(Client& client, const kv::CommandSpec& spec,
-                             std::span<const Bytes> args, node::Now now) {
+void Clients::execute_next(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args,
+                           node::Now now) {
   client.session.last = spec.name;
-  if ((spec.flags & kv::kConnection) != 0) return carry_out_here(client, spec, args, now);
+  if ((spec.flags & kv::kConnection) != 0) return execute_locally(client, spec, args, now);
   const bool reads = (spec.flags & kv::kReadOnly) != 0;
-  ask_core(client, reads ? RequestKind::read : RequestKind::write, args, now.monotonic);
+  encode_and_submit(client, reads ? RequestKind::read : RequestKind::write, args, now.monotonic);
 }
 
-void Clients::carry_out_here(Client& client, const kv::CommandSpec& spec,
-                             std::span<const Bytes> args, node::Now now) {
+void Clients::execute_locally(Client& client, const kv::CommandSpec& spec,
+                              std::span<const Bytes> args, node::Now now) {
   const NodeStatus status = status_.status();
   const ServerView view{.config = config_,
                         .users = secrets_.users,
@@ -139,74 +141,75 @@ void Clients::carry_out_here(Client& client, const kv::CommandSpec& spec,
             .session = client.session,
             .server = view,
             .out = resp_,
-            .ended = {},
-            .verdict = std::exchange(client.verdict, {})};
+            .killed_sessions = {},
+            .login_result = std::exchange(client.login_result, {})};
   // Like Redis, reject most commands while loading. Scripts use PING to wait for readiness.
   if (status.loading && (spec.flags & kv::kLoading) == 0) {
     answer_error(call, machine::kLoadingText);
   } else {
-    carry_out(spec, call);
+    execute(spec, call);
   }
   if (!call.login.empty()) {
     const std::string& address = client.session.address;
     logins_.ask(client.session.id, address.substr(0, address.rfind(':')), user_named_in(call.login),
                 as_text(call.login.back()));
-    client.held = true;
-    client.awaits_verdict = true;
+    client.blocked = true;
+    client.awaits_login = true;
     return;
   }
   if (client.session.awaited_replicas) {
-    client.held = true;
-    client.leaving = client.input_ended;
+    client.blocked = true;
+    client.draining = client.input_ended;
     polling_.insert(client.session.id);
     poll_at_ = std::min(poll_at_, now.monotonic + kPollInterval);
     return;
   }
-  review(client, now.monotonic);
+  update_auth_state(client, now.monotonic);
   // The mode that CLIENT REPLY sets applies to its own reply as well.
   const bool muted = replies != ReplyMode::on;
   if (replies == ReplyMode::skip_this) replies = ReplyMode::on;
-  if (!call.for_core.empty()) {
+  if (!call.core_command.empty()) {
     const RequestKind kind = call.only_reads ? RequestKind::read : RequestKind::write;
-    return submit(client, kind, call.for_core, muted, now.monotonic);
+    return submit(client, kind, call.core_command, muted, now.monotonic);
   }
-  client.answer_in_turn(resp_, muted);
-  client.leaving = client.leaving || call.closes;
+  client.enqueue_local_reply(resp_, muted);
+  client.draining = client.draining || call.closes;
   if (call.merges) target_.step(node::Compact{});
-  for (const u64 id : call.ended) {
+  for (const u64 id : call.killed_sessions) {
     Client& other = clients_.find(id)->second;  // Each session has a client.
     other.end("a client asked to close it (CLIENT KILL)");
-    touch(other);
+    schedule(other);
   }
 }
 
-void Clients::ask_core(Client& client, RequestKind kind, std::span<const Bytes> args, Instant now) {
+void Clients::encode_and_submit(Client& client, RequestKind kind, std::span<const Bytes> args,
+                                Instant now) {
   command_.clear();
   const auto encoded = config_.service().encode(args, command_);
   if (!encoded) return fail(client, encoded.error().text);
-  if (const auto error = wrong_address_in(command_)) return fail(client, *error);
-  submit(client, kind, command_, !takes_reply(client.session), now);
+  if (const auto error = validate_member_addresses(command_)) return fail(client, *error);
+  submit(client, kind, command_, !should_send_reply(client.session), now);
 }
 
 void Clients::submit(Client& client, RequestKind kind, Bytes command, bool muted, Instant now) {
   if (kind == RequestKind::write) counters_.writes += 1;
-  if (config_.close_without_leader) client.session.follows_leader = true;
+  if (config_.close_without_leader) client.session.close_if_leaderless = true;
   if (client.waiting == 0) client.longest_value = 0;
   const Prediction predicted = predict_if_due(client.session.last, command);
-  const Weight weight{
+  const RequestMemory weight{
       .request_bytes = request_bytes(command, client.longest_value),
       .reply_bytes = std::max(client.expected_reply_bytes(kind), predicted.reply_bytes),
       .predicted_bytes = predicted.reply_bytes};
   client.waiting += 1;
-  client.waiting_kind = kind;
-  const auto request = client.enter_line(muted, weight, predicted.last_reply, now);
-  const u64 promised = weight.request_bytes + weight.reply_bytes;
-  memory_.promised += promised;
-  client.counted.promised += promised;
+  client.in_flight_kind = kind;
+  const auto request = client.enqueue_request(muted, weight, predicted.last_reply, now);
+  const u64 reserved = weight.request_bytes + weight.reply_bytes;
+  memory_.reserved += reserved;
+  client.accounted_memory.reserved += reserved;
   memory_.predicted += weight.predicted_bytes;
-  client.counted.predicted += weight.predicted_bytes;
+  client.accounted_memory.predicted += weight.predicted_bytes;
   const bool more_follow =
-      client.stream.input.size() > client.parser.consumed() || client.session.id != turn_.back();
+      client.stream.input.size() > client.parser.consumed() || client.session.id != serving_.back();
   target_.step(node::ClientRequest{.client = node::ClientId{client.session.id},
                                    .request = request,
                                    .command = command,
@@ -219,7 +222,7 @@ void Clients::enqueue(Client& client, const kv::CommandSpec& spec, std::span<con
   if (!queued) return fail(client, queued.error().text);
   resp_.clear();
   wire::append_simple(resp_, "QUEUED");
-  client.answer_in_turn(resp_, !takes_reply(client.session));
+  client.enqueue_local_reply(resp_, !should_send_reply(client.session));
 }
 
 void Clients::fail(Client& client, std::string_view error) {
@@ -227,7 +230,7 @@ void Clients::fail(Client& client, std::string_view error) {
   counters_.errors += 1;
   resp_.clear();
   wire::append_error(resp_, error);
-  client.answer_in_turn(resp_, !takes_reply(client.session));
+  client.enqueue_local_reply(resp_, !should_send_reply(client.session));
 }
 
 }  // namespace snowflk::real

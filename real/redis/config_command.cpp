@@ -50,7 +50,7 @@ constexpr std::array<std::string_view, 5> kConfigHelp{
 
 }  // namespace
 
-void carry_out_config(Call& call) {
+void execute_config(Call& call) {
   const Bytes subcommand = call.args[1];
   if (kv::is_word(subcommand, "get")) return get(call);
   if (kv::is_word(subcommand, "resetstat")) {

@@ -31,11 +31,11 @@ constexpr std::string_view kHelloNeedsAuth =
 bool log_in(Call& call, std::span<const Bytes> words) {
   SharedUser user = user_named_in(words) == kDefaultUser ? call.server.users.anonymous() : nullptr;
   if (!user && !call.server.config.users_file.empty()) {
-    if (!call.verdict) {
+    if (!call.login_result) {
       call.login = words;
       return false;
     }
-    user = *call.verdict;
+    user = *call.login_result;
   }
   if (!user) {
     answer_error(call, kWrongPass);
@@ -54,7 +54,7 @@ void ping(Call& call) {
   if (!node.running || !node.admitted) {
     return answer_error(call, "CLUSTERDOWN this node does not count: see INFO raft");
   }
-  if (call.session.only_listens()) {
+  if (call.session.is_resp2_subscriber()) {
     return answer_strings(call, {"pong", call.args.size() == 2 ? as_text(call.args[1]) : ""});
   }
   if (call.args.size() == 1) return wire::append_simple(call.out, "PONG");
@@ -92,7 +92,7 @@ void reset(Call& call) {
 
 void answer_hello(Call& call) {
   const Protocol protocol = call.session.protocol;
-  const bool leads = call.server.node.role == raft::Role::leader;
+  const bool is_leader = call.server.node.role == raft::Role::leader;
   auto& out = call.out;
   wire::append_map(out, 7, protocol);
   wire::append_bulk(out, "server");
@@ -106,7 +106,7 @@ void answer_hello(Call& call) {
   wire::append_bulk(out, "mode");
   wire::append_bulk(out, "standalone");
   wire::append_bulk(out, "role");
-  wire::append_bulk(out, leads ? "master" : "replica");
+  wire::append_bulk(out, is_leader ? "master" : "replica");
   wire::append_bulk(out, "modules");
   wire::append_array(out, 0);
 }
@@ -147,7 +147,7 @@ void hello(Call& call) {
   answer_hello(call);
 }
 
-void tell_time(Call& call) {
+void execute_time(Call& call) {
   const i64 ms = call.server.now.wall.value;
   answer_strings(call, {std::to_string(ms / 1000), std::to_string(ms % 1000 * 1000)});
 }
@@ -166,13 +166,13 @@ void role(Call& call) {
                        static_cast<std::size_t>(std::ranges::count_if(node.members, is_other)));
     for (const auto& member : node.members) {
       if (!is_other(member)) continue;
-      const Address address = clients_reach(call.server, member.id);
+      const Address address = client_address_of(call.server, member.id);
       answer_strings(call, {address.host, std::to_string(address.port), std::to_string(offset)});
     }
     return;
   }
   const bool known = !node.leader.nobody();
-  const Address leader = clients_reach(call.server, node.leader);
+  const Address leader = client_address_of(call.server, node.leader);
   wire::append_array(out, 5);
   wire::append_bulk(out, "slave");
   wire::append_bulk(out, leader.host);
@@ -232,12 +232,12 @@ void merge(Call& call) {
   wire::append_simple(call.out, "Background append only file rewriting started");
 }
 
-/// RAFT.STATUS [NEWCOMER]: the replicated type, followed by the reports from `survey`.
-void tell_status(Call& call) {
+/// RAFT.STATUS [NEWCOMER]: the replicated type, followed by the reports from `cluster_reports`.
+void execute_raft_status(Call& call) {
   const bool offers = call.args.size() == 2 && is_word(call.args[1], "newcomer");
   if (call.args.size() > 1 && !offers) return answer_error(call, kv::syntax_error().text);
   if (call.server.node.loading) return answer_error(call, machine::kLoadingText);
-  const std::vector<Report> reports = call.server.source.survey(offers);
+  const std::vector<Report> reports = call.server.source.cluster_reports(offers);
   wire::append_array(call.out, 1 + reports.size());
   const AnyType* const type = call.server.config.service().type();
   wire::append_bulk(call.out,
@@ -245,8 +245,8 @@ void tell_status(Call& call) {
   for (const Report& report : reports) wire::append_bulk(call.out, report.lines());
 }
 
-constexpr std::size_t kOwnWordsMax = 1024;
-constexpr std::size_t kOwnBytesMax = 64 << 10;
+constexpr std::size_t kLocalCommandArgsMax = 1024;
+constexpr std::size_t kLocalCommandBytesMax = 64 << 10;
 
 /// Limits the size of commands where each argument can cost a search, a long reply or retained
 /// memory.
@@ -257,61 +257,62 @@ bool is_too_long(const kv::CommandSpec& spec, std::span<const Bytes> args) {
   if (spec.name == "command" && args.size() > 1 && is_word(args[1], "getkeys")) return false;
   std::size_t bytes = 0;
   for (const Bytes word : args) bytes += word.size();
-  return args.size() > kOwnWordsMax || bytes > kOwnBytesMax;
+  return args.size() > kLocalCommandArgsMax || bytes > kLocalCommandBytesMax;
 }
 
 struct Handler {
   std::string_view name;
-  void (*carry_out)(Call&);
+  void (*execute)(Call&);
 };
 constexpr std::array kHandlers{
     Handler{"asking", answer_ok},
     Handler{"auth", auth},
     Handler{"bgrewriteaof", merge},
-    Handler{"client", carry_out_client},
+    Handler{"client", execute_client},
     Handler{"cluster", cluster},
     Handler{"command", command},
-    Handler{"config", carry_out_config},
-    Handler{"discard", carry_out_discard},
+    Handler{"config", execute_config},
+    Handler{"discard", execute_discard},
     Handler{"echo", echo},
-    Handler{"exec", carry_out_exec},
+    Handler{"exec", execute_exec},
     Handler{"function", flush_functions},
     Handler{"hello", hello},
-    Handler{"info", carry_out_info},
-    Handler{"multi", carry_out_multi},
+    Handler{"info", execute_info},
+    Handler{"multi", execute_multi},
     Handler{"ping", ping},
-    Handler{"psubscribe", carry_out_subscribe},
-    Handler{"punsubscribe", carry_out_unsubscribe},
+    Handler{"psubscribe", execute_subscribe},
+    Handler{"punsubscribe", execute_unsubscribe},
     Handler{"quit", quit},
-    Handler{"raft.status", tell_status},
+    Handler{"raft.status", execute_raft_status},
     Handler{"readonly", answer_ok},
     Handler{"readwrite", answer_ok},
     Handler{"reset", reset},
     Handler{"role", role},
     Handler{"select", select},
-    Handler{"sentinel", carry_out_sentinel},
-    Handler{"subscribe", carry_out_subscribe},
-    Handler{"time", tell_time},
-    Handler{"unsubscribe", carry_out_unsubscribe},
-    Handler{"unwatch", carry_out_unwatch},
+    Handler{"sentinel", execute_sentinel},
+    Handler{"subscribe", execute_subscribe},
+    Handler{"time", execute_time},
+    Handler{"unsubscribe", execute_unsubscribe},
+    Handler{"unwatch", execute_unwatch},
     Handler{"wait", wait_for_replicas},
-    Handler{"watch", carry_out_watch},
+    Handler{"watch", execute_watch},
 };
 
 }  // namespace
 
-void carry_out(const kv::CommandSpec& spec, Call& call) {
+void execute(const kv::CommandSpec& spec, Call& call) {
   const auto handler = std::ranges::find(kHandlers, spec.name, &Handler::name);
   // A test checks that every connection command in the command table has a handler.
   SNOWFLK_ASSERT(handler != kHandlers.end());
   if (is_too_long(spec, call.args)) {
-    return answer_error(call, "ERR this command accepts at most " + std::to_string(kOwnWordsMax) +
-                                  " words and " + std::to_string(kOwnBytesMax) + " bytes");
+    return answer_error(call, "ERR this command accepts at most " +
+                                  std::to_string(kLocalCommandArgsMax) + " words and " +
+                                  std::to_string(kLocalCommandBytesMax) + " bytes");
   }
-  handler->carry_out(call);
+  handler->execute(call);
 }
 
-Address clients_reach(const ServerView& server, NodeId id) {
+Address client_address_of(const ServerView& server, NodeId id) {
   if (id == server.config.options.self) return server.config.listen_clients;
   const auto member = std::ranges::find(server.node.members, id, &Member::id);
   if (member == server.node.members.end()) return {};

@@ -29,17 +29,17 @@ struct Call {
   std::span<const Bytes> args;  // at least one
   Session& session;
   const ServerView& server;
-  std::vector<std::byte>& out;  // the reply is appended here
-  bool closes = false;          // close the connection after the reply
-  bool merges = false;          // tell the node to merge its files
-  std::vector<u64> ended;       // other sessions to close (CLIENT KILL)
+  std::vector<std::byte>& out;       // the reply is appended here
+  bool closes = false;               // close the connection after the reply
+  bool merges = false;               // tell the node to merge its files
+  std::vector<u64> killed_sessions;  // other sessions to close (CLIENT KILL)
   /// Set to "[user] password" to request an asynchronous password check. The command is then run
   /// again with the result.
   std::span<const Bytes> login{};
-  std::optional<SharedUser> verdict{};  // result of the password check; null if it failed
+  std::optional<SharedUser> login_result{};  // result of the password check; null if it failed
   // if set, a command for the core, which will produce the reply
-  std::vector<std::byte> for_core{};
-  bool only_reads = false;  // `for_core` is read-only
+  std::vector<std::byte> core_command{};
+  bool only_reads = false;  // `core_command` is read-only
 };
 
 /// Returns the user name in "[user] password".
@@ -48,17 +48,17 @@ inline std::string_view user_named_in(std::span<const Bytes> login) {
 }
 
 /// Executes a command that has the kConnection flag.
-void carry_out(const kv::CommandSpec& spec, Call& call);
+void execute(const kv::CommandSpec& spec, Call& call);
 
 // One handler per command family. REQUIRES: the command's arity was checked.
-void carry_out_client(Call& call);
-void carry_out_config(Call& call);
-void carry_out_info(Call& call);
-void carry_out_sentinel(Call& call);
+void execute_client(Call& call);
+void execute_config(Call& call);
+void execute_info(Call& call);
+void execute_sentinel(Call& call);
 
 /// The client address of member `id`. If only its peer address is known, returns that host with
 /// port 0.
-Address clients_reach(const ServerView& server, NodeId id);
+Address client_address_of(const ServerView& server, NodeId id);
 
 // Shared reply helpers.
 void answer_ok(Call& call);

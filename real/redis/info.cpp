@@ -52,7 +52,7 @@ std::string in_mebibytes(u64 bytes) {
 void add_type(const ServerView& server, std::string& text) {
   const AnyType* const type = server.config.service().type();
   if (type == nullptr) return;
-  const typed::Program program{*type};
+  const typed::SupportedVersions program{*type};
   for (u32 version = program.oldest(); program.has(version); ++version) {
     const std::string key = version == program.oldest() ? "type" : "later_type";
     const std::string lines = typed::describe(*type, version);
@@ -115,12 +115,13 @@ void persistence_section(const ServerView& server, std::string& text) {
 void stats_section(const ServerView& server, std::string& text) {
   add(text, "total_connections_received", server.counters.connections);
   add(text, "total_commands_processed", server.counters.commands);
-  add(text, "longest_turn_ms", static_cast<u64>(server.counters.longest_turn.value / 1'000'000));
+  add(text, "longest_turn_ms",
+      static_cast<u64>(server.counters.longest_iteration.value / 1'000'000));
   add(text, "instantaneous_ops_per_sec", server.counters.commands_per_second);
   add(text, "total_net_input_bytes", server.counters.input_bytes);
   add(text, "total_net_output_bytes", server.counters.output_bytes);
   add(text, "rejected_connections", server.counters.connections_rejected);
-  add(text, "evicted_clients", server.counters.connections_cut);
+  add(text, "evicted_clients", server.counters.connections_evicted);
   add(text, "total_error_replies", server.counters.errors);
   add(text, "acl_access_denied_auth", server.counters.logins_refused);
   add(text, "acl_access_denied_cmd", server.counters.commands_denied);
@@ -130,7 +131,7 @@ void stats_section(const ServerView& server, std::string& text) {
 }
 
 std::string follower_line(const ServerView& server, const FollowerStatus& follower) {
-  const Address address = clients_reach(server, follower.id);
+  const Address address = client_address_of(server, follower.id);
   const i64 silent = (server.now.monotonic - follower.last_heard).value / 1'000'000'000;
   const i64 behind =
       (server.now.wall.value - follower.lacks_since.value_or(server.now.wall).value) / 1'000;
@@ -140,16 +141,16 @@ std::string follower_line(const ServerView& server, const FollowerStatus& follow
 
 void replication_section(const ServerView& server, std::string& text) {
   const NodeStatus& node = server.node;
-  const bool leads = node.role == raft::Role::leader;
-  add(text, "role", leads ? "master" : "slave");
-  if (leads) {
+  const bool is_leader = node.role == raft::Role::leader;
+  add(text, "role", is_leader ? "master" : "slave");
+  if (is_leader) {
     add(text, "connected_slaves", u64{node.followers.size()});
     for (std::size_t i = 0; i < node.followers.size(); ++i) {
       add(text, "slave" + std::to_string(i), follower_line(server, node.followers[i]));
     }
   } else {
     const bool known = !node.leader.nobody();
-    const Address leader = clients_reach(server, node.leader);
+    const Address leader = client_address_of(server, node.leader);
     add(text, "master_host", leader.host);
     add(text, "master_port", u64{leader.port});
     add(text, "master_link_status", known ? "up" : "down");
@@ -193,7 +194,7 @@ void raft_section(const ServerView& server, std::string& text) {
   add(text, "raft_has_lease", node.has_lease ? "1" : "0");
   add(text, "raft_peers_up", node.peers_up);
   add(text, "raft_peers_with_tls", node.peers_with_tls);
-  add(text, "raft_frames_passed_over", node.frames_passed_over);
+  add(text, "raft_frames_passed_over", node.frames_skipped);
   add(text, "raft_last_log_index", node.last_index.value);
   add(text, "raft_commit_index", node.commit_index.value);
   add(text, "raft_last_applied_index", node.applied_index.value);
@@ -213,10 +214,10 @@ void bitcask_section(const ServerView& server, std::string& text) {
   add(text, "bitcask_hints", files.hints);
   add(text, "bitcask_file_bytes", files.bytes);
   const NodeStatus& node = server.node;
-  add(text, "bitcask_snapshots_taken", node.upkeep.snapshots);
-  add(text, "bitcask_files_emptied", node.upkeep.merged_files);
-  add(text, "bitcask_snapshots_installed", node.upkeep.installs);
-  add(text, "bitcask_repairs", node.upkeep.repairs);
+  add(text, "bitcask_snapshots_taken", node.event_counts.snapshots);
+  add(text, "bitcask_files_emptied", node.event_counts.merged_files);
+  add(text, "bitcask_snapshots_installed", node.event_counts.installs);
+  add(text, "bitcask_repairs", node.event_counts.repairs);
   add(text, "bitcask_scrubs", node.scrubs);
   add(text, "bitcask_install_in_progress", node.installing ? "1" : "0");
   add(text, "bitcask_repair_in_progress", node.repairing ? "1" : "0");
@@ -246,7 +247,7 @@ bool is_wanted(std::string_view section, std::span<const Bytes> wanted) {
 
 }  // namespace
 
-void carry_out_info(Call& call) {
+void execute_info(Call& call) {
   std::string text;
   for (const auto& section : kSections) {
     if (!is_wanted(section.name, call.args.subspan(1))) continue;

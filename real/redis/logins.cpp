@@ -8,7 +8,7 @@
 namespace snowflk::real {
 namespace {
 
-constexpr Duration kHashLookInterval = milliseconds(5);
+constexpr Duration kHashPollInterval = milliseconds(5);
 
 }  // namespace
 
@@ -31,8 +31,8 @@ void Logins::forget(u64 client) {
   if (queue->second.waiting.empty() && std::erase_if(to_hash_, is_it) > 0) queues_.erase(queue);
 }
 
-std::vector<Logins::Verdict> Logins::settle(Instant now) {
-  looked_ = now;
+std::vector<Logins::LoginResult> Logins::settle(Instant now) {
+  last_poll_ = now;
   if (hashing_ &&
       hashing_->accepted.wait_for(std::chrono::seconds{0}) == std::future_status::ready) {
     Hashing done = std::move(*hashing_);
@@ -49,12 +49,12 @@ std::vector<Logins::Verdict> Logins::settle(Instant now) {
     advance(queue, now);
   }
   for (const auto queue : std::exchange(new_, {})) advance(queue, now);
-  return std::exchange(verdicts_, {});
+  return std::exchange(results_, {});
 }
 
 Instant Logins::deadline() const {
-  if (!new_.empty()) return looked_;
-  return std::min(hashing_ ? looked_ + kHashLookInterval : kNever,
+  if (!new_.empty()) return last_poll_;
+  return std::min(hashing_ ? last_poll_ + kHashPollInterval : kNever,
                   paused_.empty() ? kNever : paused_.begin()->first);
 }
 
@@ -62,8 +62,8 @@ Instant Logins::deadline() const {
 void Logins::advance(Queues::iterator queue, Instant now) {
   const SharedUser user = users_.find(queue->first.second);
   const auto hash = user ? user->password : std::nullopt;
-  const auto proven = hash ? proven_.find(*hash) : proven_.end();
-  const bool needs_hash = hash && proven == proven_.end();
+  const auto verified = hash ? verified_digests_.find(*hash) : verified_digests_.end();
+  const bool needs_hash = hash && verified == verified_digests_.end();
   for (Queue& line = queue->second; !line.waiting.empty(); answer(line.current, user)) {
     if (needs_hash && hashing_) {
       to_hash_.emplace(user->name, queue);
@@ -74,7 +74,8 @@ void Logins::advance(Queues::iterator queue, Instant now) {
     line.waiting.pop_front();
     const bool may_be_right = is_password(line.password);
     if (needs_hash && may_be_right) return begin_hash(queue, *hash, now);
-    if (!hash || !may_be_right || !are_equal(hash->quick_digest(line.password), proven->second)) {
+    if (!hash || !may_be_right ||
+        !constant_time_equal(hash->quick_digest(line.password), verified->second)) {
       paused_.emplace(now + kPause, queue);
       return;
     }
@@ -99,10 +100,10 @@ void Logins::end_hash(Hashing hashing, Instant now) {
   const SharedUser user = users_.find(hashing.queue->first.second);
   if (!hashing.accepted.get() || !user || user->password != hashing.hash) {
     // Count the pause from the start of hashing, so that timing does not reveal which users exist.
-    paused_.emplace(hashing.begun + kPause, hashing.queue);
+    paused_.emplace(hashing.started_at + kPause, hashing.queue);
     return;
   }
-  proven_.emplace(hashing.hash, hashing.digest);
+  verified_digests_.emplace(hashing.hash, hashing.digest);
   answer(hashing.queue->second.current, user);
   advance(hashing.queue, now);
 }
@@ -120,7 +121,7 @@ void Logins::refuse(Queue& queue) {
 
 void Logins::answer(u64 client, SharedUser user) {
   queue_of_.erase(client);
-  verdicts_.push_back({client, std::move(user)});
+  results_.push_back({client, std::move(user)});
 }
 
 }  // namespace snowflk::real

@@ -22,7 +22,7 @@ class Logins {
  public:
   static constexpr Duration kPause = milliseconds(250);
 
-  struct Verdict {
+  struct LoginResult {
     u64 client = 0;
     SharedUser user;  // null if the login failed
   };
@@ -35,7 +35,7 @@ class Logins {
   /// Cancels the queued attempt of a client that has disconnected.
   void forget(u64 client);
   /// Returns the attempts completed since the last call. Their clients may have disconnected.
-  std::vector<Verdict> settle(Instant now);
+  std::vector<LoginResult> settle(Instant now);
   /// When `settle` must next be called.
   [[nodiscard]] Instant deadline() const;
 
@@ -54,7 +54,7 @@ class Logins {
     Queues::iterator queue;
     PasswordHash hash;
     PasswordDigest digest;
-    Instant begun;
+    Instant started_at;
     std::future<bool> accepted;
   };
 
@@ -73,10 +73,10 @@ class Logins {
   std::optional<Hashing> hashing_;
   std::multimap<Instant, Queues::iterator> paused_;
 
-  std::map<PasswordHash, PasswordDigest> proven_;
+  std::map<PasswordHash, PasswordDigest> verified_digests_;
   std::string hashed_name_;  // the user last hashed, for round-robin order
-  std::vector<Verdict> verdicts_;
-  Instant looked_{0};
+  std::vector<LoginResult> results_;
+  Instant last_poll_{0};
 };
 
 }  // namespace snowflk::real

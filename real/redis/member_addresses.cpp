@@ -5,7 +5,7 @@
 
 namespace snowflk::real {
 
-std::optional<std::string> wrong_address_in(Bytes command) {
+std::optional<std::string> validate_member_addresses(Bytes command) {
   using machine::MemberVerb;
   const auto decoded = machine::decode_node_command(command);
   const auto changes = decoded ? machine::decode_changes(decoded->changes) : std::nullopt;

@@ -9,6 +9,6 @@
 namespace snowflk::real {
 
 /// The error, if the encoded `command` gives a member an address that no node can connect to.
-std::optional<std::string> wrong_address_in(Bytes command);
+std::optional<std::string> validate_member_addresses(Bytes command);
 
 }  // namespace snowflk::real

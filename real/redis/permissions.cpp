@@ -1,6 +1,6 @@
 #include "real/redis/permissions.hpp"
 
-#include "real/peers/report.hpp"
+#include "real/peers/status_report.hpp"
 #include "real/redis/connection_commands.hpp"
 
 namespace snowflk::real {

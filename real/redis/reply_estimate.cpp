@@ -30,9 +30,10 @@ std::optional<u64> estimate_reply(Bytes command, const StepTarget& node) {
   if (!view || view->op() == kv::Op::scan || view->op() == kv::Op::keys) return std::nullopt;
   u64 bytes = 0;
   for (const kv::CommandView& part : view->parts()) {
-    const u64 most = returned_bytes_max(part);
-    if (most == 0) continue;
-    part.for_each_seen_key([&](Bytes key) { bytes += std::min(node.stored_bytes(key), most); });
+    const u64 max_bytes = returned_bytes_max(part);
+    if (max_bytes == 0) continue;
+    part.for_each_read_key(
+        [&](Bytes key) { bytes += std::min(node.stored_bytes(key), max_bytes); });
   }
   return std::min<u64>(bytes, machine::kReplyBytesMax);
 }

@@ -21,16 +21,16 @@ std::vector<Notification> Sentinel::follow(NodeId leader, std::span<const Member
   if (!to.given()) return {};
   const Address from = announced_.given() ? announced_ : to;
   const std::string& name = config_.sentinel_name;
-  std::vector<Notification> news;
+  std::vector<Notification> notifications;
   announced_ = to;
   if (from != to) {
-    news.push_back({"+switch-master",
-                    fmt::format("{} {} {} {} {}", name, from.host, from.port, to.host, to.port)});
+    notifications.push_back({"+switch-master", fmt::format("{} {} {} {} {}", name, from.host,
+                                                           from.port, to.host, to.port)});
   }
   // node-redis misses +switch-master, but refreshes the leader and members on +slave.
-  news.push_back({"+slave", fmt::format("slave {} {} {} @ {} {} {}", text_of(from), from.host,
-                                        from.port, name, to.host, to.port)});
-  return news;
+  notifications.push_back({"+slave", fmt::format("slave {} {} {} @ {} {} {}", text_of(from),
+                                                 from.host, from.port, name, to.host, to.port)});
+  return notifications;
 }
 
 Address Sentinel::address_of(NodeId id) const {

@@ -50,12 +50,12 @@ void answer_sentinels(Call& call, const Address& /*leader*/) {
 /// nothing.
 void answer_replicas(Call& call, const Address& /*leader*/) { wire::append_array(call.out, 0); }
 
-struct SentinelQuestion {
+struct SentinelSubcommand {
   std::string_view name;
   void (*answer)(Call&, const Address& leader);
   std::size_t words = 3;
 };
-constexpr auto kSentinelQuestions = std::to_array<SentinelQuestion>({
+constexpr auto kSentinelSubcommands = std::to_array<SentinelSubcommand>({
     {"get-master-addr-by-name", answer_address},
     {"master", answer_master},
     {"masters", answer_masters, 2},
@@ -72,27 +72,27 @@ constexpr std::array<std::string_view, 5> kSentinelHelp{
 
 }  // namespace
 
-void carry_out_sentinel(Call& call) {
+void execute_sentinel(Call& call) {
   const std::string name = lower_case(call.args[1]);
   if (name == "help") return answer_lines(call, kSentinelHelp);
-  const auto question = std::ranges::find(kSentinelQuestions, name, &SentinelQuestion::name);
-  if (question == kSentinelQuestions.end()) {
+  const auto subcommand = std::ranges::find(kSentinelSubcommands, name, &SentinelSubcommand::name);
+  if (subcommand == kSentinelSubcommands.end()) {
     return answer_error(call, kv::unknown_subcommand("sentinel", call.args[1]).text);
   }
-  if (call.args.size() != question->words) return answer_wrong_arity(call, name);
-  if (question->words == 3 && as_text(call.args[2]) != call.server.config.sentinel_name) {
-    if (question->answer == answer_address) {
+  if (call.args.size() != subcommand->words) return answer_wrong_arity(call, name);
+  if (subcommand->words == 3 && as_text(call.args[2]) != call.server.config.sentinel_name) {
+    if (subcommand->answer == answer_address) {
       return wire::append_null_array(call.out, call.session.protocol);
     }
     return answer_error(call, "ERR No such master with that name");
   }
-  call.session.follows_leader = true;
+  call.session.close_if_leaderless = true;
   const Sentinel& sentinel = call.server.sentinel;
   // Closing the connection is the only way to make every client library try the next node.
   call.closes = sentinel.leader().nobody() || call.server.now.monotonic >= sentinel.gives_up_at();
   if (call.closes) return;
   const Address leader = sentinel.address_of(sentinel.leader());
-  if (leader.given()) return question->answer(call, leader);
+  if (leader.given()) return subcommand->answer(call, leader);
   answer_error(call,
                "ERR the leader's address for clients is unknown: add it to the setting peers");
 }

@@ -10,7 +10,7 @@
 #include "core/node/api/boundary.hpp"
 #include "core/raft/events.hpp"
 #include "real/config/config.hpp"
-#include "real/peers/report.hpp"
+#include "real/peers/status_report.hpp"
 #include "real/redis/sentinel.hpp"
 #include "real/redis/session.hpp"
 
@@ -36,7 +36,7 @@ struct FilesStatus {
 };
 
 /// Event counters since process start.
-struct Upkeep {
+struct EventCounts {
   u64 snapshots = 0;
   u64 merges = 0;
   u64 merged_files = 0;  // files emptied by merges
@@ -80,14 +80,14 @@ struct NodeStatus {
   WallTime log_time;      // timestamp of the last applied entry
   u64 digest = 0;
   FilesStatus files;
-  Upkeep upkeep;
+  EventCounts event_counts;
   u64 scrubs = 0;
   bool repairing = false;
   bool installing = false;  // it sends or receives a snapshot
   bool disk_full = false;
   u64 peers_up = 0;
   u64 peers_with_tls = 0;
-  u64 frames_passed_over = 0;             // frames of unknown kinds that were skipped
+  u64 frames_skipped = 0;                 // frames of unknown kinds that were skipped
   std::vector<FollowerStatus> followers;  // only if this node leads
 
   /// The phase, or "removed" or "cut_off" if that applies to a running node.
@@ -102,9 +102,9 @@ class StatusSource {
  public:
   [[nodiscard]] virtual NodeStatus status() const = 0;
   /// Returns a cluster report followed by the latest report of each node, and requests fresh ones.
-  /// With `offers_number`, the cluster report includes a node id that is briefly reserved for a
+  /// With `reserve_node_id`, the cluster report includes a node id that is briefly reserved for a
   /// joining node.
-  virtual std::vector<Report> survey(bool offers_number) = 0;
+  virtual std::vector<Report> cluster_reports(bool reserve_node_id) = 0;
 
  protected:
   StatusSource() = default;

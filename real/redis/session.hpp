@@ -37,7 +37,7 @@ struct Session {
   std::string local_address;
   int fd = -1;
   Instant since;
-  Instant asked;                   // when the client last sent data
+  Instant last_active;             // when the client last sent data
   std::string_view last = "NULL";  // its last command, from the command table
 
   SharedUser user;       // null: it has not logged in
@@ -50,13 +50,13 @@ struct Session {
   std::string library_version;
   kv::Multi transaction;
   std::optional<AwaitedReplicas> awaited_replicas;
-  bool follows_leader = false;  // close this connection if the node stays without a leader
+  bool close_if_leaderless = false;  // close this connection if the node stays without a leader
   std::set<std::string> channels;
   std::set<std::string> patterns;
 
   [[nodiscard]] std::size_t subscriptions() const { return channels.size() + patterns.size(); }
   /// Whether commands are restricted: a RESP2 subscriber cannot tell replies from pushed messages.
-  [[nodiscard]] bool only_listens() const {
+  [[nodiscard]] bool is_resp2_subscriber() const {
     return subscriptions() > 0 && protocol == wire::Protocol::resp2;
   }
 };
@@ -68,7 +68,7 @@ using Sessions = std::map<u64, Session>;
 struct Counters {
   u64 connections = 0;
   u64 connections_rejected = 0;
-  u64 connections_cut = 0;  // closed by the server, e.g. for being slow or idle
+  u64 connections_evicted = 0;  // closed by the server, e.g. for being slow or idle
   u64 handshakes_refused = 0;
   u64 logins_refused = 0;
   u64 commands_denied = 0;  // for insufficient rights
@@ -82,8 +82,8 @@ struct Counters {
   u64 output_bytes = 0;
   u64 keyspace_hits = 0;  // reads that found a value
   u64 keyspace_misses = 0;
-  Duration longest_turn{};      // longest event loop iteration
-  u64 commands_per_second = 0;  // over the last second or so
+  Duration longest_iteration{};  // longest event loop iteration
+  u64 commands_per_second = 0;   // over the last second or so
 };
 
 }  // namespace snowflk::real

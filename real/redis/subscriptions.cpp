@@ -44,16 +44,16 @@ bool fits_limits(Call& call, std::set<std::string> names) {
 
 }  // namespace
 
-void carry_out_subscribe(Call& call) {
+void execute_subscribe(Call& call) {
   std::set<std::string>& names = subscriptions_of(call);
   if (!fits_limits(call, names)) return;
-  call.session.follows_leader = true;
+  call.session.close_if_leaderless = true;
   for (const Bytes name : call.args.subspan(1)) {
     confirm_subscription(call, *names.emplace(as_text(name)).first);
   }
 }
 
-void carry_out_unsubscribe(Call& call) {
+void execute_unsubscribe(Call& call) {
   std::set<std::string>& names = subscriptions_of(call);
   if (!fits_limits(call, {})) return;
   for (const Bytes name : call.args.subspan(1)) {
@@ -67,7 +67,7 @@ void carry_out_unsubscribe(Call& call) {
 
 std::optional<std::string> refuse_for_subscriber(const Session& session,
                                                  const kv::CommandSpec& spec) {
-  if (!session.only_listens() || spec.group == "pubsub") return std::nullopt;
+  if (!session.is_resp2_subscriber() || spec.group == "pubsub") return std::nullopt;
   if (spec.name == "ping" || spec.name == "quit" || spec.name == "reset") return std::nullopt;
   return fmt::format(
       "ERR Can't execute '{}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are "
@@ -75,17 +75,17 @@ std::optional<std::string> refuse_for_subscriber(const Session& session,
       spec.name);
 }
 
-void append_messages(const Session& session, const Notification& news,
+void append_messages(const Session& session, const Notification& notification,
                      std::vector<std::byte>& out) {
   const auto push = [&](std::initializer_list<std::string_view> words) {
     begin_push(out, words.size(), session.protocol);
     for (const std::string_view word : words) wire::append_bulk(out, word);
   };
-  const std::string channel{news.channel};
-  if (session.channels.contains(channel)) push({"message", channel, news.text});
+  const std::string channel{notification.channel};
+  if (session.channels.contains(channel)) push({"message", channel, notification.text});
   for (const std::string& pattern : session.patterns) {
     if (::fnmatch(pattern.c_str(), channel.c_str(), 0) != 0) continue;
-    push({"pmessage", pattern, channel, news.text});
+    push({"pmessage", pattern, channel, notification.text});
   }
 }
 

@@ -6,15 +6,16 @@
 namespace snowflk::real {
 
 /// SUBSCRIBE or PSUBSCRIBE.
-void carry_out_subscribe(Call& call);
+void execute_subscribe(Call& call);
 /// UNSUBSCRIBE or PUNSUBSCRIBE.
-void carry_out_unsubscribe(Call& call);
+void execute_unsubscribe(Call& call);
 
 /// The error for a command that a subscriber may not call in RESP2.
 std::optional<std::string> refuse_for_subscriber(const Session& session,
                                                  const kv::CommandSpec& spec);
 
 /// Appends a message for each matching subscription of `session`.
-void append_messages(const Session& session, const Notification& news, std::vector<std::byte>& out);
+void append_messages(const Session& session, const Notification& notification,
+                     std::vector<std::byte>& out);
 
 }  // namespace snowflk::real

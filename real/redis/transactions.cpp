@@ -18,7 +18,7 @@ bool has_transactions(const Call& call) { return call.server.config.service().ty
 
 // Opens the transaction even if unsupported. Otherwise the following commands would run
 // individually.
-void carry_out_multi(Call& call) {
+void execute_multi(Call& call) {
   kv::Multi& transaction = call.session.transaction;
   if (std::exchange(transaction.is_open, true)) {
     return answer_error(call, "ERR MULTI calls can not be nested");
@@ -31,7 +31,7 @@ void carry_out_multi(Call& call) {
   answer_ok(call);
 }
 
-void carry_out_exec(Call& call) {
+void execute_exec(Call& call) {
   Session& session = call.session;
   if (!session.transaction.is_open) return answer_error(call, "ERR EXEC without MULTI");
   const kv::Multi transaction = std::exchange(session.transaction, {});
@@ -43,31 +43,31 @@ void carry_out_exec(Call& call) {
     return answer_error(
         call, abort_transaction(session, "NOPERM a transaction needs the right to write"));
   }
-  if (transaction.lacks_watch) return wire::append_null_array(call.out, session.protocol);
+  if (transaction.watch_failed) return wire::append_null_array(call.out, session.protocol);
   // An older leader can evaluate TTL in a transaction only through a log entry, so send it as a
   // write.
   const bool is_known = call.server.node.version >= kv::spec_of(kv::Op::exec_ro).since;
   call.only_reads = !transaction.encoder.writes() && (is_known || !may_write);
-  transaction.encoder.finish(call.only_reads ? kv::Op::exec_ro : kv::Op::exec, call.for_core);
+  transaction.encoder.finish(call.only_reads ? kv::Op::exec_ro : kv::Op::exec, call.core_command);
 }
 
-void carry_out_discard(Call& call) {
+void execute_discard(Call& call) {
   if (!call.session.transaction.is_open) return answer_error(call, "ERR DISCARD without MULTI");
-  carry_out_unwatch(call);
+  execute_unwatch(call);
 }
 
-void carry_out_unwatch(Call& call) {
+void execute_unwatch(Call& call) {
   call.session.transaction = {};
   answer_ok(call);
 }
 
-void carry_out_watch(Call& call) {
+void execute_watch(Call& call) {
   kv::Multi& transaction = call.session.transaction;
   if (transaction.is_open) return answer_error(call, "ERR WATCH inside MULTI is not allowed");
   if (!has_transactions(call)) return answer_error(call, kNoTransactionsText);
-  const auto asked = transaction.watch(call.args.subspan(1), call.for_core);
+  const auto asked = transaction.watch(call.args.subspan(1), call.core_command);
   if (!asked) return answer_error(call, asked.error().text);
-  if (call.for_core.empty()) return answer_ok(call);
+  if (call.core_command.empty()) return answer_ok(call);
   call.only_reads = true;
 }
 

@@ -7,11 +7,11 @@
 
 namespace snowflk::real {
 
-void carry_out_multi(Call& call);
-void carry_out_exec(Call& call);
-void carry_out_discard(Call& call);
-void carry_out_watch(Call& call);
-void carry_out_unwatch(Call& call);
+void execute_multi(Call& call);
+void execute_exec(Call& call);
+void execute_discard(Call& call);
+void execute_watch(Call& call);
+void execute_unwatch(Call& call);
 
 /// Handles the core's reply to WATCH. Returns false for an error, after which the next EXEC fails.
 bool take_watch_reply(Session& session, Bytes reply);

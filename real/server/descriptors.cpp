@@ -12,17 +12,18 @@
 namespace snowflk::real {
 namespace {
 
-constexpr u64 kStrangersMin = 4;
+constexpr u64 kNonMemberConnectionsMin = 4;
 
 }  // namespace
 
-Result<DescriptorShares> reserve_descriptors(const Config& config) {
+Result<DescriptorBudget> reserve_descriptors(const Config& config) {
   const Limits& limits = config.limits;
-  constexpr u64 kOwn = 24;  // standard streams, the directory, the journal, listeners, links
-  const u64 fixed = limits.connections_max + kOwn +
+  constexpr u64 kFixedDescriptors =
+      24;  // standard streams, the directory, the journal, listeners, links
+  const u64 fixed = limits.connections_max + kFixedDescriptors +
                     (config.listen_metrics.given() ? HttpServer::kDescriptors : 0);
-  const u64 needed = fixed + FileDisk::kOpenMin + kStrangersMin;
-  const u64 wanted = fixed + FileDisk::kOpenMax + limits.strangers_max;
+  const u64 needed = fixed + FileDisk::kOpenMin + kNonMemberConnectionsMin;
+  const u64 wanted = fixed + FileDisk::kOpenMax + limits.non_member_connections_max;
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return fail_errno("get the limit of open files");
   if (limit.rlim_max < needed) {
@@ -36,19 +37,20 @@ Result<DescriptorShares> reserve_descriptors(const Config& config) {
   }
   const u64 spare = std::min<u64>(limit.rlim_cur, wanted) - fixed;
   // A fifth of the spare descriptors goes to non-member connections, and the rest to files.
-  const u64 strangers = std::min(spare / 5, limits.strangers_max);
-  return DescriptorShares{.files = spare - strangers, .strangers = strangers};
+  const u64 non_members = std::min(spare / 5, limits.non_member_connections_max);
+  return DescriptorBudget{.files = spare - non_members, .non_members = non_members};
 }
 
-DescriptorShares borrow_descriptors(Config& config) {
+DescriptorBudget embedded_descriptor_budget(Config& config) {
   rlimit limit{};
-  const u64 most = ::getrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur : 0;
+  const u64 soft_limit = ::getrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur : 0;
   Limits& limits = config.limits;
   if (!config.given("connections_max")) {
-    limits.connections_max = std::clamp<u64>(most / 8, 1, limits.connections_max);
+    limits.connections_max = std::clamp<u64>(soft_limit / 8, 1, limits.connections_max);
   }
-  return {.files = std::clamp<u64>(most / 16, FileDisk::kOpenMin, FileDisk::kOpenMax),
-          .strangers = std::clamp(most / 64, kStrangersMin, limits.strangers_max)};
+  return {.files = std::clamp<u64>(soft_limit / 16, FileDisk::kOpenMin, FileDisk::kOpenMax),
+          .non_members = std::clamp(soft_limit / 64, kNonMemberConnectionsMin,
+                                    limits.non_member_connections_max)};
 }
 
 }  // namespace snowflk::real

@@ -8,17 +8,17 @@
 namespace snowflk::real {
 
 /// Descriptor budgets, in addition to those for client connections.
-struct DescriptorShares {
-  u64 files = 0;      // for files in the data directory
-  u64 strangers = 0;  // for peer port connections from non-members
+struct DescriptorBudget {
+  u64 files = 0;        // for files in the data directory
+  u64 non_members = 0;  // for peer port connections from non-members
 };
 
 /// Raises the open file limit as needed. If the hard limit is too low, shrinks the budgets, and
 /// fails if even the minimum does not fit.
-Result<DescriptorShares> reserve_descriptors(const Config& config);
+Result<DescriptorBudget> reserve_descriptors(const Config& config);
 
 /// For a server embedded in an application: takes a small fraction of the current limit without
 /// raising it.
-DescriptorShares borrow_descriptors(Config& config);
+DescriptorBudget embedded_descriptor_budget(Config& config);
 
 }  // namespace snowflk::real

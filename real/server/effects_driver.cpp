@@ -5,28 +5,28 @@ namespace snowflk::real {
 void EffectsDriver::record(std::span<const node::Event> events) {
   log_events(events);
   const auto count_leader = [&](Term term) {
-    if (std::exchange(led_term, term) != term) upkeep.leaders += 1;
+    if (std::exchange(last_leader_term, term) != term) event_counts.leaders += 1;
   };
-  const Overloaded mind{
+  const Overloaded handlers{
       [&](const node::FrameRejected& e) { links.refuse_frame(e.from, e.fault); },
       // The peer violated the protocol, or has lost state that it had acknowledged as durable.
       [&](const raft::MessageRefused& e) {
         links.refuse(e.from, "its message violates the protocol (" +
                                  std::string{name_of(e.contradiction)} + ")");
       },
-      [&](const node::SnapshotTaken&) { upkeep.snapshots += 1; },
+      [&](const node::SnapshotTaken&) { event_counts.snapshots += 1; },
       [&](const node::FilesMerged& e) {
-        upkeep.merges += 1;
-        upkeep.merged_files += e.files;
+        event_counts.merges += 1;
+        event_counts.merged_files += e.files;
       },
       [&](const raft::BecameLeader& e) { count_leader(e.term); },
       [&](const raft::LeaderFollowed& e) { count_leader(e.term); },
-      [&](const node::SnapshotReceived&) { upkeep.installs += 1; },
-      [&](const node::Repaired&) { upkeep.repairs += 1; },
+      [&](const node::SnapshotReceived&) { event_counts.installs += 1; },
+      [&](const node::Repaired&) { event_counts.repairs += 1; },
       [](const auto&) {},
   };
   for (const node::Event& event : events) {
-    std::visit([&](const auto& of_module) { std::visit(mind, of_module); }, event);
+    std::visit([&](const auto& module_event) { std::visit(handlers, module_event); }, event);
   }
 }
 

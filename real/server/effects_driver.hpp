@@ -20,8 +20,8 @@ struct EffectsDriver {
   FileDisk& disk;
   Instant deadline = kNever;
   std::optional<node::Halt> halted = std::nullopt;
-  Upkeep upkeep{};
-  Term led_term{};  // the latest term with a known leader
+  EventCounts event_counts{};
+  Term last_leader_term{};  // the latest term with a known leader
 
   void perform(const node::Send& send) { links.send(send); }
   void perform(const node::Reply& reply) { clients.reply(reply); }

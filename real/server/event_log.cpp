@@ -21,16 +21,18 @@ Level level_of(const node::NodeEvent& event) {
   constexpr Overloaded kLevels{
       LogAt<Level::trace, node::Applied>{},
       // The server logs its own message for most of these.
-      LogAt<Level::debug, node::Refusing, node::Waiting, node::MemberRefused, node::NotKnown,
-            node::MemberTooOld, node::StatesCompared, node::SnapshotTaken, node::FilesMerged>{},
-      LogAt<Level::info, node::Started, node::VersionBegun, node::Restored, node::CopyReceived,
-            node::SnapshotReceived>{},
-      LogAt<Level::warn, node::SnapshotWanted, node::Repaired, node::RoomChanged,
-            node::InstallGivenUp, node::MemberLacksRoom, node::Removed, node::DataDropped>{},
-      LogAt<Level::error, node::OlderCopy, node::SnapshotDamaged, node::ValueLacked>{},
+      LogAt<Level::debug, node::Refusing, node::Waiting, node::MemberRefused,
+            node::DirectoryRejected, node::MemberTooOld, node::StatesCompared, node::SnapshotTaken,
+            node::FilesMerged>{},
+      LogAt<Level::info, node::Started, node::VersionActivated, node::Restored,
+            node::RepairDataReceived, node::SnapshotReceived>{},
+      LogAt<Level::warn, node::SnapshotWanted, node::Repaired, node::DiskFullChanged,
+            node::SnapshotSendAborted, node::MemberOutOfSpace, node::Removed, node::DataDropped>{},
+      LogAt<Level::error, node::RollbackDetected, node::SnapshotDamaged,
+            node::CorruptValueSkipped>{},
       // Links logs the first skipped frame of a link.
       [](const node::FrameRejected& e) {
-        return wire::ends_stream(e.fault) ? Level::warn : Level::debug;
+        return wire::must_close_stream(e.fault) ? Level::warn : Level::debug;
       }};
   return std::visit(kLevels, event);
 }
@@ -48,8 +50,8 @@ Level level_of(const raft::Event& event) {
 Level level_of(const bitcask::Event& event) {
   return std::visit(Overloaded{[](const bitcask::SegmentOpened&) { return Level::info; },
                                [](const bitcask::TornTailDropped&) { return Level::warn; },
-                               [](const bitcask::FileMended&) { return Level::warn; },
-                               [](const bitcask::RotFound&) { return Level::error; },
+                               [](const bitcask::FileRepaired&) { return Level::warn; },
+                               [](const bitcask::CorruptionFound&) { return Level::error; },
                                // Frequent while the disk is full. The server logs it with a rate
                                // limit.
                                [](const bitcask::NoSpace&) { return Level::debug; },
@@ -62,7 +64,7 @@ Level level_of(const bitcask::Event& event) {
 void log_events(std::span<const node::Event> events) {
   for (const auto& event : events) {
     const Level level =
-        std::visit([](const auto& of_module) { return level_of(of_module); }, event);
+        std::visit([](const auto& module_event) { return level_of(module_event); }, event);
     if (logs(level)) log_line(level, trace::to_text(event));
   }
 }

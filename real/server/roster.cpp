@@ -11,10 +11,10 @@ namespace snowflk::real {
 namespace {
 
 /// Releases without membership changes accept connections only from higher node ids.
-Dialling dialling_of(const node::Node& node) {
-  if (node.directories().is_removed()) return Dialling::none;
+DialPolicy dialling_of(const node::Node& node) {
+  if (node.directories().is_removed()) return DialPolicy::none;
   const bool may_change = node.options().joins || node.versions().needed() >= raft::kWholeRaftSince;
-  return may_change ? Dialling::all : Dialling::lower_ids;
+  return may_change ? DialPolicy::all : DialPolicy::lower_ids;
 }
 
 /// Fills in the addresses that `member` lacks.
@@ -28,16 +28,17 @@ void complete(Member& member, std::span<const Member> source) {
 }  // namespace
 
 bool Roster::follow(const node::Node& node) {
-  const Dialling dialling = dialling_of(node);
-  if (!std::exchange(has_new_told_, false) && node.phase() == phase_ && dialling == dialling_ &&
-      node.members() == configuration_ && node.directories().table() == table_) {
+  const DialPolicy dialling = dialling_of(node);
+  if (!std::exchange(discovered_changed_, false) && node.phase() == phase_ &&
+      dialling == dialling_ && node.members() == configuration_ &&
+      node.directories().table() == table_) {
     return false;
   }
   phase_ = node.phase();
   dialling_ = dialling;
   configuration_ = node.members();
   table_ = node.directories().table();
-  std::vector<NodeId> ids = present_ids(node);
+  std::vector<NodeId> ids = current_member_ids(node);
   members_ = with_addresses(ids);
   if (node.directories().begun()) {
     for (const bitcask::KnownDirectory& row : table_.rows) ids.push_back(row.member);
@@ -46,14 +47,14 @@ bool Roster::follow(const node::Node& node) {
   return true;
 }
 
-void Roster::set_told(std::vector<Member> told) {
-  if (told == told_) return;
-  told_ = std::move(told);
-  has_new_told_ = true;
+void Roster::set_discovered_members(std::vector<Member> discovered_members) {
+  if (discovered_members == discovered_) return;
+  discovered_ = std::move(discovered_members);
+  discovered_changed_ = true;
   // A remembered address must not hide a newer one.
   for (Member& member : listed_) {
-    const auto found = std::ranges::find(told_, member.id, &Member::id);
-    if (found != told_.end() && found->address.given()) member = *found;
+    const auto found = std::ranges::find(discovered_, member.id, &Member::id);
+    if (found != discovered_.end() && found->address.given()) member = *found;
   }
 }
 
@@ -65,14 +66,14 @@ bool Roster::lacks_address() const {
 
 /// The current member ids. The Raft configuration cannot be used while the log is unreadable, or
 /// while a joining node is still replaying it.
-std::vector<NodeId> Roster::present_ids(const node::Node& node) const {
+std::vector<NodeId> Roster::current_member_ids(const node::Node& node) const {
   const raft::Raft* raft = node.raft();
   if (raft != nullptr && (!table_.has_changed() || raft->configuration_index() >= table_.as_of)) {
     return configuration_.ids();
   }
   std::vector<NodeId> ids;
   if (!node.directories().begun()) {
-    for (const Member& member : told_.empty() ? config_.peers : told_) {
+    for (const Member& member : discovered_.empty() ? config_.peers : discovered_) {
       ids.push_back(member.id);
     }
     if (!ids.empty()) return ids;
@@ -91,7 +92,7 @@ std::vector<Member> Roster::with_addresses(std::span<const NodeId> ids) const {
       complete(member, std::span{&*logged, 1});
     } else {
       complete(member, listed_);  // Keep the known address of a member being removed.
-      complete(member, told_);
+      complete(member, discovered_);
     }
   }
   return members;

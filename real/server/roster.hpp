@@ -17,12 +17,12 @@ namespace snowflk::real {
 class Roster {
  public:
   /// `config` must outlive this object.
-  explicit Roster(const Config& config) : config_(config), told_(config.told) {}
+  explicit Roster(const Config& config) : config_(config), discovered_(config.discovered_members) {}
 
   /// Updates the lists from `node`. Returns whether anything may have changed.
   bool follow(const node::Node& node);
   /// Stores the members from a newer join reply, for the next update.
-  void set_told(std::vector<Member> told);
+  void set_discovered_members(std::vector<Member> discovered_members);
   /// Whether the address of another member is unknown.
   [[nodiscard]] bool lacks_address() const;
 
@@ -30,20 +30,20 @@ class Roster {
   [[nodiscard]] std::span<const Member> members() const { return members_; }
   /// members(), plus those whose removal is not known to be committed.
   [[nodiscard]] std::span<const Member> listed() const { return listed_; }
-  [[nodiscard]] Dialling dialling() const { return dialling_; }
+  [[nodiscard]] DialPolicy dialling() const { return dialling_; }
 
  private:
-  [[nodiscard]] std::vector<NodeId> present_ids(const node::Node& node) const;
+  [[nodiscard]] std::vector<NodeId> current_member_ids(const node::Node& node) const;
   [[nodiscard]] std::vector<Member> with_addresses(std::span<const NodeId> ids) const;
 
   const Config& config_;
-  std::vector<Member> told_;
-  bool has_new_told_ = false;
+  std::vector<Member> discovered_;
+  bool discovered_changed_ = false;
   // The node's state at the last update, for detecting changes.
   raft::Configuration configuration_;
   node::DirectoryTable table_;
   node::Phase phase_ = node::Phase::stopped;
-  Dialling dialling_ = Dialling::lower_ids;
+  DialPolicy dialling_ = DialPolicy::lower_ids;
   std::vector<Member> members_;
   std::vector<Member> listed_;
 };

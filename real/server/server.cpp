@@ -9,20 +9,20 @@
 #include "real/disk/type_file.hpp"
 #include "real/os/clock.hpp"
 #include "real/os/log.hpp"
-#include "real/peers/clock_notes.hpp"
+#include "real/peers/clock_warnings.hpp"
 #include "real/server/membership_note.hpp"
 
 namespace snowflk::real {
 namespace {
 
-constexpr Duration kTurnMax = milliseconds(5);
+constexpr Duration kIterationBudget = milliseconds(5);
 constexpr Duration kDirectoryTimeout = seconds(3);  // wait for a killed server to release its lock
 constexpr Duration kBootMax = seconds(3600);
-constexpr Duration kDirectoryLookInterval = milliseconds(500);
+constexpr Duration kHousekeepingInterval = milliseconds(500);
 
 /// Whether the node is bootstrapping a single-node cluster. If it lost its disk, that cluster may
 /// already exist and have more members.
-bool founds_alone(const node::Options& options) {
+bool bootstraps_single_node(const node::Options& options) {
   return options.bootstrap && !options.joins && options.voters.size() == 1;
 }
 
@@ -41,19 +41,19 @@ bool has_dropped(const node::Node& node, bitcask::FileId file) {
 
 }  // namespace
 
-Server::Server(Config config, Surroundings around, Poller poller)
+Server::Server(Config config, ServerEnvironment environment, Poller poller)
     : config_(std::move(config)),
       poller_(std::move(poller)),
       now_(real::now()),
       node_(config_.options),
-      around_(std::move(around)) {}
+      environment_(std::move(environment)) {}
 
-Result<std::unique_ptr<Server>> Server::start(Config config, Surroundings around) {
+Result<std::unique_ptr<Server>> Server::start(Config config, ServerEnvironment environment) {
   auto poller = Poller::make();
   if (!poller) return std::unexpected{poller.error()};
-  config.limits.strangers_max = around.descriptors.strangers;
+  config.limits.non_member_connections_max = environment.descriptors.non_members;
   std::unique_ptr<Server> server{
-      new Server{std::move(config), std::move(around), std::move(*poller)}};
+      new Server{std::move(config), std::move(environment), std::move(*poller)}};
   if (auto opened = server->open_all(); !opened) {
     server->undo_start();
     return std::unexpected{opened.error()};
@@ -64,7 +64,9 @@ Result<std::unique_ptr<Server>> Server::start(Config config, Surroundings around
 /// The TYPE file is written last, because undo_start() cannot undo that.
 Result<void> Server::open_all() {
   if (auto read = secrets_.read(config_); !read) return read;
-  if (auto added = poller_.add(around_.control, {.source = Source::control}); !added) return added;
+  if (auto added = poller_.add(environment_.control, {.source = Source::control}); !added) {
+    return added;
+  }
 
   auto directory = Directory::open(config_.data_dir, config_.options.bootstrap, kDirectoryTimeout,
                                    config_.journal);
@@ -73,36 +75,36 @@ Result<void> Server::open_all() {
   auto found = directory_->boot_files();
   if (!found) return std::unexpected{found.error()};
   boot_files_ = std::move(*found);
-  auto disk = FileDisk::start(*directory_, around_.descriptors.files);
+  auto disk = FileDisk::start(*directory_, environment_.descriptors.files);
   if (!disk) return std::unexpected{disk.error()};
   disk_ = std::move(*disk);
   if (auto added = poller_.add(disk_->ready_fd(), {.source = Source::disk}); !added) return added;
 
   if (auto opened = open_ports(); !opened) return opened;
-  if (around_.watcher) {
-    if (auto opened = around_.watcher->open(); !opened) return opened;
+  if (environment_.watcher) {
+    if (auto opened = environment_.watcher->open(); !opened) return opened;
   }
-  return claim_for(*directory_, config_.service().type());
+  return check_or_record_type(*directory_, config_.service().type());
 }
 
 Result<void> Server::open_ports() {
   auto links = Links::start(config_, secrets_, poller_, *this);
   if (!links) return std::unexpected{links.error()};
   links_ = std::move(*links);
-  links_->answer_with([this] { return report(); });
+  links_->set_report_provider([this] { return report(); });
   auto clients = Clients::start(config_, secrets_, poller_, *this, *this);
   if (!clients) return std::unexpected{clients.error()};
   clients_ = std::move(*clients);
   driver_.emplace(EffectsDriver{.links = *links_, .clients = *clients_, .disk = *disk_});
   if (!config_.listen_metrics.given()) return {};
-  auto monitor = Monitor::start(config_, readings());
+  auto monitor = Monitor::start(config_, metrics_snapshot());
   if (!monitor) return std::unexpected{monitor.error()};
   monitor_ = std::move(*monitor);
   return {};
 }
 
 void Server::undo_start() {
-  around_.watcher.reset();  // The journal file may be in the data directory.
+  environment_.watcher.reset();  // The journal file may be in the data directory.
   if (directory_) directory_->undo_open();
 }
 
@@ -110,16 +112,16 @@ void Server::undo_start() {
 
 node::Halt Server::run() {
   boot();
-  while (!driver_->halted) turn();
+  while (!driver_->halted) run_iteration();
   const node::Halt& halt = *driver_->halted;
   const bool failed = halt.kind != node::HaltKind::stopped;
   log(halt.kind == node::HaltKind::disk_failed ? LogLevel::error : LogLevel::info, "stopping: {}",
       halt.reason.empty() ? name_of(halt.kind) : std::string_view{halt.reason});
-  if (halt.reason.ends_with(node::kJoinAnewAdvice)) {
+  if (halt.reason.ends_with(node::kRejoinAdvice)) {
     const auto marked = directory_->mark_refused();
     if (!marked) log(LogLevel::error, "{}", marked.error().text);
   }
-  if (failed && !joined_) undo_start();
+  if (failed && !links_open_) undo_start();
   return halt;
 }
 
@@ -133,17 +135,17 @@ void Server::boot() {
         "nodes: without it, a node whose disk is lost says so and stops",
         config_.data_dir);
   }
-  if (founds_alone(config_.options)) hold_clients(kBootMax);
+  if (bootstraps_single_node(config_.options)) hold_clients(kBootMax);
   step(node::Booted{.entropy = entropy(), .files = found.files, .ids = found.ids});
-  finish_turn();
+  finish_iteration();
 }
 
 /// Connects to peers once the store has checked that the directory belongs to this node and
 /// cluster. Clients can connect earlier, and are told that the node is still loading.
-void Server::join_once_judged() {
-  if (joined_ || driver_->halted || node_.phase() == node::Phase::booting) return;
-  joined_ = true;
-  look_at_ = now_.monotonic;
+void Server::open_links_after_recovery() {
+  if (links_open_ || driver_->halted || node_.phase() == node::Phase::booting) return;
+  links_open_ = true;
+  next_housekeeping_ = now_.monotonic;
   log(LogLevel::info, "serves clients at {} and peers at {}",
       config_.listen_clients.given() ? clients_->listening_at() : "no port",
       links_->listening_at());
@@ -153,29 +155,33 @@ void Server::join_once_judged() {
   }
   log_open_ports();
   links_->open();
-  if (around_.on_loaded) around_.on_loaded();
-  if (founds_alone(config_.options)) hold_clients(kFounderDial * 4);
+  if (environment_.on_loaded) environment_.on_loaded();
+  if (bootstraps_single_node(config_.options)) hold_clients(kSoleInitialMemberRedial * 4);
 }
 
 void Server::hold_clients(Duration span) {
   clients_->hold_until(now_.monotonic + span);
-  if (around_.resident != nullptr) around_.resident->hold_until(now_.monotonic + span);
+  if (environment_.in_process_client != nullptr) {
+    environment_.in_process_client->hold_until(now_.monotonic + span);
+  }
 }
 
 void Server::log_open_ports() {
   const OpenPorts open{.clients = clients_->is_exposed(),
                        .peers = links_->is_exposed(),
                        .metrics = monitor_ && monitor_->http().is_exposed()};
-  for (const std::string& warning : warnings_of(open, config_, secrets_.users)) {
+  for (const std::string& warning : exposure_warnings(open, config_, secrets_.users)) {
     if (warned_.insert(warning).second) log(LogLevel::warn, "{}", warning);
   }
 }
 
 /// Logs why the node has stopped participating (e.g. corruption), whenever the reason changes.
 void Server::log_damage() {
-  if (node_.refusing_reason() == damage_) return;
-  damage_ = node_.refusing_reason();
-  if (!damage_.empty()) log(LogLevel::error, "does not take part in the cluster: {}", damage_);
+  if (node_.refusing_reason() == logged_refusing_reason_) return;
+  logged_refusing_reason_ = node_.refusing_reason();
+  if (!logged_refusing_reason_.empty()) {
+    log(LogLevel::error, "does not take part in the cluster: {}", logged_refusing_reason_);
+  }
 }
 
 /// Logs the membership warning whenever it changes.
@@ -209,21 +215,22 @@ void Server::log_lease() {
 }
 
 /// Warns once if the Raft log's timestamps are ahead of this node's clock.
-void Server::log_time() {
+void Server::warn_if_log_time_ahead() {
   if (has_logged_time_) return;
-  const std::string note = lead_note(node_.replica().records().deadlines().time(), now_.wall);
+  const std::string note =
+      log_time_warning(node_.replica().records().deadlines().time(), now_.wall);
   has_logged_time_ = !note.empty();
   if (has_logged_time_) log(LogLevel::warn, "{}", note);
 }
 
-void Server::turn() {
+void Server::run_iteration() {
   const auto ready = poller_.wait(unfinished_ ? Duration{0} : wakes_at() - monotonic_now());
   now_ = real::now();
   const Instant begun = now_.monotonic;
-  if (look_at_ <= now_.monotonic) {
-    look_at_directory();
+  if (next_housekeeping_ <= now_.monotonic) {
+    check_directory_exists();
     retry_join();
-    give_memory_back();
+    release_free_memory();
   }
   for (const auto& each : ready) dispatch(each);
   if (driver_->deadline <= now_.monotonic) step(node::DeadlinePassed{});
@@ -232,26 +239,28 @@ void Server::turn() {
   now_ = real::now();  // A relative TTL must not start before its request was received.
   const bool publishes = monitor_ && monitor_->deadline() <= now_.monotonic;
   if (publishes) read_probe_.poll(node_, *links_, now_.monotonic);
-  finish_turn();
-  clients_->note_turn(monotonic_now() - begun);
-  if (publishes) monitor_->publish(readings(), node_);
+  finish_iteration();
+  clients_->record_iteration_time(monotonic_now() - begun);
+  if (publishes) monitor_->publish(metrics_snapshot(), node_);
 }
 
 Instant Server::wakes_at() const {
-  return std::min({driver_->deadline, links_->deadline(), clients_->deadline(), look_at_,
+  return std::min({driver_->deadline, links_->deadline(), clients_->deadline(), next_housekeeping_,
                    monitor_ ? monitor_->deadline() : kNever,
-                   around_.resident != nullptr ? around_.resident->deadline() : kNever});
+                   environment_.in_process_client != nullptr
+                       ? environment_.in_process_client->deadline()
+                       : kNever});
 }
 
 void Server::dispatch(const Ready& ready) {
   switch (ready.token.source) {
-    case Source::control: return around_.on_control(*this);
+    case Source::control: return environment_.on_control(*this);
     case Source::disk: return on_disk();
     case Source::peer_listener: return links_->on_listener(now_.monotonic);
     case Source::client_listener: return clients_->on_listener(now_.monotonic);
     case Source::names:
-      links_->on_names(now_.monotonic);
-      if (links_->is_widened()) clients_->widen();
+      links_->on_resolved(now_.monotonic);
+      if (links_->is_rebound_to_wildcard()) clients_->rebind_to_wildcard();
       return log_open_ports();
     case Source::peer: return links_->on_ready(ready, now_.monotonic);
     case Source::client: return clients_->on_ready(ready, now_.monotonic);
@@ -259,31 +268,35 @@ void Server::dispatch(const Ready& ready) {
 }
 
 /// Submits disk work first, so that it overlaps with sending, which can in turn produce more disk
-/// work. A fast client could keep this loop busy forever, so after `kTurnMax` the rest is deferred
-/// to the next iteration, which serves peers and timers first.
-void Server::finish_turn() {
+/// work. A fast client could keep this loop busy forever, so after `kIterationBudget` the rest is
+/// deferred to the next iteration, which serves peers and timers first.
+void Server::finish_iteration() {
   log_damage();
   if (roster_.follow(node_)) links_->follow(roster_.listed(), roster_.dialling(), now_.monotonic);
   const bool serves =
       node_.raft() != nullptr && !node_.is_refused() && !node_.directories().is_removed();
   clients_->follow_leader(serves ? node_.raft()->leader() : NodeId{}, roster_.members(),
                           now_.monotonic);
-  join_once_judged();
+  open_links_after_recovery();
   log_membership();
   log_divergence();
   log_lease();
-  log_time();
-  if (const auto news = type_renewal_.take_news(); !news.empty()) log(LogLevel::info, "{}", news);
-  const Instant end = now_.monotonic + kTurnMax;
+  warn_if_log_time_ahead();
+  if (const auto message = type_file_updater_.take_log_message(); !message.empty()) {
+    log(LogLevel::info, "{}", message);
+  }
+  const Instant end = now_.monotonic + kIterationBudget;
   unfinished_ = true;
   while (unfinished_) {
     disk_->kick();
     unfinished_ = clients_->settle(now_);
-    if (gathers_) {
+    if (more_requests_follow_) {
       step(node::DeadlinePassed{});
       unfinished_ = true;  // There may be replies.
     }
-    if (around_.resident != nullptr) around_.resident->settle(node_, *this, now_.monotonic);
+    if (environment_.in_process_client != nullptr) {
+      environment_.in_process_client->settle(node_, *this, now_.monotonic);
+    }
     unfinished_ = links_->settle(now_.monotonic) || unfinished_;
     if (monotonic_now() >= end) break;
   }
@@ -292,7 +305,7 @@ void Server::finish_turn() {
 
 void Server::step(const node::Input& input) {
   const auto* request = std::get_if<node::ClientRequest>(&input);
-  gathers_ = request != nullptr && request->more_follow;
+  more_requests_follow_ = request != nullptr && request->more_follow;
   if (driver_->halted) return;
   // Reread the clock for lease safety, since the process may have been paused. A follower's promise
   // not to vote must start after the leader's message arrived, and a lease must be checked after
@@ -301,15 +314,17 @@ void Server::step(const node::Input& input) {
       (config_.options.leases && request != nullptr)) {
     now_ = real::now();
   }
-  if (around_.watcher) around_.watcher->before(node_, now_, input);
+  if (environment_.watcher) environment_.watcher->before(node_, now_, input);
   node_.step(now_, input, effects_);
-  if (around_.watcher) around_.watcher->after(node_, effects_);
-  if (const auto named = type_renewal_.follow(node_, *directory_); !named) {
+  if (environment_.watcher) environment_.watcher->after(node_, effects_);
+  if (const auto named = type_file_updater_.follow(node_, *directory_); !named) {
     return halt_for_disk(named.error().text);
   }
-  links_->set_type_version(type_renewal_.version());
+  links_->set_type_version(type_file_updater_.version());
   node::perform(effects_, *driver_);
-  if (around_.resident != nullptr) around_.resident->after(node_, effects_);
+  if (environment_.in_process_client != nullptr) {
+    environment_.in_process_client->after(node_, effects_);
+  }
 }
 
 u64 Server::stored_bytes(Bytes key) const {
@@ -320,8 +335,8 @@ u64 Server::stored_bytes(Bytes key) const {
 // ---- Inputs ----------------------------------------------------------------------------------
 
 void Server::stop() {
-  stops_ += 1;
-  if (stops_ > 1) {
+  stop_requests_ += 1;
+  if (stop_requests_ > 1) {
     driver_->halted = node::Halt{.kind = node::HaltKind::stopped, .reason = "asked to stop twice"};
     return;
   }
@@ -333,8 +348,8 @@ void Server::stop() {
 Result<void> Server::reload() {
   Result<void> read = secrets_.read(config_);
   reload_failed_ = !read;
-  links_->follow_secrets();
-  clients_->follow_secrets();
+  links_->on_secrets_reloaded();
+  clients_->on_secrets_reloaded();
   const std::string has = secrets_.summary(config_);
   if (read) {
     log(LogLevel::info, "has reloaded {}",
@@ -370,22 +385,23 @@ void Server::on_read(const ReadResult& read) {
 }
 
 /// If a failed system call halts the node, reports that failure as the reason, because the core
-/// knows neither the path nor the errno. Otherwise logs it, unless `is_usual`.
-void Server::step_after_failure(const node::Input& input, const Failure& failure, bool is_usual) {
+/// knows neither the path nor the errno. Otherwise logs it, unless `is_expected`.
+void Server::step_after_failure(const node::Input& input, const Failure& failure,
+                                bool is_expected) {
   if (driver_->halted) return;
   step(input);
   if (driver_->halted && driver_->halted->kind == node::HaltKind::disk_failed) {
     driver_->halted->reason = failure.text;
-  } else if (!is_usual) {
-    const auto line = refusals_[failure.error].tell(now_.monotonic, failure.text);
+  } else if (!is_expected) {
+    const auto line = disk_error_limiters_[failure.error].next_line(now_.monotonic, failure.text);
     if (line) log(LogLevel::error, "{}", *line);
   }
 }
 
 /// Checks that the data directory still exists. Open descriptors keep working after an unlink, so a
 /// node that only reads would not notice otherwise.
-void Server::look_at_directory() {
-  look_at_ = now_.monotonic + kDirectoryLookInterval;
+void Server::check_directory_exists() {
+  next_housekeeping_ = now_.monotonic + kHousekeepingInterval;
   if (!directory_->lacks_metadata()) return;
   halt_for_disk("the directory " + config_.data_dir + " was removed or emptied");
 }
@@ -398,17 +414,17 @@ void Server::retry_join() {
   const bool is_needed = !directories.begun() || roster_.lacks_address();
   auto answer = join_retry_.poll(is_needed && !directories.is_removed(), now_.monotonic);
   if (!answer) return;
-  const auto is_free = answer->check_number(config_.options.self, directories.own());
+  const auto is_free = answer->check_node_id(config_.options.self, directories.own());
   if (!is_free && !directories.begun()) {
     driver_->halted = node::Halt{.kind = node::HaltKind::refused, .reason = is_free.error().text};
     return;
   }
-  roster_.set_told(std::move(answer->members));
+  roster_.set_discovered_members(std::move(answer->members));
 }
 
 /// Returns freed memory to the OS once the keydir has shrunk to a quarter, e.g. after FLUSHALL or
 /// mass expiry.
-void Server::give_memory_back() {
+void Server::release_free_memory() {
   constexpr u64 kRowsMin = 10'000;
   const bitcask::Records& records = node_.replica().records();
   if (node_.is_snapshotting()) return;

@@ -19,13 +19,13 @@
 #include "real/config/config.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/net/poller.hpp"
-#include "real/os/refusals.hpp"
+#include "real/os/log_rate_limiter.hpp"
 #include "real/server/descriptors.hpp"
 #include "real/server/effects_driver.hpp"
+#include "real/server/in_process_client.hpp"
 #include "real/server/join_retry.hpp"
-#include "real/server/resident.hpp"
 #include "real/server/roster.hpp"
-#include "real/server/step_watcher.hpp"
+#include "real/server/step_observer.hpp"
 #include "real/watch/monitor.hpp"
 #include "real/watch/read_probe.hpp"
 
@@ -35,21 +35,21 @@ class Server;
 
 /// What the host process provides to a server. A server never changes process-wide state such as
 /// signal handlers, resource limits or the logger.
-struct Surroundings {
-  DescriptorShares descriptors;
+struct ServerEnvironment {
+  DescriptorBudget descriptors;
   /// Whenever this descriptor can be read, the server's thread calls on_control().
   int control = -1;
   std::function<void(Server&)> on_control;
-  std::unique_ptr<StepWatcher> watcher;  // may be null
-  Resident* resident = nullptr;          // may be null; it outlives the server
-  std::function<void()> on_loaded{};     // optional; called once when recovery has finished
+  std::unique_ptr<StepObserver> watcher;         // may be null
+  InProcessClient* in_process_client = nullptr;  // may be null; it outlives the server
+  std::function<void()> on_loaded{};             // optional; called once when recovery has finished
 };
 
 class Server final : private StepTarget, public StatusSource {
  public:
   /// Opens the directory and the ports, undoing its changes on failure. REQUIRES: `config` has been
   /// completed and validated (config.hpp).
-  static Result<std::unique_ptr<Server>> start(Config config, Surroundings around);
+  static Result<std::unique_ptr<Server>> start(Config config, ServerEnvironment environment);
 
   /// Serves until asked to stop, or until a fatal error.
   node::Halt run();
@@ -66,37 +66,37 @@ class Server final : private StepTarget, public StatusSource {
   // ---- Status reporting (server_status.cpp) --------------------------------------------------
   [[nodiscard]] NodeStatus status() const override;
   [[nodiscard]] Report report() const;
-  std::vector<Report> survey(bool offers_number) override;
+  std::vector<Report> cluster_reports(bool reserve_node_id) override;
 
  private:
-  Server(Config config, Surroundings around, Poller poller);
+  Server(Config config, ServerEnvironment environment, Poller poller);
   void step(const node::Input& input) override;
   [[nodiscard]] u64 stored_bytes(Bytes key) const override;
   [[nodiscard]] Report report_of(NodeId id) const;
-  [[nodiscard]] Readings readings() const;
+  [[nodiscard]] MetricsSnapshot metrics_snapshot() const;
 
   Result<void> open_all();
   Result<void> open_ports();
   void undo_start();
   void boot();
-  void join_once_judged();
+  void open_links_after_recovery();
   void hold_clients(Duration span);
   void log_membership();
   void log_divergence();
   void log_damage();
   void log_lease();
-  void log_time();
+  void warn_if_log_time_ahead();
   void log_open_ports();
-  void turn();
+  void run_iteration();
   void dispatch(const Ready& ready);
   void on_disk();
   void on_read(const ReadResult& read);
-  void step_after_failure(const node::Input& input, const Failure& failure, bool is_usual);
-  void look_at_directory();
+  void step_after_failure(const node::Input& input, const Failure& failure, bool is_expected);
+  void check_directory_exists();
   void retry_join();
-  void give_memory_back();
+  void release_free_memory();
   void halt_for_disk(std::string reason);
-  void finish_turn();
+  void finish_iteration();
   [[nodiscard]] Instant wakes_at() const;
 
   Config config_;
@@ -109,7 +109,7 @@ class Server final : private StepTarget, public StatusSource {
   JoinRetry join_retry_{config_.join_query};
   std::optional<Directory> directory_;
   BootFiles boot_files_;  // cleared once passed to the node
-  Surroundings around_;
+  ServerEnvironment environment_;
   std::unique_ptr<FileDisk> disk_;  // destroyed before node_, whose buffers its threads read
   std::unique_ptr<Links> links_;
   std::unique_ptr<Clients> clients_;
@@ -117,24 +117,25 @@ class Server final : private StepTarget, public StatusSource {
   ReadProbe read_probe_;
   std::optional<EffectsDriver> driver_;
   std::vector<DiskResult> disk_results_;
-  bool unfinished_ = false;           // the last iteration left work undone
-  u64 peak_rows_ = 0;                 // peak keydir entries and pending changes since malloc_trim()
-  bool gathers_ = false;              // the last input told the core that more requests follow
-  bool joined_ = false;               // the directory was checked, and links are open
-  Instant look_at_ = kNever;          // time of the next periodic housekeeping
-  std::map<int, Refusals> refusals_;  // by errno, so that one cause does not hide another
-  TypeRenewal type_renewal_;
-  NodeId offered_;  // the last node id offered to a joining node
-  Instant offered_until_ = kLongAgo;
+  bool unfinished_ = false;  // the last iteration left work undone
+  u64 peak_rows_ = 0;        // peak keydir entries and pending changes since malloc_trim()
+  bool more_requests_follow_ = false;   // the last input told the core that more requests follow
+  bool links_open_ = false;             // the directory was checked, and links are open
+  Instant next_housekeeping_ = kNever;  // time of the next periodic housekeeping
+  std::map<int, LogRateLimiter>
+      disk_error_limiters_;  // by errno, so that one cause does not hide another
+  TypeFileUpdater type_file_updater_;
+  NodeId reserved_node_id_;  // the last node id offered to a joining node
+  Instant reserved_until_ = kLongAgo;
   /// The warnings last logged, so that only changes are logged.
   std::string membership_note_;
   std::string divergence_note_;
-  std::string damage_;
+  std::string logged_refusing_reason_;
   std::string_view lease_note_;
   bool has_logged_time_ = false;
   std::set<std::string> warned_;  // warnings already logged about unprotected ports
   bool reload_failed_ = false;
-  u64 stops_ = 0;  // number of calls to stop()
+  u64 stop_requests_ = 0;  // number of calls to stop()
 };
 
 }  // namespace snowflk::real

@@ -8,17 +8,17 @@
 #include "core/node/membership/versions.hpp"
 #include "core/node/snapshot/laggards.hpp"
 #include "real/os/clock.hpp"
-#include "real/peers/protection.hpp"
+#include "real/peers/security_settings.hpp"
 #include "real/server/server.hpp"
 
 namespace snowflk::real {
 namespace {
 
 /// How long an offered node id stays reserved, which gives the joining node time to connect.
-constexpr Duration kOfferTime = seconds(3);
+constexpr Duration kNodeIdReservationTime = seconds(3);
 
 template <class Is>
-std::vector<NodeId> members_that(const raft::Configuration& configuration, Is is) {
+std::vector<NodeId> members_where(const raft::Configuration& configuration, Is is) {
   std::vector<NodeId> ids;
   for (const raft::Member& member : configuration.members()) {
     if (is(member)) ids.push_back(member.id);
@@ -41,10 +41,10 @@ void add_configuration(const raft::Raft& raft, Report& report) {
   report.add("configuration", raft.configuration_index().value);
   report.add("changing", raft.is_changing() ? 1U : 0U);
   report.add("members", members.ids());
-  report.add("voters", members_that(members, [](const Member& it) { return it.is_voter; }));
-  report.add("outgoing", members_that(members, [](const Member& it) { return it.is_outgoing; }));
+  report.add("voters", members_where(members, [](const Member& it) { return it.is_voter; }));
+  report.add("outgoing", members_where(members, [](const Member& it) { return it.is_outgoing; }));
   report.add("without_address",
-             members_that(members, [](const Member& it) { return it.address.empty(); }));
+             members_where(members, [](const Member& it) { return it.address.empty(); }));
   report.add("highest", members.highest().value);
   report.add("transferee", raft.transferee().value);
 }
@@ -76,7 +76,7 @@ NodeStatus Server::status() const {
   status.membership_note = membership_note_;
   status.divergence_note = divergence_note_;
   status.compared_index = node_.comparison().confirmed();
-  status.upkeep = driver_->upkeep;
+  status.event_counts = driver_->event_counts;
   status.scrubs = node_.scrubs();
   status.repairing = node_.is_repairing();
   status.installing = node_.is_installing();
@@ -84,7 +84,7 @@ NodeStatus Server::status() const {
   status.applied_index = node_.applied_index();
   status.durable_index = node_.durable_index();
   status.keys = node_.replica().records().size();
-  const bitcask::Deadlines& deadlines = node_.replica().records().deadlines();
+  const bitcask::ExpiryTable& deadlines = node_.replica().records().deadlines();
   status.expiring_keys = deadlines.keys().size() - deadlines.expired();
   status.expired_keys = node_.reaped();
   status.log_time = deadlines.time();
@@ -94,7 +94,7 @@ NodeStatus Server::status() const {
                             std::min(node_.store().floor(), node_.store().snapshot()) <
                                 node_.replica().machine().upgraded_at();
   status.digest = node_.state_digest();
-  status.frames_passed_over = links_->frames_passed_over();
+  status.frames_skipped = links_->frames_skipped();
   for (const auto& member : status.members) {
     const Link* const link = links_->link_to(member.id);
     if (link == nullptr) continue;
@@ -114,7 +114,7 @@ NodeStatus Server::status() const {
   for (const NodeId member : raft->configuration().ids()) {
     status.voters += raft->configuration().votes(member) ? 1U : 0U;
     if (member != config_.options.self && node_.directories().refuses(member)) {
-      status.refused.emplace_back(member, node_.directories().shown_by(member));
+      status.refused.emplace_back(member, node_.directories().announced_id_of(member));
     }
   }
   status.commit_index = raft->commit_index();
@@ -132,20 +132,20 @@ NodeStatus Server::status() const {
   return status;
 }
 
-Readings Server::readings() const {
-  Readings read{.taken = monotonic_now(),
-                .node = status(),
-                .counters = clients_->counters(),
-                .sync_latency = disk_->sync_latency(),
-                .clients = clients_->connected(),
-                .proposals_pending = node_.proposed(),
-                .peer_handshakes_refused = links_->handshakes_refused(),
-                .certificate_ends = secrets_.certificate_ends,
-                .reload_failed = reload_failed_,
-                .is_stopping = stops_ > 0,
-                .is_caught_up = read_probe_.passes()};
+MetricsSnapshot Server::metrics_snapshot() const {
+  MetricsSnapshot read{.taken = monotonic_now(),
+                       .node = status(),
+                       .counters = clients_->counters(),
+                       .sync_latency = disk_->sync_latency(),
+                       .clients = clients_->connected(),
+                       .proposals_pending = node_.proposed(),
+                       .peer_handshakes_refused = links_->handshakes_refused(),
+                       .certificate_expiry = secrets_.certificate_expiry,
+                       .reload_failed = reload_failed_,
+                       .is_stopping = stop_requests_ > 0,
+                       .is_caught_up = read_probe_.passes()};
   read.protection =
-      static_cast<u32>(hash64(as_bytes(protection_of(config_, secrets_.users).lines()), 0));
+      static_cast<u32>(hash64(as_bytes(security_settings_of(config_, secrets_.users).lines()), 0));
   for (const Member& member : std::exchange(read.node.members, {})) {
     if (member.id != config_.options.self) {
       read.peers.emplace_back(member.id, links_->is_up(member.id));
@@ -164,10 +164,10 @@ Report Server::report() const {
   report.add("keys", node.keys);
   report.add("bytes", node.files.bytes);
   report.add("problem", own_problem(node));
-  report.append(protection_of(config_, secrets_.users));
+  report.append(security_settings_of(config_, secrets_.users));
   report.add("reload_failed", reload_failed_ ? 1U : 0U);
   report.add("linked", links_->connected());
-  report.add("contested", links_->contested(now_.monotonic));
+  report.add("contested", links_->duplicate_ids(now_.monotonic));
   if (node_.raft() == nullptr) return report;
   if (config_.service().type() != nullptr) report.add("type_version", node.type_version);
   report.add("wall_ms", static_cast<u64>(real::now().wall.value));
@@ -183,8 +183,8 @@ Report Server::report() const {
   add_configuration(*node_.raft(), report);
   std::vector<NodeId> slow;
   for (const FollowerStatus& follower : node.followers) {
-    const i64 lacks_for = now_.wall.value - follower.lacks_since.value_or(now_.wall).value;
-    if (lacks_for > config_.options.request_timeout.value / 1'000'000) slow.push_back(follower.id);
+    const i64 lag_ms = now_.wall.value - follower.lacks_since.value_or(now_.wall).value;
+    if (lag_ms > config_.options.request_timeout.value / 1'000'000) slow.push_back(follower.id);
   }
   report.add("slow", slow);
   report.add("membership", node.membership_note);
@@ -218,7 +218,7 @@ Report Server::report_of(NodeId id) const {
   return report;
 }
 
-std::vector<Report> Server::survey(bool offers_number) {
+std::vector<Report> Server::cluster_reports(bool reserve_node_id) {
   links_->ask_for_reports();
   std::set<NodeId> ids{config_.options.self};
   for (const NodeId id : links_->connected()) ids.insert(id);
@@ -227,12 +227,13 @@ std::vector<Report> Server::survey(bool offers_number) {
   reports[0].add("cluster", config_.options.cluster.value);
   reports[0].add("asked", config_.options.self.value);
   reports[0].add("founders", config_.options.voters);
-  if (offers_number) {
-    if (now_.monotonic >= offered_until_) offered_ = NodeId{};
-    const NodeId highest = std::max({offered_, *ids.rbegin(), node_.members().highest()});
-    offered_ = NodeId{highest.value + 1};  // Wraps to 0 (no node) if the ids are exhausted.
-    offered_until_ = now_.monotonic + kOfferTime;
-    reports[0].add("offered", offered_.value);
+  if (reserve_node_id) {
+    if (now_.monotonic >= reserved_until_) reserved_node_id_ = NodeId{};
+    const NodeId highest = std::max({reserved_node_id_, *ids.rbegin(), node_.members().highest()});
+    reserved_node_id_ =
+        NodeId{highest.value + 1};  // Wraps to 0 (no node) if the ids are exhausted.
+    reserved_until_ = now_.monotonic + kNodeIdReservationTime;
+    reports[0].add("offered", reserved_node_id_.value);
   }
   for (const NodeId id : ids) reports.push_back(report_of(id));
   return reports;

@@ -14,12 +14,12 @@ void LiveBytes::walk(const node::Node& node) {
   const bitcask::Manifest& manifest = node.store().manifest();
   if (table_ == 0) {
     const std::pair present{node.applied_index(), manifest.generation};
-    if (std::exchange(begun_at_, present) == present) return;
+    if (std::exchange(scan_started_at_, present) == present) return;
     next_file_ = node.store().next_number();
   }
   const auto count = [&](Bytes /*key*/, u64 slot) {
-    if (!bitcask::Records::is_placed(slot)) {
-      begun_at_ = {};  // Not on disk yet, so force another scan.
+    if (!bitcask::Records::is_on_disk(slot)) {
+      scan_started_at_ = {};  // Not on disk yet, so force another scan.
       return;
     }
     const auto location = bitcask::RecordLocation::unpack(slot);

@@ -22,8 +22,9 @@ class LiveBytes {
  private:
   void finish(const bitcask::Manifest& manifest);
 
-  std::pair<LogIndex, u64> begun_at_{};  // applied index and manifest generation at scan start
-  u64 next_file_ = 0;                    // files numbered from here were created during the scan
+  std::pair<LogIndex, u64>
+      scan_started_at_{};  // applied index and manifest generation at scan start
+  u64 next_file_ = 0;      // files numbered from here were created during the scan
   std::size_t table_ = 0;
   std::map<u64, u64> live_;  // live bytes by file number
   SpaceUse use_;

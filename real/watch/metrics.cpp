@@ -16,7 +16,7 @@ namespace {
 constexpr Duration kLoopSilenceMax = seconds(5);
 
 /// Builds the Prometheus text. Labels never contain user input, so they need no escaping.
-class MetricsPage {
+class MetricsWriter {
  public:
   /// Starts a metric family. Names that end in _total are counters.
   void begin(std::string_view name, std::string_view help, std::string_view type = "gauge") {
@@ -38,9 +38,10 @@ class MetricsPage {
     u64 count = 0;
     for (std::size_t at = 0; at <= Histogram::kBounds; ++at) {
       const double bound = static_cast<double>(Histogram::bound(at).value) / 1e9;
-      const std::string most = at < Histogram::kBounds ? fmt::to_string(bound) : "+Inf";
+      const std::string upper_bound_text = at < Histogram::kBounds ? fmt::to_string(bound) : "+Inf";
       count += histogram.counts[at];
-      row(fmt::format(R"({}{}le="{}")", label, label.empty() ? "" : ",", most), count, "_bucket");
+      row(fmt::format(R"({}{}le="{}")", label, label.empty() ? "" : ",", upper_bound_text), count,
+          "_bucket");
     }
     row(label, histogram.sum_seconds, "_sum");
     row(label, count, "_count");
@@ -55,116 +56,119 @@ class MetricsPage {
 std::string member_label(NodeId id) { return fmt::format(R"(member="{}")", id.value); }
 u64 entries_between(LogIndex from, LogIndex to) { return to.value - std::min(from, to).value; }
 
-void add_node_metrics(MetricsPage& page, const Config& config, const Readings& read, Instant now) {
-  page.begin("snowflk_info", "The version, the cluster and the node, as labels.");
-  page.row(fmt::format(R"(version="{}",cluster_id="{}",node_id="{}")", SNOWFLK_VERSION,
-                       config.options.cluster.value, config.options.self.value),
-           1);
-  page.add("snowflk_healthy", "Whether /health answers 200.", read.why_unhealthy(now).empty());
-  page.add("snowflk_ready", "Whether /ready answers 200.", read.why_not_ready(now).empty());
-  page.add("process_cpu_seconds_total", "Processor time of the process.",
-           static_cast<double>(std::clock()) / CLOCKS_PER_SEC);
-  page.add("snowflk_log_lines_dropped_total", "Log lines dropped because the output was blocked.",
-           dropped_log_lines());
+void add_node_metrics(MetricsWriter& writer, const Config& config, const MetricsSnapshot& read,
+                      Instant now) {
+  writer.begin("snowflk_info", "The version, the cluster and the node, as labels.");
+  writer.row(fmt::format(R"(version="{}",cluster_id="{}",node_id="{}")", SNOWFLK_VERSION,
+                         config.options.cluster.value, config.options.self.value),
+             1);
+  writer.add("snowflk_healthy", "Whether /health answers 200.", read.why_unhealthy(now).empty());
+  writer.add("snowflk_ready", "Whether /ready answers 200.", read.why_not_ready(now).empty());
+  writer.add("process_cpu_seconds_total", "Processor time of the process.",
+             static_cast<double>(std::clock()) / CLOCKS_PER_SEC);
+  writer.add("snowflk_log_lines_dropped_total", "Log lines dropped because the output was blocked.",
+             dropped_log_lines());
   long pages = 0;
   std::ifstream{"/proc/self/statm"} >> pages >> pages;
-  page.add("process_resident_memory_bytes", "Resident memory of the process.",
-           pages * ::sysconf(_SC_PAGESIZE));
+  writer.add("process_resident_memory_bytes", "Resident memory of the process.",
+             pages * ::sysconf(_SC_PAGESIZE));
 }
 
-void add_raft_metrics(MetricsPage& page, const Readings& read) {
+void add_raft_metrics(MetricsWriter& writer, const MetricsSnapshot& read) {
   const NodeStatus& node = read.node;
-  page.add("snowflk_raft_has_leader", "Whether the node knows a leader.", !node.leader.nobody());
-  page.add("snowflk_raft_is_leader", "Whether the node leads.", node.role == raft::Role::leader);
-  page.add("snowflk_raft_leader_changes_total", "Leader changes seen by this node.",
-           node.upkeep.leaders);
-  page.add("snowflk_raft_term", "The current term.", node.term.value);
-  page.add("snowflk_raft_voters", "Members that vote.", node.voters);
-  page.add("snowflk_raft_commit_index", "The last committed entry.", node.commit_index.value);
-  page.add("snowflk_raft_apply_lag_entries", "Committed entries that the node has not applied.",
-           entries_between(node.applied_index, node.commit_index));
-  page.begin("snowflk_raft_follower_lag_entries",
-             "At the leader: committed entries that a connected follower lacks.");
+  writer.add("snowflk_raft_has_leader", "Whether the node knows a leader.", !node.leader.nobody());
+  writer.add("snowflk_raft_is_leader", "Whether the node leads.", node.role == raft::Role::leader);
+  writer.add("snowflk_raft_leader_changes_total", "Leader changes seen by this node.",
+             node.event_counts.leaders);
+  writer.add("snowflk_raft_term", "The current term.", node.term.value);
+  writer.add("snowflk_raft_voters", "Members that vote.", node.voters);
+  writer.add("snowflk_raft_commit_index", "The last committed entry.", node.commit_index.value);
+  writer.add("snowflk_raft_apply_lag_entries", "Committed entries that the node has not applied.",
+             entries_between(node.applied_index, node.commit_index));
+  writer.begin("snowflk_raft_follower_lag_entries",
+               "At the leader: committed entries that a connected follower lacks.");
   for (const FollowerStatus& it : node.followers) {
-    page.row(member_label(it.id), entries_between(it.match, node.commit_index));
+    writer.row(member_label(it.id), entries_between(it.match, node.commit_index));
   }
-  page.begin("snowflk_raft_peer_up", "Whether the node is connected to a member.");
-  for (const auto& [id, is_up] : read.peers) page.row(member_label(id), is_up);
-  page.add("snowflk_raft_proposals_total", "Writes received on the client port.",
-           read.counters.writes);
-  page.add("snowflk_raft_proposals_failed_total",
-           "Writes that the cluster rejected, or whose outcome is unknown.",
-           read.counters.writes_failed);
-  page.add("snowflk_raft_proposals_pending", "Proposed writes that have no reply yet.",
-           read.proposals_pending);
-  page.add("snowflk_raft_states_differ", "Whether the members' state machines have diverged.",
-           !node.divergence_note.empty());
+  writer.begin("snowflk_raft_peer_up", "Whether the node is connected to a member.");
+  for (const auto& [id, is_up] : read.peers) writer.row(member_label(id), is_up);
+  writer.add("snowflk_raft_proposals_total", "Writes received on the client port.",
+             read.counters.writes);
+  writer.add("snowflk_raft_proposals_failed_total",
+             "Writes that the cluster rejected, or whose outcome is unknown.",
+             read.counters.writes_failed);
+  writer.add("snowflk_raft_proposals_pending", "Proposed writes that have no reply yet.",
+             read.proposals_pending);
+  writer.add("snowflk_raft_states_differ", "Whether the members' state machines have diverged.",
+             !node.divergence_note.empty());
 }
 
-void add_client_metrics(MetricsPage& page, const Config& config, const Readings& read) {
+void add_client_metrics(MetricsWriter& writer, const Config& config, const MetricsSnapshot& read) {
   const Counters& counters = read.counters;
-  page.add("snowflk_resp_connections", "Open client connections.", read.clients);
-  page.add("snowflk_resp_connections_max", "The setting connections_max.",
-           config.limits.connections_max);
-  page.add("snowflk_resp_commands_total", "Client commands processed.", counters.commands);
-  page.begin("snowflk_resp_command_duration_seconds", "Command latency, by kind: read or write.",
-             "histogram");
-  page.buckets(R"(kind="read")", counters.read_latency);
-  page.buckets(R"(kind="write")", counters.write_latency);
-  page.add("snowflk_resp_logins_refused_total", "Logins with a wrong name or password.",
-           counters.logins_refused);
-  page.add("snowflk_resp_commands_denied_total", "Commands denied for insufficient rights.",
-           counters.commands_denied);
-  page.begin("snowflk_tls_handshakes_refused_total",
-             "Connections with failed or missing TLS, by port: clients or peers.");
-  page.row(R"(port="clients")", counters.handshakes_refused);
-  page.row(R"(port="peers")", read.peer_handshakes_refused);
-  page.begin("snowflk_tls_certificate_end_timestamp_seconds",
-             "When the node's certificate or its CA expires.");
-  if (read.certificate_ends != 0) page.row("", read.certificate_ends);
-  page.add("snowflk_reload_failed", "Whether the last reload of users and certificates has failed.",
-           read.reload_failed);
-  page.begin("snowflk_protection_digest",
-             "A hash of the users and TLS modes, for comparing members.");
+  writer.add("snowflk_resp_connections", "Open client connections.", read.clients);
+  writer.add("snowflk_resp_connections_max", "The setting connections_max.",
+             config.limits.connections_max);
+  writer.add("snowflk_resp_commands_total", "Client commands processed.", counters.commands);
+  writer.begin("snowflk_resp_command_duration_seconds", "Command latency, by kind: read or write.",
+               "histogram");
+  writer.buckets(R"(kind="read")", counters.read_latency);
+  writer.buckets(R"(kind="write")", counters.write_latency);
+  writer.add("snowflk_resp_logins_refused_total", "Logins with a wrong name or password.",
+             counters.logins_refused);
+  writer.add("snowflk_resp_commands_denied_total", "Commands denied for insufficient rights.",
+             counters.commands_denied);
+  writer.begin("snowflk_tls_handshakes_refused_total",
+               "Connections with failed or missing TLS, by port: clients or peers.");
+  writer.row(R"(port="clients")", counters.handshakes_refused);
+  writer.row(R"(port="peers")", read.peer_handshakes_refused);
+  writer.begin("snowflk_tls_certificate_end_timestamp_seconds",
+               "When the node's certificate or its CA expires.");
+  if (read.certificate_expiry != 0) writer.row("", read.certificate_expiry);
+  writer.add("snowflk_reload_failed",
+             "Whether the last reload of users and certificates has failed.", read.reload_failed);
+  writer.begin("snowflk_protection_digest",
+               "A hash of the users and TLS modes, for comparing members.");
   if (!config.listen_clients.given()) return;
-  page.row(fmt::format(R"(cluster_id="{}")", config.options.cluster.value), read.protection);
+  writer.row(fmt::format(R"(cluster_id="{}")", config.options.cluster.value), read.protection);
 }
 
-void add_storage_metrics(MetricsPage& page, const Config& config, const Readings& read) {
+void add_storage_metrics(MetricsWriter& writer, const Config& config, const MetricsSnapshot& read) {
   const NodeStatus& node = read.node;
-  page.add("snowflk_bitcask_keys", "Keys in the store.", node.keys);
-  page.add("snowflk_bitcask_expiring_keys", "Keys with a TTL.", node.expiring_keys);
-  page.add("snowflk_bitcask_file_bytes", "Size of all files, including the log and reserved space.",
-           node.files.bytes);
-  page.add("snowflk_bitcask_live_bytes", "Bytes of records that hold current values.",
-           read.space.live);
-  page.add("snowflk_bitcask_dead_bytes", "Bytes that a merge could free.", read.space.dead);
-  page.add("snowflk_bitcask_merges_total", "Completed merges (compactions).", node.upkeep.merges);
-  page.add("snowflk_bitcask_snapshots_total", "Snapshots that the node has taken.",
-           node.upkeep.snapshots);
-  page.add("snowflk_bitcask_installs_total", "Snapshots that the node has received.",
-           node.upkeep.installs);
-  page.add("snowflk_bitcask_repairs_total", "Repairs of damaged data.", node.upkeep.repairs);
-  page.begin("snowflk_disk_fsync_duration_seconds", "File sync latency.", "histogram");
-  page.buckets("", read.sync_latency);
-  page.add("snowflk_disk_full", "Whether the disk is full, apart from reserved space.",
-           node.disk_full);
+  writer.add("snowflk_bitcask_keys", "Keys in the store.", node.keys);
+  writer.add("snowflk_bitcask_expiring_keys", "Keys with a TTL.", node.expiring_keys);
+  writer.add("snowflk_bitcask_file_bytes",
+             "Size of all files, including the log and reserved space.", node.files.bytes);
+  writer.add("snowflk_bitcask_live_bytes", "Bytes of records that hold current values.",
+             read.space.live);
+  writer.add("snowflk_bitcask_dead_bytes", "Bytes that a merge could free.", read.space.dead);
+  writer.add("snowflk_bitcask_merges_total", "Completed merges (compactions).",
+             node.event_counts.merges);
+  writer.add("snowflk_bitcask_snapshots_total", "Snapshots that the node has taken.",
+             node.event_counts.snapshots);
+  writer.add("snowflk_bitcask_installs_total", "Snapshots that the node has received.",
+             node.event_counts.installs);
+  writer.add("snowflk_bitcask_repairs_total", "Repairs of damaged data.",
+             node.event_counts.repairs);
+  writer.begin("snowflk_disk_fsync_duration_seconds", "File sync latency.", "histogram");
+  writer.buckets("", read.sync_latency);
+  writer.add("snowflk_disk_full", "Whether the disk is full, apart from reserved space.",
+             node.disk_full);
   struct statvfs disk{};
   if (::statvfs(config.data_dir.c_str(), &disk) != 0) return;
-  page.add("snowflk_disk_free_bytes", "Free space on the file system of data_dir.",
-           disk.f_bavail * disk.f_frsize);
-  page.add("snowflk_disk_size_bytes", "Size of the file system of data_dir.",
-           disk.f_blocks * disk.f_frsize);
+  writer.add("snowflk_disk_free_bytes", "Free space on the file system of data_dir.",
+             disk.f_bavail * disk.f_frsize);
+  writer.add("snowflk_disk_size_bytes", "Size of the file system of data_dir.",
+             disk.f_blocks * disk.f_frsize);
 }
 
 }  // namespace
 
-std::string Readings::why_unhealthy(Instant now) const {
+std::string MetricsSnapshot::why_unhealthy(Instant now) const {
   if (now - taken >= kLoopSilenceMax) return "the node's event loop is stalled";
   return node.repairing ? "" : node.refusing_reason;
 }
 
-std::string Readings::why_not_ready(Instant now) const {
+std::string MetricsSnapshot::why_not_ready(Instant now) const {
   if (std::string why = why_unhealthy(now); !why.empty()) return why;
   if (is_stopping) return "the node is shutting down";
   if (node.state() != "running") return fmt::format("the node's state is {}", node.state());
@@ -176,13 +180,13 @@ std::string Readings::why_not_ready(Instant now) const {
   return is_caught_up ? "" : "the node has not caught up with the leader's commit index";
 }
 
-std::string metrics_text(const Config& config, const Readings& readings, Instant now) {
-  MetricsPage page;
-  add_node_metrics(page, config, readings, now);
-  add_raft_metrics(page, readings);
-  add_client_metrics(page, config, readings);
-  add_storage_metrics(page, config, readings);
-  return std::move(page.text);
+std::string metrics_text(const Config& config, const MetricsSnapshot& readings, Instant now) {
+  MetricsWriter writer;
+  add_node_metrics(writer, config, readings, now);
+  add_raft_metrics(writer, readings);
+  add_client_metrics(writer, config, readings);
+  add_storage_metrics(writer, config, readings);
+  return std::move(writer.text);
 }
 
 }  // namespace snowflk::real

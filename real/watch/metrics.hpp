@@ -10,7 +10,7 @@
 namespace snowflk::real {
 
 /// A snapshot of the event loop's state that other threads can read.
-struct Readings {
+struct MetricsSnapshot {
   Instant taken{};
   NodeStatus node{};  // `members` is cleared, because it is a borrowed span
   Counters counters{};
@@ -18,8 +18,8 @@ struct Readings {
   u64 clients = 0;
   u64 proposals_pending = 0;
   u64 peer_handshakes_refused = 0;
-  i64 certificate_ends = 0;  // expiry in Unix seconds; 0 without a certificate
-  u32 protection = 0;        // hash of the users and TLS modes
+  i64 certificate_expiry = 0;  // expiry in Unix seconds; 0 without a certificate
+  u32 protection = 0;          // hash of the users and TLS modes
   bool reload_failed = false;
   bool is_stopping = false;
   bool is_caught_up = false;                     // see read_probe.hpp
@@ -33,6 +33,6 @@ struct Readings {
 };
 
 /// Renders /metrics. It queries the OS for disk space and process statistics, so it may block.
-std::string metrics_text(const Config& config, const Readings& readings, Instant now);
+std::string metrics_text(const Config& config, const MetricsSnapshot& readings, Instant now);
 
 }  // namespace snowflk::real

@@ -4,7 +4,7 @@
 
 namespace snowflk::real {
 
-Result<std::unique_ptr<Monitor>> Monitor::start(const Config& config, Readings first) {
+Result<std::unique_ptr<Monitor>> Monitor::start(const Config& config, MetricsSnapshot first) {
   std::unique_ptr<Monitor> monitor{new Monitor{config, std::move(first)}};
   auto http =
       HttpServer::start(config.listen_metrics, std::bind_front(&Monitor::answer, monitor.get()));
@@ -13,13 +13,13 @@ Result<std::unique_ptr<Monitor>> Monitor::start(const Config& config, Readings f
   return monitor;
 }
 
-void Monitor::publish(Readings readings, const node::Node& node) {
+void Monitor::publish(MetricsSnapshot readings, const node::Node& node) {
   constexpr Duration kMetricsPublishInterval = milliseconds(100);
   deadline_ = readings.taken + kMetricsPublishInterval;
   live_bytes_.walk(node);
   readings.space = live_bytes_.use();
   const std::unique_lock lock{mutex_, std::try_to_lock};
-  if (lock) readings_ = std::move(readings);
+  if (lock) latest_ = std::move(readings);
 }
 
 HttpResponse Monitor::answer(const HttpRequest& request) {
@@ -27,7 +27,7 @@ HttpResponse Monitor::answer(const HttpRequest& request) {
     return {.status = 405, .body = "Only GET and HEAD are supported.\n"};
   }
   std::unique_lock lock{mutex_};
-  const Readings readings = readings_;
+  const MetricsSnapshot readings = latest_;
   lock.unlock();
   const Instant now = monotonic_now();
   const auto verdict = [](const std::string& why) {

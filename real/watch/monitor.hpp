@@ -15,22 +15,23 @@ namespace snowflk::real {
 class Monitor {
  public:
   /// `config` must outlive the result and must not change.
-  static Result<std::unique_ptr<Monitor>> start(const Config& config, Readings first);
+  static Result<std::unique_ptr<Monitor>> start(const Config& config, MetricsSnapshot first);
 
   /// When to call publish().
   [[nodiscard]] Instant deadline() const { return deadline_; }
-  void publish(Readings readings, const node::Node& node);
+  void publish(MetricsSnapshot readings, const node::Node& node);
   [[nodiscard]] const HttpServer& http() const { return *http_; }
 
  private:
-  Monitor(const Config& config, Readings first) : config_(config), readings_(std::move(first)) {}
+  Monitor(const Config& config, MetricsSnapshot first)
+      : config_(config), latest_(std::move(first)) {}
   HttpResponse answer(const HttpRequest& request);
 
   const Config& config_;
   Instant deadline_{0};
   LiveBytes live_bytes_;
-  std::mutex mutex_;  // guards `readings_`
-  Readings readings_;
+  std::mutex mutex_;  // guards `latest_`
+  MetricsSnapshot latest_;
   std::unique_ptr<HttpServer> http_;  // declared last, because its threads use the other members
 };
 

@@ -30,7 +30,7 @@ struct Property {
 
 class CheckedProperties {
  public:
-  void note(Property property) { outcomes_[property.index] = kJudged; }
+  void note(Property property) { outcomes_[property.index] = kChecked; }
   /// Keeps only the first skip reason. Returns nullopt so that a checker can `return skip(...)`.
   std::nullopt_t skip(Property property, SkipReason why) {
     const u32 declared = kCountedProperties[property.index]->counted.skip_reasons;
@@ -41,7 +41,8 @@ class CheckedProperties {
   }
   /// Returns nullopt if the property was checked.
   [[nodiscard]] std::optional<SkipReason> skip_reason_at(std::size_t index) const {
-    return outcomes_[index] == kJudged ? std::nullopt : std::optional{SkipReason{outcomes_[index]}};
+    return outcomes_[index] == kChecked ? std::nullopt
+                                        : std::optional{SkipReason{outcomes_[index]}};
   }
 
   /// Accounts for the cost of probes that run on copies, in the unit of `work_of()`.
@@ -49,7 +50,7 @@ class CheckedProperties {
   [[nodiscard]] u64 work() const { return work_; }
 
  private:
-  static constexpr u8 kJudged = 255;
+  static constexpr u8 kChecked = 255;
   std::array<u8, kCountedProperties.size()> outcomes_{};
   u64 work_ = 0;
   SNOWFLK_STATE(outcomes_, work_);

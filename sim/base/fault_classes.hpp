@@ -286,19 +286,19 @@ enum class FaultClass : u8 {
 
 /// What a fault class targets. With `one_node` and `each_node`, half of the faults go to the leader
 /// and the rest to a random node.
-enum class Hits : u8 {
-  cluster,          // links between nodes, or all nodes
-  one_node,         // one node; the interval is cluster-wide
-  each_node,        // one node; the interval is per node
-  each_node_alike,  // like `each_node`, without a bias towards the leader
-  damaged_node,     // a node that is eligible for disk corruption
+enum class FaultTarget : u8 {
+  cluster,            // links between nodes, or all nodes
+  one_node,           // one node; the interval is cluster-wide
+  each_node,          // one node; the interval is per node
+  each_node_uniform,  // like `each_node`, without a bias towards the leader
+  damaged_node,       // a node that is eligible for disk corruption
 };
 
 struct FaultRow {
   FaultClass kind = FaultClass::process_crash;
   Duration FaultOptions::* every = nullptr;
-  Hits hits = Hits::cluster;
-  Duration FaultOptions::* lasts = nullptr;  // mean duration; null if it has no such option
+  FaultTarget hits = FaultTarget::cluster;
+  Duration FaultOptions::* mean_duration = nullptr;  // mean duration; null if it has no such option
   /// Selection weight for targeted faults, which applies even if the class is disabled. Nonzero
   /// only for classes that every world must tolerate. Other classes have weight 1 when enabled.
   u32 aimed = 0;
@@ -308,45 +308,45 @@ inline constexpr std::array kFaultRows = [] {
   using enum FaultClass;
   using O = FaultOptions;
   return std::array{
-      FaultRow{process_crash, &O::process_crash_every, Hits::each_node, nullptr, 3},
-      FaultRow{machine_crash, &O::machine_crash_every, Hits::each_node, nullptr, 5},
-      FaultRow{power_cut, &O::power_cut_every, Hits::cluster, nullptr, 1},
-      FaultRow{pause, &O::pause_every, Hits::each_node, &O::pause_mean, 1},
-      FaultRow{partition, &O::partition_every, Hits::cluster, &O::cut_mean, 3},
-      FaultRow{one_way, &O::one_way_every, Hits::cluster, &O::cut_mean, 1},
-      FaultRow{jam, &O::jam_every, Hits::cluster, &O::cut_mean},
-      FaultRow{client_cut, &O::client_cut_every, Hits::one_node, &O::cut_mean},
-      FaultRow{reset, &O::reset_every, Hits::cluster, nullptr, 1},
-      FaultRow{clock_jump, &O::clock_jump_every, Hits::each_node_alike},
-      FaultRow{stall, &O::stall_every, Hits::each_node, &O::stall_mean, 1},
-      FaultRow{disk_full, &O::disk_full_every, Hits::each_node, &O::disk_full_mean, 2},
-      FaultRow{rot, &O::rot_every, Hits::damaged_node},
-      FaultRow{shape, &O::shape_every, Hits::cluster, &O::cut_mean},
-      FaultRow{swizzle, &O::swizzle_every, Hits::cluster, &O::cut_mean},
-      FaultRow{drift_change, &O::drift_change_every, Hits::each_node},
-      FaultRow{effect_crash, &O::effect_crash_every, Hits::each_node},
-      FaultRow{bad_sector, &O::bad_sector_every, Hits::each_node},
-      FaultRow{stale_read, &O::stale_read_every, Hits::damaged_node},
-      FaultRow{misdirected_read, &O::misdirected_read_every, Hits::damaged_node},
-      FaultRow{misdirected_write, &O::misdirected_write_every, Hits::damaged_node},
-      FaultRow{lost_file, &O::lost_file_every, Hits::damaged_node},
-      FaultRow{wipe, &O::wipe_every, Hits::damaged_node},
-      FaultRow{coup, &O::coup_every, Hits::cluster, nullptr, 1},
-      FaultRow{relapse, &O::relapse_every, Hits::one_node, &O::relapse_mean, 1},
-      FaultRow{lost_vote, &O::lost_vote_every, Hits::damaged_node},
-      FaultRow{upgrade, &O::upgrade_every, Hits::each_node},
-      FaultRow{kind_loss, &O::kind_loss_every, Hits::cluster, &O::cut_mean},
-      FaultRow{stop, &O::stop_every, Hits::each_node, nullptr, 2},
-      FaultRow{mistake, &O::mistake_every, Hits::one_node},
-      FaultRow{roll_back, &O::roll_back_every, Hits::damaged_node},
-      FaultRow{diverge, &O::diverge_every, Hits::damaged_node},
-      FaultRow{lane_stall, &O::lane_stall_every, Hits::each_node, &O::stall_mean, 3},
-      FaultRow{io_error, &O::io_error_every, Hits::each_node, nullptr, 3},
-      FaultRow{command, &O::command_every, Hits::one_node, nullptr, 2},
-      FaultRow{aimed, &O::aimed_every, Hits::cluster},
-      FaultRow{change, &O::change_every, Hits::one_node},
-      FaultRow{transfer, &O::transfer_every, Hits::one_node},
-      FaultRow{damaged_range, &O::damaged_range_every, Hits::damaged_node},
+      FaultRow{process_crash, &O::process_crash_every, FaultTarget::each_node, nullptr, 3},
+      FaultRow{machine_crash, &O::machine_crash_every, FaultTarget::each_node, nullptr, 5},
+      FaultRow{power_cut, &O::power_cut_every, FaultTarget::cluster, nullptr, 1},
+      FaultRow{pause, &O::pause_every, FaultTarget::each_node, &O::pause_mean, 1},
+      FaultRow{partition, &O::partition_every, FaultTarget::cluster, &O::cut_mean, 3},
+      FaultRow{one_way, &O::one_way_every, FaultTarget::cluster, &O::cut_mean, 1},
+      FaultRow{jam, &O::jam_every, FaultTarget::cluster, &O::cut_mean},
+      FaultRow{client_cut, &O::client_cut_every, FaultTarget::one_node, &O::cut_mean},
+      FaultRow{reset, &O::reset_every, FaultTarget::cluster, nullptr, 1},
+      FaultRow{clock_jump, &O::clock_jump_every, FaultTarget::each_node_uniform},
+      FaultRow{stall, &O::stall_every, FaultTarget::each_node, &O::stall_mean, 1},
+      FaultRow{disk_full, &O::disk_full_every, FaultTarget::each_node, &O::disk_full_mean, 2},
+      FaultRow{rot, &O::rot_every, FaultTarget::damaged_node},
+      FaultRow{shape, &O::shape_every, FaultTarget::cluster, &O::cut_mean},
+      FaultRow{swizzle, &O::swizzle_every, FaultTarget::cluster, &O::cut_mean},
+      FaultRow{drift_change, &O::drift_change_every, FaultTarget::each_node},
+      FaultRow{effect_crash, &O::effect_crash_every, FaultTarget::each_node},
+      FaultRow{bad_sector, &O::bad_sector_every, FaultTarget::each_node},
+      FaultRow{stale_read, &O::stale_read_every, FaultTarget::damaged_node},
+      FaultRow{misdirected_read, &O::misdirected_read_every, FaultTarget::damaged_node},
+      FaultRow{misdirected_write, &O::misdirected_write_every, FaultTarget::damaged_node},
+      FaultRow{lost_file, &O::lost_file_every, FaultTarget::damaged_node},
+      FaultRow{wipe, &O::wipe_every, FaultTarget::damaged_node},
+      FaultRow{coup, &O::coup_every, FaultTarget::cluster, nullptr, 1},
+      FaultRow{relapse, &O::relapse_every, FaultTarget::one_node, &O::relapse_mean, 1},
+      FaultRow{lost_vote, &O::lost_vote_every, FaultTarget::damaged_node},
+      FaultRow{upgrade, &O::upgrade_every, FaultTarget::each_node},
+      FaultRow{kind_loss, &O::kind_loss_every, FaultTarget::cluster, &O::cut_mean},
+      FaultRow{stop, &O::stop_every, FaultTarget::each_node, nullptr, 2},
+      FaultRow{mistake, &O::mistake_every, FaultTarget::one_node},
+      FaultRow{roll_back, &O::roll_back_every, FaultTarget::damaged_node},
+      FaultRow{diverge, &O::diverge_every, FaultTarget::damaged_node},
+      FaultRow{lane_stall, &O::lane_stall_every, FaultTarget::each_node, &O::stall_mean, 3},
+      FaultRow{io_error, &O::io_error_every, FaultTarget::each_node, nullptr, 3},
+      FaultRow{command, &O::command_every, FaultTarget::one_node, nullptr, 2},
+      FaultRow{aimed, &O::aimed_every, FaultTarget::cluster},
+      FaultRow{change, &O::change_every, FaultTarget::one_node},
+      FaultRow{transfer, &O::transfer_every, FaultTarget::one_node},
+      FaultRow{damaged_range, &O::damaged_range_every, FaultTarget::damaged_node},
   };
 }();
 inline constexpr unsigned kFaultClassCount = kFaultRows.size();

@@ -23,7 +23,9 @@ inline bool changes(O world) { return members_may_change(world); }
 inline bool transfers(O world) { return is_on(world.faults.transfer_every); }
 inline bool stops(O world) { return is_on(world.faults.stop_every); }
 inline bool upgrades(O world) { return is_on(world.faults.upgrade_every); }
-inline bool no_ids(O world) { return i64{world.node.minor} + first_version(world) < kOldestMinor; }
+inline bool no_ids(O world) {
+  return i64{world.node.minor} + first_version(world) < kOldestProtocolVersion;
+}
 inline bool snapshots(O world) { return world.node.compacts; }
 inline bool damage(O world) {
   return world.faults.rot_nodes_max != 0 && is_on(world.faults.rot_every);

@@ -26,8 +26,8 @@ class FlatMap {
   [[nodiscard]] std::size_t size() const { return rows_.size(); }
   [[nodiscard]] bool empty() const { return rows_.empty(); }
 
-  [[nodiscard]] auto find(const Key& key) { return begin() + place_of(key); }
-  [[nodiscard]] auto find(const Key& key) const { return begin() + place_of(key); }
+  [[nodiscard]] auto find(const Key& key) { return begin() + index_of(key); }
+  [[nodiscard]] auto find(const Key& key) const { return begin() + index_of(key); }
   [[nodiscard]] bool contains(const Key& key) const { return find(key) != end(); }
   /// REQUIRES: contains(key).
   [[nodiscard]] const T& at(const Key& key) const {
@@ -55,7 +55,7 @@ class FlatMap {
     return std::partition_point(begin(), end(), [&](const auto& row) { return row.first < key; }) -
            begin();
   }
-  [[nodiscard]] std::ptrdiff_t place_of(const Key& key) const {
+  [[nodiscard]] std::ptrdiff_t index_of(const Key& key) const {
     const auto row = begin() + rows_before(key);
     return (row != end() && row->first == key ? row : end()) - begin();
   }

@@ -22,7 +22,7 @@ void append(std::vector<char>& arena, std::string_view text) {
 
 }  // namespace
 
-u64 History::make_room(std::size_t bytes) {
+u64 History::reserve_bytes(std::size_t bytes) {
   SNOWFLK_ASSERT(u64{bytes} >> kChunkShift == 0);
   if (arena_.size() + bytes > kChunkBytes) {
     if (arena_.size() < kChunkBytes / 2) arena_.shrink_to_fit();
@@ -46,7 +46,7 @@ OperationId History::invoke(u64 process, Instant at, std::span<const std::string
   operation.invoked_event = events_++;
   std::size_t needed = 0;
   for (const std::string_view word : words) needed += sizeof(u32) + word.size();
-  operation.words_offset = make_room(needed);
+  operation.words_offset = reserve_bytes(needed);
   operation.word_count = static_cast<u32>(words.size());
   for (const std::string_view word : words) {
     SNOWFLK_ASSERT(word.size() <= UINT32_MAX);
@@ -70,7 +70,7 @@ void History::complete(OperationId id, Instant at, Outcome outcome, std::string_
   operation.returned_at = at;
   const u64 event = events_++;
   if (outcome != Outcome::unknown) operation.returned_event = event;
-  operation.reply_offset = make_room(reply.size());
+  operation.reply_offset = reserve_bytes(reply.size());
   operation.reply_size = static_cast<u32>(reply.size());
   append(arena_, reply);
 }

@@ -35,8 +35,8 @@ struct OperationId {
 inline constexpr u64 kNoEvent = UINT64_MAX;
 
 /// As in Jepsen, a process has at most one outstanding operation. A pipelining client therefore
-/// uses one process id per command: its client id, that id plus `kProcessStep`, and so on.
-inline constexpr u64 kProcessStep = 1'000'000;
+/// uses one process id per command: its client id, that id plus `kProcessIdStride`, and so on.
+inline constexpr u64 kProcessIdStride = 1'000'000;
 
 struct Operation {
   u64 process = 0;
@@ -78,7 +78,7 @@ class History {
 
  private:
   /// Ensures that `bytes` more bytes fit in the current chunk, and returns their offset.
-  u64 make_room(std::size_t bytes);
+  u64 reserve_bytes(std::size_t bytes);
   [[nodiscard]] const char* bytes_at(u64 offset) const;
 
   std::vector<Operation> operations_;

@@ -62,7 +62,7 @@ std::optional<std::string> invalid_faults(const FaultOptions& faults) {
   if (negative) return "a duration in the fault options is negative";
   if (!too_often.empty()) return std::string{too_often} + " is less than a millisecond";
   if (faults.upgrade_ahead_max < 1) return "upgrade_ahead_max is less than 1";
-  if (faults.upgrade_ahead_max > kVersionsAway) return "upgrade_ahead_max is more than 2";
+  if (faults.upgrade_ahead_max > kVersionOffsetMax) return "upgrade_ahead_max is more than 2";
   return std::nullopt;
 }
 
@@ -116,7 +116,7 @@ std::optional<std::string> invalid_starts(const WorldOptions& options) {
     return "nodes with starting logs know each other, so they cannot have \"introductions\"";
   }
   for (const StartingLog& start : options.start) {
-    if (auto why = invalid_start(start, founders_of(options))) return why;
+    if (auto why = invalid_start(start, initial_member_count(options))) return why;
     if (!start.members.empty() &&
         minor_of(options.node.minor, first_version(options)) < raft::kWholeRaftSince) {
       return "a starting log with members needs " + release_text(raft::kWholeRaftSince);
@@ -126,13 +126,13 @@ std::optional<std::string> invalid_starts(const WorldOptions& options) {
 }
 
 std::optional<std::string> invalid_versions(const WorldOptions& options) {
-  if (options.node.minor < kOldestMinor || options.node.minor > wire::kFrameMinor) {
+  if (options.node.minor < kOldestProtocolVersion || options.node.minor > wire::kFrameMinor) {
     return R"(the protocol version (minor) is not 4 to 6; "release" takes the name of a release)";
   }
   if (options.node.founders > options.nodes) {
     return "there are more initial members (founders) than nodes";
   }
-  for (u32 at = founders_of(options); at < options.nodes; ++at) {
+  for (u32 at = initial_member_count(options); at < options.nodes; ++at) {
     const i64 version = at < options.versions.size() ? options.versions[at] : 0;
     if (i64{options.node.minor} + version < raft::kWholeRaftSince) {
       return "a node that is not an initial member needs " + release_text(raft::kWholeRaftSince);
@@ -143,7 +143,7 @@ std::optional<std::string> invalid_versions(const WorldOptions& options) {
   }
   if (options.versions.size() > options.nodes) return "there are more versions than nodes";
   for (const i64 version : options.versions) {
-    if (version < -kVersionsAway || version > kVersionsAway) {
+    if (version < -kVersionOffsetMax || version > kVersionOffsetMax) {
       return "a node's version is more than 2 away from that of this build";
     }
   }
@@ -230,42 +230,42 @@ DiskOptions disk_options(const WorldOptions& options, NodeId self) {
 }
 
 node::Options node_options(const WorldOptions& options, NodeId self) {
-  node::Options made;
-  made.type = options.type;
-  made.cluster = ClusterId{kClusterIdOfWorlds};
-  made.self = self;
-  for (u32 id = 1; id <= founders_of(options); ++id) made.voters.push_back(NodeId{id});
-  made.joins = self.value > founders_of(options);
-  made.bootstrap = true;
-  made.election_timeout_min = options.node.election_timeout_min;
-  made.election_timeout_max = options.node.election_timeout_max;
-  made.heartbeat_interval = options.node.heartbeat_interval;
-  made.park_timeout = options.node.park_timeout;
-  made.request_timeout = options.node.request_timeout;
-  made.segment_bytes = options.node.segment_bytes;
-  made.batch_bytes_max = options.node.batch_bytes_max;
-  made.value_cache_bytes = options.node.value_cache_bytes;
-  made.bounds = static_cast<const NodeBounds&>(options.node);
+  node::Options result;
+  result.type = options.type;
+  result.cluster = ClusterId{kSimulatedClusterId};
+  result.self = self;
+  for (u32 id = 1; id <= initial_member_count(options); ++id) result.voters.push_back(NodeId{id});
+  result.joins = self.value > initial_member_count(options);
+  result.bootstrap = true;
+  result.election_timeout_min = options.node.election_timeout_min;
+  result.election_timeout_max = options.node.election_timeout_max;
+  result.heartbeat_interval = options.node.heartbeat_interval;
+  result.park_timeout = options.node.park_timeout;
+  result.request_timeout = options.node.request_timeout;
+  result.segment_bytes = options.node.segment_bytes;
+  result.batch_bytes_max = options.node.batch_bytes_max;
+  result.value_cache_bytes = options.node.value_cache_bytes;
+  result.bounds = static_cast<const NodeBounds&>(options.node);
   // A cluster created before directory ids existed has to exchange them after its upgrade.
   const u16 first = minor_of(options.node.minor, first_version(options));
-  made.introduces = options.node.introductions || !has_ids(first) || members_may_change(options);
-  made.version = minor_of(options.node.minor, 0);
-  if (!options.node.introductions) made.first_version = first;
-  made.check_quorum = options.node.check_quorum;
-  made.leader_stickiness = options.node.leader_stickiness;
-  made.joint_changes = options.node.joint_changes;
-  made.leases = options.node.leases;
-  made.drift_ppm_max = options.node.lease_drift_ppm;
-  made.compacts = options.node.compacts || options.node.compacts_on_request;
-  made.compacts_on_request = options.node.compacts_on_request;
-  made.repairs = options.node.repairs;
-  made.reserves = options.node.reserves;
-  made.copies_hints = options.node.copies_hints;
-  made.records_log_end = options.node.records_log_end;
-  made.agrees_on_time = options.node.agrees_on_time;
-  made.scrub_interval = options.node.scrub_interval;
-  made.check_expensive_invariants = options.check_expensive_invariants;
-  return made;
+  result.introduces = options.node.introductions || !has_ids(first) || members_may_change(options);
+  result.version = minor_of(options.node.minor, 0);
+  if (!options.node.introductions) result.first_version = first;
+  result.check_quorum = options.node.check_quorum;
+  result.leader_stickiness = options.node.leader_stickiness;
+  result.joint_changes = options.node.joint_changes;
+  result.leases = options.node.leases;
+  result.drift_ppm_max = options.node.lease_drift_ppm;
+  result.compacts = options.node.compacts || options.node.compacts_on_request;
+  result.compacts_on_request = options.node.compacts_on_request;
+  result.repairs = options.node.repairs;
+  result.reserves = options.node.reserves;
+  result.copies_hints = options.node.copies_hints;
+  result.records_log_end = options.node.records_log_end;
+  result.agrees_on_time = options.node.agrees_on_time;
+  result.scrub_interval = options.node.scrub_interval;
+  result.check_expensive_invariants = options.check_expensive_invariants;
+  return result;
 }
 
 }  // namespace snowflk::sim

@@ -27,7 +27,7 @@ namespace snowflk::sim {
 
 inline constexpr u32 kNodesMax = 9;
 /// The default wire protocol version. It never changes, so old scenarios keep their meaning.
-inline constexpr u32 kOldestMinor = 4;
+inline constexpr u32 kOldestProtocolVersion = 4;
 
 /// Applies to each directed link between nodes. Client connections use only the delays.
 struct NetworkOptions {
@@ -104,7 +104,7 @@ struct DiskOptions {
   u32 slow_read_ppm = 0;
   // Internal, for recorded schedules. At a crash, the first operation in a manually scheduled disk
   // queue counts as in flight.
-  bool waiting_is_under_way = false;
+  bool queued_counts_as_in_flight = false;
   static constexpr auto fields() {
     return field_list(
         Field{"write_mean_ns", &DiskOptions::write_mean, "Mean write latency"},
@@ -238,7 +238,7 @@ struct WorkloadOptions {
 };
 
 /// The configuration of the simulated nodes (see core/node/api/options.hpp).
-struct NodeTimes : NodeBounds {
+struct NodeSettings : NodeBounds {
   static constexpr std::string_view kName = "node";
   Duration election_timeout_min = milliseconds(150);
   Duration election_timeout_max = milliseconds(300);
@@ -259,7 +259,7 @@ struct NodeTimes : NodeBounds {
   bool agrees_on_time = false;
   bool gathers_requests = false;
   Duration scrub_interval{};
-  u32 minor = kOldestMinor;  // protocol version, at most wire::kFrameMinor
+  u32 minor = kOldestProtocolVersion;  // protocol version, at most wire::kFrameMinor
   // Since generator version 11. These options need protocol version 5.
   u32 founders = 0;
   bool joint_changes = true;
@@ -273,72 +273,73 @@ struct NodeTimes : NodeBounds {
   // NOLINTNEXTLINE(readability-function-size): one row an option.
   static constexpr auto fields_with(auto... bounds) {
     return field_list(
-        Field{"election_timeout_min_ns", &NodeTimes::election_timeout_min,
+        Field{"election_timeout_min_ns", &NodeSettings::election_timeout_min,
               "The shortest election timeout"},
-        Field{"election_timeout_max_ns", &NodeTimes::election_timeout_max,
+        Field{"election_timeout_max_ns", &NodeSettings::election_timeout_max,
               "The longest election timeout"},
-        Field{"heartbeat_interval_ns", &NodeTimes::heartbeat_interval,
+        Field{"heartbeat_interval_ns", &NodeSettings::heartbeat_interval,
               "Time between heartbeats of a leader"},
-        Field{"park_timeout_ns", &NodeTimes::park_timeout, "How long a request waits for a leader"},
-        Field{"request_timeout_ns", &NodeTimes::request_timeout,
+        Field{"park_timeout_ns", &NodeSettings::park_timeout,
+              "How long a request waits for a leader"},
+        Field{"request_timeout_ns", &NodeSettings::request_timeout,
               "How long a write may take before its outcome is unknown"},
-        Field{"segment_bytes", &NodeTimes::segment_bytes, "Size of a log segment"},
-        Field{"batch_bytes_max", &NodeTimes::batch_bytes_max,
+        Field{"segment_bytes", &NodeSettings::segment_bytes, "Size of a log segment"},
+        Field{"batch_bytes_max", &NodeSettings::batch_bytes_max,
               "The largest payload that is written at once"},
-        Field{"value_cache_bytes", &NodeTimes::value_cache_bytes, "Size of the value cache"},
-        Field{"introductions", &NodeTimes::introductions,
+        Field{"value_cache_bytes", &NodeSettings::value_cache_bytes, "Size of the value cache"},
+        Field{"introductions", &NodeSettings::introductions,
               "Nodes exchange directory ids at startup, as in a new cluster, instead of knowing "
               "them in advance"},
-        Field{"check_quorum", &NodeTimes::check_quorum,
+        Field{"check_quorum", &NodeSettings::check_quorum,
               "A leader steps down if it does not hear from a majority"},
-        Field{"leader_stickiness", &NodeTimes::leader_stickiness,
+        Field{"leader_stickiness", &NodeSettings::leader_stickiness,
               "A node that has recently heard from a leader rejects vote requests"},
-        Field{"compacts", &NodeTimes::compacts,
+        Field{"compacts", &NodeSettings::compacts,
               "Nodes take snapshots and merge files, so that their logs stay short"},
-        Field{"compacts_on_request", &NodeTimes::compacts_on_request,
+        Field{"compacts_on_request", &NodeSettings::compacts_on_request,
               "Compact the log only at a scenario's `compact` step, and exactly up to its index"},
-        Field{"repairs", &NodeTimes::repairs, "Nodes repair damaged data from their peers"},
-        Field{"reserves", &NodeTimes::reserves,
+        Field{"repairs", &NodeSettings::repairs, "Nodes repair damaged data from their peers"},
+        Field{"reserves", &NodeSettings::reserves,
               "Nodes reserve disk space for deletions and merges"},
-        Field{"agrees_on_time", &NodeTimes::agrees_on_time,
+        Field{"agrees_on_time", &NodeSettings::agrees_on_time,
               "Leaders derive entry timestamps from the wall clocks of a majority (since snowflk "
               "0.2)"},
-        Field{"gathers_requests", &NodeTimes::gathers_requests,
+        Field{"gathers_requests", &NodeSettings::gathers_requests,
               "Mark each request as followed by more, so that nodes batch them as a busy server "
               "does"},
-        Field{"copies_hints", &NodeTimes::copies_hints,
+        Field{"copies_hints", &NodeSettings::copies_hints,
               "Nodes keep a redundant copy of each hint file, from which they restore a lost one"},
-        Field{"records_log_end", &NodeTimes::records_log_end,
+        Field{"records_log_end", &NodeSettings::records_log_end,
               "Nodes record the durable end of their logs in the file LOG_END, as a server does"},
-        Field{"scrub_interval_ns", &NodeTimes::scrub_interval,
+        Field{"scrub_interval_ns", &NodeSettings::scrub_interval,
               "Pause between background scans for corruption, if `repairs` is on; 0s: no scans"},
-        Field{"minor", &NodeTimes::minor,
+        Field{"minor", &NodeSettings::minor,
               "Wire protocol version: 4 is release 0.1, 5 is 0.2, and 6 is 0.3"},
-        Field{"founders", &NodeTimes::founders,
+        Field{"founders", &NodeSettings::founders,
               "Number of initial members, counted from node 1; the other nodes wait to be added. "
               "0: all"},
-        Field{"joint_changes", &NodeTimes::joint_changes,
+        Field{"joint_changes", &NodeSettings::joint_changes,
               "Use joint consensus even for a membership change of a single voter"},
-        Field{"leases", &NodeTimes::leases, "Enable lease-based reads on the leader"},
-        Field{"lease_drift_ppm", &NodeTimes::lease_drift_ppm,
+        Field{"leases", &NodeSettings::leases, "Enable lease-based reads on the leader"},
+        Field{"lease_drift_ppm", &NodeSettings::lease_drift_ppm,
               "Maximum clock drift that leases tolerate"},
-        Field{"older_starts", &NodeTimes::older_starts,
+        Field{"older_starts", &NodeSettings::older_starts,
               "Number of a node's odd-numbered starts that run an older version of a user-defined "
               "state machine. The last such start is one version behind the newest, the previous "
               "one two, and so on. Once faults are healed, all nodes run the newest"},
-        Field{"varied_ppm", &NodeTimes::varied_ppm,
+        Field{"varied_ppm", &NodeSettings::varied_ppm,
               "Share of server settings that are randomized at each node start, within the "
               "configured timeouts and sizes"},
-        Field{"power_trials_ppm", &NodeTimes::power_trials_ppm,
+        Field{"power_trials_ppm", &NodeSettings::power_trials_ppm,
               "Work budget of the probes `comes_back`, `damage_is_noticed` and `ends_in_time`, as "
               "a share of the run's own work"},
-        Field{"connection_trial", &NodeTimes::connection_trial,
+        Field{"connection_trial", &NodeSettings::connection_trial,
               "Run the `connection_order` check before faults are healed"},
         bounds...);
   }
   static constexpr auto fields() {
     return []<std::size_t... kAt>(std::index_sequence<kAt...>) {
-      return fields_with(Field<NodeTimes, u64>{
+      return fields_with(Field<NodeSettings, u64>{
           kBoundRows[kAt].field.name, kBoundRows[kAt].field.member, kBoundRows[kAt].field.help}...);
     }(std::make_index_sequence<kBoundRows.size()>{});
   }
@@ -374,7 +375,7 @@ struct WorldOptions {
   ClockOptions clock;
   FaultOptions faults;
   WorkloadOptions workload;
-  NodeTimes node;
+  NodeSettings node;
   std::vector<StartingLog> start;  // by node id - 1; may omit nodes; not serialized
   std::vector<i64> versions;       // initial versions by node id - 1 (versions.hpp)
   bool safety_only = false;        // skip liveness checks: the faults may be unrecoverable
@@ -400,13 +401,13 @@ std::optional<std::string> invalid_start(const StartingLog& start, u32 nodes);
 std::optional<std::string> contradiction_at_start(const WorldOptions& options);
 
 /// The cluster id of every simulated cluster.
-inline constexpr u64 kClusterIdOfWorlds = 0x736e6f77666c6bULL;
+inline constexpr u64 kSimulatedClusterId = 0x736e6f77666c6bULL;
 
 /// Derives the options of node `self`. REQUIRES: 1 <= self <= nodes.
 node::Options node_options(const WorldOptions& options, NodeId self);
 
 /// How many nodes are members at the start.
-inline u32 founders_of(const WorldOptions& options) {
+inline u32 initial_member_count(const WorldOptions& options) {
   return options.node.founders == 0 ? options.nodes : options.node.founders;
 }
 

@@ -61,7 +61,7 @@ constexpr void pin_bounds(NodeBounds& bounds) {
   for (const PinnedBound& row : kPinnedBounds) bounds.*row.member = row.usual;
 }
 
-inline constexpr NodeBounds kUsualBounds = [] {
+inline constexpr NodeBounds kDefaultNodeLimits = [] {
   NodeBounds bounds;
   pin_bounds(bounds);
   return bounds;

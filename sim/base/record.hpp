@@ -12,9 +12,9 @@
 #include "core/bitcask/io/disk.hpp"
 #include "core/node/api/boundary.hpp"
 #include "core/wire/frame.hpp"
-#include "sim/base/fault_words.hpp"
+#include "sim/base/fault_kinds.hpp"
+#include "sim/base/forged_messages.hpp"
 #include "sim/base/history.hpp"
-#include "sim/base/impossible.hpp"
 #include "sim/base/virtual_time.hpp"
 
 namespace snowflk::sim {
@@ -65,8 +65,8 @@ struct FrameDelivered {
   bool damaged = false;  // a bit was flipped on the way
   i64 ahead = 0;         // how many versions its sender is ahead of the node
   bool foreign = false;  // must be rejected: incompatible version or unknown type
-  Impossible impossible = Impossible::none;  // set if a forged frame replaced it
-  bool is_read = false;                      // Only a node in the phase `running` reads frames.
+  ForgedMessage impossible = ForgedMessage::none;  // set if a forged frame replaced it
+  bool is_read = false;   // Only a node in the phase `running` reads frames.
   bool is_taken = false;  // Whether the node accepted this sender before the step.
   SNOWFLK_FIELDS(FrameDelivered, from, size, damaged);
 };
@@ -162,11 +162,11 @@ struct DiskFilled {
   SNOWFLK_FIELDS(DiskFilled, over);
 };
 /// A bit of durable data has flipped.
-struct DiskRotted {
+struct DiskBitFlipped {
   static constexpr std::string_view kName = "disk_rotted";
   bitcask::FileId file;
   u64 offset = 0;
-  SNOWFLK_FIELDS(DiskRotted, file, offset);
+  SNOWFLK_FIELDS(DiskBitFlipped, file, offset);
 };
 struct ClockJumped {
   static constexpr std::string_view kName = "clock_jumped";
@@ -182,7 +182,7 @@ struct DriftChanged {
 };
 /// A sector fault was injected. The record suffices to replay the fault; only the members in
 /// SNOWFLK_FIELDS enter the digest.
-struct DiskBlemished {
+struct SectorFaultInjected {
   static constexpr std::string_view kName = "disk_blemished";
   SectorFaultKind kind = SectorFaultKind::bad_sector;
   bitcask::FileId file;
@@ -191,7 +191,7 @@ struct DiskBlemished {
   bool once = false;           // gone after the first read that touches it
   bitcask::FileId other = {};  // the other page of a misdirected read or write
   u64 other_offset = 0;
-  SNOWFLK_FIELDS(DiskBlemished, kind, file, offset);
+  SNOWFLK_FIELDS(SectorFaultInjected, kind, file, offset);
 };
 /// A power failure that also destroys a durable file.
 struct FileLost {
@@ -238,12 +238,12 @@ struct NodeUpgraded {
 // ---- Partial partitions ---------------------------------------------------------------------
 
 /// A partial partition begins or ends. `node` is the bridge, or the node with only one peer.
-struct ClusterShaped {
+struct PartialPartition {
   static constexpr std::string_view kName = "cluster_shaped";
   NetworkShape shape = NetworkShape::bridge;
   NodeId node;
   bool over = false;
-  SNOWFLK_FIELDS(ClusterShaped, shape, node, over);
+  SNOWFLK_FIELDS(PartialPartition, shape, node, over);
 };
 /// A node is isolated or reconnected as part of a rolling partition (swizzle).
 struct Swizzled {
@@ -255,13 +255,13 @@ struct Swizzled {
 };
 
 /// The links from `from` to `to` start or stop dropping all messages of one type.
-struct KindLost {
+struct MessageTypeDropped {
   static constexpr std::string_view kName = "kind_lost";
   NodeId from;  // unset means all nodes
   NodeId to;    // unset means all nodes
   wire::FrameKind message = wire::kKindOf<raft::RequestVote>;
   bool over = false;
-  SNOWFLK_FIELDS(KindLost, from, to, message, over);
+  SNOWFLK_FIELDS(MessageTypeDropped, from, to, message, over);
 };
 
 // ---- Clients --------------------------------------------------------------------------------
@@ -305,10 +305,10 @@ struct ConnectionLost {
 // ---- Permanent faults -----------------------------------------------------------------------
 
 /// The node gets a permanent fault, which persists after all other faults are healed.
-struct NodeLeftOut {
+struct NodeFailedPermanently {
   static constexpr std::string_view kName = "node_left_out";
-  LastingFault fault = LastingFault::down;
-  SNOWFLK_FIELDS(NodeLeftOut, fault);
+  PermanentFault fault = PermanentFault::down;
+  SNOWFLK_FIELDS(NodeFailedPermanently, fault);
 };
 
 // ---- Scripts --------------------------------------------------------------------------------
@@ -329,24 +329,24 @@ struct InputGiven {
 };
 
 /// The variant index enters digests, so append new alternatives at the end.
-using Happening =
+using EventPayload =
     std::variant<PowerCut, Healed, ClientsCut, NodeBooted, NodeCrashed, NodePaused, NodeResumed,
                  DeadlineReached, FrameDelivered, StreamUp, StreamDown, LinksChanged, ClusterSplit,
-                 StreamReset, DiskOpFinished, ReadFinished, DiskStalled, DiskFilled, DiskRotted,
+                 StreamReset, DiskOpFinished, ReadFinished, DiskStalled, DiskFilled, DiskBitFlipped,
                  ClockJumped, Invoked, Returned, RequestArrived, ClientLeft, ConnectionLost,
-                 ClusterShaped, Swizzled, DriftChanged, DiskBlemished, FileLost, NodeWiped,
-                 NodeLeftOut, NodeUpgraded, KindLost, InputGiven, NodeTampered, LaneStalled,
-                 RangeDamaged>;
+                 PartialPartition, Swizzled, DriftChanged, SectorFaultInjected, FileLost, NodeWiped,
+                 NodeFailedPermanently, NodeUpgraded, MessageTypeDropped, InputGiven, NodeTampered,
+                 LaneStalled, RangeDamaged>;
 
 /// What the network did with a sent frame.
-SNOWFLK_ENUM(Fate, sent,
+SNOWFLK_ENUM(SendOutcome, sent,
              lost,        // by random loss, or by a fault that drops this message type
              queue_full,  // a full link dropped it
              cut,         // the stream was not up
              held         // intercepted by a script
 );
-struct SendNote {
-  Fate fate = Fate::sent;
+struct SendResult {
+  SendOutcome fate = SendOutcome::sent;
   u32 copies = 1;        // if sent: number of copies in flight
   VirtualTime due = {};  // if sent: arrival time of the last copy
 };
@@ -356,16 +356,16 @@ struct StepRecord {
   EventId cause;  // the event that caused this one, or zero
   VirtualTime at;
   NodeId node;  // the affected node; unset for client and cluster events
-  Happening what;
+  EventPayload what;
   bool stepped = false;                    // `node` processed an input and produced `effects`
   bool booted = false;                     // the first step of an incarnation
   bool stopped = false;                    // the node crashed or halted in this event
   bool aimed = false;                      // a targeted fault, triggered by a rare event
   Bytes bytes;                             // the delivered frame, if any
   bitcask::DiskReadId read;                // id of a completed read; unique until a restart
-  u64 brought = 0;                         // bytes returned by a completed read
+  u64 bytes_returned = 0;                  // bytes returned by a completed read
   const node::Effects* effects = nullptr;  // never null; empty unless `stepped`
-  std::span<const SendNote> notes;         // as many as effects->sends, or none
+  std::span<const SendResult> notes;       // as many as effects->sends, or none
   std::string_view kept;                   // for Unsynced::chosen: the data that survived
 };
 

@@ -9,15 +9,16 @@
 
 namespace snowflk::sim {
 
-/// The first release with each protocol version, from kOldestMinor on.
+/// The first release with each protocol version, from kOldestProtocolVersion on.
 inline constexpr std::array<std::string_view, 3> kReleases{"0.1", "0.2", "0.3"};
-static_assert(kOldestMinor + kReleases.size() - 1 == wire::kFrameMinor, "name the new release");
+static_assert(kOldestProtocolVersion + kReleases.size() - 1 == wire::kFrameMinor,
+              "name the new release");
 
 /// Returns, for example, "snowflk 0.2". Simulated nodes may also run unreleased protocol versions.
 inline std::string release_text(u32 minor) {
-  if (minor < kOldestMinor) return "an early snowflk";
+  if (minor < kOldestProtocolVersion) return "an early snowflk";
   if (minor > wire::kFrameMinor) return "a future snowflk";
-  return std::string{"snowflk "}.append(kReleases[minor - kOldestMinor]);
+  return std::string{"snowflk "}.append(kReleases[minor - kOldestProtocolVersion]);
 }
 
 /// The values of a scenario's top-level key "release". 0.4 has the protocol version of 0.3.
@@ -27,7 +28,7 @@ inline constexpr std::string_view kCurrentRelease = kReleaseChoices.back();
 
 /// Switches on what a server of that release does. Times and sizes are left alone.
 /// REQUIRES: `release` is one of kReleaseChoices, but not "current".
-inline void use_features_of(std::string_view release, NodeTimes& node) {
+inline void use_features_of(std::string_view release, NodeSettings& node) {
   node.minor = release == "0.2" ? 5 : 6;
   node.compacts = node.repairs = node.reserves = node.copies_hints = node.agrees_on_time = true;
   node.scrub_interval = seconds(3600);
@@ -35,10 +36,10 @@ inline void use_features_of(std::string_view release, NodeTimes& node) {
 }
 
 /// The release that nodes with these options run.
-inline std::string_view release_of(const NodeTimes& node) {
+inline std::string_view release_of(const NodeSettings& node) {
   return node.minor == wire::kFrameMinor && node.records_log_end
              ? kCurrentRelease
-             : kReleases[node.minor - kOldestMinor];
+             : kReleases[node.minor - kOldestProtocolVersion];
 }
 
 }  // namespace snowflk::sim

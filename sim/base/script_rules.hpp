@@ -11,7 +11,7 @@
 namespace snowflk::sim {
 
 namespace scenario {
-struct Claim;
+struct ScenarioExpectation;
 struct RunState;
 struct Step;
 }  // namespace scenario
@@ -27,7 +27,8 @@ class ScriptRules : public Polymorphic {
                                                      const AnyProtocol* /*user_code*/) const {
     return {};
   }
-  [[nodiscard]] virtual std::string unsupported_claim(const scenario::Claim& /*claim*/) const {
+  [[nodiscard]] virtual std::string unsupported_expectation(
+      const scenario::ScenarioExpectation& /*claim*/) const {
     return {};
   }
   /// The names of its messages, unless they are those of core/wire.

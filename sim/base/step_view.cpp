@@ -1,6 +1,6 @@
 #include "sim/base/step_view.hpp"
 
-#include "sim/base/frames_seen.hpp"
+#include "sim/base/frame_inspection.hpp"
 
 namespace snowflk::sim {
 
@@ -18,7 +18,8 @@ bool hears_leader(const StepView& view) {
   if (view.heard.empty() || view.log == nullptr || view.role != raft::Role::follower) return false;
   if (peek_kind(view.heard) != wire::kKindOf<raft::AppendEntries>) return false;
   const auto message = fields_in<raft::AppendEntries>(view.heard);
-  return message && !view.heard_wrong && message->term == view.term && !frame_refusal(view.events);
+  return message && !view.frame_is_invalid && message->term == view.term &&
+         !frame_rejection(view.events);
 }
 
 Violation violation_in(const StepView& view, ViolatedProperty property, const std::string& what,
@@ -33,7 +34,7 @@ std::string text_of(Instant at) {
   return std::to_string(at.value / 1'000'000'000) + "." + digits + " s";
 }
 
-std::optional<wire::FrameFault> frame_refusal(std::span<const node::Event> events) {
+std::optional<wire::FrameFault> frame_rejection(std::span<const node::Event> events) {
   for (const node::Event& event : events) {
     if (const auto* rejected = event_if<node::FrameRejected>(event)) return rejected->fault;
   }

@@ -14,7 +14,7 @@
 #include "core/raft/events.hpp"
 #include "core/raft/raft.hpp"
 #include "sim/base/checked_properties.hpp"
-#include "sim/base/impossible.hpp"
+#include "sim/base/forged_messages.hpp"
 #include "sim/base/text/configuration_text.hpp"
 #include "sim/base/violation.hpp"
 
@@ -32,21 +32,21 @@ struct StepView {
   std::span<const node::Send> sends;
   std::span<const node::Reply> replies;
   std::span<const bitcask::DiskRead> reads;
-  std::span<const node::Halt> halt;          // at most one
-  NodeId heard_from;                         // sender of the frame received in this step, if any
-  Bytes heard;                               // the received frame
-  bool heard_wrong = false;                  // the frame is corrupt or incompatible
-  Impossible impossible = Impossible::none;  // if the frame was forged; no bytes are set then
-  u64 client_events = 0;                     // the length of the clients' history so far
-  Term term;                                 // the node's current term; zero until it runs
-  NodeId voted_for;                          // its vote in `term`
+  std::span<const node::Halt> halt;  // at most one
+  NodeId received_from;              // sender of the frame received in this step, if any
+  Bytes heard;                       // the received frame
+  bool frame_is_invalid = false;     // the frame is corrupt or incompatible
+  ForgedMessage impossible = ForgedMessage::none;  // if the frame was forged; no bytes are set then
+  u64 client_events = 0;                           // the length of the clients' history so far
+  Term term;                                       // the node's current term; zero until it runs
+  NodeId voted_for;                                // its vote in `term`
   raft::Role role = raft::Role::follower;
-  LogIndex commit;                // its commitIndex
-  LogIndex applied;               // the last entry that its state machine has applied
-  Instant clock;                  // the node's own monotonic clock
-  WallTime wall;                  // the node's wall clock
-  Instant deadline = kNever;      // the next timer deadline, on the monotonic clock
-  bool told_to_campaign = false;  // a script ordered an election without a pre-vote
+  LogIndex commit;               // its commitIndex
+  LogIndex applied;              // the last entry that its state machine has applied
+  Instant clock;                 // the node's own monotonic clock
+  WallTime wall;                 // the node's wall clock
+  Instant deadline = kNever;     // the next timer deadline, on the monotonic clock
+  bool campaign_forced = false;  // a script ordered an election without a pre-vote
   bool told_to_stop = false;
   bool booted = false;                // This is the first step of its process.
   bool undisturbed = false;           // no crash so far, and no active partition or PCT scheduling
@@ -54,11 +54,11 @@ struct StepView {
   bool rolled_back = false;           // its data directory was ever restored from a stale copy
   bool lost_directory = false;        // it has ever lost its data directory or directory id
   bool any_diverged = false;          // state divergence was ever injected into any node
-  bool disk_harmed = false;           // its disk was ever damaged, or has failed a read
+  bool disk_faulted = false;          // its disk was ever damaged, or has failed a read
   bool disk_reads = false;            // a disk read is in flight
   bool writes_pending = false;        // for a user's Raft: a write is in flight
-  bool woken_in_vain = false;         // a timer fired, and the new deadline is already due
-  std::optional<u64> task;            // with `woken_in_vain`: identifies the background task
+  bool deadline_still_due = false;    // a timer fired, and the new deadline is already due
+  std::optional<u64> task;            // with `deadline_still_due`: identifies the background task
   u64 task_steps = 0;                 // the maximum number of steps for `task`
   const raft::Log* log = nullptr;     // null until the node runs
   const raft::Raft* raft = nullptr;   // null until the node runs, and for a user's Raft
@@ -114,7 +114,7 @@ bool has_event(std::span<const node::Event> events) {
 bool hears_leader(const StepView& view);
 
 /// Returns why the node rejected the received frame, or nullopt if it did not.
-std::optional<wire::FrameFault> frame_refusal(std::span<const node::Event> events);
+std::optional<wire::FrameFault> frame_rejection(std::span<const node::Event> events);
 
 // Marked cold to keep message formatting out of the hot path.
 /// "3" for node 3.

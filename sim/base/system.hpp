@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "core/base/state.hpp"
-#include "sim/base/fault_words.hpp"
+#include "sim/base/fault_kinds.hpp"
 #include "sim/base/history.hpp"
 #include "sim/base/modes.hpp"
 #include "sim/base/options.hpp"
@@ -28,7 +28,7 @@ class SimNode;
 class World;
 struct Fault;
 struct FaultEffect;
-struct LeftOut;
+struct FaultyNode;
 struct Scope;
 struct Violation;
 enum class PropertyFamily : u8;
@@ -66,12 +66,12 @@ struct SearchTuning {
   bool has_profiles = true;        // Whether System::apply_profile() has any effect.
   bool prefers_new_seeds = false;  // Set if coverage guides the search poorly.
   u32 runs_per_determinism_check = 64;
-  bool repeats_failures = false;  // to rule out nondeterminism, which cannot be shrunk
-  u32 oldest_changed_minor = 0;   // Worlds with an older protocol version are not mutated.
-  u32 node_probes_ppm = 0;        // NodeTimes::power_trials_ppm in a hunt
+  bool repeats_failures = false;   // to rule out nondeterminism, which cannot be shrunk
+  u32 oldest_mutable_version = 0;  // Worlds with an older protocol version are not mutated.
+  u32 node_probes_ppm = 0;         // NodeSettings::power_trials_ppm in a hunt
   u32 steps_per_work_unit = 1;
-  u32 seeds_per_cut = 24;  // seeds that the shrinker tries per world reduction
-  u32 seeds_per_later_cut = 3;
+  u32 seeds_per_reduction = 24;  // seeds that the shrinker tries per world reduction
+  u32 seeds_per_later_reduction = 3;
   u32 long_schedule = 1'500;   // in steps
   bool shrinks_order = true;   // The shrinker tries to remove the scripted event order.
   bool shrinks_timers = true;  // It tries to remove scripted timers, even for safety bugs.
@@ -102,7 +102,7 @@ class System : public ScriptRules {
   /// Whether an option has no effect. Summaries, which use these short names, omit it.
   [[nodiscard]] virtual bool ignores_option(std::string_view /*name*/) const { return false; }
   /// Adapts a generated world to this system.
-  virtual void adapt_drawn(WorldOptions& /*options*/, const AnyProtocol* /*user_code*/) const {}
+  virtual void adapt_generated(WorldOptions& /*options*/, const AnyProtocol* /*user_code*/) const {}
   /// Runs a user's nodes to find their time scale. They may crash or hang, so call it in a worker.
   [[nodiscard]] virtual MeasuredTimeScale measure_time_scale(const AnyProtocol* /*user_code*/,
                                                              const Scope& /*scope*/) const {
@@ -153,14 +153,14 @@ class System : public ScriptRules {
   }
   /// The node that half of all faults target; by default the leader.
   [[nodiscard]] virtual NodeId fault_target(const World& world) const;
-  /// Whether random crashes may be placed at this effect (see sim/world/plan/traps.hpp).
+  /// Whether random crashes may be placed at this effect (see sim/world/plan/crash_triggers.hpp).
   [[nodiscard]] virtual bool has_effect(std::string_view /*effect*/) const { return true; }
   /// Chooses the I/O action at which a random `effect_crash` fault crashes its node.
   virtual std::string crash_effect(World& world, const Fault& fault) const;
   /// How many nodes may stay faulty after the fault phase.
   [[nodiscard]] virtual u32 left_out_max(u32 nodes) const { return (nodes - 1) / 2; }
   /// Chooses the permanently faulty nodes and their faults.
-  virtual std::vector<LeftOut> draw_left_out(World& world) const = 0;
+  virtual std::vector<FaultyNode> choose_permanent_faults(World& world) const = 0;
 
   // ---- Checking. A result of false means that the run has a violation. -------------------------
 

@@ -1,7 +1,7 @@
 // Simulates mixed-version clusters.
 //
 // A node's "version" is an offset from `base`, the world's wire protocol version
-// (`NodeTimes::minor`). The core emulates an older protocol version by disabling newer commands,
+// (`NodeSettings::minor`). The core emulates an older protocol version by disabling newer commands,
 // frames and directory ids (`node::Options::version`). A future protocol version is this build with
 // a higher number. Each positive offset also adds two dummy frame types, which older nodes do not
 // know and newer nodes ignore.
@@ -15,13 +15,15 @@
 namespace snowflk::sim {
 
 /// The maximum absolute version offset of a simulated node.
-inline constexpr i64 kVersionsAway = 2;
-static_assert(wire::kFrameMinor >= kVersionsAway, "protocol versions must not be negative");
+inline constexpr i64 kVersionOffsetMax = 2;
+static_assert(wire::kFrameMinor >= kVersionOffsetMax, "protocol versions must not be negative");
 
 inline constexpr std::size_t kMinorOffset = 6;  // in a frame
 
 /// Versions are compatible if they differ by at most one.
-constexpr bool understand(i64 one, i64 other) { return one - other <= 1 && other - one <= 1; }
+constexpr bool versions_compatible(i64 one, i64 other) {
+  return one - other <= 1 && other - one <= 1;
+}
 
 /// Converts a version offset to an absolute wire protocol version.
 constexpr u16 minor_of(u32 base, i64 version) { return static_cast<u16>(i64{base} + version); }
@@ -35,12 +37,12 @@ inline i64 version_of_sender(u32 base, Bytes frame) {
   return i64{trace::loaded<u16>(frame.data() + kMinorOffset)} - i64{base};
 }
 
-/// The version offset that introduced this frame's type, or `-kVersionsAway` if all versions or
+/// The version offset that introduced this frame's type, or `-kVersionOffsetMax` if all versions or
 /// none know the type. Reads only the header.
 i64 version_of_kind(u32 base, Bytes frame);
 
 /// Appends a valid dummy frame of one of the two types that `version` introduced, selected by the
-/// parity of `number`. REQUIRES: 0 < version <= kVersionsAway.
+/// parity of `number`. REQUIRES: 0 < version <= kVersionOffsetMax.
 void append_future_frame(wire::Sender sender, i64 version, u64 number, std::vector<std::byte>& out);
 
 /// A newer node sends one dummy frame per this many real frames, starting with the first. The

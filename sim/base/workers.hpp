@@ -59,6 +59,6 @@ std::shared_ptr<void> shared_memory(std::size_t size);
 void discard_stderr();
 
 /// In a worker, aborts the run like a failed assertion with this text. Otherwise does nothing.
-void end_run_of_worker(std::string_view text);
+void abort_worker_run(std::string_view text);
 
 }  // namespace snowflk::sim

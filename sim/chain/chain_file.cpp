@@ -10,7 +10,7 @@ void Writer::event(const World& world, const StepRecord& record) {
   if (window_ && window_->first <= event && event <= window_->last) {
     std::optional<Digest> state;
     if (wants_state(event)) state = state::digest_of(world);
-    trace_file::append_event(*out_, record, world.digest(), trace_file::Extent::whole, state);
+    trace_file::append_event(*out_, record, world.digest(), trace_file::DetailLevel::whole, state);
   } else if (event % kEventsPerCheckpoint == 0) {
     checkpoint(world);
   }

@@ -1,6 +1,6 @@
 #include "sim/check/checks.hpp"
 
-#include "sim/check/node/frame_reading.hpp"
+#include "sim/check/node/frame_validation.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
@@ -16,7 +16,7 @@ bool Checks::waive(const Violation& violation) {
   return true;
 }
 
-void Checks::keep_violation(Violation&& violation) {
+void Checks::record_violation(Violation&& violation) {
   if (violation_ && !waive(*violation_)) return;
   // A spinning node stops virtual time from advancing, so the run cannot continue even if waived.
   if (!waive(violation) || violation.property == "spinning_node") violation_ = std::move(violation);
@@ -28,10 +28,10 @@ void Checks::finish(const World& world, bool searches) {
 }
 
 bool Checks::search_was_cut() const {
-  const auto was_cut = [&](Property property) {
+  const auto hit_limit = [&](Property property) {
     return checked_.skip_reason_at(property.index) == SkipReason::search_limit;
   };
-  return was_cut("linearizability") || was_cut("history_search");
+  return hit_limit("linearizability") || hit_limit("history_search");
 }
 
 StepView Checks::observe(const World& world, const StepRecord& record) {
@@ -41,7 +41,7 @@ StepView Checks::observe(const World& world, const StepRecord& record) {
   view.note_checked("spinning_node");
   check_step(world, view);
   if (world.violation()) keep(Finding{world.violation()});
-  if (!view.heard_from.nobody()) keep(frame_reading(record, checked_));
+  if (!view.received_from.nobody()) keep(check_frame_validation(record, checked_));
   if (!violation_) check_host(world, record, view);
   return view;
 }

@@ -93,11 +93,11 @@ class Checks : public Polymorphic {
   void warn(const char* kind, const std::string& message) { warnings_.try_emplace(kind, message); }
   /// Records a violation, which stops the run unless the property is waived.
   void keep(Finding&& finding) {
-    if (finding) keep_violation(*std::move(finding));
+    if (finding) record_violation(*std::move(finding));
   }
 
  private:
-  [[gnu::cold]] void keep_violation(Violation&& violation);
+  [[gnu::cold]] void record_violation(Violation&& violation);
 
   SpinningNode spinning_node_;
   CheckedProperties checked_;

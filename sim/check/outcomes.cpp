@@ -73,15 +73,15 @@ void OutcomeCounts::add(const Outcomes& outcomes) {
 }
 
 OutcomeCounts::Row OutcomeCounts::row(std::size_t index) const {
-  Row made{.property = kCountedProperties[index]->name,
-           .floor_percent = kCountedProperties[index]->counted.floor_percent};
+  Row result{.property = kCountedProperties[index]->name,
+             .floor_percent = kCountedProperties[index]->counted.floor_percent};
   for (const auto& [outcome, count] : counts_[index]) {
     if (outcome == name_of(SkipReason::no_feature)) continue;
-    made.runs += count;
-    if (outcome == kHeld || outcome == kBroken) made.judged += count;
-    if (outcome != kHeld) made.excuses += fmt::format(" {}={}", outcome, count);
+    result.runs += count;
+    if (outcome == kHeld || outcome == kBroken) result.judged += count;
+    if (outcome != kHeld) result.other_outcomes += fmt::format(" {}={}", outcome, count);
   }
-  return made;
+  return result;
 }
 
 std::string OutcomeCounts::table() const {
@@ -91,23 +91,27 @@ std::string OutcomeCounts::table() const {
     const Row one = row(at);
     if (one.runs == 0) continue;
     text += fmt::format("{:<24}{:>7}{:>8}{:>5}%{:>5}%{}\n", one.property, one.runs, one.judged,
-                        one.judged * 100 / one.runs, one.floor_percent, one.excuses);
+                        one.judged * 100 / one.runs, one.floor_percent, one.other_outcomes);
   }
   return text;
 }
 
 std::string OutcomeCounts::summary() const {
   u64 judged = 0;
-  std::vector<std::string_view> silent;
+  std::vector<std::string_view> never_checked;
   for (std::size_t at = 0; at < counts_.size(); ++at) {
     const Row one = row(at);
     judged += one.judged != 0 ? 1 : 0;
-    if (one.runs != 0 && one.judged == 0) silent.push_back(one.property);
+    if (one.runs != 0 && one.judged == 0) never_checked.push_back(one.property);
   }
   constexpr std::size_t kNamedMax = 3;
   const std::string text = fmt::format("{} properties were checked", judged);
-  if (silent.size() > kNamedMax) return fmt::format("{}, and {} were not", text, silent.size());
-  return silent.empty() ? text : fmt::format("{}, but not {}", text, fmt::join(silent, ", "));
+  if (never_checked.size() > kNamedMax) {
+    return fmt::format("{}, and {} were not", text, never_checked.size());
+  }
+  return never_checked.empty()
+             ? text
+             : fmt::format("{}, but not {}", text, fmt::join(never_checked, ", "));
 }
 
 }  // namespace snowflk::sim

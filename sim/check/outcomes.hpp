@@ -35,7 +35,7 @@ class OutcomeCounts {
     u64 runs = 0;  // runs in which the property was applicable
     u64 judged = 0;
     u64 floor_percent = 0;  // minimum share that a swarm with the newest generator must check
-    std::string excuses{};  // e.g. "damaged_disk=12 no_case=3"
+    std::string other_outcomes{};  // e.g. "damaged_disk=12 no_case=3"
   };
   [[nodiscard]] Row row(std::size_t index) const;
   /// Formats one line per property that was applicable in at least one run.

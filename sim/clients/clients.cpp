@@ -77,17 +77,17 @@ OperationId Clients::note_request(u64 connection, u64 request, std::string_view 
     text.remove_prefix(std::min(end + 1, text.size()));
   }
   const OperationId operation = history_.invoke(connection, Instant{at.value}, words);
-  noted_[{connection, request}] = operation;
+  recorded_requests_[{connection, request}] = operation;
   return operation;
 }
 
 std::optional<Returned> Clients::note_reply(u64 connection, u64 request, Bytes reply,
                                             VirtualTime at) {
-  const auto noted = noted_.find({connection, request});
+  const auto noted = recorded_requests_.find({connection, request});
   const auto decoded = machine::decode_reply(reply);
-  if (noted == noted_.end() || !decoded) return std::nullopt;
+  if (noted == recorded_requests_.end() || !decoded) return std::nullopt;
   const OperationId operation = noted->second;
-  noted_.erase(noted);
+  recorded_requests_.erase(noted);
   const Outcome outcome = outcome_of(*decoded);
   resp_.clear();
   if (outcome == Outcome::ok) machine::write_resp(reply, wire::Protocol::resp2, resp_);
@@ -112,7 +112,7 @@ void Clients::think_later(u32 client_id, Schedule& schedule, EventId cause) {
                         .kind = EventKind::client_think});
 }
 
-void Clients::greet_leader(Schedule& schedule) {
+void Clients::wake_writers(Schedule& schedule) {
   for (u32 id = options_.readers + 1; id <= options_.clients && left_ > 0; ++id) {
     if (!client_of(id).think.chance({1, 2})) continue;
     schedule.bring_forward([id](const Pending& pending) {
@@ -130,7 +130,7 @@ void Clients::begin_final_reads(Duration within, Schedule& schedule) {
   for (u32 id = 1; id <= clients_.size(); ++id) think_later(id, schedule, {});
 }
 
-void Clients::hurry(Duration mean, Schedule& schedule) {
+void Clients::cap_think_time(Duration mean, Schedule& schedule) {
   if (options_.think_mean <= mean) return;
   options_.think_mean = mean;
   for (u32 id = 1; id <= clients_.size(); ++id) think_later(id, schedule, {});
@@ -144,36 +144,36 @@ bool Clients::done() const {
 
 /// Draws the next command of a client's pipeline. False: the pipeline ends, because reads and
 /// writes would mix, the connection broke, or no operations are left.
-bool Clients::sends_more(Client& client, u32 number, const AnyMachine* seen) {
+bool Clients::sends_more(Client& client, u32 number, const AnyMachine* user_state) {
   client.more -= 1;
   if (client.connection == 0 || left_ == 0) return false;
-  workload_.draw(number, client.commands, client.values, words_, seen);
+  workload_.draw(number, client.commands, client.values, words_, user_state);
   if (is_read(*service_, words_[0]) != client.reads) return false;
   left_ -= 1;
   return true;
 }
 
 /// Starts the next think time once the client has nothing left to send or wait for.
-void Clients::go_on(u32 client_id, Schedule& schedule, EventId cause) {
+void Clients::think_if_idle(u32 client_id, Schedule& schedule, EventId cause) {
   const Client& client = client_of(client_id);
   if (client.more == 0 && client.asked.empty()) think_later(client_id, schedule, cause);
 }
 
-std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* seen, Schedule& schedule,
-                                      EventId event) {
+std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* user_state,
+                                      Schedule& schedule, EventId event) {
   const u32 number = static_cast<u32>(client_id);
   Client& client = client_of(number);
   if (client.more == 0 && !client.asked.empty()) return std::nullopt;
   bool is_final = false;
   if (client.more > 0) {
-    if (!sends_more(client, number, seen)) {
+    if (!sends_more(client, number, user_state)) {
       client.more = 0;
-      go_on(number, schedule, {});  // No event is recorded here, so there is no cause.
+      think_if_idle(number, schedule, {});  // No event is recorded here, so there is no cause.
       return std::nullopt;
     }
   } else if (left_ > 0) {
     left_ -= 1;
-    workload_.draw(number, client.commands, client.values, words_, seen);
+    workload_.draw(number, client.commands, client.values, words_, user_state);
     if (uses_session(number)) {
       const bool wraps = !is_read(*service_, words_[0]) ||
                          (words_[0] == "GET" && happens(client.values, options_.edge_ppm));
@@ -187,7 +187,7 @@ std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* seen, Sch
     change_node(client, number, schedule, event);
   } else if (has_final_read()) {
     is_final = true;
-    final_read_ = workload_.draw_final_read(final_read_, words_, seen);
+    final_read_ = workload_.draw_final_read(final_read_, words_, user_state);
     change_node(client, number, schedule, event);
   } else {
     return std::nullopt;
@@ -204,13 +204,13 @@ std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* seen, Sch
                           .argument = client_id,
                           .kind = EventKind::client_think});
   }
-  go_on(number, schedule, event);
+  think_if_idle(number, schedule, event);
   return Invoked{.client = number, .operation = operation};
 }
 
 // Clients occasionally switch nodes, so that every node receives requests.
 void Clients::change_node(Client& client, u32 number, Schedule& schedule, EventId cause) {
-  const bool drawn = client.choice.chance({1, 20}) && !is_loyal(number);
+  const bool drawn = client.choice.chance({1, 20}) && !is_pinned_client(number);
   const bool avoids =
       client.connection != 0 && is_avoided(connection_of(client.connection).node, number);
   if (client.connection != 0 && !drawn && !avoids) return;
@@ -218,9 +218,10 @@ void Clients::change_node(Client& client, u32 number, Schedule& schedule, EventI
   client.connection = connect(number, choose_node(client, number));
 }
 
-void Clients::turn_to(NodeId named, u32 number, Schedule& schedule, EventId cause) {
+void Clients::follow_redirect(NodeId named, u32 number, Schedule& schedule, EventId cause) {
   Client& client = client_of(number);
-  if (client.scripted || is_loyal(number) || client.asked.size() > 1 || client.connection == 0) {
+  if (client.scripted || is_pinned_client(number) || client.asked.size() > 1 ||
+      client.connection == 0) {
     return;
   }
   disconnect(client.connection, schedule, cause);
@@ -229,7 +230,7 @@ void Clients::turn_to(NodeId named, u32 number, Schedule& schedule, EventId caus
 
 // A pinned client always uses the same node, which exercises nodes that have just restarted and are
 // still stale.
-bool Clients::is_loyal(u32 client) const {
+bool Clients::is_pinned_client(u32 client) const {
   return u64{client} * kMillion <= u64{options_.clients} * options_.loyal_ppm;
 }
 
@@ -241,7 +242,7 @@ bool Clients::uses_session(u32 client) const {
 
 NodeId Clients::choose_node(Client& client, u32 number) const {
   NodeId node{static_cast<u32>(1 + client.choice.below(nodes_))};
-  if (is_loyal(number)) node = NodeId{1 + (number - 1) % nodes_};
+  if (is_pinned_client(number)) node = NodeId{1 + (number - 1) % nodes_};
   while (is_avoided(node, number)) node = NodeId{1 + node.value % nodes_};
   return node;
 }
@@ -251,7 +252,7 @@ OperationId Clients::ask(NodeId node, std::span<const std::string_view> words, D
   SNOWFLK_ASSERT(node.value >= 1);
   SNOWFLK_ASSERT(node.value <= nodes_);
   if (behind) {
-    const auto same = static_cast<u32>(history_.operation(*behind).process % kProcessStep);
+    const auto same = static_cast<u32>(history_.operation(*behind).process % kProcessIdStride);
     const u64 open = client_of(same).connection;
     if (open != 0 && !connection_of(open).dead && node_of(open) == node) {
       return send(same, words, schedule, cause);
@@ -275,11 +276,11 @@ OperationId Clients::send(u32 client_id, std::span<const std::string_view> words
   Client& client = client_of(client_id);
   u64 process = client_id;
   if (!client.asked.empty()) {
-    process = history_.operation(client.asked.back().operation).process + kProcessStep;
+    process = history_.operation(client.asked.back().operation).process + kProcessIdStride;
   }
   const OperationId operation = history_.invoke(process, world_instant(schedule.now()), words);
   const u64 slot = parcels_.take();
-  Parcel& parcel = parcels_[slot];
+  ClientMessage& parcel = parcels_[slot];
   parcel.bytes.clear();
   const auto encoded = encode(*service_, words, parcel.bytes);
   if (!encoded) {
@@ -304,7 +305,7 @@ OperationId Clients::send(u32 client_id, std::span<const std::string_view> words
   schedule.push(Pending{.at = schedule.now() + client.timeout,
                         .cause = event,
                         .argument = operation.value,
-                        .kind = EventKind::client_patience});
+                        .kind = EventKind::client_timeout});
   return operation;
 }
 
@@ -313,23 +314,23 @@ OperationId Clients::send(u32 client_id, std::span<const std::string_view> words
 Returned Clients::finish(u32 client_id, OperationId operation, Outcome outcome,
                          std::string_view reply, Schedule& schedule, EventId event) {
   Client& client = client_of(client_id);
-  const auto ended =
-      std::erase_if(client.asked, [&](const Asked& asked) { return asked.operation == operation; });
+  const auto ended = std::erase_if(
+      client.asked, [&](const PendingRequest& asked) { return asked.operation == operation; });
   SNOWFLK_ASSERT(ended == 1);
   history_.complete(operation, world_instant(schedule.now()), outcome, reply);
   if (outcome == Outcome::ok) answered_ += 1;
   workload_.answered(client_id, history_, history_.operation(operation));
   client.session.ended(outcome, reply, client.values);
   if (happens(client.values, options_.edge_ppm / 8)) client.session.close();
-  go_on(client_id, schedule, event);
+  think_if_idle(client_id, schedule, event);
   return Returned{.client = client_id, .operation = operation, .outcome = outcome};
 }
 
 std::optional<Returned> Clients::take_reply(u64 slot, Schedule& schedule, EventId event) {
-  const Parcel& parcel = parcels_[slot];
+  const ClientMessage& parcel = parcels_[slot];
   const Connection& connection = connection_of(parcel.connection);
-  const std::vector<Asked>& asked = client_of(connection.client).asked;
-  const auto expected = std::ranges::find_if(asked, [&](const Asked& one) {
+  const std::vector<PendingRequest>& asked = client_of(connection.client).asked;
+  const auto expected = std::ranges::find_if(asked, [&](const PendingRequest& one) {
     return one.connection == parcel.connection && one.request == parcel.request;
   });
   if (!connection.at_client || expected == asked.end()) {
@@ -348,7 +349,7 @@ std::optional<Returned> Clients::take_reply(u64 slot, Schedule& schedule, EventI
   const u32 number = connection.client;
   if (outcome == Outcome::ok && workload_.uses_registers()) last_server_ = connection.node;
   if (outcome == Outcome::failed && workload_.uses_registers()) {
-    turn_to(node_to_ask(as_text(parcel.bytes)), number, schedule, event);
+    follow_redirect(redirect_target(as_text(parcel.bytes)), number, schedule, event);
   }
   release(slot);
   return finish(number, operation, outcome, as_text(resp_), schedule, event);
@@ -357,7 +358,7 @@ std::optional<Returned> Clients::take_reply(u64 slot, Schedule& schedule, EventI
 std::optional<Returned> Clients::give_up(u64 operation, Schedule& schedule, EventId event) {
   const Operation& asked = history_.operations()[operation];
   if (asked.outcome != Outcome::pending) return std::nullopt;
-  const u32 id = static_cast<u32>(asked.process % kProcessStep);
+  const u32 id = static_cast<u32>(asked.process % kProcessIdStride);
   Client& client = client_of(id);
   // Other commands of the same pipeline time out in their own events.
   if (client.connection != 0) disconnect(client.connection, schedule, event);
@@ -366,20 +367,20 @@ std::optional<Returned> Clients::give_up(u64 operation, Schedule& schedule, Even
   return finish(id, ended, Outcome::unknown, {}, schedule, event);
 }
 
-std::optional<Returned> Clients::notice_broken(u64 connection_id, Schedule& schedule,
-                                               EventId event) {
+std::optional<Returned> Clients::on_connection_lost(u64 connection_id, Schedule& schedule,
+                                                    EventId event) {
   Connection& connection = connection_of(connection_id);
   connection.at_client = false;
   Client& client = client_of(connection.client);
   if (client.connection == connection_id) client.connection = 0;
-  const auto first = std::ranges::find(client.asked, connection_id, &Asked::connection);
+  const auto first = std::ranges::find(client.asked, connection_id, &PendingRequest::connection);
   if (first == client.asked.end()) return std::nullopt;
   const OperationId operation = first->operation;
   // Each pipelined command ends in its own event.
-  if (client.asked.size() > 1) tell_broken_again(connection_id, schedule, event);
+  if (client.asked.size() > 1) renotify_connection_lost(connection_id, schedule, event);
   // The node never accepted the connection, so it got none of the requests.
-  const bool never_stood = !connection.at_node && connection.dead;
-  const Outcome outcome = never_stood ? Outcome::failed : Outcome::unknown;
+  const bool never_connected = !connection.at_node && connection.dead;
+  const Outcome outcome = never_connected ? Outcome::failed : Outcome::unknown;
   return finish(connection.client, operation, outcome, {}, schedule, event);
 }
 

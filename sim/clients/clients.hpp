@@ -39,7 +39,7 @@ class Clients {
   /// Reads every key once more, shortening think times to finish in about `within` or less.
   void begin_final_reads(Duration within, Schedule& schedule);
   /// Caps the mean think time at `mean`, including for clients that are already waiting.
-  void hurry(Duration mean, Schedule& schedule);
+  void cap_think_time(Duration mean, Schedule& schedule);
   /// Makes all clients, even pinned ones, avoid the nodes in this bitmask (bit id - 1). A mask of
   /// all nodes is treated as empty.
   void avoid(u32 nodes) { avoided_ = nodes == (1U << nodes_) - 1 ? 0 : nodes; }
@@ -48,7 +48,7 @@ class Clients {
   void write_to(u32 leaders) { leaders_ = leaders & ~avoided_; }
   /// Wakes about half of the writing clients when a leader is elected. Raft-only nodes do not queue
   /// writes during an election, so a new leader would rarely get one immediately.
-  void greet_leader(Schedule& schedule);
+  void wake_writers(Schedule& schedule);
   /// Whether all operations have been issued and completed.
   [[nodiscard]] bool done() const;
   /// Sends a scripted command to `node` from a new client, or pipelined after the operation
@@ -58,13 +58,13 @@ class Clients {
 
   // ---- Client events; nullopt means nothing to record -----------------------------------------
 
-  /// Handles `client_think` by starting an operation. See `Workload::draw()` for `seen`.
-  std::optional<Invoked> think(u64 client_id, const AnyMachine* seen, Schedule& schedule,
+  /// Handles `client_think` by starting an operation. See `Workload::draw()` for `user_state`.
+  std::optional<Invoked> think(u64 client_id, const AnyMachine* user_state, Schedule& schedule,
                                EventId event);
   std::optional<Returned> take_reply(u64 slot, Schedule& schedule, EventId event);
   std::optional<Returned> give_up(u64 operation, Schedule& schedule, EventId event);
   /// Handles `client_broken`: the client detects a lost connection and ends a pending operation.
-  std::optional<Returned> notice_broken(u64 connection_id, Schedule& schedule, EventId event);
+  std::optional<Returned> on_connection_lost(u64 connection_id, Schedule& schedule, EventId event);
 
   /// Adds a recorded request of a real client to the history. `text` is the command line.
   OperationId note_request(u64 connection, u64 request, std::string_view text, VirtualTime at);
@@ -73,7 +73,7 @@ class Clients {
 
   // ---- Events at a node ------------------------------------------------------------------------
 
-  struct Parcel {
+  struct ClientMessage {
     u64 connection = 0;
     u64 request = 0;
     u32 client = 0;
@@ -84,7 +84,7 @@ class Clients {
   /// client_request: returns false and frees the slot if the connection is gone. Otherwise the
   /// caller calls release(slot).
   bool arrives(u64 slot);
-  [[nodiscard]] const Parcel& parcel(u64 slot) const { return parcels_[slot]; }
+  [[nodiscard]] const ClientMessage& parcel(u64 slot) const { return parcels_[slot]; }
   void release(u64 slot) { parcels_.give_back(slot); }
   /// Rejects a request because its node is down. Frees the slot.
   void refuse(u64 slot, Schedule& schedule, EventId cause);
@@ -126,18 +126,18 @@ class Clients {
   [[nodiscard]] std::span<const FinalRead> final_reads() const { return final_asked_; }
 
  private:
-  struct Asked {
+  struct PendingRequest {
     u64 connection = 0;
     u64 request = 0;
     OperationId operation;
     SNOWFLK_STATE(connection, request, operation);
   };
   struct Client {
-    u64 connection = 0;        // 0: none
-    std::vector<Asked> asked;  // outstanding requests, oldest first
-    u32 more = 0;              // commands left to send in the current pipeline
-    bool reads = false;        // whether the current pipeline consists of reads
-    bool scripted = false;     // sends only scripted commands
+    u64 connection = 0;                 // 0: none
+    std::vector<PendingRequest> asked;  // outstanding requests, oldest first
+    u32 more = 0;                       // commands left to send in the current pipeline
+    bool reads = false;                 // whether the current pipeline consists of reads
+    bool scripted = false;              // sends only scripted commands
     Duration timeout;
     Prng think, choice, commands, values, delay;
     Session session;
@@ -160,7 +160,7 @@ class Clients {
   [[nodiscard]] Connection& connection_of(u64 id) { return connections_[id - 1]; }
   u32 add_client(u64 seed, Duration timeout, bool scripted);
   void think_later(u32 client_id, Schedule& schedule, EventId cause);
-  [[nodiscard]] bool is_loyal(u32 client) const;
+  [[nodiscard]] bool is_pinned_client(u32 client) const;
   [[nodiscard]] bool uses_session(u32 client) const;
   [[nodiscard]] bool is_avoided(NodeId node, u32 client) const {
     const u32 nodes = leaders_ != 0 && client > options_.readers ? ~leaders_ : avoided_;
@@ -169,21 +169,21 @@ class Clients {
   NodeId choose_node(Client& client, u32 number) const;
   void change_node(Client& client, u32 number, Schedule& schedule, EventId cause);
   /// Follows a redirect to `named`, or reconnects to a random node if it is unset.
-  void turn_to(NodeId named, u32 number, Schedule& schedule, EventId cause);
+  void follow_redirect(NodeId named, u32 number, Schedule& schedule, EventId cause);
   u64 connect(u32 client, NodeId node);
   bool has_final_read() const {
     return final_reads_ && final_read_ < workload_.final_reads() && options_.clients > 0;
   }
-  bool sends_more(Client& client, u32 number, const AnyMachine* seen);
-  void go_on(u32 client_id, Schedule& schedule, EventId cause);
+  bool sends_more(Client& client, u32 number, const AnyMachine* user_state);
+  void think_if_idle(u32 client_id, Schedule& schedule, EventId cause);
   OperationId send(u32 client_id, std::span<const std::string_view> words, Schedule& schedule,
                    EventId event);
   Returned finish(u32 client_id, OperationId operation, Outcome outcome, std::string_view reply,
                   Schedule& schedule, EventId event);
   VirtualTime to_node(Connection& connection, VirtualTime now);
   VirtualTime to_client(Connection& connection, VirtualTime now);
-  void tell_broken(u64 connection_id, Schedule& schedule, EventId cause);
-  void tell_broken_again(u64 connection_id, Schedule& schedule, EventId cause);
+  void notify_connection_lost(u64 connection_id, Schedule& schedule, EventId cause);
+  void renotify_connection_lost(u64 connection_id, Schedule& schedule, EventId cause);
 
   const kv::Service* service_ = nullptr;
   u64 seed_ = 0;
@@ -201,16 +201,17 @@ class Clients {
   u64 answered_ = 0;
   std::vector<Client> clients_;          // indexed by client id - 1
   std::vector<Connection> connections_;  // by id - 1; ids are never reused
-  Slots<Parcel> parcels_;
+  Slots<ClientMessage> parcels_;
   History history_;
-  std::map<std::pair<u64, u64>, OperationId> noted_;  // by connection and request
-  std::vector<std::string> words_;                    // scratch buffer
-  std::vector<std::string_view> word_views_;          // scratch buffer
-  std::vector<std::byte> resp_;                       // scratch buffer
+  std::map<std::pair<u64, u64>, OperationId> recorded_requests_;  // by connection and request
+  std::vector<std::string> words_;                                // scratch buffer
+  std::vector<std::string_view> word_views_;                      // scratch buffer
+  std::vector<std::byte> resp_;                                   // scratch buffer
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(service_), seed_, nodes_, options_, network_, workload_, left_,
                 avoided_, SNOWFLK_NOT_STATE(leaders_), last_server_, final_reads_, final_read_,
                 final_asked_, answered_, clients_, connections_, parcels_, history_,
-                SNOWFLK_NOT_STATE(noted_), SNOWFLK_NOT_STATE(words_, word_views_, resp_));
+                SNOWFLK_NOT_STATE(recorded_requests_),
+                SNOWFLK_NOT_STATE(words_, word_views_, resp_));
 };
 
 }  // namespace snowflk::sim

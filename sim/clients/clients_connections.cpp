@@ -21,7 +21,7 @@ void Clients::refuse(u64 slot, Schedule& schedule, EventId cause) {
   Connection& connection = connection_of(id);
   if (connection.dead) return;
   connection.dead = true;
-  tell_broken(id, schedule, cause);
+  notify_connection_lost(id, schedule, cause);
 }
 
 std::optional<ClientLeft> Clients::leave(u64 connection_id) {
@@ -37,7 +37,7 @@ void Clients::answer(const node::Reply& reply, Schedule& schedule, EventId cause
   Connection& connection = connection_of(reply.client.value);
   if (connection.dead) return;
   const u64 slot = parcels_.take();
-  Parcel& parcel = parcels_[slot];
+  ClientMessage& parcel = parcels_[slot];
   parcel.connection = reply.client.value;
   parcel.request = reply.request.value;
   parcel.client = connection.client;
@@ -63,7 +63,7 @@ void Clients::disconnect(u64 connection_id, Schedule& schedule, EventId cause) {
 void Clients::reset(u64 connection_id, Schedule& schedule, EventId cause) {
   Connection& connection = connection_of(connection_id);
   if (connection.dead) return;
-  tell_broken(connection_id, schedule, cause);
+  notify_connection_lost(connection_id, schedule, cause);
   schedule.push(Pending{.at = to_node(connection, schedule.now()),
                         .cause = cause,
                         .argument = connection_id,
@@ -78,11 +78,11 @@ void Clients::crash(NodeId node, CrashKind kind, Schedule& schedule, EventId cau
     if (!connection.at_node || connection.dead) continue;
     connection.dead = true;
     // A machine without power closes no connection: its clients time out.
-    if (kind == CrashKind::process) tell_broken(id, schedule, cause);
+    if (kind == CrashKind::process) notify_connection_lost(id, schedule, cause);
   }
 }
 
-void Clients::tell_broken(u64 connection_id, Schedule& schedule, EventId cause) {
+void Clients::notify_connection_lost(u64 connection_id, Schedule& schedule, EventId cause) {
   Connection& connection = connection_of(connection_id);
   schedule.push(Pending{.at = to_client(connection, schedule.now()),
                         .cause = cause,
@@ -91,7 +91,7 @@ void Clients::tell_broken(u64 connection_id, Schedule& schedule, EventId cause) 
                         .kind = EventKind::client_broken});
 }
 
-void Clients::tell_broken_again(u64 connection_id, Schedule& schedule, EventId cause) {
+void Clients::renotify_connection_lost(u64 connection_id, Schedule& schedule, EventId cause) {
   schedule.push(Pending{.at = schedule.now(),
                         .cause = cause,
                         .argument = connection_id,
@@ -100,12 +100,14 @@ void Clients::tell_broken_again(u64 connection_id, Schedule& schedule, EventId c
 }
 
 u64 Clients::any_connection(Prng& prng) const {
-  std::vector<u64> standing;
+  std::vector<u64> open_connections;
   for (u64 id = 1; id <= connections_.size(); ++id) {
     const Connection& connection = connections_[id - 1];
-    if (connection.at_client && connection.at_node && !connection.dead) standing.push_back(id);
+    if (connection.at_client && connection.at_node && !connection.dead) {
+      open_connections.push_back(id);
+    }
   }
-  return standing.empty() ? 0 : standing[prng.below(standing.size())];
+  return open_connections.empty() ? 0 : open_connections[prng.below(open_connections.size())];
 }
 
 VirtualTime Clients::to_node(Connection& connection, VirtualTime now) {

@@ -15,7 +15,7 @@ inline std::string not_done_text(NodeId other) {
 }
 
 /// The redirect target in `reply`, or an unset id.
-inline NodeId node_to_ask(std::string_view reply) {
+inline NodeId redirect_target(std::string_view reply) {
   const std::size_t at = reply.find(std::string{kNotDone} + 'n');
   if (at == std::string_view::npos) return {};
   return NodeId{static_cast<u32>(reply[at + kNotDone.size() + 1] - '0')};

@@ -16,8 +16,8 @@ struct Call {
 // The original SET syntax, kept so that older generator versions produce the same commands.
 constexpr std::string_view kOlderSet = "key value [NX | XX | IFEQ comparison] [GET] [KEEPTTL]";
 bool is_newer(const kv::CommandSpec& spec) {
-  return kv::spec_of(spec.op).since >= kv::kDeadlinesSince || (spec.op_flags & kv::kTimed) != 0 ||
-         spec.name == "touch";
+  return kv::spec_of(spec.op).since >= kv::kExpiryMinVersion ||
+         (spec.op_flags & kv::kHasExpiry) != 0 || spec.name == "touch";
 }
 
 std::vector<Call> calls_of(Caller caller) {
@@ -51,9 +51,9 @@ void draw_call(Prng& prng, u64 many, const WordFor& word_for, std::vector<std::s
                                  calls_of(Caller::keyspace)};
   const std::vector<Call>& calls = kCalls[static_cast<std::size_t>(caller)];
   const bool is_favourite = favourites != 0 && prng.chance({1, 2});
-  const u64 die =
+  const u64 roll =
       is_favourite ? mix64(u64{favourites} * 4 + prng.below(4)) : prng.below(calls.size());
-  const Call& call = calls[die % calls.size()];
+  const Call& call = calls[roll % calls.size()];
   words.assign(1, std::string{call.name});
   for (const kv::Argument& argument : call.arguments) {
     if (argument.optional && prng.chance({1, 2})) continue;

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "core/kv/service.hpp"
-#include "sim/base/octaves.hpp"
+#include "sim/base/log_uniform.hpp"
 #include "sim/base/user/user_hook.hpp"
 #include "sim/clients/colliding_keys.hpp"
 #include "sim/clients/random_call.hpp"
@@ -16,17 +16,17 @@ namespace {
 
 using std::literals::operator""sv;
 
-/// Keys that a parser, a hash or a log could get wrong. odd_keys() adds some long ones.
-constexpr std::array kOddKeys = {""sv,     "\0"sv,   "k0\0"sv,       "k0 "sv,
-                                 "\r\n"sv, "\xff"sv, "{k0}:*?[a]"sv, "$1\r\nk0\r\n"sv};
+/// Keys that a parser, a hash or a log could get wrong. edge_case_keys() adds some long ones.
+constexpr std::array kEdgeCaseKeys = {""sv,     "\0"sv,   "k0\0"sv,       "k0 "sv,
+                                      "\r\n"sv, "\xff"sv, "{k0}:*?[a]"sv, "$1\r\nk0\r\n"sv};
 
-std::vector<std::string> odd_keys() {
-  std::vector<std::string> keys{kOddKeys.begin(), kOddKeys.end()};
+std::vector<std::string> edge_case_keys() {
+  std::vector<std::string> keys{kEdgeCaseKeys.begin(), kEdgeCaseKeys.end()};
   for (const std::size_t size : {255U, 256U, 5'000U}) keys.emplace_back(size, 'k');
   return keys;
 }
 
-std::vector<u64> edges_of(const NodeTimes& node) {
+std::vector<u64> edges_of(const NodeSettings& node) {
   constexpr u64 kEdgeMax = 16 << 10;
   std::vector<u64> edges{128,
                          256,
@@ -42,8 +42,8 @@ std::vector<u64> edges_of(const NodeTimes& node) {
   return edges;
 }
 
-constexpr std::size_t kReadsMax = 100;       // maximum number of final reads
-constexpr std::size_t kTriesOfEachRead = 5;  // calls per user-defined read command
+constexpr std::size_t kReadsMax = 100;           // maximum number of final reads
+constexpr std::size_t kCallsPerReadCommand = 5;  // calls per user-defined read command
 
 std::vector<std::size_t> reads_of(const AnyType& type) {
   std::vector<std::size_t> reads;
@@ -53,32 +53,32 @@ std::vector<std::size_t> reads_of(const AnyType& type) {
   return reads;
 }
 
-void draw_of(const AnyType& type, const AnyMachine* seen, std::size_t command, Random& random,
+void draw_of(const AnyType& type, const AnyMachine* user_state, std::size_t command, Random& random,
              std::vector<std::string>& words) {
   words.assign(1, type.commands()[command].name);
   const UserHook hook{"draw() of the command " + words[0]};
-  if (seen == nullptr) return type.draw(command, random, words);
-  type.draw_for(*seen, command, random, words);
+  if (user_state == nullptr) return type.draw(command, random, words);
+  type.draw_for(*user_state, command, random, words);
 }
 
 /// A third of the commands come from a client of an earlier version, if the type has one.
-void draw_typed(const AnyType& type, const AnyMachine* seen, bool only_reads, Prng& prng,
+void draw_typed(const AnyType& type, const AnyMachine* user_state, bool only_reads, Prng& prng,
                 std::vector<std::string>& words) {
   if (const AnyType* older = type.previous(); older != nullptr && prng.chance({1, 3})) {
-    return draw_typed(*older, seen, only_reads, prng, words);
+    return draw_typed(*older, user_state, only_reads, prng, words);
   }
   Random random{prng.next()};
   const std::vector<std::size_t> reads = reads_of(type);
   const bool reads_now = only_reads && !reads.empty();
   const std::size_t command =
       reads_now ? reads[random.below(reads.size())] : random.below(type.commands().size());
-  draw_of(type, seen, command, random, words);
+  draw_of(type, user_state, command, random, words);
 }
 
 }  // namespace
 
 Workload::Workload(const WorkloadOptions& options, const AnyType* type, CommandMix commands,
-                   const NodeTimes& node)
+                   const NodeSettings& node)
     : type_(type),
       commands_(commands),
       edges_(edges_of(node)),
@@ -91,7 +91,7 @@ Workload::Workload(const WorkloadOptions& options, const AnyType* type, CommandM
   const u32 colliding =
       commands == CommandMix::all ? std::min(options.colliding_keys, options.keys) : 0;
   for (u32 i = 0; i < colliding; ++i) keys_[i] = colliding_key(i, colliding);
-  if (options.any_ppm != 0) std::ranges::copy(odd_keys(), std::back_inserter(keys_));
+  if (options.any_ppm != 0) std::ranges::copy(edge_case_keys(), std::back_inserter(keys_));
   last_values_.resize(keys_.size());
 }
 
@@ -106,7 +106,7 @@ std::string Workload::fresh_value(u32 client, std::size_t key, Prng& values) {
   u64 bytes = options_.value_bytes;
   if (happens(values, options_.edge_ppm)) {  // Mostly undershoot, to allow for key and header.
     bytes = edges_[values.below(edges_.size())] + 2;
-    bytes -= std::min(bytes, octaves(values, 1, 255));
+    bytes -= std::min(bytes, log_uniform(values, 1, 255));
   }
   if (value.size() < bytes) value.resize(bytes, '.');
   if (happens(values, options_.empty_ppm)) value.clear();
@@ -119,19 +119,19 @@ std::string Workload::any_number(Prng& prng) {
   constexpr std::array kEnds = {INT64_MIN, INT64_MIN + 1, INT64_MAX - 1, INT64_MAX};
   constexpr std::array kOdd = {
       ""sv, "-0"sv, "007"sv, "+1"sv, " 1"sv, "1."sv, "0x1"sv, "\0"sv, "9223372036854775808"sv};
-  const u64 die = prng.below(16);
-  if (die == 0) return std::string{kOdd[prng.below(kOdd.size())]};
-  if (die < 4) return std::to_string(kEnds[prng.below(kEnds.size())]);
+  const u64 roll = prng.below(16);
+  if (roll == 0) return std::string{kOdd[prng.below(kOdd.size())]};
+  if (roll < 4) return std::to_string(kEnds[prng.below(kEnds.size())]);
   return std::to_string(static_cast<i64>(prng.below(200)) - 100);
 }
 
 std::string Workload::any_value(u32 client, std::size_t key, Prng& prng, bool may_be_long) {
-  const u64 die = prng.below(16);
-  if (die == 0) return std::string{"\0\r\n\xff\xfe{}\"'\\ "sv};
-  if (die < 4) return any_number(prng);
+  const u64 roll = prng.below(16);
+  if (roll == 0) return std::string{"\0\r\n\xff\xfe{}\"'\\ "sv};
+  if (roll < 4) return any_number(prng);
   std::string value = fresh_value(client, key, prng);
-  if (die == 4 && may_be_long && options_.long_value_bytes > 0) {
-    value.resize(octaves(prng, 1, options_.long_value_bytes), '+');
+  if (roll == 4 && may_be_long && options_.long_value_bytes > 0) {
+    value.resize(log_uniform(prng, 1, options_.long_value_bytes), '+');
   }
   return value;
 }
@@ -158,15 +158,15 @@ void Workload::draw_any(u32 client, Prng& prng, std::vector<std::string>& words)
 
 std::size_t Workload::final_reads() const {
   if (commands_ != CommandMix::all) return std::min(keys_.size(), kReadsMax);
-  return type_ != nullptr ? reads_of(*type_).size() * kTriesOfEachRead : keys_.size();
+  return type_ != nullptr ? reads_of(*type_).size() * kCallsPerReadCommand : keys_.size();
 }
 
 std::size_t Workload::draw_final_read(std::size_t number, std::vector<std::string>& words,
-                                      const AnyMachine* seen) const {
+                                      const AnyMachine* user_state) const {
   if (type_ != nullptr) {
     const std::vector<std::size_t> reads = reads_of(*type_);
     Random random{number};
-    draw_of(*type_, seen, reads[number % reads.size()], random, words);
+    draw_of(*type_, user_state, reads[number % reads.size()], random, words);
     return number + 1;
   }
   const std::size_t several =
@@ -178,9 +178,9 @@ std::size_t Workload::draw_final_read(std::size_t number, std::vector<std::strin
 }
 
 void Workload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words,
-                    const AnyMachine* seen) {
+                    const AnyMachine* user_state) {
   if (type_ != nullptr) {
-    return draw_typed(*type_, seen, client <= options_.readers, prng, words);
+    return draw_typed(*type_, user_state, client <= options_.readers, prng, words);
   }
   const bool may_read = commands_ == CommandMix::get_and_set || uses_registers();
   if (client <= options_.readers || (may_read && prng.chance({1, uses_registers() ? 2U : 4U}))) {
@@ -200,47 +200,48 @@ void Workload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::strin
     return draw_keyspace(client, values, words);
   }
   if (happens(values, options_.any_ppm)) return draw_any(client, values, words);
-  draw_usual(client, prng, values, words);
+  draw_basic_command(client, prng, values, words);
 }
 
-void Workload::draw_usual(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words) {
+void Workload::draw_basic_command(u32 client, Prng& prng, Prng& values,
+                                  std::vector<std::string>& words) {
   const auto fresh = [&](std::size_t key) { return fresh_value(client, key, values); };
-  const u64 die = prng.below(100);
+  const u64 roll = prng.below(100);
   words.clear();
-  if (die < 30) {
+  if (roll < 30) {
     words = {"GET", keys_[any_key(prng)]};
-  } else if (die < 48) {
+  } else if (roll < 48) {
     const std::size_t key = string_key(prng);
     words = {"SET", keys_[key], fresh(key)};
-  } else if (die < 53) {
+  } else if (roll < 53) {
     const std::size_t key = string_key(prng);
     words = {"SET", keys_[key], fresh(key), "NX"};
-  } else if (die < 58) {
+  } else if (roll < 58) {
     const std::size_t key = string_key(prng);
     words = {"SET", keys_[key], fresh(key), "GET"};
-  } else if (die < 64) {
+  } else if (roll < 64) {
     const std::size_t key = string_key(prng);
     const std::string expected = last_values_[key];
     words = {"SET", keys_[key], fresh(key), "IFEQ", expected};
-  } else if (die < 70) {
+  } else if (roll < 70) {
     const std::size_t key = string_key(prng);
     words = {"APPEND", keys_[key], fresh(key)};
-  } else if (die < 78) {
+  } else if (roll < 78) {
     words = {"INCRBY", keys_[counter_key(prng)]};
     words.push_back(std::to_string(1 + prng.below(9)));
-  } else if (die < 79) {
+  } else if (roll < 79) {
     // The value is rarely an integer, so this tests that replicas agree on errors.
     words = {"INCR", keys_[string_key(prng)]};
-  } else if (die < 83) {
+  } else if (roll < 83) {
     words = {"GETDEL", keys_[string_key(prng)]};
-  } else if (die < 87) {
+  } else if (roll < 87) {
     words = {"DEL"};
     for (int i = 0; i < 2; ++i) words.push_back(keys_[any_key(prng)]);
-  } else if (die < 89) {
+  } else if (roll < 89) {
     words = {"STRLEN", keys_[string_key(prng)]};
-  } else if (die < 91) {
+  } else if (roll < 91) {
     words = {"EXISTS", keys_[any_key(prng)]};
-  } else if (die < 95) {
+  } else if (roll < 95) {
     words = {"MGET"};
     for (int i = 0; i < 3; ++i) words.push_back(keys_[any_key(prng)]);
   } else {

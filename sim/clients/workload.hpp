@@ -24,20 +24,20 @@ class Workload {
   Workload() = default;
   /// `type` is a user-defined state machine, or null for the key-value store.
   explicit Workload(const WorkloadOptions& options, const AnyType* type = nullptr,
-                    CommandMix commands = CommandMix::all, const NodeTimes& node = {});
+                    CommandMix commands = CommandMix::all, const NodeSettings& node = {});
 
   /// Replaces `words` with the next command of `client`. Three quarters of the keys hold strings
   /// ("k0", "k1" …), the rest counters ("n0" …); a few commands use the wrong kind. `values` is the
-  /// random stream for value sizes and for commands from the full command table. `seen` is passed
-  /// to the `draw()` of a user-defined command; null means the initial state.
+  /// random stream for value sizes and for commands from the full command table. `user_state` is
+  /// passed to the `draw()` of a user-defined command; null means the initial state.
   void draw(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words,
-            const AnyMachine* seen = nullptr);
+            const AnyMachine* user_state = nullptr);
   /// The number of reads at the end of a run, which cover the keys or the read commands of a
   /// user-defined state machine.
   [[nodiscard]] std::size_t final_reads() const;
   /// Generates final read `number`, possibly batched with later ones. Returns the next number.
   std::size_t draw_final_read(std::size_t number, std::vector<std::string>& words,
-                              const AnyMachine* seen = nullptr) const;
+                              const AnyMachine* user_state = nullptr) const;
   [[nodiscard]] bool uses_registers() const { return commands_ >= CommandMix::registers; }
   /// Records the reply to a WATCH, for use in the client's next transaction.
   void answered(u32 client, const History& history, const Operation& operation);
@@ -48,7 +48,7 @@ class Workload {
   std::size_t any_key(Prng& prng) const { return prng.below(keys_.size()); }
   std::string fresh_value(u32 client, std::size_t key, Prng& values);
   void draw_any(u32 client, Prng& prng, std::vector<std::string>& words);
-  void draw_usual(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words);
+  void draw_basic_command(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words);
   std::string any_value(u32 client, std::size_t key, Prng& prng, bool may_be_long);
   static std::string any_number(Prng& prng);
   // Defined in workload_keyspace.cpp.

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "core/kv/command.hpp"
-#include "sim/base/octaves.hpp"
+#include "sim/base/log_uniform.hpp"
 #include "sim/base/time/clock.hpp"
 #include "sim/clients/random_call.hpp"
 #include "sim/clients/workload.hpp"
@@ -15,12 +15,12 @@ std::string one_of(Prng& prng, std::initializer_list<std::string_view> words) {
   return std::string{words.begin()[prng.below(words.size())]};
 }
 
-/// Wall clocks start within 1000 s of `kWorldBeganMs`. Most TTLs expire during the run.
+/// Wall clocks start within 1000 s of `kWorldEpochMs`. Most TTLs expire during the run.
 std::optional<std::string> plausible_word(std::string_view name, Prng& prng) {
   if (name == "seconds") return one_of(prng, {"1", "1", "2", "5", "1000"});
-  if (name == "milliseconds") return std::to_string(octaves(prng, u64{1}, u64{4096}));
+  if (name == "milliseconds") return std::to_string(log_uniform(prng, u64{1}, u64{4096}));
   if (name.starts_with("unix-")) {
-    const i64 ms = kWorldBeganMs + static_cast<i64>(prng.below(1'500'000));
+    const i64 ms = kWorldEpochMs + static_cast<i64>(prng.below(1'500'000));
     return std::to_string(name == "unix-seconds" ? ms / 1000 : ms);
   }
   if (name == "amount") return one_of(prng, {"1", "-3", "0.5", "0.1", "-2.5e3"});
@@ -35,10 +35,10 @@ std::optional<std::string> plausible_word(std::string_view name, Prng& prng) {
 
 /// Generates edge cases, such as expiry times that are likely to equal an entry's timestamp.
 std::optional<std::string> edge_word(std::string_view name, Prng& prng) {
-  const i64 soon = kWorldBeganMs + static_cast<i64>(prng.below(8'000));
+  const i64 soon = kWorldEpochMs + static_cast<i64>(prng.below(8'000));
   if (name.starts_with("unix-")) return std::to_string(name == "unix-seconds" ? soon / 1000 : soon);
   if (name == "milliseconds") return std::to_string(prng.below(24));
-  if (name == "offset") return std::to_string(octaves(prng, u64{1}, u64{16'384}));
+  if (name == "offset") return std::to_string(log_uniform(prng, u64{1}, u64{16'384}));
   return plausible_word(name, prng);
 }
 
@@ -84,7 +84,8 @@ void Workload::draw_keyspace(u32 client, Prng& prng, std::vector<std::string>& w
   words.insert(words.begin(), reads ? "snowflk.exec_ro" : "snowflk.exec");
   std::vector<std::string> part;
   for (u64 left = 1 + prng.below(reads ? 12 : 5); left > 0; --left) {
-    prng.chance({1, 2}) ? draw_single(client, prng, part) : draw_usual(client, prng, prng, part);
+    prng.chance({1, 2}) ? draw_single(client, prng, part)
+                        : draw_basic_command(client, prng, prng, part);
     const std::size_t before = words.size();
     words.push_back(std::to_string(part.size()));
     words.insert(words.end(), part.begin(), part.end());

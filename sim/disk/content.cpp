@@ -11,7 +11,7 @@
 namespace snowflk::sim {
 namespace {
 
-u8 drawn_sectors(Prng& prng) { return static_cast<u8>(prng.next() >> 56); }
+u8 random_sector_mask(Prng& prng) { return static_cast<u8>(prng.next() >> 56); }
 
 }  // namespace
 
@@ -92,13 +92,13 @@ bool Content::write_page(Page& page, u64 at, Bytes bytes, Prng& prng, u32 writeb
   page.dirty = static_cast<u8>(page.dirty | touched);
   page.stale = static_cast<u8>(page.stale & ~touched);
   if (!happens(prng, writeback_ppm)) return false;
-  settle(page, touched);
+  persist_sectors(page, touched);
   page.dirty = static_cast<u8>(page.dirty & ~touched);
   return true;
 }
 
 // Copies the given sectors of `page` from the cache to the platter.
-void Content::settle(Page& page, u8 sectors) {
+void Content::persist_sectors(Page& page, u8 sectors) {
   const u8 left = static_cast<u8>((page.dirty & ~sectors) | page.stale);
   if (left == 0) {
     page.cache.pack();  // durable pages are rarely rewritten
@@ -111,7 +111,7 @@ void Content::settle(Page& page, u8 sectors) {
 void Content::sync() {
   for (const u32 number : dirty_pages_) {
     Page& page = pages_[number];
-    settle(page, page.dirty);
+    persist_sectors(page, page.dirty);
     page.dirty = 0;
   }
   dirty_pages_.clear();
@@ -125,8 +125,8 @@ void Content::sync_partly(Prng& prng) {
   std::vector<u32> left;
   for (const u32 number : dirty_pages_) {
     Page& page = pages_[number];
-    const u8 done = static_cast<u8>(page.dirty & drawn_sectors(prng));
-    settle(page, done);
+    const u8 done = static_cast<u8>(page.dirty & random_sector_mask(prng));
+    persist_sectors(page, done);
     page.dirty = static_cast<u8>(page.dirty & ~done);
     if (page.dirty != 0) left.push_back(number);
   }
@@ -137,8 +137,8 @@ void Content::sync_partly(Prng& prng) {
 void Content::fail_sync(Prng& prng) {
   for (const u32 number : dirty_pages_) {
     Page& page = pages_[number];
-    const u8 done = static_cast<u8>(page.dirty & drawn_sectors(prng));
-    settle(page, done);
+    const u8 done = static_cast<u8>(page.dirty & random_sector_mask(prng));
+    persist_sectors(page, done);
     page.stale = static_cast<u8>(page.stale | (page.dirty & ~done));
     page.dirty = 0;
   }
@@ -147,25 +147,26 @@ void Content::fail_sync(Prng& prng) {
 }
 
 std::vector<u64> Content::lose_power(Prng& prng, u32 garbage_ppm) {
-  std::vector<u64> spoilt;
+  std::vector<u64> garbled;
   for (const u32 number : dirty_pages_) {
     Page& page = pages_[number];
-    const u8 done = static_cast<u8>(page.dirty & drawn_sectors(prng));
-    settle(page, done);
-    const u8 garbage = spoil(page, static_cast<u8>(page.dirty & ~done), prng, garbage_ppm);
+    const u8 done = static_cast<u8>(page.dirty & random_sector_mask(prng));
+    persist_sectors(page, done);
+    const u8 garbage =
+        fill_with_garbage(page, static_cast<u8>(page.dirty & ~done), prng, garbage_ppm);
     for (unsigned sector = 0; sector < kSectorsPerPage; ++sector) {
       if ((u32{garbage} >> sector & 1U) == 0) continue;
-      spoilt.push_back(u64{number} * kPageBytes + sector * kSectorBytes);
+      garbled.push_back(u64{number} * kPageBytes + sector * kSectorBytes);
     }
   }
   if (prng.chance({1, 2})) durable_size_ = size_;
-  start_from_platter();
-  return spoilt;
+  drop_page_cache();
+  return garbled;
 }
 
 // Garbles a random subset of the `sectors` being written at power loss. Returns that subset.
-u8 Content::spoil(Page& page, u8 sectors, Prng& prng, u32 garbage_ppm) {
-  u8 spoilt = 0;
+u8 Content::fill_with_garbage(Page& page, u8 sectors, Prng& prng, u32 garbage_ppm) {
+  u8 garbled = 0;
   for (unsigned sector = 0; sector < kSectorsPerPage; ++sector) {
     if ((sectors >> sector & 1) == 0 || !happens(prng, garbage_ppm)) continue;
     std::byte* at = page.platter.open() + sector * kSectorBytes;
@@ -173,23 +174,23 @@ u8 Content::spoil(Page& page, u8 sectors, Prng& prng, u32 garbage_ppm) {
       const u64 drawn = prng.next();
       std::memcpy(at + word, &drawn, sizeof drawn);
     }
-    spoilt = static_cast<u8>(spoilt | 1U << sector);
+    garbled = static_cast<u8>(garbled | 1U << sector);
   }
-  return spoilt;
+  return garbled;
 }
 
 // The dirty sectors whose bytes differ from those on the platter.
 u8 Content::changed_sectors(const Page& page) {
   if (page.dirty == 0) return 0;
-  std::array<std::byte, kSectorBytes> was{};
-  std::array<std::byte, kSectorBytes> is{};
+  std::array<std::byte, kSectorBytes> durable_bytes{};
+  std::array<std::byte, kSectorBytes> cached_bytes{};
   u8 changed = 0;
   for (unsigned sector = 0; sector < kSectorsPerPage; ++sector) {
     if ((page.dirty >> sector & 1) == 0) continue;
     const u64 at = sector * kSectorBytes;
-    page.platter.read(at, was);
-    page.cache.read(at, is);
-    if (was == is) continue;
+    page.platter.read(at, durable_bytes);
+    page.cache.read(at, cached_bytes);
+    if (durable_bytes == cached_bytes) continue;
     changed = static_cast<u8>(changed | 1U << sector);
   }
   return changed;
@@ -223,17 +224,17 @@ std::string_view Content::lose_power(std::string_view kept) {
       if ((changed >> sector & 1) == 0 || !take()) continue;
       done = static_cast<u8>(done | 1U << sector);
     }
-    settle(page, done);
+    persist_sectors(page, done);
   }
   if (size_ != durable_size_ && take()) durable_size_ = size_;
-  start_from_platter();
+  drop_page_cache();
   return kept;
 }
 
-void Content::lose_all() { start_from_platter(); }
+void Content::lose_all() { drop_page_cache(); }
 
 // After a reboot, only the platter's contents remain.
-void Content::start_from_platter() {
+void Content::drop_page_cache() {
   dirty_pages_.clear();
   size_ = durable_size_;
   pages_.resize((size_ + kPageBytes - 1) / kPageBytes);
@@ -286,7 +287,7 @@ void Content::truncate(u64 size) {
   std::erase_if(dirty_pages_, [&](u32 number) { return number >= pages_.size(); });
 }
 
-void Content::keep_previous() {
+void Content::save_previous_version() {
   previous_.clear();
   for (const Page& page : pages_) previous_.push_back(page.platter);
 }

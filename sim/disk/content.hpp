@@ -59,8 +59,8 @@ class Content {
   /// Durably shortens the file. REQUIRES: size < size().
   void truncate(u64 size);
   /// Saves the durable contents before an in-place overwrite, for use by stale-range faults.
-  void keep_previous();
-  /// The pages at the last keep_previous(); empty if there was none.
+  void save_previous_version();
+  /// The pages at the last save_previous_version(); empty if there was none.
   [[nodiscard]] const std::vector<PageBytes>& previous() const { return previous_; }
   /// The byte offset of the n-th durable page. REQUIRES: n < durable_pages().
   [[nodiscard]] u64 durable_page(u64 n) const;
@@ -93,11 +93,11 @@ class Content {
 
   static void copy_sectors(PageBytes& to, const PageBytes& from, u8 sectors);
   static bool write_page(Page& page, u64 at, Bytes bytes, Prng& prng, u32 writeback_ppm);
-  static void settle(Page& page, u8 sectors);
+  static void persist_sectors(Page& page, u8 sectors);
   static u8 changed_sectors(const Page& page);
   [[nodiscard]] std::vector<u32> dirty_pages_in_order() const;
-  static u8 spoil(Page& page, u8 sectors, Prng& prng, u32 garbage_ppm);
-  void start_from_platter();
+  static u8 fill_with_garbage(Page& page, u8 sectors, Prng& prng, u32 garbage_ppm);
+  void drop_page_cache();
 
   std::vector<Page> pages_;
   std::vector<PageBytes> previous_;

@@ -72,7 +72,7 @@ void Disk::start(Lane lane, Schedule& schedule, u32 incarnation) {
   if (state.held) return;
   if (state.queue.empty()) return;
   const VirtualTime from = std::max(schedule.now(), stalled_until_);
-  draw_go(state.queue.front());
+  draw_write_chunk(state.queue.front());
   Duration length = duration_of(state.queue.front());
   if (lane == Lane::background) length = length + geometric(latency_, options_.background_delay);
   schedule_front(lane, schedule, incarnation, from + length);
@@ -110,17 +110,17 @@ Duration Disk::duration_of(const DiskTask& task) {
 // Chooses how much of a write the next call transfers. After a short write the driver submits the
 // rest in another call; meanwhile the other lane proceeds, and a crash leaves only the first part.
 // Like a torn write, a short write always ends on a sector boundary.
-void Disk::draw_go(DiskTask& task) {
+void Disk::draw_write_chunk(DiskTask& task) {
   if (task.action != DiskActionKind::write) return;
   counters_.largest_write = std::max<u64>(counters_.largest_write, task.bytes.size());
   const u64 left = task.bytes.size() - task.done;
   task.this_time = left;
   if (left == 0) return;
   const u64 into_sector = (task.offset + task.done) % kSectorBytes;
-  const u64 ends_inside = (into_sector + left - 1) / kSectorBytes;
-  if (ends_inside == 0 || !happens(errors_, options_.short_ppm)) return;
+  const u64 inner_boundaries = (into_sector + left - 1) / kSectorBytes;
+  if (inner_boundaries == 0 || !happens(errors_, options_.short_ppm)) return;
   counters_.short_writes += 1;
-  task.this_time = (1 + errors_.below(ends_inside)) * kSectorBytes - into_sector;
+  task.this_time = (1 + errors_.below(inner_boundaries)) * kSectorBytes - into_sector;
 }
 
 bool Disk::would_finish(Lane lane, VirtualTime now) const {
@@ -146,12 +146,12 @@ std::optional<DiskOpFinished> Disk::finish(Lane lane, Schedule& schedule, u32 in
   DiskTask& task = state.queue.front();
   if (!would_finish(lane, schedule.now())) {
     write_part(task, task.this_time);
-    draw_go(task);
+    draw_write_chunk(task);
     schedule_front(lane, schedule, incarnation, schedule.now() + duration_of(task));
     return std::nullopt;
   }
   std::optional<DiskError> error = state.ordered_error;
-  if (fails_by_order(task.action)) error = DiskError::io;
+  if (take_scripted_failure(task.action)) error = DiskError::io;
   if (error) {
     counters_.ordered_errors += 1;
     fail(task);
@@ -170,10 +170,10 @@ std::optional<DiskOpFinished> Disk::finish(Lane lane, Schedule& schedule, u32 in
   return finished;
 }
 
-bool Disk::fails_by_order(DiskActionKind action) {
-  const auto told = std::ranges::find(fail_next_, action);
-  if (told == fail_next_.end()) return false;
-  fail_next_.erase(told);
+bool Disk::take_scripted_failure(DiskActionKind action) {
+  const auto scripted = std::ranges::find(fail_next_, action);
+  if (scripted == fail_next_.end()) return false;
+  fail_next_.erase(scripted);
   return true;
 }
 
@@ -204,9 +204,9 @@ std::optional<DiskError> Disk::execute(DiskTask& task) {
 }
 
 std::optional<DiskError> Disk::create(const DiskTask& task) {
-  const bool no_room =
+  const bool over_capacity =
       options_.capacity_bytes != 0 && used_bytes() + task.size > options_.capacity_bytes;
-  if (full_ || no_room) {
+  if (full_ || over_capacity) {
     counters_.no_space += 1;
     return DiskError::no_space;
   }
@@ -238,7 +238,7 @@ void Disk::write_part(DiskTask& task, u64 bytes) {
   if (task.file.kind == bitcask::FileKind::meta && was_harmed_) {
     content->extend_to(task.offset + task.done + bytes);
   }
-  if (task.done == 0 && !bitcask::is_numbered(task.file.kind)) content->keep_previous();
+  if (task.done == 0 && !bitcask::is_numbered(task.file.kind)) content->save_previous_version();
   counters_.writebacks +=
       content->write(task.offset + task.done, part, writeback_, options_.writeback_ppm);
   if (!sector_faults_.empty()) {
@@ -329,30 +329,30 @@ void Disk::apply(const NameChange& change, Directory& directory) {
       set_name(directory, change.to, change.inode);
       if (!moves) return;
       directory.erase(change.name);
-      unnamed(change.inode);
+      unref_inode(change.inode);
       return;
     }
     case NameChange::Kind::unlink: {
       if (old == directory.end()) return;
       const u64 inode = old->second;
       directory.erase(old);
-      unnamed(inode);
+      unref_inode(inode);
       return;
     }
   }
 }
 
 void Disk::set_name(Directory& directory, bitcask::FileId name, u64 inode) {
-  named(inode);
+  ref_inode(inode);
   const auto [entry, fresh] = directory.try_emplace(name, inode);
   if (fresh) return;
   const u64 replaced = std::exchange(entry->second, inode);
-  unnamed(replaced);
+  unref_inode(replaced);
 }
 
-void Disk::named(u64 inode) { inodes_.at(inode).names += 1; }
+void Disk::ref_inode(u64 inode) { inodes_.at(inode).names += 1; }
 
-void Disk::unnamed(u64 inode) {
+void Disk::unref_inode(u64 inode) {
   const auto found = inodes_.find(inode);
   SNOWFLK_ASSERT(found != inodes_.end());
   SNOWFLK_ASSERT(found->second.names > 0);
@@ -362,7 +362,7 @@ void Disk::unnamed(u64 inode) {
 
 // An unsynced directory change holds a reference to its inode, since it may survive a crash.
 void Disk::change_name(const NameChange& change) {
-  if (change.inode != 0) named(change.inode);
+  if (change.inode != 0) ref_inode(change.inode);
   unsynced_names_.push_back(change);
   apply(change, names_);
 }
@@ -371,14 +371,14 @@ void Disk::change_name(const NameChange& change) {
 void Disk::sync_directory(std::size_t changes) {
   for (std::size_t i = 0; i < changes; ++i) apply(unsynced_names_[i], durable_names_);
   for (std::size_t i = 0; i < changes; ++i) {
-    if (unsynced_names_[i].inode != 0) unnamed(unsynced_names_[i].inode);
+    if (unsynced_names_[i].inode != 0) unref_inode(unsynced_names_[i].inode);
   }
   unsynced_names_.erase(unsynced_names_.begin(),
                         unsynced_names_.begin() + static_cast<std::ptrdiff_t>(changes));
 }
 
 // Copy-on-write: all modifications of file contents must go through here.
-Content& Disk::own(Inode& inode) {
+Content& Disk::mutable_content(Inode& inode) {
   if (inode.content.use_count() != 1) inode.content = std::make_shared<Content>(*inode.content);
   return *inode.content;
 }
@@ -386,7 +386,7 @@ Content& Disk::own(Inode& inode) {
 Content* Disk::find(bitcask::FileId file) {
   const auto found = names_.find(file);
   if (found == names_.end()) return nullptr;
-  return &own(inodes_.at(found->second));
+  return &mutable_content(inodes_.at(found->second));
 }
 
 }  // namespace snowflk::sim

@@ -65,10 +65,10 @@ struct DiskCounters {
   u64 rotted = 0;
   u64 damaged_ranges = 0;
   u64 garbage = 0;           // sectors garbled by a power loss
-  u64 blemishes = 0;         // sector faults injected since the last `lift_faults()`
+  u64 blemishes = 0;         // sector faults injected since the last `undo_transient_faults()`
   u64 bad_sector_reads = 0;  // reads that hit a bad sector
   u64 blemished_reads = 0;   // reads that hit any sector fault
-  u64 lost_files = 0;        // files lost since the last `lift_faults()`
+  u64 lost_files = 0;        // files lost since the last `undo_transient_faults()`
   u64 wipes = 0;
   u64 lies = 0;     // syncs that reported success and made nothing durable
   u64 choices = 0;  // Disk::choices() at the last power cut with Unsynced::chosen
@@ -124,11 +124,11 @@ class Disk {
   /// also lose unsynced data.
   void crash(CrashKind kind, Unsynced unsynced);
   /// Sets the bitmask of lanes whose held operation the next crash treats as in flight. Has an
-  /// effect only with DiskOptions::waiting_is_under_way.
-  void leave_under_way(u8 lanes) { begun_ = lanes; }
+  /// effect only with DiskOptions::queued_counts_as_in_flight.
+  void set_in_flight_lanes(u8 lanes) { begun_ = lanes; }
   [[nodiscard]] bool is_reading() const { return reads_.in_use() != 0 || !held_reads_.empty(); }
   /// Bitmask of the lanes that had an operation in flight at the last crash.
-  [[nodiscard]] u8 under_way_at_crash() const { return under_way_at_crash_; }
+  [[nodiscard]] u8 in_flight_at_crash() const { return under_way_at_crash_; }
   /// The number of independent keep-or-lose decisions in a power loss now: one per unsynced
   /// directory change, in order, followed by those of each file (Content::choices).
   [[nodiscard]] u64 choices() const;
@@ -151,21 +151,22 @@ class Disk {
   [[nodiscard]] bool is_full() const { return full_; }
   /// Flips a random bit in durable data. Returns nullopt if there is no durable data or the chosen
   /// file is exempt.
-  std::optional<DiskRotted> rot(Prng& prng, bool spares_metadata = false);
+  std::optional<DiskBitFlipped> rot(Prng& prng, bool spares_metadata = false);
   /// Injects a sector fault into a random settled page of a segment (see Content::settled_pages),
   /// or into one of the last three if `recent` is set. `only_once` limits a stale page to one read.
   /// Returns nullopt if there is no such page, or if this would be the disk's second misdirection
   /// and `recent` is not set.
-  std::optional<DiskBlemished> blemish(SectorFaultKind kind, Prng& prng, bool recent = false,
-                                       bool only_once = false);
+  std::optional<SectorFaultInjected> inject_sector_fault(SectorFaultKind kind, Prng& prng,
+                                                         bool recent = false,
+                                                         bool only_once = false);
   /// Makes the log's last page read as if it had never been written. Returns nullopt if no batch
   /// has been synced.
-  std::optional<DiskBlemished> stale_last();
+  std::optional<SectorFaultInjected> make_last_page_stale();
   [[nodiscard]] bool is_idle_since(VirtualTime since) const;
   /// Returns true if `file` is a segment and `offset` is beyond Content::settled_pages().
   [[nodiscard]] bool is_unsettled(bitcask::FileId file, u64 offset) const;
   /// Makes a random metadata sector unreadable. Returns nullopt if there is no metadata.
-  std::optional<DiskBlemished> bad_meta_sector(Prng& prng);
+  std::optional<SectorFaultInjected> bad_meta_sector(Prng& prng);
   /// Removes a random durable file. Returns nullopt if there is none, or if a file has already been
   /// lost. REQUIRES: the node is down.
   std::optional<FileLost> lose_file(Prng& prng);
@@ -181,18 +182,18 @@ class Disk {
   /// The newest synced record in LOG_END.
   [[nodiscard]] std::optional<bitcask::LogEndRecord> recorded_log_end(u64 directory) const;
   /// Returns true if `file` is LOG_END and may be the only evidence that a segment lost its tail.
-  [[nodiscard]] bool is_only_evidence(bitcask::FileId file) const;
+  [[nodiscard]] bool is_sole_tail_evidence(bitcask::FileId file) const;
   /// Permanently removes all files. Returns false if there are none. REQUIRES: the node is down.
   bool wipe();
   /// Restores all files from `copy`, an earlier copy of this disk. REQUIRES: the node is down.
   void roll_back(const Disk& copy);
   /// Clears all sector faults and restores lost files. Bit flips and wipes are permanent. Returns
   /// false if there was nothing to undo.
-  bool lift_faults();
+  bool undo_transient_faults();
   /// The offset of the newest slot in the two metadata files, if that slot records a vote.
   [[nodiscard]] std::optional<u64> vote_slot() const;
   /// Returns true if a read has hit a sector fault since the last crash.
-  [[nodiscard]] bool has_misled() const { return has_misled_; }
+  [[nodiscard]] bool read_hit_sector_fault() const { return has_misled_; }
   /// From now on, syncs report success and make nothing durable.
   void set_lying(bool lies) { lies_ = lies; }
   [[nodiscard]] bool is_lying() const { return lies_; }
@@ -230,11 +231,11 @@ class Disk {
     fail_reads_.push_back({.file = file, .offset = offset, .bytes = bytes});
   }
   /// Makes the next read and its retries at the same offset fail, `times` times in total.
-  void fail_one_place(u64 times) {
+  void fail_read_repeatedly(u64 times) {
     fail_reads_.push_back({.file = std::nullopt, .offset = 0, .bytes = 0, .times = times});
   }
   /// Cancels all scripted failures and lane stalls.
-  void fail_no_more() {
+  void clear_scripted_faults() {
     for (LaneState& lane : lanes_) lane.stalled_until = {};
     fail_next_.clear();
     fail_reads_.clear();
@@ -244,17 +245,19 @@ class Disk {
     return std::ranges::find(fail_next_, action) != fail_next_.end();
   }
   /// Flips a bit in the durable byte at `offset`. Returns false if the byte does not exist.
-  bool rot_at(bitcask::FileId file, u64 offset);
+  bool flip_bit_at(bitcask::FileId file, u64 offset);
   /// Makes `sectors` of the page at `offset` unreadable or stale. Returns nullopt if the page does
   /// not exist.
-  std::optional<DiskBlemished> blemish_at(SectorFaultKind kind, bitcask::FileId file, u64 offset,
-                                          u8 sectors, bool once);
+  std::optional<SectorFaultInjected> inject_sector_fault_at(SectorFaultKind kind,
+                                                            bitcask::FileId file, u64 offset,
+                                                            u8 sectors, bool once);
   /// Misdirects reads or the write of the page at `offset` to another page. Returns nullopt if
   /// either page does not exist.
-  std::optional<DiskBlemished> misdirect(SectorFaultKind kind, bitcask::FileId file, u64 offset,
-                                         bitcask::FileId other_file, u64 other_offset);
+  std::optional<SectorFaultInjected> misdirect(SectorFaultKind kind, bitcask::FileId file,
+                                               u64 offset, bitcask::FileId other_file,
+                                               u64 other_offset);
   /// Replays a recorded sector fault on this disk. Returns false if its page does not exist.
-  bool blemish_like(const DiskBlemished& told);
+  bool replay_sector_fault(const SectorFaultInjected& scripted);
   bool lose_file(bitcask::FileId file);
 
   /// Creates a durable file instantly. Used to preload a node's directory.
@@ -265,7 +268,7 @@ class Disk {
   /// they have been restored.
   [[nodiscard]] std::vector<DiskDamage> damages() const;
   /// Returns true if the disk was ever corrupted, failed a read or silently skipped a sync.
-  [[nodiscard]] bool was_harmed() const {
+  [[nodiscard]] bool was_faulted() const {
     return was_harmed_ || counters_.read_errors + counters_.lies != 0;
   }
   [[nodiscard]] u64 used_bytes() const;
@@ -282,7 +285,7 @@ class Disk {
     SNOWFLK_STATE(queue, SNOWFLK_NOT_STATE(spare), executing, held, ordered_error, ordered,
                   stalled_until);
   };
-  struct Job {
+  struct PendingRead {
     bitcask::DiskRead asked;
     std::vector<std::byte> bytes;
     SNOWFLK_STATE(asked, bytes);
@@ -308,7 +311,7 @@ class Disk {
     SNOWFLK_STATE(content, names);
   };
 
-  struct Place {
+  struct PageLocation {
     bitcask::FileId file;
     u64 inode = 0;
     u64 page = 0;
@@ -342,10 +345,10 @@ class Disk {
   [[nodiscard]] bool stalls(const LaneState& lane, VirtualTime now) const {
     return !lane.ordered && std::max(stalled_until_, lane.stalled_until) > now;
   }
-  bool fails_by_order(DiskActionKind action);
+  bool take_scripted_failure(DiskActionKind action);
   /// Consumes and returns the scripted failure for this read, if any.
-  std::optional<FailingRead> take_order(const bitcask::DiskRead& read);
-  void draw_go(DiskTask& task);
+  std::optional<FailingRead> take_scripted_read_fault(const bitcask::DiskRead& read);
+  void draw_write_chunk(DiskTask& task);
   void write_part(DiskTask& task, u64 bytes);
   void retire_front(LaneState& lane);
 
@@ -364,20 +367,20 @@ class Disk {
   void change_name(const NameChange& change);
   void sync_directory(std::size_t changes);
   void lose_power(Unsynced unsynced);
-  void named(u64 inode);
-  void unnamed(u64 inode);
+  void ref_inode(u64 inode);
+  void unref_inode(u64 inode);
   /// Returns the inode's content for writing, copying it first if it is shared.
-  static Content& own(Inode& inode);
+  static Content& mutable_content(Inode& inode);
   Content* find(bitcask::FileId file);
-  [[nodiscard]] std::optional<Place> settled_place(Prng& prng, bool recent) const;
+  [[nodiscard]] std::optional<PageLocation> random_settled_page(Prng& prng, bool recent) const;
   [[nodiscard]] std::vector<std::byte> stale_bytes(bitcask::FileId file) const;
   [[nodiscard]] bool is_misdirected() const;
-  void note_damage(DamageKind kind, bitcask::FileId file, u64 inode, u64 offset, u64 bytes);
-  bool show_blemishes(bitcask::FileId file, u64 offset, MutableBytes bytes);
+  void record_damage(DamageKind kind, bitcask::FileId file, u64 inode, u64 offset, u64 bytes);
+  bool apply_sector_faults(bitcask::FileId file, u64 offset, MutableBytes bytes);
 
   DiskOptions options_;
   LaneState lanes_[bitcask::kLaneCount];
-  Slots<Job> reads_;
+  Slots<PendingRead> reads_;
   bool reads_are_held_ = false;
   std::vector<HeldRead> held_reads_;  // oldest first
   FlatMap<u64, Inode> inodes_;
@@ -399,7 +402,7 @@ class Disk {
   std::vector<Damaged> damages_;
   std::vector<DiskActionKind> fail_next_;  // scripted operation failures
   std::vector<FailingRead> fail_reads_;    // scripted read failures
-  u8 begun_ = kAllLanes;                   // see `leave_under_way()`
+  u8 begun_ = kAllLanes;                   // see `set_in_flight_lanes()`
   u8 under_way_at_crash_ = 0;
   Prng latency_;
   Prng errors_;

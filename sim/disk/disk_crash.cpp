@@ -8,9 +8,9 @@ void Disk::crash(CrashKind kind, Unsynced unsynced) {
   for (unsigned at = 0; at < bitcask::kLaneCount; ++at) {
     LaneState& lane = lanes_[at];
     const bool waits = lane.held && !lane.queue.empty() && (u32{begun_} >> at & 1U) != 0;
-    const bool under_way = lane.executing || (waits && options_.waiting_is_under_way);
-    if (under_way) under_way_at_crash_ = static_cast<u8>(under_way_at_crash_ | 1U << at);
-    if (under_way && unsynced == Unsynced::drawn) execute_partly(lane.queue.front());
+    const bool in_flight = lane.executing || (waits && options_.queued_counts_as_in_flight);
+    if (in_flight) under_way_at_crash_ = static_cast<u8>(under_way_at_crash_ | 1U << at);
+    if (in_flight && unsynced == Unsynced::drawn) execute_partly(lane.queue.front());
     while (!lane.queue.empty()) retire_front(lane);
     lane.executing = false;
   }
@@ -39,21 +39,21 @@ void Disk::lose_power(Unsynced unsynced) {
   for (const NameChange& change : unsynced_names_) {
     if (is_kept()) apply(change, durable_names_);
   }
-  for (const auto& [name, inode] : durable_names_) named(inode);  // for the copy into names_
-  for (const auto& [name, inode] : names_) unnamed(inode);
+  for (const auto& [name, inode] : durable_names_) ref_inode(inode);  // for the copy into names_
+  for (const auto& [name, inode] : names_) unref_inode(inode);
   for (const NameChange& change : unsynced_names_) {
-    if (change.inode != 0) unnamed(change.inode);
+    if (change.inode != 0) unref_inode(change.inode);
   }
   names_ = durable_names_;
   unsynced_names_.clear();
   for (auto& [number, inode] : inodes_) {
-    Content& content = own(inode);
+    Content& content = mutable_content(inode);
     counters_.sectors_at_risk += content.dirty_sectors();
     switch (unsynced) {
       case Unsynced::drawn:
         for (const u64 offset : content.lose_power(crashes_, options_.garbage_ppm)) {
           counters_.garbage += 1;
-          note_damage(DamageKind::garbage, {}, number, offset, kSectorBytes);
+          record_damage(DamageKind::garbage, {}, number, offset, kSectorBytes);
         }
         break;
       case Unsynced::lost: content.lose_all(); break;

@@ -10,7 +10,7 @@
 namespace snowflk::sim {
 
 enum class DamageKind : u8 {
-  turned_bit,
+  flipped_bit,
   garbage,  // a sector garbled by a power loss
   bad_sector,
   stale_read,
@@ -25,7 +25,7 @@ enum class DamageKind : u8 {
 };
 constexpr std::string_view phrase_of(DamageKind kind) {
   switch (kind) {
-    case DamageKind::turned_bit: return "a flipped bit";
+    case DamageKind::flipped_bit: return "a flipped bit";
     case DamageKind::garbage: return "a power cut left garbage";
     case DamageKind::bad_sector: return "a bad sector";
     case DamageKind::stale_read: return "reads return stale data";
@@ -48,7 +48,7 @@ constexpr bool is_metadata(bitcask::FileId file) {
 
 /// A corrupted byte range. `offset` and `bytes` are 0 for a lost file or a wiped disk.
 struct DiskDamage {
-  DamageKind kind = DamageKind::turned_bit;
+  DamageKind kind = DamageKind::flipped_bit;
   bitcask::FileId file;  // the file's current name
   u64 offset = 0;
   u64 bytes = 0;

@@ -25,11 +25,11 @@ constexpr DamageKind damage_of(SectorFaultKind kind) {
   return DamageKind::bad_sector;
 }
 
-/// Returns true if `lift_faults()` erases this kind from the damage record. A lost file stays on
-/// record because the node may have acted on the loss before the file was restored.
-constexpr bool can_be_lifted(DamageKind kind) {
+/// Returns true if `undo_transient_faults()` erases this kind from the damage record. A lost file
+/// stays on record because the node may have acted on the loss before the file was restored.
+constexpr bool is_transient_damage(DamageKind kind) {
   switch (kind) {
-    case DamageKind::turned_bit:
+    case DamageKind::flipped_bit:
     case DamageKind::garbage:
     case DamageKind::lost_file:
     case DamageKind::rolled_back:
@@ -51,7 +51,7 @@ constexpr u64 page_start(u64 offset) { return offset / kPageBytes * kPageBytes; 
 
 // ---- Damage record --------------------------------------------------------------------------
 
-void Disk::note_damage(DamageKind kind, bitcask::FileId file, u64 inode, u64 offset, u64 bytes) {
+void Disk::record_damage(DamageKind kind, bitcask::FileId file, u64 inode, u64 offset, u64 bytes) {
   was_harmed_ = true;
   damages_.push_back(
       {.damage = {.kind = kind, .file = file, .offset = offset, .bytes = bytes}, .inode = inode});
@@ -77,7 +77,7 @@ std::vector<DiskDamage> Disk::damages() const {
 
 // ---- Bit flips ------------------------------------------------------------------------------
 
-std::optional<DiskRotted> Disk::rot(Prng& prng, bool spares_metadata) {
+std::optional<DiskBitFlipped> Disk::rot(Prng& prng, bool spares_metadata) {
   u64 pages = 0;
   for (const auto& [name, inode] : durable_names_) {
     pages += inodes_.at(inode).content->durable_pages();
@@ -90,30 +90,30 @@ std::optional<DiskRotted> Disk::rot(Prng& prng, bool spares_metadata) {
       drawn -= content.durable_pages();
       continue;
     }
-    if ((spares_metadata && is_metadata(name)) || is_only_evidence(name)) break;
+    if ((spares_metadata && is_metadata(name)) || is_sole_tail_evidence(name)) break;
     const u64 page = content.durable_page(drawn);
     const u64 offset = page + prng.below(std::min(kPageBytes, content.size() - page));
-    own(inodes_.at(inode)).rot(offset, static_cast<unsigned>(prng.below(8)));
+    mutable_content(inodes_.at(inode)).rot(offset, static_cast<unsigned>(prng.below(8)));
     counters_.rotted += 1;
-    note_damage(DamageKind::turned_bit, name, inode, offset, 1);
-    return DiskRotted{.file = name, .offset = offset};
+    record_damage(DamageKind::flipped_bit, name, inode, offset, 1);
+    return DiskBitFlipped{.file = name, .offset = offset};
   }
   return std::nullopt;
 }
 
-bool Disk::rot_at(bitcask::FileId file, u64 offset) {
+bool Disk::flip_bit_at(bitcask::FileId file, u64 offset) {
   Content* content = find(file);
   if (content == nullptr || offset >= content->size()) return false;
   content->rot(offset, 0);
   counters_.rotted += 1;
-  note_damage(DamageKind::turned_bit, file, names_.at(file), offset, 1);
+  record_damage(DamageKind::flipped_bit, file, names_.at(file), offset, 1);
   return true;
 }
 
 // ---- Sector faults --------------------------------------------------------------------------
 
 // Picks uniformly among the settled pages of all segments, or among the last few if `recent`.
-std::optional<Disk::Place> Disk::settled_place(Prng& prng, bool recent) const {
+std::optional<Disk::PageLocation> Disk::random_settled_page(Prng& prng, bool recent) const {
   constexpr u64 kRecentPages = 3;
   const auto pages_of = [&](const Directory::value_type& entry) {
     if (entry.first.kind != bitcask::FileKind::segment) return u64{0};
@@ -126,23 +126,27 @@ std::optional<Disk::Place> Disk::settled_place(Prng& prng, bool recent) const {
   u64 drawn = pages - candidates + prng.below(candidates);
   for (const auto& entry : durable_names_) {
     const u64 count = pages_of(entry);
-    if (drawn < count) return Place{.file = entry.first, .inode = entry.second, .page = drawn};
+    if (drawn < count) {
+      return PageLocation{.file = entry.first, .inode = entry.second, .page = drawn};
+    }
     drawn -= count;
   }
   return std::nullopt;
 }
 
-std::optional<DiskBlemished> Disk::blemish(SectorFaultKind kind, Prng& prng, bool recent,
-                                           bool only_once) {
-  const auto place = settled_place(prng, recent);
-  const auto other = settled_place(prng, recent && prng.chance({1, 2}));
+std::optional<SectorFaultInjected> Disk::inject_sector_fault(SectorFaultKind kind, Prng& prng,
+                                                             bool recent, bool only_once) {
+  const auto place = random_settled_page(prng, recent);
+  const auto other = random_settled_page(prng, recent && prng.chance({1, 2}));
   const u8 sector = static_cast<u8>(1U << prng.below(kSectorsPerPage));
   const bool once = prng.chance({1, 2}) || only_once;
   if (!place) return std::nullopt;
   const u64 offset = place->page * kPageBytes;
   switch (kind) {
-    case SectorFaultKind::bad_sector: return blemish_at(kind, place->file, offset, sector, false);
-    case SectorFaultKind::stale_read: return blemish_at(kind, place->file, offset, 0xff, once);
+    case SectorFaultKind::bad_sector:
+      return inject_sector_fault_at(kind, place->file, offset, sector, false);
+    case SectorFaultKind::stale_read:
+      return inject_sector_fault_at(kind, place->file, offset, 0xff, once);
     case SectorFaultKind::misdirected_read:
     case SectorFaultKind::misdirected_write:
       if (place->inode == other->inode && place->page == other->page) return std::nullopt;
@@ -163,25 +167,26 @@ bool Disk::is_unsettled(bitcask::FileId file, u64 offset) const {
          offset / kPageBytes >= inodes_.at(name->second).content->settled_pages();
 }
 
-std::optional<DiskBlemished> Disk::stale_last() {
+std::optional<SectorFaultInjected> Disk::make_last_page_stale() {
   for (auto entry = durable_names_.rbegin(); entry != durable_names_.rend(); ++entry) {
     const auto& [file, inode] = *entry;
     if (file.kind != bitcask::FileKind::segment) continue;
     const auto page = inodes_.at(inode).content->last_appended_page();
     if (!page) continue;
-    return blemish_at(SectorFaultKind::stale_read, file, *page * kPageBytes, 0xff, false);
+    return inject_sector_fault_at(SectorFaultKind::stale_read, file, *page * kPageBytes, 0xff,
+                                  false);
   }
   return std::nullopt;
 }
 
-std::optional<DiskBlemished> Disk::bad_meta_sector(Prng& prng) {
+std::optional<SectorFaultInjected> Disk::bad_meta_sector(Prng& prng) {
   const bitcask::FileId file{bitcask::FileKind::meta, prng.below(bitcask::kMetaFiles)};
   const u64 slot = prng.below(bitcask::kMetaBytes / bitcask::kMetaSlotBytes);
   // Only the first sector of a slot holds data; the others may be read with it.
   const bool first_alone = prng.chance({1, 2});
   const auto sector = static_cast<u8>(first_alone ? 1U : 1U << prng.below(kSectorsPerPage));
-  return blemish_at(SectorFaultKind::bad_sector, file, slot * bitcask::kMetaSlotBytes, sector,
-                    false);
+  return inject_sector_fault_at(SectorFaultKind::bad_sector, file, slot * bitcask::kMetaSlotBytes,
+                                sector, false);
 }
 
 bool Disk::is_misdirected() const {
@@ -191,29 +196,31 @@ bool Disk::is_misdirected() const {
 
 // A stale page reads as zeros, because segment pages are written only once. `once` is meant for
 // stale reads only.
-std::optional<DiskBlemished> Disk::blemish_at(SectorFaultKind kind, bitcask::FileId file,
-                                              u64 offset, u8 sectors, bool once) {
+std::optional<SectorFaultInjected> Disk::inject_sector_fault_at(SectorFaultKind kind,
+                                                                bitcask::FileId file, u64 offset,
+                                                                u8 sectors, bool once) {
   const auto name = names_.find(file);
   if (name == names_.end() || offset >= inodes_.at(name->second).content->size()) {
     return std::nullopt;
   }
   counters_.blemishes += 1;
-  note_damage(once ? DamageKind::stale_once : damage_of(kind), file, name->second,
-              page_start(offset), kPageBytes);
+  record_damage(once ? DamageKind::stale_once : damage_of(kind), file, name->second,
+                page_start(offset), kPageBytes);
   sector_faults_.add(SectorFault{.kind = kind,
                                  .inode = name->second,
                                  .page = offset / kPageBytes,
                                  .sectors = sectors,
                                  .once = once,
                                  .shows = {}});
-  return DiskBlemished{
+  return SectorFaultInjected{
       .kind = kind, .file = file, .offset = offset, .sectors = sectors, .once = once};
 }
 
 // A misdirected read returns the other page. A misdirected write overwrites the other page and
 // leaves this one with its previous contents.
-std::optional<DiskBlemished> Disk::misdirect(SectorFaultKind kind, bitcask::FileId file, u64 offset,
-                                             bitcask::FileId other_file, u64 other_offset) {
+std::optional<SectorFaultInjected> Disk::misdirect(SectorFaultKind kind, bitcask::FileId file,
+                                                   u64 offset, bitcask::FileId other_file,
+                                                   u64 other_offset) {
   const auto name = names_.find(file);
   const auto other = names_.find(other_file);
   if (name == names_.end() || other == names_.end()) return std::nullopt;
@@ -222,41 +229,45 @@ std::optional<DiskBlemished> Disk::misdirect(SectorFaultKind kind, bitcask::File
   if (offset >= here.size() || other_offset >= there.size()) return std::nullopt;
   const bool reads = kind == SectorFaultKind::misdirected_read;
   counters_.blemishes += 1;
-  note_damage(damage_of(kind), file, name->second, page_start(offset), kPageBytes);
+  record_damage(damage_of(kind), file, name->second, page_start(offset), kPageBytes);
   SectorFault fault{.kind = kind, .inode = name->second, .page = offset / kPageBytes, .shows = {}};
   if (reads) fault.shows = there.page(other_offset / kPageBytes);
   sector_faults_.add(fault);
   if (!reads) {
-    note_damage(damage_of(kind), other_file, other->second, page_start(other_offset), kPageBytes);
+    record_damage(damage_of(kind), other_file, other->second, page_start(other_offset), kPageBytes);
     sector_faults_.add(SectorFault{.kind = kind,
                                    .inode = other->second,
                                    .page = other_offset / kPageBytes,
                                    .shows = here.page(offset / kPageBytes)});
   }
-  return DiskBlemished{.kind = kind,
-                       .file = file,
-                       .offset = offset,
-                       .other = other_file,
-                       .other_offset = other_offset};
+  return SectorFaultInjected{.kind = kind,
+                             .file = file,
+                             .offset = offset,
+                             .other = other_file,
+                             .other_offset = other_offset};
 }
 
-bool Disk::blemish_like(const DiskBlemished& told) {
-  switch (told.kind) {
+bool Disk::replay_sector_fault(const SectorFaultInjected& scripted) {
+  switch (scripted.kind) {
     case SectorFaultKind::bad_sector:
     case SectorFaultKind::stale_read:
-      return blemish_at(told.kind, told.file, told.offset, told.sectors, told.once).has_value();
+      return inject_sector_fault_at(scripted.kind, scripted.file, scripted.offset, scripted.sectors,
+                                    scripted.once)
+          .has_value();
     case SectorFaultKind::misdirected_read:
     case SectorFaultKind::misdirected_write: break;
   }
-  return misdirect(told.kind, told.file, told.offset, told.other, told.other_offset).has_value();
+  return misdirect(scripted.kind, scripted.file, scripted.offset, scripted.other,
+                   scripted.other_offset)
+      .has_value();
 }
 
-bool Disk::show_blemishes(bitcask::FileId file, u64 offset, MutableBytes bytes) {
-  const SectorFaults::Shown shown = sector_faults_.show(names_.at(file), offset, bytes);
-  if (shown.met) has_misled_ = true;
-  if (shown.met) counters_.blemished_reads += 1;
-  if (!shown.readable) counters_.bad_sector_reads += 1;
-  return shown.readable;
+bool Disk::apply_sector_faults(bitcask::FileId file, u64 offset, MutableBytes bytes) {
+  const SectorFaults::ReadOutcome outcome = sector_faults_.show(names_.at(file), offset, bytes);
+  if (outcome.hit_fault) has_misled_ = true;
+  if (outcome.hit_fault) counters_.blemished_reads += 1;
+  if (!outcome.readable) counters_.bad_sector_reads += 1;
+  return outcome.readable;
 }
 
 // ---- Lost files -----------------------------------------------------------------------------
@@ -266,7 +277,7 @@ std::optional<FileLost> Disk::lose_file(Prng& prng) {
   auto drawn = durable_names_.begin();
   std::advance(drawn, static_cast<std::ptrdiff_t>(prng.below(durable_names_.size())));
   const bitcask::FileId file = drawn->first;
-  if (is_only_evidence(file) || !lose_file(file)) return std::nullopt;
+  if (is_sole_tail_evidence(file) || !lose_file(file)) return std::nullopt;
   return FileLost{.file = file};
 }
 
@@ -283,21 +294,21 @@ bool Disk::lose_file(bitcask::FileId file) {
   if (durable == durable_names_.end() || seen == names_.end()) return false;
   const u64 inode = durable->second;
   if (seen->second != inode) return false;
-  named(inode);
+  ref_inode(inode);
   lost_.push_back({.file = file, .inode = inode});
   for (Directory* directory : {&durable_names_, &names_}) {
     directory->erase(file);
-    unnamed(inode);
+    unref_inode(inode);
   }
   counters_.lost_files += 1;
-  note_damage(DamageKind::lost_file, file, 0, 0, 0);
+  record_damage(DamageKind::lost_file, file, 0, 0, 0);
   return true;
 }
 
 bool Disk::wipe() {
   // Record the wipe even if the disk is empty: the node still gets a new data directory.
   damages_.clear();
-  note_damage(DamageKind::wiped, {}, 0, 0, 0);
+  record_damage(DamageKind::wiped, {}, 0, 0, 0);
   if (names_.empty() && durable_names_.empty()) return false;
   names_.clear();
   durable_names_.clear();
@@ -317,11 +328,11 @@ void Disk::roll_back(const Disk& copy) {
   lost_ = copy.lost_;
   sector_faults_ = copy.sector_faults_;
   damages_ = copy.damages_;
-  note_damage(DamageKind::rolled_back, {}, 0, 0, 0);
+  record_damage(DamageKind::rolled_back, {}, 0, 0, 0);
 }
 
 // A lost file is not restored if a new file has taken its name.
-bool Disk::lift_faults() {
+bool Disk::undo_transient_faults() {
   const bool lifted = counters_.blemishes + counters_.lost_files > 0;
   sector_faults_.clear();
   for (const Lost& lost : lost_) {
@@ -329,12 +340,12 @@ bool Disk::lift_faults() {
       set_name(names_, lost.file, lost.inode);
       set_name(durable_names_, lost.file, lost.inode);
     }
-    unnamed(lost.inode);
+    unref_inode(lost.inode);
   }
   lost_.clear();
   counters_.blemishes = counters_.lost_files = 0;
   std::erase_if(damages_,
-                [](const Damaged& damaged) { return can_be_lifted(damaged.damage.kind); });
+                [](const Damaged& damaged) { return is_transient_damage(damaged.damage.kind); });
   return lifted;
 }
 

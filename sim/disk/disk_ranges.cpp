@@ -58,7 +58,7 @@ std::optional<bitcask::LogEndRecord> Disk::recorded_log_end(u64 directory) const
   return found.newest();
 }
 
-bool Disk::is_only_evidence(bitcask::FileId file) const {
+bool Disk::is_sole_tail_evidence(bitcask::FileId file) const {
   return file == bitcask::kLogEndFile &&
          std::ranges::any_of(damages(), [](const DiskDamage& damage) {
            return damage.kind == DamageKind::range &&
@@ -68,7 +68,7 @@ bool Disk::is_only_evidence(bitcask::FileId file) const {
 
 // This trusts LOG_END to be recent. The checker log_end_recorded verifies that.
 bool Disk::is_detectable(const RangeDamaged& range, u64 directory) const {
-  if (range.file.kind != bitcask::FileKind::segment) return !is_only_evidence(range.file);
+  if (range.file.kind != bitcask::FileKind::segment) return !is_sole_tail_evidence(range.file);
   if (range.fault == RangeFault::truncated) return true;  // The segment header stores the size.
   const auto end = recorded_log_end(directory);
   return end && std::pair{range.file.number, range.offset} <= std::pair{end->segment, end->offset};
@@ -104,7 +104,7 @@ bool Disk::damage_range(const RangeDamaged& range) {
     case RangeFault::truncated: content->truncate(range.offset); break;
   }
   counters_.damaged_ranges += 1;
-  note_damage(DamageKind::range, range.file, names_.at(range.file), range.offset, bytes);
+  record_damage(DamageKind::range, range.file, names_.at(range.file), range.offset, bytes);
   return true;
 }
 

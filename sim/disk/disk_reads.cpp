@@ -39,13 +39,13 @@ Pending Disk::done(const HeldRead& read, VirtualTime at) const {
 // The data is read at completion time, so it reflects every write completed before the read was
 // issued. A short read returns at least one byte, because zero would mean end of file.
 Disk::Read Disk::finish_read(u64 slot) {
-  Job& job = reads_[slot];
+  PendingRead& job = reads_[slot];
   Read read{.asked = job.asked, .bytes = std::unexpected(DiskError::io)};
   counters_.reads += 1;
   const auto name = names_.find(job.asked.file);  // find() would trigger a copy-on-write.
   const Content* content = name == names_.end() ? nullptr : inodes_.at(name->second).content.get();
-  const auto order = take_order(job.asked);
-  if (order && order->bytes == 0) {
+  const auto failure = take_scripted_read_fault(job.asked);
+  if (failure && failure->bytes == 0) {
     counters_.ordered_errors += 1;
     was_harmed_ = true;
   } else if (content == nullptr || happens(errors_, options_.read_error_ppm)) {
@@ -55,7 +55,8 @@ Disk::Read Disk::finish_read(u64 slot) {
     job.bytes.clear();
     content->append_to(job.bytes, job.asked.offset, job.asked.length);
     u64 length = job.bytes.size();
-    if (!sector_faults_.empty() && !show_blemishes(job.asked.file, job.asked.offset, job.bytes)) {
+    if (!sector_faults_.empty() &&
+        !apply_sector_faults(job.asked.file, job.asked.offset, job.bytes)) {
       reads_.give_back(slot);
       return read;
     }
@@ -63,9 +64,9 @@ Disk::Read Disk::finish_read(u64 slot) {
       counters_.short_reads += 1;
       length = 1 + errors_.below(length - 1);
     }
-    if (order && order->bytes < length) {
+    if (failure && failure->bytes < length) {
       counters_.short_reads += 1;
-      length = order->bytes;
+      length = failure->bytes;
     }
     read.bytes = Bytes{job.bytes}.first(length);
   }
@@ -73,17 +74,17 @@ Disk::Read Disk::finish_read(u64 slot) {
   return read;
 }
 
-std::optional<Disk::FailingRead> Disk::take_order(const bitcask::DiskRead& read) {
-  const auto told = std::ranges::find_if(fail_reads_, [&](const FailingRead& order) {
-    return !order.file || (*order.file == read.file && order.offset == read.offset);
+std::optional<Disk::FailingRead> Disk::take_scripted_read_fault(const bitcask::DiskRead& read) {
+  const auto scripted = std::ranges::find_if(fail_reads_, [&](const FailingRead& failure) {
+    return !failure.file || (*failure.file == read.file && failure.offset == read.offset);
   });
-  if (told != fail_reads_.end()) {
-    const FailingRead order = *told;
-    *told = {.file = read.file, .offset = read.offset, .bytes = 0, .times = order.times - 1};
-    if (told->times == 0) fail_reads_.erase(told);
-    return order;
+  if (scripted != fail_reads_.end()) {
+    const FailingRead failure = *scripted;
+    *scripted = {.file = read.file, .offset = read.offset, .bytes = 0, .times = failure.times - 1};
+    if (scripted->times == 0) fail_reads_.erase(scripted);
+    return failure;
   }
-  if (!fails_by_order(DiskActionKind::read)) return std::nullopt;
+  if (!take_scripted_failure(DiskActionKind::read)) return std::nullopt;
   return FailingRead{.file = read.file, .offset = read.offset};
 }
 

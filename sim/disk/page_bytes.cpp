@@ -14,7 +14,7 @@ constexpr u64 kWordBytes = sizeof(u64);
 constexpr unsigned kWordsPerSector = kSectorBytes / kWordBytes;
 static_assert(kWordsPerSector == 64);  // so that a sector's bitmap fits in a u64
 
-u64 words_of(const std::byte* sector) {
+u64 nonzero_word_mask(const std::byte* sector) {
   u64 map = 0;
 #pragma GCC unroll 8
   for (unsigned word = kWordsPerSector; word > 0; --word) {
@@ -23,13 +23,13 @@ u64 words_of(const std::byte* sector) {
   return map;
 }
 
-bool blank(const std::byte* sector) {
+bool is_zero_sector(const std::byte* sector) {
   static constexpr std::array<std::byte, kSectorBytes> kZeros{};
   return std::memcmp(sector, kZeros.data(), kSectorBytes) == 0;
 }
 
 /// Expands the packed words at `row` into `sector`. Returns a pointer past the words consumed.
-const std::byte* put_words(u64 map, const std::byte* row, std::byte* sector) {
+const std::byte* scatter_words(u64 map, const std::byte* row, std::byte* sector) {
   if (map == UINT64_MAX) {
     std::memcpy(sector, row, kSectorBytes);
     return row + kSectorBytes;
@@ -45,30 +45,30 @@ u64 count(u64 map) { return static_cast<u64>(std::popcount(map)); }
 
 }  // namespace
 
-bool PageBytes::Map::all() const {
-  return std::ranges::all_of(of_sector, [](u64 words) { return words == UINT64_MAX; });
+bool PageBytes::WordBitmap::all() const {
+  return std::ranges::all_of(by_sector, [](u64 words) { return words == UINT64_MAX; });
 }
 
 PageBytes::PageBytes(Bytes bytes) {
   SNOWFLK_ASSERT(bytes.size() == kPageBytes);
-  Map map;
+  WordBitmap map;
   u64 words = 0;
   for (unsigned sector = 0; sector < kSectorsPerPage; ++sector) {
     const std::byte* at = bytes.data() + sector * kSectorBytes;
-    if (blank(at)) continue;
-    map.of_sector[sector] = words_of(at);
-    words += count(map.of_sector[sector]);
+    if (is_zero_sector(at)) continue;
+    map.by_sector[sector] = nonzero_word_mask(at);
+    words += count(map.by_sector[sector]);
   }
   const auto packed = std::make_shared_for_overwrite<std::byte[]>(sizeof map + words * kWordBytes);
   std::memcpy(packed.get(), &map, sizeof map);
   std::byte* to = packed.get() + sizeof map;
   for (unsigned sector = 0; sector < kSectorsPerPage; ++sector) {
     const std::byte* at = bytes.data() + sector * kSectorBytes;
-    if (map.of_sector[sector] == UINT64_MAX) {
+    if (map.by_sector[sector] == UINT64_MAX) {
       to = std::copy_n(at, kSectorBytes, to);
       continue;
     }
-    for (u64 left = map.of_sector[sector]; left != 0; left &= left - 1) {
+    for (u64 left = map.by_sector[sector]; left != 0; left &= left - 1) {
       const auto word = static_cast<unsigned>(std::countr_zero(left));
       std::memcpy(to, at + word * kWordBytes, kWordBytes);
       to += kWordBytes;
@@ -77,8 +77,8 @@ PageBytes::PageBytes(Bytes bytes) {
   words_ = packed;
 }
 
-PageBytes::Map PageBytes::map() const {
-  Map map;
+PageBytes::WordBitmap PageBytes::map() const {
+  WordBitmap map;
   if (words_ != nullptr) std::memcpy(&map, words_.get(), sizeof map);
   return map;
 }
@@ -86,19 +86,19 @@ PageBytes::Map PageBytes::map() const {
 void PageBytes::unpack(u64 at, MutableBytes out) const {
   SNOWFLK_ASSERT(at + out.size() <= kPageBytes);
   if (never_written() || out.empty()) return;
-  const Map has = map();
-  const std::byte* from = words_.get() + sizeof has;
+  const WordBitmap stored = map();
+  const std::byte* from = words_.get() + sizeof stored;
   const u64 end = at + out.size();
   for (unsigned sector = 0; sector * kSectorBytes < end; ++sector) {
     const u64 begins = sector * kSectorBytes;
-    const u64 words = has.of_sector[sector];
+    const u64 words = stored.by_sector[sector];
     if (begins + kSectorBytes <= at) {
       from += count(words) * kWordBytes;
     } else if (begins >= at && begins + kSectorBytes <= end) {
-      from = put_words(words, from, out.data() + (begins - at));
+      from = scatter_words(words, from, out.data() + (begins - at));
     } else {
       std::array<std::byte, kSectorBytes> whole{};
-      from = put_words(words, from, whole.data());
+      from = scatter_words(words, from, whole.data());
       const u64 first = std::max(begins, at);
       const u64 last = std::min(begins + kSectorBytes, end);
       std::memcpy(out.data() + (first - at), whole.data() + (first - begins), last - first);
@@ -121,17 +121,19 @@ u64 PageBytes::hash(u64 key) const {
 std::byte* PageBytes::open() {
   const bool is_open = words_ != nullptr && words_.use_count() == 1 && map().all();
   if (!is_open) {
-    const auto opened = std::make_shared_for_overwrite<std::byte[]>(sizeof(Map) + kPageBytes);
-    std::memset(opened.get(), 0xff, sizeof(Map));
-    read(0, MutableBytes{opened.get() + sizeof(Map), kPageBytes});
+    const auto opened =
+        std::make_shared_for_overwrite<std::byte[]>(sizeof(WordBitmap) + kPageBytes);
+    std::memset(opened.get(), 0xff, sizeof(WordBitmap));
+    read(0, MutableBytes{opened.get() + sizeof(WordBitmap), kPageBytes});
     words_ = opened;
   }
-  return const_cast<std::byte*>(words_.get()) + sizeof(Map);  // safe: the buffer is not shared
+  return const_cast<std::byte*>(words_.get()) +
+         sizeof(WordBitmap);  // safe: the buffer is not shared
 }
 
 void PageBytes::pack() {
   if (never_written() || !map().all()) return;
-  *this = PageBytes{Bytes{words_.get() + sizeof(Map), kPageBytes}};
+  *this = PageBytes{Bytes{words_.get() + sizeof(WordBitmap), kPageBytes}};
 }
 
 }  // namespace snowflk::sim

@@ -45,11 +45,11 @@ class PageBytes {
 
  private:
   /// A bitmap of the stored words, one u64 per sector.
-  struct Map {
-    u64 of_sector[kSectorsPerPage] = {};
+  struct WordBitmap {
+    u64 by_sector[kSectorsPerPage] = {};
     [[nodiscard]] bool all() const;
   };
-  [[nodiscard]] Map map() const;
+  [[nodiscard]] WordBitmap map() const;
 
   // The bitmap, followed by the stored words in order.
   std::shared_ptr<const std::byte[]> words_;

@@ -8,10 +8,10 @@ namespace {
 /// Calls visit(sector, from, to) for each faulty sector that overlaps [offset, end), where [from,
 /// to) is the overlap.
 template <class Visit>
-void for_each_met(const SectorFault& blemish, u64 offset, u64 end, Visit visit) {
+void for_each_overlapping_sector(const SectorFault& fault, u64 offset, u64 end, Visit visit) {
   for (unsigned sector = 0; sector < kSectorsPerPage; ++sector) {
-    if ((blemish.sectors >> sector & 1) == 0) continue;
-    const u64 first = blemish.page * kPageBytes + sector * kSectorBytes;
+    if ((fault.sectors >> sector & 1) == 0) continue;
+    const u64 first = fault.page * kPageBytes + sector * kSectorBytes;
     const u64 from = std::max(first, offset);
     const u64 to = std::min(first + kSectorBytes, end);
     if (from < to) visit(sector, from, to);
@@ -24,33 +24,35 @@ bool SectorFaults::any(SectorFaultKind kind) const {
   return std::ranges::any_of(all_, [&](const SectorFault& one) { return one.kind == kind; });
 }
 
-SectorFaults::Shown SectorFaults::show(u64 inode, u64 offset, MutableBytes out) {
-  Shown shown;
-  std::erase_if(all_, [&](const SectorFault& blemish) {
-    if (blemish.inode != inode) return false;
-    bool met = false;
-    for_each_met(blemish, offset, offset + out.size(), [&](unsigned, u64 from, u64 to) {
-      met = true;
-      if (blemish.kind == SectorFaultKind::bad_sector) {
-        shown.readable = false;
-      } else {
-        blemish.shows.read(from % kPageBytes, out.subspan(from - offset, to - from));
-      }
-    });
-    shown.met |= met;
-    return met && blemish.once;
+SectorFaults::ReadOutcome SectorFaults::show(u64 inode, u64 offset, MutableBytes out) {
+  ReadOutcome outcome;
+  std::erase_if(all_, [&](const SectorFault& fault) {
+    if (fault.inode != inode) return false;
+    bool hit_fault = false;
+    for_each_overlapping_sector(
+        fault, offset, offset + out.size(), [&](unsigned, u64 from, u64 to) {
+          hit_fault = true;
+          if (fault.kind == SectorFaultKind::bad_sector) {
+            outcome.readable = false;
+          } else {
+            fault.shows.read(from % kPageBytes, out.subspan(from - offset, to - from));
+          }
+        });
+    outcome.hit_fault |= hit_fault;
+    return hit_fault && fault.once;
   });
-  return shown;
+  return outcome;
 }
 
 void SectorFaults::written(u64 inode, u64 offset, u64 size) {
-  std::erase_if(all_, [&](SectorFault& blemish) {
-    if (blemish.inode != inode) return false;
+  std::erase_if(all_, [&](SectorFault& fault) {
+    if (fault.inode != inode) return false;
     u8 over = 0;
-    for_each_met(blemish, offset, offset + size,
-                 [&](unsigned sector, u64, u64) { over = static_cast<u8>(over | 1U << sector); });
-    blemish.sectors = static_cast<u8>(blemish.sectors & ~over);
-    return blemish.sectors == 0;
+    for_each_overlapping_sector(fault, offset, offset + size, [&](unsigned sector, u64, u64) {
+      over = static_cast<u8>(over | 1U << sector);
+    });
+    fault.sectors = static_cast<u8>(fault.sectors & ~over);
+    return fault.sectors == 0;
   });
 }
 

@@ -8,7 +8,7 @@
 
 #include "core/base/hash.hpp"
 #include "core/base/state.hpp"
-#include "sim/base/fault_words.hpp"
+#include "sim/base/fault_kinds.hpp"
 #include "sim/disk/content.hpp"
 
 namespace snowflk::sim {
@@ -28,13 +28,13 @@ class SectorFaults {
   [[nodiscard]] bool empty() const { return all_.empty(); }
   [[nodiscard]] std::size_t size() const { return all_.size(); }
   [[nodiscard]] bool any(SectorFaultKind kind) const;
-  void add(SectorFault blemish) { all_.push_back(std::move(blemish)); }
-  struct Shown {
-    bool met = false;      // the read overlapped a sector fault
-    bool readable = true;  // false if the read fails with an I/O error
+  void add(SectorFault fault) { all_.push_back(std::move(fault)); }
+  struct ReadOutcome {
+    bool hit_fault = false;  // the read overlapped a sector fault
+    bool readable = true;    // false if the read fails with an I/O error
   };
   /// Applies the faults to `out`, which holds the intact data read from `offset`.
-  Shown show(u64 inode, u64 offset, MutableBytes out);
+  ReadOutcome show(u64 inode, u64 offset, MutableBytes out);
   /// Clears the faults of every sector that this write touches.
   void written(u64 inode, u64 offset, u64 size);
   void clear() { all_.clear(); }

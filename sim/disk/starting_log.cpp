@@ -19,12 +19,13 @@ std::vector<std::byte> starting_command(LogIndex index) {
   return command;
 }
 
-void put_files(NodeId node, const StartingLog& start, const WorldOptions& options, Disk& disk) {
+void preload_directory(NodeId node, const StartingLog& start, const WorldOptions& options,
+                       Disk& disk) {
   std::vector<std::vector<std::byte>> payloads(start.entry_terms.size());
   std::vector<bitcask::ImageEntry> entries;
   for (std::size_t i = 0; i < payloads.size(); ++i) {
     if (const auto text = start.members.find(i + 1); text != start.members.end()) {
-      parse_configuration(text->second, founders_of(options)).value().encode(payloads[i]);
+      parse_configuration(text->second, initial_member_count(options)).value().encode(payloads[i]);
       entries.push_back({.term = start.entry_terms[i],
                          .kind = static_cast<u8>(raft::EntryKind::configuration),
                          .time = {},
@@ -38,7 +39,7 @@ void put_files(NodeId node, const StartingLog& start, const WorldOptions& option
                                           .payload = payloads[i]});
   }
   bitcask::StoreOptions store;
-  store.cluster = ClusterId{kClusterIdOfWorlds};
+  store.cluster = ClusterId{kSimulatedClusterId};
   store.node = node;
   store.members = node_options(options, node).voters;
   store.segment_bytes = options.node.segment_bytes;

@@ -11,6 +11,7 @@ namespace snowflk::sim {
 std::vector<std::byte> starting_command(LogIndex index);
 
 /// Writes the files for `start` durably to `disk`. REQUIRES: !invalid(options).
-void put_files(NodeId node, const StartingLog& start, const WorldOptions& options, Disk& disk);
+void preload_directory(NodeId node, const StartingLog& start, const WorldOptions& options,
+                       Disk& disk);
 
 }  // namespace snowflk::sim

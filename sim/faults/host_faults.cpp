@@ -15,7 +15,7 @@ bool crash_node(World& world, const Fault& fault, StepRecord& record) {
 
 bool cut_power(World& world, const Fault& /*fault*/, StepRecord& record) {
   record.what = PowerCut{};
-  for (const Host& at : world.lives().hosts()) {
+  for (const Host& at : world.supervisor().hosts()) {
     world.schedule().push_first(Pending{.at = world.now(),
                                         .cause = world.current(),
                                         .argument = static_cast<u64>(CrashKind::machine),
@@ -28,7 +28,7 @@ bool cut_power(World& world, const Fault& /*fault*/, StepRecord& record) {
 // One crash of a crash loop. The node restarts within milliseconds, so the new process can receive
 // messages meant for the old one.
 bool relapse(World& world, const Fault& fault, StepRecord& record) {
-  Prng& prng = world.faults().place_stream(FaultClass::relapse);
+  Prng& prng = world.faults().target_stream(FaultClass::relapse);
   const Duration down = milliseconds(1) + geometric(prng, milliseconds(8));
   if (fault.nth > 1) {
     Fault next = fault;
@@ -44,25 +44,26 @@ bool relapse(World& world, const Fault& fault, StepRecord& record) {
   if (!at.running || !world.system().may_crash(world, at.id)) return false;
   record.what = NodeCrashed{.kind = kind};
   record.stopped = true;
-  world.lives().end(at, kind, Unsynced::drawn, world.surroundings());
-  world.lives().boot_later(at, world.surroundings(), down);
+  world.supervisor().end(at, kind, Unsynced::drawn, world.lifecycle_context());
+  world.supervisor().boot_later(at, world.lifecycle_context(), down);
   return true;
 }
 
-bool relapse_again(World& world, const OngoingFault& part, u64 /*place*/, StepRecord& record) {
+bool continue_crash_loop(World& world, const OngoingFault& part, u64 /*place*/,
+                         StepRecord& record) {
   return relapse(world, part.fault, record);
 }
 
-bool arm_trap(World& world, const Fault& fault, StepRecord& /*record*/) {
+bool arm_crash_trigger(World& world, const Fault& fault, StepRecord& /*record*/) {
   if (!world.system().may_crash(world, fault.node)) return false;
-  world.lives().traps().arm(Trap{.node = fault.node,
-                                 .effect = world.system().crash_effect(world, fault),
-                                 .nth = fault.nth,
-                                 .before = fault.before,
-                                 .crash = fault.crash,
-                                 .unsynced = Unsynced::drawn,
-                                 .comes_back = true,
-                                 .until = world.now() + fault.length});
+  world.supervisor().traps().arm(CrashTrigger{.node = fault.node,
+                                              .effect = world.system().crash_effect(world, fault),
+                                              .nth = fault.nth,
+                                              .before = fault.before,
+                                              .crash = fault.crash,
+                                              .unsynced = Unsynced::drawn,
+                                              .comes_back = true,
+                                              .until = world.now() + fault.length});
   return false;
 }
 
@@ -126,8 +127,8 @@ std::span<const FaultEffect> host_faults() {
       {FaultClass::process_crash, crash_node<CrashKind::process>},
       {FaultClass::machine_crash, crash_node<CrashKind::machine>},
       {FaultClass::power_cut, cut_power},
-      {FaultClass::relapse, relapse, nullptr, relapse_again},
-      {FaultClass::effect_crash, arm_trap},
+      {FaultClass::relapse, relapse, nullptr, continue_crash_loop},
+      {FaultClass::effect_crash, arm_crash_trigger},
       {FaultClass::pause, pause_node},
       {FaultClass::drift_change, change_drift},
       {FaultClass::clock_jump, jump_clock},

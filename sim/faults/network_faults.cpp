@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "sim/faults/common_faults.hpp"
-#include "sim/faults/coup.hpp"
+#include "sim/faults/forced_leader_change.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -39,8 +39,8 @@ void end_cut(World& /*world*/, const Fault& fault, StepRecord& record) {
                              .both_ways = fault.kind == FaultClass::partition};
 }
 
-bool lose_one_kind(World& world, const Fault& fault, StepRecord& record) {
-  record.what = KindLost{.from = fault.node, .to = fault.other, .message = fault.message};
+bool drop_message_type(World& world, const Fault& fault, StepRecord& record) {
+  record.what = MessageTypeDropped{.from = fault.node, .to = fault.other, .message = fault.message};
   const Cut cut{
       .from = end_of(world, fault.node), .to = end_of(world, fault.other), .only = fault.message};
   world.ongoing().add_cuts(fault, {&cut, 1}, world.links(), world.present());
@@ -48,20 +48,20 @@ bool lose_one_kind(World& world, const Fault& fault, StepRecord& record) {
 }
 
 void end_kind_loss(World& /*world*/, const Fault& fault, StepRecord& record) {
-  record.what =
-      KindLost{.from = fault.node, .to = fault.other, .message = fault.message, .over = true};
+  record.what = MessageTypeDropped{
+      .from = fault.node, .to = fault.other, .message = fault.message, .over = true};
 }
 
 bool shape_network(World& world, const Fault& fault, StepRecord& record) {
   const std::vector<Cut> cuts = cuts_of(fault.shape, fault.order);
   if (cuts.empty()) return false;
-  record.what = ClusterShaped{.shape = fault.shape, .node = fault.node};
+  record.what = PartialPartition{.shape = fault.shape, .node = fault.node};
   world.ongoing().add_cuts(fault, cuts, world.links(), world.present());
   return true;
 }
 
 void end_shape(World& /*world*/, const Fault& fault, StepRecord& record) {
-  record.what = ClusterShaped{.shape = fault.shape, .node = fault.node, .over = true};
+  record.what = PartialPartition{.shape = fault.shape, .node = fault.node, .over = true};
 }
 
 // Resets the connection between two random peers, or a client connection if they are the same node.
@@ -73,7 +73,7 @@ bool reset_streams(World& world, const Fault& fault, StepRecord& record) {
     record.what = StreamReset{.first = fault.node, .second = fault.other};
     return true;
   }
-  Prng& prng = world.faults().place_stream(FaultClass::reset);
+  Prng& prng = world.faults().target_stream(FaultClass::reset);
   const u64 connection = world.clients().any_connection(prng);
   if (connection == 0) return false;
   record.what = StreamReset{.first = world.clients().node_of(connection), .second = {}};
@@ -139,12 +139,12 @@ std::span<const FaultEffect> network_faults() {
       {FaultClass::partition, split_cluster, end_cut},
       {FaultClass::one_way, cut_links, end_cut},
       {FaultClass::jam, cut_links, end_cut},
-      {FaultClass::kind_loss, lose_one_kind, end_kind_loss},
+      {FaultClass::kind_loss, drop_message_type, end_kind_loss},
       {FaultClass::shape, shape_network, end_shape},
       {FaultClass::reset, reset_streams},
       {FaultClass::client_cut, cut_off_clients, end_client_cut},
       {FaultClass::swizzle, begin_swizzle, end_swizzle, swizzle_next_node},
-      {FaultClass::coup, Coup::begin, nullptr, Coup::next_part},
+      {FaultClass::coup, ForcedLeaderChange::begin, nullptr, ForcedLeaderChange::next_part},
   });
   return kEffects;
 }

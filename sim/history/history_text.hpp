@@ -20,7 +20,7 @@ struct InputError {
 };
 
 SNOWFLK_ENUM(
-    HistoryForm,
+    HistoryFormat,
     ndjson,    // ours: one JSON object per event, one event per line
     knossos,   // Jepsen's and Knossos' EDN: {:process 0, :type :invoke, :f :write, :value 1}
     porcupine  // the key-value logs of Porcupine: {:process 0, :type :invoke, :f :put, :key "x",
@@ -70,6 +70,6 @@ std::expected<History, InputError> read_history(std::string_view text,
 std::expected<History, InputError> read_history(std::string_view text);
 
 /// Formats `history`, or returns an error that names an operation the format cannot express.
-std::expected<std::string, std::string> write_history(const History& history, HistoryForm form);
+std::expected<std::string, std::string> write_history(const History& history, HistoryFormat form);
 
 }  // namespace snowflk::sim

@@ -61,7 +61,7 @@ void put_reply(std::string_view& resp, std::string& out) {
 }
 
 /// One event of a history: an operation, and whether this is its invocation or its return.
-struct Step {
+struct HistoryFileEvent {
   const Operation* operation = nullptr;
   bool is_return = false;
   u64 event = 0;
@@ -70,8 +70,8 @@ struct Step {
 
 /// All events in their order. An operation of unknown outcome ends just before the next operation
 /// of its process, or last if there is none.
-std::vector<Step> steps_of(const History& history) {
-  std::vector<Step> steps;
+std::vector<HistoryFileEvent> ordered_events(const History& history) {
+  std::vector<HistoryFileEvent> steps;
   for (const Operation& operation : history.operations()) {
     steps.push_back({&operation, false, operation.invoked_event, steps.size()});
     if (operation.outcome == Outcome::pending) continue;
@@ -91,7 +91,7 @@ std::vector<Step> steps_of(const History& history) {
     steps[waiting->second].event = steps[at].event;
     open.erase(waiting);
   }
-  std::ranges::sort(steps, [](const Step& a, const Step& b) {
+  std::ranges::sort(steps, [](const HistoryFileEvent& a, const HistoryFileEvent& b) {
     if (a.event != b.event) return a.event < b.event;
     if (a.is_return != b.is_return) return a.is_return;
     return a.place < b.place;
@@ -99,17 +99,17 @@ std::vector<Step> steps_of(const History& history) {
   return steps;
 }
 
-std::string_view type_of(const Step& step) {
+std::string_view type_of(const HistoryFileEvent& step) {
   if (!step.is_return) return "invoke";
   if (step.operation->outcome == Outcome::ok) return "ok";
   return step.operation->outcome == Outcome::failed ? "fail" : "info";
 }
 
-i64 time_of(const Step& step) {
+i64 time_of(const HistoryFileEvent& step) {
   return (step.is_return ? step.operation->returned_at : step.operation->invoked_at).value;
 }
 
-void put_ndjson(const History& history, const Step& step, std::string& out) {
+void put_ndjson(const History& history, const HistoryFileEvent& step, std::string& out) {
   const Operation& operation = *step.operation;
   out += fmt::format(R"({{"process":{},"type":"{}","f":)", operation.process, type_of(step));
   put_json(history.word(operation, 0), out);
@@ -155,8 +155,8 @@ struct PlainOperation {
   bool reads = false;
 };
 
-std::optional<PlainOperation> plain_of(const Command& command, HistoryForm form) {
-  const bool knossos = form == HistoryForm::knossos;
+std::optional<PlainOperation> plain_of(const Command& command, HistoryFormat form) {
+  const bool knossos = form == HistoryFormat::knossos;
   PlainOperation plain;
   if (command.key_count() != 1) return std::nullopt;
   plain.key = command.key(0);
@@ -186,7 +186,7 @@ std::optional<PlainOperation> plain_of(const Command& command, HistoryForm form)
   return plain;
 }
 
-std::string_view exported_type(const Step& step, const PlainOperation& plain,
+std::string_view exported_type(const HistoryFileEvent& step, const PlainOperation& plain,
                                std::string_view reply) {
   std::string_view type = type_of(step);
   // In these formats, a cas whose old value did not match counts as failed.
@@ -205,13 +205,13 @@ std::optional<std::string_view> value_read(std::string_view reply) {
 
 /// Knossos: the key is part of the value, as in jepsen.independent. Porcupine: it has its own
 /// field.
-void put_edn_event(const Step& step, const PlainOperation& plain, std::string_view type,
-                   std::optional<std::string_view> value, HistoryForm form, std::string& out) {
+void put_edn_event(const HistoryFileEvent& step, const PlainOperation& plain, std::string_view type,
+                   std::optional<std::string_view> value, HistoryFormat form, std::string& out) {
   std::string text = edn_text(value);
   if (plain.f == "cas") text = fmt::format("[{} {}]", edn_text(plain.old_value), text);
   const std::string key = edn_text(plain.key);
   out += fmt::format("{{:process {}, :type :{}, :f :{}", step.operation->process, type, plain.f);
-  if (form == HistoryForm::knossos) {
+  if (form == HistoryFormat::knossos) {
     out += ", :value [" + key + " " + text + "], :time " + std::to_string(time_of(step)) + "}\n";
   } else {
     out += ", :key " + key + ", :value " + text + "}\n";
@@ -220,11 +220,11 @@ void put_edn_event(const Step& step, const PlainOperation& plain, std::string_vi
 
 }  // namespace
 
-std::expected<std::string, std::string> write_history(const History& history, HistoryForm form) {
+std::expected<std::string, std::string> write_history(const History& history, HistoryFormat form) {
   std::string out;
   std::vector<std::string_view> words;
-  for (const Step& step : steps_of(history)) {
-    if (form == HistoryForm::ndjson) {
+  for (const HistoryFileEvent& step : ordered_events(history)) {
+    if (form == HistoryFormat::ndjson) {
       put_ndjson(history, step, out);
       continue;
     }
@@ -236,7 +236,7 @@ std::expected<std::string, std::string> write_history(const History& history, Hi
       return std::unexpected("the format " + std::string{name_of(form)} + " cannot express " +
                              describe(history, id));
     }
-    const bool knossos = form == HistoryForm::knossos;
+    const bool knossos = form == HistoryFormat::knossos;
     const std::string_view reply = history.reply(*step.operation);
     const std::string_view type = exported_type(step, *plain, reply);
     // Porcupine's format cannot express that an operation failed, or that its outcome is unknown.

@@ -13,26 +13,26 @@ namespace {
 
 constexpr std::string_view kAnyNumber = ":?\r\n";
 /// Placeholder expiry time, used when the current time is unknown.
-constexpr i64 kSomeDeadline = 1;
+constexpr i64 kUnknownExpiry = 1;
 
 bool is(std::string_view word, std::string_view lower) {
   return kv::is_word(as_bytes(word), lower);
 }
 
 /// An expiry argument: a TTL or an absolute time.
-struct Span {
+struct ExpiryArgument {
   i64 ms = 0;
   bool is_absolute = false;
 };
 
 /// `unit`: an option or a command, such as EX, PXAT or PEXPIRE.
-Span span_of(std::string_view unit, std::string_view number) {
+ExpiryArgument parse_expiry_argument(std::string_view unit, std::string_view number) {
   return {parse_integer(number).value_or(0) * (is(unit.substr(0, 1), "p") ? 1 : 1000),
           is(unit.substr(unit.size() - 2), "at")};
 }
 
 /// Splits SNOWFLK.EXEC into its subcommands. REQUIRES: it is well-formed.
-std::vector<Words> parts_in(Words words) {
+std::vector<Words> subcommands_of(Words words) {
   std::vector<Words> parts;
   for (words = words.subspan(1); !words.empty(); words = words.subspan(1 + parts.back().size())) {
     parts.push_back(
@@ -56,9 +56,9 @@ class KeyspaceCall {
     const bool replaces =
         verb == Verb::set || verb == Verb::mset || verb == Verb::msetnx || verb == Verb::txn;
     const std::string_view key = command_.key(at);
-    keys_.put(key, value, replaces && !command_.keeps_deadline ? 0 : keys_.deadline(key));
-    if (const std::size_t time = command_.time_at; time != 0) {
-      give(span_of(words_[time - 1], words_[time]));
+    keys_.put(key, value, replaces && !command_.keeps_ttl ? 0 : keys_.deadline(key));
+    if (const std::size_t time = command_.expiry_argument; time != 0) {
+      set_expiry(parse_expiry_argument(words_[time - 1], words_[time]));
     }
   }
   void erase(std::size_t at) { keys_.erase(command_.key(at)); }
@@ -66,28 +66,34 @@ class KeyspaceCall {
 
   void setex() {
     put(0, words_[3]);
-    give(span_of(words_[0], words_[2]));
+    set_expiry(parse_expiry_argument(words_[0], words_[2]));
     out_ += reply::kOk;
   }
   void getex() {
     reply::bulk_or_nil(find(0), out_);
     if (!find(0) || words_.size() == 2) return;
-    if (!is(words_[2], "persist")) return give(span_of(words_[2], words_.back()));
+    if (!is(words_[2], "persist")) {
+      return set_expiry(parse_expiry_argument(words_[2], words_.back()));
+    }
     if (deadline() != 0) keys_.put(words_[1], value(), 0);
   }
   void persist() {
-    say(deadline() != 0);
+    reply_bool(deadline() != 0);
     if (deadline() != 0) keys_.put(words_[1], value(), 0);
   }
   void expire() {
-    const Span span = span_of(words_[0], words_[2]);
-    if (!find(0) || (deadline() != 0 ? has("nx") : has("xx") || has("gt"))) return say(false);
+    const ExpiryArgument span = parse_expiry_argument(words_[0], words_[2]);
+    if (!find(0) || (deadline() != 0 ? has("nx") : has("xx") || has("gt"))) {
+      return reply_bool(false);
+    }
     if (deadline() != 0 && (has("gt") || has("lt"))) {
       if (!keys_.time() && span.ms >= 0) return void(out_ += kAnyNumber);
-      if (has("gt") ? end_of(span) <= deadline() : end_of(span) >= deadline()) return say(false);
+      if (has("gt") ? expiry_time(span) <= deadline() : expiry_time(span) >= deadline()) {
+        return reply_bool(false);
+      }
     }
-    give(span);
-    say(true);
+    set_expiry(span);
+    reply_bool(true);
   }
   void ttl() {
     if (deadline() == 0) return reply::integer(find(0) ? -1 : -2, out_);
@@ -102,7 +108,7 @@ class KeyspaceCall {
   void copy() {
     const bool copies = find(0) && (!find(1) || has("replace"));
     if (copies) keys_.put(words_[2], value(), deadline());
-    say(copies);
+    reply_bool(copies);
   }
   void rename() {
     if (!find(0)) return fail("ERR no such key");
@@ -110,10 +116,10 @@ class KeyspaceCall {
     const bool moves = words_[1] != words_[2] && (replaces || !find(1));
     if (moves) keys_.put(words_[2], value(), deadline());
     if (moves) erase(0);
-    replaces ? void(out_ += reply::kOk) : say(moves);
+    replaces ? void(out_ += reply::kOk) : reply_bool(moves);
   }
   void delifeq() {
-    say(find(0) == words_[2]);
+    reply_bool(find(0) == words_[2]);
     if (find(0) == words_[2]) erase(0);
   }
   void incrbyfloat() {
@@ -132,7 +138,7 @@ class KeyspaceCall {
     }
     reply::integer(std::ssize(text), out_);
   }
-  void getbit() { say(cut(bits(), number(2), number(2)) == "1"); }
+  void getbit() { reply_bool(getrange_substring(bits(), number(2), number(2)) == "1"); }
   void setbit() {
     if (offset() >= 8 * kValueBytesMax) return void(out_ += reply::kValueTooLong);
     getbit();
@@ -146,8 +152,8 @@ class KeyspaceCall {
   void bitcount() {
     std::string counted = bits();
     if (words_.size() > 2) {
-      counted = has("bit") ? cut(counted, number(2), number(3))
-                           : bits_of(cut(value(), number(2), number(3)));
+      counted = has("bit") ? getrange_substring(counted, number(2), number(3))
+                           : bits_of(getrange_substring(value(), number(2), number(3)));
     }
     reply::integer(std::ranges::count(counted, '1'), out_);
   }
@@ -203,7 +209,7 @@ class KeyspaceCall {
   }
   void exec() {
     std::vector<Words> commands;
-    for (const Words part : parts_in(words_)) {
+    for (const Words part : subcommands_of(words_)) {
       if (!is(part[0], "unchanged")) {
         commands.push_back(part);
       } else if (has_changed(part[1], static_cast<u64>(parse_integer(part[2]).value_or(0)))) {
@@ -211,9 +217,9 @@ class KeyspaceCall {
       }
     }
     reply::array(commands.size(), out_);
-    for (const Words part : commands) run_part(part);
+    for (const Words part : commands) run_subcommand(part);
   }
-  void run_part(Words part) {
+  void run_subcommand(Words part) {
     std::vector<std::byte> bytes;
     if (is(part[0], "unwatch")) {
       out_ += reply::kOk;
@@ -264,15 +270,15 @@ class KeyspaceCall {
     return found;
   }
 
-  [[nodiscard]] i64 end_of(Span span) const {
+  [[nodiscard]] i64 expiry_time(ExpiryArgument span) const {
     const i64 from = span.is_absolute ? 0 : keys_.time().value_or(0);
     return from + std::min(span.ms, INT64_MAX - from);
   }
-  void give(Span span) {
-    if (end_of(span) <= keys_.time().value_or(0)) return erase(0);
-    keys_.put(words_[1], value(), keys_.time() ? end_of(span) : kSomeDeadline);
+  void set_expiry(ExpiryArgument span) {
+    if (expiry_time(span) <= keys_.time().value_or(0)) return erase(0);
+    keys_.put(words_[1], value(), keys_.time() ? expiry_time(span) : kUnknownExpiry);
   }
-  void say(bool yes) { reply::integer(yes ? 1 : 0, out_); }
+  void reply_bool(bool yes) { reply::integer(yes ? 1 : 0, out_); }
   void fail(std::string_view error) { out_.append("-").append(error).append("\r\n"); }
   void list(const std::vector<std::string>& found) {
     reply::array(found.size(), out_);
@@ -292,31 +298,31 @@ struct KeyspaceRow {
   u8 traits = 0;
 };
 
-constexpr u8 kListsKeys = Command::kReads | Command::kCoversAll;
+constexpr u8 kListsKeys = Command::kReads | Command::kTouchesAllKeys;
 constexpr std::array kKeyspaceRows = std::to_array<KeyspaceRow>({
-    {"setex", &KeyspaceCall::setex, 1, Command::kGivesDeadline},
-    {"psetex", &KeyspaceCall::setex, 1, Command::kGivesDeadline},
-    {"getex", &KeyspaceCall::getex, 1, Command::kGivesDeadline},
-    {"expire", &KeyspaceCall::expire, 1, Command::kGivesDeadline},
-    {"pexpire", &KeyspaceCall::expire, 1, Command::kGivesDeadline},
-    {"expireat", &KeyspaceCall::expire, 1, Command::kGivesDeadline},
-    {"pexpireat", &KeyspaceCall::expire, 1, Command::kGivesDeadline},
+    {"setex", &KeyspaceCall::setex, 1, Command::kMaySetExpiry},
+    {"psetex", &KeyspaceCall::setex, 1, Command::kMaySetExpiry},
+    {"getex", &KeyspaceCall::getex, 1, Command::kMaySetExpiry},
+    {"expire", &KeyspaceCall::expire, 1, Command::kMaySetExpiry},
+    {"pexpire", &KeyspaceCall::expire, 1, Command::kMaySetExpiry},
+    {"expireat", &KeyspaceCall::expire, 1, Command::kMaySetExpiry},
+    {"pexpireat", &KeyspaceCall::expire, 1, Command::kMaySetExpiry},
     {"persist", &KeyspaceCall::persist},
     {"ttl", &KeyspaceCall::ttl, 1, Command::kReads},
     {"pttl", &KeyspaceCall::ttl, 1, Command::kReads},
     {"expiretime", &KeyspaceCall::ttl, 1, Command::kReads},
     {"pexpiretime", &KeyspaceCall::ttl, 1, Command::kReads},
-    {"copy", &KeyspaceCall::copy, 2, Command::kGivesDeadline},
-    {"rename", &KeyspaceCall::rename, 2, Command::kGivesDeadline},
-    {"renamenx", &KeyspaceCall::rename, 2, Command::kGivesDeadline},
+    {"copy", &KeyspaceCall::copy, 2, Command::kMaySetExpiry},
+    {"rename", &KeyspaceCall::rename, 2, Command::kMaySetExpiry},
+    {"renamenx", &KeyspaceCall::rename, 2, Command::kMaySetExpiry},
     {"delifeq", &KeyspaceCall::delifeq},
     {"incrbyfloat", &KeyspaceCall::incrbyfloat},
     {"setrange", &KeyspaceCall::setrange},
     {"getbit", &KeyspaceCall::getbit, 1, Command::kReads},
     {"setbit", &KeyspaceCall::setbit},
     {"bitcount", &KeyspaceCall::bitcount, 1, Command::kReads},
-    {"flushall", &KeyspaceCall::flush, 0, Command::kCoversAll},
-    {"flushdb", &KeyspaceCall::flush, 0, Command::kCoversAll},
+    {"flushall", &KeyspaceCall::flush, 0, Command::kTouchesAllKeys},
+    {"flushdb", &KeyspaceCall::flush, 0, Command::kTouchesAllKeys},
     {"keys", &KeyspaceCall::keys, 0, kListsKeys},
     {"scan", &KeyspaceCall::scan, 0, kListsKeys},
     {"randomkey", &KeyspaceCall::randomkey, 0, kListsKeys},
@@ -334,17 +340,17 @@ bool may_delete_by_time(Words words) {
          (has("lt") && has("0"));
 }
 
-void add_parts(Command& command, std::vector<std::string_view>& keys) {
-  bool is_unsure = false;
-  for (const Words words : parts_in(command.words)) {
+void add_subcommands(Command& command, std::vector<std::string_view>& keys) {
+  bool depends_on_time = false;
+  for (const Words words : subcommands_of(command.words)) {
     if (is(words[0], "unchanged")) keys.push_back(words[1]);
     const auto part = parse_command(words);
     if (!part) continue;
     for (std::size_t at = 0; at < part->key_count(); ++at) keys.push_back(part->key(at));
     command.traits |=
-        static_cast<u8>(part->traits & (Command::kCoversAll | Command::kGivesDeadline));
-    if (is_unsure) command.traits |= Command::kNeedsTime;
-    is_unsure = may_delete_by_time(words);
+        static_cast<u8>(part->traits & (Command::kTouchesAllKeys | Command::kMaySetExpiry));
+    if (depends_on_time) command.traits |= Command::kNeedsTime;
+    depends_on_time = may_delete_by_time(words);
   }
 }
 
@@ -361,7 +367,7 @@ bool parse_keyspace_command(Command& command) {
   command.traits = row->traits;
   const Words own = words.subspan(1, std::min(row->keys, words.size() - 1));
   std::vector<std::string_view> keys{own.begin(), own.end()};
-  if (row->run == &KeyspaceCall::exec) add_parts(command, keys);
+  if (row->run == &KeyspaceCall::exec) add_subcommands(command, keys);
   command.listed_keys = std::make_shared<const std::vector<std::string_view>>(std::move(keys));
   return true;
 }
@@ -376,12 +382,12 @@ bool refuse_bad_arguments(Command& command) {
 
 void run_on_keyspace(const Command& command, ModelKeyspace& keys, std::string& out) {
   KeyspaceCall step{command, keys, out};
-  if (command.verb == Verb::refused) return step.run_part(command.words);
+  if (command.verb == Verb::refused) return step.run_subcommand(command.words);
   if (command.verb == Verb::of_keyspace) return (step.*kKeyspaceRows[command.row].run)();
   run(command, step, out);
 }
 
-bool reply_fits(std::string_view expected, std::string_view recorded) {
+bool reply_matches(std::string_view expected, std::string_view recorded) {
   for (;;) {
     const auto same =
         static_cast<std::size_t>(std::ranges::mismatch(expected, recorded).in1 - expected.begin());

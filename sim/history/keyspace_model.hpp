@@ -23,7 +23,7 @@ bool refuse_bad_arguments(Command& command);
 /// without the Raft log, such as a TTL, is written as the wildcard "?".
 void run_on_keyspace(const Command& command, ModelKeyspace& keys, std::string& out);
 /// Returns true if `recorded` equals `expected`, where each "?" matches any non-negative integer.
-bool reply_fits(std::string_view expected, std::string_view recorded);
+bool reply_matches(std::string_view expected, std::string_view recorded);
 
 /// The key hash that WATCH uses. It cannot distinguish keys with equal hashes.
 u64 watch_hash_of(std::string_view key);

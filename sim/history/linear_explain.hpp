@@ -19,7 +19,7 @@ struct Explanation {
 /// steps plus twenty per operation. `blocked_at` comes from the failed search. REQUIRES: `members`
 /// is not linearizable.
 Explanation explain(const LinearProblem& problem, LinearSearch& search,
-                    std::span<const u32> members, std::span<const Part> parts, u64 blocked_at,
-                    u64 steps_max);
+                    std::span<const u32> members, std::span<const Participation> parts,
+                    u64 blocked_at, u64 steps_max);
 
 }  // namespace snowflk::sim

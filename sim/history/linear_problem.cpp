@@ -9,7 +9,7 @@ namespace {
 
 /// The hash of `value`. Only both ends of a long value and a sample between them are hashed: a
 /// search looks up values at every step. A match is then confirmed by comparing all bytes.
-u64 place_of(std::string_view value) {
+u64 sampled_hash(std::string_view value) {
   constexpr std::size_t kPart = 64;
   constexpr std::size_t kSamples = 16;
   if (value.size() <= 4 * kPart) return hash64(as_bytes(value), 0);
@@ -32,7 +32,7 @@ std::string_view ValueTable::text(ValueId id) const {
 }
 
 ValueId ValueTable::intern(std::string_view value) {
-  const u64 hash = place_of(value);
+  const u64 hash = sampled_hash(value);
   const u64 mask = slots_.size() - 1;
   u64 at = hash & mask;
   for (; slots_[at] != 0; at = (at + 1) & mask) {
@@ -65,9 +65,11 @@ std::span<const u32> LinearProblem::partition(std::size_t at) const {
 namespace {
 
 /// Groups the keys that must be checked together: a union-find forest with path halving.
-class Joined {
+class KeyUnionFind {
  public:
-  explicit Joined(u32 count) : parents_(count) { std::iota(parents_.begin(), parents_.end(), 0U); }
+  explicit KeyUnionFind(u32 count) : parents_(count) {
+    std::iota(parents_.begin(), parents_.end(), 0U);
+  }
   u32 root(u32 at) {
     while (parents_[at] != at) {
       parents_[at] = parents_[parents_[at]];
@@ -87,16 +89,16 @@ class Joined {
   std::vector<u32> parents_;
 };
 
-Part part_of(const Operation& operation, const Command& command) {
+Participation participation_of(const Operation& operation, const Command& command) {
   switch (operation.outcome) {
-    case Outcome::ok: return Part::required;
-    case Outcome::failed: return Part::left_out;
+    case Outcome::ok: return Participation::required;
+    case Outcome::failed: return Participation::left_out;
     case Outcome::pending:
     case Outcome::unknown:
       // A read of unknown outcome gives no information and changes nothing.
-      return command.reads_only() ? Part::left_out : Part::optional;
+      return command.reads_only() ? Participation::left_out : Participation::optional;
   }
-  return Part::left_out;
+  return Participation::left_out;
 }
 
 /// Returns the contents of a bulk string such as "$1\r\nx\r\n", or nullopt for other replies.
@@ -134,8 +136,8 @@ bool never_writes(const LinearOperation& operation) {
   if (operation.reply == reply::kNil) {
     return command.verb == Verb::getdel || (command.verb == Verb::set && !command.returns_old);
   }
-  const bool says_so = command.verb == Verb::del || command.verb == Verb::msetnx;
-  return says_so && operation.reply == ":0\r\n";
+  const bool replies_with_count = command.verb == Verb::del || command.verb == Verb::msetnx;
+  return replies_with_count && operation.reply == ":0\r\n";
 }
 
 class Builder {
@@ -151,9 +153,9 @@ class Builder {
     }
     problem_.key_count = problem_.keys.size() - 1;
     for (LinearOperation& operation : problem_.operations) {
-      if (!problem_.is_simple && operation.command.keeps_deadline) operation.plain_set = false;
+      if (!problem_.is_simple && operation.command.keeps_ttl) operation.plain_set = false;
     }
-    part_by_key();
+    partition_by_key();
     return std::move(problem_);
   }
 
@@ -177,12 +179,12 @@ class Builder {
     LinearOperation linear;
     linear.command = *command;
     linear.id = id;
-    linear.part = part_of(operation, *command);
-    if (linear.part == Part::left_out) return;
+    linear.part = participation_of(operation, *command);
+    if (linear.part == Participation::left_out) return;
     linear.invoked = operation.invoked_event;
     linear.returned = operation.returned_event;
     linear.reply = history_.reply(operation);
-    linear.any_reply = linear.part == Part::optional || linear.reply.empty();
+    linear.any_reply = linear.part == Participation::optional || linear.reply.empty();
     linear.first_cell = static_cast<u32>(problem_.cells.size());
     for (std::size_t key = 0; key < command->key_count(); ++key) {
       problem_.cells.push_back(problem_.keys.intern(command->key(key)) - 1);
@@ -196,7 +198,7 @@ class Builder {
     problem_.is_simple = problem_.is_simple && command->is_simple();
     if (linear.never_writes) return;
     problem_.needs_time = problem_.needs_time || command->has(Command::kNeedsTime);
-    for (u32 key = 0; command->has(Command::kGivesDeadline) && key < command->key_count(); ++key) {
+    for (u32 key = 0; command->has(Command::kMaySetExpiry) && key < command->key_count(); ++key) {
       add_expiry(linear, key);
     }
   }
@@ -210,26 +212,26 @@ class Builder {
     expiry.invoked = after.invoked;
     expiry.returned = kNoEvent;
     expiry.first_cell = after.first_cell + key;
-    expiry.part = Part::optional;
+    expiry.part = Participation::optional;
     expiry.any_reply = expiry.is_expiry = true;
   }
 
-  void part_by_key() {
-    Joined joined{problem_.key_count + 1};  // one more, for a DBSIZE without any keys
+  void partition_by_key() {
+    KeyUnionFind joined{problem_.key_count + 1};  // one more, for a DBSIZE without any keys
     for (const LinearOperation& operation : problem_.operations) {
       const std::size_t count = operation.command.key_count();
       for (std::size_t key = 1; key < count; ++key) {
         joined.join(problem_.cell(operation, 0), problem_.cell(operation, key));
       }
-      if (!operation.command.has(Command::kCoversAll)) continue;
+      if (!operation.command.has(Command::kTouchesAllKeys)) continue;
       for (u32 key = 0; key < problem_.key_count; ++key) joined.join(key, problem_.key_count);
     }
     std::vector<u32> sizes(problem_.key_count + 2, 0);
     std::vector<u32> roots;
     roots.reserve(problem_.operations.size());
     for (const LinearOperation& operation : problem_.operations) {
-      const bool of_all = operation.command.key_count() == 0;
-      roots.push_back(joined.root(of_all ? problem_.key_count : problem_.cell(operation, 0)));
+      const bool has_no_keys = operation.command.key_count() == 0;
+      roots.push_back(joined.root(has_no_keys ? problem_.key_count : problem_.cell(operation, 0)));
       sizes[roots.back() + 1] += 1;
     }
     distribute(roots, sizes);

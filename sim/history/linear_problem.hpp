@@ -26,7 +26,7 @@ namespace snowflk::sim {
 using ValueId = u32;
 inline constexpr ValueId kAbsent = 0;
 /// Flag set in a key's ValueId during the search if the key has a TTL.
-inline constexpr ValueId kWithDeadline = 1U << 31;
+inline constexpr ValueId kHasExpiryBit = 1U << 31;
 
 /// Interns strings, assigning ids in order of first appearance.
 class ValueTable {
@@ -46,14 +46,16 @@ class ValueTable {
 };
 
 /// How a search treats an operation.
-enum class Part : u8 {
+enum class Participation : u8 {
   required,  // it took effect between its invocation and its return
   optional,  // it took effect after its invocation, or never: its outcome is unknown
   repeated,  // it may take effect any number of times between invocation and return, or never
   left_out,  // the search ignores it
 };
 /// Returns true if a linearization may omit the operation and ignore its reply.
-constexpr bool is_free(Part part) { return part == Part::optional || part == Part::repeated; }
+constexpr bool may_be_omitted(Participation part) {
+  return part == Participation::optional || part == Participation::repeated;
+}
 
 struct LinearOperation {
   Command command;
@@ -62,7 +64,7 @@ struct LinearOperation {
   u64 returned = 0;  // kNoEvent if the outcome is unknown
   std::string_view reply;
   u32 first_cell = 0;  // index of the first of its keys in LinearProblem::cells
-  Part part = Part::left_out;
+  Participation part = Participation::left_out;
   bool any_reply = false;     // the reply was not recorded
   bool plain_set = false;     // SET key value, the reply was OK or is unknown
   bool plain_get = false;     // GET key, and the reply was a value or nil

@@ -12,7 +12,7 @@ LinearSearch::LinearSearch(LinearProblem& problem, u64 memo_slots_max)
     : problem_(problem),
       cells_(problem.key_count, kAbsent),
       marked_cells_(problem.key_count),
-      near_(problem.key_count),
+      candidate_key_epochs_(problem.key_count),
       memo_slots_max_(memo_slots_max),
       memo_(std::min(kMemoSlotsFirst, memo_slots_max)),
       effects_(kEffectSlots) {
@@ -26,90 +26,94 @@ void LinearSearch::Fingerprint::toggle(u64 a, u64 b) {
   low ^= mix64(mixed ^ (b * 0xd6e8feb86659fd93ULL) ^ a);
 }
 
-Found LinearSearch::run(std::span<const u32> members, std::span<const Part> parts, u64 steps_max) {
+LinearSearchResult LinearSearch::run(std::span<const u32> members,
+                                     std::span<const Participation> parts, u64 steps_max) {
   constexpr u32 kIdleMax = 3;
-  Found found;
+  LinearSearchResult found;
   u32 idle = 0;
   u64 steps_all = 0;
   while (true) {
     idle_max_ = idle;
     set_up(members, parts);
-    if (!needs_bound()) idle_max_ = kAnyIdle;
-    const bool bounded = idle_max_ != kAnyIdle;
+    if (!needs_bound()) idle_max_ = kUnboundedPass;
+    const bool bounded = idle_max_ != kUnboundedPass;
     look_for_order(bounded ? steps_max / kBoundedShare : steps_max, found);
     clean_up();
     steps_all += found.steps;
     found.steps_all = steps_all;
-    if (!bounded || found.judgement == Judgement::linearizable) return found;
+    if (!bounded || found.judgement == Linearizability::linearizable) return found;
     // A looser bound may help if no order was found, but not if the search ran out of steps.
-    const bool in_vain = found.judgement == Judgement::undecided || idle == kIdleMax;
-    idle = in_vain ? kAnyIdle : idle + 1;
+    const bool skip_to_unbounded =
+        found.judgement == Linearizability::undecided || idle == kIdleMax;
+    idle = skip_to_unbounded ? kUnboundedPass : idle + 1;
   }
 }
 
-Furthest LinearSearch::furthest(std::span<const u32> members, std::span<const Part> parts,
-                                u64 steps_max, u64 patience) {
-  Trail& trail = trail_.emplace(Trail{.best = {}, .patience = patience});
-  Judgement last = run(members, parts, steps_max).judgement;
-  trail.best.judgement = last;
+PartialLinearization LinearSearch::furthest(std::span<const u32> members,
+                                            std::span<const Participation> parts, u64 steps_max,
+                                            u64 stall_limit) {
+  BestOrderTracker& tracker =
+      tracker_.emplace(BestOrderTracker{.best = {}, .stall_limit = stall_limit});
+  Linearizability last = run(members, parts, steps_max).judgement;
+  tracker.best.judgement = last;
   // The register hints prune at the write that makes a later read stale. Search again with less
   // pruning, to extend the partial linearization up to the read itself.
-  if (last != Judgement::linearizable && hints_.on()) {
-    trail.is_wary = true;
+  if (last != Linearizability::linearizable && hints_.on()) {
+    tracker.limits_pruning = true;
     last = run(members, parts, steps_max).judgement;
   }
-  Furthest best = std::move(trail.best);
-  trail_.reset();
-  best.is_proven = last != Judgement::undecided;
+  PartialLinearization best = std::move(tracker.best);
+  tracker_.reset();
+  best.is_proven = last != Linearizability::undecided;
   if (best.is_proven) best.judgement = last;
   return best;
 }
 
 /// Saves the current partial linearization if it is the best so far. `limit` is the earliest
 /// remaining return. Returns false if the search has gone too long without progress.
-bool LinearSearch::follow(u64 limit, u64 furthest_limit) {
-  if (!trail_) return true;
-  Furthest& best = trail_->best;
-  if (limit > furthest_limit) trail_->progress_at = steps_;
-  if (limit > best.blocked_at || (limit == best.blocked_at && open_ < best.open)) {
+bool LinearSearch::record_progress(u64 limit, u64 furthest_limit) {
+  if (!tracker_) return true;
+  PartialLinearization& best = tracker_->best;
+  if (limit > furthest_limit) tracker_->progress_at = steps_;
+  if (limit > best.blocked_at || (limit == best.blocked_at && remaining_ < best.open)) {
     best.blocked_at = limit;
-    best.open = open_;
-    best.order.resize(trail_->shared);
-    for (; trail_->shared < taken_.size(); ++trail_->shared) {
-      best.order.push_back(taken_[trail_->shared].member);
+    best.open = remaining_;
+    best.order.resize(tracker_->shared);
+    for (; tracker_->shared < taken_.size(); ++tracker_->shared) {
+      best.order.push_back(taken_[tracker_->shared].member);
     }
   }
-  return steps_ - trail_->progress_at < trail_->patience;
+  return steps_ - tracker_->progress_at < tracker_->stall_limit;
 }
 
 /// Returns true if bounded passes are worthwhile. Repeatable single-key operations do not need
 /// them, since they add only one configuration per value written.
 bool LinearSearch::needs_bound() const {
   return std::ranges::any_of(optional_, [&](u32 member) {
-    return parts_[member] == Part::optional || operation(member).command.key_count() != 1;
+    return parts_[member] == Participation::optional || operation(member).command.key_count() != 1;
   });
 }
 
-void LinearSearch::look_for_order(u64 steps_max, Found& found) {
-  found = Found{};
+void LinearSearch::look_for_order(u64 steps_max, LinearSearchResult& found) {
+  found = LinearSearchResult{};
   Choice choice = beginning();
   u32 optional = 0;
   steps_ = 0;
-  while (open_ > 0 && steps_ < steps_max) {
+  while (remaining_ > 0 && steps_ < steps_max) {
     const u32 limit = first_return();
-    if (trail_ && !follow(entries_[limit].event, found.blocked_at)) break;
+    if (tracker_ && !record_progress(entries_[limit].event, found.blocked_at)) break;
     found.blocked_at = std::max(found.blocked_at, entries_[limit].event);
     if (take_call(choice, limit) || take_optional(optional, limit)) {
       choice = beginning();
       optional = 0;
-    } else if (!give_back(choice, optional)) {
-      found.judgement = Judgement::not_linearizable;
+    } else if (!backtrack(choice, optional)) {
+      found.judgement = Linearizability::not_linearizable;
       break;
     }
   }
-  if (open_ == 0) {
-    found.judgement = Judgement::linearizable;
-    follow(kNoEvent, found.blocked_at);
+  if (remaining_ == 0) {
+    found.judgement = Linearizability::linearizable;
+    record_progress(kNoEvent, found.blocked_at);
   }
   found.steps = steps_;
 }
@@ -117,8 +121,8 @@ void LinearSearch::look_for_order(u64 steps_max, Found& found) {
 void LinearSearch::clean_up() {
   undo_to(0, configuration_);
   taken_.clear();
-  if (trail_) trail_->shared = 0;
-  newest_ = 0;
+  if (tracker_) tracker_->shared = 0;
+  latest_invocation_ = 0;
   members_ = {};
 }
 
@@ -132,7 +136,7 @@ void LinearSearch::link(u64 event, u32 member, bool is_call) {
   (is_call ? calls_ : returns_)[member] = last + 1;
 }
 
-void LinearSearch::set_up(std::span<const u32> members, std::span<const Part> parts) {
+void LinearSearch::set_up(std::span<const u32> members, std::span<const Participation> parts) {
   SNOWFLK_ASSERT(parts.size() == members.size());
   members_ = members;
   parts_.assign(parts.begin(), parts.end());
@@ -144,31 +148,33 @@ void LinearSearch::set_up(std::span<const u32> members, std::span<const Part> pa
   calls_.assign(members.size(), kNone);
   returns_.assign(members.size(), kNone);
   optional_.clear();
-  open_ = 0;
+  remaining_ = 0;
   for (u32 member = 0; member < members.size(); ++member) {
     const LinearOperation& op = operation(member);
-    if (is_free(parts_[member]) && op.command.reads_only()) parts_[member] = Part::left_out;
-    if (parts_[member] == Part::required) open_ += 1;
+    if (may_be_omitted(parts_[member]) && op.command.reads_only()) {
+      parts_[member] = Participation::left_out;
+    }
+    if (parts_[member] == Participation::required) remaining_ += 1;
   }
   merge_events();
-  drop_unseen();
+  drop_unread_writes();
   drop_needless_repeats();
   for (u32 member = 0; member < members.size(); ++member) {
-    if (is_free(parts_[member])) optional_.push_back(member);
+    if (may_be_omitted(parts_[member])) optional_.push_back(member);
   }
-  chain_twins();
+  link_identical_ops();
   hints_.set_up(problem_, members_, parts_);
   optional_taken_.assign(optional_.size(), false);
-  chances_end_.clear();
-  last_chance_.clear();
+  repeatable_returns_.clear();
+  latest_return_.clear();
   u64 last = 0;
   for (const u32 member : optional_) {
-    const bool is_repeated = parts_[member] == Part::repeated;
-    if (is_repeated) chances_end_.push_back(operation(member).returned);
+    const bool is_repeated = parts_[member] == Participation::repeated;
+    if (is_repeated) repeatable_returns_.push_back(operation(member).returned);
     last = std::max(last, is_repeated ? operation(member).returned : kNoEvent);
-    last_chance_.push_back(last);
+    latest_return_.push_back(last);
   }
-  std::ranges::sort(chances_end_);
+  std::ranges::sort(repeatable_returns_);
 }
 
 /// Calls are already in order. Few operations overlap, so a small heap holds the returns.
@@ -185,7 +191,7 @@ void LinearSearch::merge_events() {
     waiting.pop_back();
   };
   for (u32 member = 0; member < members_.size(); ++member) {
-    if (parts_[member] != Part::required) continue;
+    if (parts_[member] != Participation::required) continue;
     const LinearOperation& op = operation(member);
     SNOWFLK_ASSERT(op.invoked < op.returned);
     while (!waiting.empty() && waiting.front().event < op.invoked) pop();
@@ -201,7 +207,7 @@ void LinearSearch::lift(u32 member) {
     entries_[entries_[at].previous].next = entries_[at].next;
     entries_[entries_[at].next].previous = entries_[at].previous;
   }
-  open_ -= 1;
+  remaining_ -= 1;
 }
 
 /// Undoes lift(), in the reverse order.
@@ -210,7 +216,7 @@ void LinearSearch::put_back(u32 member) {
     entries_[entries_[at].previous].next = at;
     entries_[entries_[at].next].previous = at;
   }
-  open_ += 1;
+  remaining_ += 1;
 }
 
 // ---- Search steps and backtracking ----
@@ -265,22 +271,25 @@ u32 LinearSearch::due_call(u32 limit) const {
 
 /// Returns true if linearizing `op` rules out a repeatable operation that returned before `op` was
 /// invoked.
-bool LinearSearch::ends_chance(const LinearOperation& op) const {
-  const auto next = std::ranges::lower_bound(chances_end_, newest_);
-  return next != chances_end_.end() && *next < op.invoked;
+bool LinearSearch::excludes_repeatable(const LinearOperation& op) const {
+  const auto next = std::ranges::lower_bound(repeatable_returns_, latest_invocation_);
+  return next != repeatable_returns_.end() && *next < op.invoked;
 }
 
 u32 LinearSearch::round_of(u32 entry, u32 due, u32 limit) const {
   const LinearOperation& op = operation(entries_[entry].member);
-  if (op.never_writes) return ends_chance(op) ? kRoundWhole : kRoundReads;
-  if (hints_.on() && hints_.whole_by(op.value, entries_[limit].event)) return kRoundWhole;
+  if (op.never_writes) return excludes_repeatable(op) ? kRoundCompleteBlock : kRoundReads;
+  if (hints_.on() && hints_.all_reads_invoked_by(op.value, entries_[limit].event)) {
+    return kRoundCompleteBlock;
+  }
   return entry == due ? kRoundDue : kRoundRest;
 }
 
 /// Returns true if a remaining read needs the overwritten value and no remaining write restores it.
 bool LinearSearch::is_dead_end(ValueId overwritten) const {
   if (!hints_.on() || !hints_.still_wanted(overwritten)) return false;
-  return !trail_ || !trail_->is_wary || hints_.read_until(overwritten) < trail_->best.blocked_at;
+  return !tracker_ || !tracker_->limits_pruning ||
+         hints_.read_until(overwritten) < tracker_->best.blocked_at;
 }
 
 /// Linearizes the operation if the model allows it and the resulting configuration is new.
@@ -298,8 +307,8 @@ bool LinearSearch::take(u32 member, u32 round, u32 optional) {
   // An operation of unknown outcome that changes nothing may as well come later or never.
   if (unchanged && optional != kNone) return false;
   const bool dead = !unchanged && is_dead_end(changes_.back().before);
-  const bool is_spent = parts_[member] != Part::repeated;
-  if (is_spent) configuration_.taken.toggle(UINT64_MAX - 1, member);
+  const bool is_consumed = parts_[member] != Participation::repeated;
+  if (is_consumed) configuration_.taken.toggle(UINT64_MAX - 1, member);
   if (dead || (round != kRoundReads && !first_visit())) {
     undo_to(undo, before);
     return false;
@@ -308,14 +317,14 @@ bool LinearSearch::take(u32 member, u32 round, u32 optional) {
                          .undo = static_cast<u32>(undo),
                          .optional = optional,
                          .round = round,
-                         .newest = newest_,
+                         .newest = latest_invocation_,
                          .before = before});
-  if (is_spent) hints_.taken(op);
+  if (is_consumed) hints_.taken(op);
   if (optional == kNone) {
     lift(member);
-    newest_ = std::max(newest_, op.invoked);
+    latest_invocation_ = std::max(latest_invocation_, op.invoked);
   } else {
-    optional_taken_[optional] = is_spent;
+    optional_taken_[optional] = is_consumed;
   }
   return true;
 }
@@ -333,13 +342,13 @@ bool LinearSearch::take_call(Choice& choice, u32 limit) {
 }
 
 /// Undoes the last choice.
-LinearSearch::Taken LinearSearch::give_back_last() {
+LinearSearch::Taken LinearSearch::undo_last() {
   const Taken last = taken_.back();
   taken_.pop_back();
-  if (trail_) trail_->shared = std::min(trail_->shared, taken_.size());
+  if (tracker_) tracker_->shared = std::min(tracker_->shared, taken_.size());
   undo_to(last.undo, last.before);
-  newest_ = last.newest;
-  if (parts_[last.member] != Part::repeated) hints_.given_back(operation(last.member));
+  latest_invocation_ = last.newest;
+  if (parts_[last.member] != Participation::repeated) hints_.undone(operation(last.member));
   if (last.optional != kNone) {
     optional_taken_[last.optional] = false;
   } else {
@@ -350,9 +359,9 @@ LinearSearch::Taken LinearSearch::give_back_last() {
 
 /// Backtracks to the last choice with alternatives, and points the arguments at the next one.
 /// Returns false if the search is exhausted.
-bool LinearSearch::give_back(Choice& choice, u32& optional) {
+bool LinearSearch::backtrack(Choice& choice, u32& optional) {
   while (!taken_.empty()) {
-    const Taken last = give_back_last();
+    const Taken last = undo_last();
     if (last.optional != kNone) {
       choice.round = kRoundRest + 1;
       optional = last.optional + 1;

@@ -27,10 +27,10 @@
 
 namespace snowflk::sim {
 
-SNOWFLK_ENUM(Judgement, linearizable, not_linearizable, undecided);
+SNOWFLK_ENUM(Linearizability, linearizable, not_linearizable, undecided);
 
-struct Found {
-  Judgement judgement = Judgement::undecided;
+struct LinearSearchResult {
+  Linearizability judgement = Linearizability::undecided;
   u64 steps = 0;      // operations tried by the last pass
   u64 steps_all = 0;  // operations tried by all passes
   /// The return event that no partial linearization got past. Every prefix of the history that ends
@@ -40,9 +40,9 @@ struct Found {
 
 /// The best partial linearization found: it passes the most returns and, among those, is the
 /// longest.
-struct Furthest {
-  Judgement judgement = Judgement::undecided;  // verdict for the whole partition
-  std::vector<u32> order;                      // indexes into `members`
+struct PartialLinearization {
+  Linearizability judgement = Linearizability::undecided;  // verdict for the whole partition
+  std::vector<u32> order;                                  // indexes into `members`
   u64 blocked_at = 0;      // first return that it does not pass; kNoEvent if complete
   u32 open = UINT32_MAX;   // number of required operations not in `order`
   bool is_proven = false;  // no partial linearization gets further
@@ -57,19 +57,20 @@ class LinearSearch {
   /// Searches for a linearization of `members` (given in invocation order), treating each as
   /// `parts` says. The result is undecided if the unbounded pass reaches `steps_max` steps. Up to
   /// four bounded passes precede it, each with an eighth of that budget.
-  Found run(std::span<const u32> members, std::span<const Part> parts, u64 steps_max);
-  /// Like run(), but returns the best partial linearization. A pass also stops after `patience`
+  LinearSearchResult run(std::span<const u32> members, std::span<const Participation> parts,
+                         u64 steps_max);
+  /// Like run(), but returns the best partial linearization. A pass also stops after `stall_limit`
   /// steps without progress.
-  Furthest furthest(std::span<const u32> members, std::span<const Part> parts, u64 steps_max,
-                    u64 patience);
+  PartialLinearization furthest(std::span<const u32> members, std::span<const Participation> parts,
+                                u64 steps_max, u64 stall_limit);
 
  private:
   static constexpr u32 kNone = UINT32_MAX;
   static constexpr u32 kHead = 0;
-  static constexpr u32 kRoundReads = 0;  // operations that never write
-  static constexpr u32 kRoundWhole = 1;  // mostly writes whose reads can all follow at once
-  static constexpr u32 kRoundDue = 2;    // the most urgent write
-  static constexpr u32 kRoundRest = 3;   // all other candidates
+  static constexpr u32 kRoundReads = 0;          // operations that never write
+  static constexpr u32 kRoundCompleteBlock = 1;  // mostly writes whose reads can all follow at once
+  static constexpr u32 kRoundDue = 2;            // the most urgent write
+  static constexpr u32 kRoundRest = 3;           // all other candidates
 
   /// A call or a return of a required operation, in a doubly linked list in the order of events.
   struct Entry {
@@ -94,7 +95,7 @@ class LinearSearch {
     u32 undo = 0;          // size of the undo log `changes_` before this operation
     u32 optional = kNone;  // index into `optional_`, or kNone
     u32 round = 0;         // for a required operation, the round that chose it
-    u64 newest = 0;        // previous value of `newest_`
+    u64 newest = 0;        // previous value of `latest_invocation_`
     u32 idle = 0;          // consecutive optional operations, ending here, that affect no candidate
     Configuration before;  // the configuration before this operation
   };
@@ -105,7 +106,7 @@ class LinearSearch {
     u32 entry = kHead;
   };
   /// A candidate operation, and its effect if it were linearized next.
-  struct Waiting {
+  struct CandidateEffect {
     u32 member = 0;
     bool allowed = false;
     u64 result = 0;  // a hash of the changes that it would make
@@ -123,7 +124,7 @@ class LinearSearch {
     bool fits = false;  // the model's reply matched the recorded one
   };
   /// The cached effect of a multi-key operation, keyed by the fingerprint of all values.
-  struct WideEffect {
+  struct MultiKeyEffect {
     u32 operation = kNone;
     bool fits = false;
     Fingerprint before;
@@ -133,33 +134,33 @@ class LinearSearch {
   static constexpr u64 kEffectSlots = 4096;
   static constexpr u64 kMemoSlotsFirst = 1024;
   /// State that furthest() keeps across passes.
-  struct Trail {
-    Furthest best;
-    u64 patience = 0;
-    u64 progress_at = 0;     // the step at which this pass last made progress
-    std::size_t shared = 0;  // length of the common prefix of `taken_` and `best.order`
-    bool is_wary = false;    // hints may prune only branches that cannot beat `best`
+  struct BestOrderTracker {
+    PartialLinearization best;
+    u64 stall_limit = 0;
+    u64 progress_at = 0;          // the step at which this pass last made progress
+    std::size_t shared = 0;       // length of the common prefix of `taken_` and `best.order`
+    bool limits_pruning = false;  // hints may prune only branches that cannot beat `best`
   };
   friend struct SearchState;
   friend class SearchKeyspace;
-  static constexpr u32 kAnyIdle = UINT32_MAX;
+  static constexpr u32 kUnboundedPass = UINT32_MAX;
   static constexpr u64 kBoundedShare = 8;
 
   [[nodiscard]] bool needs_bound() const;
-  [[nodiscard]] bool ends_chance(const LinearOperation& op) const;
-  void look_for_order(u64 steps_max, Found& found);
-  bool follow(u64 limit, u64 furthest_limit);
+  [[nodiscard]] bool excludes_repeatable(const LinearOperation& op) const;
+  void look_for_order(u64 steps_max, LinearSearchResult& found);
+  bool record_progress(u64 limit, u64 furthest_limit);
   [[nodiscard]] bool is_dead_end(ValueId overwritten) const;
-  void set_up(std::span<const u32> members, std::span<const Part> parts);
+  void set_up(std::span<const u32> members, std::span<const Participation> parts);
   void link(u64 event, u32 member, bool is_call);
   void merge_events();
-  void drop_unseen();
+  void drop_unread_writes();
   void drop_needless_repeats();
-  void chain_twins();
+  void link_identical_ops();
   void lift(u32 member);
   void put_back(u32 member);
   [[nodiscard]] bool allowed(u32 member);
-  bool apply_wide(u32 member);
+  bool apply_multi_key(u32 member);
   bool replies_as_recorded(const LinearOperation& op);
   void assign(u32 cell, ValueId value);
   void undo_to(std::size_t count, const Configuration& configuration);
@@ -174,13 +175,13 @@ class LinearSearch {
   bool take(u32 member, u32 round, u32 optional);
   bool take_call(Choice& choice, u32 limit);
   bool take_optional(u32 from, u32 limit);
-  [[nodiscard]] Waiting as_next(u32 member);
-  void note_waiting(u32 limit);
-  [[nodiscard]] bool matters();
-  [[nodiscard]] bool is_near(u32 member) const;
+  [[nodiscard]] CandidateEffect preview(u32 member);
+  void preview_candidates(u32 limit);
+  [[nodiscard]] bool affects_candidate();
+  [[nodiscard]] bool shares_key_with_candidate(u32 member) const;
   [[nodiscard]] bool worth_taking();
-  Taken give_back_last();
-  bool give_back(Choice& choice, u32& optional);
+  Taken undo_last();
+  bool backtrack(Choice& choice, u32& optional);
   void clean_up();
   [[nodiscard]] const LinearOperation& operation(u32 member) const {
     return problem_.operations[members_[member]];
@@ -188,39 +189,42 @@ class LinearSearch {
 
   LinearProblem& problem_;
   std::span<const u32> members_;
-  std::vector<Part> parts_;
-  std::vector<Entry> entries_;  // entry 0 is the list head; then all calls and returns
-  std::vector<u32> calls_;      // index in `entries_` of each operation's call
-  std::vector<u32> returns_;    // index in `entries_` of each operation's return
-  std::vector<u32> optional_;   // operations that may be omitted, in invocation order
-  std::vector<u32> twin_;       // parallel to `optional_`: the previous identical command
+  std::vector<Participation> parts_;
+  std::vector<Entry> entries_;           // entry 0 is the list head; then all calls and returns
+  std::vector<u32> calls_;               // index in `entries_` of each operation's call
+  std::vector<u32> returns_;             // index in `entries_` of each operation's return
+  std::vector<u32> optional_;            // operations that may be omitted, in invocation order
+  std::vector<u32> previous_identical_;  // parallel to `optional_`: the previous identical command
   std::vector<bool> optional_taken_;
-  std::vector<u64> chances_end_;  // return events of the repeatable operations, ascending
-  std::vector<u64> last_chance_;  // parallel to `optional_`: running maximum of return events
-  std::vector<Waiting> waiting_;  // the candidates' effects before taking an optional operation
+  std::vector<u64> repeatable_returns_;  // return events of the repeatable operations, ascending
+  std::vector<u64> latest_return_;  // parallel to `optional_`: running maximum of return events
+  std::vector<CandidateEffect>
+      candidates_;  // the candidates' effects before taking an optional operation
   std::vector<Taken> taken_;
   std::vector<Changed> changes_;
   std::vector<ValueId> cells_;       // the value of each key
-  std::vector<bool> marked_cells_;   // scratch for `drop_unseen()`; all false between runs
+  std::vector<bool> marked_cells_;   // scratch for `drop_unread_writes()`; all false between runs
   std::vector<bool> marked_values_;  // scratch, like `marked_cells_`
-  std::vector<u64> near_;            // per key: equals `near_now_` if a candidate uses the key
-  u64 near_now_ = 0;
-  bool all_near_ = false;  // some candidate uses all keys
+  std::vector<u64>
+      candidate_key_epochs_;  // per key: equals `candidate_epoch_` if a candidate uses the key
+  u64 candidate_epoch_ = 0;
+  bool candidate_uses_all_keys_ = false;  // some candidate uses all keys
   RegisterHints hints_;
-  std::optional<Trail> trail_;
+  std::optional<BestOrderTracker> tracker_;
   u64 memo_slots_max_;
   u64 visited_ = 0;  // configurations that this search has put into memo_
   std::vector<Fingerprint> memo_;
-  std::vector<Effect> effects_;           // direct-mapped cache, keyed by operation and value
-  std::vector<WideEffect> wide_effects_;  // direct-mapped cache, allocated only in long searches
+  std::vector<Effect> effects_;  // direct-mapped cache, keyed by operation and value
+  std::vector<MultiKeyEffect>
+      multi_key_effects_;  // direct-mapped cache, allocated only in long searches
   std::string reply_;
   Configuration configuration_;
-  u64 present_ = 0;  // number of keys that exist
-  u64 newest_ = 0;   // latest invocation among the linearized required operations
+  u64 live_keys_ = 0;          // number of keys that exist
+  u64 latest_invocation_ = 0;  // latest invocation among the linearized required operations
   u64 generation_ = 0;
   u64 steps_ = 0;
-  u32 idle_max_ = kAnyIdle;  // limit on `Taken::idle`; `kAnyIdle` in the unbounded pass
-  u32 open_ = 0;             // required operations not yet linearized
+  u32 idle_max_ = kUnboundedPass;  // limit on `Taken::idle`; `kUnboundedPass` in the unbounded pass
+  u32 remaining_ = 0;              // required operations not yet linearized
 };
 
 }  // namespace snowflk::sim

@@ -23,7 +23,7 @@ struct SearchState {
                   given != kAbsent ? given : search.problem_.values.intern(text));
   }
   void erase(std::size_t at) { search.assign(search.problem_.cell(operation, at), kAbsent); }
-  [[nodiscard]] std::size_t size() const { return search.present_; }
+  [[nodiscard]] std::size_t size() const { return search.live_keys_; }
 };
 
 /// Adapts all keys to ModelKeyspace, for histories that need keyspace_model.hpp.
@@ -34,12 +34,12 @@ class SearchKeyspace final : public ModelKeyspace {
   [[nodiscard]] std::optional<std::string_view> find(std::string_view key) const override {
     const ValueId value = search_.cells_[cell_of(key)];
     if (value == kAbsent) return std::nullopt;
-    return problem_.values.text(value & ~kWithDeadline);
+    return problem_.values.text(value & ~kHasExpiryBit);
   }
   [[nodiscard]] i64 deadline(std::string_view key) const override {
-    return search_.cells_[cell_of(key)] / kWithDeadline;
+    return search_.cells_[cell_of(key)] / kHasExpiryBit;
   }
-  [[nodiscard]] std::size_t size() const override { return search_.present_; }
+  [[nodiscard]] std::size_t size() const override { return search_.live_keys_; }
   [[nodiscard]] std::vector<std::string> keys() const override {
     std::vector<std::string> all;
     for (u32 cell = 0; cell < problem_.key_count; ++cell) {
@@ -51,7 +51,7 @@ class SearchKeyspace final : public ModelKeyspace {
   }
   void put(std::string_view key, std::string_view value, i64 deadline) override {
     search_.assign(cell_of(key),
-                   problem_.values.intern(value) | (deadline != 0 ? kWithDeadline : 0));
+                   problem_.values.intern(value) | (deadline != 0 ? kHasExpiryBit : 0));
   }
   void erase(std::string_view key) override { search_.assign(cell_of(key), kAbsent); }
 
@@ -68,8 +68,8 @@ void LinearSearch::assign(u32 cell, ValueId value) {
   changes_.push_back(Changed{.cell = cell, .before = before, .after = value});
   if (before != kAbsent) configuration_.cells.toggle(cell, before);
   if (value != kAbsent) configuration_.cells.toggle(cell, value);
-  if (before == kAbsent) present_ += 1;
-  if (value == kAbsent) present_ -= 1;
+  if (before == kAbsent) live_keys_ += 1;
+  if (value == kAbsent) live_keys_ -= 1;
   cells_[cell] = value;
 }
 
@@ -78,8 +78,8 @@ void LinearSearch::undo_to(std::size_t count, const Configuration& configuration
   while (changes_.size() > count) {
     const auto [cell, before, after] = changes_.back();
     changes_.pop_back();
-    if (after == kAbsent) present_ += 1;
-    if (before == kAbsent) present_ -= 1;
+    if (after == kAbsent) live_keys_ += 1;
+    if (before == kAbsent) live_keys_ -= 1;
     cells_[cell] = before;
   }
   configuration_ = configuration;
@@ -89,18 +89,18 @@ void LinearSearch::undo_to(std::size_t count, const Configuration& configuration
 /// caller must then undo any changes.
 bool LinearSearch::allowed(u32 member) {
   const LinearOperation& op = operation(member);
-  const bool any_reply = op.any_reply || is_free(parts_[member]);
-  if (op.plain_get) return (cells_[problem_.cell(op, 0)] & ~kWithDeadline) == op.value;
+  const bool any_reply = op.any_reply || may_be_omitted(parts_[member]);
+  if (op.plain_get) return (cells_[problem_.cell(op, 0)] & ~kHasExpiryBit) == op.value;
   if (op.is_expiry) {
-    if (cells_[problem_.cell(op, 0)] >= kWithDeadline) assign(problem_.cell(op, 0), kAbsent);
+    if (cells_[problem_.cell(op, 0)] >= kHasExpiryBit) assign(problem_.cell(op, 0), kAbsent);
     return true;
   }
   if (op.plain_set) {
     assign(problem_.cell(op, 0), op.value);
     return true;
   }
-  if (op.command.key_count() != 1 || op.command.has(Command::kCoversAll)) {
-    return apply_wide(member) || any_reply;
+  if (op.command.key_count() != 1 || op.command.has(Command::kTouchesAllKeys)) {
+    return apply_multi_key(member) || any_reply;
   }
   // The effect of a single-key command depends only on the key's value, so cache it instead of
   // running the model again.
@@ -120,11 +120,12 @@ bool LinearSearch::allowed(u32 member) {
 
 /// A caching replies_as_recorded() for multi-key operations. A long search reaches the same values
 /// through many orders.
-bool LinearSearch::apply_wide(u32 member) {
+bool LinearSearch::apply_multi_key(u32 member) {
   if (steps_ < kEffectSlots) return replies_as_recorded(operation(member));
-  wide_effects_.resize(kEffectSlots);
+  multi_key_effects_.resize(kEffectSlots);
   const Fingerprint before = configuration_.cells;
-  WideEffect& effect = wide_effects_[mix64(before.low + members_[member]) & (kEffectSlots - 1)];
+  MultiKeyEffect& effect =
+      multi_key_effects_[mix64(before.low + members_[member]) & (kEffectSlots - 1)];
   if (effect.operation == members_[member] && effect.before == before) {
     for (const Changed& changed : effect.changes) assign(changed.cell, changed.after);
     steps_ += effect.steps;
@@ -149,7 +150,7 @@ bool LinearSearch::replies_as_recorded(const LinearOperation& op) {
   if (!problem_.is_simple) {
     SearchKeyspace keys{*this};
     run_on_keyspace(op.command, keys, reply_);
-    return reply_fits(reply_, op.reply);
+    return reply_matches(reply_, op.reply);
   }
   SearchState state{*this, op};
   sim::run(op.command, state, reply_);

@@ -29,14 +29,14 @@ WordsKey words_key(const LinearOperation& operation, u32 place) {
 /// Drops plain writes of unknown outcome whose value nobody read. No read can lie between such a
 /// write and the next one, so any linearization stays valid without it. This holds only for keys
 /// that see nothing but GET and SET: other commands can depend on a value without returning it.
-void LinearSearch::drop_unseen() {
-  const bool any = std::ranges::any_of(parts_, is_free);
+void LinearSearch::drop_unread_writes() {
+  const bool any = std::ranges::any_of(parts_, may_be_omitted);
   if (!any) return;
   marked_values_.resize(std::max<std::size_t>(marked_values_.size(), problem_.values.size()));
   const auto mark = [&](bool as) {
     for (u32 member = 0; member < members_.size(); ++member) {
       const LinearOperation& op = operation(member);
-      if (parts_[member] == Part::left_out) continue;
+      if (parts_[member] == Participation::left_out) continue;
       if (op.plain_get) marked_values_[op.value] = as;
       if (op.plain_get || op.plain_set) continue;
       for (std::size_t key = 0; key < op.command.key_count(); ++key) {
@@ -44,19 +44,20 @@ void LinearSearch::drop_unseen() {
       }
     }
   };
-  const bool all_seen = std::ranges::any_of(
-      members_, [&](u32 at) { return problem_.operations[at].command.has(Command::kCoversAll); });
+  const bool all_seen = std::ranges::any_of(members_, [&](u32 at) {
+    return problem_.operations[at].command.has(Command::kTouchesAllKeys);
+  });
   if (all_seen) return;
   mark(true);
   std::vector<u32> unseen;
   for (u32 member = 0; member < members_.size(); ++member) {
     const LinearOperation& op = operation(member);
-    if (!is_free(parts_[member]) || !op.plain_set) continue;
+    if (!may_be_omitted(parts_[member]) || !op.plain_set) continue;
     if (marked_cells_[problem_.cell(op, 0)] || marked_values_[op.value]) continue;
     unseen.push_back(member);
   }
   mark(false);
-  for (const u32 member : unseen) parts_[member] = Part::left_out;
+  for (const u32 member : unseen) parts_[member] = Participation::left_out;
 }
 
 /// Drops a repeatable operation if an earlier identical command can be placed wherever it can.
@@ -67,8 +68,8 @@ void LinearSearch::drop_needless_repeats() {
   u64 first_call = kNoEvent;
   for (u32 member = 0; member < members_.size(); ++member) {
     const LinearOperation& op = operation(member);
-    if (parts_[member] == Part::required) first_call = std::min(first_call, op.invoked);
-    if (parts_[member] == Part::repeated) keys.push_back(words_key(op, member));
+    if (parts_[member] == Participation::required) first_call = std::min(first_call, op.invoked);
+    if (parts_[member] == Participation::repeated) keys.push_back(words_key(op, member));
   }
   std::ranges::sort(keys);
   const LinearOperation* kept = nullptr;
@@ -78,7 +79,7 @@ void LinearSearch::drop_needless_repeats() {
                              (op.returned <= kept->returned || op.returned < first_call) &&
                              std::ranges::equal(kept->command.words, op.command.words);
     if (is_needless) {
-      parts_[key.place] = Part::left_out;
+      parts_[key.place] = Participation::left_out;
     } else {
       kept = &op;
     }
@@ -87,28 +88,30 @@ void LinearSearch::drop_needless_repeats() {
 
 /// Symmetry breaking: of two identical commands with unknown outcome, the earlier can be placed
 /// wherever the later can. So the later is considered only after the earlier is linearized.
-void LinearSearch::chain_twins() {
+void LinearSearch::link_identical_ops() {
   std::vector<WordsKey> keys;
   keys.reserve(optional_.size());
-  twin_.assign(optional_.size(), kNone);
+  previous_identical_.assign(optional_.size(), kNone);
   for (u32 place = 0; place < optional_.size(); ++place) {
-    if (parts_[optional_[place]] == Part::repeated) continue;  // can be used any number of times
+    if (parts_[optional_[place]] == Participation::repeated) {
+      continue;  // can be used any number of times
+    }
     keys.push_back(words_key(operation(optional_[place]), place));
   }
   std::ranges::sort(keys);
   for (std::size_t at = 1; at < keys.size(); ++at) {
     const Words before = operation(optional_[keys[at - 1].place]).command.words;
     const Words words = operation(optional_[keys[at].place]).command.words;
-    if (std::ranges::equal(before, words)) twin_[keys[at].place] = keys[at - 1].place;
+    if (std::ranges::equal(before, words)) previous_identical_[keys[at].place] = keys[at - 1].place;
   }
 }
 
 // ---- In the search ---------------------------------------------------------------------------
 
-LinearSearch::Waiting LinearSearch::as_next(u32 member) {
+LinearSearch::CandidateEffect LinearSearch::preview(u32 member) {
   const std::size_t undo = changes_.size();
   const Configuration before = configuration_;
-  Waiting waiting{.member = member, .allowed = allowed(member), .result = 0};
+  CandidateEffect waiting{.member = member, .allowed = allowed(member), .result = 0};
   for (std::size_t at = undo; at < changes_.size(); ++at) {
     const u32 cell = changes_[at].cell;
     waiting.result += mix64(u64{cell} << 32 | cells_[cell]);
@@ -117,16 +120,16 @@ LinearSearch::Waiting LinearSearch::as_next(u32 member) {
   return waiting;
 }
 
-void LinearSearch::note_waiting(u32 limit) {
-  waiting_.clear();
-  all_near_ = false;
-  near_now_ += 1;
+void LinearSearch::preview_candidates(u32 limit) {
+  candidates_.clear();
+  candidate_uses_all_keys_ = false;
+  candidate_epoch_ += 1;
   for (u32 at = entries_[kHead].next; at != limit; at = entries_[at].next) {
-    waiting_.push_back(as_next(entries_[at].member));
+    candidates_.push_back(preview(entries_[at].member));
     const LinearOperation& op = operation(entries_[at].member);
-    if (op.command.has(Command::kCoversAll)) all_near_ = true;
+    if (op.command.has(Command::kTouchesAllKeys)) candidate_uses_all_keys_ = true;
     for (std::size_t key = 0; key < op.command.key_count(); ++key) {
-      near_[problem_.cell(op, key)] = near_now_;
+      candidate_key_epochs_[problem_.cell(op, key)] = candidate_epoch_;
     }
   }
 }
@@ -135,25 +138,25 @@ void LinearSearch::note_waiting(u32 limit) {
 /// it could equally come after that candidate. So it suffices to place each operation of unknown
 /// outcome as late as possible: directly before an operation that it affects, or before another one
 /// of unknown outcome.
-bool LinearSearch::matters() {
-  return std::ranges::any_of(waiting_, [&](const Waiting& before) {
-    const Waiting now = as_next(before.member);
+bool LinearSearch::affects_candidate() {
+  return std::ranges::any_of(candidates_, [&](const CandidateEffect& before) {
+    const CandidateEffect now = preview(before.member);
     return now.allowed && (!before.allowed || now.result != before.result);
   });
 }
 
 /// Returns true if the operation shares a key with a candidate, and so might affect it.
-bool LinearSearch::is_near(u32 member) const {
+bool LinearSearch::shares_key_with_candidate(u32 member) const {
   const LinearOperation& op = operation(member);
-  if (all_near_ || op.command.has(Command::kCoversAll)) return true;
+  if (candidate_uses_all_keys_ || op.command.has(Command::kTouchesAllKeys)) return true;
   for (std::size_t key = 0; key < op.command.key_count(); ++key) {
-    if (near_[problem_.cell(op, key)] == near_now_) return true;
+    if (candidate_key_epochs_[problem_.cell(op, key)] == candidate_epoch_) return true;
   }
   return false;
 }
 
 bool LinearSearch::worth_taking() {
-  if (idle_max_ == kAnyIdle || matters()) return true;
+  if (idle_max_ == kUnboundedPass || affects_candidate()) return true;
   const std::size_t before = taken_.size() - 1;
   Taken& last = taken_.back();
   last.idle = before == 0 ? 1 : taken_[before - 1].idle + 1;
@@ -163,19 +166,21 @@ bool LinearSearch::worth_taking() {
 /// Linearizes the next viable operation of unknown outcome, from index `from` in `optional_`, that
 /// was invoked before the earliest remaining return.
 bool LinearSearch::take_optional(u32 from, u32 limit) {
-  if (idle_max_ != kAnyIdle) note_waiting(limit);
-  const auto open = std::ranges::lower_bound(last_chance_, newest_);
-  from = std::max(from, static_cast<u32>(open - last_chance_.begin()));
+  if (idle_max_ != kUnboundedPass) preview_candidates(limit);
+  const auto open = std::ranges::lower_bound(latest_return_, latest_invocation_);
+  from = std::max(from, static_cast<u32>(open - latest_return_.begin()));
   for (u32 place = from; place < optional_.size(); ++place) {
     if (operation(optional_[place]).invoked > entries_[limit].event) return false;
     if (optional_taken_[place]) continue;
-    const bool has_end = parts_[optional_[place]] == Part::repeated;
-    if (has_end && operation(optional_[place]).returned < newest_) continue;
-    if (twin_[place] != kNone && !optional_taken_[twin_[place]]) continue;
-    if (idle_max_ != kAnyIdle && !is_near(optional_[place])) continue;
+    const bool has_end = parts_[optional_[place]] == Participation::repeated;
+    if (has_end && operation(optional_[place]).returned < latest_invocation_) continue;
+    if (previous_identical_[place] != kNone && !optional_taken_[previous_identical_[place]]) {
+      continue;
+    }
+    if (idle_max_ != kUnboundedPass && !shares_key_with_candidate(optional_[place])) continue;
     if (!take(optional_[place], kRoundRest, place)) continue;
     if (worth_taking()) return true;
-    give_back_last();
+    undo_last();
   }
   return false;
 }

@@ -7,7 +7,7 @@ namespace snowflk::sim {
 namespace {
 
 /// A plain set or get of a key.
-struct Use {
+struct RegisterAccess {
   u32 cell = 0;
   ValueId value = kAbsent;
   u32 operation = 0;
@@ -44,7 +44,7 @@ class ZoneFinder {
     for (std::size_t begin = 0; begin < uses_.size();) {
       std::size_t end = begin;
       while (end < uses_.size() && uses_[end].cell == uses_[begin].cell) end += 1;
-      auto found = in_key(begin, end);
+      auto found = find_in_key(begin, end);
       if (!found.empty()) return found;
       begin = end;
     }
@@ -56,25 +56,25 @@ class ZoneFinder {
   i64 invoked(u32 number) const { return static_cast<i64>(operation(number).invoked); }
   i64 returned(u32 number) const {
     const LinearOperation& op = operation(number);
-    return op.part == Part::required ? static_cast<i64>(op.returned) : kForever;
+    return op.part == Participation::required ? static_cast<i64>(op.returned) : kForever;
   }
 
   void gather() {
     // True for keys that a command other than a plain SET may write.
-    std::vector<bool> spoiled(problem_.key_count, false);
+    std::vector<bool> has_other_writers(problem_.key_count, false);
     for (u32 number = 0; number < problem_.operations.size(); ++number) {
       const LinearOperation& op = operation(number);
-      if (op.part == Part::left_out) continue;
+      if (op.part == Participation::left_out) continue;
       if (op.plain_set || op.plain_get) {
         uses_.push_back({.cell = problem_.cell(op, 0), .value = op.value, .operation = number});
       } else if (!op.never_writes) {
         for (std::size_t key = 0; key < op.command.key_count(); ++key) {
-          spoiled[problem_.cell(op, key)] = true;
+          has_other_writers[problem_.cell(op, key)] = true;
         }
       }
     }
-    std::erase_if(uses_, [&](const Use& use) { return spoiled[use.cell]; });
-    std::ranges::sort(uses_, [](const Use& a, const Use& b) {
+    std::erase_if(uses_, [&](const RegisterAccess& use) { return has_other_writers[use.cell]; });
+    std::ranges::sort(uses_, [](const RegisterAccess& a, const RegisterAccess& b) {
       return std::tie(a.cell, a.value, a.operation) < std::tie(b.cell, b.value, b.operation);
     });
   }
@@ -102,7 +102,7 @@ class ZoneFinder {
   }
 
   /// All uses in [begin, end) belong to one key.
-  std::vector<OperationId> in_key(std::size_t begin, std::size_t end) {
+  std::vector<OperationId> find_in_key(std::size_t begin, std::size_t end) {
     forward_.clear();
     backward_.clear();
     for (std::size_t first = begin; first < end;) {
@@ -126,21 +126,25 @@ class ZoneFinder {
     std::ranges::sort(forward_, {}, &Zone::low);
     const Zone* longest = nullptr;
     for (const Zone& zone : forward_) {
-      if (longest != nullptr && zone.low() < longest->high()) return shown(*longest, zone);
+      if (longest != nullptr && zone.low() < longest->high()) {
+        return conflict_operations(*longest, zone);
+      }
       if (longest == nullptr || zone.high() > longest->high()) longest = &zone;
     }
     for (const Zone& zone : backward_) {
       const auto after = std::ranges::upper_bound(forward_, zone.low(), {}, &Zone::low);
       if (after == forward_.begin()) continue;
       const Zone& around = *std::prev(after);
-      if (around.low() < zone.low() && zone.high() < around.high()) return shown(around, zone);
+      if (around.low() < zone.low() && zone.high() < around.high()) {
+        return conflict_operations(around, zone);
+      }
     }
     return {};
   }
 
   /// Picks the operations to report for two conflicting zones: the two that bound one zone plus an
   /// operation on the other value inside it, or else the bounds of both zones.
-  std::vector<OperationId> shown(const Zone& a, const Zone& b) const {
+  std::vector<OperationId> conflict_operations(const Zone& a, const Zone& b) const {
     for (const auto& [around, other] : {std::pair{&a, &b}, std::pair{&b, &a}}) {
       if (!around->is_forward()) continue;
       for (std::size_t at = other->begin; at < other->end; ++at) {
@@ -167,7 +171,7 @@ class ZoneFinder {
   }
 
   const LinearProblem& problem_;
-  std::vector<Use> uses_;
+  std::vector<RegisterAccess> uses_;
   std::vector<Zone> forward_;
   std::vector<Zone> backward_;
 };
@@ -176,7 +180,7 @@ class ZoneFinder {
 
 std::vector<OperationId> conflicting_zones(const LinearProblem& problem) {
   const auto may_flush = [](const LinearOperation& it) {
-    return it.command.has(Command::kCoversAll) && !it.never_writes;
+    return it.command.has(Command::kTouchesAllKeys) && !it.never_writes;
   };
   // A flush writes every key, so none is a plain register.
   if (std::ranges::any_of(problem.operations, may_flush)) return {};

@@ -10,26 +10,28 @@
 namespace snowflk::sim {
 namespace {
 
-std::vector<Part> parts_of(const LinearProblem& problem, std::span<const u32> members) {
-  std::vector<Part> parts;
+std::vector<Participation> participations_of(const LinearProblem& problem,
+                                             std::span<const u32> members) {
+  std::vector<Participation> parts;
   parts.reserve(members.size());
   for (const u32 member : members) parts.push_back(problem.operations[member].part);
   return parts;
 }
 
-constexpr std::size_t kNamedMax = 8;
+constexpr std::size_t kReportedOperationsMax = 8;
 
-/// Builds the violation message from at most `kNamedMax` operations, the first few and the last
-/// few. The last ones matter most, because they are what the earlier ones contradict.
-std::string sentence_of(const History& history, std::span<const OperationId> operations) {
+/// Builds the violation message from at most `kReportedOperationsMax` operations, the first few and
+/// the last few. The last ones matter most, because they are what the earlier ones contradict.
+std::string counterexample_message(const History& history,
+                                   std::span<const OperationId> operations) {
   std::string sentence = "these operations are not linearizable: ";
   const std::size_t count = operations.size();
-  const bool all = count <= kNamedMax;
+  const bool all = count <= kReportedOperationsMax;
   for (std::size_t at = 0; at < count; ++at) {
     if (at > 0) sentence += "; ";
-    if (!all && at == kNamedMax / 2) {
-      sentence += std::to_string(count - kNamedMax) + " more; ";
-      at = count - kNamedMax / 2;
+    if (!all && at == kReportedOperationsMax / 2) {
+      sentence += std::to_string(count - kReportedOperationsMax) + " more; ";
+      at = count - kReportedOperationsMax / 2;
     }
     sentence += describe(history, operations[at]);
   }
@@ -39,7 +41,7 @@ std::string sentence_of(const History& history, std::span<const OperationId> ope
 /// Searches the partitions one after another. In this class, "key" means a partition.
 class KeySearch {
  public:
-  struct Wrong {
+  struct FailingKey {
     u32 key = 0;
     u64 blocked_at = 0;
   };
@@ -52,7 +54,7 @@ class KeySearch {
   /// Returns the first key found to be non-linearizable, if any. Makes up to three rounds over the
   /// undecided keys, each with a budget of `steps_max`. The first two split it equally, so that a
   /// hard key cannot starve the others. In the last, a key may use all that remains.
-  std::optional<Wrong> run(u64 steps_max) {
+  std::optional<FailingKey> run(u64 steps_max) {
     u64 before = 0;
     for (int round = 0; round < 2 && undecided_.size() != before; ++round) {
       before = undecided_.size();
@@ -66,19 +68,19 @@ class KeySearch {
   [[nodiscard]] u64 steps() const { return steps_; }
 
  private:
-  std::optional<Wrong> search_all(u64 steps_each, u64 steps_max) {
+  std::optional<FailingKey> search_all(u64 steps_each, u64 steps_max) {
     std::vector<u32> undecided;
     u64 left = steps_max;
     for (const u32 key : undecided_) {
       const std::span<const u32> members = problem_.partition(key);
-      const Found found =
-          search_.run(members, parts_of(problem_, members), std::min(steps_each, left));
+      const LinearSearchResult found =
+          search_.run(members, participations_of(problem_, members), std::min(steps_each, left));
       steps_ += found.steps;
       left -= std::min(found.steps, left);
-      if (found.judgement == Judgement::not_linearizable) {
-        return Wrong{.key = key, .blocked_at = found.blocked_at};
+      if (found.judgement == Linearizability::not_linearizable) {
+        return FailingKey{.key = key, .blocked_at = found.blocked_at};
       }
-      if (found.judgement == Judgement::undecided) undecided.push_back(key);
+      if (found.judgement == Linearizability::undecided) undecided.push_back(key);
     }
     undecided_ = std::move(undecided);
     return std::nullopt;
@@ -92,7 +94,7 @@ class KeySearch {
 
 }  // namespace
 
-LinearVerdict judge_linearizable(const History& history, const LinearLimits& limits) {
+LinearVerdict check_linearizable(const History& history, const LinearLimits& limits) {
   const std::optional<MergedCalls> merged = merge_calls(history);
   const History& plain = merged ? merged->history : history;
   LinearProblem problem = make_linear_problem(plain);
@@ -101,31 +103,32 @@ LinearVerdict judge_linearizable(const History& history, const LinearLimits& lim
   verdict.partitions = problem.partition_count();
   verdict.skipped = problem.skipped;
   if (merged && merged->differing) {
-    verdict.judgement = Judgement::not_linearizable;
+    verdict.judgement = Linearizability::not_linearizable;
     verdict.operations = {merged->differing->first, merged->differing->second};
     verdict.sentence = repeated_call_text(history, *merged->differing);
     return verdict;
   }
   verdict.operations = conflicting_zones(problem);
   if (!verdict.operations.empty()) {
-    verdict.judgement = Judgement::not_linearizable;
-    verdict.sentence = sentence_of(plain, verdict.operations);
+    verdict.judgement = Linearizability::not_linearizable;
+    verdict.sentence = counterexample_message(plain, verdict.operations);
     return verdict;
   }
   KeySearch keys{problem, search};
-  const std::optional<KeySearch::Wrong> wrong = keys.run(limits.steps_max);
+  const std::optional<KeySearch::FailingKey> wrong = keys.run(limits.steps_max);
   verdict.steps = keys.steps();
   if (!wrong || problem.needs_time) {
-    if (wrong || keys.is_undecided()) verdict.judgement = Judgement::undecided;
+    if (wrong || keys.is_undecided()) verdict.judgement = Linearizability::undecided;
     return verdict;
   }
   const std::span<const u32> members = problem.partition(wrong->key);
-  const Explanation explanation = explain(problem, search, members, parts_of(problem, members),
-                                          wrong->blocked_at, limits.explain_steps_max);
-  verdict.judgement = Judgement::not_linearizable;
+  const Explanation explanation =
+      explain(problem, search, members, participations_of(problem, members), wrong->blocked_at,
+              limits.explain_steps_max);
+  verdict.judgement = Linearizability::not_linearizable;
   verdict.operations = explanation.operations;
   verdict.explain_steps = explanation.steps;
-  verdict.sentence = sentence_of(plain, verdict.operations);
+  verdict.sentence = counterexample_message(plain, verdict.operations);
   return verdict;
 }
 
@@ -133,12 +136,13 @@ namespace {
 
 /// Returns how many steps one key's search may take without progress. The verdict is already known,
 /// so keys outside the counterexample get only a small share.
-u64 patience_for(bool is_named, const LinearVerdict& verdict, const LinearLimits& limits) {
+u64 stall_limit_for(bool in_counterexample, const LinearVerdict& verdict,
+                    const LinearLimits& limits) {
   constexpr u64 kLeast = 1000;
   constexpr u64 kMost = 10'000'000;
-  if (verdict.judgement == Judgement::linearizable) return limits.steps_max;
+  if (verdict.judgement == Linearizability::linearizable) return limits.steps_max;
   const u64 all = std::min(verdict.steps, kMost) + limits.explain_steps_max;
-  return is_named ? all : std::max(kLeast, all / verdict.partitions);
+  return in_counterexample ? all : std::max(kLeast, all / verdict.partitions);
 }
 
 }  // namespace
@@ -147,22 +151,24 @@ std::vector<KeyOrder> longest_orders(const History& history, const LinearVerdict
                                      const LinearLimits& limits) {
   LinearProblem problem = make_linear_problem(history);
   LinearSearch search{problem, limits.memo_slots_max};
-  u64 named_until = 0;  // last return in the counterexample; no linearization gets past it
+  u64 counterexample_end = 0;  // last return in the counterexample; no linearization gets past it
   for (const OperationId id : verdict.operations) {
     const u64 returned = history.operation(id).returned_event;
-    if (returned != kNoEvent) named_until = std::max(named_until, returned);
+    if (returned != kNoEvent) counterexample_end = std::max(counterexample_end, returned);
   }
   std::vector<KeyOrder> keys(problem.partition_count());
   for (std::size_t at = 0; at < keys.size(); ++at) {
     KeyOrder& key = keys[at];
     const std::span<const u32> members = problem.partition(at);
     for (const u32 member : members) key.operations.push_back(problem.operations[member].id);
-    const bool is_named = !verdict.operations.empty() &&
-                          std::ranges::binary_search(key.operations, verdict.operations.front());
-    const Furthest best = search.furthest(members, parts_of(problem, members), limits.steps_max,
-                                          patience_for(is_named, verdict, limits));
-    key.judgement = is_named ? Judgement::not_linearizable : best.judgement;
-    key.is_proven = best.is_proven || (is_named && best.blocked_at >= named_until);
+    const bool in_counterexample =
+        !verdict.operations.empty() &&
+        std::ranges::binary_search(key.operations, verdict.operations.front());
+    const PartialLinearization best =
+        search.furthest(members, participations_of(problem, members), limits.steps_max,
+                        stall_limit_for(in_counterexample, verdict, limits));
+    key.judgement = in_counterexample ? Linearizability::not_linearizable : best.judgement;
+    key.is_proven = best.is_proven || (in_counterexample && best.blocked_at >= counterexample_end);
     for (const u32 place : best.order) {
       if (!problem.operations[members[place]].is_expiry) key.order.push_back(key.operations[place]);
     }

@@ -30,7 +30,7 @@ struct LinearLimits {
 };
 
 struct LinearVerdict {
-  Judgement judgement = Judgement::linearizable;
+  Linearizability judgement = Linearizability::linearizable;
   std::string sentence;                 // the violation message, if not linearizable
   std::vector<OperationId> operations;  // the counterexample, in invocation order
   u64 steps = 0;                        // search steps spent on the verdict
@@ -40,11 +40,11 @@ struct LinearVerdict {
 };
 
 /// Checks `history`, and minimizes a counterexample if it is not linearizable.
-LinearVerdict judge_linearizable(const History& history, const LinearLimits& limits = {});
+LinearVerdict check_linearizable(const History& history, const LinearLimits& limits = {});
 
 /// The longest partial linearization of one key. Keys linked by a multi-key command count as one.
 struct KeyOrder {
-  Judgement judgement = Judgement::linearizable;
+  Linearizability judgement = Linearizability::linearizable;
   /// The key's operations in invocation order, except failed operations and unanswered reads.
   std::vector<OperationId> operations;
   /// The partial linearization: it respects real time, and the model gives each recorded reply. It

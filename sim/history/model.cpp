@@ -82,12 +82,12 @@ bool parse_set_options(Words options, Command& command) {
       continue;
     }
     if (same_word(options[at], "KEEPTTL")) {
-      command.keeps_deadline = true;
+      command.keeps_ttl = true;
       continue;
     }
     if (is_unit(options[at])) {
-      command.time_at = static_cast<u32>(3 + ++at);
-      command.traits |= Command::kGivesDeadline;
+      command.expiry_argument = static_cast<u32>(3 + ++at);
+      command.traits |= Command::kMaySetExpiry;
       continue;
     }
     if (same_word(options[at], "NX")) when = SetWhen::absent;
@@ -123,7 +123,7 @@ std::expected<Command, std::string> parse_command(Words words) {
   }
   command.verb = signature->verb;
   if (signature->reads_only) command.traits |= Command::kReads;
-  if (command.verb == Verb::dbsize) command.traits |= Command::kCoversAll;
+  if (command.verb == Verb::dbsize) command.traits |= Command::kTouchesAllKeys;
   if (signature->keys == Keys::pairs && words.size() % 2 == 0) {
     return std::unexpected("a key without a value in " + std::string{name});
   }
@@ -142,7 +142,7 @@ std::expected<Command, std::string> parse_command(Words words) {
   if (command.verb == Verb::set && !parse_set_options(words.subspan(3), command)) {
     return std::unexpected("SET with unknown or conflicting options");
   }
-  if (command.time_at != 0) refuse_bad_arguments(command);
+  if (command.expiry_argument != 0) refuse_bad_arguments(command);
   return command;
 }
 
@@ -175,7 +175,7 @@ std::optional<i64> parse_integer(std::string_view text) {
   return value;
 }
 
-std::string cut(std::string_view value, i64 start, i64 end) {
+std::string getrange_substring(std::string_view value, i64 start, i64 end) {
   // Redis compares two negative indexes before it converts them to offsets.
   if (start < 0 && end < 0 && start > end) return {};
   const auto size = static_cast<i64>(value.size());

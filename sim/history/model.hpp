@@ -54,16 +54,16 @@ enum class SetWhen : u8 { always, absent, present, equal };
 /// A parsed command with a valid argument count. It does not own `words`.
 struct Command {
   static constexpr u8 kReads = 1;
-  static constexpr u8 kCoversAll = 2;      // It sees or changes keys that it does not name.
-  static constexpr u8 kGivesDeadline = 4;  // It may set a key's TTL.
-  static constexpr u8 kNeedsTime = 8;      // Its effect depends on the current time.
+  static constexpr u8 kTouchesAllKeys = 2;  // It sees or changes keys that it does not name.
+  static constexpr u8 kMaySetExpiry = 4;    // It may set a key's TTL.
+  static constexpr u8 kNeedsTime = 8;       // Its effect depends on the current time.
   static constexpr u8 kWatches = 16;
 
   Verb verb = Verb::get;
   u8 traits = 0;
-  u8 row = 0;                   // for Verb::of_keyspace: index into its command table
-  bool keeps_deadline = false;  // SET ... KEEPTTL
-  u32 time_at = 0;              // SET ... EX: index of the expiry argument in `words`
+  u8 row = 0;               // for Verb::of_keyspace: index into its command table
+  bool keeps_ttl = false;   // SET ... KEEPTTL
+  u32 expiry_argument = 0;  // SET ... EX: index of the expiry argument in `words`
   SetWhen when = SetWhen::always;
   bool returns_old = false;      // SET ... GET, GETSET
   bool returns_integer = false;  // SETNX
@@ -74,7 +74,7 @@ struct Command {
 
   [[nodiscard]] bool has(u8 trait) const { return (traits & trait) != 0; }
   /// Returns true if run() can execute it without keyspace_model.hpp, provided no key has a TTL.
-  [[nodiscard]] bool is_simple() const { return verb < Verb::of_keyspace && time_at == 0; }
+  [[nodiscard]] bool is_simple() const { return verb < Verb::of_keyspace && expiry_argument == 0; }
   [[nodiscard]] std::size_t key_count() const;
   /// Returns the command's key at index `at`. REQUIRES: at < key_count().
   [[nodiscard]] std::string_view key(std::size_t at) const;
@@ -89,7 +89,7 @@ std::expected<Command, std::string> parse_command(Words words);
 std::optional<i64> parse_integer(std::string_view text);
 
 /// What GETRANGE returns of `value`. Both ends are included; negative ones count from the end.
-std::string cut(std::string_view value, i64 start, i64 end);
+std::string getrange_substring(std::string_view value, i64 start, i64 end);
 
 namespace reply {
 inline constexpr std::string_view kOk = "+OK\r\n";
@@ -191,7 +191,7 @@ void range(const Command& command, S& state, std::string& out) {
     out += reply::kNotAnInteger;
     return;
   }
-  reply::bulk(cut(state.find(0).value_or(std::string_view{}), *start, *end), out);
+  reply::bulk(getrange_substring(state.find(0).value_or(std::string_view{}), *start, *end), out);
 }
 
 /// MSETNX: sets all keys, or none if any of them exists.
@@ -321,7 +321,7 @@ class Model final : public ModelKeyspace {
   void begin_entry(i64 time);
   /// From now on, slot collisions cause no WATCH conflicts as long as at most `keys` keys have
   /// changed.
-  void tell_apart(u64 keys) { exact_keys_ = keys; }
+  void set_exact_watch_limit(u64 keys) { exact_keys_ = keys; }
   /// The keys that have changed or expired since the start of the last begin_entry().
   [[nodiscard]] const std::vector<std::string>& changed() const { return changed_; }
 
@@ -346,7 +346,7 @@ class Model final : public ModelKeyspace {
   std::optional<std::map<u64, u64>> slots_;
   std::map<u64, u64> written_in_;  // last write index per watch_hash_of()
   u64 exact_keys_ = 0;
-  u64 inexact_until_ = 0;  // index of the last write before `tell_apart()`
+  u64 inexact_until_ = 0;  // index of the last write before `set_exact_watch_limit()`
   std::optional<i64> time_;
   std::optional<u64> index_;
   std::vector<std::string> changed_;

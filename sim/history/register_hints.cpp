@@ -5,7 +5,7 @@
 namespace snowflk::sim {
 
 void RegisterHints::set_up(const LinearProblem& problem, std::span<const u32> members,
-                           std::span<const Part> parts) {
+                           std::span<const Participation> parts) {
   for (const ValueId value : used_) blocks_[value] = Block{};
   used_.clear();
   blocks_.resize(std::max<std::size_t>(blocks_.size(), problem.values.size()));
@@ -14,13 +14,13 @@ void RegisterHints::set_up(const LinearProblem& problem, std::span<const u32> me
   std::optional<u32> cell;
   for (std::size_t at = 0; at < members.size(); ++at) {
     const LinearOperation& operation = problem.operations[members[at]];
-    if (parts[at] == Part::left_out) continue;
+    if (parts[at] == Participation::left_out) continue;
     if (!operation.plain_get && !operation.plain_set) return;
     if (cell.value_or(problem.cell(operation, 0)) != problem.cell(operation, 0)) return;
     cell = problem.cell(operation, 0);
     Block& block = blocks_[operation.value];
     used_.push_back(operation.value);
-    if (parts[at] == Part::required) {
+    if (parts[at] == Participation::required) {
       block.first_returned = std::min(block.first_returned, operation.returned);
     }
     if (operation.plain_get) {

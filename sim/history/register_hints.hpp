@@ -18,17 +18,17 @@ class RegisterHints {
  public:
   /// Resets the hints and analyses the operations of a new search.
   void set_up(const LinearProblem& problem, std::span<const u32> members,
-              std::span<const Part> parts);
+              std::span<const Participation> parts);
   /// Returns true if the operations are all plain GETs and SETs of one key. The queries below
   /// require this.
   [[nodiscard]] bool on() const { return on_; }
 
   void taken(const LinearOperation& operation) { count(operation, -1); }
-  void given_back(const LinearOperation& operation) { count(operation, 1); }
+  void undone(const LinearOperation& operation) { count(operation, 1); }
 
   /// Returns true if no read of `value` is invoked after `limit`, so its write and all its reads
   /// can be linearized now.
-  [[nodiscard]] bool whole_by(ValueId value, u64 limit) const {
+  [[nodiscard]] bool all_reads_invoked_by(ValueId value, u64 limit) const {
     return blocks_[value].last_invoked <= limit;
   }
   /// The earliest return of an operation on `value`. Its write must be linearized before that.

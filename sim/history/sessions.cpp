@@ -12,7 +12,7 @@ namespace {
 constexpr u32 kCallWords = 3;  // prefix length: SNOWFLK.CALL, session id, sequence number
 
 /// The outcome of a call, as far as this one attempt shows.
-Outcome told_by(const History& history, const Operation& attempt) {
+Outcome attempt_outcome(const History& history, const Operation& attempt) {
   if (attempt.outcome != Outcome::ok) {
     return attempt.outcome == Outcome::failed ? Outcome::failed : Outcome::unknown;
   }
@@ -24,7 +24,7 @@ Outcome told_by(const History& history, const Operation& attempt) {
                                                                        : Outcome::ok;
 }
 
-Operation ending(const Operation& attempt, Outcome outcome) {
+Operation with_outcome(const Operation& attempt, Outcome outcome) {
   Operation end = attempt;
   end.outcome = outcome;
   if (outcome != Outcome::ok) end.reply_size = 0;
@@ -37,10 +37,10 @@ void merge(const History& history, std::span<const OperationId> attempts, Merged
   bool is_unknown = false;
   for (const OperationId id : attempts) {
     const Operation& attempt = history.operation(id);
-    const Outcome told = told_by(history, attempt);
-    is_unknown = is_unknown || told == Outcome::unknown;
-    into.history.rewrite(id, 0, ending(attempt, Outcome::failed));
-    if (told != Outcome::ok) continue;
+    const Outcome result = attempt_outcome(history, attempt);
+    is_unknown = is_unknown || result == Outcome::unknown;
+    into.history.rewrite(id, 0, with_outcome(attempt, Outcome::failed));
+    if (result != Outcome::ok) continue;
     const Operation& before = history.operation(answered.value_or(id));
     const bool both_are_known = before.reply_size != 0 && attempt.reply_size != 0;
     if (both_are_known && history.reply(before) != history.reply(attempt)) {
@@ -50,7 +50,7 @@ void merge(const History& history, std::span<const OperationId> attempts, Merged
   }
   const Outcome outcome = answered ? Outcome::ok : is_unknown ? Outcome::unknown : Outcome::failed;
   const Operation& last = history.operation(answered.value_or(attempts.back()));
-  into.history.rewrite(attempts.front(), kCallWords, ending(last, outcome));
+  into.history.rewrite(attempts.front(), kCallWords, with_outcome(last, outcome));
 }
 
 }  // namespace
@@ -64,7 +64,7 @@ std::optional<machine::SessionTag> tag_of(const History& history, const Operatio
   return machine::SessionTag{static_cast<u64>(*session), static_cast<u64>(*sequence)};
 }
 
-std::span<const std::string_view> without_call(std::span<const std::string_view> words) {
+std::span<const std::string_view> without_session_prefix(std::span<const std::string_view> words) {
   const bool is_call = words.size() > kCallWords &&
                        kv::is_word(as_bytes(words[0]), "snowflk.call") &&
                        wire::parse_integer(words[1]) && wire::parse_integer(words[2]);

@@ -17,7 +17,7 @@ namespace snowflk::sim {
 std::optional<machine::SessionTag> tag_of(const History& history, const Operation& operation);
 
 /// Strips the SNOWFLK.CALL prefix from a command, if it has one.
-std::span<const std::string_view> without_call(std::span<const std::string_view> words);
+std::span<const std::string_view> without_session_prefix(std::span<const std::string_view> words);
 
 struct MergedCalls {
   /// Operation ids are unchanged. Retries are marked as failed.

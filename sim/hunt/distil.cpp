@@ -22,18 +22,18 @@ struct Candidate {
 
   [[nodiscard]] u64 yield(const StateSet& covered) const {
     u64 worth = 0;
-    for (std::size_t at = 0; at < kWorth.size(); ++at) {
-      worth += kWorth[at] * count_new(states[at], covered[at]);
+    for (std::size_t at = 0; at < kSignalWeights.size(); ++at) {
+      worth += kSignalWeights[at] * count_new(states[at], covered[at]);
     }
     return (worth << 32) / work;
   }
 };
 
 /// Lazy greedy set cover. A candidate's yield can only decrease, so most need no recomputation.
-void cover(std::span<const Recipe> worlds, const std::vector<Candidate>& candidates,
-           Distilled& made) {
+void greedy_set_cover(std::span<const Recipe> worlds, const std::vector<Candidate>& candidates,
+                      Distilled& result) {
   StateSet covered;
-  for (std::size_t at = 0; at < covered.size(); ++at) covered[at].resize(made.of[at] / 64 + 1);
+  for (std::size_t at = 0; at < covered.size(); ++at) covered[at].resize(result.of[at] / 64 + 1);
   std::priority_queue<std::pair<u64, std::size_t>> queue;
   for (std::size_t at = 0; at < candidates.size(); ++at) queue.emplace(UINT64_MAX, at);
   for (u64 bytes = 0; !queue.empty();) {
@@ -41,16 +41,16 @@ void cover(std::span<const Recipe> worlds, const std::vector<Candidate>& candida
     queue.pop();
     const Candidate& one = candidates[place];
     const u64 line = print(worlds[place]).size() + 1;
-    if (made.work + one.work > kCorpusWorkMax || bytes + line > kCorpusBytesMax) continue;
+    if (result.work + one.work > kCorpusWorkMax || bytes + line > kCorpusBytesMax) continue;
     if (const u64 yield = one.yield(covered); yield != known) {
       if (yield != 0) queue.emplace(yield, place);
       continue;
     }
-    made.corpus.push_back(worlds[place]);
-    made.work += one.work;
+    result.corpus.push_back(worlds[place]);
+    result.work += one.work;
     bytes += line;
     for (std::size_t signal = 0; signal < covered.size(); ++signal) {
-      made.states[signal] += count_new(one.states[signal], covered[signal]);
+      result.states[signal] += count_new(one.states[signal], covered[signal]);
       for (std::size_t at = 0; at < one.states[signal].size(); ++at) {
         covered[signal][at] |= one.states[signal][at];
       }
@@ -61,34 +61,34 @@ void cover(std::span<const Recipe> worlds, const std::vector<Candidate>& candida
 }  // namespace
 
 std::optional<Distilled> distil(const Executor& executor, std::span<const Recipe> worlds) {
-  Distilled made;
-  std::vector<u32> numbers(kSignals.size() * Reached::kStatesPerSignal);  // dense ids, from 1
+  Distilled result;
+  std::vector<u32> numbers(kSignals.size() * CoverageMap::kStatesPerSignal);  // dense ids, from 1
   std::vector<Candidate> candidates;
-  const auto take = [&](std::size_t place, const Report& report) {
+  const auto take = [&](std::size_t place, const CoverageReport& report) {
     Candidate& one = candidates.emplace_back();
     if (report.violation) {
-      made.failures.push_back(*report.violation);
-      made.corpus.push_back(worlds[place]);
+      result.failures.push_back(*report.violation);
+      result.corpus.push_back(worlds[place]);
       return true;
     }
     one.work = report.work;
     for (const u32 state : report.states) {
-      const auto signal = static_cast<std::size_t>(Reached::signal_of(state));
+      const auto signal = static_cast<std::size_t>(CoverageMap::signal_of(state));
       u32& number = numbers[state];
-      if (number == 0) number = static_cast<u32>(++made.of[signal]);
+      if (number == 0) number = static_cast<u32>(++result.of[signal]);
       if (one.states[signal].size() <= number / 64) {
-        one.states[signal].resize(made.of[signal] / 64 + 1);
+        one.states[signal].resize(result.of[signal] / 64 + 1);
       }
       one.states[signal][number / 64] |= u64{1} << (number % 64);
     }
     return true;
   };
-  Reached nothing;
+  CoverageMap nothing;
   if (!executor.run(worlds, nothing, take) || candidates.size() != worlds.size()) {
     return std::nullopt;
   }
-  cover(worlds, candidates, made);
-  return made;
+  greedy_set_cover(worlds, candidates, result);
+  return result;
 }
 
 }  // namespace snowflk::sim::hunt

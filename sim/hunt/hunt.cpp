@@ -25,36 +25,37 @@ void add_failure(const Recipe& recipe, const Violation& violation, Tally& tally)
 }
 
 /// Merges a run's coverage. Returns the weighted number of new states in the enabled signals.
-u64 merge_states(const Report& report, const HuntOptions& options, Reached& reached, Tally& tally) {
-  u64 steering = 0;
+u64 merge_states(const CoverageReport& report, const HuntOptions& options, CoverageMap& reached,
+                 Tally& tally) {
+  u64 weighted_states = 0;
   for (const u32 state : report.states) {
     if (!reached.insert(state)) continue;
-    const Signal signal = Reached::signal_of(state);
+    const Signal signal = CoverageMap::signal_of(state);
     tally.states[static_cast<std::size_t>(signal)] += 1;
     if (!options.without.contains(name_of(signal))) {
-      steering += kWorth[static_cast<std::size_t>(signal)];
+      weighted_states += kSignalWeights[static_cast<std::size_t>(signal)];
     }
   }
-  return steering;
+  return weighted_states;
 }
 
 }  // namespace
 
 void hunt(const Executor& executor, const HuntOptions& options, Tally& tally) {
-  Breeder breeder{executor.subject, options.seed, options.without};
-  Reached reached;
+  HuntPlanner breeder{executor.subject, options.seed, options.without};
+  CoverageMap reached;
   for (bool more = true; more && tally.runs < options.runs_max;) {
     // Early rounds are short, because coverage grows quickly at first.
     const u64 size = std::min({16 + tally.runs, kRunsPerRound, options.runs_max - tally.runs});
-    std::vector<Breeder::Plan> plans;
+    std::vector<HuntPlanner::Plan> plans;
     std::vector<Recipe> recipes;
     for (u64 at = tally.runs; at < tally.runs + size; ++at) {
-      plans.push_back(at < options.corpus.size() ? Breeder::Plan{options.corpus[at]}
+      plans.push_back(at < options.corpus.size() ? HuntPlanner::Plan{options.corpus[at]}
                                                  : breeder.plan());
       recipes.push_back(plans.back().recipe);
     }
-    Reached known = reached;  // Snapshot, so that a restarted worker sees the same coverage.
-    const auto take = [&](std::size_t at, const Report& report) {
+    CoverageMap known = reached;  // Snapshot, so that a restarted worker sees the same coverage.
+    const auto take = [&](std::size_t at, const CoverageReport& report) {
       tally.runs += 1;
       for (const auto& [name, count] : report.named) tally.named[name] += count;
       tally.work += report.work;

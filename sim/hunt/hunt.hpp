@@ -6,18 +6,18 @@
 
 #include <functional>
 
-#include "sim/hunt/breeder.hpp"
+#include "sim/hunt/planner.hpp"
 
 namespace snowflk::sim::hunt {
 
 /// Runs the worlds of a hunt. sim/host provides one that uses worker processes.
 struct Executor {
-  using Take = std::function<bool(std::size_t index, Report& report)>;
+  using Take = std::function<bool(std::size_t index, CoverageReport& report)>;
 
-  Subject subject;
+  HuntTarget subject;
   /// Calls `take` for each recipe in order, until it returns false. An assertion or a crash is the
   /// violation "assertion". Returns false if the search must stop.
-  std::function<bool(std::span<const Recipe> recipes, Reached& reached, const Take& take)> run;
+  std::function<bool(std::span<const Recipe> recipes, CoverageMap& reached, const Take& take)> run;
 };
 
 struct HuntOptions {
@@ -44,7 +44,7 @@ struct Tally {
   StateCounts named;         // coverage states reported by a user's store
   std::vector<Recipe> kept;  // the worlds that found new coverage
   std::vector<FailureGroup> failures;
-  std::vector<Breeder::Method> methods;
+  std::vector<HuntPlanner::Method> methods;
   [[nodiscard]] u64 all_states() const { return states[0] + states[1] + states[2] + states[3]; }
 };
 

@@ -23,15 +23,15 @@ void redraw(u32 number, WorldOptions& options) {
   swarm::redraw_options(number, {u64{1} << (number % 4), 48}, options);
 }
 
-void borrow(u32 number, WorldOptions& options) {
+void crossover(u32 number, WorldOptions& options) {
   swarm::borrow_options(
       number, {1, 3},
       drawn_world(number, Recipe::kImpliedGenerator, *options.system, *options.type), options);
 }
 
 /// Disables about half of the faults, so that the cluster makes more progress.
-void calm(u32 number, WorldOptions& options) {
-  WorldOptions quiet = swarm::calmed(options);
+void reduce_faults(u32 number, WorldOptions& options) {
+  WorldOptions quiet = swarm::with_faults_disabled(options);
   quiet.clock = options.clock;
   quiet.disk.background_delay = options.disk.background_delay;
   swarm::borrow_options(number, {1, 2}, quiet, options);
@@ -46,12 +46,12 @@ void reconfigure(u32 number, WorldOptions& options) {
   if (number % 3 != 1) options.workload = other.workload;
 }
 
-void add_focus(u32 number, WorldOptions& options) {
+void add_profile(u32 number, WorldOptions& options) {
   options.system->apply_profile(number, options);
 }
 
 /// Compresses the same number of faults and operations into half the time.
-void condense(u32 /*number*/, WorldOptions& options) {
+void compress_time(u32 /*number*/, WorldOptions& options) {
   if (options.chaos < seconds(3)) return;
   options.chaos = options.chaos / 2;
   options.workload.think_mean = options.workload.think_mean / 2;
@@ -65,16 +65,16 @@ void condense(u32 /*number*/, WorldOptions& options) {
   }
 }
 
-constexpr auto kChangeRows = std::to_array<ChangeRow>({{'r', "redraw", redraw},
-                                                       {'b', "borrow", borrow},
-                                                       {'o', "focus", add_focus},
-                                                       {'c', "calm", calm},
-                                                       {'s', "settings", reconfigure},
-                                                       {'d', "condense", condense}});
+constexpr auto kMutationRows = std::to_array<MutationRow>({{'r', "redraw", redraw},
+                                                           {'b', "borrow", crossover},
+                                                           {'o', "focus", add_profile},
+                                                           {'c', "calm", reduce_faults},
+                                                           {'s', "settings", reconfigure},
+                                                           {'d', "condense", compress_time}});
 
-const ChangeRow* find_change(char letter) {
-  const auto* const row = std::ranges::find(kChangeRows, letter, &ChangeRow::letter);
-  return row == kChangeRows.end() ? nullptr : row;
+const MutationRow* find_mutation(char letter) {
+  const auto* const row = std::ranges::find(kMutationRows, letter, &MutationRow::letter);
+  return row == kMutationRows.end() ? nullptr : row;
 }
 
 /// Skips one character, and takes the number after it; 0 if there is none.
@@ -86,7 +86,7 @@ u32 take_number(std::string_view& rest) {
 
 }  // namespace
 
-std::span<const ChangeRow> change_rows() { return kChangeRows; }
+std::span<const MutationRow> mutation_rows() { return kMutationRows; }
 
 std::string print(const Recipe& recipe) {
   std::string line = fmt::format("{}{}", recipe.nodes->letter, recipe.seed);
@@ -118,7 +118,7 @@ std::optional<Recipe> parse_recipe(std::string_view line) {
     if (letter == 'f') {
       recipe.forks.push_back({number, take_number(rest), std::min(take_number(rest), kNodesMax)});
     }
-    if (find_change(letter) != nullptr) recipe.changes.push_back({letter, number});
+    if (find_mutation(letter) != nullptr) recipe.changes.push_back({letter, number});
     if (std::max(recipe.changes.size(), recipe.forks.size()) > Recipe::kPartsMax) {
       return std::nullopt;
     }
@@ -127,7 +127,7 @@ std::optional<Recipe> parse_recipe(std::string_view line) {
   return is_ordered && print(recipe) == line ? std::optional{recipe} : std::nullopt;
 }
 
-std::vector<const NodeKind*> node_kinds(const Subject& subject,
+std::vector<const NodeKind*> node_kinds(const HuntTarget& subject,
                                         const std::set<std::string, std::less<>>& without) {
   std::vector<const NodeKind*> kinds;
   for (const NodeKind* kind : kNodeKinds) {
@@ -138,17 +138,17 @@ std::vector<const NodeKind*> node_kinds(const Subject& subject,
   return kinds;
 }
 
-WorldOptions options_of(const Subject& subject, const Recipe& recipe) {
+WorldOptions options_of(const HuntTarget& subject, const Recipe& recipe) {
   const System& system = system_of(subject.user_code, recipe.nodes->mode);
   WorldOptions options = drawn_world(recipe.seed, recipe.generator, system, *subject.type);
-  system.adapt_drawn(options, subject.user_code);
+  system.adapt_generated(options, subject.user_code);
   system.adopt(options, subject.user_code);
-  const bool may_change = options.node.minor >= system.tuning().oldest_changed_minor;
+  const bool may_change = options.node.minor >= system.tuning().oldest_mutable_version;
   for (const auto& [letter, number] : recipe.changes) {
     if (!may_change) break;
     const WorldOptions before = options;
-    find_change(letter)->apply(number, options);
-    swarm::fit_to_model(before, options);
+    find_mutation(letter)->apply(number, options);
+    swarm::fit_to_fault_model(before, options);
   }
   Scope scope = subject.scope;
   if (system.program(subject.user_code)) scope.time_scale = milliseconds(recipe.time_scale_ms);
@@ -158,7 +158,7 @@ WorldOptions options_of(const Subject& subject, const Recipe& recipe) {
   return options;
 }
 
-std::string scenario_text(const Subject& subject, const Recipe& recipe) {
+std::string scenario_text(const HuntTarget& subject, const Recipe& recipe) {
   const std::string forks = recipe.forks.empty() ? "" : ", " + write(recipe.forks);
   const std::string frame =
       fmt::format(R"({{"story": "A hunt has found this world: {}."{}}})", print(recipe), forks);

@@ -15,7 +15,7 @@
 namespace snowflk::sim::hunt {
 
 /// What a hunt tests.
-struct Subject {
+struct HuntTarget {
   const machine::Type* type = &kv::key_value_type();
   const AnyProtocol* user_code = nullptr;
   Scope scope{};
@@ -26,12 +26,12 @@ struct Change {
   u32 number = 0;  // the mutation's random seed
 };
 
-struct ChangeRow {
+struct MutationRow {
   char letter = 0;
   std::string_view name;
   void (*apply)(u32 number, WorldOptions& options) = nullptr;
 };
-std::span<const ChangeRow> change_rows();
+std::span<const MutationRow> mutation_rows();
 
 /// A kind of nodes that the worlds of a hunt can have.
 struct NodeKind {
@@ -63,11 +63,11 @@ std::string print(const Recipe& recipe);
 std::optional<Recipe> parse_recipe(std::string_view line);
 
 /// The kinds that can run `subject` and are not named in `without`. The first is the main one.
-std::vector<const NodeKind*> node_kinds(const Subject& subject,
+std::vector<const NodeKind*> node_kinds(const HuntTarget& subject,
                                         const std::set<std::string, std::less<>>& without = {});
 /// REQUIRES for both: recipe.nodes is among node_kinds(subject).
-WorldOptions options_of(const Subject& subject, const Recipe& recipe);
+WorldOptions options_of(const HuntTarget& subject, const Recipe& recipe);
 /// The world as a scenario file, which needs neither the recipe nor a generator.
-std::string scenario_text(const Subject& subject, const Recipe& recipe);
+std::string scenario_text(const HuntTarget& subject, const Recipe& recipe);
 
 }  // namespace snowflk::sim::hunt

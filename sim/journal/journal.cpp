@@ -2,15 +2,15 @@
 
 #include <fmt/format.h>
 
-#include "sim/journal/carry.hpp"
+#include "sim/journal/serialize.hpp"
 
 namespace snowflk::sim::journal {
 namespace {
 
 /// The options that every journal has. The replicated type is not stored: the program supplies it.
 template <class Archive>
-void carry_options(Archive& archive, node::Options& options) {
-  const auto all = [&](auto&... each) { (carry(archive, each), ...); };
+void serialize_options(Archive& archive, node::Options& options) {
+  const auto all = [&](auto&... each) { (serialize(archive, each), ...); };
   // A server always uses the default bounds, but the format still stores three of them here.
   NodeBounds& bounds = options.bounds;
   auto entries = static_cast<u32>(bounds.entries_per_message_max);
@@ -26,50 +26,50 @@ void carry_options(Archive& archive, node::Options& options) {
 }
 
 template <class Archive>
-void carry_head(Archive& archive, Head& head) {
-  carry(archive, head.build);
-  carry(archive, head.type);
-  carry_options(archive, head.options);
-  carry(archive, head.begins_anew);
+void serialize_header(Archive& archive, JournalHeader& head) {
+  serialize(archive, head.build);
+  serialize(archive, head.type);
+  serialize_options(archive, head.options);
+  serialize(archive, head.starts_at_boot);
   if constexpr (Archive::kLoads) {  // Headers written by older builds end here.
     head.options.repairs = head.options.reserves = head.options.copies_hints = false;
     head.options.agrees_on_time = head.options.records_log_end = false;
     if (archive.ended()) return;
   }
-  carry(archive, head.options.repairs);
-  carry(archive, head.options.reserves);
-  carry(archive, head.options.scrub_interval);
+  serialize(archive, head.options.repairs);
+  serialize(archive, head.options.reserves);
+  serialize(archive, head.options.scrub_interval);
   if (archive.ended()) return;
-  carry(archive, head.options.copies_hints);
+  serialize(archive, head.options.copies_hints);
   if (archive.ended()) return;
-  carry(archive, head.options.trusts_state);
+  serialize(archive, head.options.trusts_state);
   if (archive.ended()) return;
-  carry(archive, head.options.joins);
-  carry(archive, head.options.leases);
-  carry(archive, head.options.drift_ppm_max);
+  serialize(archive, head.options.joins);
+  serialize(archive, head.options.leases);
+  serialize(archive, head.options.drift_ppm_max);
   if (archive.ended()) return;
-  carry(archive, head.options.agrees_on_time);
+  serialize(archive, head.options.agrees_on_time);
   if (archive.ended()) return;
-  carry(archive, head.options.joint_changes);
+  serialize(archive, head.options.joint_changes);
   auto bounds = static_cast<u32>(kBoundRows.size());
-  carry(archive, bounds);
+  serialize(archive, bounds);
   for (u32 at = 0; at < bounds && at < kBoundRows.size(); ++at) {
-    carry(archive, head.options.bounds.*kBoundRows[at].field.member);
+    serialize(archive, head.options.bounds.*kBoundRows[at].field.member);
   }
   if (archive.ended()) return;
-  carry(archive, head.options.records_log_end);
+  serialize(archive, head.options.records_log_end);
 }
 
 // Serializes each input type by naming its fields, since inputs have no member lists. When loading,
 // `files` owns the file list that Booted points to.
 template <class Archive>
-struct InputCarrier {
+struct InputSerializer {
   Archive& archive;
   std::vector<bitcask::FoundFile>& files;
 
   template <class... T>
   void all(T&... each) {
-    (carry(archive, each), ...);
+    (serialize(archive, each), ...);
   }
   void operator()(node::Booted& input) {
     if constexpr (!Archive::kLoads) files.assign(input.files.begin(), input.files.end());
@@ -105,55 +105,55 @@ struct InputCarrier {
 };
 
 template <class Archive>
-void carry_step(Archive& archive, Step& step, std::vector<bitcask::FoundFile>& files) {
-  carry(archive, step.before);
-  carry(archive, step.now.monotonic);
-  carry(archive, step.now.wall);
+void serialize_input(Archive& archive, JournalInput& step, std::vector<bitcask::FoundFile>& files) {
+  serialize(archive, step.before);
+  serialize(archive, step.now.monotonic);
+  serialize(archive, step.now.wall);
   u8 kind = static_cast<u8>(step.input.index());
-  carry(archive, kind);
+  serialize(archive, kind);
   if constexpr (Archive::kLoads) {
     if (kind >= std::variant_size_v<node::Input>) return archive.fail();
     [&]<std::size_t... kAt>(std::index_sequence<kAt...>) {
       ((kAt == kind ? void(step.input.emplace<kAt>()) : void()), ...);
     }(std::make_index_sequence<std::variant_size_v<node::Input>>{});
   }
-  std::visit(InputCarrier<Archive>{archive, files}, step.input);
+  std::visit(InputSerializer<Archive>{archive, files}, step.input);
 }
 
 }  // namespace
 
-void append_head(const Head& head, std::vector<std::byte>& out) {
+void append_head(const JournalHeader& head, std::vector<std::byte>& out) {
   Saver saver{out};
-  carry_head(saver, const_cast<Head&>(head));  // a Saver changes nothing
+  serialize_header(saver, const_cast<JournalHeader&>(head));  // a Saver changes nothing
 }
 
 void append_step(u64 before, const node::Now& now, const node::Input& input,
                  std::vector<std::byte>& out) {
   Saver saver{out};
-  Step step{.before = before, .now = now, .input = input};
+  JournalInput step{.before = before, .now = now, .input = input};
   std::vector<bitcask::FoundFile> files;
-  carry_step(saver, step, files);
+  serialize_input(saver, step, files);
 }
 
-u32 check_of(Bytes payload) {
+u32 record_checksum(Bytes payload) {
   constexpr u64 kJournalHashSeed = 0x6a6f75726e616cULL;  // ASCII "journal"
   return static_cast<u32>(hash64(payload, kJournalHashSeed));
 }
 
-std::expected<std::shared_ptr<const Recording>, std::string> Recording::read(
+std::expected<std::shared_ptr<const ParsedJournal>, std::string> ParsedJournal::read(
     std::string file, const machine::Type& type) {
-  auto read = std::make_shared<Recording>();
+  auto read = std::make_shared<ParsedJournal>();
   read->file_ = std::move(file);
   Bytes rest = as_bytes(std::string_view{read->file_});
-  if (!read->file_.starts_with(kMark)) return std::unexpected{"it is not a journal file"};
-  rest = rest.subspan(kMark.size());
+  if (!read->file_.starts_with(kJournalMagic)) return std::unexpected{"it is not a journal file"};
+  rest = rest.subspan(kJournalMagic.size());
   std::vector<Bytes> records;
   while (rest.size() >= kRecordHeadBytes) {
     const auto size = trace::loaded<u32>(rest.data());
     const auto check = trace::loaded<u32>(rest.data() + sizeof size);
     if (size == 0) break;
     const Bytes after = rest.subspan(kRecordHeadBytes);
-    if (size > after.size() || check_of(after.first(size)) != check) {
+    if (size > after.size() || record_checksum(after.first(size)) != check) {
       read->damage_ = Damage{.at = read->file_.size() - rest.size(), .bytes = rest.size()};
       break;
     }
@@ -163,29 +163,29 @@ std::expected<std::shared_ptr<const Recording>, std::string> Recording::read(
   if (records.empty()) return std::unexpected{"its first record is damaged"};
   const node::Options none;
   Loader head{records.front(), none};
-  carry_head(head, read->head_);
+  serialize_header(head, read->head_);
   read->head_.options.type = &type;
   std::size_t first = 1;
-  if (!read->head_.begins_anew && records.size() > 1) read->state_ = records[first++];
-  if (head.failed() || (!read->head_.begins_anew && read->state_.empty())) {
+  if (!read->head_.starts_at_boot && records.size() > 1) read->state_ = records[first++];
+  if (head.failed() || (!read->head_.starts_at_boot && read->state_.empty())) {
     return std::unexpected{"its first record is damaged"};
   }
   read->steps_.assign(records.begin() + static_cast<std::ptrdiff_t>(first), records.end());
   std::vector<bitcask::FoundFile> files;
   for (std::size_t at = 0; at < read->steps_.size(); ++at) {
     Loader step{read->steps_[at], none};
-    Step into;
-    carry_step(step, into, files);
+    JournalInput into;
+    serialize_input(step, into, files);
     if (step.failed()) return std::unexpected{fmt::format("its input {} is damaged", at + 1)};
   }
   return read;
 }
 
-Step Recording::step(u64 number, std::vector<bitcask::FoundFile>& files) const {
+JournalInput ParsedJournal::step(u64 number, std::vector<bitcask::FoundFile>& files) const {
   const node::Options none;
   Loader loader{steps_[number], none};
-  Step step;
-  carry_step(loader, step, files);
+  JournalInput step;
+  serialize_input(loader, step, files);
   return step;
 }
 

@@ -19,18 +19,18 @@
 
 namespace snowflk::sim::journal {
 
-inline constexpr std::string_view kMark = "snwfjrn1";
+inline constexpr std::string_view kJournalMagic = "snwfjrn1";
 inline constexpr std::size_t kRecordHeadBytes = 8;
 
-struct Head {
+struct JournalHeader {
   std::string build;  // id of the build that wrote the journal
   std::string type;   // the replicated type (kv::Service::description)
   node::Options options;
-  bool begins_anew = true;  // true: the first input is Booted; false: a saved state follows
+  bool starts_at_boot = true;  // true: the first input is Booted; false: a saved state follows
 };
 
 /// One input to the node, with the node's clock readings at that time.
-struct Step {
+struct JournalInput {
   u64 before = 0;  // digest of all effects from the start of the journal up to this input
   node::Now now;
   node::Input input;
@@ -38,27 +38,27 @@ struct Step {
 inline u64 short_digest(const Digest& effects) { return effects.finished().low; }
 
 /// These append a record's payload to `out`, including any bytes that the input points to.
-void append_head(const Head& head, std::vector<std::byte>& out);
+void append_head(const JournalHeader& head, std::vector<std::byte>& out);
 void append_step(u64 before, const node::Now& now, const node::Input& input,
                  std::vector<std::byte>& out);
 /// The checksum of a record's payload.
-u32 check_of(Bytes payload);
+u32 record_checksum(Bytes payload);
 
 /// A parsed journal. It is immutable, so copies of a world share it.
-class Recording {
+class ParsedJournal {
  public:
   /// Parses the contents of a journal file, or returns an error message. `type` is the state
   /// machine type that the node replicates.
-  static std::expected<std::shared_ptr<const Recording>, std::string> read(
+  static std::expected<std::shared_ptr<const ParsedJournal>, std::string> read(
       std::string file, const machine::Type& type);
 
-  [[nodiscard]] const Head& head() const { return head_; }
+  [[nodiscard]] const JournalHeader& head() const { return head_; }
   /// The node's saved state. Empty if the journal begins at boot.
   [[nodiscard]] Bytes state() const { return state_; }
   [[nodiscard]] u64 steps() const { return steps_.size(); }
   /// Decodes one input. The result points into this object and, for Booted, into `files`. REQUIRES:
   /// number < steps().
-  [[nodiscard]] Step step(u64 number, std::vector<bitcask::FoundFile>& files) const;
+  [[nodiscard]] JournalInput step(u64 number, std::vector<bitcask::FoundFile>& files) const;
   /// The offset and length of a corrupt or truncated tail. damage() is nullopt for an intact file.
   struct Damage {
     u64 at = 0;
@@ -68,7 +68,7 @@ class Recording {
 
  private:
   std::string file_;
-  Head head_;
+  JournalHeader head_;
   Bytes state_;
   std::vector<Bytes> steps_;
   std::optional<Damage> damage_;

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "core/base/assert.hpp"
-#include "sim/journal/carry.hpp"
+#include "sim/journal/serialize.hpp"
 
 namespace snowflk {
 
@@ -13,7 +13,7 @@ template <class T>
 std::string pack(const T& result) {
   std::vector<std::byte> bytes;
   sim::journal::Saver saver{bytes};
-  carry(saver, const_cast<T&>(result));  // A Saver changes nothing.
+  serialize(saver, const_cast<T&>(result));  // A Saver changes nothing.
   return std::string{as_text(bytes)};
 }
 
@@ -23,7 +23,7 @@ T unpack(std::string_view bytes) {
   const node::Options none;
   sim::journal::Loader loader{as_bytes(bytes), none};
   T result;
-  carry(loader, result);
+  serialize(loader, result);
   SNOWFLK_ASSERT(!loader.failed() && loader.ended());
   return result;
 }

@@ -41,24 +41,25 @@ class Cuts {
     return last_;
   }
   void remove(u64 number) {
-    std::erase_if(cuts_, [&](const Numbered& cut) { return cut.number == number; });
+    std::erase_if(cuts_, [&](const ActiveCut& cut) { return cut.number == number; });
   }
   /// Reopens one direction of one link, overriding every cut. Other links are unaffected.
   void open(NodeId from, NodeId to) {
-    std::vector<Numbered> split;
-    for (const Numbered& numbered : cuts_) {
+    std::vector<ActiveCut> split;
+    for (const ActiveCut& active : cuts_) {
       for (u32 a = 0; a < kNodesMax; ++a) {
         for (u32 b = 0; b < kNodesMax; ++b) {
-          const bool there = (numbered.cut.from >> a & 1) != 0 && (numbered.cut.to >> b & 1) != 0;
-          const bool back = numbered.cut.both_ways && (numbered.cut.from >> b & 1) != 0 &&
-                            (numbered.cut.to >> a & 1) != 0;
-          if (!there && !back) continue;
+          const bool covers_forward =
+              (active.cut.from >> a & 1) != 0 && (active.cut.to >> b & 1) != 0;
+          const bool covers_reverse = active.cut.both_ways && (active.cut.from >> b & 1) != 0 &&
+                                      (active.cut.to >> a & 1) != 0;
+          if (!covers_forward && !covers_reverse) continue;
           if (a + 1 == from.value && b + 1 == to.value) continue;
-          split.push_back({numbered.number, Cut{.from = 1U << a,
-                                                .to = 1U << b,
-                                                .both_ways = false,
-                                                .state = numbered.cut.state,
-                                                .only = numbered.cut.only}});
+          split.push_back({active.number, Cut{.from = 1U << a,
+                                              .to = 1U << b,
+                                              .both_ways = false,
+                                              .state = active.cut.state,
+                                              .only = active.cut.only}});
         }
       }
     }
@@ -70,8 +71,8 @@ class Cuts {
   /// The combined effect of all cuts on a link. `drop` takes precedence over `jam`.
   [[nodiscard]] LinkState state(NodeId from, NodeId to) const {
     LinkState state = LinkState::open;
-    for (const Numbered& numbered : cuts_) {
-      const Cut& cut = numbered.cut;
+    for (const ActiveCut& active : cuts_) {
+      const Cut& cut = active.cut;
       if (cut.only || !covers(cut, from, to)) continue;
       if (cut.state == LinkState::drop) return LinkState::drop;
       state = cut.state;
@@ -81,14 +82,14 @@ class Cuts {
 
   /// Returns true if a cut on this link drops this particular kind of frame (Cut::only).
   [[nodiscard]] bool loses(NodeId from, NodeId to, Bytes frame) const {
-    return std::ranges::any_of(cuts_, [&](const Numbered& numbered) {
-      const Cut& cut = numbered.cut;
+    return std::ranges::any_of(cuts_, [&](const ActiveCut& active) {
+      const Cut& cut = active.cut;
       return cut.only && covers(cut, from, to) && frame_name(frame) == name_of(*cut.only);
     });
   }
 
  private:
-  struct Numbered {
+  struct ActiveCut {
     u64 number = 0;
     Cut cut;
     SNOWFLK_STATE(number, cut);
@@ -99,7 +100,7 @@ class Cuts {
     return cut.both_ways && has(cut.from, to) && has(cut.to, from);
   }
 
-  std::vector<Numbered> cuts_;
+  std::vector<ActiveCut> cuts_;
   u64 last_ = 0;
   SNOWFLK_STATE(cuts_, last_);
 };

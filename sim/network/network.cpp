@@ -12,7 +12,7 @@ constexpr i64 kTailFactor = 100;
 constexpr Duration kBacklogMax = milliseconds(500);
 
 /// Returns true for a reply. A delayed reply may be mistaken for the reply to a newer request.
-bool is_answer(Bytes frame) { return frame_name(frame).ends_with("_reply"); }
+bool is_reply_frame(Bytes frame) { return frame_name(frame).ends_with("_reply"); }
 
 }  // namespace
 
@@ -21,18 +21,18 @@ Network::Network(u64 seed, u32 nodes, const NetworkOptions& options)
   for (u64 pair = 0; pair < links_.size(); ++pair) {
     // Keyed by the two node ids (6 bits each) rather than the index, so that a link's random
     // choices do not depend on the cluster size.
-    const u64 who = (pair / nodes + 1) * 64 + (pair % nodes + 1);
+    const u64 link_key = (pair / nodes + 1) * 64 + (pair % nodes + 1);
     Link& link = links_[pair];
-    link.loss = stream_of(seed, who, Stream::loss);
-    link.duplicate = stream_of(seed, who, Stream::duplicate);
-    link.reorder = stream_of(seed, who, Stream::reorder);
-    link.delay = stream_of(seed, who, Stream::delay);
-    link.queue = stream_of(seed, who, Stream::queue);
-    link.flip = stream_of(seed, who, Stream::flip);
-    link.shuffle = stream_of(seed, who, Stream::shuffle);
-    link.straggler = stream_of(seed, who, Stream::straggler);
-    link.late_answer = stream_of(seed, who, Stream::late_answer);
-    link.impossible = stream_of(seed, who, Stream::impossible);
+    link.loss = stream_of(seed, link_key, Stream::loss);
+    link.duplicate = stream_of(seed, link_key, Stream::duplicate);
+    link.reorder = stream_of(seed, link_key, Stream::reorder);
+    link.delay = stream_of(seed, link_key, Stream::delay);
+    link.queue = stream_of(seed, link_key, Stream::queue);
+    link.flip = stream_of(seed, link_key, Stream::flip);
+    link.shuffle = stream_of(seed, link_key, Stream::shuffle);
+    link.straggler = stream_of(seed, link_key, Stream::straggler);
+    link.late_answer = stream_of(seed, link_key, Stream::late_answer);
+    link.impossible = stream_of(seed, link_key, Stream::impossible);
   }
 }
 
@@ -49,33 +49,33 @@ const Network::Link& Network::at(NodeId from, NodeId to) const {
 
 // ---- Sending --------------------------------------------------------------------------------
 
-SendNote Network::send(NodeId from, NodeId to, Bytes frame, Schedule& schedule, EventId cause) {
+SendResult Network::send(NodeId from, NodeId to, Bytes frame, Schedule& schedule, EventId cause) {
   Link& link = at(from, to);
   counters_.sent += 1;
   const auto sending = transmission(link, schedule.now(), frame.size());
   if (!sending) {
     counters_.bandwidth_drops += 1;
-    return SendNote{.fate = Fate::queue_full, .copies = 0};
+    return SendResult{.fate = SendOutcome::queue_full, .copies = 0};
   }
   const VirtualTime departure = schedule.now() + *sending;
   if (happens(link.loss, options_.loss_ppm)) {
     counters_.lost += 1;
-    return SendNote{.fate = Fate::lost, .copies = 0};
+    return SendResult{.fate = SendOutcome::lost, .copies = 0};
   }
   u32 copies = 1;
   while (copies < kCopiesMax && happens(link.duplicate, options_.duplicate_ppm)) copies += 1;
   counters_.duplicated += copies - 1;
 
-  SendNote note{.fate = Fate::sent, .copies = 0};
+  SendResult note{.fate = SendOutcome::sent, .copies = 0};
   for (u32 copy = 0; copy < copies; ++copy) {
-    if (!make_room(link)) {
-      note.fate = Fate::queue_full;
+    if (!reserve_queue_slot(link)) {
+      note.fate = SendOutcome::queue_full;
       continue;
     }
     const u64 slot = store(from, to, frame, cause);
     damage(link, messages_[slot]);
     const VirtualTime due = arrival(link, departure);
-    put_under_way(link, slot, due, schedule);
+    schedule_delivery(link, slot, due, schedule);
     note.due = std::max(note.due, due);
     note.copies += 1;
   }
@@ -84,7 +84,7 @@ SendNote Network::send(NodeId from, NodeId to, Bytes frame, Schedule& schedule, 
     const Duration delay = geometric(link.straggler, options_.straggler_delay);
     send_late(store(from, to, frame, cause), departure, delay, schedule);
   }
-  if (options_.late_answer_ppm != 0 && is_answer(frame) &&
+  if (options_.late_answer_ppm != 0 && is_reply_frame(frame) &&
       happens(link.late_answer, options_.late_answer_ppm)) {
     counters_.late_answers += 1;
     const Duration delay = geometric(link.late_answer, options_.late_answer_delay);
@@ -103,14 +103,14 @@ void Network::send_late(u64 slot, VirtualTime departure, Duration delay, Schedul
                         .kind = EventKind::datagram});
 }
 
-void Network::send_exactly(NodeId from, NodeId to, Bytes frame, Schedule& schedule, EventId cause,
-                           const Spoiling& spoiling) {
+void Network::send_immediately(NodeId from, NodeId to, Bytes frame, Schedule& schedule,
+                               EventId cause, const FrameCorruption& corruption) {
   counters_.sent += 1;
   const u64 slot = store(from, to, frame, cause);
-  if (spoiling.flipped && !frame.empty()) {
-    flip(messages_[slot], *spoiling.flipped % (frame.size() * 8));
+  if (corruption.flipped && !frame.empty()) {
+    flip(messages_[slot], *corruption.flipped % (frame.size() * 8));
   }
-  messages_[slot].impossible = spoiling.impossible;
+  messages_[slot].impossible = corruption.impossible;
   schedule.push_first(Pending{.at = schedule.now(),
                               .cause = cause,
                               .argument = slot,
@@ -120,7 +120,7 @@ void Network::send_exactly(NodeId from, NodeId to, Bytes frame, Schedule& schedu
 }
 
 // Drops a datagram if the queue is full. Returns false if the new one is the one to drop.
-bool Network::make_room(Link& link) {
+bool Network::reserve_queue_slot(Link& link) {
   if (options_.queue_max == 0) return true;
   if (link.under_way.size() < options_.queue_max) return true;
   counters_.queue_drops += 1;
@@ -160,7 +160,7 @@ VirtualTime Network::arrival(Link& link, VirtualTime departure) {
 
 void Network::damage(Link& link, Message& message) {
   if (happens(link.impossible, options_.impossible_ppm)) {
-    message.impossible = static_cast<Impossible>(1 + link.impossible.below(kImpossibleKinds));
+    message.impossible = static_cast<ForgedMessage>(1 + link.impossible.below(kForgedMessageKinds));
   }
   if (!happens(link.flip, options_.flip_ppm)) return;
   if (message.bytes.empty()) return;
@@ -183,12 +183,12 @@ u64 Network::store(NodeId from, NodeId to, Bytes frame, EventId cause) {
   message.cause = cause;
   message.lost = false;
   message.damaged = false;
-  message.impossible = Impossible::none;
+  message.impossible = ForgedMessage::none;
   message.bytes.assign(frame.begin(), frame.end());
   return slot;
 }
 
-void Network::put_under_way(Link& link, u64 slot, VirtualTime when, Schedule& schedule) {
+void Network::schedule_delivery(Link& link, u64 slot, VirtualTime when, Schedule& schedule) {
   if (options_.queue_max != 0) link.under_way.push_back(slot);
   schedule.push(Pending{.at = when,
                         .cause = messages_[slot].cause,
@@ -222,7 +222,7 @@ Message* Network::arrive(u64 slot) {
   return nullptr;
 }
 
-void Network::put_in_order(Link& link, ReleaseOrder order) {
+void Network::order_held_messages(Link& link, ReleaseOrder order) {
   if (order == ReleaseOrder::reversed) std::ranges::reverse(link.held);
   if (order != ReleaseOrder::drawn) return;
   if (link.held.empty() || !link.shuffle.chance({1, 2})) return;
@@ -242,7 +242,7 @@ void Network::set_link(NodeId from, NodeId to, LinkState state, Schedule& schedu
     link.held.clear();
     return;
   }
-  put_in_order(link, order);
+  order_held_messages(link, order);
   for (const u64 slot : link.held) {
     schedule.push_first(Pending{.at = schedule.now(),
                                 .cause = messages_[slot].cause,

@@ -13,7 +13,7 @@
 #include "core/base/hash.hpp"
 #include "core/base/state.hpp"
 #include "core/node/api/boundary.hpp"
-#include "sim/base/impossible.hpp"
+#include "sim/base/forged_messages.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/record.hpp"
 #include "sim/base/time/schedule.hpp"
@@ -34,11 +34,11 @@ struct Message {
   NodeId from;
   NodeId to;
   node::Channel channel = node::Channel::datagram;
-  u64 epoch = 0;                             // connection epoch, for stream messages
-  EventId cause;                             // the step that sent it
-  bool lost = false;                         // dropped in flight by a full queue or a script
-  bool damaged = false;                      // a bit is flipped
-  Impossible impossible = Impossible::none;  // protocol-violating message to substitute
+  u64 epoch = 0;                                   // connection epoch, for stream messages
+  EventId cause;                                   // the step that sent it
+  bool lost = false;                               // dropped in flight by a full queue or a script
+  bool damaged = false;                            // a bit is flipped
+  ForgedMessage impossible = ForgedMessage::none;  // protocol-violating message to substitute
   std::vector<std::byte> bytes;
   SNOWFLK_STATE(from, to, channel, epoch, cause, lost, damaged, impossible, bytes);
 };
@@ -66,10 +66,10 @@ struct NetworkCounters {
 };
 
 /// Corruption to apply to a frame in flight.
-struct Spoiling {
+struct FrameCorruption {
   std::optional<u64> flipped;  // bit to flip, modulo the frame's length in bits
   // protocol-violating message to substitute, if applicable
-  Impossible impossible = Impossible::none;
+  ForgedMessage impossible = ForgedMessage::none;
 };
 
 class Network {
@@ -80,16 +80,16 @@ class Network {
   /// Sends a copy of `frame`, subject to random faults. Each delivery is scheduled as an
   /// EventKind::datagram event that carries a message slot.
   /// REQUIRES: `from` and `to` are distinct nodes of the cluster.
-  SendNote send(NodeId from, NodeId to, Bytes frame, Schedule& schedule, EventId cause);
+  SendResult send(NodeId from, NodeId to, Bytes frame, Schedule& schedule, EventId cause);
   /// Schedules exactly one delivery of `frame` as the next event, bypassing random faults.
-  void send_exactly(NodeId from, NodeId to, Bytes frame, Schedule& schedule, EventId cause,
-                    const Spoiling& spoiling = {});
+  void send_immediately(NodeId from, NodeId to, Bytes frame, Schedule& schedule, EventId cause,
+                        const FrameCorruption& corruption = {});
   /// Handles the arrival of the datagram in `slot`. Returns null if it is dropped or held back.
   /// Otherwise the result is valid until the caller calls release(slot).
   Message* arrive(u64 slot);
   void release(u64 slot) { messages_.give_back(slot); }
   /// Counts a delivery that was replaced with a protocol-violating message.
-  void count_impossible() { counters_.impossible += 1; }
+  void count_forged() { counters_.impossible += 1; }
   [[nodiscard]] const Message& message(u64 slot) const { return messages_[slot]; }
   [[nodiscard]] const Slots<Message>& messages() const { return messages_; }
   /// Drops the in-flight datagram in `slot`.
@@ -127,15 +127,15 @@ class Network {
 
   [[nodiscard]] Link& at(NodeId from, NodeId to);
   [[nodiscard]] const Link& at(NodeId from, NodeId to) const;
-  bool make_room(Link& link);
+  bool reserve_queue_slot(Link& link);
   std::optional<Duration> transmission(Link& link, VirtualTime now, u64 bytes) const;
   VirtualTime arrival(Link& link, VirtualTime departure);
   void damage(Link& link, Message& message);
   void flip(Message& message, u64 bit);
   void send_late(u64 slot, VirtualTime departure, Duration delay, Schedule& schedule);
   u64 store(NodeId from, NodeId to, Bytes frame, EventId cause);
-  static void put_in_order(Link& link, ReleaseOrder order);
-  void put_under_way(Link& link, u64 slot, VirtualTime when, Schedule& schedule);
+  static void order_held_messages(Link& link, ReleaseOrder order);
+  void schedule_delivery(Link& link, u64 slot, VirtualTime when, Schedule& schedule);
 
   NetworkOptions options_;
   u32 nodes_ = 0;

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/base/state.hpp"
-#include "sim/base/fault_words.hpp"
+#include "sim/base/fault_kinds.hpp"
 #include "sim/network/cuts.hpp"
 
 namespace snowflk::sim {

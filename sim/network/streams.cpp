@@ -6,8 +6,8 @@ namespace snowflk::sim {
 namespace {
 
 constexpr Duration kRetryMean = milliseconds(40);
-constexpr Duration kSilenceMean = milliseconds(700);
-constexpr Duration kCutMean = milliseconds(600);
+constexpr Duration kDeadPeerTimeoutMean = milliseconds(700);
+constexpr Duration kPartitionTimeoutMean = milliseconds(600);
 
 // A token packs a pair index and an epoch into a single event argument.
 constexpr u64 kPairBits = 8;
@@ -48,15 +48,15 @@ bool Streams::stands(NodeId first, NodeId second) const {
 
 // ---- Connecting -----------------------------------------------------------------------------
 
-void Streams::poke(NodeId node, Schedule& schedule, EventId cause) {
+void Streams::schedule_reconnects(NodeId node, Schedule& schedule, EventId cause) {
   for (u64 index = 0; index < pairs_.size(); ++index) {
     const Ends ends = pairs_[index].ends;
     if (ends.first != node && ends.second != node) continue;
-    try_later(index, kRetryMean / 4, schedule, cause);
+    schedule_connect(index, kRetryMean / 4, schedule, cause);
   }
 }
 
-void Streams::try_later(u64 index, Duration mean, Schedule& schedule, EventId cause) {
+void Streams::schedule_connect(u64 index, Duration mean, Schedule& schedule, EventId cause) {
   Pair& pair = pairs_[index];
   if (pair.stands || held_) return;
   if (pair.trying) return;
@@ -68,24 +68,24 @@ void Streams::try_later(u64 index, Duration mean, Schedule& schedule, EventId ca
                         .kind = EventKind::stream_connect});
 }
 
-void Streams::connect(u64 index, bool both, Schedule& schedule, EventId cause) {
+void Streams::connect(u64 index, bool can_connect, Schedule& schedule, EventId cause) {
   Pair& pair = pairs_[index];
   SNOWFLK_ASSERT(pair.trying);
   pair.trying = false;
   if (pair.stands || held_) return;
-  if (!both) return;                                      // `poke()` retries when that changes
+  if (!can_connect) return;  // `schedule_reconnects()` retries when that changes
   if (pair.first.told_up || pair.second.told_up) return;  // down() will retry
   pair.epoch += 1;
   pair.stands = true;
-  tell(index, pair.ends.first, EventKind::stream_up, options_.delay_mean, schedule, cause);
-  tell(index, pair.ends.second, EventKind::stream_up, options_.delay_mean, schedule, cause);
+  notify(index, pair.ends.first, EventKind::stream_up, options_.delay_mean, schedule, cause);
+  notify(index, pair.ends.second, EventKind::stream_up, options_.delay_mean, schedule, cause);
 }
 
-void Streams::tell(u64 index, NodeId node, EventKind kind, Duration mean, Schedule& schedule,
-                   EventId cause) {
+void Streams::notify(u64 index, NodeId node, EventKind kind, Duration mean, Schedule& schedule,
+                     EventId cause) {
   if (held_) return;
   Pair& pair = pairs_[index];
-  End& end = end_of(pair, node);
+  Endpoint& end = end_of(pair, node);
   const VirtualTime when = schedule.now() + options_.delay_min + geometric(pair.delay, mean);
   end.last_arrival = std::max(when, end.last_arrival + Duration{1});
   schedule.push(Pending{.at = end.last_arrival,
@@ -95,33 +95,34 @@ void Streams::tell(u64 index, NodeId node, EventKind kind, Duration mean, Schedu
                         .kind = kind});
 }
 
-bool Streams::up(NodeId node, u64 token, StreamUp& happening) {
+bool Streams::up(NodeId node, u64 token, StreamUp& event) {
   Pair& pair = pairs_[pair_in(token)];
   if (!pair.stands) return false;
   if (pair.epoch != epoch_in(token)) return false;
-  End& end = end_of(pair, node);
+  Endpoint& end = end_of(pair, node);
   SNOWFLK_ASSERT(!end.told_up);
   SNOWFLK_ASSERT(end.told_epoch < pair.epoch);
   end.told_epoch = pair.epoch;
   end.told_up = true;
-  happening.peer = node == pair.ends.first ? pair.ends.second : pair.ends.first;
-  happening.epoch = pair.epoch;
+  event.peer = node == pair.ends.first ? pair.ends.second : pair.ends.first;
+  event.epoch = pair.epoch;
   return true;
 }
 
 // ---- Breaking -------------------------------------------------------------------------------
 
-bool Streams::down(NodeId node, u64 token, StreamDown& happening, Schedule& schedule,
-                   EventId cause) {
+bool Streams::down(NodeId node, u64 token, StreamDown& event, Schedule& schedule, EventId cause) {
   const u64 index = pair_in(token);
   Pair& pair = pairs_[index];
-  End& end = end_of(pair, node);
+  Endpoint& end = end_of(pair, node);
   if (!end.told_up) return false;
   if (end.told_epoch != epoch_in(token)) return false;
   end.told_up = false;
-  happening.peer = node == pair.ends.first ? pair.ends.second : pair.ends.first;
-  happening.epoch = end.told_epoch;
-  if (!pair.first.told_up && !pair.second.told_up) try_later(index, kRetryMean, schedule, cause);
+  event.peer = node == pair.ends.first ? pair.ends.second : pair.ends.first;
+  event.epoch = end.told_epoch;
+  if (!pair.first.told_up && !pair.second.told_up) {
+    schedule_connect(index, kRetryMean, schedule, cause);
+  }
   return true;
 }
 
@@ -130,22 +131,24 @@ void Streams::break_pair(NodeId first, NodeId second, BreakKind kind, Schedule& 
   const u64 index = pair_of(first, second);
   Pair& pair = pairs_[index];
   if (!pair.stands) return;
-  fall(pair);
-  const Duration mean = kind == BreakKind::reset ? options_.delay_mean : kSilenceMean;
+  disconnect(pair);
+  const Duration mean = kind == BreakKind::reset ? options_.delay_mean : kDeadPeerTimeoutMean;
   for (const NodeId node : {pair.ends.first, pair.ends.second}) {
     if (!end_of(pair, node).told_up) continue;
-    tell(index, node, EventKind::stream_down, mean, schedule, cause);
+    notify(index, node, EventKind::stream_down, mean, schedule, cause);
   }
   // If neither endpoint saw the stream come up, no down() will follow, so reconnect from here.
-  if (!pair.first.told_up && !pair.second.told_up) try_later(index, kRetryMean, schedule, cause);
+  if (!pair.first.told_up && !pair.second.told_up) {
+    schedule_connect(index, kRetryMean, schedule, cause);
+  }
 }
 
 // Marks the stream as broken and drops its held messages.
-void Streams::fall(Pair& pair) {
+void Streams::disconnect(Pair& pair) {
   SNOWFLK_ASSERT(pair.stands);
   pair.stands = false;
   breaks_ += 1;
-  for (End* end : {&pair.first, &pair.second}) {
+  for (Endpoint* end : {&pair.first, &pair.second}) {
     for (const u64 slot : end->waiting) release(slot);
     end->waiting.clear();
   }
@@ -160,17 +163,17 @@ void Streams::crash(NodeId node, BreakKind kind, Schedule& schedule, EventId cau
   }
 }
 
-void Streams::watch_cut(NodeId from, NodeId to, Schedule& schedule, EventId cause) {
+void Streams::start_partition_timeout(NodeId from, NodeId to, Schedule& schedule, EventId cause) {
   const u64 index = pair_of(from, to);
   Pair& pair = pairs_[index];
   if (!pair.stands || held_) return;
-  schedule.push(Pending{.at = schedule.now() + geometric(pair.delay, kCutMean),
+  schedule.push(Pending{.at = schedule.now() + geometric(pair.delay, kPartitionTimeoutMean),
                         .cause = cause,
                         .argument = token_of(index, pair.epoch),
                         .kind = EventKind::stream_cut});
 }
 
-void Streams::cut_lasted(u64 token, bool still_cut, Schedule& schedule, EventId cause) {
+void Streams::on_partition_timeout(u64 token, bool still_cut, Schedule& schedule, EventId cause) {
   const Pair& pair = pairs_[pair_in(token)];
   if (!still_cut || held_) return;
   if (pair.epoch != epoch_in(token)) return;
@@ -179,7 +182,7 @@ void Streams::cut_lasted(u64 token, bool still_cut, Schedule& schedule, EventId 
 
 void Streams::reopen(NodeId from, NodeId to, Schedule& schedule) {
   Pair& pair = pairs_[pair_of(from, to)];
-  End& end = end_of(pair, to);
+  Endpoint& end = end_of(pair, to);
   for (const u64 slot : end.waiting) {
     schedule.push_first(Pending{.at = schedule.now(),
                                 .cause = messages_[slot].cause,
@@ -193,33 +196,35 @@ void Streams::reopen(NodeId from, NodeId to, Schedule& schedule) {
 // ---- Manual scheduling ----------------------------------------------------------------------
 
 void Streams::hold(bool held, Schedule& schedule, EventId cause) {
-  const bool let_go = held_ && !held;
+  const bool released = held_ && !held;
   held_ = held;
-  if (!let_go) return;
+  if (!released) return;
   for (u64 index = 0; index < pairs_.size(); ++index) {
     Pair& pair = pairs_[index];
     for (const NodeId node : {pair.ends.first, pair.ends.second}) {
       const bool told_up = end_of(pair, node).told_up;
       if (pair.stands == told_up) continue;
-      const EventKind news = pair.stands ? EventKind::stream_up : EventKind::stream_down;
-      tell(index, node, news, options_.delay_mean, schedule, cause);
+      const EventKind notification = pair.stands ? EventKind::stream_up : EventKind::stream_down;
+      notify(index, node, notification, options_.delay_mean, schedule, cause);
     }
-    if (!pair.first.told_up && !pair.second.told_up) try_later(index, kRetryMean, schedule, cause);
+    if (!pair.first.told_up && !pair.second.told_up) {
+      schedule_connect(index, kRetryMean, schedule, cause);
+    }
   }
 }
 
-bool Streams::hear(NodeId node, NodeId peer, bool up, bool both, Schedule& schedule,
-                   EventId cause) {
+bool Streams::notify_now(NodeId node, NodeId peer, bool up, bool can_connect, Schedule& schedule,
+                         EventId cause) {
   const u64 index = pair_of(node, peer);
   Pair& pair = pairs_[index];
-  const End& end = end_of(pair, node);
+  const Endpoint& end = end_of(pair, node);
   if (end.told_up == up) return false;
   if (up && !pair.stands) {
-    if (!both || pair.first.told_up || pair.second.told_up) return false;
+    if (!can_connect || pair.first.told_up || pair.second.told_up) return false;
     pair.epoch += 1;
     pair.stands = true;
   }
-  if (!up && pair.stands) fall(pair);
+  if (!up && pair.stands) disconnect(pair);
   schedule.push_first(Pending{.at = schedule.now(),
                               .cause = cause,
                               .argument = token_of(index, up ? pair.epoch : end.told_epoch),
@@ -230,13 +235,13 @@ bool Streams::hear(NodeId node, NodeId peer, bool up, bool both, Schedule& sched
 
 // ---- Messages -------------------------------------------------------------------------------
 
-SendNote Streams::send(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedule& schedule,
-                       EventId cause) {
+SendResult Streams::send(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedule& schedule,
+                         EventId cause) {
   Pair& pair = pairs_[pair_of(from, to)];
-  if (!pair.stands || pair.epoch != epoch) return SendNote{.fate = Fate::cut, .copies = 0};
+  if (!pair.stands || pair.epoch != epoch) return SendResult{.fate = SendOutcome::cut, .copies = 0};
   SNOWFLK_ASSERT(end_of(pair, from).told_up);  // else it could not know the epoch
   const u64 slot = store(from, to, epoch, frame, cause);
-  End& receiver = end_of(pair, to);
+  Endpoint& receiver = end_of(pair, to);
   const VirtualTime when =
       schedule.now() + options_.delay_min + geometric(pair.delay, options_.delay_mean);
   receiver.last_arrival = std::max(when, receiver.last_arrival + Duration{1});
@@ -245,11 +250,11 @@ SendNote Streams::send(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedule&
                         .argument = slot,
                         .node = to.value,
                         .kind = EventKind::stream_message});
-  return SendNote{.fate = Fate::sent, .copies = 1, .due = receiver.last_arrival};
+  return SendResult{.fate = SendOutcome::sent, .copies = 1, .due = receiver.last_arrival};
 }
 
-void Streams::send_exactly(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedule& schedule,
-                           EventId cause) {
+void Streams::send_immediately(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedule& schedule,
+                               EventId cause) {
   const Pair& pair = pairs_[pair_of(from, to)];
   if (!pair.stands || pair.epoch != epoch) return;
   schedule.push_first(Pending{.at = schedule.now(),
@@ -282,7 +287,7 @@ bool Streams::is_behind_others(u64 slot) const {
 Message* Streams::arrive(u64 slot, bool open) {
   Message& message = messages_[slot];
   Pair& pair = pairs_[pair_of(message.from, message.to)];
-  End& end = end_of(pair, message.to);
+  Endpoint& end = end_of(pair, message.to);
   if (!pair.stands || pair.epoch != message.epoch || !end.told_up) {
     release(slot);
     return nullptr;

@@ -27,9 +27,10 @@ class Streams {
 
   /// Schedules connection attempts for `node`'s broken streams. Call it when the node has booted or
   /// one of its links has reopened.
-  void poke(NodeId node, Schedule& schedule, EventId cause);
-  /// Handles EventKind::stream_connect. `both` is true if both nodes are up and mutually reachable.
-  void connect(u64 index, bool both, Schedule& schedule, EventId cause);
+  void schedule_reconnects(NodeId node, Schedule& schedule, EventId cause);
+  /// Handles EventKind::stream_connect. `can_connect` is true if both nodes are up and mutually
+  /// reachable.
+  void connect(u64 index, bool can_connect, Schedule& schedule, EventId cause);
   struct Ends {
     NodeId first;
     NodeId second;
@@ -42,34 +43,36 @@ class Streams {
   [[nodiscard]] const Slots<Message>& messages() const { return messages_; }
 
   /// Handles EventKind::stream_up at `node`. Returns false if the stream has since broken.
-  bool up(NodeId node, u64 token, StreamUp& happening);
+  bool up(NodeId node, u64 token, StreamUp& event);
   /// Handles EventKind::stream_down at `node`. Returns false if it never saw that stream come up.
-  bool down(NodeId node, u64 token, StreamDown& happening, Schedule& schedule, EventId cause);
+  bool down(NodeId node, u64 token, StreamDown& event, Schedule& schedule, EventId cause);
 
   /// Breaks the stream between two nodes, if connected, and notifies the running endpoints.
   void break_pair(NodeId first, NodeId second, BreakKind kind, Schedule& schedule, EventId cause);
   /// Breaks all streams of the crashed `node` and notifies only its peers.
   void crash(NodeId node, BreakKind kind, Schedule& schedule, EventId cause);
   /// Starts a timeout (EventKind::stream_cut) that breaks the stream if the link is still cut.
-  void watch_cut(NodeId from, NodeId to, Schedule& schedule, EventId cause);
-  void cut_lasted(u64 token, bool still_cut, Schedule& schedule, EventId cause);
+  void start_partition_timeout(NodeId from, NodeId to, Schedule& schedule, EventId cause);
+  void on_partition_timeout(u64 token, bool still_cut, Schedule& schedule, EventId cause);
   /// Delivers, in order, the messages that were held back while this direction was cut.
   void reopen(NodeId from, NodeId to, Schedule& schedule);
 
   // ---- Manual scheduling ----------------------------------------------------------------------
 
-  /// While held, connects and notifications happen only through `hear()`. Releasing the hold sends
-  /// the outstanding notifications.
+  /// While held, connects and notifications happen only through `notify_now()`. Releasing the hold
+  /// sends the outstanding notifications.
   void hold(bool held, Schedule& schedule, EventId cause);
   /// Makes the next event notify `node` that its stream to `peer` is up or down, connecting or
-  /// breaking the stream first if necessary. See connect() for `both`. Returns false if `node` was
-  /// already notified or the stream cannot connect.
-  bool hear(NodeId node, NodeId peer, bool up, bool both, Schedule& schedule, EventId cause);
+  /// breaking the stream first if necessary. See connect() for `can_connect`. Returns false if
+  /// `node` was already notified or the stream cannot connect.
+  bool notify_now(NodeId node, NodeId peer, bool up, bool can_connect, Schedule& schedule,
+                  EventId cause);
 
-  SendNote send(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedule& schedule, EventId cause);
+  SendResult send(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedule& schedule,
+                  EventId cause);
   /// Delivers `frame` as the next event, ahead of any messages in flight.
-  void send_exactly(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedule& schedule,
-                    EventId cause);
+  void send_immediately(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedule& schedule,
+                        EventId cause);
   /// Handles EventKind::stream_message. Returns null if the stream has broken or the message is
   /// held back by a partition. Otherwise the result is valid until release(slot).
   Message* arrive(u64 slot, bool open);
@@ -86,7 +89,7 @@ class Streams {
   [[nodiscard]] u64 breaks() const { return breaks_; }
 
  private:
-  struct End {
+  struct Endpoint {
     u64 told_epoch = 0;        // last epoch reported to this endpoint as up
     bool told_up = false;      // the endpoint believes that the stream is up
     VirtualTime last_arrival;  // time of the last message or notification scheduled for it
@@ -99,21 +102,21 @@ class Streams {
     /// True while the stream is connected.
     bool stands = false;
     bool trying = false;  // a stream_connect is pending
-    End first;            // state of endpoint `ends.first`
-    End second;
+    Endpoint first;       // state of endpoint `ends.first`
+    Endpoint second;
     Prng delay;
     SNOWFLK_STATE(ends, epoch, stands, trying, first, second, delay);
   };
 
   [[nodiscard]] u64 pair_of(NodeId a, NodeId b) const;
-  static End& end_of(Pair& pair, NodeId node) {
+  static Endpoint& end_of(Pair& pair, NodeId node) {
     return node == pair.ends.first ? pair.first : pair.second;
   }
   u64 store(NodeId from, NodeId to, u64 epoch, Bytes frame, EventId cause);
-  void try_later(u64 index, Duration mean, Schedule& schedule, EventId cause);
-  void tell(u64 index, NodeId node, EventKind kind, Duration mean, Schedule& schedule,
-            EventId cause);
-  void fall(Pair& pair);
+  void schedule_connect(u64 index, Duration mean, Schedule& schedule, EventId cause);
+  void notify(u64 index, NodeId node, EventKind kind, Duration mean, Schedule& schedule,
+              EventId cause);
+  void disconnect(Pair& pair);
 
   NetworkOptions options_;
   u32 nodes_ = 0;

@@ -28,11 +28,11 @@ u32 entry_hit_by(const DiskDamage& damage, const SimNode& node) {
 
 }  // namespace
 
-bool DirectoryView::mend(bitcask::FileId file) {
+bool DirectoryView::mark_repaired(bitcask::FileId file) {
   bool any = false;
-  for (Known& known : known_) {
-    if (known.damage.file != file || known.mended) continue;
-    known.mended = any = true;
+  for (TrackedDamage& known : tracked_damage_) {
+    if (known.damage.file != file || known.repaired) continue;
+    known.repaired = any = true;
   }
   return any;
 }
@@ -40,12 +40,12 @@ bool DirectoryView::mend(bitcask::FileId file) {
 bool DirectoryView::observe(const Host& host, const StepRecord& record) {
   bool changed = false;
   for (const node::Event& event : record.effects->events) {
-    const auto* of_store = std::get_if<bitcask::Event>(&event);
-    if (of_store == nullptr) continue;
-    if (const auto* mended = std::get_if<bitcask::FileMended>(of_store)) {
-      changed |= mend({mended->kind, mended->number});
-    } else if (const auto* torn = std::get_if<bitcask::TornTailDropped>(of_store)) {
-      changed |= mend(bitcask::data_file(torn->segment));
+    const auto* store_event = std::get_if<bitcask::Event>(&event);
+    if (store_event == nullptr) continue;
+    if (const auto* repaired = std::get_if<bitcask::FileRepaired>(store_event)) {
+      changed |= mark_repaired({repaired->kind, repaired->number});
+    } else if (const auto* torn = std::get_if<bitcask::TornTailDropped>(store_event)) {
+      changed |= mark_repaired(bitcask::data_file(torn->segment));
     }
   }
   const auto* done = std::get_if<DiskOpFinished>(&record.what);
@@ -56,29 +56,30 @@ bool DirectoryView::observe(const Host& host, const StepRecord& record) {
   }
   // Numbered files are append-only, so only a repair overwrites their bytes.
   const bool overwrites = host.node->activity().repairing || !bitcask::is_numbered(done->file.kind);
-  return (overwrites && mend(done->file)) || changed;
+  return (overwrites && mark_repaired(done->file)) || changed;
 }
 
-std::vector<FileSeen> DirectoryView::files(const Host& host) {
+std::vector<DisplayedFile> DirectoryView::files(const Host& host) {
   for (const DiskDamage& damage : host.disk.damages()) {
-    if (damage.bytes == 0 || std::ranges::find(known_, damage, &Known::damage) != known_.end()) {
+    if (damage.bytes == 0 || std::ranges::find(tracked_damage_, damage, &TrackedDamage::damage) !=
+                                 tracked_damage_.end()) {
       continue;
     }
-    known_.push_back({.damage = damage, .entry = entry_hit_by(damage, *host.node)});
+    tracked_damage_.push_back({.damage = damage, .entry = entry_hit_by(damage, *host.node)});
   }
   std::vector<bitcask::FoundFile> found;
   host.disk.list(found);
-  std::vector<FileSeen> files;
+  std::vector<DisplayedFile> files;
   for (const bitcask::FoundFile& each : found) {
-    FileSeen& file = files.emplace_back(FileSeen{.name = bitcask::file_name(each.file)});
-    for (const Known& known : known_) {
-      if (known.mended || known.damage.file != each.file) continue;
+    DisplayedFile& file = files.emplace_back(DisplayedFile{.name = bitcask::file_name(each.file)});
+    for (const TrackedDamage& known : tracked_damage_) {
+      if (known.repaired || known.damage.file != each.file) continue;
       file.damaged = true;
       file.entry = std::max(file.entry, known.entry);
     }
   }
   // Forget deleted files: after a wipe, the new data directory reuses their names.
-  std::erase_if(known_, [&](const Known& known) {
+  std::erase_if(tracked_damage_, [&](const TrackedDamage& known) {
     return std::ranges::find(found, known.damage.file, &bitcask::FoundFile::file) == found.end();
   });
   return files;

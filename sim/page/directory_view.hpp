@@ -19,18 +19,18 @@ class DirectoryView {
  public:
   /// Processes one of the node's events. Returns true if its files may have changed.
   bool observe(const Host& host, const StepRecord& record);
-  std::vector<FileSeen> files(const Host& host);
+  std::vector<DisplayedFile> files(const Host& host);
 
  private:
-  struct Known {
+  struct TrackedDamage {
     DiskDamage damage;
     u32 entry = 0;  // index of the corrupted log entry; 0 if unknown
-    bool mended = false;
+    bool repaired = false;
   };
 
-  bool mend(bitcask::FileId file);
+  bool mark_repaired(bitcask::FileId file);
 
-  std::vector<Known> known_;
+  std::vector<TrackedDamage> tracked_damage_;
 };
 
 }  // namespace snowflk::sim::page

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/frames_seen.hpp"
+#include "sim/base/frame_inspection.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/story/phrases.hpp"
 #include "sim/world/world.hpp"
@@ -73,12 +73,12 @@ std::string text_of(const Message& message, NodeId /*from*/) {
 
 std::string text_of_frame(const FrameDelivered& frame, Bytes bytes) {
   if (frame.damaged) return "a bit was flipped in transit";
-  if (frame.impossible == Impossible::none) return frame_text(frame.from, bytes);
+  if (frame.impossible == ForgedMessage::none) return frame_text(frame.from, bytes);
   return fmt::format("replaced by an impossible message ({})", name_of(frame.impossible));
 }
 
 /// The story's phrase, unless that would repeat the event's title.
-std::string text_of_happening(const Happening& what) {
+std::string text_of_happening(const EventPayload& what) {
   if (const auto* crash = std::get_if<NodeCrashed>(&what)) {
     return crash->kind == CrashKind::process
                ? "its process is killed, but the page cache survives"
@@ -167,25 +167,25 @@ std::string event_text(const World& world, const StepRecord& record) {
   }
   add(text, node.describe_fault(record.what).value_or(text_of_happening(record.what)));
   // If the text so far is about the sender, name the receiver to avoid ambiguity.
-  const auto tell = [&](const std::string& phrase) {
+  const auto add_phrase = [&](const std::string& phrase) {
     add(text, names_sender ? with_subject(record.node, phrase) : phrase);
   };
-  for (const std::string& phrase : node.describe_actions(record, true)) tell(phrase);
+  for (const std::string& phrase : node.describe_actions(record, true)) add_phrase(phrase);
   for (const node::Event& event : record.effects->events) {
-    if (const auto* of_raft = std::get_if<raft::Event>(&event)) {
+    if (const auto* raft_event = std::get_if<raft::Event>(&event)) {
       // The node has no log if it halted in this step.
       if (!actor.raft) continue;
-      if (const auto* commit = std::get_if<raft::CommitAdvanced>(of_raft)) {
-        tell(fmt::format("its commit index is {}", commit->commit_index.value));
+      if (const auto* commit = std::get_if<raft::CommitAdvanced>(raft_event)) {
+        add_phrase(fmt::format("its commit index is {}", commit->commit_index.value));
         continue;
       }
     }
-    tell(story::phrase(event, actor, record.effects->events));
+    add_phrase(story::phrase(event, actor, record.effects->events));
   }
   const StepNotes notes = node.notes(record);
-  tell(notes.failure);
-  tell(first_refusal(*record.effects));
-  for (const node::Halt& halt : record.effects->halt) tell("halts: " + halt.reason);
+  add_phrase(notes.failure);
+  add_phrase(first_refusal(*record.effects));
+  for (const node::Halt& halt : record.effects->halt) add_phrase("halts: " + halt.reason);
   // The viewer splits the text at "prints: ".
   for (const std::string& line : notes.printed) add(text, "prints: " + line);
   return text;

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "sim/base/frames_seen.hpp"
+#include "sim/base/frame_inspection.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/page/event_text.hpp"
 
@@ -11,7 +11,7 @@ namespace snowflk::sim::page {
 namespace {
 
 /// Returns the frame's index in PageNames::messages. User-defined types follow the built-in ones.
-u8 place_of(Bytes frame) {
+u8 message_type_index(Bytes frame) {
   if (const auto message = user_message_in(frame)) {
     return static_cast<u8>(1 + wire::kFrameKinds.size() + message->place);
   }
@@ -31,7 +31,7 @@ MessageRow row_of_frame(const World& world, NodeId from, NodeId to, Bytes frame,
   Event read;
   read_message(frame, read);
   // Use the first host: in a journal replay, the sender may not be simulated.
-  const auto own = world.lives().hosts().front().node->describe_message(frame);
+  const auto own = world.supervisor().hosts().front().node->describe_message(frame);
   return {.event = data.events(),
           .text = data.id_of(own ? *own : frame_text(from, frame)),
           .to = data.lane(to),
@@ -44,7 +44,7 @@ MessageRow row_of_frame(const World& world, NodeId from, NodeId to, Bytes frame,
 
 void read_message(Bytes bytes, Event& event) {
   const wire::FrameKind kind = peek_kind(bytes).value_or(wire::FrameKind{});
-  event.message = place_of(bytes);
+  event.message = message_type_index(bytes);
   if (event.message > wire::kFrameKinds.size()) event.answer = Answer::opaque;
   wire::visit_kind(kind, [&]<class T>(std::type_identity<T>) {
     if constexpr (std::is_same_v<T, wire::AppendEntriesView>) {
@@ -69,19 +69,19 @@ std::vector<std::string_view> message_names() {
   return names;
 }
 
-Messages::Place Messages::find(const MessageRow& row, u64 frame) {
-  auto alike = sent_.end();
+MessageTracker::SentIterator MessageTracker::find(const MessageRow& row, u64 frame) {
+  auto same_type = sent_.end();
   auto at = std::ranges::lower_bound(sent_, row.event, {}, &Sent::event);
   for (; at != sent_.end() && at->event == row.event; ++at) {
     if (at->to != row.to) continue;
     if (at->frame == frame) return at;
-    if (frame == 0 && (alike == sent_.end() || at->message == row.message)) alike = at;
+    if (frame == 0 && (same_type == sent_.end() || at->message == row.message)) same_type = at;
   }
-  return alike;
+  return same_type;
 }
 
-void Messages::observe(const World& world, const StepRecord& record, const Event& event,
-                       PageData& data) {
+void MessageTracker::observe(const World& world, const StepRecord& record, const Event& event,
+                             PageData& data) {
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what);
       frame != nullptr && event.before != 0) {
     const MessageRow row{
@@ -96,27 +96,27 @@ void Messages::observe(const World& world, const StepRecord& record, const Event
                       static_cast<u8>(record.notes[at].fate)};
     sent_.push_back({row, record.at, frame_hash(send.frame)});
   }
-  begin_waits(world, data);
+  record_new_holds(world, data);
 }
 
-void Messages::begin_waits(const World& world, PageData& data) {
+void MessageTracker::record_new_holds(const World& world, PageData& data) {
   const auto all = world.links().holds().messages();
   const auto first = std::ranges::upper_bound(all, newest_held_, {}, &HeldMessage::number);
   for (const HeldMessage& held : std::span{first, all.end()}) {
     newest_held_ = held.number;
-    WaitRow row{row_of_frame(world, held.from, held.to, held.bytes, data), data.events(),
-                data.note()};
+    HeldMessageRow row{row_of_frame(world, held.from, held.to, held.bytes, data), data.events(),
+                       data.note()};
     row.event = number(held.cause.value);
     waiting_[held.number] = {waits_.size(), frame_hash(held.bytes)};
     waits_.push_back(row);
     if (const auto sent = find(row, frame_hash(held.bytes)); sent != sent_.end()) {
-      sent->fate = static_cast<u8>(Fate::held);
+      sent->fate = static_cast<u8>(SendOutcome::held);
       sent->remains = 1;
     }
   }
 }
 
-void Messages::follow_holds(const World& world, PageData& data) {
+void MessageTracker::update_holds(const World& world, PageData& data) {
   const auto all = world.links().holds().messages();
   std::erase_if(waiting_, [&](const auto& each) {
     if (std::ranges::binary_search(all, each.first, {}, &HeldMessage::number)) return false;
@@ -129,24 +129,24 @@ void Messages::follow_holds(const World& world, PageData& data) {
     }
     return true;
   });
-  begin_waits(world, data);
+  record_new_holds(world, data);
 }
 
-void Messages::end(const World& world, PageData& data) {
+void MessageTracker::end(const World& world, PageData& data) {
   for (const auto* slots :
        {&world.links().network().messages(), &world.links().streams().messages()}) {
     for (const u64 slot : slots->taken()) {
       const Message& message = (*slots)[slot];
       const MessageRow row{.event = number(message.cause.value),
                            .to = data.lane(message.to),
-                           .message = place_of(message.bytes)};
+                           .message = message_type_index(message.bytes)};
       const auto sent = find(row, message.damaged ? 0 : frame_hash(message.bytes));
       if (sent != sent_.end() && !message.lost) sent->remains = 1;
     }
   }
 }
 
-void Messages::finish(PageData& data) {
+void MessageTracker::finish(PageData& data) {
   data.set_messages({sent_.begin(), sent_.end()}, std::move(waits_));
 }
 

@@ -19,12 +19,12 @@ std::vector<std::string_view> message_names();
 
 /// Tracks sent messages to produce the rows for lost and held ones. A delivered message already
 /// appears as an event.
-class Messages {
+class MessageTracker {
  public:
   /// REQUIRES: `event` is the event most recently added to `data`.
   void observe(const World& world, const StepRecord& record, const Event& event, PageData& data);
   /// Records which messages the script has started or stopped holding.
-  void follow_holds(const World& world, PageData& data);
+  void update_holds(const World& world, PageData& data);
   /// Called at the end of the run, to mark messages that are still in flight as not lost.
   void end(const World& world, PageData& data);
   void finish(PageData& data);
@@ -34,15 +34,15 @@ class Messages {
     VirtualTime at;
     u64 frame = 0;  // frame_hash()
   };
-  using Place = std::vector<Sent>::iterator;
+  using SentIterator = std::vector<Sent>::iterator;
 
   /// Finds a sent message by its hash, `frame`. For a message corrupted in transit, pass 0 to match
   /// by type.
-  Place find(const MessageRow& row, u64 frame);
-  void begin_waits(const World& world, PageData& data);
+  SentIterator find(const MessageRow& row, u64 frame);
+  void record_new_holds(const World& world, PageData& data);
 
   std::vector<Sent> sent_;  // not yet delivered, sorted by sending event
-  std::vector<WaitRow> waits_;
+  std::vector<HeldMessageRow> waits_;
   /// Maps a held message's number to its index in `waits_` and its frame_hash().
   std::map<u64, std::pair<std::size_t, u64>> waiting_;
   u64 newest_held_ = 0;

@@ -7,15 +7,15 @@
 namespace snowflk::sim::page {
 namespace {
 
-void add_work(bool does, Work work, NodeRow& row) {
-  if (does) row.work |= static_cast<u8>(1U << static_cast<u8>(work));
+void add_work(bool is_active, Work work, NodeRow& row) {
+  if (is_active) row.work |= static_cast<u8>(1U << static_cast<u8>(work));
 }
 
 void add_node(bool is_in, u8 lane, u16& set) {
   if (is_in && lane >= 1 && lane <= 16) set |= static_cast<u16>(1U << (lane - 1));
 }
 
-NodeFacts facts_of_view(const std::optional<RaftView>& raft, story::Standing standing,
+NodeFacts facts_of_view(const std::optional<RaftView>& raft, story::DisplayRole standing,
                         const PageData& data) {
   NodeFacts facts;
   facts.standing = static_cast<u8>(standing);
@@ -33,14 +33,14 @@ NodeFacts facts_of_view(const std::optional<RaftView>& raft, story::Standing sta
 void add_members(const raft::Raft* raft, const PageData& data, NodeFacts& facts) {
   if (raft == nullptr) return;
   const bool leads = raft->role() == raft::Role::leader;
-  const bool stands = !leads && raft->role() != raft::Role::follower;
+  const bool is_candidate = !leads && raft->role() != raft::Role::follower;
   const auto members = raft->configuration().members();
   for (std::size_t at = 0; at < members.size(); ++at) {
     const u8 lane = data.lane(members[at].id);
     add_node(members[at].is_voter, lane, facts.voters);
     add_node(members[at].is_outgoing, lane, facts.outgoing);
     add_node(!members[at].votes(), lane, facts.learners);
-    add_node(stands && raft->votes().contains(at), lane, facts.votes);
+    add_node(is_candidate && raft->votes().contains(at), lane, facts.votes);
     if (!leads) continue;
     const raft::Progress& progress = raft->progress(members[at].id);
     facts.progress[at] = {.next = number(progress.next_index.value),
@@ -62,7 +62,7 @@ void add_status(const NodeStatus& status, NodeRow& row) {
   row.keys = number(status.keys);
 }
 
-u32 within_column(i64 milliseconds) {
+u32 clamp_to_column(i64 milliseconds) {
   return static_cast<u32>(std::clamp<i64>(milliseconds, 1, kNotYet));
 }
 
@@ -79,15 +79,15 @@ NodeFacts facts_of(const World& world, NodeId node, const PageData& data) {
   add_work(host.disk.is_lying(), Work::lies, facts);
   const Instant lease = lease_end(host.node->raft(), host.clock.monotonic(world.now()));
   if (lease != kLongAgo) {
-    facts.lease = within_column(host.clock.when(lease, world.now()).value / 1'000'000);
+    facts.lease = clamp_to_column(host.clock.when(lease, world.now()).value / 1'000'000);
   }
   return facts;
 }
 
-NodeFacts facts_of(const raft::Raft* raft, const NodeStatus& status, story::Standing standing) {
-  static const PageData kPlainLanes{0};
-  NodeFacts facts = facts_of_view(view_of(raft), standing, kPlainLanes);
-  add_members(raft, kPlainLanes, facts);
+NodeFacts facts_of(const raft::Raft* raft, const NodeStatus& status, story::DisplayRole standing) {
+  static const PageData kIdentityLanes{0};
+  NodeFacts facts = facts_of_view(view_of(raft), standing, kIdentityLanes);
+  add_members(raft, kIdentityLanes, facts);
   add_status(status, facts);
   return facts;
 }
@@ -104,11 +104,11 @@ Instant lease_end(const raft::Raft* raft, Instant now) {
   return end;
 }
 
-std::vector<KeySeen> keys_of(const Host& host) {
-  std::vector<KeySeen> keys;
+std::vector<DisplayedKey> keys_of(const Host& host) {
+  std::vector<DisplayedKey> keys;
   if (!host.running) return keys;
   for (PrintableKey& key : host.node->keys(host.disk, kKeysShown)) {
-    const u32 deadline = key.expires_ms == 0 ? 0 : within_column(key.expires_ms - kWorldBeganMs);
+    const u32 deadline = key.expires_ms == 0 ? 0 : clamp_to_column(key.expires_ms - kWorldEpochMs);
     keys.push_back({std::move(key.name), std::move(key.value), deadline});
   }
   return keys;

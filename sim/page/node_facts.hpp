@@ -12,12 +12,12 @@ namespace snowflk::sim::page {
 /// Returns the state of a simulated node. `data` maps node ids to display lanes.
 NodeFacts facts_of(const World& world, NodeId node, const PageData& data);
 /// Returns the state of a real node. The lease is not filled in.
-NodeFacts facts_of(const raft::Raft* raft, const NodeStatus& status, story::Standing standing);
+NodeFacts facts_of(const raft::Raft* raft, const NodeStatus& status, story::DisplayRole standing);
 /// Returns when the leader lease held at `now` expires, or kLongAgo if there is no lease or `raft`
 /// is null.
 Instant lease_end(const raft::Raft* raft, Instant now);
 
 /// Returns the node's keys, or none if it is down or has more than kKeysShown.
-std::vector<KeySeen> keys_of(const Host& host);
+std::vector<DisplayedKey> keys_of(const Host& host);
 
 }  // namespace snowflk::sim::page

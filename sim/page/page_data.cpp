@@ -150,9 +150,9 @@ void PageData::set_node(u32 node, const NodeFacts& facts) {
   rows.push_back(row);
 }
 
-void PageData::set_keys(u32 node, std::span<const KeySeen> keys) {
+void PageData::set_keys(u32 node, std::span<const DisplayedKey> keys) {
   std::map<u32, KeyRow> now;
-  for (const KeySeen& key : keys) {
+  for (const DisplayedKey& key : keys) {
     const u32 name = id_of(key.name);
     now[name] = {
         .event = events(), .name = name, .value = id_of(key.value), .deadline = key.deadline};
@@ -171,9 +171,10 @@ void PageData::set_keys(u32 node, std::span<const KeySeen> keys) {
 
 void PageData::set_entry(u32 node, u32 index, u32 term, u32 count) {
   std::vector<LogRow>& rows = logs_[node];
-  const bool goes_on = !rows.empty() && rows.back().event == events() && rows.back().term == term &&
-                       rows.back().first + rows.back().count == index && rows.back().command == 0;
-  if (goes_on) {
+  const bool extends_last_row =
+      !rows.empty() && rows.back().event == events() && rows.back().term == term &&
+      rows.back().first + rows.back().count == index && rows.back().command == 0;
+  if (extends_last_row) {
     rows.back().count += count;
   } else {
     rows.push_back({.event = events(), .first = index, .count = count, .term = term});
@@ -190,9 +191,9 @@ void PageData::set_timer(u32 node, u64 microseconds_left) {
   timers_[node].push_back({.event = events(), .us = left});
 }
 
-void PageData::set_files(u32 node, std::span<const FileSeen> files) {
+void PageData::set_files(u32 node, std::span<const DisplayedFile> files) {
   std::map<u32, FileRow> now;
-  for (const FileSeen& file : files) {
+  for (const DisplayedFile& file : files) {
     const u32 name = id_of(file.name);
     const FileState state = file.damaged ? FileState::damaged : FileState::whole;
     now[name] = {
@@ -246,8 +247,8 @@ std::string PageData::pack(std::string_view about, const PageNames& names) const
   write_names(json, "kinds", names.kinds);
   write_names(json, "messages", names.messages);
   write_names(json, "housekeeping", kHousekeeping);
-  write_names(json, "standings", story::Standing::leader);
-  write_names(json, "fates", Fate::held);
+  write_names(json, "standings", story::DisplayRole::leader);
+  write_names(json, "fates", SendOutcome::held);
   write_names(json, "outcomes", Outcome::unknown);
   write_names(json, "works", Work::lies);
   write_sizes(json, "progress", progress_);

@@ -1,5 +1,6 @@
 // The data behind the HTML report: events and each node's state over time, stored as numeric
-// columns. It is filled by the simulator (columns.hpp) or by the live view of a real cluster.
+// columns. It is filled by the simulator (report_collector.hpp) or by the live view of a real
+// cluster.
 //
 // Each event has its time, node, cause and description, and each change to a node adds a row with
 // the node's full state rather than a delta. The viewer can therefore jump to any event without
@@ -80,7 +81,7 @@ struct NodeRow {
   u16 learners = 0;
   u16 votes = 0;  // votes that a candidate has received
   u8 transferee = 0;
-  u8 standing = 0;  // role or state, as a `story::Standing`
+  u8 standing = 0;  // role or state, as a `story::DisplayRole`
   u8 vote = 0;
   u8 leader = 0;
   u8 work = 0;
@@ -105,7 +106,7 @@ struct NodeFacts : NodeRow {
 };
 /// The report lists a node's keys only if it has at most this many.
 inline constexpr u32 kKeysShown = 12;
-struct KeySeen {
+struct DisplayedKey {
   std::string name;
   std::string value;  // never empty
   u32 deadline = 0;  // key expiry in milliseconds of log time since the start of the run; 0 if none
@@ -134,7 +135,7 @@ struct TimerRow {
   SNOWFLK_FIELDS(TimerRow, event, us);
 };
 /// A file of a node's directory.
-struct FileSeen {
+struct DisplayedFile {
   std::string name;
   bool damaged = false;
   u32 entry = 0;  // the index of a damaged entry in it; 0: none is known
@@ -162,17 +163,17 @@ struct MessageRow {
 /// A message that has not arrived.
 struct LostRow : MessageRow {
   u32 us = 0;      // microseconds from sending until it is due or lost
-  u8 fate = 0;     // sim::Fate
+  u8 fate = 0;     // sim::SendOutcome
   u8 remains = 0;  // 1 if still in flight or held at the end of the run
   SNOWFLK_FIELDS(LostRow, event, text, to, message, answer, entries, us, fate, remains);
 };
 /// A message that the script holds from event `from` until event `until`.
-struct WaitRow : MessageRow {
+struct HeldMessageRow : MessageRow {
   u32 from = 0;
   u32 from_note = 0;
   u32 until = kNotYet;
   u32 until_note = 0;
-  SNOWFLK_FIELDS(WaitRow, event, text, to, message, answer, entries, from, from_note, until,
+  SNOWFLK_FIELDS(HeldMessageRow, event, text, to, message, answer, entries, from, from_note, until,
                  until_note);
 };
 /// From `event` on, node `from` cannot reach the nodes in the bitmask `to` (bit 0 is node 1).
@@ -236,7 +237,7 @@ class PageData {
   /// Adds a row if the state has changed.
   void set_node(u32 node, const NodeFacts& facts);
   /// Records changes to the node's keys. `keys` is the complete current set to display.
-  void set_keys(u32 node, std::span<const KeySeen> keys);
+  void set_keys(u32 node, std::span<const DisplayedKey> keys);
   /// Records that, as of the latest event, the node has `count` entries of `term` starting at
   /// `index`.
   void set_entry(u32 node, u32 index, u32 term, u32 count = 1);
@@ -244,9 +245,9 @@ class PageData {
   void set_command(u32 node, u32 index, u32 term, const std::string& command);
   void set_timer(u32 node, u64 microseconds_left);
   /// Records changes to the node's files. `files` is the complete current list.
-  void set_files(u32 node, std::span<const FileSeen> files);
+  void set_files(u32 node, std::span<const DisplayedFile> files);
   void set_cut(u32 from, u16 to);
-  void set_messages(std::vector<LostRow> lost, std::vector<WaitRow> waits) {
+  void set_messages(std::vector<LostRow> lost, std::vector<HeldMessageRow> waits) {
     lost_ = std::move(lost);
     waits_ = std::move(waits);
   }
@@ -284,7 +285,7 @@ class PageData {
   std::vector<std::vector<KeyRow>> keys_;
   std::vector<std::map<u32, KeyRow>> keys_now_;  // per node, keyed by the name's string id
   std::vector<LostRow> lost_;
-  std::vector<WaitRow> waits_;
+  std::vector<HeldMessageRow> waits_;
   std::vector<CutRow> cuts_;
   std::vector<u16> cut_from_;
   std::vector<CallRow> calls_;

@@ -10,20 +10,20 @@ namespace snowflk::sim::play {
 namespace {
 
 /// How far the simulation runs ahead: the viewer needs a message's arrival time to animate it.
-constexpr Duration kAhead = seconds(2);
+constexpr Duration kLookahead = seconds(2);
 
 std::string_view verdict_word(const std::optional<Violation>& violation) {
   return violation ? name_of(violation->kind) : "pass";
 }
 
-void write_marks(const PagedRun& run, trace::JsonWriter& json) {
+void write_marks(const ReportedRun& run, trace::JsonWriter& json) {
   const std::vector<scenario::Step>& script = run.scenario->script;
   const std::vector<std::string>* by_hand = &run.scenario->by_hand;
   json.key("marks").begin_array();
   for (std::size_t at = 0; at < run.marks.size(); ++at) {
-    const StepMark& mark = run.marks[at];
+    const StepBoundary& mark = run.marks[at];
     if (at > 0 && script[at - 1].verb == scenario::Verb::by_hand) {
-      by_hand = &script[at - 1].args<scenario::ByHandArgs>().kinds;
+      by_hand = &script[at - 1].args<scenario::ManualSchedulingArgs>().kinds;
     }
     json.begin_object().member("event", mark.events).member("time", mark.at.value / 1000);
     json.member("holds", mark.holds_messages).member("chaos", mark.has_chaos);
@@ -33,7 +33,7 @@ void write_marks(const PagedRun& run, trace::JsonWriter& json) {
 }
 
 /// Builds the JSON fields of the report header.
-std::string about_run(const PagedRun& run, const std::string& text) {
+std::string report_header(const ReportedRun& run, const std::string& text) {
   const World& world = run.state.world;
   const Violation violation = run.state.violation.value_or(Violation{});
   const NetworkOptions& network = world.options().network;
@@ -55,14 +55,14 @@ std::string about_run(const PagedRun& run, const std::string& text) {
       .member("end", world.now().value / 1000)
       .member("delay", (network.delay_min + network.delay_mean).value / 1000)
       .member("whole", world.system().supports(FaultClass::rot))  // enables the storage actions
-      .member("founders", founders_of(world.options()));
+      .member("founders", initial_member_count(world.options()));
   write_marks(run, json);
   json.end_object();
   return about;
 }
 
 /// Returns an error message if the run cannot be shown, or else an empty string.
-std::string flaw_of(const PagedRun& run, std::optional<std::size_t> action) {
+std::string display_error(const ReportedRun& run, std::optional<std::size_t> action) {
   const std::optional<Violation>& violation = run.state.violation;
   if (run.page.data().events() == 0) return "nothing happens in this scenario";
   if (!violation) return {};
@@ -87,38 +87,38 @@ Playground::Answer Playground::show(const std::string& text, std::optional<std::
     return std::unexpected{action ? parsed.error().text : describe("scenario", parsed.error())};
   }
   const auto run = rerun_.run(std::make_shared<scenario::Scenario>(*std::move(parsed)));
-  if (std::string flaw = flaw_of(*run, action); !flaw.empty()) {
-    return std::unexpected{std::move(flaw)};
+  if (std::string problem = display_error(*run, action); !problem.empty()) {
+    return std::unexpected{std::move(problem)};
   }
   text_ = text;
   scenario_ = run->scenario;
   marks_ = run->marks;
   end_ = run->state.world.now();
-  std::string about = about_run(*run, text);
+  std::string about = report_header(*run, text);
   if (action) about += fmt::format(R"(,"acted_at":{})", marks_[*action].at.value / 1000);
   return run->page.finish(about);
 }
 
 Playground::Answer Playground::open(const std::string& text) { return show(text, std::nullopt); }
 
-Playground::Answer Playground::act(const std::string& text, const Moment& moment,
+Playground::Answer Playground::act(const std::string& text, const ViewerPosition& moment,
                                    std::string_view steps) {
   if (Answer before = scenario_ && text == text_ ? Answer{} : open(text); !before) return before;
   const auto added = scenario::parse_json(steps);
   if (!added) return std::unexpected{added.error().text};
-  Moment within = moment;
+  ViewerPosition within = moment;
   within.microseconds = std::min(moment.microseconds, static_cast<u64>(end_.value) / 1000);
   std::vector<std::string> script = steps_until(*scenario_, marks_, within);
   const std::size_t action = script.size();
   for (const scenario::Value& step : added->items) script.push_back(json_of(step));
-  script.push_back(run_step(kAhead));
+  script.push_back(run_step(kLookahead));
   return show(with_script(*scenario_, script), action);
 }
 
 Playground::Answer Playground::extend(const std::string& text) {
   if (Answer before = scenario_ && text == text_ ? Answer{} : open(text); !before) return before;
   const Duration after_script = marks_.empty() ? Duration{0} : end_ - marks_.back().at;
-  return open(with_script(*scenario_, steps_with_more(*scenario_, after_script + kAhead)));
+  return open(with_script(*scenario_, steps_extended_by(*scenario_, after_script + kLookahead)));
 }
 
 Playground::Answer Playground::judge(const std::string& text, u64 seed) const {

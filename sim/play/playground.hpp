@@ -21,7 +21,7 @@ class Playground {
 
   Answer open(const std::string& text);
   /// Replays up to `moment`, executes `steps` (a JSON array), and runs a little longer.
-  Answer act(const std::string& text, const Moment& moment, std::string_view steps);
+  Answer act(const std::string& text, const ViewerPosition& moment, std::string_view steps);
   /// Replays the scenario and runs it a little longer.
   Answer extend(const std::string& text);
   /// Runs `seed` without building a report. Returns the verdict and digest: "pass 32f5...".
@@ -38,7 +38,7 @@ class Playground {
   // Cached from the last run shown.
   std::string text_;
   std::shared_ptr<const scenario::Scenario> scenario_;
-  std::vector<StepMark> marks_;
+  std::vector<StepBoundary> marks_;
   VirtualTime end_;
 };
 

@@ -7,25 +7,27 @@
 namespace snowflk::sim::play {
 namespace {
 
-constexpr std::size_t kCopiesKept = 20;
-constexpr u64 kEventsBetweenCopies = 600;
+constexpr std::size_t kRerunCheckpointsMax = 20;
+constexpr u64 kEventsPerCheckpoint = 600;
 /// A `run` step executes in slices of this length, so that checkpoints can be taken in between.
-constexpr Duration kPart = milliseconds(100);
+constexpr Duration kRunSlice = milliseconds(100);
 
-u64 events_of(const PagedRun& run) { return run.state.world.counters().events; }
+u64 events_of(const ReportedRun& run) { return run.state.world.counters().events; }
 
-void add_mark(PagedRun& run) {
+void add_mark(ReportedRun& run) {
   const World& world = run.state.world;
-  const auto strikes = [&](const FaultRow& row) { return world.faults().enabled(row.kind); };
+  const auto is_enabled = [&](const FaultRow& row) { return world.faults().enabled(row.kind); };
   run.marks.push_back({.at = world.now(),
                        .events = run.page.data().events(),
                        .notes = run.page.data().notes(),
                        .holds_messages = !world.links().holds().empty(),
-                       .has_chaos = std::ranges::any_of(kFaultRows, strikes)});
+                       .has_chaos = std::ranges::any_of(kFaultRows, is_enabled)});
 }
 
 /// The virtual time already spent in the current script step.
-Duration time_into_step(const PagedRun& run) { return run.state.world.now() - run.marks.back().at; }
+Duration time_into_step(const ReportedRun& run) {
+  return run.state.world.now() - run.marks.back().at;
+}
 
 std::vector<std::string> parts_of(const scenario::Scenario& of) {
   std::vector<std::string> parts{of.script.empty() ? "" : "script"};
@@ -41,10 +43,10 @@ std::vector<std::string> parts_of(const scenario::Scenario& of) {
 
 }  // namespace
 
-PagedRun::PagedRun(std::shared_ptr<const scenario::Scenario> of, const WorldOptions& options)
+ReportedRun::ReportedRun(std::shared_ptr<const scenario::Scenario> of, const WorldOptions& options)
     : scenario(std::move(of)), page(*scenario, options.nodes), state(*scenario, options, &page) {}
 
-PagedRun::PagedRun(const PagedRun& other, std::shared_ptr<const scenario::Scenario> of)
+ReportedRun::ReportedRun(const ReportedRun& other, std::shared_ptr<const scenario::Scenario> of)
     : scenario(std::move(of)),
       page(other.page, *scenario, other.state.steps_done),
       state(other.state),
@@ -56,12 +58,12 @@ PagedRun::PagedRun(const PagedRun& other, std::shared_ptr<const scenario::Scenar
   }
 }
 
-void Rerun::forget_other_copies(const scenario::Scenario& scenario) {
+void Rerun::drop_stale_checkpoints(const scenario::Scenario& scenario) {
   std::vector<std::string> parts = parts_of(scenario);
   const auto equal =
       static_cast<std::size_t>(std::ranges::mismatch(parts, parts_).in1 - parts.begin());
   parts_ = std::move(parts);
-  std::erase_if(copies_, [&](const auto& copy) {
+  std::erase_if(checkpoints_, [&](const auto& copy) {
     const std::size_t done = copy->state.steps_done;
     if (equal <= done) return true;
     if (time_into_step(*copy) == Duration{0}) return false;
@@ -71,44 +73,45 @@ void Rerun::forget_other_copies(const scenario::Scenario& scenario) {
 }
 
 /// Keeps the newest checkpoints, since most edits are near the end, and thins out the rest evenly.
-void Rerun::keep_copy(const PagedRun& run) {
-  const u64 last = copies_.empty() ? 0 : events_of(*copies_.back());
-  if (events_of(run) < last + kEventsBetweenCopies) return;
-  if (copies_.size() == kCopiesKept) {
+void Rerun::take_checkpoint(const ReportedRun& run) {
+  const u64 last = checkpoints_.empty() ? 0 : events_of(*checkpoints_.back());
+  if (events_of(run) < last + kEventsPerCheckpoint) return;
+  if (checkpoints_.size() == kRerunCheckpointsMax) {
     const auto gap = [](auto at) { return events_of(*at[1]) - events_of(*at[-1]); };
-    auto closest = copies_.begin() + 1;
-    for (auto at = closest; at != copies_.end() - 2; ++at) {
+    auto closest = checkpoints_.begin() + 1;
+    for (auto at = closest; at != checkpoints_.end() - 2; ++at) {
       if (gap(at) < gap(closest)) closest = at;
     }
-    copies_.erase(closest);
+    checkpoints_.erase(closest);
   }
-  copies_.push_back(std::make_unique<PagedRun>(run, run.scenario));
+  checkpoints_.push_back(std::make_unique<ReportedRun>(run, run.scenario));
 }
 
-bool Rerun::do_next_step(PagedRun& run) {
+bool Rerun::do_next_step(ReportedRun& run) {
   const scenario::Step& step = run.scenario->script[run.state.steps_done];
-  keep_copy(run);
+  take_checkpoint(run);
   // Under PCT scheduling, slicing the step would change the event order.
   if (!is_plain_run(step) || run.scenario->deviations.priorities) return do_step(run.state, step);
   const Duration interval = step.args<scenario::IntervalArgs>().interval;
-  while (time_into_step(run) + kPart < interval && !run.state.chaos_is_over) {
-    if (!run.state.run_for(kPart)) return false;
-    keep_copy(run);
+  while (time_into_step(run) + kRunSlice < interval && !run.state.crash_point_reached) {
+    if (!run.state.run_for(kRunSlice)) return false;
+    take_checkpoint(run);
   }
   scenario::Step rest = step;
   rest.args<scenario::IntervalArgs>().interval = interval - time_into_step(run);
   return do_step(run.state, rest);
 }
 
-std::unique_ptr<PagedRun> Rerun::run(const std::shared_ptr<const scenario::Scenario>& scenario) {
-  forget_other_copies(*scenario);
-  auto run = copies_.empty()
-                 ? std::make_unique<PagedRun>(scenario, run_options(*scenario, scenario->seed))
-                 : std::make_unique<PagedRun>(*copies_.back(), scenario);
+std::unique_ptr<ReportedRun> Rerun::run(const std::shared_ptr<const scenario::Scenario>& scenario) {
+  drop_stale_checkpoints(*scenario);
+  auto run = checkpoints_.empty()
+                 ? std::make_unique<ReportedRun>(scenario, run_options(*scenario, scenario->seed))
+                 : std::make_unique<ReportedRun>(*checkpoints_.back(), scenario);
   events_saved_ = events_of(*run);
   scenario::RunState& state = run->state;
-  if (copies_.empty() && begin_script(state)) add_mark(*run);
-  while (!state.violation && !state.chaos_is_over && state.steps_done < scenario->script.size()) {
+  if (checkpoints_.empty() && begin_script(state)) add_mark(*run);
+  while (!state.violation && !state.crash_point_reached &&
+         state.steps_done < scenario->script.size()) {
     if (do_next_step(*run)) add_mark(*run);
   }
   finish(state);

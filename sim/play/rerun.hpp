@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/page/columns.hpp"
+#include "sim/page/report_collector.hpp"
 #include "sim/play/script_edit.hpp"
 #include "sim/scenario/run/run_state.hpp"
 
@@ -16,39 +16,39 @@ namespace snowflk::sim::play {
 inline constexpr u32 kEventsMax = 250'000;
 
 /// A run in progress, with the report data collected so far.
-struct PagedRun {
-  class Page final : public page::Columns {
+struct ReportedRun {
+  class Page final : public page::ReportCollector {
    public:
-    using Columns::Columns;
+    using ReportCollector::ReportCollector;
     [[nodiscard]] bool goes_on() const override { return data().events() <= kEventsMax; }
   };
 
-  PagedRun(std::shared_ptr<const scenario::Scenario> of, const WorldOptions& options);
+  ReportedRun(std::shared_ptr<const scenario::Scenario> of, const WorldOptions& options);
   /// Copies `other` for an edited scenario. REQUIRES: the steps executed so far are unchanged.
-  PagedRun(const PagedRun& other, std::shared_ptr<const scenario::Scenario> of);
+  ReportedRun(const ReportedRun& other, std::shared_ptr<const scenario::Scenario> of);
 
   std::shared_ptr<const scenario::Scenario> scenario;
   Page page;
   scenario::RunState state;
   /// The initial position, and the position after each completed script step.
-  std::vector<StepMark> marks;
+  std::vector<StepBoundary> marks;
 };
 
 class Rerun {
  public:
   /// Runs the scenario to completion, including the final checks.
-  std::unique_ptr<PagedRun> run(const std::shared_ptr<const scenario::Scenario>& scenario);
+  std::unique_ptr<ReportedRun> run(const std::shared_ptr<const scenario::Scenario>& scenario);
   /// How many events the last run skipped by resuming from a checkpoint.
   [[nodiscard]] u64 events_saved() const { return events_saved_; }
 
  private:
-  void forget_other_copies(const scenario::Scenario& scenario);
-  bool do_next_step(PagedRun& run);
-  void keep_copy(const PagedRun& run);
+  void drop_stale_checkpoints(const scenario::Scenario& scenario);
+  bool do_next_step(ReportedRun& run);
+  void take_checkpoint(const ReportedRun& run);
 
   /// The last scenario as JSON: everything except the script, then one element per step.
   std::vector<std::string> parts_;
-  std::vector<std::unique_ptr<PagedRun>> copies_;  // checkpoints, oldest first
+  std::vector<std::unique_ptr<ReportedRun>> checkpoints_;  // checkpoints, oldest first
   u64 events_saved_ = 0;
 };
 

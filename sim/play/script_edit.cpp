@@ -28,13 +28,13 @@ std::string text_of_step(const Scenario& of, std::size_t at) {
   return text;
 }
 
-bool has_begun(const Step& step, const StepMark& before, const Moment& moment) {
+bool has_begun(const Step& step, const StepBoundary& before, const ViewerPosition& moment) {
   if (microseconds_of(before.at + step.after) > moment.microseconds) return false;
   if (before.events != moment.event) return before.events < moment.event;
   return before.notes + (step.note.empty() ? 0 : 1) < moment.notes;
 }
 
-bool is_past(const StepMark& mark, const Moment& moment) {
+bool is_past(const StepBoundary& mark, const ViewerPosition& moment) {
   return mark.events <= moment.event && microseconds_of(mark.at) <= moment.microseconds;
 }
 
@@ -51,8 +51,8 @@ bool is_open(const Scenario& scenario) {
 
 std::string run_step(Duration span) { return fmt::format(R"({{"run": "{}"}})", print(span)); }
 
-std::vector<std::string> steps_until(const Scenario& scenario, std::span<const StepMark> marks,
-                                     const Moment& moment) {
+std::vector<std::string> steps_until(const Scenario& scenario, std::span<const StepBoundary> marks,
+                                     const ViewerPosition& moment) {
   std::vector<std::string> steps;
   std::size_t at = 0;
   for (; at < scenario.script.size() && at < marks.size(); ++at) {
@@ -63,7 +63,7 @@ std::vector<std::string> steps_until(const Scenario& scenario, std::span<const S
     steps.push_back(text_of_step(scenario, at));
   }
   if (at == marks.size()) return steps;
-  const StepMark& mark = marks[at];
+  const StepBoundary& mark = marks[at];
   if (mark.events >= moment.event && microseconds_of(mark.at) >= moment.microseconds) return steps;
   // The viewer rounds times down, so run to the end of this microsecond.
   VirtualTime end{static_cast<i64>(moment.microseconds + 1) * 1000};
@@ -74,7 +74,7 @@ std::vector<std::string> steps_until(const Scenario& scenario, std::span<const S
   return steps;
 }
 
-std::vector<std::string> steps_with_more(const Scenario& scenario, Duration span) {
+std::vector<std::string> steps_extended_by(const Scenario& scenario, Duration span) {
   std::vector<std::string> steps;
   for (std::size_t at = 0; at < scenario.script.size(); ++at) {
     steps.push_back(text_of_step(scenario, at));
@@ -88,7 +88,7 @@ std::vector<std::string> steps_with_more(const Scenario& scenario, Duration span
 }
 
 std::string with_script(const Scenario& scenario, std::span<const std::string> steps) {
-  constexpr auto kOfTheEnd = std::to_array<std::string_view>(
+  constexpr auto kEndOfRunKeys = std::to_array<std::string_view>(
       {"$schema", "script", "heal", "expect", "verdict", "property", "crash_point"});
   // Write out all options: adding a script would change the generated ones and the default
   // duration.
@@ -98,7 +98,7 @@ std::string with_script(const Scenario& scenario, std::span<const std::string> s
           : scenario.file;
   std::string text = "{\n";
   for (std::size_t at = 0; at < file.keys.size(); ++at) {
-    if (std::ranges::count(kOfTheEnd, file.keys[at]) != 0) continue;
+    if (std::ranges::count(kEndOfRunKeys, file.keys[at]) != 0) continue;
     text += fmt::format("  {}: {},\n", scenario::json_text(file.keys[at]), json_of(file.items[at]));
   }
   return text + fmt::format("  \"heal\": false,\n  \"script\": [\n    {}\n  ]\n}}\n",

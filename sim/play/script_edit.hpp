@@ -10,14 +10,14 @@
 namespace snowflk::sim::play {
 
 /// A position on the viewer's timeline: after `event`, and before the annotation at index `notes`.
-struct Moment {
+struct ViewerPosition {
   u32 event = 0;
   u32 notes = 0;
   u64 microseconds = 0;
 };
 
 /// The position of a run at a boundary between script steps.
-struct StepMark {
+struct StepBoundary {
   VirtualTime at;
   u32 events = 0;
   u32 notes = 0;
@@ -32,9 +32,10 @@ bool is_open(const scenario::Scenario& scenario);
 
 /// The script steps up to `moment`, as JSON, but not beyond the end of the fault phase.
 std::vector<std::string> steps_until(const scenario::Scenario& scenario,
-                                     std::span<const StepMark> marks, const Moment& moment);
+                                     std::span<const StepBoundary> marks,
+                                     const ViewerPosition& moment);
 /// All script steps as JSON, followed by running for `span`.
-std::vector<std::string> steps_with_more(const scenario::Scenario& scenario, Duration span);
+std::vector<std::string> steps_extended_by(const scenario::Scenario& scenario, Duration span);
 std::string run_step(Duration span);
 
 /// Returns `scenario` as text, with `steps` as its script and no healing or final expectations.

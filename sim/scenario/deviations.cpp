@@ -59,15 +59,15 @@ std::expected<Deviations, ParseError> parse_deviations(const Value& file) {
   return deviations;
 }
 
-Trap trap_of(const CrashPoint& point) {
+CrashTrigger trap_of(const CrashPoint& point) {
   const bool power = point.crash == CrashKind::machine;
-  return Trap{.node = point.node,
-              .effect = point.effect,
-              .nth = point.nth,
-              .before = point.before,
-              .crash = point.crash,
-              .unsynced = power ? Unsynced::chosen : Unsynced::drawn,
-              .kept = point.keep};
+  return CrashTrigger{.node = point.node,
+                      .effect = point.effect,
+                      .nth = point.nth,
+                      .before = point.before,
+                      .crash = point.crash,
+                      .unsynced = power ? Unsynced::chosen : Unsynced::drawn,
+                      .kept = point.keep};
 }
 
 std::string write(const CrashPoint& point) {

@@ -10,7 +10,7 @@
 #include "sim/base/record.hpp"
 #include "sim/base/time/priorities.hpp"
 #include "sim/scenario/syntax/json.hpp"
-#include "sim/world/plan/traps.hpp"
+#include "sim/world/plan/crash_triggers.hpp"
 
 namespace snowflk::sim::scenario {
 
@@ -45,7 +45,7 @@ struct Deviations {
 std::expected<Deviations, ParseError> parse_deviations(const Value& file);
 
 /// The trap that causes the crash. It must be armed right before the event of the crash point.
-Trap trap_of(const CrashPoint& point);
+CrashTrigger trap_of(const CrashPoint& point);
 
 /// Each overload serializes one top-level member of a scenario, such as `"crash_point": {...}`.
 std::string write(const CrashPoint& point);

@@ -31,7 +31,7 @@ struct Scenario {
   u32 generator = kGeneratorVersion;
   bool heal = true;                  // in the end all faults stop, and the cluster must converge
   bool recorded = false;             // the script is a recorded schedule, or a part of one
-  bool rest_after_steps = false;     // see comes_to_rest()
+  bool rest_after_steps = false;     // see quiesces_after_steps()
   bool under_way = false;            // a crash may partly apply a held disk operation
   bool checked = true;               // false disables the checkers; not settable from a file
   std::vector<std::string> by_hand;  // the manually scheduled event kinds
@@ -40,7 +40,7 @@ struct Scenario {
   std::vector<i64> versions;    // by id - 1; may be shorter than the cluster
   std::vector<Step> script;
   Deviations deviations;
-  std::vector<Claim> expect;
+  std::vector<ScenarioExpectation> expect;
   std::optional<ViolationKind> verdict;  // the expected violation; nullopt: must pass
   std::string property;                  // the property expected to fail; empty for any
   Value file;                            // the validated JSON, read by options_of()
@@ -48,7 +48,7 @@ struct Scenario {
 
   [[nodiscard]] const System& system() const { return system_of(user_code, mode); }
   /// Whether automatically scheduled events run to quiescence after each step.
-  [[nodiscard]] bool comes_to_rest() const { return recorded || rest_after_steps; }
+  [[nodiscard]] bool quiesces_after_steps() const { return recorded || rest_after_steps; }
 };
 
 /// The format version: 1 if the file names none, or if the scenario has no file.

@@ -112,7 +112,7 @@ struct Step {
   }
 
   /// The expectations of an `expect` or `until` step; empty for other verbs.
-  [[nodiscard]] std::span<const Claim> claims() const;
+  [[nodiscard]] std::span<const ScenarioExpectation> claims() const;
   /// Whether the step arms a crash that a later effect triggers.
   [[nodiscard]] bool is_deferred_crash() const;
 

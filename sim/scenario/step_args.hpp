@@ -18,14 +18,14 @@ struct IntervalArgs {
 
 /// Arguments of "until" and "expect".
 struct ConditionArgs {
-  std::vector<Claim> claims = {};
+  std::vector<ScenarioExpectation> claims = {};
   std::string keyword = {};  // one of kConditionWords, instead of expectations
   Duration timeout = seconds(10);
   std::string leader_name = {};
 };
 
-struct ByHandArgs {
-  std::vector<std::string> kinds = {};  // the manually scheduled events: some of kByHandWords
+struct ManualSchedulingArgs {
+  std::vector<std::string> kinds = {};  // the manually scheduled events: some of kManualEventKinds
 };
 
 struct RedrawArgs {

@@ -13,9 +13,9 @@ using scenario::RunState;
 namespace {
 
 /// Collects the crash points that occur before faults are healed.
-class Effects final : public UntilStopped {
+class CrashPointCollector final : public CancellableWatcher {
  public:
-  using UntilStopped::UntilStopped;
+  using CancellableWatcher::CancellableWatcher;
   void event(const World& world, const StepRecord& record) override {
     if (world.healed()) return;
     if (const auto* done = std::get_if<DiskOpFinished>(&record.what); done != nullptr) {
@@ -62,7 +62,7 @@ std::string choices_of(u64 subset, u64 count) {
   return keep;
 }
 
-std::string drawn_choices(Prng& random, u64 count) {
+std::string random_choices(Prng& random, u64 count) {
   std::string keep;
   for (u64 bit = 0; bit < count; ++bit) keep += random.chance({1, 2}) ? '1' : '0';
   return keep;
@@ -71,19 +71,19 @@ std::string drawn_choices(Prng& random, u64 count) {
 class Crasher final : public scenario::Explorer {
  public:
   Crasher(std::span<const CrashPoint> points, const CrashLimits& limits,
-          const std::function<void(const CrashPoint&)>& about_to)
-      : points_(points), limits_(limits), about_to_(about_to) {}
+          const std::function<void(const CrashPoint&)>& before_run)
+      : points_(points), limits_(limits), before_run_(before_run) {}
 
   bool before_event(const RunState& run, VirtualTime limit, bool ordered) override {
     while (next_ < points_.size() && points_[next_].event == run.world.counters().events + 1) {
       if (!try_point(run, limit, ordered)) return true;  // The event is not due yet.
-      if (trial_.finding) return false;
-      trial_.counts.points += 1;
+      if (result_.finding) return false;
+      result_.counts.points += 1;
       next_ += 1;
     }
     return next_ < points_.size();
   }
-  [[nodiscard]] CrashTrial take() { return std::move(trial_); }
+  [[nodiscard]] CrashTestResult take() { return std::move(result_); }
 
  private:
   /// Tries every kind of crash at the next point. Returns false if its event is not due yet.
@@ -92,7 +92,7 @@ class Crasher final : public scenario::Explorer {
     if (!try_fork(run, limit, ordered, point)) return false;
     point.crash = CrashKind::machine;
     const auto try_choices = [&](std::string keep) {
-      if (trial_.finding) return;
+      if (result_.finding) return;
       point.keep = std::move(keep);
       static_cast<void>(try_fork(run, limit, ordered, point));
     };
@@ -102,16 +102,16 @@ class Crasher final : public scenario::Explorer {
       for (u64 subset = 1; subset < u64{1} << count; ++subset) {
         try_choices(choices_of(subset, count));
       }
-      trial_.counts.complete += 1;
+      result_.counts.complete += 1;
       return true;
     }
     try_choices(std::string(count, '1'));
     Prng random = stream_of(run.world.options().seed, point.event, Stream::crash_points);
     for (u32 sample = 2; sample < limits_.samples; ++sample) {
-      try_choices(drawn_choices(random, count));
+      try_choices(random_choices(random, count));
     }
-    trial_.counts.sampled += 1;
-    trial_.counts.drawn += std::max(limits_.samples, 2U);
+    result_.counts.sampled += 1;
+    result_.counts.drawn += std::max(limits_.samples, 2U);
     return true;
   }
 
@@ -122,7 +122,7 @@ class Crasher final : public scenario::Explorer {
     fork.explorer = nullptr;
     fork.watcher = nullptr;
     fork.arm(trap_of(point));
-    about_to_(point);
+    before_run_(point);
     while (fork.crash_trap && !fork.violation) {
       const u64 before = fork.world.counters().events;
       ordered ? fork.settle() : fork.advance(limit);
@@ -130,35 +130,35 @@ class Crasher final : public scenario::Explorer {
     }
     choices_ = fork.world.host(point.node).disk.counters().choices;
     finish(fork);
-    trial_.counts.forks += 1;
-    trial_.counts.events += fork.world.counters().events - run.world.counters().events;
+    result_.counts.forks += 1;
+    result_.counts.events += fork.world.counters().events - run.world.counters().events;
     if (fork.violation) {
-      trial_.finding = CrashFinding{.point = point, .violation = *fork.violation};
+      result_.finding = CrashFinding{.point = point, .violation = *fork.violation};
     }
     return true;
   }
 
   std::span<const CrashPoint> points_;
   CrashLimits limits_;
-  const std::function<void(const CrashPoint&)>& about_to_;
+  const std::function<void(const CrashPoint&)>& before_run_;
   std::size_t next_ = 0;
   u64 choices_ = 0;
-  CrashTrial trial_;
+  CrashTestResult result_;
 };
 
 }  // namespace
 
 std::vector<CrashPoint> crash_points_of(const scenario::Scenario& scenario,
-                                        const WorldOptions& options, Effort& effort) {
-  Effects effects{effort};
+                                        const WorldOptions& options, SearchContext& effort) {
+  CrashPointCollector effects{effort};
   static_cast<void>(scenario::run_in(scenario, options, &effects));
   return effects.take();
 }
 
-CrashTrial try_crash_points(const scenario::Scenario& scenario, const WorldOptions& options,
-                            std::span<const CrashPoint> points, const CrashLimits& limits,
-                            const std::function<void(const CrashPoint&)>& about_to) {
-  Crasher crasher{points, limits, about_to};
+CrashTestResult try_crash_points(const scenario::Scenario& scenario, const WorldOptions& options,
+                                 std::span<const CrashPoint> points, const CrashLimits& limits,
+                                 const std::function<void(const CrashPoint&)>& before_run) {
+  Crasher crasher{points, limits, before_run};
   static_cast<void>(scenario::run_in(scenario, options, nullptr, &crasher));
   return crasher.take();
 }

@@ -13,7 +13,7 @@
 
 #include "sim/base/violation.hpp"
 #include "sim/scenario/run/run.hpp"
-#include "sim/search/trial.hpp"
+#include "sim/search/attempt.hpp"
 
 namespace snowflk::sim::search {
 
@@ -21,7 +21,8 @@ namespace snowflk::sim::search {
 /// incomplete if the search is stopped.
 /// REQUIRES: the run passes or ends in a checker violation (not in an assertion).
 std::vector<scenario::CrashPoint> crash_points_of(const scenario::Scenario& scenario,
-                                                  const WorldOptions& options, Effort& effort);
+                                                  const WorldOptions& options,
+                                                  SearchContext& effort);
 
 struct CrashLimits {
   // With up to this many unsynced sectors, file lengths and directory entries, every subset is
@@ -44,15 +45,16 @@ struct CrashFinding {
   Violation violation;
 };
 
-struct CrashTrial {
+struct CrashTestResult {
   CrashCounts counts;
   std::optional<CrashFinding> finding;  // the first failure, which ends the search
 };
 
-/// Tests `points`, a subsequence of crash_points_of(). Calls `about_to` before each fork runs, so
+/// Tests `points`, a subsequence of crash_points_of(). Calls `before_run` before each fork runs, so
 /// that the caller knows the crash point if an assertion fails.
-CrashTrial try_crash_points(const scenario::Scenario& scenario, const WorldOptions& options,
-                            std::span<const scenario::CrashPoint> points, const CrashLimits& limits,
-                            const std::function<void(const scenario::CrashPoint&)>& about_to);
+CrashTestResult try_crash_points(
+    const scenario::Scenario& scenario, const WorldOptions& options,
+    std::span<const scenario::CrashPoint> points, const CrashLimits& limits,
+    const std::function<void(const scenario::CrashPoint&)>& before_run);
 
 }  // namespace snowflk::sim::search

@@ -5,18 +5,18 @@
 #include <string>
 #include <vector>
 
-#include "sim/search/trial.hpp"
+#include "sim/search/attempt.hpp"
 
 namespace snowflk::sim::search {
 
 /// The result of a run without one of its steps.
-struct Without {
+struct StepRemovalResult {
   std::size_t step = 0;
   Failure failure;  // none: it passes
 };
 
 struct Explanation {
-  std::vector<Without> without;  // one result per step, in order
+  std::vector<StepRemovalResult> without;  // one result per step, in order
   /// The step at which the failure becomes inevitable: it still occurs if the script stops after
   /// this step and all faults are healed. SIZE_MAX if healing after any step prevents it.
   std::size_t decided_at = SIZE_MAX;
@@ -24,6 +24,6 @@ struct Explanation {
 
 /// If the search is stopped, only the first steps have a result.
 /// REQUIRES: `recording` fails like `failure`.
-Explanation explain(const Recording& recording, const Failure& failure, Effort& effort);
+Explanation explain(const RecordedRun& recording, const Failure& failure, SearchContext& effort);
 
 }  // namespace snowflk::sim::search

@@ -13,18 +13,18 @@ using scenario::RunState;
 namespace {
 
 /// Buckets a count as none, some or many. Finer features would make every state rare.
-u64 roughly(u64 count) { return count == 0 ? 0 : count < 4 ? 1 : 2; }
+u64 count_bucket(u64 count) { return count == 0 ? 0 : count < 4 ? 1 : 2; }
 
 /// The highest values that any node has.
-struct Highest {
+struct ClusterMaxima {
   u64 term = 0;
   u64 last_term = 0;
   u64 last_index = 0;
   u64 commit = 0;
 };
 
-Highest highest_of(const World& world) {
-  Highest highest;
+ClusterMaxima highest_of(const World& world) {
+  ClusterMaxima highest;
   for (u32 id = 1; id <= world.size(); ++id) {
     const auto raft = world.raft(NodeId{id});
     if (!raft) continue;
@@ -36,7 +36,7 @@ Highest highest_of(const World& world) {
   return highest;
 }
 
-u64 links_of(const World& world, NodeId node) {
+u64 connectivity_bucket(const World& world, NodeId node) {
   u64 open = 0;
   for (u32 other = 1; other <= world.size(); ++other) {
     if (NodeId{other} == node) continue;
@@ -47,46 +47,46 @@ u64 links_of(const World& world, NodeId node) {
 }
 
 /// A coarse abstraction of one node's state, packed as 2-bit fields.
-u64 look_of(const World& world, NodeId node, const Highest& highest) {
-  u64 look = 1;
-  const auto add = [&look](u64 value) { look = look * 4 + std::min<u64>(value, 3); };
+u64 node_feature(const World& world, NodeId node, const ClusterMaxima& highest) {
+  u64 packed = 1;
+  const auto add = [&packed](u64 value) { packed = packed * 4 + std::min<u64>(value, 3); };
   const Host& host = world.host(node);
   add(host.running ? host.paused ? 1 : 0 : host.given_up ? 3 : 2);
-  add(links_of(world, node));
+  add(connectivity_bucket(world, node));
   add(world.host(node).disk.tasks(bitcask::Lane::log).empty() ? 0 : 1);
   const auto raft = host.node->view();
-  if (!raft) return look;
+  if (!raft) return packed;
   const u64 last = raft->log->last_index().value;
   const u64 commit = raft->commit.value;
   add(static_cast<u64>(raft->role));
-  add(roughly(highest.term - raft->term.value));
+  add(count_bucket(highest.term - raft->term.value));
   add(raft->vote.nobody() ? 0 : 1);
-  add(roughly(highest.last_term - raft->log->last_term().value));
-  add(roughly(highest.last_index - last));
-  add(roughly(highest.commit - commit));
+  add(count_bucket(highest.last_term - raft->log->last_term().value));
+  add(count_bucket(highest.last_index - last));
+  add(count_bucket(highest.commit - commit));
   add(last == commit ? 0 : 1);
-  return look;
+  return packed;
 }
 
 /// A state to fork from.
-struct Kept {
+struct ForkCandidate {
   std::shared_ptr<const RunState> run;
   std::vector<ForkPoint> forks;  // the forks that led to it
   u64 feature = 0;
   u64 forked = 0;
 };
 
-class FamilyTree {
+class ForkExplorer {
  public:
-  FamilyTree(const FeatureCounts& before, const ForkLimits& limits,
-             const std::function<void(const std::vector<ForkPoint>&)>& about_to)
-      : before_(before), limits_(limits), about_to_(about_to) {}
+  ForkExplorer(const FeatureCounts& before, const ForkLimits& limits,
+               const std::function<void(const std::vector<ForkPoint>&)>& before_run)
+      : before_(before), limits_(limits), before_run_(before_run) {}
 
-  Family explore(const scenario::Scenario& scenario, const WorldOptions& options) {
+  ForkSearchResult explore(const scenario::Scenario& scenario, const WorldOptions& options) {
     RunState first{scenario, options, nullptr};
-    about_to_({});
-    if (do_script(first)) go_on(first, {});
-    for (u32 fork = 1; fork <= limits_.forks && !family_.finding && !kept_.empty(); ++fork) {
+    before_run_({});
+    if (do_script(first)) run_to_end(first, {});
+    for (u32 fork = 1; fork <= limits_.forks && !family_.finding && !candidates_.empty(); ++fork) {
       fork_from(rarest(), fork);
     }
     return std::move(family_);
@@ -102,27 +102,28 @@ class FamilyTree {
   }
 
   /// The state that was seen and forked from the least; among equals, the latest.
-  Kept& rarest() {
-    return *std::ranges::min_element(kept_.rbegin(), kept_.rend(), {}, [&](const Kept& kept) {
-      return (times_seen(kept.feature) + 1) * (kept.forked + 1);
-    });
+  ForkCandidate& rarest() {
+    return *std::ranges::min_element(candidates_.rbegin(), candidates_.rend(), {},
+                                     [&](const ForkCandidate& kept) {
+                                       return (times_seen(kept.feature) + 1) * (kept.forked + 1);
+                                     });
   }
 
-  void fork_from(Kept& kept, u32 number) {
+  void fork_from(ForkCandidate& kept, u32 number) {
     kept.forked += 1;
     RunState run = *kept.run;
     std::vector<ForkPoint> forks = kept.forks;
     forks.push_back(ForkPoint{.event = run.world.counters().events, .seed = number});
     run.change().fork(number);
     family_.forks += 1;
-    about_to_(forks);
-    go_on(run, forks);
+    before_run_(forks);
+    run_to_end(run, forks);
   }
 
   /// Runs to the end, and keeps rare states on the way.
-  void go_on(RunState& run, const std::vector<ForkPoint>& forks) {
+  void run_to_end(RunState& run, const std::vector<ForkPoint>& forks) {
     const VirtualTime end{run.world.options().chaos.value};
-    const u64 begun = run.world.counters().events;
+    const u64 first_event = run.world.counters().events;
     u64 last = 0;
     while (run.advance(end)) {
       const u64 feature = feature_of(run.world);
@@ -133,7 +134,7 @@ class FamilyTree {
       keep(run, forks, feature);
     }
     finish(run);
-    family_.events += run.world.counters().events - begun;
+    family_.events += run.world.counters().events - first_event;
     if (run.violation) family_.finding = ForkFinding{.forks = forks, .violation = *run.violation};
   }
 
@@ -141,39 +142,43 @@ class FamilyTree {
   /// full, it replaces the most common candidate, unless it is more common still.
   void keep(const RunState& run, const std::vector<ForkPoint>& forks, u64 feature) {
     if (family_.seen[feature] > 1) return;
-    const auto commonness = [&](const Kept& kept) {
+    const auto commonness = [&](const ForkCandidate& kept) {
       return times_seen(kept.feature) * (kept.forked + 1);
     };
-    const bool is_full = kept_.size() >= limits_.kept;
-    Kept& slot = is_full ? *std::ranges::max_element(kept_, {}, commonness) : kept_.emplace_back();
+    const bool is_full = candidates_.size() >= limits_.kept;
+    ForkCandidate& slot = is_full ? *std::ranges::max_element(candidates_, {}, commonness)
+                                  : candidates_.emplace_back();
     if (is_full && times_seen(feature) > commonness(slot)) return;
     slot = {.run = std::make_shared<const RunState>(run), .forks = forks, .feature = feature};
   }
 
   const FeatureCounts& before_;
   ForkLimits limits_;
-  const std::function<void(const std::vector<ForkPoint>&)>& about_to_;
-  std::vector<Kept> kept_;
-  Family family_;
+  const std::function<void(const std::vector<ForkPoint>&)>& before_run_;
+  std::vector<ForkCandidate> candidates_;
+  ForkSearchResult family_;
 };
 
 }  // namespace
 
 u64 feature_of(const World& world) {
-  const Highest highest = highest_of(world);
-  std::vector<u64> looks;
-  looks.reserve(world.size());
-  for (const NodeId node : world.nodes()) looks.push_back(look_of(world, node, highest));
-  std::ranges::sort(looks);
+  const ClusterMaxima highest = highest_of(world);
+  std::vector<u64> node_features;
+  node_features.reserve(world.size());
+  for (const NodeId node : world.nodes()) {
+    node_features.push_back(node_feature(world, node, highest));
+  }
+  std::ranges::sort(node_features);
   u64 feature = 0;
-  for (const u64 look : looks) feature = mix64(feature + look);
+  for (const u64 packed : node_features) feature = mix64(feature + packed);
   return feature;
 }
 
-Family explore_family(const scenario::Scenario& scenario, const WorldOptions& options,
-                      const FeatureCounts& before, const ForkLimits& limits,
-                      const std::function<void(const std::vector<ForkPoint>&)>& about_to) {
-  return FamilyTree{before, limits, about_to}.explore(scenario, options);
+ForkSearchResult explore_family(
+    const scenario::Scenario& scenario, const WorldOptions& options, const FeatureCounts& before,
+    const ForkLimits& limits,
+    const std::function<void(const std::vector<ForkPoint>&)>& before_run) {
+  return ForkExplorer{before, limits, before_run}.explore(scenario, options);
 }
 
 }  // namespace snowflk::sim::search

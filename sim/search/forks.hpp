@@ -32,7 +32,7 @@ struct ForkFinding {
   Violation violation;
 };
 
-struct Family {
+struct ForkSearchResult {
   u64 states = 0;  // number of times that a run's feature changed
   u64 forks = 0;
   u64 events = 0;
@@ -41,10 +41,11 @@ struct Family {
 };
 
 /// Runs one seed and its forks. `before` holds the feature counts from other seeds. Calls
-/// `about_to` before each run, so that the caller knows the fork points if an assertion fails.
+/// `before_run` before each run, so that the caller knows the fork points if an assertion fails.
 /// REQUIRES: the scenario has no script.
-Family explore_family(const scenario::Scenario& scenario, const WorldOptions& options,
-                      const FeatureCounts& before, const ForkLimits& limits,
-                      const std::function<void(const std::vector<scenario::ForkPoint>&)>& about_to);
+ForkSearchResult explore_family(
+    const scenario::Scenario& scenario, const WorldOptions& options, const FeatureCounts& before,
+    const ForkLimits& limits,
+    const std::function<void(const std::vector<scenario::ForkPoint>&)>& before_run);
 
 }  // namespace snowflk::sim::search

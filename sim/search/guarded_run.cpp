@@ -8,9 +8,10 @@ namespace snowflk::sim::search {
 namespace {
 
 /// Passes all events on to a recorder, if there is one.
-class Recorded final : public UntilStopped {
+class RecorderForwarder final : public CancellableWatcher {
  public:
-  Recorded(Recorder* recorder, Effort& effort) : UntilStopped(effort), recorder_(recorder) {}
+  RecorderForwarder(Recorder* recorder, SearchContext& effort)
+      : CancellableWatcher(effort), recorder_(recorder) {}
   void event(const World& world, const StepRecord& record) override {
     if (recorder_ != nullptr) recorder_->event(world, record);
   }
@@ -32,7 +33,8 @@ void run_tapped(scenario::RunState& run, const InputTap& tap) {
 
 /// Returns the 1-based number of the last input before the child process dies, or UINT64_MAX if it
 /// survives.
-u64 fatal_input(const scenario::Scenario& scenario, const WorldOptions& options, Effort& effort) {
+u64 fatal_input(const scenario::Scenario& scenario, const WorldOptions& options,
+                SearchContext& effort) {
   const auto count = std::static_pointer_cast<u64>(shared_memory(sizeof(u64)));
   const auto work = [&](u64) {
     scenario::RunState run{scenario, options, nullptr};
@@ -47,10 +49,10 @@ u64 fatal_input(const scenario::Scenario& scenario, const WorldOptions& options,
 }  // namespace
 
 scenario::RunParts run_guarded(const scenario::Scenario& scenario, const WorldOptions& options,
-                               Recorder* recorder, Effort& effort) {
-  u64 left = effort.tests_program ? UINT64_MAX : fatal_input(scenario, options, effort);
+                               Recorder* recorder, SearchContext& effort) {
+  u64 left = effort.uses_external_program ? UINT64_MAX : fatal_input(scenario, options, effort);
   if (left == 0) return {scenario, options, nullptr};
-  Recorded watcher{recorder, effort};
+  RecorderForwarder watcher{recorder, effort};
   scenario::RunState run{scenario, options, &watcher};
   const node::Effects none;
   try {

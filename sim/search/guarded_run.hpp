@@ -2,13 +2,13 @@
 #pragma once
 
 #include "sim/scenario/run/run_state.hpp"
-#include "sim/search/trial.hpp"
+#include "sim/search/attempt.hpp"
 
 namespace snowflk::sim::search {
 
 /// Runs the scenario in a child process first. If the child dies, the run in this process stops
 /// just before the fatal input. `recorder`, which may be null, still sees that input.
 scenario::RunParts run_guarded(const scenario::Scenario& scenario, const WorldOptions& options,
-                               Recorder* recorder, Effort& effort);
+                               Recorder* recorder, SearchContext& effort);
 
 }  // namespace snowflk::sim::search

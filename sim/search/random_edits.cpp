@@ -1,7 +1,7 @@
 #include "sim/search/random_edits.hpp"
 
 #include "sim/search/rewrites.hpp"
-#include "sim/search/step_parts.hpp"
+#include "sim/search/step_helpers.hpp"
 
 namespace snowflk::sim::search {
 namespace {
@@ -13,7 +13,7 @@ using scenario::Verb;
 /// One random edit to a random range of steps. REQUIRES: the script is not empty.
 class RandomEdit {
  public:
-  RandomEdit(Recording& recording, Prng& prng)
+  RandomEdit(RecordedRun& recording, Prng& prng)
       : recording_(recording),
         script_(recording.scenario.script),
         prng_(prng),
@@ -24,21 +24,23 @@ class RandomEdit {
     constexpr std::array kEdits{&RandomEdit::remove,   &RandomEdit::remove_at_node,
                                 &RandomEdit::exchange, &RandomEdit::exchange,
                                 &RandomEdit::widen,    &RandomEdit::move,
-                                &RandomEdit::change,   &RandomEdit::free_disks};
+                                &RandomEdit::change,   &RandomEdit::make_disks_automatic};
     (this->*kEdits.at(prng_.below(kEdits.size())))();
   }
 
  private:
   i64 below(i64 bound) { return static_cast<i64>(prng_.below(static_cast<u64>(bound))); }
   u32 any_node() { return static_cast<u32>(1 + below(recording_.scenario.nodes)); }
-  /// Removes the steps in the range that match `is_gone`, and inserts `instead` in their place.
-  template <class IsGone>
-  void replace(IsGone is_gone, std::optional<Step> instead) {
+  /// Removes the steps in the range that match `should_remove`, and inserts `replacement` in their
+  /// place.
+  template <class ShouldRemove>
+  void replace(ShouldRemove should_remove, std::optional<Step> replacement) {
     const auto last =
-        std::find_if(std::reverse_iterator{end_}, std::reverse_iterator{first_}, is_gone).base();
+        std::find_if(std::reverse_iterator{end_}, std::reverse_iterator{first_}, should_remove)
+            .base();
     if (last == first_) return;
-    const auto rest = script_.erase(std::remove_if(first_, last, is_gone), last);
-    if (instead) script_.insert(rest, *std::move(instead));
+    const auto rest = script_.erase(std::remove_if(first_, last, should_remove), last);
+    if (replacement) script_.insert(rest, *std::move(replacement));
   }
 
   void remove() { script_.erase(first_, end_); }
@@ -48,19 +50,21 @@ class RandomEdit {
   /// Replaces deliveries with one `exchange` step, in which all nodes but at most two exchange
   /// messages until idle.
   void exchange() {
-    std::vector<u32> apart;
-    for (i64 left = below(3); left > 0; --left) apart.push_back(any_node());
-    Step talk{Verb::exchange};
+    std::vector<u32> excluded;
+    for (i64 left = below(3); left > 0; --left) excluded.push_back(any_node());
+    Step exchange_step{Verb::exchange};
     for (u32 node = 1; node <= recording_.scenario.nodes; ++node) {
-      if (std::ranges::count(apart, node) == 0) talk.nodes.push_back({.number = node, .name = {}});
+      if (std::ranges::count(excluded, node) == 0) {
+        exchange_step.nodes.push_back({.number = node, .name = {}});
+      }
     }
-    if (talk.nodes.size() < 2) return;
+    if (exchange_step.nodes.size() < 2) return;
     replace(
         [&](const Step& step) {
           return is_message(step) &&
-                 std::ranges::none_of(apart, [&](u32 node) { return touches(step, node); });
+                 std::ranges::none_of(excluded, [&](u32 node) { return touches(step, node); });
         },
-        talk);
+        exchange_step);
   }
   /// Replaces individual deliveries with one step that delivers all messages on a link, or of one
   /// type.
@@ -95,12 +99,12 @@ class RandomEdit {
       message.newest = below(2) == 0;
     }
   }
-  void free_disks() {
+  void make_disks_automatic() {
     if (!drives_disks(recording_)) return remove();
-    recording_ = with_disks_by_themselves(recording_, below(2) == 0);
+    recording_ = with_automatic_disks(recording_, below(2) == 0);
   }
 
-  Recording& recording_;
+  RecordedRun& recording_;
   std::vector<Step>& script_;
   Prng& prng_;
   std::vector<Step>::iterator first_;
@@ -109,17 +113,17 @@ class RandomEdit {
 
 }  // namespace
 
-void edit_at_random(Smallest& best) {
+void edit_at_random(ShrinkState& best) {
   constexpr std::size_t kStepsReadable = 12;
   constexpr u64 kTriesWithoutGain = 2'000;
-  constexpr u64 kTriesAtOnce = 32;
+  constexpr u64 kAttemptsPerBatch = 32;
   best.begin("random edits");
   for (u64 end = best.runs() + kTriesWithoutGain;
        best.size() > kStepsReadable && best.runs() < end && !best.exhausted();) {
     const std::size_t before = best.size();
-    best.adopt_first(kTriesAtOnce, [&, first = best.runs()](u64 index) {
+    best.adopt_first(kAttemptsPerBatch, [&, first = best.runs()](u64 index) {
       Prng prng{first + index, before, 0};
-      Recording edited = *best;
+      RecordedRun edited = *best;
       const auto& script = edited.scenario.script;
       for (u64 left = 1 + prng.below(3); !script.empty() && (left > 0 || script.size() > before);
            left -= std::min<u64>(left, 1)) {

@@ -5,10 +5,10 @@
 // an earlier step is removed. The edits substitute coarser steps that select no specific message.
 #pragma once
 
-#include "sim/search/smallest.hpp"
+#include "sim/search/shrink_state.hpp"
 
 namespace snowflk::sim::search {
 
-void edit_at_random(Smallest& best);
+void edit_at_random(ShrinkState& best);
 
 }  // namespace snowflk::sim::search

@@ -16,20 +16,21 @@ namespace {
 /// Removes `wake` steps whose timer is not due on replay. Disks are faster in a schedule and reads
 /// are instant, so a node may have finished its work early and set a later timer. Waking it anyway
 /// would advance its clock to that deadline.
-Recording with_due_wakes(const Recording& recording, Effort& effort) {
-  const Recording patient = with_wakes_if_due(recording);
-  const auto run = run_guarded(patient.scenario, patient.options, nullptr, effort);
+RecordedRun with_due_wakes(const RecordedRun& recording, SearchContext& effort) {
+  const RecordedRun conditional = with_wakes_if_due(recording);
+  const auto run = run_guarded(conditional.scenario, conditional.options, nullptr, effort);
   return without_early_wakes(recording, run.steps_passed_over);
 }
 
 /// Retries the recording with several seeds and the original run's latencies. After healing the
 /// cluster runs unscripted, and timing may decide whether it converges. The seed also decides how
 /// much of a failed write reaches the disk.
-std::optional<Recording> with_other_draws(const Recording& recording, const WorldOptions& recorded,
-                                          const Failure& failure, Effort& effort) {
+std::optional<RecordedRun> with_other_seeds(const RecordedRun& recording,
+                                            const WorldOptions& recorded, const Failure& failure,
+                                            SearchContext& effort) {
   constexpr u64 kSeedsTried = 24;
   const auto make = [&](u64 index) {
-    Recording other = recording;
+    RecordedRun other = recording;
     if (index > 0) other.options.seed = other.scenario.seed = index;
     if (!other.scenario.heal) return other;
     other.options.network.delay_min = recorded.network.delay_min;
@@ -39,23 +40,23 @@ std::optional<Recording> with_other_draws(const Recording& recording, const Worl
     other.options.disk.sync_mean = recorded.disk.sync_mean;
     return other;
   };
-  const auto found = first_like(failure, kSeedsTried, make, effort);
+  const auto found = first_reproducing(failure, kSeedsTried, make, effort);
   if (!found) return std::nullopt;
   return make(found->index);
 }
 
 /// Restores the workload's final reads of every key, which the cluster may fail to answer. All
 /// earlier requests are already in the script.
-Recording with_final_reads(const Recording& recording, const WorldOptions& recorded) {
-  Recording read = recording;
+RecordedRun with_final_reads(const RecordedRun& recording, const WorldOptions& recorded) {
+  RecordedRun read = recording;
   read.options.workload = recorded.workload;
   read.options.workload.operations = 0;
   return read;
 }
 
 /// Copies only the scenario fields that a recording needs, dropping expectations.
-Recording without_claims(const scenario::Scenario& scenario, const WorldOptions& options) {
-  Recording recording{.scenario = {}, .options = options};
+RecordedRun without_expectations(const scenario::Scenario& scenario, const WorldOptions& options) {
+  RecordedRun recording{.scenario = {}, .options = options};
   recording.scenario.story = scenario.story;
   recording.scenario.nodes = scenario.nodes;
   recording.scenario.seed = options.seed;
@@ -71,14 +72,15 @@ Recording without_claims(const scenario::Scenario& scenario, const WorldOptions&
 
 }  // namespace
 
-std::optional<Recording> recorded_before(const scenario::Scenario& scenario,
-                                         const WorldOptions& options, const Failure& failure,
-                                         Effort& effort) {
+std::optional<RecordedRun> recording_from_shrunk_file(const scenario::Scenario& scenario,
+                                                      const WorldOptions& options,
+                                                      const Failure& failure,
+                                                      SearchContext& effort) {
   const scenario::Deviations& deviations = scenario.deviations;
-  const bool goes_elsewhere =
+  const bool has_deviations =
       deviations.crash_point || !deviations.forks.empty() || deviations.priorities;
-  if (!scenario.recorded || scenario.swarm || goes_elsewhere) return std::nullopt;
-  Recording recording = without_claims(scenario, options);
+  if (!scenario.recorded || scenario.swarm || has_deviations) return std::nullopt;
+  RecordedRun recording = without_expectations(scenario, options);
   auto& script = recording.scenario.script;
   const auto result = run_guarded(scenario, options, nullptr, effort);
   for (std::size_t at = 0; at < std::min(script.size(), result.steps_began.size()); ++at) {
@@ -90,47 +92,49 @@ std::optional<Recording> recorded_before(const scenario::Scenario& scenario,
     message.ordinal = picked.ordinal;
   }
   effort.runs += 1;
-  if (!try_out(recording, effort).failure.is_like(failure)) return std::nullopt;
+  if (!run_candidate(recording, effort).failure.is_same_failure(failure)) return std::nullopt;
   return recording;
 }
 
 namespace {
 
-/// Returns a variant of `told` that reproduces `failure`, if any does.
-std::optional<Recording> in_any_form(const Recording& told, const Failure& failure,
-                                     Effort& effort) {
-  const auto fails_alike = [&](const Recording& form) -> std::optional<Recording> {
-    return try_out(form, effort).failure.is_like(failure) ? std::optional{form} : std::nullopt;
+/// Returns a variant of `candidate` that reproduces `failure`, if any does.
+std::optional<RecordedRun> reproducing_variant(const RecordedRun& candidate, const Failure& failure,
+                                               SearchContext& effort) {
+  const auto reproduces = [&](const RecordedRun& form) -> std::optional<RecordedRun> {
+    return run_candidate(form, effort).failure.is_same_failure(failure) ? std::optional{form}
+                                                                        : std::nullopt;
   };
   // Peer connections either open and close as recorded, or connect automatically.
-  const Recording streaming = with_streams_by_themselves(told);
-  for (const Recording* each : {&told, &streaming}) {
-    const Recording due = with_due_wakes(*each, effort);
-    if (auto whole = fails_alike(due)) return whole;
+  const RecordedRun streaming = with_automatic_streams(candidate);
+  for (const RecordedRun* each : {&candidate, &streaming}) {
+    const RecordedRun due = with_due_wakes(*each, effort);
+    if (auto whole = reproduces(due)) return whole;
     if (due.scenario.script.size() == each->scenario.script.size()) continue;  // already tried
-    if (auto whole = fails_alike(*each)) return whole;
+    if (auto whole = reproduces(*each)) return whole;
   }
   return std::nullopt;
 }
 
 /// Returns candidate schedules that differ in where the script ends and whether faults are then
 /// healed, in the order to try them.
-std::vector<Recording> tellings_of(const Recorder& recorder, const scenario::Scenario& scenario,
-                                   const WorldOptions& options, const Failure& failure) {
-  Recording whole = recorder.recording(scenario, options, false);
-  std::vector<Recording> tellings;
-  const auto add_healed = [&](Recording told) {
-    told.scenario.heal = true;
-    tellings.push_back(told);
+std::vector<RecordedRun> candidate_schedules(const Recorder& recorder,
+                                             const scenario::Scenario& scenario,
+                                             const WorldOptions& options, const Failure& failure) {
+  RecordedRun whole = recorder.recording(scenario, options, false);
+  std::vector<RecordedRun> candidates;
+  const auto add_healed = [&](RecordedRun candidate) {
+    candidate.scenario.heal = true;
+    candidates.push_back(candidate);
     if (options.workload.clients == 0 || !options.system->tuning().records_final_reads) return;
-    tellings.push_back(with_final_reads(told, options));
+    candidates.push_back(with_final_reads(candidate, options));
   };
   const bool is_stuck = failure.kind == ViolationKind::liveness && recorder.saw_healing();
-  if (!is_stuck) tellings.push_back(whole);
-  Recording before_healing = recorder.recording(scenario, options, true);
+  if (!is_stuck) candidates.push_back(whole);
+  RecordedRun before_healing = recorder.recording(scenario, options, true);
   const std::size_t healing = before_healing.scenario.script.size();
   add_healed(before_healing);
-  if (!recorder.saw_healing()) return tellings;
+  if (!recorder.saw_healing()) return candidates;
   std::ranges::move(recorder.losses(), std::back_inserter(before_healing.scenario.script));
   if (options.system->may_lose_messages(options)) add_healed(std::move(before_healing));
   // The failure may depend on client writes made after faults were healed.
@@ -141,30 +145,33 @@ std::vector<Recording> tellings_of(const Recorder& recorder, const scenario::Sce
   if (requests_end > healing && requests_end < script.size() / 2) {
     add_healed(without_steps(whole, requests_end, script.size()));
   }
-  if (is_stuck) tellings.push_back(whole);
+  if (is_stuck) candidates.push_back(whole);
   add_healed(std::move(whole));
-  return tellings;
+  return candidates;
 }
 
 }  // namespace
 
-std::expected<Recording, std::string> record_failure(const scenario::Scenario& scenario,
-                                                     const WorldOptions& options,
-                                                     const Failure& failure, Effort& effort) {
+std::expected<RecordedRun, std::string> record_failure(const scenario::Scenario& scenario,
+                                                       const WorldOptions& options,
+                                                       const Failure& failure,
+                                                       SearchContext& effort) {
   effort.pass = "recording a schedule";
-  std::vector<Recording> inexact;
+  std::vector<RecordedRun> inexact;
   // Try without scripted disk reads first: most failures do not depend on their timing.
-  for (const Reads reads : {Reads::by_themselves, Reads::by_hand}) {
+  for (const ReadScheduling reads : {ReadScheduling::automatic, ReadScheduling::by_hand}) {
     Recorder recorder{reads};
     run_guarded(scenario, options, &recorder, effort);
-    std::vector<Recording> tellings = tellings_of(recorder, scenario, options, failure);
-    for (const Recording& told : tellings) {
-      if (auto whole = in_any_form(told, failure, effort)) return *std::move(whole);
+    std::vector<RecordedRun> candidates = candidate_schedules(recorder, scenario, options, failure);
+    for (const RecordedRun& candidate : candidates) {
+      if (auto whole = reproducing_variant(candidate, failure, effort)) return *std::move(whole);
     }
-    if (inexact.empty()) inexact = std::move(tellings);
+    if (inexact.empty()) inexact = std::move(candidates);
   }
-  for (const Recording& told : inexact) {
-    if (auto other = with_other_draws(told, options, failure, effort)) return *std::move(other);
+  for (const RecordedRun& candidate : inexact) {
+    if (auto other = with_other_seeds(candidate, options, failure, effort)) {
+      return *std::move(other);
+    }
   }
   return std::unexpected(
       "the run cannot be written as a schedule: a step-by-step replay gives a different result");

@@ -5,21 +5,23 @@
 #include <optional>
 #include <string>
 
-#include "sim/search/trial.hpp"
+#include "sim/search/attempt.hpp"
 
 namespace snowflk::sim::search {
 
 /// Records the run that ended in `failure` and verifies that the recording reproduces it. Returns
 /// an error message if it does not.
-std::expected<Recording, std::string> record_failure(const scenario::Scenario& scenario,
-                                                     const WorldOptions& options,
-                                                     const Failure& failure, Effort& effort);
+std::expected<RecordedRun, std::string> record_failure(const scenario::Scenario& scenario,
+                                                       const WorldOptions& options,
+                                                       const Failure& failure,
+                                                       SearchContext& effort);
 
 /// Converts a scenario written by `sim shrink` back to a recording: relative waits become absolute
 /// times, and messages are identified by content hash instead of queue position. Returns nullopt
 /// for other scenarios, or if the result does not reproduce `failure`.
-std::optional<Recording> recorded_before(const scenario::Scenario& scenario,
-                                         const WorldOptions& options, const Failure& failure,
-                                         Effort& effort);
+std::optional<RecordedRun> recording_from_shrunk_file(const scenario::Scenario& scenario,
+                                                      const WorldOptions& options,
+                                                      const Failure& failure,
+                                                      SearchContext& effort);
 
 }  // namespace snowflk::sim::search

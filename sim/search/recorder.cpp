@@ -9,7 +9,7 @@
 #include "core/base/describe.hpp"
 #include "sim/base/versions.hpp"
 #include "sim/scenario/syntax/words.hpp"
-#include "sim/search/step_parts.hpp"
+#include "sim/search/step_helpers.hpp"
 
 namespace snowflk::sim::search {
 
@@ -27,10 +27,10 @@ std::string name_of(OperationId operation) { return fmt::format("op{}", operatio
 NodeRef ref(NodeId node) { return NodeRef{.number = node.value, .name = {}}; }
 
 /// Disables random faults, delays and workload, since the script now contains their effects.
-WorldOptions without_draws(WorldOptions options) {
+WorldOptions without_randomness(WorldOptions options) {
   scenario::Scenario recorded;
   recorded.recorded = true;
-  options.disk.waiting_is_under_way = true;
+  options.disk.queued_counts_as_in_flight = true;
   const WorldOptions quiet = scenario::quiet_options(recorded);
   options.network = quiet.network;
   options.disk.read_mean = quiet.disk.read_mean;
@@ -77,7 +77,7 @@ void Recorder::note_healing(const World& world) {
     Step step{verb};
     step.all_nodes = true;
     step.not_before = world.now();
-    steps_.push_back(Recorded{.step = std::move(step), .event = last});
+    steps_.push_back(RecordedStep{.step = std::move(step), .event = last});
   }
 }
 
@@ -98,9 +98,9 @@ void Recorder::event(const World& world, const StepRecord& record) {
       [&](const DiskOpFinished& e) { add_disk_op(record, e); },
       [&](const ReadFinished& e) { add_read(world, record, e); },
       [&](const DiskFilled& e) { add(record, e.over ? Verb::free : Verb::fill); },
-      [&](const DiskBlemished& e) { add_blemish(record, e); },
+      [&](const SectorFaultInjected& e) { add_sector_fault(record, e); },
       [&](const RequestArrived& e) { add_request(world, record, e); },
-      [&](const ClientLeft& e) { add_leaving(world, record, e.connection); },
+      [&](const ClientLeft& e) { add_disconnect(world, record, e.connection); },
       [&](const DriftChanged& e) { add(record, Verb::drift, ClockArgs{.drift_ppm = e.ppm}); },
       [&](const ClockJumped& e) {
         add(record, Verb::jump,
@@ -109,13 +109,13 @@ void Recorder::event(const World& world, const StepRecord& record) {
       },
       [](const auto&) {}};
   std::visit(add_step, record.what);
-  add_to_node(world, record);
-  add_to_disk(world, record);
-  if (reads_ == Reads::by_hand) note_reads_asked(record);
+  add_node_event(world, record);
+  add_disk_damage(world, record);
+  if (reads_ == ReadScheduling::by_hand) track_issued_reads(record);
 }
 
 /// Records node-level events: crashes, upgrades, wipes, tampering and scripted inputs.
-void Recorder::add_to_node(const World& world, const StepRecord& record) {
+void Recorder::add_node_event(const World& world, const StepRecord& record) {
   if (const auto* crash = std::get_if<NodeCrashed>(&record.what)) {
     add_crash(world, record, crash->kind == CrashKind::process ? Verb::crash : Verb::power_cut);
   }
@@ -132,7 +132,7 @@ void Recorder::add_to_node(const World& world, const StepRecord& record) {
       add(record, Verb::stop);
     }
   }
-  if (const auto* left_out = std::get_if<NodeLeftOut>(&record.what)) {
+  if (const auto* left_out = std::get_if<NodeFailedPermanently>(&record.what)) {
     add(record, Verb::leave_out).args<scenario::LeaveOutArgs>().fault = name_of(left_out->fault);
   }
   if (std::holds_alternative<NodeWiped>(record.what)) add(record, Verb::wipe);
@@ -142,8 +142,8 @@ void Recorder::add_to_node(const World& world, const StepRecord& record) {
   }
 }
 
-void Recorder::add_to_disk(const World& world, const StepRecord& record) {
-  if (const auto* rot = std::get_if<DiskRotted>(&record.what)) {
+void Recorder::add_disk_damage(const World& world, const StepRecord& record) {
+  if (const auto* rot = std::get_if<DiskBitFlipped>(&record.what)) {
     add(record, Verb::rot,
         DamageArgs{.file = bitcask::file_name(rot->file), .offset = rot->offset});
   }
@@ -191,15 +191,15 @@ std::optional<Recorder::Flipped> Recorder::undo_flip(NodeId to, EventId cause,
   if (sent == frames_.end()) return std::nullopt;
   for (const auto& [receiver, bytes] : sent->second) {
     if (receiver != to || bytes.size() != arrived.size()) continue;
-    int turned = 0;
+    int flipped = 0;
     u64 bit = 0;
     for (std::size_t at = 0; at < bytes.size(); ++at) {
       const auto difference = std::to_integer<unsigned>(bytes[at] ^ arrived[at]);
       if (difference == 0) continue;
-      turned += std::popcount(difference);
+      flipped += std::popcount(difference);
       bit = at * 8 + static_cast<u64>(std::countr_zero(difference));
     }
-    if (turned == 1) return Flipped{.sent = bytes, .bit = bit};
+    if (flipped == 1) return Flipped{.sent = bytes, .bit = bit};
   }
   return std::nullopt;
 }
@@ -207,15 +207,15 @@ std::optional<Recorder::Flipped> Recorder::undo_flip(NodeId to, EventId cause,
 // If this message was delivered before, the earlier step becomes a `duplicate`, which leaves a copy
 // on the link.
 void Recorder::add_message(const StepRecord& record, const FrameDelivered& frame) {
-  const auto turned =
+  const auto flipped =
       frame.damaged ? undo_flip(record.node, record.cause, record.bytes) : std::nullopt;
-  if (frame.damaged && !turned) return;
-  const Bytes sent_bytes = turned ? turned->sent : record.bytes;
+  if (frame.damaged && !flipped) return;
+  const Bytes sent_bytes = flipped ? flipped->sent : record.bytes;
   auto& message = add_on_link(record, Verb::deliver, frame.from).args<MessageArgs>();
   message.type = frame_name(sent_bytes);
   message.frame = frame_hash(sent_bytes);
-  if (turned) message.flipped_bit = turned->bit;
-  if (frame.impossible != Impossible::none) message.impossible = name_of(frame.impossible);
+  if (flipped) message.flipped_bit = flipped->bit;
+  if (frame.impossible != ForgedMessage::none) message.impossible = name_of(frame.impossible);
   const Sent sent{
       .by = record.cause, .from = frame.from, .to = record.node, .frame = message.frame};
   if (const auto sent_as = ordinals_.find(sent); sent_as != ordinals_.end()) {
@@ -234,20 +234,20 @@ void Recorder::add_disk_op(const StepRecord& record, const DiskOpFinished& done)
   if (done.refused) finish.error = name_of(done.error);
 }
 
-void Recorder::add_blemish(const StepRecord& record, const DiskBlemished& blemished) {
+void Recorder::add_sector_fault(const StepRecord& record, const SectorFaultInjected& sector_fault) {
   constexpr std::array kVerbs{Verb::bad_sector, Verb::stale_read, Verb::misdirected_read,
                               Verb::misdirected_write};
-  const Verb verb = kVerbs.at(static_cast<std::size_t>(blemished.kind));
+  const Verb verb = kVerbs.at(static_cast<std::size_t>(sector_fault.kind));
   auto& damage = add(record, verb).args<DamageArgs>();
-  damage.file = bitcask::file_name(blemished.file);
-  damage.offset = blemished.offset;
-  damage.once = blemished.once;
-  if (blemished.kind == SectorFaultKind::bad_sector) {
-    damage.offset += static_cast<u64>(std::countr_zero(blemished.sectors)) * kSectorBytes;
+  damage.file = bitcask::file_name(sector_fault.file);
+  damage.offset = sector_fault.offset;
+  damage.once = sector_fault.once;
+  if (sector_fault.kind == SectorFaultKind::bad_sector) {
+    damage.offset += static_cast<u64>(std::countr_zero(sector_fault.sectors)) * kSectorBytes;
   }
   if (verb != Verb::misdirected_read && verb != Verb::misdirected_write) return;
-  damage.other_file = bitcask::file_name(blemished.other);
-  damage.other_offset = blemished.other_offset;
+  damage.other_file = bitcask::file_name(sector_fault.other);
+  damage.other_offset = sector_fault.other_offset;
 }
 
 // Reads may be instant on replay, so the node may have issued disk operations that it had not in
@@ -255,8 +255,8 @@ void Recorder::add_blemish(const StepRecord& record, const DiskBlemished& blemis
 void Recorder::add_crash(const World& world, const StepRecord& record, Verb verb) {
   auto& crash = add(record, verb).args<scenario::CrashArgs>();
   crash.keep = record.kept;
-  const u8 lanes = world.host(record.node).disk.under_way_at_crash();
-  if (lanes != kAllLanes) crash.in_flight_lane = scenario::kUnderWayWords[lanes];
+  const u8 lanes = world.host(record.node).disk.in_flight_at_crash();
+  if (lanes != kAllLanes) crash.in_flight_lane = scenario::kInFlightLaneWords[lanes];
 }
 
 void Recorder::add_request(const World& world, const StepRecord& record,
@@ -267,13 +267,13 @@ void Recorder::add_request(const World& world, const StepRecord& record,
   proposal.command.assign(words.begin(), words.end());
   proposal.name = name_of(request.operation);
   proposal.client = request.connection;
-  asked_on_[request.connection] = request.operation;
+  last_operation_[request.connection] = request.operation;
 }
 
 // Records a client disconnect, unless the client already has its reply.
-void Recorder::add_leaving(const World& world, const StepRecord& record, u64 connection) {
-  const auto asked = asked_on_.find(connection);
-  if (asked == asked_on_.end()) return;
+void Recorder::add_disconnect(const World& world, const StepRecord& record, u64 connection) {
+  const auto asked = last_operation_.find(connection);
+  if (asked == last_operation_.end()) return;
   if (world.history().operation(asked->second).outcome == Outcome::ok) return;
   add(record, Verb::give_up, scenario::RequestArgs{.name = name_of(asked->second)});
   steps_.back().step.nodes.clear();
@@ -287,10 +287,10 @@ std::vector<Step> Recorder::losses() const {
   return drops;
 }
 
-Recording Recorder::recording(const scenario::Scenario& of, const WorldOptions& options,
-                              bool until_healing) const {
-  Recording made;
-  made.options = without_draws(options);
+RecordedRun Recorder::recording(const scenario::Scenario& of, const WorldOptions& options,
+                                bool until_healing) const {
+  RecordedRun made;
+  made.options = without_randomness(options);
   scenario::Scenario& scenario = made.scenario;
   scenario.story = of.story;
   scenario.nodes = options.nodes;
@@ -302,7 +302,7 @@ Recording Recorder::recording(const scenario::Scenario& of, const WorldOptions& 
   scenario.heal = until_healing;
   scenario.by_hand = {"timers", "messages", "disks"};
   if (options.system->uses_streams()) scenario.by_hand.emplace_back("streams");
-  if (reads_ == Reads::by_hand) scenario.by_hand.emplace_back("reads");
+  if (reads_ == ReadScheduling::by_hand) scenario.by_hand.emplace_back("reads");
   const std::size_t end = until_healing ? std::min(before_healing_, steps_.size()) : steps_.size();
   auto fork = of.deviations.forks.begin();
   for (std::size_t at = 0; at < end; ++at) {

@@ -18,31 +18,31 @@
 namespace snowflk::sim::search {
 
 /// A scenario and the options of its world. Together they determine a run.
-struct Recording {
+struct RecordedRun {
   scenario::Scenario scenario;
   WorldOptions options;
 };
 
 /// Whether disk reads complete automatically in the schedule, or each has a step.
-enum class Reads : u8 { by_themselves, by_hand };
+enum class ReadScheduling : u8 { automatic, by_hand };
 
 class Recorder final : public scenario::Watcher {
  public:
-  explicit Recorder(Reads reads = Reads::by_themselves) : reads_(reads) {}
+  explicit Recorder(ReadScheduling reads = ReadScheduling::automatic) : reads_(reads) {}
   void event(const World& world, const StepRecord& record) override;
   void say(const World& world, std::string_view text) override;
 
   /// Returns the schedule so far. `of` and `options` are the run's scenario and options. With
   /// `until_healing`, the script ends where faults were healed and the rest runs unscripted.
-  [[nodiscard]] Recording recording(const scenario::Scenario& of, const WorldOptions& options,
-                                    bool until_healing) const;
+  [[nodiscard]] RecordedRun recording(const scenario::Scenario& of, const WorldOptions& options,
+                                      bool until_healing) const;
   [[nodiscard]] bool saw_healing() const { return before_healing_ != SIZE_MAX; }
   /// Returns steps that drop all undelivered datagrams. Without them, healing would deliver
   /// messages that the original run lost.
   [[nodiscard]] std::vector<scenario::Step> losses() const;
 
  private:
-  struct Recorded {
+  struct RecordedStep {
     scenario::Step step;
     EventId event;
   };
@@ -68,36 +68,36 @@ class Recorder final : public scenario::Watcher {
   void add_message(const StepRecord& record, const FrameDelivered& frame);
   scenario::Step& add_on_link(const StepRecord& record, scenario::Verb verb, NodeId peer);
   void add_disk_op(const StepRecord& record, const DiskOpFinished& done);
-  void add_blemish(const StepRecord& record, const DiskBlemished& blemished);
+  void add_sector_fault(const StepRecord& record, const SectorFaultInjected& sector_fault);
   void add_read(const World& world, const StepRecord& record, const ReadFinished& read);
-  void note_reads_asked(const StepRecord& record);
-  u64 take_asked(const StepRecord& record, const ReadFinished& read);
-  void order_failure(const StepRecord& record, const ReadFinished& read, bool is_short);
+  void track_issued_reads(const StepRecord& record);
+  u64 take_pending_read(const StepRecord& record, const ReadFinished& read);
+  void add_read_failure(const StepRecord& record, const ReadFinished& read, bool is_short);
   void move_before(std::size_t step, EventId cause);
-  void add_to_node(const World& world, const StepRecord& record);
-  void add_to_disk(const World& world, const StepRecord& record);
+  void add_node_event(const World& world, const StepRecord& record);
+  void add_disk_damage(const World& world, const StepRecord& record);
   void add_crash(const World& world, const StepRecord& record, scenario::Verb verb);
   void add_request(const World& world, const StepRecord& record, const RequestArrived& request);
-  void add_leaving(const World& world, const StepRecord& record, u64 connection);
+  void add_disconnect(const World& world, const StepRecord& record, u64 connection);
 
   void count_sends(const StepRecord& record);
   [[nodiscard]] std::optional<Flipped> undo_flip(NodeId to, EventId cause, Bytes arrived) const;
 
-  Reads reads_;
-  std::vector<Recorded> steps_;
+  ReadScheduling reads_;
+  std::vector<RecordedStep> steps_;
   std::map<Sent, std::size_t> delivered_;  // the last step that delivered each message
   std::map<Sent, u64> ordinals_;           // each message's sequence number, per link and type
   /// The receivers and bytes of the frames that each event sent, to identify bit flips in transit.
   std::map<EventId, std::vector<std::pair<NodeId, std::vector<std::byte>>>> frames_;
-  std::map<u64, OperationId> asked_on_;  // the last operation on each connection
+  std::map<u64, OperationId> last_operation_;  // the last operation on each connection
   /// Maps a read's completion event to the event that started its chain of reads.
-  std::map<EventId, EventId> asked_by_;
-  struct Asked {
+  std::map<EventId, EventId> read_origins_;
+  struct PendingRead {
     bitcask::DiskReadId id;
     bitcask::FileId file;
     u64 offset = 0;
   };
-  std::map<NodeId, std::vector<Asked>> asked_;  // in-flight disk reads, oldest first
+  std::map<NodeId, std::vector<PendingRead>> pending_reads_;  // in-flight disk reads, oldest first
   // Messages sent, per sender, receiver and type.
   std::map<std::tuple<NodeId, NodeId, std::string>, u64> counts_;
   std::set<std::string> datagram_kinds_;

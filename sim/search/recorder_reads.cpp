@@ -11,21 +11,21 @@ using scenario::Verb;
 
 namespace {
 
-bool is_blemish(Verb verb) {
+bool is_sector_fault(Verb verb) {
   return verb == Verb::bad_sector || verb == Verb::stale_read || verb == Verb::misdirected_read ||
          verb == Verb::misdirected_write;
 }
 
-/// Whether a read of `node` touches a page or sector that the step `blemish` damages.
-bool meets(const ReadFinished& read, NodeId node, const Step& blemish) {
-  if (!is_blemish(blemish.verb) || blemish.nodes[0].number != node.value) return false;
+/// Whether a read of `node` touches a page or sector that the step `fault_step` damages.
+bool read_hits_fault(const ReadFinished& read, NodeId node, const Step& fault_step) {
+  if (!is_sector_fault(fault_step.verb) || fault_step.nodes[0].number != node.value) return false;
   const std::string file = bitcask::file_name(read.file);
-  const u64 bytes = blemish.verb == Verb::bad_sector ? kSectorBytes : kPageBytes;
+  const u64 bytes = fault_step.verb == Verb::bad_sector ? kSectorBytes : kPageBytes;
   const auto touches = [&](std::string_view name, u64 first) {
     return file == name && first < read.offset + read.length && read.offset < first + bytes;
   };
-  const auto& damage = blemish.args<scenario::DamageArgs>();
-  return touches(damage.file, damage.offset) || (blemish.verb == Verb::misdirected_write &&
+  const auto& damage = fault_step.args<scenario::DamageArgs>();
+  return touches(damage.file, damage.offset) || (fault_step.verb == Verb::misdirected_write &&
                                                  touches(damage.other_file, damage.other_offset));
 }
 
@@ -35,34 +35,34 @@ bool meets(const ReadFinished& read, NodeId node, const Step& blemish) {
 // fault that the chain hit must therefore exist before its first read is issued, so that step is
 // moved earlier. A read that failed for another reason gets a `fail` step, which is moved too.
 void Recorder::add_read(const World& world, const StepRecord& record, const ReadFinished& read) {
-  const auto earlier = asked_by_.find(record.cause);
-  const EventId asked_by = earlier == asked_by_.end() ? record.cause : earlier->second;
-  asked_by_.emplace(record.event, asked_by);
-  const bool moves = reads_ == Reads::by_themselves;
+  const auto earlier = read_origins_.find(record.cause);
+  const EventId origin_event = earlier == read_origins_.end() ? record.cause : earlier->second;
+  read_origins_.emplace(record.event, origin_event);
+  const bool moves = reads_ == ReadScheduling::automatic;
   bool explained = false;
   for (std::size_t at = steps_.size(); at > 0; --at) {
     const Step& step = steps_[at - 1].step;
-    if (!meets(read, record.node, step)) continue;
+    if (!read_hits_fault(read, record.node, step)) continue;
     explained |= step.verb == Verb::bad_sector;
-    if (moves && steps_[at - 1].event > asked_by) move_before(at - 1, asked_by);
+    if (moves && steps_[at - 1].event > origin_event) move_before(at - 1, origin_event);
   }
   std::vector<std::byte> whole(read.length);
   const bool is_short =
       !read.failed &&
-      record.brought < world.host(record.node).disk.peek(read.file, read.offset, whole);
+      record.bytes_returned < world.host(record.node).disk.peek(read.file, read.offset, whole);
   if (is_short || (read.failed && !explained)) {
-    order_failure(record, read, is_short);
-    if (moves) move_before(steps_.size() - 1, asked_by);
+    add_read_failure(record, read, is_short);
+    if (moves) move_before(steps_.size() - 1, origin_event);
   }
   if (moves) return;
   auto& finish = add(record, Verb::finish_read).args<scenario::FinishReadArgs>();
   finish.file = bitcask::file_name(read.file);
   finish.offset = read.offset;
-  finish.number = take_asked(record, read);
+  finish.number = take_pending_read(record, read);
 }
 
-void Recorder::note_reads_asked(const StepRecord& record) {
-  std::vector<Asked>& asked = asked_[record.node];
+void Recorder::track_issued_reads(const StepRecord& record) {
+  std::vector<PendingRead>& asked = pending_reads_[record.node];
   if (record.booted) asked.clear();
   for (const bitcask::DiskRead& read : record.effects->reads) {
     asked.push_back({.id = read.id, .file = read.file, .offset = read.offset});
@@ -71,8 +71,8 @@ void Recorder::note_reads_asked(const StepRecord& record) {
 
 // Removes the read from the in-flight list. Returns its rank among in-flight reads of the same file
 // and offset; 1 is the oldest.
-u64 Recorder::take_asked(const StepRecord& record, const ReadFinished& read) {
-  std::vector<Asked>& asked = asked_[record.node];
+u64 Recorder::take_pending_read(const StepRecord& record, const ReadFinished& read) {
+  std::vector<PendingRead>& asked = pending_reads_[record.node];
   u64 number = 0;
   for (auto at = asked.begin(); at != asked.end(); ++at) {
     if (at->file != read.file || at->offset != read.offset) continue;
@@ -85,17 +85,17 @@ u64 Recorder::take_asked(const StepRecord& record, const ReadFinished& read) {
   return number;
 }
 
-void Recorder::order_failure(const StepRecord& record, const ReadFinished& read, bool is_short) {
+void Recorder::add_read_failure(const StepRecord& record, const ReadFinished& read, bool is_short) {
   auto& failure = add(record, Verb::fail).args<scenario::FailArgs>();
   failure.operation = name_of(DiskActionKind::read);
   failure.file = bitcask::file_name(read.file);
   failure.offset = read.offset;
-  if (is_short) failure.length = record.brought;
+  if (is_short) failure.length = record.bytes_returned;
 }
 
 // Moves `step` ahead of the step for event `cause`, and adjusts the indexes in `delivered_`.
 void Recorder::move_before(std::size_t step, EventId cause) {
-  const auto asks = std::ranges::lower_bound(steps_, cause, {}, &Recorded::event);
+  const auto asks = std::ranges::lower_bound(steps_, cause, {}, &RecordedStep::event);
   const auto to = static_cast<std::size_t>(asks - steps_.begin());
   if (to >= step) return;
   steps_[step].step.not_before = steps_[to].step.not_before;

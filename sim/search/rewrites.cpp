@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "sim/search/step_parts.hpp"
+#include "sim/search/step_helpers.hpp"
 
 namespace snowflk::sim::search {
 
@@ -24,7 +24,7 @@ void renumber(NodeRef& ref, u32 gone) {
   if (ref.number > gone) ref.number -= 1;
 }
 
-Recording without_node(Recording recording, u32 node) {
+RecordedRun without_node(RecordedRun recording, u32 node) {
   Scenario& scenario = recording.scenario;
   std::erase_if(scenario.script, [&](const Step& step) { return touches(step, node); });
   for (Step& step : scenario.script) {
@@ -68,7 +68,7 @@ std::array<std::string_view, 2> kinds_of(const Step& step) {
 
 }  // namespace
 
-std::vector<std::string> kinds_of_steps(const Recording& recording) {
+std::vector<std::string> kinds_of_steps(const RecordedRun& recording) {
   const auto& script = recording.scenario.script;
   std::map<std::string_view, std::size_t> counts;
   for (const Step& step : script) {
@@ -84,20 +84,20 @@ std::vector<std::string> kinds_of_steps(const Recording& recording) {
   return kinds;
 }
 
-Recording without_kind(Recording recording, std::string_view kind) {
+RecordedRun without_kind(RecordedRun recording, std::string_view kind) {
   std::erase_if(recording.scenario.script,
                 [&](const Step& step) { return std::ranges::count(kinds_of(step), kind) != 0; });
   return recording;
 }
 
-Recording without_steps(Recording recording, std::size_t from, std::size_t to) {
+RecordedRun without_steps(RecordedRun recording, std::size_t from, std::size_t to) {
   auto& script = recording.scenario.script;
   script.erase(script.begin() + static_cast<std::ptrdiff_t>(from),
                script.begin() + static_cast<std::ptrdiff_t>(to));
   return recording;
 }
 
-void remove_steps_but_their_waits(Recording& recording, std::span<const std::size_t> steps) {
+void remove_steps_keeping_waits(RecordedRun& recording, std::span<const std::size_t> steps) {
   std::vector<Step> kept;
   VirtualTime not_before;
   Duration after;
@@ -116,7 +116,7 @@ void remove_steps_but_their_waits(Recording& recording, std::span<const std::siz
   recording.scenario.script = std::move(kept);
 }
 
-Recording without_waits(Recording recording, std::size_t from, std::size_t to) {
+RecordedRun without_waits(RecordedRun recording, std::size_t from, std::size_t to) {
   for (std::size_t at = from; at < to; ++at) {
     recording.scenario.script[at].not_before = VirtualTime{};
     recording.scenario.script[at].after = Duration{0};
@@ -124,8 +124,8 @@ Recording without_waits(Recording recording, std::size_t from, std::size_t to) {
   return recording;
 }
 
-std::vector<Recording> smaller_clusters(const Recording& recording) {
-  std::vector<Recording> smaller;
+std::vector<RecordedRun> smaller_clusters(const RecordedRun& recording) {
+  std::vector<RecordedRun> smaller;
   if (recording.scenario.nodes <= 1) return smaller;
   const u32 nodes = recording.scenario.nodes;
   for (u32 node = nodes; node >= 1; --node) smaller.push_back(without_node(recording, node));
@@ -138,12 +138,12 @@ std::vector<Recording> smaller_clusters(const Recording& recording) {
   return smaller;
 }
 
-std::optional<Recording> with_exchange_at(const Recording& recording, std::size_t at) {
+std::optional<RecordedRun> with_exchange_at(const RecordedRun& recording, std::size_t at) {
   const auto& script = recording.scenario.script;
   const Step& first = script[at];
   if (first.verb != Verb::deliver || first.links.size() != 1) return std::nullopt;
   const scenario::LinkRef link = first.links[0];
-  Recording shorter = recording;
+  RecordedRun shorter = recording;
   auto& steps = shorter.scenario.script;
   steps.resize(at);
   steps.push_back(step_of(Verb::exchange, link.from.number, first.not_before));
@@ -157,18 +157,18 @@ std::optional<Recording> with_exchange_at(const Recording& recording, std::size_
   return shorter;
 }
 
-std::vector<Recording> coarser_within(const Recording& recording, std::size_t from,
-                                      std::size_t to) {
-  std::vector<Recording> coarser;
-  const auto offer = [&](auto is_gone, std::optional<Step> instead) {
-    Recording changed = recording;
+std::vector<RecordedRun> coarser_within(const RecordedRun& recording, std::size_t from,
+                                        std::size_t to) {
+  std::vector<RecordedRun> coarser;
+  const auto offer = [&](auto should_remove, std::optional<Step> replacement) {
+    RecordedRun changed = recording;
     auto& script = changed.scenario.script;
     const auto begin = script.begin() + static_cast<std::ptrdiff_t>(from);
     const auto end = script.begin() + static_cast<std::ptrdiff_t>(to);
-    if (instead) instead->not_before = std::prev(end)->not_before;
-    const auto kept = std::remove_if(begin, end, is_gone);
+    if (replacement) replacement->not_before = std::prev(end)->not_before;
+    const auto kept = std::remove_if(begin, end, should_remove);
     const auto rest = script.erase(kept, end);
-    if (instead) script.insert(rest, *std::move(instead));
+    if (replacement) script.insert(rest, *std::move(replacement));
     if (script.size() < recording.scenario.script.size()) coarser.push_back(std::move(changed));
   };
   offer([](const Step& step) { return step.verb == Verb::propose; }, std::nullopt);
@@ -176,24 +176,24 @@ std::vector<Recording> coarser_within(const Recording& recording, std::size_t fr
     for (u32 first = 1; first < second; ++first) {
       const scenario::LinkRef link{.from = {.number = first, .name = {}},
                                    .to = {.number = second, .name = {}}};
-      const auto is_gone = [&](const Step& step) { return is_between(step, link); };
+      const auto should_remove = [&](const Step& step) { return is_between(step, link); };
       Step exchange = step_of(Verb::exchange, first, VirtualTime{});
       exchange.nodes.push_back(link.to);
-      offer(is_gone, std::move(exchange));
-      offer(is_gone, std::nullopt);
+      offer(should_remove, std::move(exchange));
+      offer(should_remove, std::nullopt);
     }
   }
   return coarser;
 }
 
-Recording with_wakes_if_due(Recording recording) {
+RecordedRun with_wakes_if_due(RecordedRun recording) {
   for (Step& step : recording.scenario.script) {
     if (auto* wake = step.args_if<WakeArgs>()) wake->if_due = true;
   }
   return recording;
 }
 
-Recording without_early_wakes(Recording recording, std::span<const std::size_t> passed_over) {
+RecordedRun without_early_wakes(RecordedRun recording, std::span<const std::size_t> passed_over) {
   auto& script = recording.scenario.script;
   for (const std::size_t at : passed_over) {
     if (script[at].verb == Verb::wake) script[at].set_verb(Verb::none);
@@ -202,20 +202,20 @@ Recording without_early_wakes(Recording recording, std::span<const std::size_t> 
   return recording;
 }
 
-Recording with_all_under_way_at(Recording recording, std::size_t at) {
+RecordedRun with_all_in_flight_at(RecordedRun recording, std::size_t at) {
   recording.scenario.script[at].args<CrashArgs>().in_flight_lane.clear();
   return recording;
 }
 
-Recording with_nothing_under_way(Recording recording) {
+RecordedRun with_nothing_in_flight(RecordedRun recording) {
   for (Step& step : recording.scenario.script) {
     if (auto* crash = step.args_if<CrashArgs>()) crash->in_flight_lane.clear();
   }
-  recording.scenario.under_way = recording.options.disk.waiting_is_under_way = false;
+  recording.scenario.under_way = recording.options.disk.queued_counts_as_in_flight = false;
   return recording;
 }
 
-Recording without_upgrades(Recording recording) {
+RecordedRun without_upgrades(RecordedRun recording) {
   for (Step& step : recording.scenario.script) {
     if (step.verb != Verb::upgrade) continue;
     step.verb = Verb::crash;
@@ -224,13 +224,13 @@ Recording without_upgrades(Recording recording) {
   return recording;
 }
 
-Recording without_starting_versions(Recording recording) {
+RecordedRun without_starting_versions(RecordedRun recording) {
   recording.scenario.versions.clear();
   recording.options.versions.clear();
   return recording;
 }
 
-Recording with_leader_asked(Recording recording, std::size_t from, std::size_t to) {
+RecordedRun with_requests_to_leader(RecordedRun recording, std::size_t from, std::size_t to) {
   for (std::size_t at = from; at < to; ++at) {
     Step& step = recording.scenario.script[at];
     if (step.verb == Verb::propose) step.nodes.clear();
@@ -238,7 +238,7 @@ Recording with_leader_asked(Recording recording, std::size_t from, std::size_t t
   return recording;
 }
 
-Recording with_campaign_at(Recording recording, std::size_t at) {
+RecordedRun with_campaign_at(RecordedRun recording, std::size_t at) {
   recording.scenario.script[at].set_verb(Verb::campaign);
   return recording;
 }

@@ -24,14 +24,14 @@ struct Simpler {
 };
 
 /// Excludes admin commands, whose arguments identify nodes and directories and must not change.
-bool is_of_client(const scenario::Step& step) {
+bool is_client_command(const scenario::Step& step) {
   if (step.verb != scenario::Verb::propose) return false;
   const std::string& name = step.args<RequestArgs>().command.front();
   return !name.starts_with("RAFT.") && !name.starts_with("raft.");
 }
 
 /// Returns the number of leading words that wrap the command in a session call, or 0.
-std::size_t wrapping_of(const std::vector<std::string>& words) {
+std::size_t session_prefix_length(const std::vector<std::string>& words) {
   return words.size() - kv::without_session(scenario::byte_views(words)).size();
 }
 
@@ -39,24 +39,24 @@ std::size_t wrapping_of(const std::vector<std::string>& words) {
 template <class Script, class Visit>
 void for_each_argument(Script& script, const Visit& visit) {
   for (auto& step : script) {
-    if (!is_of_client(step)) continue;
+    if (!is_client_command(step)) continue;
     for (auto& word : std::span{step.template args<RequestArgs>().command}.subspan(1)) visit(word);
   }
 }
 
 }  // namespace
 
-Recording with_short_words(Recording recording, std::size_t from, std::size_t to,
-                           std::size_t bytes) {
+RecordedRun with_short_arguments(RecordedRun recording, std::size_t from, std::size_t to,
+                                 std::size_t bytes) {
   // shorter words may be options, numbers or command names
   constexpr std::size_t kNameBytesMax = 20;
   const kv::Service& service = kv::service_of(recording.options.type);
   for (scenario::Step& step : std::span{recording.scenario.script}.subspan(from, to - from)) {
-    if (!is_of_client(step)) continue;
-    for (const std::size_t spared : {bytes, kNameBytesMax}) {
+    if (!is_client_command(step)) continue;
+    for (const std::size_t keep_up_to : {bytes, kNameBytesMax}) {
       std::vector<std::string> words = step.args<RequestArgs>().command;
-      for (std::string& word : std::span{words}.subspan(wrapping_of(words) + 1)) {
-        if (word.size() > spared) word.resize(bytes);
+      for (std::string& word : std::span{words}.subspan(session_prefix_length(words) + 1)) {
+        if (word.size() > keep_up_to) word.resize(bytes);
       }
       std::vector<std::byte> payload;
       if (!service.encode(scenario::byte_views(words), payload)) continue;
@@ -67,25 +67,27 @@ Recording with_short_words(Recording recording, std::size_t from, std::size_t to
   return recording;
 }
 
-Recording with_separate_clients(Recording recording) {
+RecordedRun with_separate_clients(RecordedRun recording) {
   for (scenario::Step& step : recording.scenario.script) {
     if (auto* request = step.args_if<RequestArgs>()) request->client = 0;
   }
   return recording;
 }
 
-Recording without_sessions(Recording recording) {
+RecordedRun without_sessions(RecordedRun recording) {
   for (scenario::Step& step : recording.scenario.script) {
     if (step.verb != scenario::Verb::propose) continue;
     auto& words = step.args<RequestArgs>().command;
-    words.erase(words.begin(), words.begin() + static_cast<std::ptrdiff_t>(wrapping_of(words)));
+    words.erase(words.begin(),
+                words.begin() + static_cast<std::ptrdiff_t>(session_prefix_length(words)));
   }
   return recording;
 }
 
-std::optional<Recording> without_write_before_tokens(const Recording& recording, std::size_t at) {
-  if (!is_of_client(recording.scenario.script[at])) return std::nullopt;
-  Recording shorter = without_steps(recording, at, at + 1);
+std::optional<RecordedRun> without_write_before_tokens(const RecordedRun& recording,
+                                                       std::size_t at) {
+  if (!is_client_command(recording.scenario.script[at])) return std::nullopt;
+  RecordedRun shorter = without_steps(recording, at, at + 1);
   bool has_token = false;
   for (scenario::Step& step : std::span{shorter.scenario.script}.subspan(at)) {
     auto* request = step.args_if<RequestArgs>();
@@ -106,14 +108,14 @@ std::optional<Recording> without_write_before_tokens(const Recording& recording,
   return shorter;
 }
 
-std::vector<Recording> simpler_arguments(const Recording& recording) {
+std::vector<RecordedRun> simpler_arguments(const RecordedRun& recording) {
   constexpr std::size_t kWordsMax = 24;  // the number of candidates is quadratic in this
   std::set<std::string, Simpler> words;
   for_each_argument(recording.scenario.script, [&](const std::string& one) { words.insert(one); });
   if (words.size() > kWordsMax) return {};
   std::set<std::string, Simpler> choices = words;
   choices.insert({"0", "1", "a"});
-  std::vector<Recording> simpler;
+  std::vector<RecordedRun> simpler;
   for (const std::string& from : words) {
     for (auto to = choices.begin(); *to != from; ++to) {
       if (is_numeral(from) != is_numeral(*to)) continue;

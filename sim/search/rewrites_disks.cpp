@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "sim/search/rewrites.hpp"
-#include "sim/search/step_parts.hpp"
+#include "sim/search/step_helpers.hpp"
 
 namespace snowflk::sim::search {
 
@@ -26,7 +26,7 @@ std::size_t last_done_before(const std::vector<Step>& script, std::size_t crash,
 
 /// Converts a failed `finish` step for an unscripted disk: either the disk becomes full, or its
 /// next write fails. That may be a different operation, but any write failure halts the node.
-Step as_order(const Step& finish) {
+Step as_fault_step(const Step& finish) {
   Step order = finish;
   const bool full = finish.args<FinishArgs>().error == name_of(bitcask::DiskError::no_space);
   order.set_verb(full ? Verb::fill : Verb::fail);
@@ -35,14 +35,15 @@ Step as_order(const Step& finish) {
 }
 
 /// Appends the equivalent of `step` for a schedule that no longer drives the disk of `node`.
-void add_with_free_disk(std::vector<Step>& script, const Step& step, u32 node) {
+void add_for_automatic_disk(std::vector<Step>& script, const Step& step, u32 node) {
   if (is_at(step, Verb::finish, node)) {
-    if (!step.args<FinishArgs>().error.empty()) script.push_back(as_order(step));
+    if (!step.args<FinishArgs>().error.empty()) script.push_back(as_fault_step(step));
     return;
   }
   script.push_back(step);
-  const bool holds_all = step.verb == Verb::by_hand &&
-                         std::ranges::count(step.args<scenario::ByHandArgs>().kinds, "disks") != 0;
+  const bool holds_all =
+      step.verb == Verb::by_hand &&
+      std::ranges::count(step.args<scenario::ManualSchedulingArgs>().kinds, "disks") != 0;
   if (holds_all) script.push_back(step_of(Verb::release_disk, node, VirtualTime{}));
 }
 
@@ -59,7 +60,7 @@ std::size_t finishes_from(const std::vector<Step>& script, std::size_t at) {
 }
 
 /// Merges the `count` `finish` steps that start at `at` into one.
-Step one_finish(const std::vector<Step>& before, std::size_t at, std::size_t count) {
+Step merged_finish(const std::vector<Step>& before, std::size_t at, std::size_t count) {
   Step all = before[at];
   auto& args = all.args<FinishArgs>();
   args.all = true;
@@ -72,13 +73,13 @@ Step one_finish(const std::vector<Step>& before, std::size_t at, std::size_t cou
 
 }  // namespace
 
-Recording with_disk_by_itself(const Recording& recording, u32 node, bool holds) {
-  Recording changed = recording;
+RecordedRun with_automatic_disk(const RecordedRun& recording, u32 node, bool holds) {
+  RecordedRun changed = recording;
   const std::vector<Step>& before = recording.scenario.script;
   std::vector<std::vector<Step>> inserted(before.size() + 1);  // steps to insert at each position
   inserted[0].push_back(step_of(Verb::release_disk, node, VirtualTime{}));
   for (std::size_t at = 0; holds && at < before.size(); ++at) {
-    if (!is_end(before[at].verb) || !is_at(before[at], before[at].verb, node)) continue;
+    if (!is_crash_verb(before[at].verb) || !is_at(before[at], before[at].verb, node)) continue;
     const std::size_t from = last_done_before(before, at, node);
     inserted[from].push_back(step_of(Verb::hold_disk, node, VirtualTime{}));
     inserted[at + 1].push_back(step_of(Verb::release_disk, node, VirtualTime{}));
@@ -88,12 +89,12 @@ Recording with_disk_by_itself(const Recording& recording, u32 node, bool holds) 
   for (std::size_t at = 0; at <= before.size(); ++at) {
     for (Step& step : inserted[at]) after.push_back(std::move(step));
     if (at == before.size()) break;
-    add_with_free_disk(after, before[at], node);
+    add_for_automatic_disk(after, before[at], node);
   }
   return changed;
 }
 
-Recording with_disk_held_from(Recording recording, u32 node, std::size_t from) {
+RecordedRun with_disk_held_from(RecordedRun recording, u32 node, std::size_t from) {
   auto& script = recording.scenario.script;
   std::vector<Step> steps;
   steps.push_back(step_of(Verb::release_disk, node, VirtualTime{}));
@@ -109,23 +110,25 @@ Recording with_disk_held_from(Recording recording, u32 node, std::size_t from) {
   return recording;
 }
 
-Recording with_disk_released_from(Recording recording, u32 node, std::size_t from) {
+RecordedRun with_disk_released_from(RecordedRun recording, u32 node, std::size_t from) {
   auto& script = recording.scenario.script;
   std::vector<Step> steps{script.begin(), script.begin() + static_cast<std::ptrdiff_t>(from)};
   steps.push_back(step_of(Verb::release_disk, node, VirtualTime{}));
-  for (std::size_t at = from; at < script.size(); ++at) add_with_free_disk(steps, script[at], node);
+  for (std::size_t at = from; at < script.size(); ++at) {
+    add_for_automatic_disk(steps, script[at], node);
+  }
   script = std::move(steps);
   return recording;
 }
 
-Recording with_disks_by_themselves(Recording recording, bool holds) {
+RecordedRun with_automatic_disks(RecordedRun recording, bool holds) {
   for (u32 node = 1; node <= recording.scenario.nodes; ++node) {
-    recording = with_disk_by_itself(recording, node, holds);
+    recording = with_automatic_disk(recording, node, holds);
   }
   return recording;
 }
 
-Recording with_any_reads(Recording recording, std::size_t from, std::size_t to) {
+RecordedRun with_untargeted_read_faults(RecordedRun recording, std::size_t from, std::size_t to) {
   for (std::size_t at = from; at < to; ++at) {
     auto* failure = recording.scenario.script[at].args_if<FailArgs>();
     if (failure == nullptr || failure->operation != name_of(DiskActionKind::read)) continue;
@@ -134,7 +137,7 @@ Recording with_any_reads(Recording recording, std::size_t from, std::size_t to) 
   return recording;
 }
 
-Recording without_idle_releases(Recording recording) {
+RecordedRun without_idle_releases(RecordedRun recording) {
   auto& script = recording.scenario.script;
   const auto first_other = std::ranges::find_if(
       script, [](const Step& step) { return step.verb != Verb::release_disk; });
@@ -145,22 +148,23 @@ Recording without_idle_releases(Recording recording) {
   return recording;
 }
 
-Recording with_all_finished(const Recording& recording) {
-  Recording shorter = recording;
+RecordedRun with_merged_finish_steps(const RecordedRun& recording) {
+  RecordedRun shorter = recording;
   const std::vector<Step>& before = recording.scenario.script;
   shorter.scenario.script.clear();
   for (std::size_t at = 0, count = 0; at < before.size(); at += std::max<std::size_t>(count, 1)) {
     count = finishes_from(before, at);
-    shorter.scenario.script.push_back(count < 2 ? before[at] : one_finish(before, at, count));
+    shorter.scenario.script.push_back(count < 2 ? before[at] : merged_finish(before, at, count));
   }
   return shorter;
 }
 
-std::optional<Recording> with_finishes_at(const Recording& recording, std::size_t at) {
+std::optional<RecordedRun> with_merged_finish_steps_at(const RecordedRun& recording,
+                                                       std::size_t at) {
   const std::size_t count = finishes_from(recording.scenario.script, at);
   if (count < 2) return std::nullopt;
-  Recording shorter = without_steps(recording, at + 1, at + count);
-  shorter.scenario.script[at] = one_finish(recording.scenario.script, at, count);
+  RecordedRun shorter = without_steps(recording, at + 1, at + count);
+  shorter.scenario.script[at] = merged_finish(recording.scenario.script, at, count);
   return shorter;
 }
 

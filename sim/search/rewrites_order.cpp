@@ -5,21 +5,21 @@
 #include <utility>
 
 #include "sim/search/rewrites.hpp"
-#include "sim/search/step_parts.hpp"
+#include "sim/search/step_helpers.hpp"
 
 namespace snowflk::sim::search {
 
-using scenario::ByHandArgs;
+using scenario::ManualSchedulingArgs;
 using scenario::Step;
 using scenario::Verb;
 
 namespace {
 
-bool holds_disk(const Recording& recording, u32 node, std::size_t before) {
-  bool held = has_by_hand(recording, "disks");
+bool holds_disk(const RecordedRun& recording, u32 node, std::size_t before) {
+  bool held = is_scripted_from_start(recording, "disks");
   for (const Step& step : std::span{recording.scenario.script}.first(before)) {
     if (step.verb == Verb::by_hand) {
-      held = std::ranges::count(step.args<ByHandArgs>().kinds, "disks") != 0;
+      held = std::ranges::count(step.args<ManualSchedulingArgs>().kinds, "disks") != 0;
     }
     if (is_at(step, Verb::hold_disk, node)) held = true;
     if (is_at(step, Verb::release_disk, node)) held = false;
@@ -28,17 +28,17 @@ bool holds_disk(const Recording& recording, u32 node, std::size_t before) {
 }
 
 /// Returns the kinds of event that are scripted just before step `before`.
-std::vector<std::string> by_hand_at(const Recording& recording, std::size_t before) {
+std::vector<std::string> scripted_kinds_at(const RecordedRun& recording, std::size_t before) {
   std::vector<std::string> words = recording.scenario.by_hand;
   for (const Step& step : std::span{recording.scenario.script}.first(before)) {
-    if (step.verb == Verb::by_hand) words = step.args<ByHandArgs>().kinds;
+    if (step.verb == Verb::by_hand) words = step.args<ManualSchedulingArgs>().kinds;
   }
   return words;
 }
 
 /// Inserts a `by_hand` step at `at` that makes the event kinds in `words` scripted. That verb holds
 /// all disks or none, so extra `release_disk` steps preserve each disk's mode.
-void insert_by_hand(Recording& recording, std::size_t at, std::vector<std::string> words) {
+void insert_by_hand(RecordedRun& recording, std::size_t at, std::vector<std::string> words) {
   auto& script = recording.scenario.script;
   std::vector<Step> steps{Step{Verb::by_hand}};
   for (u32 node = 1; node <= recording.scenario.nodes; ++node) {
@@ -50,21 +50,21 @@ void insert_by_hand(Recording& recording, std::size_t at, std::vector<std::strin
   } else {
     words.emplace_back("disks");
   }
-  steps[0].args<ByHandArgs>().kinds = std::move(words);
+  steps[0].args<ManualSchedulingArgs>().kinds = std::move(words);
   steps[0].not_before = script[at - 1].not_before;
   script.insert(script.begin() + static_cast<std::ptrdiff_t>(at), steps.begin(), steps.end());
 }
 
 }  // namespace
 
-Recording with_reads_by_themselves(Recording recording) {
+RecordedRun with_automatic_reads(RecordedRun recording) {
   std::erase(recording.scenario.by_hand, "reads");
   std::erase_if(recording.scenario.script,
                 [](const Step& step) { return step.verb == Verb::finish_read; });
   return recording;
 }
 
-Recording with_streams_by_themselves(Recording recording) {
+RecordedRun with_automatic_streams(RecordedRun recording) {
   std::erase(recording.scenario.by_hand, "streams");
   std::erase_if(recording.scenario.script, [](const Step& step) {
     return step.verb == Verb::stream_up || step.verb == Verb::stream_down;
@@ -72,44 +72,47 @@ Recording with_streams_by_themselves(Recording recording) {
   return recording;
 }
 
-Recording with_free_start(const Recording& recording, std::string_view what, std::size_t until) {
-  Recording changed = recording;
+RecordedRun with_unscripted_prefix(const RecordedRun& recording, std::string_view what,
+                                   std::size_t until) {
+  RecordedRun changed = recording;
   auto& script = changed.scenario.script;
   std::erase(changed.scenario.by_hand, what);
   std::vector<std::size_t> gone;
   for (std::size_t at = 0; at < until; ++at) {
     Step& step = script[at];
     if (what == "reads" ? step.verb == Verb::finish_read : is_message(step)) gone.push_back(at);
-    if (step.verb == Verb::by_hand) std::erase(step.args<ByHandArgs>().kinds, what);
+    if (step.verb == Verb::by_hand) std::erase(step.args<ManualSchedulingArgs>().kinds, what);
   }
-  insert_by_hand(changed, until, by_hand_at(recording, until));
-  remove_steps_but_their_waits(changed, gone);
+  insert_by_hand(changed, until, scripted_kinds_at(recording, until));
+  remove_steps_keeping_waits(changed, gone);
   return changed;
 }
 
-Recording with_silent_nodes_down(const Recording& recording) {
-  Recording changed = recording;
+RecordedRun with_silent_nodes_down(const RecordedRun& recording) {
+  RecordedRun changed = recording;
   auto& script = changed.scenario.script;
   for (u32 node = 1; node <= recording.scenario.nodes; ++node) {
-    const auto is_heard = [&](const Step& step) { return is_message(step) && touches(step, node); };
-    const auto silence = std::find_if(script.rbegin(), script.rend(), is_heard).base();
+    const auto is_node_message = [&](const Step& step) {
+      return is_message(step) && touches(step, node);
+    };
+    const auto silence = std::find_if(script.rbegin(), script.rend(), is_node_message).base();
     if (3 * (script.end() - silence) <= std::ssize(script)) continue;
     script.insert(silence, step_of(Verb::crash, node, VirtualTime{}));
   }
   return changed;
 }
 
-Recording with_timers_from(const Recording& recording, std::size_t from) {
-  Recording changed = recording;
+RecordedRun with_timers_from(const RecordedRun& recording, std::size_t from) {
+  RecordedRun changed = recording;
   auto& script = changed.scenario.script;
-  std::vector<std::string> by_hand = by_hand_at(recording, from);
+  std::vector<std::string> by_hand = scripted_kinds_at(recording, from);
   std::erase(by_hand, "timers");
   const auto begin = script.begin() + static_cast<std::ptrdiff_t>(from);
   script.erase(
       std::remove_if(begin, script.end(), [](const Step& step) { return step.verb == Verb::wake; }),
       script.end());
   for (Step& step : std::span{script}.subspan(from)) {
-    if (step.verb == Verb::by_hand) std::erase(step.args<ByHandArgs>().kinds, "timers");
+    if (step.verb == Verb::by_hand) std::erase(step.args<ManualSchedulingArgs>().kinds, "timers");
   }
   if (from == 0) {
     changed.scenario.by_hand = std::move(by_hand);
@@ -119,12 +122,12 @@ Recording with_timers_from(const Recording& recording, std::size_t from) {
   return changed;
 }
 
-Recording with_nothing_by_hand(const Recording& recording) {
+RecordedRun with_only_commands_and_faults(const RecordedRun& recording) {
   using enum Verb;
-  constexpr std::array kByHand{deliver,     duplicate, exchange,     wake,
-                               campaign,    by_hand,   stream_up,    stream_down,
-                               finish_read, hold_disk, release_disk, run};
-  Recording changed = with_disks_by_themselves(recording, false);
+  constexpr std::array kSchedulingVerbs{deliver,     duplicate, exchange,     wake,
+                                        campaign,    by_hand,   stream_up,    stream_down,
+                                        finish_read, hold_disk, release_disk, run};
+  RecordedRun changed = with_automatic_disks(recording, false);
   changed.scenario.by_hand.clear();
   auto& script = changed.scenario.script;
   Step end{run};
@@ -133,25 +136,26 @@ Recording with_nothing_by_hand(const Recording& recording) {
   script.push_back(end);
   std::vector<std::size_t> gone;
   for (std::size_t at = 0; at + 1 < script.size(); ++at) {
-    if (std::ranges::count(kByHand, script[at].verb) != 0) gone.push_back(at);
+    if (std::ranges::count(kSchedulingVerbs, script[at].verb) != 0) gone.push_back(at);
   }
-  remove_steps_but_their_waits(changed, gone);
+  remove_steps_keeping_waits(changed, gone);
   return changed;
 }
 
-Recording with_free_end(const Recording& recording, std::size_t from) {
+RecordedRun with_unscripted_suffix(const RecordedRun& recording, std::size_t from) {
   const auto& script = recording.scenario.script;
-  Recording changed = without_steps(recording, from, script.size());
+  RecordedRun changed = without_steps(recording, from, script.size());
   changed.scenario.script.emplace_back(Verb::by_hand);
-  std::ranges::move(with_nothing_by_hand(without_steps(recording, 0, from)).scenario.script,
-                    std::back_inserter(changed.scenario.script));
+  std::ranges::move(
+      with_only_commands_and_faults(without_steps(recording, 0, from)).scenario.script,
+      std::back_inserter(changed.scenario.script));
   return changed;
 }
 
-Recording with_compaction(const Recording& recording, std::size_t at) {
-  Recording changed = recording;
+RecordedRun with_compaction(const RecordedRun& recording, std::size_t at) {
+  RecordedRun changed = recording;
   auto& script = changed.scenario.script;
-  if (at == script.size() && !by_hand_at(recording, at).empty()) {
+  if (at == script.size() && !scripted_kinds_at(recording, at).empty()) {
     script.emplace_back(Verb::by_hand);
     at += 1;
   }

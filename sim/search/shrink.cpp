@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "sim/search/random_edits.hpp"
-#include "sim/search/release.hpp"
 #include "sim/search/rewrites.hpp"
-#include "sim/search/step_parts.hpp"
+#include "sim/search/step_helpers.hpp"
+#include "sim/search/unscript.hpp"
 
 namespace snowflk::sim::search {
 
@@ -19,37 +19,38 @@ namespace {
 
 class Shrinker {
  public:
-  explicit Shrinker(Smallest& best) : best_(best) {}
+  explicit Shrinker(ShrinkState& best) : best_(best) {}
 
-  Shrunk run() {
-    each(&Shrinker::unify_versions, &Shrinker::simplify_clients, &Shrinker::shorten_words);
-    release_all();
+  ShrinkResult run() {
+    run_passes(&Shrinker::unify_versions, &Shrinker::simplify_clients,
+               &Shrinker::shorten_arguments);
+    unscript_each_kind();
     for (const std::size_t smallest : {64U, 8U, 1U}) {
       // A fully scripted schedule makes a better test, so keep it while it shrinks well.
       constexpr std::size_t kScriptedChunksMax = 20;
       constexpr std::size_t kScriptedStepsSlack = 80;
-      if (size() > smallest * kScriptedChunksMax + kScriptedStepsSlack) release_order();
+      if (size() > smallest * kScriptedChunksMax + kScriptedStepsSlack) unscript_order();
       drop_steps(smallest);
-      each(&Shrinker::finish_all);
-      if (smallest <= 8) each(&Shrinker::coarsen);
-      each(&Shrinker::simplify_clients);
-      release_all();
+      run_passes(&Shrinker::merge_finish_steps);
+      if (smallest <= 8) run_passes(&Shrinker::coarsen);
+      run_passes(&Shrinker::simplify_clients);
+      unscript_each_kind();
     }
-    release_order();
-    each(&Shrinker::quieten_world, &Shrinker::shorten_words, &Shrinker::drop_under_way,
-         &Shrinker::shorten_crashes, &Shrinker::ask_leaders, &Shrinker::drop_nodes,
-         &Shrinker::drop_waits);
+    unscript_order();
+    run_passes(&Shrinker::reset_world_options, &Shrinker::shorten_arguments,
+               &Shrinker::drop_in_flight_ops, &Shrinker::simplify_crashes,
+               &Shrinker::send_to_leaders, &Shrinker::drop_nodes, &Shrinker::drop_waits);
     drop_steps(1);
     if (best_->options.system->tuning().shrinks_by_random_edits) {
-      each(edit_at_random, &Shrinker::drop_nodes, &Shrinker::drop_waits);
+      run_passes(edit_at_random, &Shrinker::drop_nodes, &Shrinker::drop_waits);
     }
     while (!exhausted() &&
-           (tidy() || coarsen() || release_order() || drop_windows() || drop_pairs())) {
+           (tidy() || coarsen() || unscript_order() || drop_windows() || drop_pairs())) {
       drop_steps(1);
     }
-    each(&Shrinker::simplify_clients, &Shrinker::simplify_commands, &Shrinker::quieten_nodes,
-         release_reads, release_streams, &Shrinker::shorten_words_of_each,
-         &Shrinker::drop_idle_releases);
+    run_passes(&Shrinker::simplify_clients, &Shrinker::simplify_commands,
+               &Shrinker::reset_node_options, unscript_reads, unscript_streams,
+               &Shrinker::shorten_arguments_of_each, &Shrinker::drop_idle_releases);
     return without_needless_steps();
   }
 
@@ -58,51 +59,53 @@ class Shrinker {
   [[nodiscard]] bool exhausted() const { return best_.exhausted(); }
 
   /// Adopts `candidate` if it is set and reproduces the failure.
-  bool offer(const std::optional<Recording>& candidate) {
+  bool offer(const std::optional<RecordedRun>& candidate) {
     return candidate && best_.adopt_first(1, [&](u64) { return *candidate; });
   }
 
   /// Runs the passes in order until the search ends. The rest are skipped because, for a long
   /// schedule, even generating their candidates is slow.
   template <class... Pass>
-  void each(Pass... passes) {
+  void run_passes(Pass... passes) {
     ((exhausted() ? void() : run_pass(passes)), ...);
   }
-  void run_pass(void (*pass)(Smallest&)) { pass(best_); }
+  void run_pass(void (*pass)(ShrinkState&)) { pass(best_); }
   template <class Result>
   void run_pass(Result (Shrinker::*pass)()) {
     (this->*pass)();
   }
 
-  void release_all() {
-    each(release_reads, &Shrinker::loosen_reads, &Shrinker::shrink_caches, release_streams,
-         release_disks, release_timers);
+  void unscript_each_kind() {
+    run_passes(unscript_reads, &Shrinker::untarget_read_faults, &Shrinker::shrink_caches,
+               unscript_streams, unscript_disks, unscript_timers);
   }
   /// Tries to leave the event order to the simulator. Returns true if the schedule got shorter.
-  bool release_order() {
+  bool unscript_order() {
     const std::size_t before = size();
-    if (before <= kStepsFew || exhausted()) return false;
-    if (release_everything(best_)) drop_nodes();
-    each(&Shrinker::drop_kinds, compact_by_hand, release_start, release_end);
+    if (before <= kReadableStepsMax || exhausted()) return false;
+    if (unscript_all(best_)) drop_nodes();
+    run_passes(&Shrinker::drop_kinds, insert_compaction, unscript_prefix, unscript_suffix);
     return size() < before;
   }
-  void quieten_world() { best_.attempt("default options", quieter_worlds(*best_)); }
-  void drop_under_way() {
-    best_.attempt("no disk operations in flight", {with_nothing_under_way(*best_)});
+  void reset_world_options() {
+    best_.attempt("default options", default_option_candidates(*best_));
+  }
+  void drop_in_flight_ops() {
+    best_.attempt("no disk operations in flight", {with_nothing_in_flight(*best_)});
   }
   void drop_idle_releases() {
     best_.attempt("unscripted disk operations", {without_idle_releases(*best_)});
   }
 
   /// Removes single steps until none can be removed.
-  Shrunk without_needless_steps() {
+  ShrinkResult without_needless_steps() {
     best_.begin("fewer steps");
     std::size_t before = size() + 1;
     while (size() < before && !exhausted()) {
       before = size();
       drop_chunks(1);
     }
-    return Shrunk{.recording = *best_, .runs = best_.runs(), .minimal = !exhausted()};
+    return ShrinkResult{.recording = *best_, .runs = best_.runs(), .minimal = !exhausted()};
   }
 
   /// Removes all steps of one kind at a time. A failure may need no requests, or no messages of
@@ -145,19 +148,20 @@ class Shrinker {
   bool coarsen() {
     best_.begin("merging message deliveries");
     const std::size_t before = size();
-    for (std::size_t parts = 1; parts <= 2 * turns(*best_).size() && !exhausted(); parts *= 2) {
+    for (std::size_t parts = 1; parts <= 2 * phase_boundaries(*best_).size() && !exhausted();
+         parts *= 2) {
       for (std::size_t part = 0; part < parts && !exhausted(); ++part) coarsen_part(part, parts);
     }
     return size() < before;
   }
 
   void coarsen_part(std::size_t part, std::size_t parts) {
-    for (bool goes_on = true; goes_on && !exhausted();) {
-      const std::vector<std::size_t> at = turns(*best_);
+    for (bool made_progress = true; made_progress && !exhausted();) {
+      const std::vector<std::size_t> at = phase_boundaries(*best_);
       const std::size_t from = at[(at.size() - 1) * part / parts];
       const std::size_t to = at[(at.size() - 1) * (part + 1) / parts];
       if (from >= to) return;
-      goes_on = best_.attempt("merging message deliveries", coarser_within(*best_, from, to));
+      made_progress = best_.attempt("merging message deliveries", coarser_within(*best_, from, to));
     }
   }
 
@@ -201,31 +205,31 @@ class Shrinker {
   /// Tries a crash in place of an upgrade, and the same version for all nodes.
   void unify_versions() {
     if (best_->scenario.versions.empty() && count_steps(*best_, Verb::upgrade) == 0) return;
-    const Recording plain = without_upgrades(*best_);
+    const RecordedRun plain = without_upgrades(*best_);
     best_.attempt("one version on all nodes",
                   {without_starting_versions(plain), plain, without_starting_versions(*best_)});
   }
 
   /// Completes consecutive disk operations in one step: everywhere, or else wherever possible.
   /// Returns true if the schedule got shorter.
-  bool finish_all() {
+  bool merge_finish_steps() {
     best_.begin("merging disk steps");
     const std::size_t before = size();
-    best_.attempt_smaller("merging disk steps", {with_all_finished(*best_)});
+    best_.attempt_smaller("merging disk steps", {with_merged_finish_steps(*best_)});
     constexpr std::size_t kStepsMax = 500;  // Each position costs one run.
     for (std::size_t at = 0; at < size() && size() <= kStepsMax && !exhausted(); ++at) {
-      offer(with_finishes_at(*best_, at));
+      offer(with_merged_finish_steps_at(*best_, at));
     }
     return size() < before;
   }
 
   /// Removes from crash steps the detail of which disk queues were busy, where it does not matter.
-  void shorten_crashes() {
+  void simplify_crashes() {
     best_.begin("simpler crashes");
     for (std::size_t at = size(); at > 0 && !exhausted(); --at) {
-      if (at > size() || !is_end(best_->scenario.script[at - 1].verb)) continue;
+      if (at > size() || !is_crash_verb(best_->scenario.script[at - 1].verb)) continue;
       if (best_->scenario.script[at - 1].args<CrashArgs>().in_flight_lane.empty()) continue;
-      best_.adopt_first(1, [&](u64) { return with_all_under_way_at(*best_, at - 1); });
+      best_.adopt_first(1, [&](u64) { return with_all_in_flight_at(*best_, at - 1); });
     }
   }
 
@@ -238,12 +242,13 @@ class Shrinker {
 
   /// Shortens the keys and values of all requests. One byte can make distinct keys collide, so a
   /// few bytes are tried next.
-  void shorten_words() {
-    const Recording split = with_an_entry_a_message(*best_);
-    best_.attempt("shorter keys and values", {with_short_words(*best_, 0, size(), kWordBytesLeast),
-                                              with_short_words(*best_, 0, size(), kWordBytesShort),
-                                              with_short_words(split, 0, size(), kWordBytesLeast),
-                                              with_short_words(split, 0, size(), kWordBytesShort)});
+  void shorten_arguments() {
+    const RecordedRun split = with_one_entry_per_message(*best_);
+    best_.attempt("shorter keys and values",
+                  {with_short_arguments(*best_, 0, size(), kArgumentBytesMin),
+                   with_short_arguments(*best_, 0, size(), kArgumentBytesShort),
+                   with_short_arguments(split, 0, size(), kArgumentBytesMin),
+                   with_short_arguments(split, 0, size(), kArgumentBytesShort)});
   }
 
   /// Removes sessions and shared connections. A session id depends on all earlier log entries,
@@ -270,7 +275,7 @@ class Shrinker {
   }
 
   /// Rewrites the whole script at once, or else each applicable step, from the last to the first.
-  void rewrite_all_or_each(Recording (*rewrite)(Recording, std::size_t from, std::size_t to),
+  void rewrite_all_or_each(RecordedRun (*rewrite)(RecordedRun, std::size_t from, std::size_t to),
                            bool (*applies)(const Step&)) {
     if (best_.adopt_first(1, [&](u64) { return rewrite(*best_, 0, size()); })) return;
     for (std::size_t at = size(); at > 0 && !exhausted(); --at) {
@@ -280,25 +285,25 @@ class Shrinker {
   }
 
   /// Makes read faults hit any read instead of a specific one, in as many steps as possible.
-  void loosen_reads() {
+  void untarget_read_faults() {
     best_.begin("less specific read faults");
-    const auto is_certain = [](const Step& step) {
+    const auto is_targeted = [](const Step& step) {
       return step.verb == Verb::fail && !step.args<scenario::FailArgs>().file.empty();
     };
-    if (std::ranges::none_of(best_->scenario.script, is_certain)) return;
-    rewrite_all_or_each(with_any_reads, is_certain);
+    if (std::ranges::none_of(best_->scenario.script, is_targeted)) return;
+    rewrite_all_or_each(with_untargeted_read_faults, is_targeted);
   }
 
   void shrink_caches() {
     best_.begin("small caches");
-    if (offer(with_a_small_cache(*best_))) shorten_words();
+    if (offer(with_a_small_cache(*best_))) shorten_arguments();
   }
 
   /// Resets each node option to its default, if the failure still reproduces.
-  void quieten_nodes() {
+  void reset_node_options() {
     best_.begin("default options");
     for (std::size_t next = 0; !exhausted();) {
-      const std::vector<Recording> quieter = quieter_nodes(*best_);
+      const std::vector<RecordedRun> quieter = default_node_option_candidates(*best_);
       const auto found = best_.adopt_first(quieter.size() - std::min(next, quieter.size()),
                                            [&](u64 index) { return quieter[next + index]; });
       if (!found) break;
@@ -309,13 +314,13 @@ class Shrinker {
   }
 
   /// Shortens keys and values one request at a time.
-  void shorten_words_of_each() {
+  void shorten_arguments_of_each() {
     best_.begin("shorter keys and values");
     for (std::size_t at = size(); at > 0 && !exhausted(); --at) {
-      for (const std::size_t bytes : {kWordBytesLeast, kWordBytesShort}) {
+      for (const std::size_t bytes : {kArgumentBytesMin, kArgumentBytesShort}) {
         const auto* request = best_->scenario.script[at - 1].args_if<RequestArgs>();
         if (request == nullptr) break;
-        Recording shorter = with_short_words(*best_, at - 1, at, bytes);
+        RecordedRun shorter = with_short_arguments(*best_, at - 1, at, bytes);
         const auto& shortened = shorter.scenario.script[at - 1].args<RequestArgs>();
         if (shortened.command == request->command) continue;
         if (best_.adopt_first(1, [&](u64) { return shorter; })) break;
@@ -326,9 +331,9 @@ class Shrinker {
   }
 
   /// Sends all requests to the current leader, or else as many as possible.
-  void ask_leaders() {
+  void send_to_leaders() {
     best_.begin("requests to the leader");
-    rewrite_all_or_each(with_leader_asked, [](const Step& step) {
+    rewrite_all_or_each(with_requests_to_leader, [](const Step& step) {
       return step.verb == Verb::propose && !step.nodes.empty();
     });
   }
@@ -348,30 +353,30 @@ class Shrinker {
     for (std::size_t at = 0; at < size() && !exhausted(); ++at) {
       changed |= offer(with_exchange_at(*best_, at));
     }
-    changed |= finish_all();
+    changed |= merge_finish_steps();
     drop_writes_before_tokens();
     for (std::size_t at = 0; at < size() && !exhausted(); ++at) {
       if (best_->scenario.script[at].verb != Verb::wake) continue;
       changed |= offer(with_campaign_at(*best_, at));
     }
-    release_disks(best_);
+    unscript_disks(best_);
     drop_nodes();
     return changed || size() < before;
   }
 
-  static constexpr std::size_t kWordBytesLeast = 1;
-  static constexpr std::size_t kWordBytesShort = 8;
+  static constexpr std::size_t kArgumentBytesMin = 1;
+  static constexpr std::size_t kArgumentBytesShort = 8;
 
-  Smallest& best_;
+  ShrinkState& best_;
 };
 
 }  // namespace
 
-Shrunk shrink(const Recording& recording, const Failure& failure, const ShrinkOptions& options,
-              Effort& effort) {
-  Smallest best{recording, failure, options, effort};
+ShrinkResult shrink(const RecordedRun& recording, const Failure& failure,
+                    const ShrinkOptions& options, SearchContext& effort) {
+  ShrinkState best{recording, failure, options, effort};
   best.begin("fewer steps");
-  best.prune(try_out(recording, effort));
+  best.prune(run_candidate(recording, effort));
   return Shrinker{best}.run();
 }
 

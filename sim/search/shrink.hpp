@@ -12,26 +12,26 @@
 
 #include <functional>
 
-#include "sim/search/trial.hpp"
+#include "sim/search/attempt.hpp"
 
 namespace snowflk::sim::search {
 
 struct ShrinkOptions {
   u64 runs_max = 20'000;
   /// Called with each recording that is smaller than the ones before. May be empty.
-  std::function<void(const Recording&)> smaller = {};
+  std::function<void(const RecordedRun&)> smaller = {};
 };
 
-struct Shrunk {
-  Recording recording;
+struct ShrinkResult {
+  RecordedRun recording;
   u64 runs = 0;
   bool minimal = false;  // no single step can be removed; false if the search stopped early
 };
 
 /// If the search is stopped, the smallest recording so far is the result.
 /// REQUIRES: `recording` fails like `failure`.
-Shrunk shrink(const Recording& recording, const Failure& failure, const ShrinkOptions& options,
-              Effort& effort);
+ShrinkResult shrink(const RecordedRun& recording, const Failure& failure,
+                    const ShrinkOptions& options, SearchContext& effort);
 
 using scenario::is_fault;
 u64 count_faults(const scenario::Scenario& scenario);

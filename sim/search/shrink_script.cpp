@@ -23,15 +23,15 @@ void erase_items(scenario::Value& value, std::size_t from, std::size_t to) {
 /// name that it defines.
 class FileShrinker {
  public:
-  FileShrinker(Recording recording, const Failure& failure, const ShrinkOptions& options,
-               Effort& effort)
+  FileShrinker(RecordedRun recording, const Failure& failure, const ShrinkOptions& options,
+               SearchContext& effort)
       : best_(std::move(recording)),
         failure_(failure),
         options_(options),
         effort_(effort),
         runs_before_(effort.runs) {}
 
-  Shrunk run() {
+  ShrinkResult run() {
     effort_.pass = "fewer steps";
     drop("expect", 1);
     for (std::size_t chunk = size_of("script") / 2; chunk > 1; chunk /= 2) drop("script", chunk);
@@ -48,8 +48,8 @@ class FileShrinker {
   }
 
   /// Removes items [from, to) of the member `key`. Returns nullopt if the result does not parse.
-  [[nodiscard]] std::optional<Recording> without_items(std::string_view key, std::size_t from,
-                                                       std::size_t to) const {
+  [[nodiscard]] std::optional<RecordedRun> without_items(std::string_view key, std::size_t from,
+                                                         std::size_t to) const {
     scenario::Scenario less = best_.scenario;
     const auto at =
         static_cast<std::size_t>(std::ranges::find(less.file.keys, key) - less.file.keys.begin());
@@ -59,7 +59,7 @@ class FileShrinker {
         scenario::parse(scenario::write_world(less, best_.options), *less.type, less.user_code);
     if (!read) return std::nullopt;
     const WorldOptions options = scenario::run_options(*read, read->seed);
-    return Recording{.scenario = *std::move(read), .options = options};
+    return RecordedRun{.scenario = *std::move(read), .options = options};
   }
 
   /// Removes chunks of the member `key`, starting from the end. Returns true if any were removed.
@@ -68,41 +68,41 @@ class FileShrinker {
     for (std::size_t end = before; end > 0 && !exhausted(); end -= std::min(chunk, end)) {
       effort_.steps = size_of("script");
       auto less = without_items(key, end - std::min(chunk, end), end);
-      if (!less || !try_out(*less, effort_).failure.is_like(failure_)) continue;
+      if (!less || !run_candidate(*less, effort_).failure.is_same_failure(failure_)) continue;
       best_ = *std::move(less);
       if (options_.smaller) options_.smaller(best_);
     }
     return size_of(key) < before;
   }
 
-  Recording best_;
+  RecordedRun best_;
   const Failure& failure_;
   const ShrinkOptions& options_;
-  Effort& effort_;
+  SearchContext& effort_;
   u64 runs_before_;
 };
 
 }  // namespace
 
-bool is_of_claim(const Failure& failure) {
+bool is_expectation_failure(const Failure& failure) {
   return failure.property == "expectation" || failure.property == "until";
 }
 
-std::string place_of_claim(const Failure& failure) {
+std::string expectation_location(const Failure& failure) {
   return failure.sentence.substr(0, failure.sentence.find("): ") + 1);
 }
 
-Failure with_finding(Failure failure, const scenario::Scenario& scenario) {
-  if (is_of_claim(failure) && !scenario.script.empty()) {
-    failure.finding = failure.sentence.substr(place_of_claim(failure).size());
+Failure require_same_message(Failure failure, const scenario::Scenario& scenario) {
+  if (is_expectation_failure(failure) && !scenario.script.empty()) {
+    failure.finding = failure.sentence.substr(expectation_location(failure).size());
   }
   return failure;
 }
 
-Shrunk shrink_script(const Recording& original, Failure failure, const ShrinkOptions& options,
-                     Effort& effort) {
-  failure = with_finding(std::move(failure), original.scenario);
-  Recording world = original;
+ShrinkResult shrink_script(const RecordedRun& original, Failure failure,
+                           const ShrinkOptions& options, SearchContext& effort) {
+  failure = require_same_message(std::move(failure), original.scenario);
+  RecordedRun world = original;
   world.options = simpler_options(world.scenario, world.options, failure, effort);
   world.options = smaller_world(world.scenario, world.options, failure, options.runs_max, effort);
   world.scenario.nodes = world.options.nodes;

@@ -10,18 +10,18 @@
 
 namespace snowflk::sim::search {
 
-bool is_of_claim(const Failure& failure);
+bool is_expectation_failure(const Failure& failure);
 /// Returns the failed expectation's location, such as "$.script[3] (line 7)". REQUIRES:
-/// `is_of_claim(failure)`.
-std::string place_of_claim(const Failure& failure);
+/// `is_expectation_failure(failure)`.
+std::string expectation_location(const Failure& failure);
 
 /// For a failed expectation in a scripted scenario, makes `failure` match only the same message.
 /// Almost any expectation fails in some way once the steps before it are removed.
-Failure with_finding(Failure failure, const scenario::Scenario& scenario);
+Failure require_same_message(Failure failure, const scenario::Scenario& scenario);
 
 /// Write the result with scenario::write_world().
 /// REQUIRES: `original` fails like `failure`.
-Shrunk shrink_script(const Recording& original, Failure failure, const ShrinkOptions& options,
-                     Effort& effort);
+ShrinkResult shrink_script(const RecordedRun& original, Failure failure,
+                           const ShrinkOptions& options, SearchContext& effort);
 
 }  // namespace snowflk::sim::search

@@ -21,20 +21,20 @@ void reset_clocks(WorldOptions& options) {
 /// Adds a group's fault options in reverse order. The newest fault classes produce the least
 /// readable schedules, so they are disabled first.
 template <class Group>
-void add_fields(Group WorldOptions::* group, std::vector<Disturbance>& all) {
+void add_fields(Group WorldOptions::* group, std::vector<FaultSource>& all) {
   const auto first = std::ssize(all);
   const auto add = [&]<class Member>(const Field<Group, Member>& field) {
-    if (!scenario::brings_faults<Member>(field.name)) return;
+    if (!scenario::enables_faults<Member>(field.name)) return;
     const auto reset = [group, member = field.member](WorldOptions& options) {
       options.*group.*member = Group{}.*member;
     };
-    all.insert(all.begin() + first, Disturbance{scenario::fault_name(field.name), reset});
+    all.insert(all.begin() + first, FaultSource{scenario::fault_name(field.name), reset});
   };
   with_fields<Group>([&](const auto&... field) { (add(field), ...); });
 }
 
-std::vector<Disturbance> all_disturbances() {
-  std::vector<Disturbance> all;
+std::vector<FaultSource> all_fault_sources() {
+  std::vector<FaultSource> all;
   all.push_back({"power_trials", [](WorldOptions& options) { options.node.power_trials_ppm = 0; }});
   all.push_back(
       {"connection_trial", [](WorldOptions& options) { options.node.connection_trial = false; }});
@@ -43,7 +43,7 @@ std::vector<Disturbance> all_disturbances() {
   add_fields(&WorldOptions::faults, all);
   all.push_back({"network", [](WorldOptions& options) { options.network = NetworkOptions{}; }});
   add_fields(&WorldOptions::network, all);
-  all.push_back({"node", [](WorldOptions& options) { options.node = NodeTimes{}; }});
+  all.push_back({"node", [](WorldOptions& options) { options.node = NodeSettings{}; }});
   all.push_back({"drift", reset_clocks});
   return all;
 }
@@ -60,49 +60,52 @@ bool equal(const T& a, const T& b) {
 
 /// Like without(), but node options reset to the defaults of the scenario's format version `form`,
 /// which preserves the release that the nodes run.
-std::optional<WorldOptions> without_in_form(const scenario::Scenario& file,
-                                            const WorldOptions& options, const Disturbance& gone) {
-  const NodeTimes defaults = scenario::node_defaults(file);
-  if (defaults.minor == kOldestMinor || gone.name != "node") return without(options, gone);
-  WorldOptions quieter = options;
-  quieter.node = defaults;
-  options.system->restrict_options(quieter);
-  if (equal(quieter, options)) return std::nullopt;
-  return quieter;
+std::optional<WorldOptions> without_for_format(const scenario::Scenario& file,
+                                               const WorldOptions& options,
+                                               const FaultSource& source) {
+  const NodeSettings defaults = scenario::node_defaults(file);
+  if (defaults.minor == kOldestProtocolVersion || source.name != "node") {
+    return without(options, source);
+  }
+  WorldOptions reduced = options;
+  reduced.node = defaults;
+  options.system->restrict_options(reduced);
+  if (equal(reduced, options)) return std::nullopt;
+  return reduced;
 }
 
 }  // namespace
 
-std::span<const Disturbance> disturbances() {
-  static const std::vector<Disturbance> kAll = all_disturbances();
+std::span<const FaultSource> fault_sources() {
+  static const std::vector<FaultSource> kAll = all_fault_sources();
   return kAll;
 }
 
-std::optional<WorldOptions> without(const WorldOptions& options, const Disturbance& gone) {
-  WorldOptions quieter = options;
-  gone.switch_off(quieter);
-  if (equal(quieter, options)) return std::nullopt;
-  return quieter;
+std::optional<WorldOptions> without(const WorldOptions& options, const FaultSource& source) {
+  WorldOptions reduced = options;
+  source.switch_off(reduced);
+  if (equal(reduced, options)) return std::nullopt;
+  return reduced;
 }
 
 WorldOptions simpler_options(const scenario::Scenario& scenario, const WorldOptions& options,
-                             const Failure& failure, Effort& effort) {
+                             const Failure& failure, SearchContext& effort) {
   effort.pass = "fewer faults";
   WorldOptions best = options;
-  const std::span<const Disturbance> all = disturbances();
+  const std::span<const FaultSource> all = fault_sources();
   for (std::size_t next = 0; next < all.size();) {
     std::vector<std::size_t> on;  // indexes into `all` of the remaining enabled fault sources
     std::vector<WorldOptions> simpler;
     for (std::size_t at = next; at < all.size(); ++at) {
-      if (auto quieter = without_in_form(scenario, best, all[at])) {
+      if (auto reduced = without_for_format(scenario, best, all[at])) {
         on.push_back(at);
-        simpler.push_back(*std::move(quieter));
+        simpler.push_back(*std::move(reduced));
       }
     }
     const auto make = [&](u64 index) {
-      return Recording{.scenario = scenario, .options = simpler[index]};
+      return RecordedRun{.scenario = scenario, .options = simpler[index]};
     };
-    const auto found = first_like(failure, simpler.size(), make, effort);
+    const auto found = first_reproducing(failure, simpler.size(), make, effort);
     if (!found) break;
     best = simpler[found->index];
     next = on[found->index] + 1;

@@ -6,35 +6,38 @@
 #include "sim/base/pinned_bounds.hpp"
 #include "sim/search/guarded_run.hpp"
 #include "sim/search/simpler_options.hpp"
-#include "sim/search/world_cuts.hpp"
+#include "sim/search/world_reductions.hpp"
 
 namespace snowflk::sim::search {
 namespace {
 
-constexpr u64 kSeedsPerQuickCut = 3;
-constexpr u64 kCutEvents = 60'000;  // event budget per reduction; long runs try fewer seeds
+constexpr u64 kSeedsPerQuickReduction = 3;
+constexpr u64 kEventsPerReduction =
+    60'000;  // event budget per reduction; long runs try fewer seeds
 constexpr int kRoundsMax = 3;
 constexpr u64 kStepsShort = 400;  // short enough for delta debugging to work well
-constexpr u64 kVariantsAtOnce = 16;
+constexpr u64 kVariantsPerBatch = 16;
 constexpr u64 kVariantsWithoutGain = 600;
 constexpr u64 kVariantEvents = 1'500'000;  // event budget for all variants together
-constexpr u64 kTrialEvents = 4'000;        // approximate cost of the end-of-run probes
-constexpr Duration kInPlaceOfTrial = seconds(5);
+constexpr u64 kEndProbeEvents = 4'000;     // approximate cost of the end-of-run probes
+constexpr Duration kExtraTimeWithoutProbe = seconds(5);
 
 class WorldShrinker {
  public:
   WorldShrinker(const scenario::Scenario& scenario, const Failure& failure, u64 runs_max,
-                Effort& effort)
+                SearchContext& effort)
       : scenario_(scenario), failure_(failure), runs_max_(runs_max), effort_(effort) {}
 
   /// Applies each reduction repeatedly while the failure reproduces. Returns true if `best`
   /// changed.
   bool cut(WorldOptions& best, u64 seeds_max) {
     bool changed = false;
-    for (const Cut make_smaller : world_cuts()) {
-      const u64 affordable = std::max(kCutEvents / std::max<u64>(cost_, 1), kSeedsPerQuickCut);
+    for (const Reduction make_smaller : world_reductions()) {
+      const u64 affordable =
+          std::max(kEventsPerReduction / std::max<u64>(cost_, 1), kSeedsPerQuickReduction);
       const u64 seeds = std::min({seeds_max, seeds_allowed(), affordable});
-      for (WorldOptions next = best; make_smaller(next) && take(next, seeds, best); next = best) {
+      for (WorldOptions next = best; make_smaller(next) && try_adopt(next, seeds, best);
+           next = best) {
         changed = true;
       }
     }
@@ -43,25 +46,25 @@ class WorldShrinker {
 
   /// Faults continue during the connection probe, so any failure can occur there, but its events
   /// cannot be recorded. Looks for the same failure in a longer run without the probe.
-  void leave_connection_trial(WorldOptions& best) {
+  void drop_connection_probe(WorldOptions& best) {
     WorldOptions next = best;
-    next.chaos = best.chaos + kInPlaceOfTrial;
-    if (std::exchange(next.node.connection_trial, false)) take(next, seeds_allowed(), best);
+    next.chaos = best.chaos + kExtraTimeWithoutProbe;
+    if (std::exchange(next.node.connection_trial, false)) try_adopt(next, seeds_allowed(), best);
   }
 
-  void ship_bounds(WorldOptions& best) {
+  void reset_limits(WorldOptions& best) {
     for (const BoundRow& row : kBoundRows) {
       // NOLINTNEXTLINE(misc-const-correctness): the check overlooks pointers to members.
       WorldOptions next = best;
       u64& bound = next.node.*row.field.member;
-      const u64 usual = kUsualBounds.*row.field.member;
-      if (std::exchange(bound, usual) != usual) take(next, 1, best);
+      const u64 usual = kDefaultNodeLimits.*row.field.member;
+      if (std::exchange(bound, usual) != usual) try_adopt(next, 1, best);
     }
   }
 
   /// Repeatedly replaces `best` with a random variant that fails in fewer steps. The budget counts
   /// events, so short runs get more attempts.
-  void hasten(WorldOptions& best) {
+  void find_earlier_failure(WorldOptions& best) {
     // Scripts, forks and crash points refer to times and events of this exact run.
     if (seeds_allowed() == 1 || !scenario_.script.empty()) return;
     u64 steps = end_at_failure(best);
@@ -69,13 +72,13 @@ class WorldShrinker {
     u64 next = 0;
     for (u64 end = kVariantsWithoutGain; steps > kStepsShort;) {
       const u64 events =
-          effort_.events - events_before + (scenario_.heal ? next * kTrialEvents : 0);
-      const u64 tries = std::min(kVariantsAtOnce, runs_left());
+          effort_.events - events_before + (scenario_.heal ? next * kEndProbeEvents : 0);
+      const u64 tries = std::min(kVariantsPerBatch, runs_left());
       if (next >= end || events >= kVariantEvents || tries == 0 || effort_.stopped()) return;
       const auto make = [&](u64 index) {
-        return Recording{.scenario = scenario_, .options = variant(best, next + index)};
+        return RecordedRun{.scenario = scenario_, .options = variant(best, next + index)};
       };
-      const auto found = first_like(failure_, tries, make, effort_);
+      const auto found = first_reproducing(failure_, tries, make, effort_);
       if (!found) {
         next += tries;
         continue;
@@ -97,7 +100,7 @@ class WorldShrinker {
   [[nodiscard]] u64 seeds_allowed() const {
     const scenario::Deviations& deviations = scenario_.deviations;
     if (!deviations.forks.empty() || deviations.crash_point) return 1;
-    return scenario_.system().tuning().seeds_per_cut;
+    return scenario_.system().tuning().seeds_per_reduction;
   }
 
   /// Ends the fault injection phase at the time of the failure. Returns the number of steps up to
@@ -105,29 +108,31 @@ class WorldShrinker {
   u64 end_at_failure(WorldOptions& world) {
     scenario::Scenario unhealed = scenario_;
     unhealed.heal = false;
-    Recorder recorder{Reads::by_themselves};
+    Recorder recorder{ReadScheduling::automatic};
     run_guarded(unhealed, world, &recorder, effort_);
     const auto script = recorder.recording(unhealed, world, false).scenario.script;
     if (script.empty()) return 0;
     WorldOptions shorter = world;
     shorter.chaos = Duration{script.back().not_before.value} + milliseconds(1);
-    if (shorter.chaos < world.chaos) take(shorter, 1, world);
+    if (shorter.chaos < world.chaos) try_adopt(shorter, 1, world);
     return script.size();
   }
 
-  bool take(const WorldOptions& next, u64 seeds, WorldOptions& best) {
+  bool try_adopt(const WorldOptions& next, u64 seeds, WorldOptions& best) {
     // A script may refer to any node, so its cluster size must not change.
     if (invalid(next) || (next.nodes != best.nodes && !scenario_.script.empty())) return false;
     const auto make = [&](u64 index) {
-      Recording tried{.scenario = scenario_, .options = next};
+      RecordedRun tried{.scenario = scenario_, .options = next};
       if (index != 0) tried.options.seed = index;
       return tried;
     };
     const u64 runs = effort_.runs;
     const u64 events = effort_.events;
-    const auto found = first_like(failure_, std::min(seeds, runs_left()), make, effort_);
-    const u64 trials = scenario_.heal ? kTrialEvents : 0;
-    if (effort_.runs > runs) cost_ = (effort_.events - events) / (effort_.runs - runs) + trials;
+    const auto found = first_reproducing(failure_, std::min(seeds, runs_left()), make, effort_);
+    const u64 probe_events = scenario_.heal ? kEndProbeEvents : 0;
+    if (effort_.runs > runs) {
+      cost_ = (effort_.events - events) / (effort_.runs - runs) + probe_events;
+    }
     if (found) best = make(found->index).options;
     return found.has_value();
   }
@@ -135,36 +140,37 @@ class WorldShrinker {
   const scenario::Scenario& scenario_;
   const Failure& failure_;
   u64 runs_max_;
-  Effort& effort_;
+  SearchContext& effort_;
   u64 cost_ = 0;  // mean events per run in the latest attempts
 };
 
 }  // namespace
 
 WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOptions& options,
-                           const Failure& failure, u64 runs_max, Effort& effort) {
+                           const Failure& failure, u64 runs_max, SearchContext& effort) {
   // Skip healing and the end-of-run probes if possible: they dominate the cost of passing runs.
-  Recording unhealed{.scenario = scenario, .options = options};
+  RecordedRun unhealed{.scenario = scenario, .options = options};
   unhealed.scenario.heal = false;
-  const bool needs_healing = !try_out(unhealed, effort).failure.is_like(failure);
+  const bool needs_healing = !run_candidate(unhealed, effort).failure.is_same_failure(failure);
   const scenario::Scenario& tried = needs_healing ? scenario : unhealed.scenario;
   WorldShrinker shrinker{tried, failure, runs_max, effort};
   WorldOptions best = options;
   // Try few seeds first: a frequent failure survives most reductions, which makes later runs cheap.
   effort.pass = "a smaller world";
-  shrinker.cut(best, kSeedsPerQuickCut);
+  shrinker.cut(best, kSeedsPerQuickReduction);
   for (int round = 0; round < kRoundsMax && shrinker.runs_left() != 0; ++round) {
     best = simpler_options(tried, best, failure, effort);
     effort.pass = "a smaller world";
-    shrinker.leave_connection_trial(best);
-    shrinker.ship_bounds(best);
-    const u64 seeds = round == 0 ? UINT64_MAX : scenario.system().tuning().seeds_per_later_cut;
-    const bool was_cut = shrinker.cut(best, seeds);
-    if (round == 0) shrinker.hasten(best);
-    if (round > 0 && !was_cut) break;
+    shrinker.drop_connection_probe(best);
+    shrinker.reset_limits(best);
+    const u64 seeds =
+        round == 0 ? UINT64_MAX : scenario.system().tuning().seeds_per_later_reduction;
+    const bool was_reduced = shrinker.cut(best, seeds);
+    if (round == 0) shrinker.find_earlier_failure(best);
+    if (round > 0 && !was_reduced) break;
   }
-  const bool fails =
-      try_out({.scenario = scenario, .options = best}, effort).failure.is_like(failure);
+  const bool fails = run_candidate({.scenario = scenario, .options = best}, effort)
+                         .failure.is_same_failure(failure);
   return fails || effort.stopped() ? best : options;
 }
 

@@ -6,7 +6,7 @@
 // smaller world is the result itself.
 #pragma once
 
-#include "sim/search/trial.hpp"
+#include "sim/search/attempt.hpp"
 
 namespace snowflk::sim::search {
 
@@ -15,6 +15,6 @@ namespace snowflk::sim::search {
 /// `runs_max` runs.
 /// REQUIRES: a run with `options` fails like `failure`.
 WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOptions& options,
-                           const Failure& failure, u64 runs_max, Effort& effort);
+                           const Failure& failure, u64 runs_max, SearchContext& effort);
 
 }  // namespace snowflk::sim::search

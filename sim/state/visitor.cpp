@@ -61,8 +61,8 @@ void Visitor::enter_element(std::size_t place) {
 
 void Visitor::enter_measured(std::string_view name) {
   constexpr std::size_t kPathComponentsMax = 5;
-  if (unnamed_ != 0 || lengths_.size() == kPathComponentsMax) {
-    unnamed_ += 1;
+  if (depth_below_path_ != 0 || lengths_.size() == kPathComponentsMax) {
+    depth_below_path_ += 1;
     return;
   }
   add_measured();
@@ -70,12 +70,12 @@ void Visitor::enter_measured(std::string_view name) {
 }
 
 void Visitor::leave_measured() {
-  if (unnamed_ != 0) {
-    unnamed_ -= 1;
+  if (depth_below_path_ != 0) {
+    depth_below_path_ -= 1;
     return;
   }
   add_measured();
-  leave_part();
+  pop_path();
 }
 
 void Visitor::add_measured() {
@@ -88,7 +88,7 @@ void Visitor::add_measured() {
   sum.buffers += size.buffers;
 }
 
-void Visitor::leave_part() {
+void Visitor::pop_path() {
   if (in_host_ && lengths_.size() == 2) {
     path_ = kHosts;
     in_host_ = false;

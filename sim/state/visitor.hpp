@@ -66,10 +66,10 @@ class Visitor {
   /// Descends into the container element at index `place`, until the matching leave().
   void enter(std::size_t place) {
     if (list_ != nullptr) enter_element(place);
-    if (sizes_ != nullptr) unnamed_ += 1;
+    if (sizes_ != nullptr) depth_below_path_ += 1;
   }
   void leave() {
-    if (list_ != nullptr) leave_part();
+    if (list_ != nullptr) pop_path();
     if (sizes_ != nullptr) leave_measured();
   }
 
@@ -82,7 +82,7 @@ class Visitor {
   void add_line(i64 number);
   void enter_member(std::string_view name);
   void enter_element(std::size_t place);
-  void leave_part();
+  void pop_path();
   void enter_measured(std::string_view name);
   void leave_measured();
   void add_measured();
@@ -97,8 +97,8 @@ class Visitor {
   bool in_host_ = false;
 
   Sizes* sizes_ = nullptr;
-  Size measured_;    // size of the current path, not yet added to `sizes_`
-  u64 unnamed_ = 0;  // depth of the traversal below the current path
+  Size measured_;             // size of the current path, not yet added to `sizes_`
+  u64 depth_below_path_ = 0;  // depth of the traversal below the current path
 };
 
 }  // namespace snowflk::sim::state

@@ -109,28 +109,28 @@ void walk_elements(Visitor& visitor, const Row& row) {
 
 /// Visits a presence flag, and then the value if there is one.
 template <class T>
-void walk_maybe(Visitor& visitor, const T* held) {
+void walk_nullable(Visitor& visitor, const T* held) {
   visitor.value(held != nullptr);
   if (held != nullptr) walk(visitor, *held);
 }
 
 // Overloads for containers and wrappers, which have no member list.
 template <class T>
-void walk_kind(Visitor& visitor, const std::optional<T>& value) {
-  walk_maybe(visitor, value ? &*value : nullptr);
+void walk_container(Visitor& visitor, const std::optional<T>& value) {
+  walk_nullable(visitor, value ? &*value : nullptr);
 }
 template <class T>
-void walk_kind(Visitor& visitor, const std::shared_ptr<T>& value) {
-  walk_maybe(visitor, value.get());
+void walk_container(Visitor& visitor, const std::shared_ptr<T>& value) {
+  walk_nullable(visitor, value.get());
 }
 template <class... Ts>
-void walk_kind(Visitor& visitor, const std::variant<Ts...>& value) {
+void walk_container(Visitor& visitor, const std::variant<Ts...>& value) {
   visitor.value(u64{value.index()});
   std::visit([&](const auto& held) { walk(visitor, held); }, value);
 }
 template <class Map>
   requires requires { typename Map::mapped_type; }
-void walk_kind(Visitor& visitor, const Map& value) {
+void walk_container(Visitor& visitor, const Map& value) {
   walk_member(visitor, "size", u64{value.size()});
   std::size_t at = 0;
   for (const auto& [key, held] : value) {
@@ -141,20 +141,20 @@ void walk_kind(Visitor& visitor, const Map& value) {
   }
 }
 template <class T>
-void walk_kind(Visitor& visitor, const std::vector<T>& value) {
+void walk_container(Visitor& visitor, const std::vector<T>& value) {
   walk_elements(visitor, value);
 }
 template <class T>
-void walk_kind(Visitor& visitor, const Ring<T>& value) {
+void walk_container(Visitor& visitor, const Ring<T>& value) {
   if (visitor.measures()) return walk_elements(visitor, value.slots());
   walk_elements(visitor, value);
 }
 template <class T, std::size_t kSize>
-void walk_kind(Visitor& visitor, const std::array<T, kSize>& value) {
+void walk_container(Visitor& visitor, const std::array<T, kSize>& value) {
   walk_elements(visitor, value);
 }
 template <class T, std::size_t kSize>
-void walk_kind(Visitor& visitor, const T (&value)[kSize]) {
+void walk_container(Visitor& visitor, const T (&value)[kSize]) {
   walk_elements(visitor, std::span<const T>{value});
 }
 
@@ -162,7 +162,7 @@ template <class T>
 void walk(Visitor& visitor, const T& value) {
   if constexpr (Number<T>) {
     visitor.value(value);
-  } else if constexpr (std::is_same_v<T, machine::Held>) {
+  } else if constexpr (std::is_same_v<T, machine::MachineHolder>) {
     std::vector<std::byte> saved;
     value->save(saved);
     if (!saved.empty()) visitor.bytes(saved);
@@ -187,7 +187,7 @@ void walk(Visitor& visitor, const T& value) {
       walk_member(visitor, name, member);
     });
   } else {
-    walk_kind(visitor, value);
+    walk_container(visitor, value);
   }
 }
 

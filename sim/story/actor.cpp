@@ -4,30 +4,30 @@
 
 namespace snowflk::sim::story {
 
-Standing standing_in(raft::Role role) {
+DisplayRole display_role_of(raft::Role role) {
   switch (role) {
-    case raft::Role::follower: return Standing::follower;
-    case raft::Role::pre_candidate: return Standing::pre_candidate;
-    case raft::Role::candidate: return Standing::candidate;
-    case raft::Role::leader: return Standing::leader;
+    case raft::Role::follower: return DisplayRole::follower;
+    case raft::Role::pre_candidate: return DisplayRole::pre_candidate;
+    case raft::Role::candidate: return DisplayRole::candidate;
+    case raft::Role::leader: return DisplayRole::leader;
   }
-  return Standing::down;
+  return DisplayRole::down;
 }
 
-std::string_view name_of(Standing standing) {
+std::string_view name_of(DisplayRole standing) {
   switch (standing) {
-    case Standing::down: return "down";
-    case Standing::paused: return "paused";
-    case Standing::booting: return "booting";
-    case Standing::waiting: return "waiting";
-    case Standing::learner: return "learner";
-    case Standing::removed: return "removed";
-    case Standing::refusing: return "refusing";
-    case Standing::up: return "up";
-    case Standing::follower: return "follower";
-    case Standing::pre_candidate: return "pre-candidate";
-    case Standing::candidate: return "candidate";
-    case Standing::leader: return "leader";
+    case DisplayRole::down: return "down";
+    case DisplayRole::paused: return "paused";
+    case DisplayRole::booting: return "booting";
+    case DisplayRole::waiting: return "waiting";
+    case DisplayRole::learner: return "learner";
+    case DisplayRole::removed: return "removed";
+    case DisplayRole::refusing: return "refusing";
+    case DisplayRole::up: return "up";
+    case DisplayRole::follower: return "follower";
+    case DisplayRole::pre_candidate: return "pre-candidate";
+    case DisplayRole::candidate: return "candidate";
+    case DisplayRole::leader: return "leader";
   }
   return "?";
 }
@@ -44,13 +44,13 @@ Actor actor_of(const World& world, NodeId node) {
   actor.raft = state.view();
   if (actor.raft) actor.term = actor.raft->term;
   if (state.phase() == node::Phase::refusing) {
-    actor.standing = Standing::refusing;
+    actor.standing = DisplayRole::refusing;
   } else if (!world.is_up(node)) {
-    actor.standing = Standing::down;
+    actor.standing = DisplayRole::down;
   } else if (world.is_paused(node)) {
-    actor.standing = Standing::paused;
+    actor.standing = DisplayRole::paused;
   } else {
-    actor.standing = actor.raft ? standing_in(actor.raft->role) : Standing::up;
+    actor.standing = actor.raft ? display_role_of(actor.raft->role) : DisplayRole::up;
     state.describe_role(actor);
   }
   return actor;

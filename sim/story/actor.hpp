@@ -16,7 +16,7 @@ class World;
 namespace snowflk::sim::story {
 
 /// The role or state of a node after an event.
-enum class Standing : u8 {
+enum class DisplayRole : u8 {
   down,
   paused,
   booting,
@@ -30,13 +30,13 @@ enum class Standing : u8 {
   candidate,
   leader
 };
-std::string_view name_of(Standing standing);
+std::string_view name_of(DisplayRole standing);
 
-Standing standing_in(raft::Role role);
+DisplayRole display_role_of(raft::Role role);
 
 struct Actor {
   NodeId node;  // unset for events of the network, a client or the script
-  Standing standing = Standing::down;
+  DisplayRole standing = DisplayRole::down;
   Term term;
   std::optional<RaftView> raft{};
   const raft::Raft* core = nullptr;  // null unless it runs core/raft

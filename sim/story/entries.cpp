@@ -13,11 +13,11 @@
 namespace snowflk::sim::story {
 namespace {
 
-constexpr u64 kRowShown = 24;     // longer rows of terms are run-length encoded
-constexpr u64 kEntriesShown = 3;  // maximum entries described per range
+constexpr u64 kTermsShownMax = 24;  // longer rows of terms are run-length encoded
+constexpr u64 kEntriesShown = 3;    // maximum entries described per range
 
 std::string term_row(const raft::Log& log, LogIndex first, LogIndex last) {
-  const bool is_long = last.value - first.value >= kRowShown;
+  const bool is_long = last.value - first.value >= kTermsShownMax;
   std::vector<std::string> row;
   for (LogIndex index = first; index <= last;) {
     const Term term = log.term_at(index);
@@ -56,7 +56,7 @@ std::string phrase_entry(const Actor& actor, LogIndex index) {
   if (const u16 version = raft::version_of(kind); version != 0) {
     return fmt::format("use {}", release_text(version));
   }
-  return phrase_payload(actor.source->options().type, actor.source->command_at(*actor.disk, index));
+  return format_payload(actor.source->options().type, actor.source->command_at(*actor.disk, index));
 }
 
 std::string phrase_entries(const Actor& actor, LogIndex first, LogIndex last) {

@@ -43,12 +43,12 @@ std::string_view why(raft::Contradiction contradiction) {
   return "?";
 }
 
-std::string_view why(node::Hindrance hindrance) {
+std::string_view why(node::SnapshotAbortReason hindrance) {
   switch (hindrance) {
-    case node::Hindrance::silent: return "that node does not answer";
-    case node::Hindrance::too_slow: return "that node is too slow";
-    case node::Hindrance::own_room: return "it needs to free its own disk space";
-    case node::Hindrance::no_room: return "that node is out of disk space";
+    case node::SnapshotAbortReason::silent: return "that node does not answer";
+    case node::SnapshotAbortReason::too_slow: return "that node is too slow";
+    case node::SnapshotAbortReason::own_room: return "it needs to free its own disk space";
+    case node::SnapshotAbortReason::no_room: return "that node is out of disk space";
   }
   return "?";
 }
@@ -71,8 +71,8 @@ std::string phrase_configuration(const Actor& actor, const raft::ConfigurationUs
   return fmt::format("uses {}: {}", which, text_of(raft->configuration()));
 }
 
-std::string of_raft(const raft::Event& event, const Actor& actor,
-                    std::span<const node::Event> step) {
+std::string phrase_raft_event(const raft::Event& event, const Actor& actor,
+                              std::span<const node::Event> step) {
   const auto own = actor.source != nullptr ? actor.source->describe_event(event) : std::nullopt;
   if (own) return *own;
   const NodeId self = actor.node;
@@ -131,7 +131,7 @@ std::string of_raft(const raft::Event& event, const Actor& actor,
       event);
 }
 
-std::string of_tampering(const NodeTampered& e) {
+std::string phrase_tampering(const NodeTampered& e) {
   if (e.how == Tampering::copy) return "its data directory is copied";
   if (e.how == Tampering::diverge) return "its state is silently corrupted";
   return "is killed, and its data directory is rolled back to an older copy";
@@ -147,7 +147,7 @@ auto storage_phrases() {
                            e.floor.next().value);
       },
       [](const node::FilesMerged& e) { return fmt::format("has merged {} of its files", e.files); },
-      [](const node::CopyReceived& e) {
+      [](const node::RepairDataReceived& e) {
         const std::string what =
             e.index == LogIndex{} ? "a damaged value" : fmt::format("entry {}", e.index.value);
         return fmt::format("gets a copy of {} from {}", what, n(e.from));
@@ -160,17 +160,17 @@ auto storage_phrases() {
         return "finds its snapshot damaged, and takes a new one";
       },
       [](const node::Removed&) { return "learns that it was removed"; },
-      [](const node::ValueLacked& e) {
+      [](const node::CorruptValueSkipped& e) {
         return fmt::format("applies entry {} without a value that is corrupt", e.index.value);
       },
-      [](const node::RoomChanged& e) {
+      [](const node::DiskFullChanged& e) {
         return e.full ? "has a full disk, and uses its reserved space"
                       : "has free disk space again";
       },
-      [](const node::InstallGivenUp& e) {
+      [](const node::SnapshotSendAborted& e) {
         return fmt::format("stops sending its snapshot to {}: {}", n(e.member), why(e.why));
       },
-      [](const node::MemberLacksRoom& e) {
+      [](const node::MemberOutOfSpace& e) {
         return fmt::format("learns that {} lacks the disk space to catch up", n(e.member));
       },
       [](const node::DataDropped&) { return "deletes its data to free space for a snapshot"; },
@@ -181,7 +181,7 @@ auto storage_phrases() {
   };
 }
 
-std::string of_node(const node::NodeEvent& event, const Actor& actor) {
+std::string phrase_node_event(const node::NodeEvent& event, const Actor& actor) {
   return std::visit<std::string>(
       Overloaded{
           [&](const node::Started& e) {
@@ -204,7 +204,7 @@ std::string of_node(const node::NodeEvent& event, const Actor& actor) {
                                                  : "a minority has diverged";
             return fmt::format("compares replica states after entry {}: {}", e.index.value, found);
           },
-          [](const node::OlderCopy& e) {
+          [](const node::RollbackDetected& e) {
             return fmt::format("learns from {} that its directory is an older copy", n(e.told_by));
           },
           [](const node::MemberRefused& e) {
@@ -212,11 +212,11 @@ std::string of_node(const node::NodeEvent& event, const Actor& actor) {
                                n(e.member));
           },
           [](const node::Waiting&) { return "has a new data directory: waits to be admitted"; },
-          [](const node::NotKnown& e) {
+          [](const node::DirectoryRejected& e) {
             return fmt::format("learns from {} that the cluster does not know its data directory",
                                n(e.by));
           },
-          [](const node::VersionBegun& e) {
+          [](const node::VersionActivated& e) {
             return fmt::format("starts to use the features of {}", release_text(e.version));
           },
           [](const node::MemberTooOld& e) {
@@ -227,18 +227,18 @@ std::string of_node(const node::NodeEvent& event, const Actor& actor) {
       event);
 }
 
-std::string of_store(const bitcask::Event& event) {
+std::string phrase_store_event(const bitcask::Event& event) {
   return std::visit<std::string>(
       Overloaded{
           [](const bitcask::TornTailDropped& e) {
             return fmt::format("drops a torn tail that was never durable (segment {}, offset {})",
                                e.segment, e.offset);
           },
-          [](const bitcask::RotFound& e) {
+          [](const bitcask::CorruptionFound& e) {
             return fmt::format("finds corruption in durable data (segment {}, offset {})",
                                e.segment, e.offset);
           },
-          [](const bitcask::FileMended& e) {
+          [](const bitcask::FileRepaired& e) {
             return fmt::format("has repaired {} from its second copy",
                                bitcask::file_name({e.kind, e.number}));
           },
@@ -248,7 +248,7 @@ std::string of_store(const bitcask::Event& event) {
       event);
 }
 
-std::string of_links(const LinksChanged& links) {
+std::string phrase_links(const LinksChanged& links) {
   const std::string_view state = links.open ? "restored" : links.jammed ? "jammed" : "cut";
   if (links.from.nobody() && links.to.nobody()) {
     if (links.open) return "partition healed";
@@ -263,7 +263,7 @@ std::string of_links(const LinksChanged& links) {
                      n(links.to), state);
 }
 
-std::string of_split(const ClusterSplit& split) {
+std::string phrase_partition(const ClusterSplit& split) {
   std::string side;
   for (u32 bit = 0; bit < 32; ++bit) {
     if ((split.side >> bit & 1) != 0) side += fmt::format(" n{}", bit + 1);
@@ -271,7 +271,7 @@ std::string of_split(const ClusterSplit& split) {
   return fmt::format("the network is partitioned:{} on one side", side);
 }
 
-std::string of_kind_loss(const KindLost& lost) {
+std::string phrase_message_loss(const MessageTypeDropped& lost) {
   std::string links = "all links";
   if (!lost.from.nobody()) links += " from " + n(lost.from);
   if (!lost.to.nobody()) links += " to " + n(lost.to);
@@ -282,7 +282,7 @@ std::string of_kind_loss(const KindLost& lost) {
   return fmt::format("every {} message is lost on {}", name_of(lost.message), links);
 }
 
-std::string of_shape(const ClusterShaped& shaped) {
+std::string phrase_partition_shape(const PartialPartition& shaped) {
   if (shaped.over) {
     return fmt::format("the {} partition is healed", name_of(shaped.shape));
   }
@@ -296,7 +296,7 @@ std::string of_shape(const ClusterShaped& shaped) {
   return {};
 }
 
-std::string of_blemish(const DiskBlemished& e) {
+std::string phrase_sector_fault(const SectorFaultInjected& e) {
   const std::string place = fmt::format("{}, offset {}", bitcask::file_name(e.file), e.offset);
   switch (e.kind) {
     case SectorFaultKind::bad_sector:
@@ -311,14 +311,14 @@ std::string of_blemish(const DiskBlemished& e) {
   return {};
 }
 
-std::string of_upgrade(const NodeUpgraded& e) {
+std::string phrase_upgrade(const NodeUpgraded& e) {
   if (e.version == 0) return "is killed; it will start with this build's version";
-  const i64 away = e.version < 0 ? -e.version : e.version;
-  return fmt::format("is killed; it will start {} {} {} this build", away,
-                     away == 1 ? "version" : "versions", e.version < 0 ? "behind" : "ahead of");
+  const i64 distance = e.version < 0 ? -e.version : e.version;
+  return fmt::format("is killed; it will start {} {} {} this build", distance,
+                     distance == 1 ? "version" : "versions", e.version < 0 ? "behind" : "ahead of");
 }
 
-std::string of_refusal(const DiskOpFinished& op) {
+std::string phrase_disk_error(const DiskOpFinished& op) {
   if (!op.refused) return {};
   return fmt::format("its disk fails to {}: {}", name_of(op.action),
                      op.error == bitcask::DiskError::no_space ? "no space" : "I/O error");
@@ -332,7 +332,7 @@ std::string seconds_text(i64 nanoseconds) {
   return fmt::format("{}.{:06}", nanoseconds / 1'000'000'000, nanoseconds % 1'000'000'000 / 1'000);
 }
 
-std::string phrase(const Happening& happening) {
+std::string phrase(const EventPayload& happening) {
   return std::visit<std::string>(
       Overloaded{
           [](const NodeCrashed& e) {
@@ -342,8 +342,8 @@ std::string phrase(const Happening& happening) {
           },
           [](const NodePaused&) { return "is paused"; },
           [](const NodeResumed&) { return "resumes"; },
-          [](const LinksChanged& e) { return of_links(e); },
-          [](const ClusterSplit& e) { return of_split(e); },
+          [](const LinksChanged& e) { return phrase_links(e); },
+          [](const ClusterSplit& e) { return phrase_partition(e); },
           [](const ClientsCut& e) {
             return e.over ? "is reachable by clients again" : "is cut off from clients";
           },
@@ -353,7 +353,7 @@ std::string phrase(const Happening& happening) {
             return fmt::format("the connection between {} and {} is reset", n(e.first),
                                n(e.second));
           },
-          [](const DiskOpFinished& e) { return of_refusal(e); },
+          [](const DiskOpFinished& e) { return phrase_disk_error(e); },
           [](const ReadFinished& e) { return e.failed ? "its disk fails to read" : ""; },
           [](const DiskStalled& e) {
             return e.over ? "its disk works normally again" : "its disk stalls";
@@ -366,12 +366,12 @@ std::string phrase(const Happening& happening) {
           [](const DiskFilled& e) {
             return e.over ? "its disk has space again" : "its disk is full";
           },
-          [](const DiskRotted& e) {
+          [](const DiskBitFlipped& e) {
             return fmt::format("a bit flips on its disk ({}, offset {})",
                                bitcask::file_name(e.file), e.offset);
           },
-          [](const ClusterShaped& e) { return of_shape(e); },
-          [](const KindLost& e) { return of_kind_loss(e); },
+          [](const PartialPartition& e) { return phrase_partition_shape(e); },
+          [](const MessageTypeDropped& e) { return phrase_message_loss(e); },
           [](const Swizzled& e) {
             return fmt::format("all links of {} are {} (rolling partition)", n(e.node),
                                e.over     ? "restored"
@@ -382,15 +382,15 @@ std::string phrase(const Happening& happening) {
             return fmt::format("its clock runs {} ppm {} from now on", e.ppm < 0 ? -e.ppm : e.ppm,
                                e.ppm < 0 ? "slow" : "fast");
           },
-          [](const DiskBlemished& e) { return of_blemish(e); },
+          [](const SectorFaultInjected& e) { return phrase_sector_fault(e); },
           [](const FileLost& e) {
             return fmt::format("loses power, and a file is lost: {}", bitcask::file_name(e.file));
           },
           [](const RangeDamaged& e) { return "loses power, and " + describe_range(e); },
           [](const NodeWiped&) { return "is killed, and its data directory is wiped"; },
-          [](const NodeTampered& e) { return of_tampering(e); },
-          [](const NodeLeftOut& e) { return std::string{phrase_of(e.fault)}; },
-          [](const NodeUpgraded& e) { return of_upgrade(e); },
+          [](const NodeTampered& e) { return phrase_tampering(e); },
+          [](const NodeFailedPermanently& e) { return std::string{phrase_of(e.fault)}; },
+          [](const NodeUpgraded& e) { return phrase_upgrade(e); },
           [](const InputGiven& e) {
             return e.input == ScriptedInput::stop ? "is told to stop" : "";
           },
@@ -404,10 +404,11 @@ std::string phrase(const Happening& happening) {
 
 std::string phrase(const node::Event& event, const Actor& actor,
                    std::span<const node::Event> step) {
-  return std::visit(Overloaded{[&](const raft::Event& e) { return of_raft(e, actor, step); },
-                               [&](const node::NodeEvent& e) { return of_node(e, actor); },
-                               [](const bitcask::Event& e) { return of_store(e); }},
-                    event);
+  return std::visit(
+      Overloaded{[&](const raft::Event& e) { return phrase_raft_event(e, actor, step); },
+                 [&](const node::NodeEvent& e) { return phrase_node_event(e, actor); },
+                 [](const bitcask::Event& e) { return phrase_store_event(e); }},
+      event);
 }
 
 std::string phrase_command(const History& history, const Operation& operation) {

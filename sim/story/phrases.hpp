@@ -17,7 +17,7 @@ std::string n(NodeId node);
 std::string seconds_text(i64 nanoseconds);
 
 /// Describes a simulator event, such as a fault. Returns "" if the story omits it.
-std::string phrase(const Happening& happening);
+std::string phrase(const EventPayload& happening);
 
 /// Describes an event that a node emitted. Returns "" if the story omits it. `step` holds all
 /// events of the same step, so that redundant ones can be omitted. `actor` is the node after the

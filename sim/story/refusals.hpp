@@ -16,36 +16,36 @@
 namespace snowflk::sim::story {
 
 /// Which rejections to report.
-enum class Told : u8 {
+enum class RejectionFilter : u8 {
   all,
-  decisive,  // only votes denied for an outdated log, and conflicting entries
+  log_mismatches_only,  // only votes denied for an outdated log, and conflicting entries
 };
 
-class Refusals {
+class RejectionTracker {
  public:
   /// Describes what the node rejected in this step, or how a leader reacts to a rejection; "" if
   /// neither. `actor` is the node after the step. REQUIRES: called for every step of a run, in
   /// order.
-  std::string phrase(const StepRecord& record, const Actor& actor, Told told);
+  std::string phrase(const StepRecord& record, const Actor& actor, RejectionFilter filter);
 
  private:
-  struct Try {
+  struct ReportedRetry {
     Term term;
     LogIndex from;
-    friend bool operator==(const Try&, const Try&) = default;
+    friend bool operator==(const ReportedRetry&, const ReportedRetry&) = default;
   };
   struct Gap {
     Term term;
     LogIndex log_end;
-    LogIndex lacking;
+    LogIndex missing_index;
   };
 
   std::string on_append(NodeId from, const raft::AppendEntries& m, const raft::Raft& raft,
-                        Told told);
+                        RejectionFilter filter);
   std::string on_reply(NodeId from, const raft::AppendEntriesReply& m, const raft::Raft& raft);
 
   // Indexed by leader and follower: the last nextIndex reported, so each retry is printed once.
-  std::array<std::array<Try, kNodesMax + 1>, kNodesMax + 1> tries_{};
+  std::array<std::array<ReportedRetry, kNodesMax + 1>, kNodesMax + 1> reported_retries_{};
   // Indexed by follower: the entry last reported missing. Rejections of later pipelined entries are
   // not reported again.
   std::array<Gap, kNodesMax + 1> gaps_{};

@@ -9,8 +9,8 @@
 #include "sim/base/step_view.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/story/entries.hpp"
-#include "sim/story/in_order.hpp"
 #include "sim/story/phrases.hpp"
+#include "sim/story/sort_by_time.hpp"
 
 namespace snowflk::sim::story {
 namespace {
@@ -27,13 +27,13 @@ bool begins_term(const node::Event& event) {
 
 /// Storage events are printed first because they can cause the others: a node finds corruption, and
 /// then stops serving.
-bool stands_first(const node::Event& event) {
+bool prints_first(const node::Event& event) {
   return std::holds_alternative<bitcask::Event>(event);
 }
 
 /// Returns true for faults that explain later events. They are printed immediately, even when
 /// repeated.
-bool is_a_cause(const Happening& what) {
+bool is_process_fault(const EventPayload& what) {
   return std::holds_alternative<NodeCrashed>(what) || std::holds_alternative<NodePaused>(what) ||
          std::holds_alternative<NodeResumed>(what);
 }
@@ -49,8 +49,8 @@ std::string message_in_step(const StepRecord& record, const Actor& actor) {
                      fields->empty() ? "" : ": ", *fields);
 }
 
-void add(Sentences& told, std::string text, Tone tone = Tone::plain) {
-  if (!text.empty()) told.push_back({.text = std::move(text), .tone = tone});
+void add(StoryLines& lines, std::string text, LineColour tone = LineColour::plain) {
+  if (!text.empty()) lines.push_back({.text = std::move(text), .tone = tone});
 }
 
 }  // namespace
@@ -61,83 +61,84 @@ void Story::head() {
 }
 
 void Story::observe(const StepRecord& record, const Actor& actor, const History& history) {
-  Sentences told;
-  if (!gather(record)) {
+  StoryLines lines;
+  if (!add_to_summary(record)) {
     if (style_.every_operation) observe_operation(record, history);
-    const bool better = std::holds_alternative<NodeResumed>(record.what);
+    const bool is_recovery = std::holds_alternative<NodeResumed>(record.what);
     const auto own = actor.node.nobody() ? std::nullopt : actor.source->describe_fault(record.what);
     std::string text = own ? *own : phrase(record.what);
     if (record.aimed && !text.empty()) text += " (targeted)";
-    add(told, std::move(text), better ? Tone::plain : Tone::fault);
+    add(lines, std::move(text), is_recovery ? LineColour::plain : LineColour::fault);
   }
-  if (actor.node.nobody()) return tell(record.at, actor, told);
+  if (actor.node.nobody()) return print_step(record.at, actor, lines);
   const StepNotes notes = actor.source->notes(record);
-  observe_events(record, actor, notes, told);
+  observe_events(record, actor, notes, lines);
   // In a system that emits no events, different steps can have the same text. So repeats are not
   // collapsed when every message is requested.
-  tell(record.at, actor, told,
-       is_a_cause(record.what) || (notes.is_notable.has_value() && every_message_));
+  print_step(record.at, actor, lines,
+             is_process_fault(record.what) || (notes.is_notable.has_value() && every_message_));
 }
 
 void Story::observe_events(const StepRecord& record, const Actor& actor, const StepNotes& notes,
-                           Sentences& told) {
+                           StoryLines& lines) {
   const bool acts = !record.effects->events.empty() || notes.is_notable.value_or(false);
   const bool matters = every_message_ || (style_.every_operation && acts);
   if (matters || !notes.printed.empty() || !notes.failure.empty()) {
-    add(told, message_in_step(record, actor));
+    add(lines, message_in_step(record, actor));
   }
-  for (const std::string& line : notes.printed) add(told, "prints: " + line);
-  for (const std::string& line : actor.source->describe_actions(record, matters)) add(told, line);
+  for (const std::string& line : notes.printed) add(lines, "prints: " + line);
+  for (const std::string& line : actor.source->describe_actions(record, matters)) add(lines, line);
   bool log = false;
   for (const bool first : {true, false}) {
     for (const node::Event& event : record.effects->events) {
-      if (stands_first(event) != first) continue;
-      observe_event(record, actor, event, told);
+      if (prints_first(event) != first) continue;
+      observe_event(record, actor, event, lines);
       log = log || begins_term(event) || event_if<raft::LogTruncated>(event) != nullptr;
     }
   }
-  const Told wanted = style_.every_operation ? Told::all : Told::decisive;
-  add(told, refusals_.phrase(record, actor, wanted));
-  if (log && actor.raft) add(told, log_line(*actor.raft));
-  add(told, notes.failure, Tone::fault);
+  const RejectionFilter wanted =
+      style_.every_operation ? RejectionFilter::all : RejectionFilter::log_mismatches_only;
+  add(lines, refusals_.phrase(record, actor, wanted));
+  if (log && actor.raft) add(lines, log_line(*actor.raft));
+  add(lines, notes.failure, LineColour::fault);
   for (const node::Halt& halt : record.effects->halt) {
-    add(told, fmt::format("halts: {}", halt.reason), Tone::fault);
+    add(lines, fmt::format("halts: {}", halt.reason), LineColour::fault);
   }
 }
 
 void Story::observe_event(const StepRecord& record, const Actor& actor, const node::Event& event,
-                          Sentences& told) {
+                          StoryLines& lines) {
   if (const auto* commit = event_if<raft::CommitAdvanced>(event)) {
-    observe_commit(record.at, actor, commit->commit_index, told);
+    observe_commit(record.at, actor, commit->commit_index, lines);
   }
-  if (begins_term(event)) commit_told_ = std::max(commit_told_, actor.raft->commit.value);
+  if (begins_term(event)) commit_printed_ = std::max(commit_printed_, actor.raft->commit.value);
   const auto* appended = event_if<raft::EntriesAppended>(event);
   if (appended != nullptr && !style_.every_operation) {
     // Only a leader's entries are reported: its commits show that followers have them too.
-    if (actor.standing != Standing::leader) return;
+    if (actor.standing != DisplayRole::leader) return;
     // Only the first entries of a term get their own line.
     if (std::ranges::none_of(record.effects->events, begins_term)) {
-      if (!gathered_.is_of(actor)) tell_kept_back(record.at, false, {});
-      gathered_.append(record.at, actor, appended->first, appended->first + (appended->count - 1));
+      if (!summary_.matches_leader(actor)) flush_summaries(record.at, false, {});
+      summary_.append(record.at, actor, appended->first, appended->first + (appended->count - 1));
       return;
     }
   }
-  const Tone tone = begins_term(event) ? Tone::success : Tone::plain;
-  add(told, phrase(event, actor, record.effects->events), tone);
+  const LineColour tone = begins_term(event) ? LineColour::success : LineColour::plain;
+  add(lines, phrase(event, actor, record.effects->events), tone);
 }
 
 /// Adds the event to a summary if the style calls for that. Returns true if it did.
-bool Story::gather(const StepRecord& record) {
+bool Story::add_to_summary(const StepRecord& record) {
   if (style_.every_operation) return false;
   const auto* read = std::get_if<ReadFinished>(&record.what);
   if (std::holds_alternative<Invoked>(record.what)) {
-    gathered_.outcome(record.at, Outcome::pending);
+    summary_.outcome(record.at, Outcome::pending);
   } else if (const auto* returned = std::get_if<Returned>(&record.what)) {
-    gathered_.outcome(record.at, returned->outcome);
+    summary_.outcome(record.at, returned->outcome);
   } else if (std::holds_alternative<ClockJumped>(record.what)) {
-    gathered_.clock_jump(record.at, record.node);
+    summary_.clock_jump(record.at, record.node);
   } else if (read != nullptr && read->failed) {
-    gathered_.failed_read(record.at, record.node);
+    summary_.failed_read(record.at, record.node);
   } else {
     return false;
   }
@@ -148,30 +149,30 @@ void Story::observe_operation(const StepRecord& record, const History& history) 
   answers_.observe(record);
   if (const auto* invoked = std::get_if<Invoked>(&record.what)) {
     const std::string command = phrase_command(history, history.operation(invoked->operation));
-    tell(record.at, Actor{},
-         {{.text = fmt::format("client {} sends {}", invoked->client, command)}});
+    print_step(record.at, Actor{},
+               {{.text = fmt::format("client {} sends {}", invoked->client, command)}});
   } else if (const auto* returned = std::get_if<Returned>(&record.what)) {
-    tell(record.at, Actor{}, {{.text = answers_.phrase(*returned, history)}});
+    print_step(record.at, Actor{}, {{.text = answers_.phrase(*returned, history)}});
   }
 }
 
 // "A log entry is committed once the leader that created the entry has replicated it on a majority
 // of the servers": so the leader's commit index says what is committed. A follower's only says what
 // it has heard of.
-void Story::observe_commit(VirtualTime at, const Actor& actor, LogIndex index, Sentences& told) {
-  if (actor.standing != Standing::leader) {
-    if (style_.every_operation) add(told, fmt::format("its commit index is {} now", index.value));
+void Story::observe_commit(VirtualTime at, const Actor& actor, LogIndex index, StoryLines& lines) {
+  if (actor.standing != DisplayRole::leader) {
+    if (style_.every_operation) add(lines, fmt::format("its commit index is {} now", index.value));
     return;
   }
-  if (index.value <= commit_told_) return;
-  const LogIndex first{commit_told_ + 1};
-  commit_told_ = index.value;
+  if (index.value <= commit_printed_) return;
+  const LogIndex first{commit_printed_ + 1};
+  commit_printed_ = index.value;
   if (style_.every_operation) {
-    add(told, "commits " + phrase_entries(actor, first, index));
+    add(lines, "commits " + phrase_entries(actor, first, index));
     return;
   }
-  if (!gathered_.is_of(actor)) tell_kept_back(at, false, {});
-  gathered_.commit(at, actor, first, index);
+  if (!summary_.matches_leader(actor)) flush_summaries(at, false, {});
+  summary_.commit(at, actor, first, index);
 }
 
 void Story::say(VirtualTime at, std::string_view text) {
@@ -182,33 +183,34 @@ void Story::say(VirtualTime at, std::string_view text) {
 }
 
 void Story::finish() {
-  tell_kept_back(printed_, true, {repeats_.begin(), repeats_.end()});
+  flush_summaries(printed_, true, {repeats_.begin(), repeats_.end()});
   repeats_.fill({});
 }
 
-void Story::tell(VirtualTime at, const Actor& actor, const Sentences& told, bool at_once) {
-  if (told.empty()) return;
+void Story::print_step(VirtualTime at, const Actor& actor, const StoryLines& lines,
+                       bool always_print) {
+  if (lines.empty()) return;
   std::vector<Repeats> repeats;
   if (!actor.node.nobody()) {
     std::string text;
-    for (const Sentence& sentence : told) text += (text.empty() ? "" : "; ") + sentence.text;
+    for (const StoryLine& sentence : lines) text += (text.empty() ? "" : "; ") + sentence.text;
     Repeats& previous = repeats_[actor.node.value];
-    if (!at_once && text == previous.text) {
+    if (!always_print && text == previous.text) {
       previous = {.times = previous.times + 1, .last = at, .actor = actor, .text = text};
       return;
     }
     repeats.push_back(std::exchange(previous, {}));
-    if (!at_once) previous.text = text;
+    if (!always_print) previous.text = text;
   }
-  tell_kept_back(at, false, std::move(repeats));
-  for (const Sentence& sentence : told) print(at, actor, sentence);
+  flush_summaries(at, false, std::move(repeats));
+  for (const StoryLine& sentence : lines) print(at, actor, sentence);
 }
 
-void Story::tell_kept_back(VirtualTime now, bool all, std::vector<Repeats> repeats) {
+void Story::flush_summaries(VirtualTime now, bool all, std::vector<Repeats> repeats) {
   std::erase_if(repeats, [](const Repeats& counted) { return counted.times == 0; });
-  put_in_order(repeats, &Repeats::last);
+  stable_sort_by_time(repeats, &Repeats::last);
   auto next = repeats.begin();
-  for (const KeptBack& line : gathered_.take(now, all)) {
+  for (const SummaryLine& line : summary_.take(now, all)) {
     for (; next != repeats.end() && next->last < line.at; ++next) print_repeats(*next);
     print(std::max(printed_, line.at), line.actor, {.text = line.text});
   }
@@ -227,7 +229,7 @@ void Story::print_repeats(const Repeats& repeats) {
         {.text = fmt::format("({}: {})", count, repeats.text)});
 }
 
-void Story::print(VirtualTime at, const Actor& actor, const Sentence& sentence) {
+void Story::print(VirtualTime at, const Actor& actor, const StoryLine& sentence) {
   SNOWFLK_ASSERT(at >= printed_);  // Lines must be in time order.
   printed_ = at;
   std::string node;
@@ -236,11 +238,11 @@ void Story::print(VirtualTime at, const Actor& actor, const Sentence& sentence) 
   if (!actor.node.nobody()) {
     node = fmt::format("n{}", actor.node.value);
     role = actor.label.empty() ? name_of(actor.standing) : actor.label;
-    if (actor.standing >= Standing::follower) term = fmt::format("{}", actor.term.value);
+    if (actor.standing >= DisplayRole::follower) term = fmt::format("{}", actor.term.value);
   }
-  const bool coloured = style_.colour && sentence.tone != Tone::plain;
+  const bool coloured = style_.colour && sentence.tone != LineColour::plain;
   *out_ += fmt::format("{:>11}  {:<4}  {:<13}  {:>4}  {}{}{}\n", seconds_of(at), node, role, term,
-                       coloured ? (sentence.tone == Tone::fault ? kRed : kGreen) : "",
+                       coloured ? (sentence.tone == LineColour::fault ? kRed : kGreen) : "",
                        sentence.text, coloured ? kReset : "");
 }
 

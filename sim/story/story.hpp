@@ -2,8 +2,8 @@
 // terms. This class selects the events and formats the lines.
 //
 // In a run with few operations, every entry, commit, rejection and reply gets a line. In other runs
-// most of these are aggregated (gathered.hpp), so that faults and elections stand out. A step that
-// a node repeats is printed once and then counted.
+// most of these are aggregated (event_summary.hpp), so that faults and elections stand out. A step
+// that a node repeats is printed once and then counted.
 //
 // Invariant: lines are printed in time order, including deferred summaries.
 #pragma once
@@ -16,9 +16,9 @@
 #include "sim/base/options.hpp"
 #include "sim/base/record.hpp"
 #include "sim/story/actor.hpp"
-#include "sim/story/answers.hpp"
-#include "sim/story/gathered.hpp"
+#include "sim/story/event_summary.hpp"
 #include "sim/story/refusals.hpp"
+#include "sim/story/reply_tracker.hpp"
 #include "sim/world/nodes/sim_node.hpp"
 
 namespace snowflk::sim::story {
@@ -28,14 +28,14 @@ struct Style {
   bool every_operation = true;  // print each operation and entry, instead of summaries
 };
 
-enum class Tone : u8 { plain, fault, success };
+enum class LineColour : u8 { plain, fault, success };
 
-struct Sentence {
+struct StoryLine {
   std::string text;
-  Tone tone = Tone::plain;
+  LineColour tone = LineColour::plain;
 };
 /// The lines that describe one step, in order.
-using Sentences = std::vector<Sentence>;
+using StoryLines = std::vector<StoryLine>;
 
 /// The last step that was printed for a node, and its repetitions since then.
 struct Repeats {
@@ -59,33 +59,34 @@ class Story {
   /// Flushes pending summaries and repeat counts.
   void finish();
   /// Sets whether to print messages to a user's Raft even when they change nothing.
-  void set_every_message(bool told) { every_message_ = told; }
+  void set_every_message(bool lines) { every_message_ = lines; }
 
  private:
   void observe_events(const StepRecord& record, const Actor& actor, const StepNotes& notes,
-                      Sentences& told);
+                      StoryLines& lines);
   void observe_event(const StepRecord& record, const Actor& actor, const node::Event& event,
-                     Sentences& told);
-  void observe_commit(VirtualTime at, const Actor& actor, LogIndex index, Sentences& told);
+                     StoryLines& lines);
+  void observe_commit(VirtualTime at, const Actor& actor, LogIndex index, StoryLines& lines);
   void observe_operation(const StepRecord& record, const History& history);
-  bool gather(const StepRecord& record);
+  bool add_to_summary(const StepRecord& record);
 
   /// Prints the lines of one step. A repeat of the node's previous step is only counted, unless
-  /// `at_once` is set.
-  void tell(VirtualTime at, const Actor& actor, const Sentences& told, bool at_once = false);
+  /// `always_print` is set.
+  void print_step(VirtualTime at, const Actor& actor, const StoryLines& lines,
+                  bool always_print = false);
   /// Prints the summaries that are due, merged with `repeats` in time order.
-  void tell_kept_back(VirtualTime now, bool all, std::vector<Repeats> repeats);
+  void flush_summaries(VirtualTime now, bool all, std::vector<Repeats> repeats);
   void print_repeats(const Repeats& repeats);
-  void print(VirtualTime at, const Actor& actor, const Sentence& sentence);
+  void print(VirtualTime at, const Actor& actor, const StoryLine& sentence);
 
   Style style_;
   bool every_message_ = false;
   std::string* out_;
   VirtualTime printed_;  // the time of the last line
-  u64 commit_told_ = 0;
-  Answers answers_;
-  Gathered gathered_;
-  Refusals refusals_;
+  u64 commit_printed_ = 0;
+  ReplyTracker answers_;
+  EventSummary summary_;
+  RejectionTracker refusals_;
   std::array<Repeats, kNodesMax + 1> repeats_;  // by node id
 };
 

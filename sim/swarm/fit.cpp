@@ -11,7 +11,7 @@ namespace snowflk::sim::swarm {
 namespace {
 
 void fit_storage(WorldOptions& options) {
-  NodeTimes& node = options.node;
+  NodeSettings& node = options.node;
   DiskOptions& disk = options.disk;
   node.segment_bytes -= node.segment_bytes % bitcask::kBlockBytes;
   node.batch_bytes_max = std::min(node.batch_bytes_max, node.segment_bytes / 4);
@@ -32,7 +32,7 @@ void fit_clients(WorldOptions& options) {
       workload.long_value_bytes != 0 || workload.operations > 1'000) {
     options.network.bytes_per_second = 0;
   }
-  avoid_keys_in_doubt(options);
+  avoid_indeterminate_keys(options);
   const bool is_store = options.type == &kv::key_value_type();
   if (!is_store) workload.keyspace_ppm = 0;
   // Commands that count or list all keys would expose the injected divergence to clients.
@@ -41,13 +41,13 @@ void fit_clients(WorldOptions& options) {
     workload.long_value_bytes = std::min(workload.long_value_bytes, 100'000U);
   }
   if (i64{options.node.minor} + first_version(options) < 6) workload.exec_ro_ppm = 0;
-  if (options.nodes == 1) options.node.session_bytes_max = kUsualBounds.session_bytes_max;
+  if (options.nodes == 1) options.node.session_bytes_max = kDefaultNodeLimits.session_bytes_max;
 }
 
 }  // namespace
 
-void fit_to_model(const WorldOptions& before, WorldOptions& options) {
-  NodeTimes& node = options.node;
+void fit_to_fault_model(const WorldOptions& before, WorldOptions& options) {
+  NodeSettings& node = options.node;
   FaultOptions& faults = options.faults;
   // Only a stable leader detects a directory rollback, so discard the mutation.
   if (before.faults.roll_back_every != Duration{0} || faults.roll_back_every != Duration{0}) {
@@ -59,18 +59,20 @@ void fit_to_model(const WorldOptions& before, WorldOptions& options) {
   faults.stop_one_by_one = false;
   node.founders = std::min(node.founders, options.nodes);
   node.leader_stickiness = node.leader_stickiness && node.check_quorum;
-  const bool drifts_anew = faults.drift_change_every != Duration{0};
-  node.lease_drift_ppm =
-      std::max(node.lease_drift_ppm, drifts_anew ? u32{kDriftPpmMax} : options.clock.drift_ppm_max);
+  const bool drift_changes = faults.drift_change_every != Duration{0};
+  node.lease_drift_ppm = std::max(node.lease_drift_ppm,
+                                  drift_changes ? u32{kDriftPpmMax} : options.clock.drift_ppm_max);
   options.system->fit_options(before, options);
-  // Reset the timeout, or `keep_within_bounds()` would add the divergence detection time twice.
+  // Reset the timeout, or `enforce_fault_model()` would add the divergence detection time twice.
   if (faults.diverge_every != Duration{0}) options.converge_within = seconds(30);
-  Draft draft;
+  GeneratorState draft;
   draft.options = options;
-  keep_within_bounds(draft);
+  enforce_fault_model(draft);
   fit_state_bound(draft);
   options = draft.options;
-  if (options.versions.size() > founders_of(options)) options.versions.resize(founders_of(options));
+  if (options.versions.size() > initial_member_count(options)) {
+    options.versions.resize(initial_member_count(options));
+  }
   fit_storage(options);
   fit_clients(options);
 }

@@ -6,6 +6,6 @@
 namespace snowflk::sim::swarm {
 
 /// `before` is a valid world, and `options` is that world after some changes.
-void fit_to_model(const WorldOptions& before, WorldOptions& options);
+void fit_to_fault_model(const WorldOptions& before, WorldOptions& options);
 
 }  // namespace snowflk::sim::swarm

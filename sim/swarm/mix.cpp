@@ -2,7 +2,7 @@
 #include <iterator>
 #include <span>
 
-#include "sim/base/octaves.hpp"
+#include "sim/base/log_uniform.hpp"
 #include "sim/swarm/fit.hpp"
 #include "sim/swarm/ranges.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
@@ -44,116 +44,116 @@ void thin_faults(Prng& prng, Ratio stays, WorldOptions& options) {
 
 /// Disables all faults before a profile is applied. Unrelated faults could depose the leader or
 /// make the strictest checks skip a node.
-void clear_for_focus(WorldOptions& options) {
-  options = calmed(options);
+void clear_for_profile(WorldOptions& options) {
+  options = with_faults_disabled(options);
   options.versions.clear();
   options.node.check_quorum = options.node.leader_stickiness = true;
   options.workload.readers = 0;
 }
 
 /// Applies a random profile, unless the cluster is too small to tolerate a failed node.
-void apply_any_focus(Prng& prng, Draft& draft) {
-  const std::span<const FocusRow> rows = focuses_of(draft.generator);
-  FocusRow chosen = rows[prng.below(rows.size())];
+void apply_random_profile(Prng& prng, GeneratorState& draft) {
+  const std::span<const ProfileRow> rows = profiles_of(draft.generator);
+  ProfileRow chosen = rows[prng.below(rows.size())];
   if (chosen.kept != kAll && !chance_high(prng, chosen.kept)) {
     chosen = rows[prng.below(rows.size())];
   }
   const Prng own{prng.next(), 0, 0};
-  if (draft.options.nodes >= 3) chosen.focus(own, draft.options);
+  if (draft.options.nodes >= 3) chosen.profile(own, draft.options);
 }
 
 }  // namespace
 
-void draw_size(Draft& draft) {
+void draw_size(GeneratorState& draft) {
   constexpr u32 kSizes[] = {3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2, 1, 6, 7};
   draft.options.nodes = kSizes[draft.prng.below(std::size(kSizes))];
-  draft.options.chaos = octaves(draft.prng, seconds(4), seconds(16));
+  draft.options.chaos = log_uniform(draft.prng, seconds(4), seconds(16));
 }
 
-void draw_short_run(Draft& draft) {
-  if (!draft.toss()) return;
+void draw_short_run(GeneratorState& draft) {
+  if (!draft.sample_enabled()) return;
   draft.options.chaos = draft.options.chaos / 2;
   draft.options.workload.operations /= 2;
 }
 
 /// Some bugs show only without faults, such as nodes that do everything at the same time.
-void draw_calm(Draft& draft) {
-  draft.is_calm = draft.toss();
-  if (draft.is_calm) draft.options = calmed(draft.options);
+void draw_fault_free(GeneratorState& draft) {
+  draft.is_fault_free = draft.sample_enabled();
+  if (draft.is_fault_free) draft.options = with_faults_disabled(draft.options);
 }
 
 /// Worlds with a profile keep few other faults, because profiles need the cluster to make progress.
 /// Most other worlds keep all faults, because frequent leader changes cause log conflicts.
-void draw_fewer_faults(Draft& draft) {
+void draw_fewer_faults(GeneratorState& draft) {
   Prng& prng = draft.prng;
   constexpr u64 kEighths[] = {2, 4, 8, 8, 8, 8};
   const u64 eighths =
-      draft.focuses == 0 ? kEighths[prng.below(std::size(kEighths))] : prng.below(4);
+      draft.profile_count == 0 ? kEighths[prng.below(std::size(kEighths))] : prng.below(4);
   thin_faults(prng, {eighths, 8}, draft.options);
-  draft.has_lost_all_faults = eighths == 0;
+  draft.all_faults_disabled = eighths == 0;
 }
 
-void draw_aimed_faults(Draft& draft) {
-  const bool on = draft.toss() || draft.has_lost_all_faults;
-  const Duration every = octaves(draft.prng, milliseconds(250), seconds(4));
+void draw_targeted_faults(GeneratorState& draft) {
+  const bool on = draft.sample_enabled() || draft.all_faults_disabled;
+  const Duration every = log_uniform(draft.prng, milliseconds(250), seconds(4));
   if (on) draft.options.faults.aimed_every = every;
 }
 
-void draw_lone_focus(Draft& draft) {
-  draft.has_lone_focus = draft.toss() && draft.options.nodes >= 3;
+void draw_exclusive_profile(GeneratorState& draft) {
+  draft.has_exclusive_profile = draft.sample_enabled() && draft.options.nodes >= 3;
 }
 
-void apply_lone_focus(Draft& draft) {
-  clear_for_focus(draft.options);
+void apply_exclusive_profile(GeneratorState& draft) {
+  clear_for_profile(draft.options);
   Prng prng = draft.prng;  // A copy, so that the shared stream does not advance.
-  apply_any_focus(prng, draft);
+  apply_random_profile(prng, draft);
   if (first_version(draft.options) < 0 && prng.chance({1, 2})) {
-    draft.options.node.minor = kOldestMinor;
+    draft.options.node.minor = kOldestProtocolVersion;
     draft.options.node.introductions =
         false;  // Protocol version 3 lacks the handshake that bootstrap would need.
   }
 }
 
-void draw_mixed_focuses(Draft& draft) {
+void draw_mixed_profiles(GeneratorState& draft) {
   const u32 count = draft.prng.chance({1, 5}) ? 2 : 1;
-  if (draft.toss()) draft.focuses = count;
+  if (draft.sample_enabled()) draft.profile_count = count;
 }
 
-void apply_mixed_focuses(Draft& draft) {
-  for (u32 left = draft.focuses; left > 0; --left) {
-    const Draft before = draft;
-    apply_any_focus(draft.prng, draft);
+void apply_mixed_profiles(GeneratorState& draft) {
+  for (u32 left = draft.profile_count; left > 0; --left) {
+    const GeneratorState before = draft;
+    apply_random_profile(draft.prng, draft);
     if (draft.options.faults.roll_back_every == Duration{0}) continue;
     // Only a stable leader detects a rollback, so reapply this profile without other faults.
     draft = before;
-    draft.has_lone_focus = true;
-    apply_lone_focus(draft);
+    draft.has_exclusive_profile = true;
+    apply_exclusive_profile(draft);
     return;
   }
 }
 
 /// May replace all faults with one of the profiles of generator version 8.
-void draw_early_focus(Draft& draft) {
+void draw_v8_profile(GeneratorState& draft) {
   WorldOptions& options = draft.options;
   const u64 seed = options.seed;
   const u64 number = stream_of(seed, 0, Stream::swarm_kind).below(draft.share.denominator);
   if (number >= draft.share.numerator || options.nodes < 3) return;
-  clear_for_focus(options);
-  focuses_of(8)[number].focus(stream_of(seed, 1, Stream::swarm_kind), options);
+  clear_for_profile(options);
+  profiles_of(8)[number].profile(stream_of(seed, 1, Stream::swarm_kind), options);
 }
 
 /// May replace all faults with one of the profiles that need the server's storage features.
-void draw_server_focus(Draft& draft) {
+void draw_storage_profile(GeneratorState& draft) {
   WorldOptions& options = draft.options;
-  NodeTimes& node = options.node;
+  NodeSettings& node = options.node;
   const u64 number = draft.prng.below(draft.share.denominator);
   if (number >= draft.share.numerator || options.nodes < 3) return;
-  clear_for_focus(options);
+  clear_for_profile(options);
   node.compacts = node.repairs = node.reserves = node.copies_hints = true;
-  focuses_of(9).last(draft.share.numerator)[number].focus(draft.side_stream(1), options);
+  profiles_of(9).last(draft.share.numerator)[number].profile(draft.side_stream(1), options);
 }
 
-WorldOptions calmed(WorldOptions options) {
+WorldOptions with_faults_disabled(WorldOptions options) {
   const NetworkOptions network = options.network;
   const DiskOptions disk = options.disk;
   options.network = NetworkOptions{};
@@ -168,16 +168,17 @@ WorldOptions calmed(WorldOptions options) {
   return options;
 }
 
-void draw_from_ranges(Draft& draft) {
-  if (!draft.toss() || needs_steady_leader(draft.options)) return;
+void draw_from_ranges(GeneratorState& draft) {
+  if (!draft.sample_enabled() || needs_steady_leader(draft.options)) return;
   const WorldOptions before = draft.options;
-  redraw_options(before.seed, {octaves(draft.prng, 2, 15), 32}, draft.options);
-  fit_to_model(before, draft.options);
+  redraw_options(before.seed, {log_uniform(draft.prng, 2, 15), 32}, draft.options);
+  fit_to_fault_model(before, draft.options);
 }
 
-void draw_trials(Draft& draft) {
+void draw_probes(GeneratorState& draft) {
   draft.options.node.power_trials_ppm = draft.maybe(125'000, 1'000'000);
-  draft.options.node.connection_trial = draft.toss() && draft.options.type == &kv::key_value_type();
+  draft.options.node.connection_trial =
+      draft.sample_enabled() && draft.options.type == &kv::key_value_type();
 }
 
 }  // namespace snowflk::sim::swarm

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "core/base/hash.hpp"
-#include "sim/base/octaves.hpp"
+#include "sim/base/log_uniform.hpp"
 
 namespace snowflk::sim::swarm {
 namespace {
@@ -19,39 +19,39 @@ struct Range {
 
 constexpr u64 kUs = 1'000;
 constexpr u64 kMs = 1'000 * kUs;
-constexpr Ratio kOrOff{1, 2};
+constexpr Ratio kOffHalfTheTime{1, 2};
 
 constexpr Range kRanges[] = {
-    {"loss_ppm", 1'000, 300'000, kOrOff},
-    {"duplicate_ppm", 1'000, 200'000, kOrOff},
-    {"tail_ppm", 100, 2'000, kOrOff},
-    {"flip_ppm", 100, 1'000, kOrOff},
+    {"loss_ppm", 1'000, 300'000, kOffHalfTheTime},
+    {"duplicate_ppm", 1'000, 200'000, kOffHalfTheTime},
+    {"tail_ppm", 100, 2'000, kOffHalfTheTime},
+    {"flip_ppm", 100, 1'000, kOffHalfTheTime},
     {"delay_min_ns", 20 * kUs, 30 * kMs},
     {"delay_mean_ns", 50 * kUs, 50 * kMs},
-    {"bytes_per_second", 32'000, 1'000'000, kOrOff},
-    {"queue_max", 2, 16, kOrOff},
-    {"straggler_ppm", 2'000, 100'000, kOrOff},
+    {"bytes_per_second", 32'000, 1'000'000, kOffHalfTheTime},
+    {"queue_max", 2, 16, kOffHalfTheTime},
+    {"straggler_ppm", 2'000, 100'000, kOffHalfTheTime},
     {"straggler_delay_ns", 50 * kMs, 4'000 * kMs},
     {"late_answer_delay_ns", 20 * kMs, 1'000 * kMs},
-    {"impossible_ppm", 500, 20'000, kOrOff},
+    {"impossible_ppm", 500, 20'000, kOffHalfTheTime},
 
     {"write_mean_ns", 5 * kUs, 5 * kMs},
     {"sync_mean_ns", 100 * kUs, 25 * kMs},
     {"read_mean_ns", 10 * kUs, 5 * kMs},
-    {"write_error_ppm", 500, 8'000, kOrOff},
-    {"sync_error_ppm", 500, 8'000, kOrOff},
-    {"read_error_ppm", 1'000, 200'000, kOrOff},
-    {"short_ppm", 2'000, 500'000, kOrOff},
-    {"slow_read_ppm", 2'000, 100'000, kOrOff},
-    {"capacity_bytes", 1'100 << 10, 3'000 << 10, kOrOff},
-    {"weak_nodes", 1, 2, kOrOff},
-    {"weak_capacity_bytes", 1'100 << 10, 2'000 << 10, kOrOff},
-    {"weak_delay_ns", 2 * kMs, 200 * kMs, kOrOff},
-    {"background_delay_ns", kMs, 30 * kMs, kOrOff},
+    {"write_error_ppm", 500, 8'000, kOffHalfTheTime},
+    {"sync_error_ppm", 500, 8'000, kOffHalfTheTime},
+    {"read_error_ppm", 1'000, 200'000, kOffHalfTheTime},
+    {"short_ppm", 2'000, 500'000, kOffHalfTheTime},
+    {"slow_read_ppm", 2'000, 100'000, kOffHalfTheTime},
+    {"capacity_bytes", 1'100 << 10, 3'000 << 10, kOffHalfTheTime},
+    {"weak_nodes", 1, 2, kOffHalfTheTime},
+    {"weak_capacity_bytes", 1'100 << 10, 2'000 << 10, kOffHalfTheTime},
+    {"weak_delay_ns", 2 * kMs, 200 * kMs, kOffHalfTheTime},
+    {"background_delay_ns", kMs, 30 * kMs, kOffHalfTheTime},
 
-    {"wake_delay_max_ns", 250 * kUs, 16 * kMs, kOrOff},
-    {"drift_ppm_max", 200, 50'000, kOrOff},
-    {"wall_offset_max_ns", 4 * kMs, 4'000'000 * kMs, kOrOff},
+    {"wake_delay_max_ns", 250 * kUs, 16 * kMs, kOffHalfTheTime},
+    {"drift_ppm_max", 200, 50'000, kOffHalfTheTime},
+    {"wall_offset_max_ns", 4 * kMs, 4'000'000 * kMs, kOffHalfTheTime},
 
     {"down_mean_ns", 5 * kMs, 2'000 * kMs},
     {"pause_mean_ns", 20 * kMs, 2'000 * kMs},
@@ -59,13 +59,13 @@ constexpr Range kRanges[] = {
     {"stall_mean_ns", 20 * kMs, 1'500 * kMs},
     {"disk_full_mean_ns", 20 * kMs, 4'000 * kMs},
     {"relapse_mean_ns", 2 * kMs, 500 * kMs},
-    {"wrong_members_ppm", 10'000, 100'000, kOrOff},
-    {"rot_nodes_max", 1, 4, kOrOff},
-    {"left_out_max", 1, 4, kOrOff},
-    {"io_error_every_ns", 100 * kMs, 4'000 * kMs, kOrOff},
-    {"aimed_every_ns", 50 * kMs, 2'000 * kMs, kOrOff},
-    {"command_every_ns", 50 * kMs, 2'000 * kMs, kOrOff},
-    {"transfer_every_ns", 100 * kMs, 4'000 * kMs, kOrOff},
+    {"wrong_members_ppm", 10'000, 100'000, kOffHalfTheTime},
+    {"rot_nodes_max", 1, 4, kOffHalfTheTime},
+    {"left_out_max", 1, 4, kOffHalfTheTime},
+    {"io_error_every_ns", 100 * kMs, 4'000 * kMs, kOffHalfTheTime},
+    {"aimed_every_ns", 50 * kMs, 2'000 * kMs, kOffHalfTheTime},
+    {"command_every_ns", 50 * kMs, 2'000 * kMs, kOffHalfTheTime},
+    {"transfer_every_ns", 100 * kMs, 4'000 * kMs, kOffHalfTheTime},
 
     {"clients", 1, 12},
     {"operations", 50, 1'600},
@@ -73,13 +73,13 @@ constexpr Range kRanges[] = {
     {"value_bytes", 1, 16'000},
     {"think_mean_ns", kMs, 200 * kMs},
     {"patience_ns", 100 * kMs, 4'000 * kMs},
-    {"empty_ppm", 10'000, 200'000, kOrOff},
-    {"long_value_bytes", 4 << 10, 256 << 10, kOrOff},
+    {"empty_ppm", 10'000, 200'000, kOffHalfTheTime},
+    {"long_value_bytes", 4 << 10, 256 << 10, kOffHalfTheTime},
     {"pipeline", 1, 64},
-    {"readers", 1, 8, kOrOff},
-    {"exec_ro_ppm", 20'000, 250'000, kOrOff},
-    {"edge_ppm", 20'000, 500'000, kOrOff},
-    {"favourites", 1 << 16, 1 << 17, kOrOff},
+    {"readers", 1, 8, kOffHalfTheTime},
+    {"exec_ro_ppm", 20'000, 250'000, kOffHalfTheTime},
+    {"edge_ppm", 20'000, 500'000, kOffHalfTheTime},
+    {"favourites", 1 << 16, 1 << 17, kOffHalfTheTime},
 
     {"election_timeout_min_ns", 150 * kMs, 600 * kMs},
     {"election_timeout_max_ns", 200 * kMs, 1'200 * kMs},
@@ -88,27 +88,27 @@ constexpr Range kRanges[] = {
     {"request_timeout_ns", 500 * kMs, 4'000 * kMs},
     {"segment_bytes", 64 << 10, 256 << 10},
     {"batch_bytes_max", 64, 64 << 10},
-    {"value_cache_bytes", 256, 256 << 10, kOrOff},
-    {"scrub_interval_ns", 100 * kMs, 8'000 * kMs, kOrOff},
+    {"value_cache_bytes", 256, 256 << 10, kOffHalfTheTime},
+    {"scrub_interval_ns", 100 * kMs, 8'000 * kMs, kOffHalfTheTime},
     {"lease_drift_ppm", 200, 500'000},
 };
 
 /// Options that are never resampled, because they are valid only in combination with others.
-constexpr std::string_view kTied[] = {"garbage_ppm",
-                                      "lying_sync_ppm",
-                                      "roll_back_every_ns",
-                                      "diverge_every_ns",
-                                      "change_every_ns",
-                                      "founders",
-                                      "stop_one_by_one",
-                                      "spares_new_cluster",
-                                      "compacts_on_request",
-                                      "agrees_on_time",
-                                      "tick_ns",
-                                      "power_trials_ppm",
-                                      "connection_trial",
-                                      "colliding_keys",
-                                      "records_log_end"};
+constexpr std::string_view kDependentOptions[] = {"garbage_ppm",
+                                                  "lying_sync_ppm",
+                                                  "roll_back_every_ns",
+                                                  "diverge_every_ns",
+                                                  "change_every_ns",
+                                                  "founders",
+                                                  "stop_one_by_one",
+                                                  "spares_new_cluster",
+                                                  "compacts_on_request",
+                                                  "agrees_on_time",
+                                                  "tick_ns",
+                                                  "power_trials_ppm",
+                                                  "connection_trial",
+                                                  "colliding_keys",
+                                                  "records_log_end"};
 
 /// An option of any type as a number.
 struct Option {
@@ -145,7 +145,7 @@ bool is_newer_fault(std::string_view option) {
 
 std::optional<Range> range_of(const Option& option) {
   const std::string_view name = option.name;
-  if (std::ranges::count(kTied, name) != 0) return std::nullopt;
+  if (std::ranges::count(kDependentOptions, name) != 0) return std::nullopt;
   if (is_newer_fault(name)) return std::nullopt;
   for (const Range& range : kRanges) {
     if (range.option == name) return range;
@@ -161,8 +161,8 @@ std::optional<Range> range_of(const Option& option) {
                  row.shipped};
   }
   if (option.is_switch) return Range{name, 1, 1, {1, 8}};  // A server has most of them on.
-  if (name.ends_with("_every_ns")) return Range{name, 250 * kMs, 8'000 * kMs, kOrOff};
-  if (name.ends_with("_ppm")) return Range{name, 62'500, kMillion, kOrOff};
+  if (name.ends_with("_every_ns")) return Range{name, 250 * kMs, 8'000 * kMs, kOffHalfTheTime};
+  if (name.ends_with("_ppm")) return Range{name, 62'500, kMillion, kOffHalfTheTime};
   return std::nullopt;
 }
 
@@ -175,7 +175,7 @@ void change_options(u64 seed, Ratio share, const std::vector<Option>& others,
     const auto range = prng.chance(share) ? range_of(list[at]) : std::nullopt;
     if (!range) continue;
     const u64 drawn =
-        prng.chance(range->off) ? range->usual : octaves(prng, range->low, range->high);
+        prng.chance(range->off) ? range->usual : log_uniform(prng, range->low, range->high);
     list[at].value = others.empty() ? drawn : others[at].value;
   }
   auto next = list.begin();

@@ -9,19 +9,19 @@ namespace snowflk::sim::swarm {
 
 inline constexpr Ratio kAll{1, 1};
 
-struct DrawRow {
-  void (*draw)(Draft& draft) = nullptr;
+struct GeneratorStep {
+  void (*draw)(GeneratorState& draft) = nullptr;
   /// The probability of enabling the feature. A step with several faults applies it to each one.
   Ratio share;
-  bool (*among)(const Draft& draft) = nullptr;  // selects the eligible worlds
-  u32 since = 0;                                // the first generator version that has it
-  u32 until = 0;                                // the last generator version that has it
-  u32 turn = 0;  // 1-based order among the rows with the same `since`
+  bool (*applies_to)(const GeneratorState& draft) = nullptr;  // selects the eligible worlds
+  u32 since = 0;  // the first generator version that has it
+  u32 until = 0;  // the last generator version that has it
+  u32 turn = 0;   // 1-based order among the rows with the same `since`
 };
 
 /// A stress profile: a combination of options that exposes one class of bug.
-struct FocusRow {
-  void (*focus)(Prng prng, WorldOptions& options) = nullptr;
+struct ProfileRow {
+  void (*profile)(Prng prng, WorldOptions& options) = nullptr;
   /// Profiles are picked uniformly. Since generator version 10, a pick is accepted with this
   /// probability, and otherwise repeated once.
   Ratio kept;
@@ -30,7 +30,7 @@ struct FocusRow {
 };
 
 /// The stress profiles of a generator version, ordered by `since` and `turn`.
-std::span<const FocusRow> focuses_of(u32 generator);
+std::span<const ProfileRow> profiles_of(u32 generator);
 
 /// Runs all steps of a generator version on `options`, whose seed and type must be set.
 void draw_by_table(u32 generator, WorldOptions& options);

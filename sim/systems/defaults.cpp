@@ -1,7 +1,7 @@
 // The defaults of System that need higher layers than its header may include.
 #include "sim/check/convergence/rules.hpp"
 #include "sim/faults/common_faults.hpp"
-#include "sim/hunt/scout.hpp"
+#include "sim/hunt/coverage_run.hpp"
 #include "sim/scenario/run/run_state.hpp"
 
 namespace snowflk::sim {

@@ -17,20 +17,20 @@ std::unexpected<std::string> differs_at(u64 event) {
 }
 
 /// Stops a run after the given event and keeps the world at that point.
-class MomentTaker final : public scenario::Watcher {
+class StopAtEvent final : public scenario::Watcher {
  public:
-  explicit MomentTaker(u64 event) : event_(event) {}
+  explicit StopAtEvent(u64 event) : event_(event) {}
   void event(const World& world, const StepRecord& record) override {
     if (record.event.value != event_) return;
-    moment_ = Moment{.world = world, .line = {}};
+    moment_ = WorldAtEvent{.world = world, .line = {}};
     trace_file::append_event(moment_->line, record, world.digest());
   }
   [[nodiscard]] bool goes_on() const override { return !moment_; }
-  std::optional<Moment> take() { return std::move(moment_); }
+  std::optional<WorldAtEvent> take() { return std::move(moment_); }
 
  private:
   u64 event_;
-  std::optional<Moment> moment_;
+  std::optional<WorldAtEvent> moment_;
 };
 
 }  // namespace
@@ -43,7 +43,7 @@ void Timeline::event(const World& world, const StepRecord& record) {
   if (events() != 1 && (events() % events_per_copy_ != 0 || !world.copies_cheaply())) {
     return;
   }
-  copies_.push_back(Copy{.event = events(), .by_hand = false, .world = world});
+  copies_.push_back(Copy{.event = events(), .after_script_change = false, .world = world});
   regular_copies_ += 1;
   if (regular_copies_ > kCopiesMax) thin_out();
 }
@@ -51,13 +51,13 @@ void Timeline::event(const World& world, const StepRecord& record) {
 void Timeline::touched(const World& world) {
   if (events() == 0) return;  // A copy is always taken after the first event.
   if (!world.copies_cheaply()) return;
-  copies_.push_back(Copy{.event = events(), .by_hand = true, .world = world});
+  copies_.push_back(Copy{.event = events(), .after_script_change = true, .world = world});
 }
 
 void Timeline::thin_out() {
   events_per_copy_ *= 2;
   const auto dropped = std::erase_if(copies_, [&](const Copy& copy) {
-    return !copy.by_hand && copy.event != 1 && copy.event % events_per_copy_ != 0;
+    return !copy.after_script_change && copy.event != 1 && copy.event % events_per_copy_ != 0;
   });
   regular_copies_ -= dropped;
 }
@@ -66,25 +66,25 @@ u64 Timeline::event_at(VirtualTime at) const {
   return static_cast<u64>(std::ranges::upper_bound(times_, at) - times_.begin());
 }
 
-std::expected<Moment, std::string> Timeline::from_seed(u64 event) const {
+std::expected<WorldAtEvent, std::string> Timeline::from_seed(u64 event) const {
   SNOWFLK_ASSERT(scenario_ != nullptr);
-  MomentTaker taker{event};
-  static_cast<void>(scenario::run_in(*scenario_, copies_.front().world.options(), &taker));
-  std::optional<Moment> moment = taker.take();
+  StopAtEvent stopper{event};
+  static_cast<void>(scenario::run_in(*scenario_, copies_.front().world.options(), &stopper));
+  std::optional<WorldAtEvent> moment = stopper.take();
   if (!moment || moment->world.digest() != digests_[event - 1]) return differs_at(event);
   return *std::move(moment);
 }
 
-std::expected<Moment, std::string> Timeline::at(u64 event) const {
+std::expected<WorldAtEvent, std::string> Timeline::at(u64 event) const {
   SNOWFLK_ASSERT(event >= 1);
   SNOWFLK_ASSERT(event <= events());
-  if (event == 1) return Moment{.world = copies_.front().world, .line = first_line_};
+  if (event == 1) return WorldAtEvent{.world = copies_.front().world, .line = first_line_};
   if (!copies_.front().world.copies_cheaply()) return from_seed(event);
   // The last copy before the event. It includes what a script changed before the event.
   const auto after =
       std::ranges::partition_point(copies_, [&](const Copy& copy) { return copy.event < event; });
   SNOWFLK_ASSERT(after != copies_.begin());
-  Moment moment{.world = std::prev(after)->world, .line = {}};
+  WorldAtEvent moment{.world = std::prev(after)->world, .line = {}};
   for (u64 next = std::prev(after)->event + 1; next <= event; ++next) {
     const auto record = moment.world.step();
     if (!record || moment.world.digest() != digests_[next - 1]) {

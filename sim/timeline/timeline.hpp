@@ -17,7 +17,7 @@
 namespace snowflk::sim::timeline {
 
 /// The world after an event, and the event.
-struct Moment {
+struct WorldAtEvent {
   World world;
   std::string line;  // the event's line in a trace
 };
@@ -42,16 +42,17 @@ class Timeline final : public scenario::Watcher {
   [[nodiscard]] u64 event_at(VirtualTime at) const;
   /// Returns the world after `event`, or an error message if the replay diverges from the original
   /// run. REQUIRES: 1 <= event <= events().
-  [[nodiscard]] std::expected<Moment, std::string> at(u64 event) const;
+  [[nodiscard]] std::expected<WorldAtEvent, std::string> at(u64 event) const;
 
  private:
   struct Copy {
-    u64 event = 0;         // the last event before the copy
-    bool by_hand = false;  // the copy includes a change that a script made after that event
+    u64 event = 0;  // the last event before the copy
+    bool after_script_change =
+        false;  // the copy includes a change that a script made after that event
     World world;
   };
   void thin_out();
-  [[nodiscard]] std::expected<Moment, std::string> from_seed(u64 event) const;
+  [[nodiscard]] std::expected<WorldAtEvent, std::string> from_seed(u64 event) const;
 
   const scenario::Scenario* scenario_ = nullptr;
   std::vector<Copy> copies_;

@@ -86,7 +86,7 @@ std::expected<Identity, std::string> parse_header(std::string_view line, std::st
                   .seed = *seed};
 }
 
-std::optional<Ending> parse_ending(std::string_view line) {
+std::optional<TraceFooter> parse_footer(std::string_view line) {
   const Json object = object_of(line);
   const auto verdict = text_of(object, "verdict");
   const auto property = text_of(object, "property");
@@ -94,11 +94,11 @@ std::optional<Ending> parse_ending(std::string_view line) {
   const auto events = number_of(object, "events");
   const auto digest = text_of(object, "digest");
   if (!verdict || !property || !sentence || !events || !digest) return std::nullopt;
-  return Ending{.verdict = *verdict,
-                .property = *property,
-                .sentence = *sentence,
-                .events = *events,
-                .digest = *digest};
+  return TraceFooter{.verdict = *verdict,
+                     .property = *property,
+                     .sentence = *sentence,
+                     .events = *events,
+                     .digest = *digest};
 }
 
 std::string describe_event(std::string_view line) {

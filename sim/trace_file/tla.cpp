@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/trace/json.hpp"
-#include "sim/base/frames_seen.hpp"
+#include "sim/base/frame_inspection.hpp"
 
 namespace snowflk::sim::trace_file {
 namespace {
@@ -11,7 +11,7 @@ namespace {
 using spec::Action;
 using trace::JsonWriter;
 
-void begin_line(const StepView& view, JsonWriter& json) {
+void shard_header_line(const StepView& view, JsonWriter& json) {
   json.begin_object()
       .member("event", view.event)
       .member("time_ns", view.at.value)
@@ -105,18 +105,18 @@ void TlaWriter::observe(const StepView& view, u64 cause) {
   if (finding) {
     ended_ = true;
     JsonWriter json{*out_};
-    begin_line(view, json);
+    shard_header_line(view, json);
     json.member("violation", finding->sentence).end_object();
     *out_ += '\n';
     return;
   }
-  for (const node::Send& send : view.sends) write_said(view, send);
+  for (const node::Send& send : view.sends) write_send_action(view, send);
 }
 
 void TlaWriter::taken(const StepView& view, Action action, NodeId peer,
                       const spec::Server& server) {
   JsonWriter json{*out_};
-  begin_line(view, json);
+  shard_header_line(view, json);
   json.member("action", name_of(action));
   if (!peer.nobody()) {
     json.member("from", peer.value).member("sent", cause_);
@@ -160,10 +160,10 @@ void TlaWriter::write_log(const spec::Server& server, JsonWriter& json) {
   json.end_array();
 }
 
-void TlaWriter::write_said(const StepView& view, const node::Send& send) {
+void TlaWriter::write_send_action(const StepView& view, const node::Send& send) {
   const std::size_t before = out_->size();
   JsonWriter json{*out_};
-  begin_line(view, json);
+  shard_header_line(view, json);
   json.member("action", "Send").member("to", send.to.value);
   if (!write_message(send.frame, json)) return out_->resize(before);
   json.end_object();

@@ -30,7 +30,7 @@ class TlaWriter final : public ActionListener {
 
  private:
   void write_log(const spec::Server& server, trace::JsonWriter& json);
-  void write_said(const StepView& view, const node::Send& send);
+  void write_send_action(const StepView& view, const node::Send& send);
 
   std::string* out_;
   u32 servers_;

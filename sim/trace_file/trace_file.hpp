@@ -31,15 +31,15 @@ struct Identity {
 };
 
 /// How the run ended.
-struct Ending {
+struct TraceFooter {
   static constexpr std::string_view kName = "ending";
   std::string verdict;
   std::string property;  // empty on a pass
   std::string sentence;  // the violation message
   u64 events = 0;
   std::string digest;
-  SNOWFLK_FIELDS(Ending, verdict, property, sentence, events, digest);
-  friend bool operator==(const Ending&, const Ending&) = default;
+  SNOWFLK_FIELDS(TraceFooter, verdict, property, sentence, events, digest);
+  friend bool operator==(const TraceFooter&, const TraceFooter&) = default;
 };
 
 /// Formats a digest as 32 hexadecimal digits.
@@ -53,17 +53,17 @@ std::string bytes_of(const std::string& text);
 void append_header(std::string& out, const Identity& identity, const WorldOptions& options,
                    std::string_view schema = kSchema);
 /// How much of an event to write: the commonly needed fields, or everything that the digest covers.
-enum class Extent : u8 { brief, whole };
+enum class DetailLevel : u8 { brief, whole };
 /// `digest` is the run's digest after this event, and `state` the digest of the world's state.
 void append_event(std::string& out, const StepRecord& record, const Digest& digest,
-                  Extent extent = Extent::brief, const std::optional<Digest>& state = {});
-void append_ending(std::string& out, const Ending& ending);
+                  DetailLevel extent = DetailLevel::brief, const std::optional<Digest>& state = {});
+void append_footer(std::string& out, const TraceFooter& ending);
 
 /// Parses the header line of a file with the schema `wanted`, or returns an error message.
 std::expected<Identity, std::string> parse_header(std::string_view line,
                                                   std::string_view wanted = kSchema);
 /// Parses the final verdict line. Returns nullopt if `line` is not one.
-std::optional<Ending> parse_ending(std::string_view line);
+std::optional<TraceFooter> parse_footer(std::string_view line);
 
 /// Describes an event's line: "event 17 at 0.250000s on node 2: frame_delivered".
 std::string describe_event(std::string_view line);

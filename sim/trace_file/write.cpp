@@ -19,7 +19,7 @@ namespace {
 using trace::JsonWriter;
 
 /// The message type to record for a frame that cannot be decoded.
-std::string_view name_of_unread(wire::FrameFault fault) {
+std::string_view undecodable_frame_name(wire::FrameFault fault) {
   if (fault == wire::FrameFault::kind) return "unknown";
   return fault == wire::FrameFault::version ? "of_another_version" : "damaged";
 }
@@ -35,7 +35,7 @@ void write_message(JsonWriter& json, Bytes frame) {
   trace::Reader{frame}.read(header);
   const auto decoded = wire::decode(header.cluster, frame, minor);
   if (!decoded) {
-    json.member("m", name_of_unread(decoded.error()));
+    json.member("m", undecodable_frame_name(decoded.error()));
     return;
   }
   std::visit(Overloaded{[&](const wire::AppendEntriesView& view) {
@@ -59,7 +59,7 @@ void write_events(JsonWriter& json, const StepRecord& record) {
 
 std::string hash_of(Bytes bytes) { return fmt::format("{:016x}", frame_hash(bytes)); }
 
-void write_sends(JsonWriter& json, const StepRecord& record, Extent extent) {
+void write_sends(JsonWriter& json, const StepRecord& record, DetailLevel extent) {
   if (record.effects->sends.empty()) return;
   json.key("s").begin_array();
   for (std::size_t at = 0; at < record.effects->sends.size(); ++at) {
@@ -69,7 +69,7 @@ void write_sends(JsonWriter& json, const StepRecord& record, Extent extent) {
     if (at < record.notes.size()) {
       json.member("fate", name_of(record.notes[at].fate)).member("copies", record.notes[at].copies);
     }
-    if (extent == Extent::whole) {
+    if (extent == DetailLevel::whole) {
       json.member("channel", static_cast<u64>(send.channel)).member("bytes", hash_of(send.frame));
     }
     json.end_object();
@@ -77,7 +77,7 @@ void write_sends(JsonWriter& json, const StepRecord& record, Extent extent) {
   json.end_array();
 }
 
-void write_disk(JsonWriter& json, const StepRecord& record, Extent extent) {
+void write_disk(JsonWriter& json, const StepRecord& record, DetailLevel extent) {
   if (record.effects->disk.empty()) return;
   json.key("x").begin_array();
   for (const bitcask::DiskOp& op : record.effects->disk) {
@@ -88,7 +88,7 @@ void write_disk(JsonWriter& json, const StepRecord& record, Extent extent) {
                          .member("file", bitcask::file_name(write.file))
                          .member("offset", write.offset)
                          .member("size", write.bytes.size());
-                     if (extent == Extent::whole) json.member("bytes", hash_of(write.bytes));
+                     if (extent == DetailLevel::whole) json.member("bytes", hash_of(write.bytes));
                    },
                    [&](const auto& action) { json.member("k", action.kName).members(action); }},
         op.action);
@@ -148,8 +148,8 @@ void append_header(std::string& out, const Identity& identity, const WorldOption
   out += '\n';
 }
 
-void append_event(std::string& out, const StepRecord& record, const Digest& digest, Extent extent,
-                  const std::optional<Digest>& state) {
+void append_event(std::string& out, const StepRecord& record, const Digest& digest,
+                  DetailLevel extent, const std::optional<Digest>& state) {
   JsonWriter json{out};
   json.begin_object()
       .member("i", record.event.value)
@@ -161,14 +161,14 @@ void append_event(std::string& out, const StepRecord& record, const Digest& dige
   write_events(json, record);
   write_sends(json, record, extent);
   write_disk(json, record, extent);
-  if (extent == Extent::whole) write_rest(json, record);
+  if (extent == DetailLevel::whole) write_rest(json, record);
   json.member("d", print(digest));
   if (state) json.member("state", print(*state));
   json.end_object();
   out += '\n';
 }
 
-void append_ending(std::string& out, const Ending& ending) {
+void append_footer(std::string& out, const TraceFooter& ending) {
   JsonWriter{out}.begin_object().members(ending).end_object();
   out += '\n';
 }

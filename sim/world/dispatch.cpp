@@ -12,7 +12,7 @@ namespace {
 // ---- Stale and deferred events --------------------------------------------------------------
 
 // Whether the event was scheduled for a process that has since exited.
-bool is_void(const Host& at, const Pending& pending) {
+bool is_stale_event(const Host& at, const Pending& pending) {
   if (pending.incarnation == 0) return false;
   if (pending.incarnation != at.starts) return true;
   return !at.running && pending.kind != EventKind::boot;
@@ -21,8 +21,8 @@ bool is_void(const Host& at, const Pending& pending) {
 /// Whether `a` and `b` are requests on the same connection, and `a` was sent first.
 bool is_sent_before(const Clients& clients, const Pending& a, const Pending& b) {
   if (a.kind != EventKind::client_request || b.kind != a.kind) return false;
-  const Clients::Parcel& first = clients.parcel(a.argument);
-  const Clients::Parcel& second = clients.parcel(b.argument);
+  const Clients::ClientMessage& first = clients.parcel(a.argument);
+  const Clients::ClientMessage& second = clients.parcel(b.argument);
   return first.connection == second.connection && first.request < second.request;
 }
 
@@ -56,9 +56,9 @@ bool defer(Host& at, const Clients& clients, const Pending& pending) {
     case EventKind::stream_connect:
     case EventKind::stream_cut:
     case EventKind::client_think:
-    case EventKind::client_patience:
+    case EventKind::client_timeout:
     case EventKind::fault:
-    case EventKind::fault_goes_on:
+    case EventKind::fault_continues:
     case EventKind::crash:
     case EventKind::resume:
     case EventKind::recorded:
@@ -70,25 +70,25 @@ bool defer(Host& at, const Clients& clients, const Pending& pending) {
 
 // ---- Nodes ----------------------------------------------------------------------------------
 
-std::string_view kept_by(const Host& at, Unsynced unsynced) {
+std::string_view surviving_data(const Host& at, Unsynced unsynced) {
   return unsynced == Unsynced::chosen ? std::string_view{at.disk.chosen()} : std::string_view{};
 }
 
 bool on_boot(World& world, const Pending& pending, StepRecord& record) {
   Host& at = world.host(record.node);
   if (at.running || pending.incarnation != at.starts) return false;
-  if (at.lasting == LastingFault::down) return false;
-  const node::Booted booted = world.lives().boot(at, world.surroundings());
+  if (at.lasting == PermanentFault::down) return false;
+  const node::Booted booted = world.supervisor().boot(at, world.lifecycle_context());
   record.what = NodeBooted{.start = at.starts};
   record.booted = true;
   drive(world, at, booted, record);
-  if (at.lasting == LastingFault::frozen && at.running) at.paused = true;
+  if (at.lasting == PermanentFault::frozen && at.running) at.paused = true;
   return true;
 }
 
 bool on_crash(World& world, const Pending& pending, StepRecord& record) {
   Host& at = world.host(record.node);
-  const OrderedCrash order = OrderedCrash::unpacked(pending.argument);
+  const ScheduledCrash order = ScheduledCrash::unpacked(pending.argument);
   record.what = NodeCrashed{.kind = order.kind};
   if (order.version) {
     at.set_next_version(*order.version);
@@ -97,22 +97,22 @@ bool on_crash(World& world, const Pending& pending, StepRecord& record) {
   if (!at.running) {
     if (order.kind == CrashKind::process) return order.version.has_value();
     at.disk.crash(order.kind, order.unsynced);  // Drops the dead process's page cache.
-    record.kept = kept_by(at, order.unsynced);
+    record.kept = surviving_data(at, order.unsynced);
     return true;
   }
-  at.disk.leave_under_way(order.under_way);
-  world.lives().end(at, order.kind, order.unsynced, world.surroundings());
-  record.kept = kept_by(at, order.unsynced);
+  at.disk.set_in_flight_lanes(order.under_way);
+  world.supervisor().end(at, order.kind, order.unsynced, world.lifecycle_context());
+  record.kept = surviving_data(at, order.unsynced);
   record.stopped = true;
-  if (order.comes_back) world.lives().boot_later(at, world.surroundings());
+  if (order.comes_back) world.supervisor().boot_later(at, world.lifecycle_context());
   return true;
 }
 
 bool on_leave_out(World& world, const Pending& pending, StepRecord& record) {
-  if (world.is_left_out(record.node)) return false;
-  const auto fault = static_cast<LastingFault>(pending.argument);
-  record.what = NodeLeftOut{.fault = fault};
-  record.stopped = fault == LastingFault::down && world.is_up(record.node);
+  if (world.has_permanent_fault(record.node)) return false;
+  const auto fault = static_cast<PermanentFault>(pending.argument);
+  record.what = NodeFailedPermanently{.fault = fault};
+  record.stopped = fault == PermanentFault::down && world.is_up(record.node);
   leave_out(world, {.node = record.node, .fault = fault});
   return true;
 }
@@ -180,15 +180,16 @@ bool on_disk_done(World& world, const Pending& pending, StepRecord& record) {
   record.cause = task.cause;
   // Crash triggers fire only when the operation completes, not on a partial write or a stall.
   const bool finishes = at.disk.would_finish(lane, world.now());
-  if (finishes && world.lives().fire_trap(at, name_of(task.action), task.cause, world.now())) {
+  if (finishes &&
+      world.supervisor().fire_crash_trigger(at, name_of(task.action), task.cause, world.now())) {
     return false;
   }
   const auto done = at.disk.finish(lane, world.schedule(), at.starts);
   if (!done) return false;
   record.what = *done;
   at.node->on_disk_done();
-  if (world.lives().has_sprung()) {  // the node crashes before it sees the completion
-    world.lives().set_sprung_by(record.event);
+  if (world.supervisor().crash_is_triggered()) {  // the node crashes before it sees the completion
+    world.supervisor().set_triggering_event(record.event);
     return true;
   }
   if (done->refused) {
@@ -209,7 +210,7 @@ bool on_read_done(World& world, const Pending& pending, StepRecord& record) {
                              .length = read.asked.length,
                              .failed = !read.bytes.has_value()};
   record.read = read.asked.id;
-  if (read.bytes) record.brought = read.bytes->size();
+  if (read.bytes) record.bytes_returned = read.bytes->size();
   drive(world, at, node::ReadDone{.id = read.asked.id, .bytes = read.bytes}, record);
   return true;
 }
@@ -236,7 +237,7 @@ bool on_request(World& world, const Pending& pending, StepRecord& record) {
     return false;
   }
   if (!world.clients().arrives(pending.argument)) return false;
-  const Clients::Parcel& parcel = world.clients().parcel(pending.argument);
+  const Clients::ClientMessage& parcel = world.clients().parcel(pending.argument);
   record.what = RequestArrived{
       .client = parcel.client, .operation = parcel.operation, .connection = parcel.connection};
   drive(world, at,
@@ -264,7 +265,7 @@ bool on_client(World& world, const Pending& pending, StepRecord& record) {
     world.system().route_clients(world);
     const bool is_typed = kv::service_of(world.options().type).type() != nullptr;
     const auto invoked = world.clients().think(
-        pending.argument, is_typed ? newest_state(world.lives().hosts()) : nullptr,
+        pending.argument, is_typed ? newest_state(world.supervisor().hosts()) : nullptr,
         world.schedule(), world.current());
     if (invoked) record.what = *invoked;
     return invoked.has_value();
@@ -273,7 +274,8 @@ bool on_client(World& world, const Pending& pending, StepRecord& record) {
   if (pending.kind == EventKind::client_reply) {
     returned = world.clients().take_reply(pending.argument, world.schedule(), world.current());
   } else if (pending.kind == EventKind::client_broken) {
-    returned = world.clients().notice_broken(pending.argument, world.schedule(), world.current());
+    returned =
+        world.clients().on_connection_lost(pending.argument, world.schedule(), world.current());
   } else {
     returned = world.clients().give_up(pending.argument, world.schedule(), world.current());
   }
@@ -281,7 +283,7 @@ bool on_client(World& world, const Pending& pending, StepRecord& record) {
   return returned.has_value();
 }
 
-bool happen(World& world, const Pending& pending, StepRecord& record) {
+bool handle_event(World& world, const Pending& pending, StepRecord& record) {
   switch (pending.kind) {
     case EventKind::boot: return on_boot(world, pending, record);
     case EventKind::wake: return on_wake(world, pending, record);
@@ -299,8 +301,8 @@ bool happen(World& world, const Pending& pending, StepRecord& record) {
     case EventKind::stream_cut: {
       const auto [first, second] = world.links().streams().ends_of(pending.argument);
       const bool still_cut = !world.links().reach_each_other(first, second);
-      world.links().streams().cut_lasted(pending.argument, still_cut, world.schedule(),
-                                         pending.cause);
+      world.links().streams().on_partition_timeout(pending.argument, still_cut, world.schedule(),
+                                                   pending.cause);
       return false;
     }
     case EventKind::disk_done: return on_disk_done(world, pending, record);
@@ -310,16 +312,16 @@ bool happen(World& world, const Pending& pending, StepRecord& record) {
     case EventKind::client_reply:
     case EventKind::client_gone:
     case EventKind::client_broken:
-    case EventKind::client_patience: return on_client(world, pending, record);
+    case EventKind::client_timeout: return on_client(world, pending, record);
     case EventKind::fault: return begin_fault(world, pending, record);
-    case EventKind::fault_goes_on: return continue_fault(world, pending, record);
+    case EventKind::fault_continues: return continue_fault(world, pending, record);
     case EventKind::crash: return on_crash(world, pending, record);
     case EventKind::leave_out: return on_leave_out(world, pending, record);
     case EventKind::scripted_input: return on_scripted_input(world, pending, record);
     case EventKind::recorded: break;  // dispatch() has handled it.
     case EventKind::resume: {
       Host& at = world.host(record.node);
-      if (!at.paused || at.lasting == LastingFault::frozen) return false;
+      if (!at.paused || at.lasting == PermanentFault::frozen) return false;
       at.resume(world.schedule());
       record.what = NodeResumed{};
       return true;
@@ -334,7 +336,7 @@ bool dispatch(World& world, const Pending& pending, StepRecord& record) {
   if (pending.kind == EventKind::recorded) return world.replay().step(world, pending, record);
   if (pending.node != 0) {
     Host& at = world.host(record.node);
-    if (is_void(at, pending)) {
+    if (is_stale_event(at, pending)) {
       if (pending.kind == EventKind::read_done) at.disk.drop_read(pending.argument);
       return false;
     }
@@ -343,23 +345,25 @@ bool dispatch(World& world, const Pending& pending, StepRecord& record) {
                         world.links().streams().is_behind_others(pending.argument);
     if (!queues && defer(at, world.clients(), pending)) return false;
   }
-  return happen(world, pending, record);
+  return handle_event(world, pending, record);
 }
 
-void dispatch_trap(World& world, StepRecord& record) {
-  record.cause = world.lives().sprung_by();
-  const Trap trap = world.lives().crash_trapped(world.surroundings());
+void dispatch_triggered_crash(World& world, StepRecord& record) {
+  record.cause = world.supervisor().triggering_event();
+  const CrashTrigger trap = world.supervisor().execute_triggered_crash(world.lifecycle_context());
   const Host& at = world.host(trap.node);
   record.at = world.now();
   record.node = trap.node;
   record.what = NodeCrashed{.kind = trap.crash};
   record.stopped = true;
-  record.kept = kept_by(at, trap.unsynced);
+  record.kept = surviving_data(at, trap.unsynced);
   if (!trap.comes_back) return;
   const FaultClass kind = trap.loses_vote ? FaultClass::lost_vote : FaultClass::effect_crash;
   world.faults().count(kind);
-  if (const auto on_trap = world.system().fault_effect(kind)->on_trap) on_trap(world, trap.node);
-  world.lives().boot_later(at, world.surroundings());
+  if (const auto on_triggered_crash = world.system().fault_effect(kind)->on_triggered_crash) {
+    on_triggered_crash(world, trap.node);
+  }
+  world.supervisor().boot_later(at, world.lifecycle_context());
 }
 
 }  // namespace snowflk::sim

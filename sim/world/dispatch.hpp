@@ -11,6 +11,6 @@ namespace snowflk::sim {
 bool dispatch(World& world, const Pending& pending, StepRecord& record);
 
 /// Executes the crash of a fired crash trigger, as a separate event right after the triggering one.
-void dispatch_trap(World& world, StepRecord& record);
+void dispatch_triggered_crash(World& world, StepRecord& record);
 
 }  // namespace snowflk::sim

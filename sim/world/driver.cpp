@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "sim/base/user/step_marks.hpp"
+#include "sim/base/user/step_progress.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/world/world.hpp"
 
@@ -13,7 +13,7 @@ namespace {
 /// Executes the effects of one step. Borrows the world and the host.
 class WorldDriver {
  public:
-  WorldDriver(World& world, Host& host, std::vector<SendNote>& notes)
+  WorldDriver(World& world, Host& host, std::vector<SendResult>& notes)
       : world_(world), host_(host), notes_(notes) {}
 
   void record(std::span<const node::Event> events);
@@ -29,18 +29,18 @@ class WorldDriver {
   /// trigger has fired, the step's remaining effects are dropped.
   bool fires(std::string_view effect);
   void send_future_frame(const node::Send& send);
-  [[nodiscard]] bool dead() const { return world_.lives().has_sprung(); }
+  [[nodiscard]] bool dead() const { return world_.supervisor().crash_is_triggered(); }
 
   World& world_;
   Host& host_;
-  std::vector<SendNote>& notes_;
+  std::vector<SendResult>& notes_;
 };
 
 static_assert(node::Driver<WorldDriver>);
 
 bool WorldDriver::fires(std::string_view effect) {
-  return !world_.lives().traps().empty() &&
-         world_.lives().fire_trap(host_, effect, world_.current(), world_.now());
+  return !world_.supervisor().traps().empty() &&
+         world_.supervisor().fire_crash_trigger(host_, effect, world_.current(), world_.now());
 }
 
 void WorldDriver::record(std::span<const node::Event> events) {
@@ -79,7 +79,7 @@ void WorldDriver::perform(const node::Send& send) {
   if (dead()) return;
   if (host_.version > 0) send_future_frame(send);
   if (dead()) return;
-  if (!world_.lives().traps().empty() && fires(frame_name(send.frame))) return;
+  if (!world_.supervisor().traps().empty() && fires(frame_name(send.frame))) return;
   notes_.push_back(world_.links().send(host_.id, send, world_.present()));
 }
 
@@ -103,10 +103,10 @@ bool targets_faults(const World& world) {
   return world.faults().options().aimed_every != Duration{0} && !world.healed();
 }
 
-void order_aimed_fault(World& world, NodeId node, EventId cause) {
+void schedule_targeted_fault(World& world, NodeId node, EventId cause) {
   world.schedule().push_first(Pending{.at = world.now(),
                                       .cause = cause,
-                                      .argument = Faults::aimed_at(node),
+                                      .argument = Faults::targeted_fault_argument(node),
                                       .kind = EventKind::fault});
 }
 
@@ -116,20 +116,20 @@ void drive(World& world, Host& at, const node::Input& input, StepRecord& record)
   node::Effects& effects = world.buffers().effects;
   record.stepped = true;
   if (world.buffers().tap != nullptr) (*world.buffers().tap)(at, input, record);
-  step_marks() = step_marks() + 1;
+  step_progress_counter() = step_progress_counter() + 1;
   at.node->step(at.clock.now(world.now()), input, effects);
-  step_marks() = step_marks() + 1;
+  step_progress_counter() = step_progress_counter() + 1;
   WorldDriver driver{world, at, world.buffers().notes};
   node::perform(effects, driver);
 
   at.node->after_step(world, effects);
   if (targets_faults(world) &&
       world.aim().observe(at.id, at.node->phase(), at.node->raft(), effects, world.now())) {
-    order_aimed_fault(world, at.id, world.current());
+    schedule_targeted_fault(world, at.id, world.current());
   }
   // A Halt stops the process, unless a crash trigger is about to kill it.
-  if (effects.halt.empty() || world.lives().has_sprung()) return;
-  world.lives().halt(at, effects.halt.front().kind, world.surroundings());
+  if (effects.halt.empty() || world.supervisor().crash_is_triggered()) return;
+  world.supervisor().halt(at, effects.halt.front().kind, world.lifecycle_context());
   record.stopped = true;
 }
 

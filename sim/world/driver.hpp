@@ -18,17 +18,17 @@ using InputTap = std::function<void(const Host&, const node::Input&, const StepR
 /// Backing storage for `StepRecord`, reused across events.
 struct StepBuffers {
   node::Effects effects;
-  std::vector<SendNote> notes;
+  std::vector<SendResult> notes;
   std::vector<std::byte> forged;  // a forged frame that violates the protocol
   const InputTap* tap = nullptr;
 };
 
-/// Whether rare events of nodes trigger faults now (sim/world/plan/aim.hpp).
+/// Whether rare events of nodes trigger faults now (sim/world/plan/fault_targeter.hpp).
 bool targets_faults(const World& world);
 
 /// Schedules a random fault at `node` or a peer as the next event. Ignored once faults have
 /// stopped.
-void order_aimed_fault(World& world, NodeId node, EventId cause);
+void schedule_targeted_fault(World& world, NodeId node, EventId cause);
 
 /// Gives `input` to the node. REQUIRES: it is running, and is not paused.
 void drive(World& world, Host& at, const node::Input& input, StepRecord& record);

@@ -50,8 +50,8 @@ Host& target_of(World& world, const Fault& fault, StepRecord& record) {
 
 void crash_and_restart(World& world, Host& at, CrashKind kind, StepRecord& record) {
   record.stopped = true;
-  world.lives().end(at, kind, Unsynced::drawn, world.surroundings());
-  world.lives().boot_later(at, world.surroundings());
+  world.supervisor().end(at, kind, Unsynced::drawn, world.lifecycle_context());
+  world.supervisor().boot_later(at, world.lifecycle_context());
 }
 
 }  // namespace snowflk::sim

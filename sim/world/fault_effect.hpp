@@ -17,7 +17,7 @@ struct FaultEffect {
   /// Starts the next phase of a multi-phase `OngoingFault`.
   bool (*next_part)(World&, const OngoingFault&, u64 place, StepRecord&) = nullptr;
   /// Called after a crash trigger armed by this fault has crashed the node.
-  void (*on_trap)(World&, NodeId) = nullptr;
+  void (*on_triggered_crash)(World&, NodeId) = nullptr;
 };
 
 /// Null if none of the tables has the class.
@@ -26,7 +26,7 @@ const FaultEffect* find_effect(FaultClass kind,
 
 /// Handles EventKind::fault.
 bool begin_fault(World& world, const Pending& pending, StepRecord& record);
-/// Handles EventKind::fault_goes_on.
+/// Handles EventKind::fault_continues.
 bool continue_fault(World& world, const Pending& pending, StepRecord& record);
 
 /// The host that the fault hits. Also names its node in `record`.

@@ -1,6 +1,6 @@
 #include "sim/world/frames.hpp"
 
-#include "sim/base/impossible.hpp"
+#include "sim/base/forged_messages.hpp"
 #include "sim/base/versions.hpp"
 #include "sim/world/world.hpp"
 
@@ -21,17 +21,17 @@ void deliver_frame(World& world, Host& at, Message& message, StepRecord& record)
                        .size = static_cast<u32>(message.bytes.size()),
                        .damaged = message.damaged};
   Bytes bytes = message.bytes;
-  if (!frame.damaged && message.impossible != Impossible::none &&
+  if (!frame.damaged && message.impossible != ForgedMessage::none &&
       at.node->forge(message.impossible, message.from, message.bytes, world.buffers().forged)) {
     frame.impossible = message.impossible;
-    world.links().count_impossible();
+    world.links().count_forged();
     bytes = world.buffers().forged;
   }
   if (!frame.damaged) {
     // Look up the frame type only if the sender runs a different version.
     frame.ahead = version_of_sender(world.options().node.minor, bytes) - at.version;
     frame.foreign =
-        !understand(frame.ahead, 0) ||
+        !versions_compatible(frame.ahead, 0) ||
         (frame.ahead != 0 && version_of_kind(world.options().node.minor, bytes) > at.version);
   }
   frame.is_read = at.node->phase() == node::Phase::running;
@@ -42,8 +42,8 @@ void deliver_frame(World& world, Host& at, Message& message, StepRecord& record)
   drive(world, at, node::FrameReceived{.from = message.from, .frame = bytes}, record);
   if (!frame.is_read || frame.channel != node::Channel::stream) return;
   // A driver closes the stream if the frame cannot be skipped.
-  const auto fault = frame_refusal(world.buffers().effects.events);
-  if (fault && wire::ends_stream(*fault)) {
+  const auto fault = frame_rejection(world.buffers().effects.events);
+  if (fault && wire::must_close_stream(*fault)) {
     world.links().streams().break_pair(at.id, frame.from, BreakKind::reset, world.schedule(),
                                        world.current());
   }

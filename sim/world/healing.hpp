@@ -5,16 +5,16 @@
 
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
-#include "sim/base/fault_words.hpp"
+#include "sim/base/fault_kinds.hpp"
 
 namespace snowflk::sim {
 
 class World;
 
 /// A node that stays faulty after the fault phase.
-struct LeftOut {
+struct FaultyNode {
   NodeId node;
-  LastingFault fault = LastingFault::down;
+  PermanentFault fault = PermanentFault::down;
 };
 
 class Healing {
@@ -25,8 +25,8 @@ class Healing {
 
   /// Records that the cluster may have activated a version that some members lack. Those members
   /// must be upgraded before faults are healed.
-  void note_given_up() { gave_up_ = true; }
-  [[nodiscard]] bool may_have_given_up() const { return gave_up_; }
+  void record_outdated_members() { gave_up_ = true; }
+  [[nodiscard]] bool may_have_outdated_members() const { return gave_up_; }
 
  private:
   bool healed_ = false;
@@ -36,13 +36,14 @@ class Healing {
 
 /// Randomly chooses nodes and permanent faults for them, always leaving a majority with intact
 /// disks. A fault listed in `exempt` is replaced by `down`.
-std::vector<LeftOut> draw_minority(World& world, std::initializer_list<LastingFault> exempt);
+std::vector<FaultyNode> choose_faulty_minority(World& world,
+                                               std::initializer_list<PermanentFault> exempt);
 /// Injects a permanent fault. REQUIRES: the node has none yet.
-void leave_out(World& world, const LeftOut& left_out);
+void leave_out(World& world, const FaultyNode& left_out);
 /// Updates the set of nodes that clients avoid, after a membership change or healing.
 void redirect_clients(World& world);
 
 /// From now on messages, requests and disk operations are fast, and have no random delay.
-void hasten(World& world);
+void minimize_latency(World& world);
 
 }  // namespace snowflk::sim

@@ -25,18 +25,18 @@ Line take_line(std::string_view& rest) {
 
 /// The fields of a world's components are dumped as one flat list in this order, with unlisted
 /// fields last. Saved state digests depend on the order.
-constexpr auto kShownOrder = std::to_array<std::string_view>(
+constexpr auto kDumpOrder = std::to_array<std::string_view>(
     {"options", "schedule", "hosts",   "members",      "network",   "streams", "clients",
      "faults",  "aim",      "cuts",    "lasting_cuts", "ongoing",   "holds",   "traps",
      "healed",  "restarts", "gave_up", "counters",     "violation", "fired",   "sprung_by"});
 
 template <class T>
 constexpr bool kIsFlattened =
-    std::is_same_v<T, Lives> || std::is_same_v<T, Membership> || std::is_same_v<T, Links> ||
-    std::is_same_v<T, OngoingFaults> || std::is_same_v<T, Healing>;
+    std::is_same_v<T, NodeSupervisor> || std::is_same_v<T, Membership> ||
+    std::is_same_v<T, Links> || std::is_same_v<T, OngoingFaults> || std::is_same_v<T, Healing>;
 
 consteval std::size_t rank_of(std::string_view name) {
-  return static_cast<std::size_t>(std::ranges::find(kShownOrder, name) - kShownOrder.begin());
+  return static_cast<std::size_t>(std::ranges::find(kDumpOrder, name) - kDumpOrder.begin());
 }
 
 template <class Part>
@@ -51,7 +51,7 @@ void walk_ranked(Visitor& visitor, std::string_view name, const T& member, std::
   }
 }
 
-/// Visits the fields of `part` whose index in `kShownOrder` is `rank`.
+/// Visits the fields of `part` whose index in `kDumpOrder` is `rank`.
 template <class Part>
 void walk_rank(Visitor& visitor, const Part& part, std::size_t rank) {
   StateAccess::visit(part, [&]<class... Members>(const Members&... members) {
@@ -65,7 +65,7 @@ void walk_rank(Visitor& visitor, const Part& part, std::size_t rank) {
 }
 
 void walk_world(Visitor& visitor, const World& world) {
-  for (std::size_t rank = 0; rank <= kShownOrder.size(); ++rank) walk_rank(visitor, world, rank);
+  for (std::size_t rank = 0; rank <= kDumpOrder.size(); ++rank) walk_rank(visitor, world, rank);
 }
 
 }  // namespace

@@ -102,9 +102,9 @@ bool World::idle() const {
       case EventKind::client_think:
       case EventKind::client_gone:
       case EventKind::client_broken:
-      case EventKind::client_patience:
+      case EventKind::client_timeout:
       case EventKind::fault:
-      case EventKind::fault_goes_on:
+      case EventKind::fault_continues:
       case EventKind::resume:
       case EventKind::leave_out: return false;
     }
@@ -114,7 +114,7 @@ bool World::idle() const {
 
 std::optional<StepRecord> World::step(VirtualTime limit) {
   std::optional<StepRecord> record;
-  while (lives_.has_sprung() || (!schedule_.empty() && schedule_.next().at <= limit)) {
+  while (lives_.crash_is_triggered() || (!schedule_.empty() && schedule_.next().at <= limit)) {
     if (take_next(limit, record.emplace())) return record;
   }
   if (limit != kEndOfTime) schedule_.advance_to(limit);
@@ -122,9 +122,9 @@ std::optional<StepRecord> World::step(VirtualTime limit) {
   return record;
 }
 
-std::optional<StepRecord> World::step_ordered() {
+std::optional<StepRecord> World::step_scripted() {
   std::optional<StepRecord> record;
-  while (lives_.has_sprung() || schedule_.first_is_due()) {
+  while (lives_.crash_is_triggered() || schedule_.first_is_due()) {
     if (take_next(schedule_.now(), record.emplace())) return record;
   }
   record.reset();
@@ -134,8 +134,8 @@ std::optional<StepRecord> World::step_ordered() {
 bool World::take_next(VirtualTime limit, StepRecord& record) {
   record.event = current();
   buffers_.notes.clear();
-  if (lives_.has_sprung()) {
-    dispatch_trap(*this, record);
+  if (lives_.crash_is_triggered()) {
+    dispatch_triggered_crash(*this, record);
   } else {
     const Pending pending = schedule_.pop(limit);
     record.cause = pending.cause;
@@ -207,23 +207,23 @@ StepView World::view(const StepRecord& record) const {
   view.rolled_back = at.rolled_back;
   view.lost_directory = at.wiped || at.lost_id;
   view.any_diverged = !view.events.empty() && std::ranges::any_of(lives_.hosts(), &Host::diverged);
-  view.disk_harmed = at.disk.was_harmed();
+  view.disk_faulted = at.disk.was_faulted();
   view.disk_reads = at.disk.is_reading();
   view.reads = buffers_.effects.reads;
-  view.woken_in_vain =
+  view.deadline_still_due =
       std::holds_alternative<DeadlineReached>(record.what) && view.deadline <= view.clock;
   if (const auto* given = std::get_if<InputGiven>(&record.what)) {
-    view.told_to_campaign = given->input == ScriptedInput::campaign;
+    view.campaign_forced = given->input == ScriptedInput::campaign;
     view.told_to_stop = given->input == ScriptedInput::stop;
   }
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
-    view.heard_from = frame->from;
+    view.received_from = frame->from;
     // Hide frames that the node ignored, except a handshake that made it accept the sender.
     const bool counts =
         frame->is_taken || view.log == nullptr || node.takes_frame(frame->from, record.bytes);
     view.impossible = frame->impossible;
-    if (counts && frame->impossible == Impossible::none) view.heard = record.bytes;
-    view.heard_wrong = frame->damaged || frame->foreign;
+    if (counts && frame->impossible == ForgedMessage::none) view.heard = record.bytes;
+    view.frame_is_invalid = frame->damaged || frame->foreign;
   }
   node.complete_view(view);
   return view;

@@ -26,9 +26,9 @@
 #include "sim/world/driver.hpp"
 #include "sim/world/healing.hpp"
 #include "sim/world/links/links.hpp"
-#include "sim/world/nodes/lives.hpp"
 #include "sim/world/nodes/membership.hpp"
-#include "sim/world/plan/aim.hpp"
+#include "sim/world/nodes/supervisor.hpp"
+#include "sim/world/plan/fault_targeter.hpp"
 #include "sim/world/plan/faults.hpp"
 #include "sim/world/plan/ongoing_faults.hpp"
 
@@ -61,7 +61,7 @@ class World {
   /// random faults are enabled: an idle world could otherwise loop forever on no-op faults.
   std::optional<StepRecord> step(VirtualTime limit = kEndOfTime);
   /// Runs the next immediate event requested by a script, if any. Does not advance time.
-  std::optional<StepRecord> step_ordered();
+  std::optional<StepRecord> step_scripted();
   /// Builds the checkers' view of the latest step. REQUIRES: record.stepped.
   [[nodiscard]] StepView view(const StepRecord& record) const;
   /// Ends the fault phase: stops injecting faults and heals all that are not permanent.
@@ -94,7 +94,9 @@ class World {
   [[nodiscard]] bool can_connect(NodeId a, NodeId b) const {
     return system().uses_streams() && host(a).can_connect(host(b));
   }
-  [[nodiscard]] bool is_left_out(NodeId id) const { return host(id).lasting != LastingFault::none; }
+  [[nodiscard]] bool has_permanent_fault(NodeId id) const {
+    return host(id).lasting != PermanentFault::none;
+  }
   [[nodiscard]] const Host& host(NodeId id) const {
     return id.value - 1 < size() ? lives_.hosts()[id.value - 1] : recorded_host(id);
   }
@@ -131,14 +133,16 @@ class World {
   void limit_operations(u32 operations) { clients_.limit(operations); }
   /// Reads every key once more, shortening think times to finish in about `within` or less.
   void begin_final_reads(Duration within) { clients_.begin_final_reads(within, schedule_); }
-  void hurry_clients(Duration think_mean) { clients_.hurry(think_mean, schedule_); }
+  void cap_client_think_time(Duration think_mean) {
+    clients_.cap_think_time(think_mean, schedule_);
+  }
 
   // ---- Components ----------------------------------------------------------------------------
 
   [[nodiscard]] const Schedule& schedule() const { return schedule_; }
   [[nodiscard]] Schedule& schedule() { return schedule_; }
-  [[nodiscard]] const Lives& lives() const { return lives_; }
-  [[nodiscard]] Lives& lives() { return lives_; }
+  [[nodiscard]] const NodeSupervisor& supervisor() const { return lives_; }
+  [[nodiscard]] NodeSupervisor& supervisor() { return lives_; }
   [[nodiscard]] const Membership& membership() const { return membership_; }
   [[nodiscard]] Membership& membership() { return membership_; }
   [[nodiscard]] const Links& links() const { return links_; }
@@ -149,7 +153,7 @@ class World {
   [[nodiscard]] Faults& faults() { return faults_; }
   [[nodiscard]] Replay& replay() { return replay_; }
   [[nodiscard]] StepBuffers& buffers() { return buffers_; }
-  [[nodiscard]] Aim& aim() { return aim_; }
+  [[nodiscard]] FaultTargeter& aim() { return aim_; }
   [[nodiscard]] OngoingFaults& ongoing() { return ongoing_; }
   [[nodiscard]] const Healing& healing() const { return healing_; }
   [[nodiscard]] Healing& healing() { return healing_; }
@@ -159,8 +163,8 @@ class World {
 
   /// The event that is happening; between events, the next one.
   [[nodiscard]] EventId current() const { return EventId{counters_.events + 1}; }
-  [[nodiscard]] Present present() { return {.schedule = schedule_, .event = current()}; }
-  [[nodiscard]] Surroundings surroundings() {
+  [[nodiscard]] EventContext present() { return {.schedule = schedule_, .event = current()}; }
+  [[nodiscard]] LifecycleContext lifecycle_context() {
     return {.options = options_,
             .membership = membership_,
             .healed = healed(),
@@ -183,12 +187,12 @@ class World {
 
   WorldOptions options_;
   Schedule schedule_;
-  Lives lives_;
+  NodeSupervisor lives_;
   Membership membership_;
   Links links_;
   Clients clients_;
   Faults faults_;
-  Aim aim_;
+  FaultTargeter aim_;
   OngoingFaults ongoing_;
   Healing healing_;
   WorldCounters counters_;

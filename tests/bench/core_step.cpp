@@ -16,9 +16,9 @@
 namespace snowflk::bench {
 namespace {
 
-class Alone {
+class SingleNodeBench {
  public:
-  Alone() : node_(options()) {
+  SingleNodeBench() : node_(options()) {
     step(node::Booted{.entropy = 1, .files = {}, .ids = {}});
     settle();
     for (int tries = 0; tries < 1000 && !leads(); ++tries) {
@@ -93,7 +93,7 @@ std::vector<std::byte> command_of(std::vector<std::string_view> words) {
   return command;
 }
 
-void measure(Alone& node, const char* name, Bytes command) {
+void measure(SingleNodeBench& node, const char* name, Bytes command) {
   for (int i = 0; i < 2'000; ++i) node.ask(command);  // warm-up
   constexpr u64 kCommands = 10'000;
   const u64 steps_before = node.steps();
@@ -112,7 +112,7 @@ void measure(Alone& node, const char* name, Bytes command) {
 }  // namespace
 
 void bench_core_step() {
-  Alone node;
+  SingleNodeBench node;
   const std::string value(100, 'v');
   measure(node, "set_100B", command_of({"SET", "key", value}));
   measure(node, "get_in_memory", command_of({"GET", "key"}));

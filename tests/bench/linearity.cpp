@@ -58,9 +58,9 @@ class Commands {
 };
 
 /// A history and its committed log.
-class Recorded {
+class RecordedHistory {
  public:
-  explicit Recorded(bool one_key) : commands_(one_key) {
+  explicit RecordedHistory(bool one_key) : commands_(one_key) {
     while (history_.operations().size() < kOperations) {
       turn(static_cast<u32>(prng_.below(kClients)));
     }
@@ -138,18 +138,18 @@ void print(const char* mix, const char* check, double cpu, std::string_view verd
   std::fflush(stdout);
 }
 
-void judge(const char* mix, const Recorded& recorded) {
+void bench_checker(const char* mix, const RecordedHistory& recorded) {
   double begin = cpu_seconds();
-  if (const auto finding = sim::judge_by_log(recorded.history(), recorded.log())) {
+  if (const auto finding = sim::check_against_log(recorded.history(), recorded.log())) {
     std::fprintf(stderr, "%s\n", finding->sentence.c_str());
     std::exit(2);
   }
   print(mix, "witness", cpu_seconds() - begin, "linearizable");
   begin = cpu_seconds();
   const sim::LinearVerdict verdict =
-      sim::judge_linearizable(recorded.history(), {.steps_max = kStepsMax});
+      sim::check_linearizable(recorded.history(), {.steps_max = kStepsMax});
   const double cpu = cpu_seconds() - begin;
-  if (verdict.judgement == sim::Judgement::not_linearizable) {
+  if (verdict.judgement == sim::Linearizability::not_linearizable) {
     std::fprintf(stderr, "%s\n", verdict.sentence.c_str());
     std::exit(2);
   }
@@ -159,8 +159,8 @@ void judge(const char* mix, const Recorded& recorded) {
 }  // namespace
 
 void bench_linearity() {
-  judge("one_key", Recorded{true});
-  judge("simulated_mix", Recorded{false});
+  bench_checker("one_key", RecordedHistory{true});
+  bench_checker("simulated_mix", RecordedHistory{false});
 }
 
 }  // namespace snowflk::bench

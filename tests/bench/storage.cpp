@@ -98,7 +98,7 @@ double bare_appends(const std::string& directory, const PutLoad& load) {
   const std::string path = directory + "/bare";
   const int file = ::open(path.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
   const std::vector<char> batch(
-      bitcask::shape_of_body(load.at_once * bitcask::record_bytes(16, 100)).bytes(), 'b');
+      bitcask::layout_for_body(load.at_once * bitcask::record_bytes(16, 100)).bytes(), 'b');
   const auto size = static_cast<off_t>(load.count / load.at_once * batch.size());
   if (file < 0 || ::fallocate(file, 0, 0, size) != 0) std::exit(2);
   const double seconds = seconds_of([&] {

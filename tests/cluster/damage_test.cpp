@@ -15,7 +15,7 @@ namespace {
 const std::vector<std::string> kSmallFiles{"segment_size: 64KiB", "batch_size: 16KiB"};
 
 /// Corrupts one byte of `text` wherever it occurs in the directory's files.
-void spoil(const std::string& directory, const std::string& text) {
+void corrupt_text(const std::string& directory, const std::string& text) {
   bool found = false;
   for (const auto& file : std::filesystem::directory_iterator{directory}) {
     const auto at = testing::read_whole(file.path()).find(text);
@@ -77,7 +77,7 @@ TEST_CASE("real nodes repair each other's logs") {
   }
   for (LocalNode& node : nodes) cluster.kill(node);
   for (LocalNode& node : nodes) {
-    spoil(node.data, node.log);
+    corrupt_text(node.data, node.log);
     CHECK(testing::snowflk(scratch, "inspect " + node.data).exit == 3);
     cluster.start(node);
   }
@@ -98,7 +98,7 @@ TEST_CASE("a damaged value of a single node stays marked in a backup and in a cl
     store.put("last", "A start writes the last batch again.");
   }
   Bitcask{lone}.merge();  // Moves the values out of the log segments.
-  spoil(lone, "precious");
+  corrupt_text(lone, "precious");
   const auto backup = testing::snowflk(scratch, "backup lone b");
   REQUIRE(backup.exit == 0);
   CHECK(backup.err.contains("marked as damaged: 1;"));
@@ -182,7 +182,7 @@ TEST_CASE("a backup of a busy node is restored as a new cluster") {
   const auto without_hints = testing::snowflk(scratch, "inspect --verify c");
   CHECK(without_hints.exit == 0);
   CHECK(without_hints.out.contains("class=rotten"));
-  spoil(scratch.path("a"), "precious");
+  corrupt_text(scratch.path("a"), "precious");
   const auto verified = testing::snowflk(scratch, "inspect --verify --json a");
   CHECK(verified.exit == 3);
   CHECK(verified.out.contains(R"("class":"rotten","rule":"read-back-differs")"));

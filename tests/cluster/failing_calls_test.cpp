@@ -25,7 +25,7 @@ struct Fault {
 /// Manages the fault injection rules for programs launched with starter().
 class FailingCalls {
  public:
-  [[nodiscard]] LoneNode::Words starter() const {
+  [[nodiscard]] StandaloneNode::Words starter() const {
     return {"/usr/bin/env", "LD_PRELOAD=" SNOWFLK_BINARY_DIR "/tests/libfailing_calls.so",
             "FAILING_CALLS=" + scratch_.path("rules")};
   }
@@ -51,7 +51,7 @@ bool speaks_of_damage(const std::string& text) {
   return text.contains("lost") || text.contains("damaged") || text.contains("rot_found");
 }
 
-void check_stops_at(LoneNode& server, const Fault& fault) {
+void check_stops_at(StandaloneNode& server, const Fault& fault) {
   const std::string end = server.end();
   INFO(fault.call << " of " << fault.file << ": " << fault.error_text() << "\n" << server.log());
   REQUIRE(end == "with exit code 2");
@@ -63,7 +63,7 @@ void check_stops_at(LoneNode& server, const Fault& fault) {
   CHECK(!speaks_of_damage(server.log()));
 }
 
-bool goes_on(const Load& load, u64 increments) {
+bool makes_progress(const Load& load, u64 increments) {
   for (const u64 wanted = load.progress() + increments; load.progress() < wanted;) {
     const u64 before = load.progress();
     if (!wait_until(kEnough, [&] { return load.progress() > before; })) return false;
@@ -81,7 +81,7 @@ bool hints_have_copies(const std::string& directory) {
 }
 
 /// Leaves a directory with a snapshot, whose values are in older files.
-void fill_and_stop(LoneNode& server) {
+void fill_and_stop(StandaloneNode& server) {
   server.start({"--bootstrap"});
   REQUIRE(server.serves());
   for (int key = 0; key < 20; ++key) {
@@ -97,7 +97,7 @@ void fill_and_stop(LoneNode& server) {
 TEST_CASE("writes are acknowledged while the sync of LOG_END hangs or lacks space") {
   const int error = GENERATE(-1, ENOSPC);
   const FailingCalls calls;
-  LoneNode server;
+  StandaloneNode server;
   server.start({"--bootstrap"}, calls.starter());
   REQUIRE(server.serves());
   calls.set({{"fdatasync", error, "LOG_END"}});
@@ -107,7 +107,7 @@ TEST_CASE("writes are acknowledged while the sync of LOG_END hangs or lacks spac
 }
 
 TEST_CASE("a node under load stops at a failed write, reports it, and loses nothing") {
-  LoneNode server;
+  StandaloneNode server;
   const FailingCalls calls;
   server.start({"--bootstrap"}, calls.starter());
   Load load{server.nodes(), 3};
@@ -121,18 +121,18 @@ TEST_CASE("a node under load stops at a failed write, reports it, and loses noth
                                                {"open", EMFILE, "seg-"},
                                                {"open", EACCES, "MANIFEST"},
                                                {"rename", EPERM, "MANIFEST"}}) {
-    REQUIRE(goes_on(load, 10));
+    REQUIRE(makes_progress(load, 10));
     calls.set({fault});
     check_stops_at(server, fault);
     calls.set({});
     server.start({}, calls.starter());
   }
-  REQUIRE(goes_on(load, 10));
-  CHECK(judge(load.stop(), server.nodes()).empty());
+  REQUIRE(makes_progress(load, 10));
+  CHECK(verify_writes(load.stop(), server.nodes()).empty());
 }
 
 TEST_CASE("a node under load tolerates interrupted, short and refused system calls") {
-  LoneNode server{{"value_cache: 64KiB"}};
+  StandaloneNode server{{"value_cache: 64KiB"}};
   const FailingCalls calls;
   calls.set({{"write", EINTR, "node1/", 3},
              {"write", 0, "node1/", 2},
@@ -147,21 +147,21 @@ TEST_CASE("a node under load tolerates interrupted, short and refused system cal
              {"accept", ECONNABORTED, "socket", 2}});
   server.start({"--bootstrap"}, calls.starter());
   Load load{server.nodes(), 3};
-  CHECK(goes_on(load, 150));
+  CHECK(makes_progress(load, 150));
   calls.set({{"fallocate", ENOSPC, "node1/"}});
   CHECK(server.logs(" bytes: No space left on device"));
   calls.set({{"read", EINTR, "node1/", 3}, {"read", 0, "node1/", 2}});
-  CHECK(goes_on(load, 30));
+  CHECK(makes_progress(load, 30));
   const Ledger& ledger = load.stop();
   INFO(server.log());
   CHECK(!speaks_of_damage(server.log()));
   server.stop();
   server.start({}, calls.starter());
-  CHECK(judge(ledger, server.nodes()).empty());
+  CHECK(verify_writes(ledger, server.nodes()).empty());
 }
 
 TEST_CASE("a file that a node cannot read is not taken for a lost one") {
-  LoneNode server{{"value_cache: 64KiB"}};
+  StandaloneNode server{{"value_cache: 64KiB"}};
   const FailingCalls calls;
   fill_and_stop(server);
   const auto before = server.contents();
@@ -189,7 +189,7 @@ TEST_CASE("a file that a node cannot read is not taken for a lost one") {
 }
 
 TEST_CASE("inspect, backup and restore name a failed call, and report no damage") {
-  LoneNode server;
+  StandaloneNode server;
   const FailingCalls calls;
   fill_and_stop(server);
   const std::string& data = server.node().data;
@@ -244,7 +244,7 @@ TEST_CASE("if the disk or the loop hangs, one signal ends the node in time, and 
   const bool twice = GENERATE(false, true);
   CAPTURE(hang.call, twice);
   const FailingCalls calls;
-  LoneNode server;
+  StandaloneNode server;
   server.start({"--bootstrap", "--heartbeat-interval=20ms", "--election-timeout-min=100ms",
                 twice ? "--election-timeout-max=10s" : "--election-timeout-max=200ms"},
                calls.starter());

@@ -16,7 +16,7 @@ constexpr unsigned kClients = 6;
 
 /// Waits until `count` more increments are acknowledged; fails, with the nodes' logs, if it takes
 /// too long.
-void go_on(TestCluster& cluster, const Load& load, u64 count) {
+void wait_for_progress(TestCluster& cluster, const Load& load, u64 count) {
   const u64 before = load.progress();
   if (wait_until(seconds(25), [&] { return load.progress() >= before + count; })) return;
   FAIL("only " << load.progress() - before << " of " << count << " increments in time\n"
@@ -29,15 +29,15 @@ TEST_CASE("the leader is killed twice under load, and nothing acknowledged is lo
   TestCluster cluster;
   Load load{cluster.nodes(), kClients};
   for (int i = 0; i < 2; ++i) {
-    go_on(cluster, load, 100);
+    wait_for_progress(cluster, load, 100);
     auto& leader = cluster.leader();
     cluster.kill(leader);
-    go_on(cluster, load, 100);
+    wait_for_progress(cluster, load, 100);
     cluster.start(leader);
   }
-  go_on(cluster, load, 100);
+  wait_for_progress(cluster, load, 100);
   const auto& ledger = load.stop();
-  CHECK(judge(ledger, cluster.nodes()) == "");
+  CHECK(verify_writes(ledger, cluster.nodes()) == "");
 }
 
 TEST_CASE("when the leader is killed, another node answers a read within three seconds") {
@@ -57,39 +57,39 @@ TEST_CASE("when the leader is killed, another node answers a read within three s
 TEST_CASE("while a follower is down, clients are served, and nothing acknowledged is lost") {
   TestCluster cluster;
   Load load{cluster.nodes(), kClients};
-  go_on(cluster, load, 100);
+  wait_for_progress(cluster, load, 100);
   auto& follower = cluster.follower();
   cluster.kill(follower);
-  go_on(cluster, load, 200);
+  wait_for_progress(cluster, load, 200);
   cluster.start(follower);
-  go_on(cluster, load, 200);
+  wait_for_progress(cluster, load, 200);
   const auto& ledger = load.stop();
-  CHECK(judge(ledger, cluster.nodes()) == "");
+  CHECK(verify_writes(ledger, cluster.nodes()) == "");
 }
 
 TEST_CASE("a paused leader that resumes under a new leader serves no old data") {
   TestCluster cluster;
   Load load{cluster.nodes(), kClients};
-  go_on(cluster, load, 100);
+  wait_for_progress(cluster, load, 100);
   auto& paused = cluster.leader();
   paused.process->signal(SIGSTOP);
-  go_on(cluster, load, 200);
+  wait_for_progress(cluster, load, 200);
   paused.process->signal(SIGCONT);
-  go_on(cluster, load, 200);
+  wait_for_progress(cluster, load, 200);
   const auto& ledger = load.stop();
-  CHECK(judge(ledger, cluster.nodes()) == "");
+  CHECK(verify_writes(ledger, cluster.nodes()) == "");
 }
 
 TEST_CASE("all nodes are killed at once, and nothing acknowledged is lost") {
   TestCluster cluster;
   Load load{cluster.nodes(), kClients};
-  go_on(cluster, load, 200);
+  wait_for_progress(cluster, load, 200);
   for (auto& node : cluster.nodes()) node.process->signal(SIGKILL);
   for (auto& node : cluster.nodes()) REQUIRE(node.process->wait(5'000));
   for (auto& node : cluster.nodes()) cluster.start(node);
-  go_on(cluster, load, 200);
+  wait_for_progress(cluster, load, 200);
   const auto& ledger = load.stop();
-  CHECK(judge(ledger, cluster.nodes()) == "");
+  CHECK(verify_writes(ledger, cluster.nodes()) == "");
 }
 
 TEST_CASE("all nodes stop cleanly on SIGTERM, and start again") {
@@ -97,7 +97,7 @@ TEST_CASE("all nodes stop cleanly on SIGTERM, and start again") {
   test::Ledger told;
   {
     Load load{cluster.nodes(), kClients};
-    go_on(cluster, load, 100);
+    wait_for_progress(cluster, load, 100);
     told = load.stop();
   }
   for (auto& node : cluster.nodes()) {
@@ -109,21 +109,21 @@ TEST_CASE("all nodes stop cleanly on SIGTERM, and start again") {
   }
   for (auto& node : cluster.nodes()) cluster.start(node);
   cluster.leader();
-  CHECK(judge(told, cluster.nodes()) == "");
+  CHECK(verify_writes(told, cluster.nodes()) == "");
 }
 
 TEST_CASE("while nodes restart one after another, clients see no error but lost connections") {
   TestCluster cluster;
   Load load{cluster.nodes(), kClients};
   for (auto& node : cluster.nodes()) {
-    go_on(cluster, load, 100);
+    wait_for_progress(cluster, load, 100);
     node.process->signal(SIGTERM);
     REQUIRE(node.process->wait(5'000));
     cluster.start(node);
   }
-  go_on(cluster, load, 100);
+  wait_for_progress(cluster, load, 100);
   auto ledger = load.stop();
-  CHECK(judge(ledger, cluster.nodes()) == "");
+  CHECK(verify_writes(ledger, cluster.nodes()) == "");
   std::erase_if(ledger.errors, [](const auto& text) { return text.starts_with("LOADING"); });
   CHECK(ledger.errors == std::set<std::string>{});
 }

@@ -30,9 +30,10 @@ void unpack(const std::string& name, const TemporaryDirectory& into) {
 }
 
 /// The three nodes of an archive in tests/kept, on free ports of the loopback.
-class KeptCluster {
+class ArchivedCluster {
  public:
-  explicit KeptCluster(const std::string& archive, const std::string& program_name = "snowflk") {
+  explicit ArchivedCluster(const std::string& archive,
+                           const std::string& program_name = "snowflk") {
     unpack(archive, directory_);
     const auto first = static_cast<u16>(20'000 + ::getpid() % 500 * 20);
     const auto ports = free_ports(first, 6);
@@ -82,7 +83,7 @@ class KeptCluster {
 };
 
 TEST_CASE("disk format 0: three nodes start on kept directories, and each has every key") {
-  KeptCluster cluster{"data"};
+  ArchivedCluster cluster{"data"};
   for (int id = 1; id <= 3; ++id) {
     CAPTURE(id);
     for (int key = 1; key <= kKeys; ++key) {
@@ -102,7 +103,7 @@ TEST_CASE("disk format 0: three nodes start on kept directories, and each has ev
 }
 
 TEST_CASE("disk formats 1 to 3: a store with snapshots and merged files has every key") {
-  KeptCluster cluster{GENERATE("format1_store", "format2_store", "format3_store")};
+  ArchivedCluster cluster{GENERATE("format1_store", "format2_store", "format3_store")};
   for (int id = 1; id <= 3; ++id) {
     CAPTURE(id);
     for (int key = 1; key <= kKeys; ++key) {
@@ -121,7 +122,7 @@ TEST_CASE("disk formats 1 to 3: a store with snapshots and merged files has ever
 }
 
 TEST_CASE("disk formats 2 and 3: expiry times and the tokens of WATCH still hold") {
-  KeptCluster cluster{GENERATE("format2_store", "format3_store")};
+  ArchivedCluster cluster{GENERATE("format2_store", "format3_store")};
   std::string token;
   std::ifstream{cluster.data(1) + "/../token"} >> token;
   CHECK(cluster.ask(1, {"EXPIRETIME", "key:3"}).integer == 4'000'000'000);
@@ -132,7 +133,7 @@ TEST_CASE("disk formats 2 and 3: expiry times and the tokens of WATCH still hold
 }
 
 TEST_CASE("disk formats 1 to 3: a type continues from its snapshot") {
-  KeptCluster cluster{GENERATE("format1_type", "format2_type", "format3_type"), "locks"};
+  ArchivedCluster cluster{GENERATE("format1_type", "format2_type", "format3_type"), "locks"};
   // Locking a held lock returns its owner.
   for (int lock = 1; lock <= 30; ++lock) {
     CAPTURE(lock);

@@ -12,12 +12,12 @@
 
 namespace snowflk::real::test {
 
-class LoneNode {
+class StandaloneNode {
  public:
   using Words = std::vector<std::string>;
 
   /// `lines` are added to the configuration file. The node uses small segments.
-  explicit LoneNode(Words lines = {}) : cluster_(make(std::move(lines))) {}
+  explicit StandaloneNode(Words lines = {}) : cluster_(make(std::move(lines))) {}
 
   std::vector<LocalNode>& nodes() { return cluster_.nodes(); }
   LocalNode& node() { return nodes().front(); }

@@ -34,7 +34,7 @@ void check_reports_lost_tail(const testing::Scratch& scratch, const std::string&
 
 TEST_CASE("a single node refuses a log that has lost the write just before a clean shutdown") {
   const testing::Scratch scratch;
-  LoneNode server;
+  StandaloneNode server;
   server.start({"--bootstrap"});
   REQUIRE(answers(server.node(), {"SET", "key", kLastValue}, "OK"));
   server.stop();
@@ -48,7 +48,7 @@ TEST_CASE("a single node refuses a log that has lost the write just before a cle
 
 TEST_CASE("a backup and a restored directory know where their logs end") {
   const testing::Scratch scratch;
-  LoneNode server;
+  StandaloneNode server;
   server.start({"--bootstrap"});
   REQUIRE(answers(server.node(), {"SET", "key", kLastValue}, "OK"));
   const std::string owner = " --cluster-id 77 --node-id 1";

@@ -34,7 +34,7 @@ TEST_CASE("a cluster under load grows from one to three, swaps members, and shri
   cluster.start(4, {"--join", cluster.at(2)});
   std::vector<LocalNode> left;
   left.push_back(std::move(cluster.node(4)));
-  CHECK(judge(ledger, left).empty());
+  CHECK(verify_writes(ledger, left).empty());
 }
 
 TEST_CASE("a learner serves reads, and votes only once it is promoted") {

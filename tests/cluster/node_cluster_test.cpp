@@ -175,7 +175,7 @@ TEST_CASE("a joining node joins by a snapshot, is promoted, leads, and another m
     return info.contains("aof_rewrite_in_progress:0") && !info.contains("first_log_index:1\r");
   }));
 
-  Witness witness;
+  CallbackRecorder witness;
   NodeConfig config = local_newcomer(nodes.configs[0], nodes.directory.path() + "/new");
   config.patience = kLong;
   SheetNode newcomer{config, witness.callbacks()};
@@ -194,7 +194,7 @@ TEST_CASE("a joining node joins by a snapshot, is promoted, leads, and another m
   CHECK(newcomer.submit(Mark{22}).get() == 22);
 
   newcomer.stop();
-  const Told told = witness.told();
+  const ObservedCallbacks told = witness.told();
   CHECK(told.skipped > 20);
   CHECK(told.marks == std::vector{21, 22});
   CHECK(ascends(told.indexes));

@@ -189,7 +189,7 @@ TEST_CASE("a callback may wait for its node, throw, stop the node and destroy it
 TEST_CASE("a slow callback does not hold up the node, and is told what it has missed") {
   Nodes nodes{1};
   nodes.configs[0].backlog_bytes_max = 10'000;
-  Witness witness;
+  CallbackRecorder witness;
   Gate gate;
   SheetNode::Callbacks callbacks = witness.callbacks();
   callbacks.on_leader = [&](const Leadership&) { gate.pass(); };
@@ -202,7 +202,7 @@ TEST_CASE("a slow callback does not hold up the node, and is told what it has mi
   REQUIRE(soon([&] { return witness.told().skipped != 0; }));
   node.submit(Mark{21}).get();
   node.stop();
-  const Told told = witness.told();
+  const ObservedCallbacks told = witness.told();
   CHECK(told.skipped == applied);
   REQUIRE(told.marks.size() > 2);
   std::vector<std::int32_t> expected(told.marks.size());
@@ -238,7 +238,7 @@ TEST_CASE("a node whose disk fails stops, tells the user, and leaves the process
 
   std::filesystem::remove_all(nodes.configs[0].data_dir);
   REQUIRE(soon([&] { return !nodes.witnesses[0]->told().failure.empty(); }));
-  const Told told = nodes.witnesses[0]->told();
+  const ObservedCallbacks told = nodes.witnesses[0]->told();
   CHECK_THAT(told.failure, Contains(nodes.configs[0].data_dir));
   CHECK(told.leaders.back() == Leadership{});
   CHECK(node.status().state == "stopped");

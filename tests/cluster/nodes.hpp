@@ -83,7 +83,7 @@ std::string error_in(Future&& future) {
 }
 
 /// The notifications that one node's callbacks received.
-struct Told {
+struct ObservedCallbacks {
   std::vector<Leadership> leaders;
   std::vector<std::int32_t> marks;
   // log indexes of Mark commands and of the ends of skipped ranges
@@ -92,7 +92,7 @@ struct Told {
   std::string failure;
 };
 
-class Witness {
+class CallbackRecorder {
  public:
   SheetNode::Callbacks callbacks() {
     return {
@@ -104,7 +104,7 @@ class Witness {
             },
         .on_failure = [this](const std::string& why) { note([&] { told_.failure = why; }); }};
   }
-  Told told() {
+  ObservedCallbacks told() {
     const std::lock_guard lock{mutex_};
     return told_;
   }
@@ -123,7 +123,7 @@ class Witness {
   }
 
   std::mutex mutex_;
-  Told told_;
+  ObservedCallbacks told_;
 };
 
 /// The nodes of a new cluster, not yet started, indexed from 0.
@@ -136,7 +136,7 @@ struct Nodes {
   SheetNode& operator[](std::size_t at) { return *nodes[at]; }
   SheetNode& start(std::size_t at) {
     nodes[at].reset();
-    witnesses[at] = std::make_unique<Witness>();
+    witnesses[at] = std::make_unique<CallbackRecorder>();
     nodes[at] = std::make_unique<SheetNode>(configs[at], witnesses[at]->callbacks());
     return *nodes[at];
   }
@@ -156,7 +156,7 @@ struct Nodes {
 
   TemporaryDirectory directory;
   std::vector<NodeConfig> configs;
-  std::vector<std::unique_ptr<Witness>> witnesses;
+  std::vector<std::unique_ptr<CallbackRecorder>> witnesses;
   std::vector<std::unique_ptr<SheetNode>> nodes;
 };
 

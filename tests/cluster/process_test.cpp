@@ -9,7 +9,7 @@
 namespace snowflk::real::test {
 
 TEST_CASE("SIGHUP does not end a node, and INFO shows that SIGUSR1 has cut it off") {
-  LoneNode server;
+  StandaloneNode server;
   server.start({"--bootstrap"});
   REQUIRE(server.serves());
   LocalNode& node = server.node();
@@ -29,7 +29,7 @@ TEST_CASE("SIGHUP does not end a node, and INFO shows that SIGUSR1 has cut it of
 }
 
 TEST_CASE("a damaged node does not answer PONG") {
-  LoneNode server;
+  StandaloneNode server;
   server.start({"--bootstrap"});
   CHECK(answers(server.node(), {"PING"}, "PONG"));
   server.stop();
@@ -42,7 +42,7 @@ TEST_CASE("a damaged node does not answer PONG") {
 }
 
 TEST_CASE("a node whose directory was removed acknowledges no write, and stops") {
-  LoneNode server;
+  StandaloneNode server;
   server.start({"--bootstrap"});
   REQUIRE(server.serves());
   const std::string& data = server.node().data;
@@ -59,9 +59,9 @@ TEST_CASE("a node whose directory was removed acknowledges no write, and stops")
 }
 
 TEST_CASE("a start that fails changes nothing") {
-  LoneNode server;
+  StandaloneNode server;
   const LocalNode& node = server.node();
-  const auto check_fails = [&](LoneNode::Words flags, std::string_view why) {
+  const auto check_fails = [&](StandaloneNode::Words flags, std::string_view why) {
     const auto before = server.contents();
     if (std::ranges::find(flags, "--journal") == flags.end()) {
       flags.insert(flags.end(), {"--journal", node.journal});
@@ -73,7 +73,7 @@ TEST_CASE("a start that fails changes nothing") {
     CHECK(server.last_line().contains(why));
     CHECK(server.contents() == before);
   };
-  const auto check_fails_at_port = [&](const LoneNode::Words& flags) {
+  const auto check_fails_at_port = [&](const StandaloneNode::Words& flags) {
     const auto taken = Endpoint::find({"127.0.0.1", node.port})->front().listen();
     REQUIRE(taken);
     check_fails(flags, "Address already in use");
@@ -91,7 +91,7 @@ TEST_CASE("a start that fails changes nothing") {
 }
 
 TEST_CASE("a node may keep its journal in its directory, from its first start on") {
-  LoneNode server{{"journal_size: 1MiB"}};
+  StandaloneNode server{{"journal_size: 1MiB"}};
   const std::string& data = server.node().data;
   SECTION("in a new directory") {}
   SECTION("after a first start that was killed") {
@@ -106,7 +106,7 @@ TEST_CASE("a node may keep its journal in its directory, from its first start on
 }
 
 TEST_CASE("a node ignores the variables that Kubernetes sets for services") {
-  LoneNode::Words starter{"/usr/bin/env"};
+  StandaloneNode::Words starter{"/usr/bin/env"};
   for (const std::string service :
        {"SNOWFLK", "SNOWFLK_TLS", "SNOWFLK_SENTINEL", "SNOWFLK_JOURNAL"}) {
     for (const char* rest :
@@ -115,7 +115,7 @@ TEST_CASE("a node ignores the variables that Kubernetes sets for services") {
       starter.push_back(service + rest);
     }
   }
-  LoneNode server;
+  StandaloneNode server;
   server.start({"--bootstrap"}, starter);
   CHECK(server.serves());
   CHECK(!server.log().contains("unknown variable"));

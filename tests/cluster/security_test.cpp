@@ -40,11 +40,11 @@ TEST_CASE("a cluster under load moves to TLS and to another CA, and loses nothin
     return TlsFiles{scratch.file(name + ".crt", testing::read_whole(made.cert)),
                     scratch.file(name + ".key", testing::read_whole(made.key)), scratch.path("ca")};
   };
-  REQUIRE(make_authority(scratch.path("old")));
-  REQUIRE(make_authority(scratch.path("new")));
+  REQUIRE(create_ca(scratch.path("old")));
+  REQUIRE(create_ca(scratch.path("new")));
   const std::string old_authority = testing::read_whole(scratch.path("old/ca.crt"));
   const std::string new_authority = testing::read_whole(scratch.path("new/ca.crt"));
-  Access secure;
+  ClientAccess secure;
   REQUIRE(secure.use_tls(true, {.ca = scratch.file("both", old_authority + new_authority)}));
   scratch.file("ca", old_authority);
 
@@ -69,7 +69,7 @@ TEST_CASE("a cluster under load moves to TLS and to another CA, and loses nothin
   };
   node_by_node([&](LocalNode& node) { restart(node, "optional"); });
   const Ledger plain = load->stop();
-  CHECK(judge(plain, nodes).empty());
+  CHECK(verify_writes(plain, nodes).empty());
   load = std::make_unique<Load>(nodes, 3);
   node_by_node([&](LocalNode& node) { restart(node, "on"); });
 
@@ -94,7 +94,7 @@ TEST_CASE("a cluster under load moves to TLS and to another CA, and loses nothin
     CHECK(tells(node, "raft_peers_with_tls:2"));
   }
   CAPTURE(all.acknowledged, all.unknown, all.written.size());
-  CHECK(judge(all, nodes) == std::string{});
+  CHECK(verify_writes(all, nodes) == std::string{});
 }
 
 TEST_CASE("2,000 connections that stop before or in the handshake keep no client out") {
@@ -104,7 +104,7 @@ TEST_CASE("2,000 connections that stop before or in the handshake keep no client
   REQUIRE(::setrlimit(RLIMIT_NOFILE, &limit) == 0);
   const testing::Scratch scratch;
   const TlsFiles files = certify(scratch.path("certs"), 1, 1);
-  LoneNode server{lines_for_tls(files)};
+  StandaloneNode server{lines_for_tls(files)};
   LocalNode& node = server.node();
   REQUIRE(node.access.use_tls(true, {.ca = files.ca}));
   server.start({"--bootstrap", "--tls-peers=off", "--connections-max=200", "--login-timeout=1h"});

@@ -60,7 +60,7 @@ u64 disk_bytes_of(const LocalNode& node) {
 }
 
 TEST_CASE("a node that runs for long keeps its descriptors, memory and disk within bounds") {
-  LoneNode server{{"connections_max: 20", "value_cache: 256KiB", "request_timeout: 20s"}};
+  StandaloneNode server{{"connections_max: 20", "value_cache: 256KiB", "request_timeout: 20s"}};
   // This limit leaves 16 descriptors for the files.
   server.start({"--bootstrap", "--segment-size", "128KiB"},
                {"/bin/sh", "-c", R"(ulimit -n 64; exec "$0" "$@")"});

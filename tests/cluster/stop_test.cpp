@@ -14,12 +14,12 @@ Fd make_pipe_at(const std::string& path) {
 }
 
 TEST_CASE("a node whose log is a full pipe serves, and ends at the first signal") {
-  LoneNode server;
+  StandaloneNode server;
   const std::string path = server.path() + "/pipe";
   const Fd pipe = make_pipe_at(path);
   while (::write(pipe.get(), "x", 1) == 1) {
   }
-  const LoneNode::Words shell{"/bin/sh", "-c", "exec \"$@\" 2>" + path, "sh"};
+  const StandaloneNode::Words shell{"/bin/sh", "-c", "exec \"$@\" 2>" + path, "sh"};
   server.start({}, shell);
   CHECK(server.end() == "with exit code 1");  // It has no directory yet.
   server.start({"--bootstrap"}, shell);
@@ -28,7 +28,7 @@ TEST_CASE("a node whose log is a full pipe serves, and ends at the first signal"
 }
 
 TEST_CASE("before a node has its configuration, only SIGTERM and SIGINT end it") {
-  LoneNode server;
+  StandaloneNode server;
   const std::string& path = server.node().config;
   std::filesystem::remove(path);
   REQUIRE(make_pipe_at(path).open());

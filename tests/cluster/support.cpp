@@ -40,7 +40,7 @@ constexpr std::string_view kNotConnected = "not connected";
 /// A client connection that fails over to the next node.
 class Caller {
  public:
-  Caller(const std::vector<std::pair<u16, Access>>& ports, unsigned first)
+  Caller(const std::vector<std::pair<u16, ClientAccess>>& ports, unsigned first)
       : ports_(ports), at_(first) {}
 
   /// Returns nullopt if the outcome is unknown.
@@ -72,7 +72,7 @@ class Caller {
   }
 
  private:
-  const std::vector<std::pair<u16, Access>>& ports_;
+  const std::vector<std::pair<u16, ClientAccess>>& ports_;
   unsigned at_;
   std::optional<RespClient> client_;
 };
@@ -218,7 +218,7 @@ void Load::run(unsigned number) {
   for (auto& sentence : mine.wrong) ledger_.wrong.push_back(std::move(sentence));
 }
 
-std::string judge(const Ledger& ledger, std::vector<LocalNode>& nodes) {
+std::string verify_writes(const Ledger& ledger, std::vector<LocalNode>& nodes) {
   if (!ledger.wrong.empty()) return ledger.wrong.front();
   for (auto& node : nodes) {
     const std::string at = " (node " + std::to_string(node.id.value) + ")";

@@ -87,7 +87,7 @@ class Load {
  private:
   void run(unsigned number);
 
-  std::vector<std::pair<u16, Access>> ports_;
+  std::vector<std::pair<u16, ClientAccess>> ports_;
   std::atomic<bool> ending_{false};
   std::atomic<u64> progress_{0};
   std::mutex mutex_;
@@ -96,7 +96,7 @@ class Load {
 };
 
 /// Checks `ledger` against the nodes' data. Returns the discrepancy, or an empty string.
-std::string judge(const Ledger& ledger, std::vector<LocalNode>& nodes);
+std::string verify_writes(const Ledger& ledger, std::vector<LocalNode>& nodes);
 
 template <class Enough>
 bool wait_until(Duration timeout, Enough&& enough) {

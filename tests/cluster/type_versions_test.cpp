@@ -76,7 +76,7 @@ class OldClients {
       }};
     }
   }
-  bool go_on() {
+  bool make_progress() {
     return wait_until(seconds(60), [this, from = sold_.load()] { return sold_ > from + 50; });
   }
   /// Returns the number of answered calls, or -1 if any failed.
@@ -101,7 +101,7 @@ TEST_CASE("a type is upgraded node by node under load, and one node goes back an
   const auto run = [&](std::size_t node, std::string_view program) {
     tills.run(nodes[node], program);
     REQUIRE(tells(nodes[node], "raft_state:running"));
-    REQUIRE(load.go_on());
+    REQUIRE(load.make_progress());
   };
   run(0, "2");
   run(1, "2");
@@ -111,14 +111,14 @@ TEST_CASE("a type is upgraded node by node under load, and one node goes back an
         "ERR this command needs version 2 of the type, which waits for member 3");
   CHECK(ask(nodes[0], {"last"}).contains("needs version 2"));
   CHECK(!ask(nodes[0], {"BGREWRITEAOF"}).starts_with("ERR"));
-  REQUIRE(load.go_on());
+  REQUIRE(load.make_progress());
   CHECK(read_type(nodes[0].data) == first);
   run(0, "1");
   run(2, "2");
   CHECK(tills.all_use("1"));
   run(0, "2");
   REQUIRE(tills.all_use("2"));
-  REQUIRE(load.go_on());
+  REQUIRE(load.make_progress());
   const std::int64_t sold = load.stop();
   INFO(tills.logs());
 

@@ -15,7 +15,7 @@ void http_request(Bytes input) {
 
 void users_file(Bytes input) {
   const std::string_view text = as_text(input);
-  const auto password = real::password_in(text, "file");
+  const auto password = real::parse_password(text, "file");
   SNOWFLK_ASSERT(!password || (!password->empty() && text.contains(*password)));
   const auto users = real::Users::parse(text, "users");
   SNOWFLK_ASSERT(users ? users->size() > 0 : users.error().text.starts_with("users"));

@@ -21,7 +21,7 @@ void decode_for_node(Bytes input) {
   if (const auto call = machine::decode_session_call(input)) {
     static_cast<void>(kv::decode_command(call->command));
     again.assign(call->command.begin(), call->command.end());
-    machine::put_in_session(call->tag, 0, again);
+    machine::add_session_tag(call->tag, 0, again);
     SNOWFLK_ASSERT(std::ranges::equal(again, input));
   }
   if (const auto members = raft::Configuration::decode(input)) {

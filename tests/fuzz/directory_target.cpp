@@ -111,8 +111,8 @@ std::vector<FoundBatch> batches_of(Files& files) {
     if (!header) continue;
     const u32 seed = segment_seed(header->header);
     for (u64 at = kSegmentHeaderBytes; at + kBlockBytes <= bytes.size();) {
-      const Bytes unit = Bytes{bytes}.subspan(at, kUnitBytes);
-      const auto head = decode_head(unit, seed, header->header.segment);
+      const Bytes unit = Bytes{bytes}.subspan(at, kDiskSectorBytes);
+      const auto head = decode_header_sector(unit, seed, header->header.segment);
       if (!head || at + u64{head->blocks} * kBlockBytes > bytes.size()) break;
       places.push_back({.file = &bytes, .offset = at, .segment = header->header, .header = *head});
       at += u64{head->blocks} * kBlockBytes;
@@ -135,9 +135,9 @@ void rewrite(const FoundBatch& place, Change&& change) {
   OpenBatch open{.header = place.header, .entries = {}, .derived = {}};
   if (!decode_tables(place.header, batch, open.entries, open.derived)) return;
   std::vector<std::byte> whole(batch.begin(), batch.end());
-  const BatchPlace there{.segment = place.segment.segment,
-                         .offset = place.offset,
-                         .seed = segment_seed(place.segment)};
+  const BatchLocation there{.segment = place.segment.segment,
+                            .offset = place.offset,
+                            .seed = segment_seed(place.segment)};
   mask_batch(place.header, open.entries, there, whole);
   const Bytes bytes{whole};
   const BatchBody body{
@@ -193,7 +193,7 @@ void change_batch(Files& files, Script& script) {
 }
 
 /// Recomputes the checksum chain over the batches of each incarnation.
-void chain_anew(Files& files) {
+void rebuild_chain(Files& files) {
   u64 incarnation = 0;
   u64 chain = 0;
   for (const FoundBatch& place : batches_of(files)) {
@@ -202,7 +202,7 @@ void chain_anew(Files& files) {
       chain = chain_start(segment_seed(place.segment));
     }
     rewrite(place, [&](OpenBatch& batch) { batch.header.chain = chain; });
-    chain = chain_after(chain, Bytes{*place.file}.subspan(place.offset, kUnitBytes));
+    chain = chain_after(chain, Bytes{*place.file}.subspan(place.offset, kDiskSectorBytes));
   }
 }
 
@@ -276,9 +276,11 @@ void change_bytes(Files& files, Script& script) {
 void copy_block(Files& files, Script& script) {
   const FileBytes from = some_file(files, script);
   FileBytes& to = some_file(files, script);
-  const u64 source = script.number(1) * kUnitBytes * (1 + script.number(1) % kUnitsPerBlock);
-  const u64 target = script.number(1) * kUnitBytes * (1 + script.number(1) % kUnitsPerBlock);
-  const u64 count = script.number(1) % 2 == 0 ? kUnitBytes : kBlockBytes;
+  const u64 source =
+      script.number(1) * kDiskSectorBytes * (1 + script.number(1) % kSectorsPerBlock);
+  const u64 target =
+      script.number(1) * kDiskSectorBytes * (1 + script.number(1) % kSectorsPerBlock);
+  const u64 count = script.number(1) % 2 == 0 ? kDiskSectorBytes : kBlockBytes;
   if (source + count > from.size() || target + count > to.size()) return;
   std::copy_n(from.begin() + static_cast<i64>(source), count,
               to.begin() + static_cast<i64>(target));
@@ -310,13 +312,13 @@ Files made_of(Script& script) {
       default: change_batch(files, script); break;
     }
   }
-  if (chained == 1) chain_anew(files);
+  if (chained == 1) rebuild_chain(files);
   return files;
 }
 
 // ---- Checks ----------------------------------------------------------------------------------
 
-void look_into(const Files& files) {
+void inspect_files(const Files& files) {
   const CrashDisk disk{files};
   DiskRequests requests;
   std::vector<Event> events;
@@ -333,9 +335,9 @@ void look_into(const Files& files) {
   }
   const bool done = recovery.step() == RecoveryStep::done;
   SNOWFLK_ASSERT(done == recovery.reason().empty());
-  const LogJudgement judgement = judge_log(recovery.scans());
-  SNOWFLK_ASSERT(real::inspect_as_json(recovery, judgement).starts_with("{\"verdict\":\""));
-  SNOWFLK_ASSERT(real::inspect_as_text(recovery, judgement).starts_with("node="));
+  const LogAnalysis analysis = analyze_log(recovery.scans());
+  SNOWFLK_ASSERT(real::inspect_as_json(recovery, analysis).starts_with("{\"verdict\":\""));
+  SNOWFLK_ASSERT(real::inspect_as_text(recovery, analysis).starts_with("node="));
 }
 
 void start_on(const Files& files, bool reaches_limit) {
@@ -372,7 +374,7 @@ namespace snowflk::fuzz {
 void node_directory(Bytes input) {
   bitcask::Script script{input};
   const bitcask::Files files = bitcask::made_of(script);
-  bitcask::look_into(files);
+  bitcask::inspect_files(files);
   bitcask::start_on(files, script.reaches_limit());
 }
 

@@ -21,7 +21,7 @@ void decode_one(Bytes bytes) {
   }
   std::vector<std::byte> again;
   if (const auto* said = std::get_if<wire::Directories>(&frame->body)) {
-    const auto introduced = node::Introduced::of(frame->from, *said);
+    const auto introduced = node::PeerHandshake::of(frame->from, *said);
     SNOWFLK_ASSERT(!introduced || introduced->table.rows.size() <= bitcask::kKnownDirectoriesMax);
   }
   const wire::Sender sender{.cluster = kCluster, .self = frame->from};

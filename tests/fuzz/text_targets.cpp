@@ -62,7 +62,7 @@ void trace_file(Bytes input) {
   bool first = true;
   for_each_line(as_text(input), [&](std::string_view line) {
     SNOWFLK_ASSERT(!sim::trace_file::describe_event(line).empty());
-    static_cast<void>(sim::trace_file::parse_ending(line));
+    static_cast<void>(sim::trace_file::parse_footer(line));
     if (!std::exchange(first, false)) return;
     const auto identity = sim::trace_file::parse_header(line);
     if (!identity) {
@@ -83,13 +83,13 @@ void client_history(Bytes input) {
   sim::LinearLimits limits;
   limits.steps_max = 2'000;
   limits.memo_slots_max = 1U << 10;
-  const auto verdict = sim::judge_linearizable(*history, limits);
+  const auto verdict = sim::check_linearizable(*history, limits);
   for (const sim::OperationId id : verdict.operations) {
     SNOWFLK_ASSERT(!sim::describe(*history, id).empty());
   }
   // A history written in any format must be readable again.
-  for (const sim::HistoryForm form :
-       {sim::HistoryForm::ndjson, sim::HistoryForm::knossos, sim::HistoryForm::porcupine}) {
+  for (const sim::HistoryFormat form :
+       {sim::HistoryFormat::ndjson, sim::HistoryFormat::knossos, sim::HistoryFormat::porcupine}) {
     const auto text = sim::write_history(*history, form);
     if (!text) continue;
     const auto again = sim::read_history(*text);
@@ -103,12 +103,12 @@ void campaign_results(Bytes input) {
   if (!file) {
     SNOWFLK_ASSERT(file.error().exit == host::Exit::usage);
   } else if (*file) {
-    SNOWFLK_ASSERT((*file)->whole_bytes <= input.size());
-    SNOWFLK_ASSERT((*file)->so_far.failed == (*file)->failures.size());
-    SNOWFLK_ASSERT((*file)->so_far.excused == (*file)->weak.excused.size());
-    SNOWFLK_ASSERT((*file)->so_far.undecided == (*file)->weak.undecided.size());
-    if ((*file)->so_far.ran > 0) {
-      SNOWFLK_ASSERT((*file)->so_far.ledger.size() == (*file)->counters.size());
+    SNOWFLK_ASSERT((*file)->valid_bytes <= input.size());
+    SNOWFLK_ASSERT((*file)->cumulative.failed == (*file)->failures.size());
+    SNOWFLK_ASSERT((*file)->cumulative.excused == (*file)->partly_checked.excused.size());
+    SNOWFLK_ASSERT((*file)->cumulative.undecided == (*file)->partly_checked.undecided.size());
+    if ((*file)->cumulative.ran > 0) {
+      SNOWFLK_ASSERT((*file)->cumulative.ledger.size() == (*file)->counters.size());
     }
     static_cast<void>(host::seeds_of((*file)->begin.identity));
   }

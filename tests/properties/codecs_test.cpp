@@ -287,9 +287,9 @@ TEST_CASE("A batch of any entries is decoded, and every flipped bit in it is not
         bitcask::encode_batch(header,
                               {.entries = rows, .derived = {}, .payloads = bodies, .records = {}},
                               {.segment = 1, .offset = 8192, .seed = seed}, batch);
-        const Bytes head = Bytes{batch}.first(bitcask::kUnitBytes);
-        RC_ASSERT(bitcask::decode_head(head, seed, 0) == header);
-        RC_ASSERT(bitcask::judge_body(header, batch, head, seed) == bitcask::BodyState::intact);
+        const Bytes head = Bytes{batch}.first(bitcask::kDiskSectorBytes);
+        RC_ASSERT(bitcask::decode_header_sector(head, seed, 0) == header);
+        RC_ASSERT(bitcask::verify_body(header, batch, head, seed) == bitcask::BodyState::intact);
         std::vector<bitcask::EntryRow> entries;
         std::vector<bitcask::DerivedRow> derived;
         RC_ASSERT(bitcask::decode_tables(header, batch, entries, derived));
@@ -299,12 +299,12 @@ TEST_CASE("A batch of any entries is decoded, and every flipped bit in it is not
 
         std::vector<std::byte> flipped = batch;
         flipped[number(batch.size() - 1)] ^= std::byte{static_cast<u8>(1U << number(7))};
-        const bool head_seen =
-            !bitcask::decode_head(Bytes{flipped}.first(bitcask::kUnitBytes), seed, 0);
+        const bool head_seen = !bitcask::decode_header_sector(
+            Bytes{flipped}.first(bitcask::kDiskSectorBytes), seed, 0);
         const bool tail_seen =
-            !bitcask::decode_head(Bytes{flipped}.last(bitcask::kUnitBytes), seed, 0);
+            !bitcask::decode_header_sector(Bytes{flipped}.last(bitcask::kDiskSectorBytes), seed, 0);
         const bool body_seen =
-            bitcask::judge_body(header, flipped, head, seed) != bitcask::BodyState::intact;
+            bitcask::verify_body(header, flipped, head, seed) != bitcask::BodyState::intact;
         RC_ASSERT(head_seen || tail_seen || body_seen);
       },
       kCodecCases);

@@ -2,8 +2,8 @@
 // faults stop.
 #include "sim/check/clients/committed_log.hpp"
 #include "sim/check/clients/log_order.hpp"
-#include "sim/check/clients/plain_run.hpp"
-#include "sim/check/raft/promises_kept.hpp"
+#include "sim/check/clients/sessionless_run.hpp"
+#include "sim/check/raft/persistent_state.hpp"
 #include "sim/history/linearizability.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/systems/core_raft/figure2_rules.hpp"
@@ -16,8 +16,8 @@ namespace snowflk::sim {
 namespace {
 
 /// Runs a world to its end, for its history and its committed log.
-struct Lived {
-  explicit Lived(const WorldOptions& options) : world(options) {
+struct FinishedRun {
+  explicit FinishedRun(const WorldOptions& options) : world(options) {
     const VirtualTime chaos_ends{options.chaos.value};
     run(chaos_ends);
     world.heal();
@@ -28,22 +28,22 @@ struct Lived {
       if (record->stepped) log.observe(world.view(*record));
     }
   }
-  [[nodiscard]] PlainRun plain() const { return {world.history(), log, world.options(), 0}; }
+  [[nodiscard]] SessionlessRun plain() const { return {world.history(), log, world.options(), 0}; }
   World world;
   CommittedLog log;
 };
 
-std::string sentence_of(const Finding& finding) {
+std::string finding_message(const Finding& finding) {
   return finding ? finding->property + ": " + finding->sentence : std::string();
 }
 
 TEST_CASE("Acknowledged writes survive, and the log explains every reply") {
   check_worlds("answered writes are in the log, each with the reply that it has there",
                "acknowledged_survives", kWorldCases, [](const WorldOptions& options) {
-                 const Lived lived{options};
-                 const PlainRun plain = lived.plain();
-                 return sentence_of(plain.finding()) +
-                        sentence_of(judge_by_log(plain.history(), plain.log()));
+                 const FinishedRun lived{options};
+                 const SessionlessRun plain = lived.plain();
+                 return finding_message(plain.finding()) +
+                        finding_message(check_against_log(plain.history(), plain.log()));
                });
 }
 
@@ -52,9 +52,9 @@ TEST_CASE("The client history is linearizable") {
   constexpr LinearLimits kLimits{.steps_max = 500'000, .memo_slots_max = 1ULL << 18};
   check_worlds("client histories are linearizable", "linearizability", kWorldCases,
                [&](const WorldOptions& options) {
-                 const Lived lived{options};
-                 const LinearVerdict verdict = judge_linearizable(lived.plain().history(), kLimits);
-                 const bool broken = verdict.judgement == Judgement::not_linearizable;
+                 const FinishedRun lived{options};
+                 const LinearVerdict verdict = check_linearizable(lived.plain().history(), kLimits);
+                 const bool broken = verdict.judgement == Linearizability::not_linearizable;
                  return broken ? verdict.sentence : std::string();
                });
 }
@@ -91,7 +91,7 @@ TEST_CASE("Once its faults are over, a world converges and passes every check") 
   check_worlds("worlds converge", "convergence", kWorldCases, [](const WorldOptions& options) {
     const auto scenario = scenario::parse(scenario_text(options));
     if (!scenario) return std::string("the scenario of this world does not pass the gate");
-    return sentence_of(scenario::run(*scenario, scenario->seed, nullptr).violation);
+    return finding_message(scenario::run(*scenario, scenario->seed, nullptr).violation);
   });
 }
 

@@ -22,7 +22,7 @@ struct Healthy final : StatusSource {
     status.members = members;
     return status;
   }
-  std::vector<Report> survey(bool /*offers_number*/) override { return {}; }
+  std::vector<Report> cluster_reports(bool /*offers_number*/) override { return {}; }
   std::vector<Member> members;
 };
 
@@ -65,7 +65,7 @@ struct Counter {
     clients->reply(
         {.client = core.requests[i].client, .request = core.requests[i].request, .reply = reply});
   }
-  void answer_with(std::size_t i, const std::string& bulk) {
+  void set_report_provider(std::size_t i, const std::string& bulk) {
     std::vector<std::byte> reply;
     machine::ReplyWriter{reply}.bulk(as_bytes(bulk));
     clients->reply(

@@ -4,6 +4,6 @@
 namespace snowflk::testing {
 
 /// Returns `most` if LONG_TESTS is set, `few` in sanitizer builds, and `usual` otherwise.
-unsigned cases_of(unsigned few, unsigned usual, unsigned most);
+unsigned iteration_count(unsigned few, unsigned usual, unsigned most);
 
 }  // namespace snowflk::testing

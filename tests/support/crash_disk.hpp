@@ -34,7 +34,7 @@ class CrashDisk {
   explicit CrashDisk(const std::map<FileId, FileBytes>& files) {
     for (const auto& [file, bytes] : files) {
       names_[file] = inodes_.size();
-      inodes_.push_back({.platter = bytes, .cache = bytes, .lost = {}});
+      inodes_.push_back({.durable = bytes, .cache = bytes, .lost = {}});
     }
     durable_names_ = names_;
   }
@@ -56,7 +56,7 @@ class CrashDisk {
     return lanes_[static_cast<unsigned>(lane)].front().op;
   }
   /// Executes the lane's next operation and returns its sequence number.
-  u64 let_through(bitcask::Lane lane) {
+  u64 execute_next(bitcask::Lane lane) {
     const Pending pending = take(lane);
     apply(pending);
     return pending.op.sequence;
@@ -68,7 +68,7 @@ class CrashDisk {
   u64 fail_sync(bitcask::Lane lane) {
     const Pending pending = take(lane);
     if (const auto* sync = std::get_if<bitcask::Sync>(&pending.op.action)) {
-      inodes_[names_.at(sync->file)].lose_dirty();
+      inodes_[names_.at(sync->file)].mark_dirty_as_lost();
     }
     return pending.op.sequence;
   }
@@ -100,7 +100,9 @@ class CrashDisk {
     }
     process_crash();
     const std::size_t kept = unsynced_names_.empty() ? 0 : prng.below(unsynced_names_.size() + 1);
-    for (std::size_t i = 0; i < kept; ++i) rename_in(durable_names_, unsynced_names_[i]);
+    for (std::size_t i = 0; i < kept; ++i) {
+      apply_directory_change(durable_names_, unsynced_names_[i]);
+    }
     unsynced_names_.clear();
     names_ = durable_names_;
     // Unsynced units are all lost (0), all kept (1), or kept at random (otherwise).
@@ -108,7 +110,7 @@ class CrashDisk {
     for (Inode& inode : inodes_) {
       cut(inode, style, prng);
       inode.lost.clear();
-      inode.cache = inode.platter;
+      inode.cache = inode.durable;
     }
   }
 
@@ -128,24 +130,26 @@ class CrashDisk {
   template <class KeepsUnit>
   void cut(std::size_t names, KeepsUnit&& keeps_unit) {
     process_crash();
-    for (std::size_t i = 0; i < names; ++i) rename_in(durable_names_, unsynced_names_[i]);
+    for (std::size_t i = 0; i < names; ++i) {
+      apply_directory_change(durable_names_, unsynced_names_[i]);
+    }
     unsynced_names_.clear();
     names_ = durable_names_;
     std::size_t unit = 0;
     for (Inode& inode : inodes_) {
       inode.for_each_dirty([&](u64 at, u64 count) {
-        if (keeps_unit(unit)) inode.keep(at, count);
+        if (keeps_unit(unit)) inode.persist(at, count);
         unit += 1;
       });
       inode.lost.clear();
-      inode.cache = inode.platter;
+      inode.cache = inode.durable;
     }
   }
 
   /// Hashes the file contents and the set of unsynced changes.
   [[nodiscard]] u64 digest() {
     u64 hash = unsynced_names_.size();
-    for (const NameChange& change : unsynced_names_) {
+    for (const DirectoryChange& change : unsynced_names_) {
       hash = hash64(as_bytes(file_name(change.file)), hash);
     }
     for (const auto& [file, number] : names_) {
@@ -178,30 +182,30 @@ class CrashDisk {
 
  private:
   struct Inode {
-    FileBytes platter;
+    FileBytes durable;
     FileBytes cache;
     std::set<u64> lost;  // units that a failed sync marked clean without persisting them
 
     template <class Visit>
     void for_each_dirty(Visit&& visit) {
-      platter.resize(cache.size());
-      for (u64 at = 0; at < cache.size(); at += bitcask::kUnitBytes) {
-        const u64 count = std::min<u64>(bitcask::kUnitBytes, cache.size() - at);
-        if (lost.contains(at) || std::memcmp(&cache[at], &platter[at], count) == 0) continue;
+      durable.resize(cache.size());
+      for (u64 at = 0; at < cache.size(); at += bitcask::kDiskSectorBytes) {
+        const u64 count = std::min<u64>(bitcask::kDiskSectorBytes, cache.size() - at);
+        if (lost.contains(at) || std::memcmp(&cache[at], &durable[at], count) == 0) continue;
         visit(at, count);
       }
     }
-    void keep(u64 at, u64 count) { std::memcpy(&platter[at], &cache[at], count); }
+    void persist(u64 at, u64 count) { std::memcpy(&durable[at], &cache[at], count); }
     void sync() {
-      for_each_dirty([&](u64 at, u64 count) { keep(at, count); });
+      for_each_dirty([&](u64 at, u64 count) { persist(at, count); });
     }
-    void lose_dirty() {
+    void mark_dirty_as_lost() {
       for_each_dirty([&](u64 at, u64) { lost.insert(at); });
     }
     void write(u64 offset, Bytes bytes) {
       if (cache.size() < offset + bytes.size()) cache.resize(offset + bytes.size());
       std::ranges::copy(bytes, cache.begin() + static_cast<std::ptrdiff_t>(offset));
-      lost.erase(lost.lower_bound(offset / bitcask::kUnitBytes * bitcask::kUnitBytes),
+      lost.erase(lost.lower_bound(offset / bitcask::kDiskSectorBytes * bitcask::kDiskSectorBytes),
                  lost.lower_bound(offset + bytes.size()));
     }
   };
@@ -211,7 +215,7 @@ class CrashDisk {
   };
   // A directory change: `file` now points to `inode`, or is unlinked. For a rename, `removed` is
   // the old name.
-  struct NameChange {
+  struct DirectoryChange {
     FileId file;
     std::optional<std::size_t> inode;
     std::optional<FileId> removed;
@@ -227,11 +231,12 @@ class CrashDisk {
   static void cut(Inode& inode, u64 style, Prng& prng) {
     inode.for_each_dirty([&](u64 at, u64 count) {
       const bool taken = style == 0 ? false : style == 1 ? true : prng.chance({1, 2});
-      if (taken) inode.keep(at, count);
+      if (taken) inode.persist(at, count);
     });
   }
 
-  static void rename_in(std::map<FileId, std::size_t>& names, const NameChange& change) {
+  static void apply_directory_change(std::map<FileId, std::size_t>& names,
+                                     const DirectoryChange& change) {
     if (change.removed) names.erase(*change.removed);
     if (change.inode) {
       names[change.file] = *change.inode;
@@ -239,8 +244,8 @@ class CrashDisk {
       names.erase(change.file);
     }
   }
-  void change_name(const NameChange& change) {
-    rename_in(names_, change);
+  void record_directory_change(const DirectoryChange& change) {
+    apply_directory_change(names_, change);
     unsynced_names_.push_back(change);
   }
 
@@ -249,8 +254,9 @@ class CrashDisk {
         Overloaded{
             [&](const bitcask::Create& create) {
               inodes_.push_back(
-                  {.platter = FileBytes(create.size), .cache = FileBytes(create.size), .lost = {}});
-              change_name({.file = create.file, .inode = inodes_.size() - 1, .removed = {}});
+                  {.durable = FileBytes(create.size), .cache = FileBytes(create.size), .lost = {}});
+              record_directory_change(
+                  {.file = create.file, .inode = inodes_.size() - 1, .removed = {}});
             },
             [&](const bitcask::Write& write) {
               inodes_[names_.at(write.file)].write(write.offset, pending.bytes);
@@ -261,11 +267,11 @@ class CrashDisk {
               unsynced_names_.clear();
             },
             [&](const bitcask::Rename& rename) {
-              change_name(
+              record_directory_change(
                   {.file = rename.to, .inode = names_.at(rename.from), .removed = rename.from});
             },
             [&](const bitcask::Unlink& unlink) {
-              change_name({.file = unlink.file, .inode = {}, .removed = {}});
+              record_directory_change({.file = unlink.file, .inode = {}, .removed = {}});
             }},
         pending.op.action);
   }
@@ -273,7 +279,7 @@ class CrashDisk {
   std::vector<Inode> inodes_;
   std::map<FileId, std::size_t> names_;
   std::map<FileId, std::size_t> durable_names_;
-  std::vector<NameChange> unsynced_names_;
+  std::vector<DirectoryChange> unsynced_names_;
   std::array<std::deque<Pending>, bitcask::kLaneCount> lanes_;
 };
 

@@ -13,7 +13,7 @@ namespace snowflk {
 
 /// Runs `body` in a child process. Returns the signal that killed it, or 0 if it exited.
 template <typename Body>
-int signal_that_ends(Body body) {
+int terminating_signal(Body body) {
   const pid_t child = ::fork();
   REQUIRE(child >= 0);
   if (child == 0) {

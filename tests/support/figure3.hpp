@@ -22,7 +22,7 @@ class Figure3 {
   /// The number of entries that any server has committed so far.
   [[nodiscard]] std::size_t committed() const { return committed_.size(); }
   /// The number of terms that have had a leader so far.
-  [[nodiscard]] std::size_t terms_led() const { return leader_of_.size(); }
+  [[nodiscard]] std::size_t terms_with_leader() const { return leader_of_.size(); }
 
  private:
   struct Committed {

@@ -16,9 +16,9 @@ namespace {
 constexpr const char* kParametersVariable = "RC_PARAMS";
 
 #ifdef SNOWFLK_PART_OF_CASES
-constexpr int kPart = SNOWFLK_PART_OF_CASES;
+constexpr int kCaseDivisor = SNOWFLK_PART_OF_CASES;
 #else
-constexpr int kPart = 1;
+constexpr int kCaseDivisor = 1;
 #endif
 
 /// RapidCheck reads this variable once, on first use. Without it, it would take a random seed.
@@ -28,7 +28,7 @@ const rc::detail::Configuration& configuration() {
   return rc::detail::configuration();
 }
 
-std::string command_that_repeats(const std::string& id, const rc::detail::Reproduce& reproduce) {
+std::string repro_command(const std::string& id, const rc::detail::Reproduce& reproduce) {
   rc::detail::Configuration only = configuration();
   only.reproduce = {{id, reproduce}};
   return std::string(kParametersVariable) + "='" + rc::detail::configToMinimalString(only) +
@@ -37,19 +37,19 @@ std::string command_that_repeats(const std::string& id, const rc::detail::Reprod
 
 }  // namespace
 
-void run_property(const std::string& sentence, const rc::detail::Property& property, int cases,
+void run_property(const std::string& property_name, const rc::detail::Property& property, int cases,
                   const std::function<std::string()>& hint) {
   rc::detail::TestMetadata metadata;
-  metadata.id = sentence;
-  metadata.description = sentence;
+  metadata.id = property_name;
+  metadata.description = property_name;
   rc::detail::TestParams parameters = configuration().testParams;
   parameters.maxSuccess =
-      std::getenv("LONG_TESTS") != nullptr ? cases * 10 : std::max(cases / kPart, 1);
+      std::getenv("LONG_TESTS") != nullptr ? cases * 10 : std::max(cases / kCaseDivisor, 1);
   rc::detail::TestListenerAdapter listener;
   const auto result = rc::detail::checkProperty(property, metadata, parameters, listener,
                                                 configuration().reproduce);
   if (result.is<rc::detail::SuccessResult>()) {
-    SUCCEED(sentence);
+    SUCCEED(property_name);
     return;
   }
   std::ostringstream text;
@@ -58,15 +58,15 @@ void run_property(const std::string& sentence, const rc::detail::Property& prope
   if (result.is<rc::detail::FailureResult>()) {
     const auto& failure = result.get<rc::detail::FailureResult>();
     // Bypass Catch2, which would wrap the command line.
-    std::cerr << "to repeat it: " << command_that_repeats(sentence, failure.reproduce) << "\n";
+    std::cerr << "to repeat it: " << repro_command(property_name, failure.reproduce) << "\n";
     if (hint) std::cerr << hint() << "\n";
   }
-  FAIL(sentence);
+  FAIL(property_name);
 }
 
-unsigned cases_of(unsigned few, unsigned usual, unsigned most) {
+unsigned iteration_count(unsigned few, unsigned usual, unsigned most) {
   if (std::getenv("LONG_TESTS") != nullptr) return most;
-  return kPart == 1 ? usual : few;
+  return kCaseDivisor == 1 ? usual : few;
 }
 
 }  // namespace snowflk::testing

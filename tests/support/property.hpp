@@ -17,15 +17,16 @@ namespace snowflk::testing {
 /// Checks `property` and fails the running test case if it does not hold. Tries `cases` cases, and
 /// ten times as many if LONG_TESTS is set, and a quarter of them in builds with sanitizers. `hint`
 /// may add a line about the smallest counterexample, which is the last case that failed.
-void run_property(const std::string& sentence, const rc::detail::Property& property, int cases,
+void run_property(const std::string& property_name, const rc::detail::Property& property, int cases,
                   const std::function<std::string()>& hint);
 
 /// `testable` takes generated arguments, or draws them with `*rc::gen::…`. It returns bool, or void
 /// if it uses RC_ASSERT.
 template <typename Testable>
-void check_property(const std::string& sentence, Testable&& testable, int cases = 100,
+void check_property(const std::string& property_name, Testable&& testable, int cases = 100,
                     const std::function<std::string()>& hint = {}) {
-  run_property(sentence, rc::detail::toProperty(std::forward<Testable>(testable)), cases, hint);
+  run_property(property_name, rc::detail::toProperty(std::forward<Testable>(testable)), cases,
+               hint);
 }
 
 }  // namespace snowflk::testing

@@ -34,11 +34,11 @@ raft::Configuration configuration_of(const std::vector<u32>& voters,
   return *made;
 }
 
-RaftCluster::RaftCluster(u32 count, const raft::Options& options, u32 newcomers)
+RaftCluster::RaftCluster(u32 count, const raft::Options& options, u32 joining_nodes)
     : options_(options) {
   options_.check_expensive_invariants = true;
   for (u32 id = 1; id <= count; ++id) ids_.push_back(NodeId{id});
-  options_.voters.assign(ids_.begin(), ids_.end() - newcomers);
+  options_.voters.assign(ids_.begin(), ids_.end() - joining_nodes);
   servers_.resize(count);
   for (const NodeId id : ids_) start(id, Stored{});
 }
@@ -75,7 +75,7 @@ void RaftCluster::time_out(NodeId id) {
   now_ = std::max(now_, server(id).deadline());
   raft::Output out;
   at(id).raft->on_deadline(now_, out);
-  absorb(id, out);
+  process_output(id, out);
 }
 
 void RaftCluster::run(Duration span) {
@@ -97,7 +97,7 @@ void RaftCluster::run(Duration span) {
 void RaftCluster::campaign(NodeId id) {
   raft::Output out;
   at(id).raft->campaign(now_, out);
-  absorb(id, out);
+  process_output(id, out);
 }
 
 void RaftCluster::elect(NodeId id) {
@@ -109,34 +109,34 @@ void RaftCluster::elect(NodeId id) {
 std::optional<LogIndex> RaftCluster::propose(NodeId id, u32 size) {
   raft::Output out;
   const auto index = at(id).raft->propose(now_, raft::EntryKind::command, size, out);
-  absorb(id, out);
+  process_output(id, out);
   return index;
 }
 
 bool RaftCluster::read(NodeId id, raft::ReadId read) {
   raft::Output out;
   const bool asked = at(id).raft->read_index(now_, read, out);
-  absorb(id, out);
+  process_output(id, out);
   return asked;
 }
 
 void RaftCluster::step_down(NodeId id) {
   raft::Output out;
   at(id).raft->step_down(now_, raft::StepDownReason::stopping, out);
-  absorb(id, out);
+  process_output(id, out);
 }
 
 std::optional<raft::ChangeRefusal> RaftCluster::change(NodeId id, const raft::Configuration& next) {
   raft::Output out;
   const auto refusal = at(id).raft->change(now_, next, out);
-  absorb(id, out);
+  process_output(id, out);
   return refusal;
 }
 
 void RaftCluster::transfer(NodeId id, NodeId target) {
   raft::Output out;
   at(id).raft->transfer(now_, target, out);
-  absorb(id, out);
+  process_output(id, out);
 }
 
 void RaftCluster::receive(NodeId to, NodeId from, const raft::Message& message,
@@ -144,7 +144,7 @@ void RaftCluster::receive(NodeId to, NodeId from, const raft::Message& message,
                           const std::vector<raft::Configuration>& configurations) {
   raft::Output out;
   at(to).raft->on(now_, from, message, {entries, configurations}, out);
-  absorb(to, out);
+  process_output(to, out);
 }
 
 void RaftCluster::deliver(std::size_t position) {
@@ -200,7 +200,7 @@ void RaftCluster::crash(NodeId id) {
   server.reads.clear();
 }
 
-void RaftCluster::absorb(NodeId id, const raft::Output& out) {
+void RaftCluster::process_output(NodeId id, const raft::Output& out) {
   Server& server = at(id);
   events.insert(events.end(), out.events.begin(), out.events.end());
   server.reads.insert(server.reads.end(), out.reads.begin(), out.reads.end());

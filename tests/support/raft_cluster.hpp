@@ -63,8 +63,8 @@ const M* as(const Envelope& envelope) {
 class RaftCluster {
  public:
   /// Starts servers 1 to `count` with empty storage, overriding self and voters in `options`. The
-  /// last `newcomers` servers are not in the initial configuration.
-  explicit RaftCluster(u32 count, const raft::Options& options = {}, u32 newcomers = 0);
+  /// last `joining_nodes` servers are not in the initial configuration.
+  explicit RaftCluster(u32 count, const raft::Options& options = {}, u32 joining_nodes = 0);
 
   // The servers.
   [[nodiscard]] const std::vector<NodeId>& ids() const { return ids_; }
@@ -133,7 +133,7 @@ class RaftCluster {
 
   // The disks.
   bool slow_disks = false;
-  [[nodiscard]] std::size_t writes_under_way(NodeId id) const { return at(id).writes.size(); }
+  [[nodiscard]] std::size_t writes_in_flight(NodeId id) const { return at(id).writes.size(); }
   void finish_write(NodeId id);   // the oldest; REQUIRES: there is one
   void finish_writes(NodeId id);  // all
   /// Discards volatile state, in-flight writes, and the messages that were waiting for them.
@@ -149,7 +149,7 @@ class RaftCluster {
   }
 
  private:
-  struct Held {
+  struct GatedMessage {
     u64 after_write = 0;  // sent once this many writes are durable
     raft::Outgoing outgoing;
   };
@@ -159,7 +159,7 @@ class RaftCluster {
     std::deque<Stored> writes;
     u64 writes_issued = 0;
     u64 writes_done = 0;
-    std::deque<Held> held;
+    std::deque<GatedMessage> held;
     std::vector<raft::ReadOutcome> reads;
     u64 starts = 0;
   };
@@ -171,7 +171,7 @@ class RaftCluster {
 
   [[nodiscard]] const Server& at(NodeId id) const { return servers_[id.value - 1]; }
   [[nodiscard]] Server& at(NodeId id) { return servers_[id.value - 1]; }
-  void absorb(NodeId id, const raft::Output& out);
+  void process_output(NodeId id, const raft::Output& out);
   void write_changes(Server& server);
   void release(NodeId id);
   void send(NodeId from, const raft::Outgoing& outgoing);

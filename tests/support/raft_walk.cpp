@@ -21,34 +21,34 @@ constexpr u64 kCut = 99;  // else: all links are healed
 
 }  // namespace
 
-RaftWalk::RaftWalk(u32 servers, const raft::Options& options, u32 newcomers)
-    : cluster_(servers, options, newcomers) {
+RaftWalk::RaftWalk(u32 servers, const raft::Options& options, u32 joining_nodes)
+    : cluster_(servers, options, joining_nodes) {
   cluster_.slow_disks = true;
 }
 
 void RaftWalk::step(u64 choice) {
-  if (broken_) return;
+  if (violation_) return;
   const u64 action = choice % 100;
   const u64 draw = choice / 100;
   if (action < kDrop) {
-    on_wire(action, draw);
+    network_action(action, draw);
   } else {
-    on_server(action, pick(draw), draw / cluster_.ids().size());
+    server_action(action, pick(draw), draw / cluster_.ids().size());
   }
   observe();
 }
 
-void RaftWalk::operate(u64 choice) {
-  if (broken_) return;
+void RaftWalk::admin_step(u64 choice) {
+  if (violation_) return;
   const u64 action = choice % 8;
   const u64 draw = choice / 8;
-  if (action < 3) return calm(draw % 40);
+  if (action < 3) return run_without_faults(draw % 40);
   // Include deposed leaders that have not noticed yet.
   const auto leads = [&](NodeId id) {
     return cluster_.is_up(id) && cluster_.server(id).role() == raft::Role::leader;
   };
   const NodeId leader = leads(pick(draw)) ? pick(draw) : cluster_.leader();
-  if (leader.nobody()) return calm(draw % 40);
+  if (leader.nobody()) return run_without_faults(draw % 40);
   const NodeId target = pick(draw / 16);
   if (action < 7) {
     change(leader, draw / 16);
@@ -76,10 +76,10 @@ void RaftWalk::change(NodeId leader, u64 draw) {
   if (const auto next = raft::Configuration::of(members, highest)) cluster_.change(leader, *next);
 }
 
-void RaftWalk::calm(u64 steps) {
+void RaftWalk::run_without_faults(u64 steps) {
   for (u64 step = 0; step < steps; ++step) {
     const NodeId id = pick(step);
-    if (cluster_.writes_under_way(id) > 0) cluster_.finish_write(id);
+    if (cluster_.writes_in_flight(id) > 0) cluster_.finish_write(id);
     observe();
     if (!cluster_.wire.empty()) cluster_.deliver(0);
     observe();
@@ -88,7 +88,7 @@ void RaftWalk::calm(u64 steps) {
 
 NodeId RaftWalk::pick(u64 draw) const { return cluster_.ids()[draw % cluster_.ids().size()]; }
 
-void RaftWalk::on_wire(u64 action, u64 draw) {
+void RaftWalk::network_action(u64 action, u64 draw) {
   if (cluster_.wire.empty()) return;
   // Half of the time the oldest message is taken. Otherwise the cluster would seldom make progress.
   const bool oldest = action < kDeliver / 2;
@@ -98,7 +98,7 @@ void RaftWalk::on_wire(u64 action, u64 draw) {
   cluster_.drop(position);
 }
 
-void RaftWalk::on_server(u64 action, NodeId id, u64 draw) {
+void RaftWalk::server_action(u64 action, NodeId id, u64 draw) {
   if (!cluster_.is_up(id)) {
     if (action >= kPassTime) restart(id);
     return;
@@ -106,7 +106,7 @@ void RaftWalk::on_server(u64 action, NodeId id, u64 draw) {
   if (action < kPropose) {
     cluster_.propose(id, static_cast<u32>(draw % 1000));
   } else if (action < kFinishWrite) {
-    if (cluster_.writes_under_way(id) > 0) cluster_.finish_write(id);
+    if (cluster_.writes_in_flight(id) > 0) cluster_.finish_write(id);
   } else if (action < kPassTime) {
     cluster_.advance(milliseconds(static_cast<i64>(draw % 60)));
   } else if (action < kTimeOut) {
@@ -140,11 +140,11 @@ void RaftWalk::restart(NodeId id) { cluster_.restart(id, known_commit_[id]); }
 
 void RaftWalk::read(NodeId id) {
   reads_ += 1;
-  if (cluster_.read(id, raft::ReadId{reads_})) asked_[reads_] = figure3_.committed();
+  if (cluster_.read(id, raft::ReadId{reads_})) committed_at_read_[reads_] = figure3_.committed();
 }
 
 void RaftWalk::observe() {
-  if (!broken_) broken_ = figure3_.observe(cluster_);
+  if (!violation_) violation_ = figure3_.observe(cluster_);
   for (const NodeId id : cluster_.ids()) check_reads(id);
 }
 
@@ -153,8 +153,8 @@ void RaftWalk::check_reads(NodeId id) {
   for (const raft::ReadOutcome& outcome : cluster_.reads(id)) {
     if (!outcome.confirmed) continue;
     answered_[outcome.read.value] = true;
-    const auto asked = asked_.find(outcome.read.value);
-    if (asked == asked_.end()) continue;  // answered synchronously
+    const auto asked = committed_at_read_.find(outcome.read.value);
+    if (asked == committed_at_read_.end()) continue;  // answered synchronously
     expect(outcome.index.value >= asked->second, "a read sees what was committed before it");
   }
 }
@@ -169,7 +169,7 @@ void RaftWalk::heal() {
   observe();
   const NodeId leader = cluster_.leader();
   expect(!leader.nobody(), "a healed cluster has a leader within five seconds");
-  if (broken_) return;
+  if (violation_) return;
   cluster_.propose(leader);
   const std::vector<NodeId> members = cluster_.server(leader).configuration().ids();
   for (const NodeId id : members) read(id);

@@ -27,10 +27,10 @@ inline bitcask::StoreOptions rig_options() {
 class StoreRig {
  public:
   /// Decides whether a read during the first start fails.
-  using Fails = std::function<bool(const bitcask::DiskRead&)>;
+  using ReadFailurePredicate = std::function<bool(const bitcask::DiskRead&)>;
 
   explicit StoreRig(CrashDisk from = {}, bitcask::StoreOptions with = rig_options(),
-                    Fails read_fails = {})
+                    ReadFailurePredicate read_fails = {})
       : disk(std::move(from)), options(with), store(with), fails(std::move(read_fails)) {
     const auto files = disk.list();
     store.open(files, output());
@@ -57,7 +57,7 @@ class StoreRig {
   /// Executes the next operation of `lane` and reports its completion to the store.
   bool step(bitcask::Lane lane) {
     if (disk.idle(lane)) return false;
-    store.on_done(lane, disk.let_through(lane), output());
+    store.on_done(lane, disk.execute_next(lane), output());
     flush();
     return true;
   }
@@ -90,7 +90,7 @@ class StoreRig {
   std::vector<bitcask::Event> events;
   Instant now{1};
   LogIndex commit;
-  Fails fails;
+  ReadFailurePredicate fails;
   unsigned failed = 0;  // number of injected read failures
 
  private:

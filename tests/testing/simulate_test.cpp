@@ -139,7 +139,7 @@ struct Ending {
   void check() const { spin_if(kEnd == End::loop_in_check && calls > 0); }
 };
 template <End kEnd>
-std::string sentence_of_ending() {
+std::string abnormal_exit_message() {
   const SimResult found = simulate<Ending<kEnd>>(
       {.scenario = kSmallWorld, .shrink_runs = 0, .endless_after = std::chrono::milliseconds{100}});
   CHECK(found.verdict == "assertion");
@@ -147,13 +147,13 @@ std::string sentence_of_ending() {
 }
 
 TEST_CASE("any abnormal exit from user code is reported as a result") {
-  CHECK_THAT(sentence_of_ending<End::crash>(), Contains("in the command: go"));
-  CHECK(sentence_of_ending<End::exit>() == "exit status 0");
-  CHECK_THAT(sentence_of_ending<End::loop>(),
+  CHECK_THAT(abnormal_exit_message<End::crash>(), Contains("in the command: go"));
+  CHECK(abnormal_exit_message<End::exit>() == "exit status 0");
+  CHECK_THAT(abnormal_exit_message<End::loop>(),
              Contains("100 ms of processor time in the command: go"));
-  CHECK_THAT(sentence_of_ending<End::loop_in_check>(),
+  CHECK_THAT(abnormal_exit_message<End::loop_in_check>(),
              Contains("100 ms of processor time in check()"));
-  CHECK_THAT(sentence_of_ending<End::thrown_in_draw>(), Contains("nothing to draw"));
+  CHECK_THAT(abnormal_exit_message<End::thrown_in_draw>(), Contains("nothing to draw"));
 }
 
 TEST_CASE("the handlers of the caller stay as they are") {
@@ -168,7 +168,7 @@ TEST_CASE("the handlers of the caller stay as they are") {
   };
   const auto callers = std::signal(SIGCHLD, SIG_IGN);
   const auto before = handlers();
-  CHECK_THAT(sentence_of_ending<End::crash>(), Contains("Segmentation fault"));
+  CHECK_THAT(abnormal_exit_message<End::crash>(), Contains("Segmentation fault"));
   CHECK((handlers() == before));
   std::signal(SIGCHLD, callers);
 }

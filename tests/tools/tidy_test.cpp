@@ -9,15 +9,15 @@ namespace {
 Source file(std::string path, std::string text) { return {std::move(path), std::move(text)}; }
 
 std::size_t arrows_found(const std::string& path, const std::string& text) {
-  return check_arrows(file(path, text)).size();
+  return check_layering(file(path, text)).size();
 }
 std::size_t words_found(const std::string& path, const std::string& text) {
   return check_words(file(path, text)).size();
 }
 
 TEST_CASE("an include that the order of folders forbids is found, with its line") {
-  const auto findings =
-      check_arrows(file("core/raft/log.cpp", "// Raft.\n#include \"core/bitcask/io/disk.hpp\"\n"));
+  const auto findings = check_layering(
+      file("core/raft/log.cpp", "// Raft.\n#include \"core/bitcask/io/disk.hpp\"\n"));
   REQUIRE(findings.size() == 1);
   CHECK(to_text(findings[0]) ==
         "core/raft/log.cpp:2: core/raft must not include \"core/bitcask/io/disk.hpp\": "
@@ -163,7 +163,7 @@ TEST_CASE("a symbol from outside is found, unless it is for memory or defined in
       "write U         \n";
   const auto findings = check_symbols("lib.a", nm);
   REQUIRE(findings.size() == 1);
-  CHECK(findings[0].sentence == "needs write from outside");
+  CHECK(findings[0].message == "needs write from outside");
 }
 
 TEST_CASE("an archive without symbols is reported, because it proves nothing") {
@@ -173,13 +173,13 @@ TEST_CASE("an archive without symbols is reported, because it proves nothing") {
 TEST_CASE("statistics count files, lines, header comments and assertions") {
   const Source sources[] = {file("core/a.cpp", "// A.\nSNOWFLK_ASSERT(true);\n"),
                             file("sim/b.cpp", "int a;\n"), file("docs/c.md", "prose\n")};
-  const Figures figures = figures_of(sources);
-  CHECK(figures.files == 2);
-  CHECK(figures.lines == 3);
-  CHECK(figures.head_comments == 1);
-  CHECK(figures.core_lines == 1);
-  CHECK(figures.core_asserts == 1);
-  CHECK(figures.longest == "core/a.cpp");
+  const SourceStats stats = source_stats_of(sources);
+  CHECK(stats.files == 2);
+  CHECK(stats.lines == 3);
+  CHECK(stats.head_comments == 1);
+  CHECK(stats.core_lines == 1);
+  CHECK(stats.core_asserts == 1);
+  CHECK(stats.longest == "core/a.cpp");
 }
 
 }  // namespace

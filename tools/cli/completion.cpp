@@ -24,9 +24,9 @@ std::vector<const CLI::App*> children_of(const CLI::App& command) {
 /// and takes the first branch whose command is a prefix of them.
 struct ShellSyntax {
   std::string_view name;
-  std::string_view offer;   // {0}: a word, {1}: its description
-  std::string_view branch;  // {0}: a command, {1}: its completions
-  std::string_view script;  // {0}: the program, {1}: the branches
+  std::string_view candidate;  // {0}: a word, {1}: its description
+  std::string_view branch;     // {0}: a command, {1}: its completions
+  std::string_view script;     // {0}: the program, {1}: the branches
 };
 
 constexpr ShellSyntax kShells[] = {
@@ -79,33 +79,34 @@ std::string quoted_description(std::string_view text) {
 }
 
 /// The completions after `command`: its subcommands and visible long options.
-std::vector<std::string> offers_after(const CLI::App& command, const ShellSyntax& shell) {
-  std::vector<std::string> offers;
-  const auto offer = [&](const std::string& word, const std::string& description) {
-    offers.push_back(fmt::format(fmt::runtime(shell.offer), word, quoted_description(description)));
+std::vector<std::string> completions_after(const CLI::App& command, const ShellSyntax& shell) {
+  std::vector<std::string> candidates;
+  const auto candidate = [&](const std::string& word, const std::string& description) {
+    candidates.push_back(
+        fmt::format(fmt::runtime(shell.candidate), word, quoted_description(description)));
   };
   for (const CLI::App* child : children_of(command)) {
-    offer(child->get_name(), child->get_description());
+    candidate(child->get_name(), child->get_description());
   }
   for (const CLI::Option* option : command.get_options()) {
     if (option->get_group().empty()) continue;
     for (const std::string& name : option->get_lnames()) {
-      offer("--" + name, option->get_description());
+      candidate("--" + name, option->get_description());
     }
   }
-  return offers;
+  return candidates;
 }
 
-struct Placed {
+struct CommandWithPath {
   const CLI::App* command;
   std::string path;
 };
 
 /// `root` and all commands below it, each after its parent.
-std::vector<Placed> all_commands(const CLI::App& root) {
-  std::vector<Placed> all{{&root, ""}};
+std::vector<CommandWithPath> all_commands(const CLI::App& root) {
+  std::vector<CommandWithPath> all{{&root, ""}};
   for (std::size_t at = 0; at < all.size(); ++at) {
-    const Placed parent = all[at];
+    const CommandWithPath parent = all[at];
     for (const CLI::App* child : children_of(*parent.command)) {
       all.push_back({child, parent.path + " " + child->get_name()});
     }
@@ -116,11 +117,11 @@ std::vector<Placed> all_commands(const CLI::App& root) {
 /// A branch for each command. The shell takes the first that matches, so longer paths come first.
 std::string cases_of(const CLI::App& root, const ShellSyntax& shell) {
   std::string cases;
-  const std::vector<Placed> all = all_commands(root);
+  const std::vector<CommandWithPath> all = all_commands(root);
   for (std::size_t at = all.size(); at > 0; --at) {
     const auto& [command, path] = all[at - 1];
     cases += fmt::format(fmt::runtime(shell.branch), path,
-                         fmt::join(offers_after(*command, shell), " "));
+                         fmt::join(completions_after(*command, shell), " "));
   }
   return cases;
 }
@@ -128,7 +129,7 @@ std::string cases_of(const CLI::App& root, const ShellSyntax& shell) {
 Exit print_completion(const CLI::App& root, std::string_view name) {
   const auto* shell = std::ranges::find(kShells, name, &ShellSyntax::name);
   if (shell == std::end(kShells)) {
-    return refuse(fmt::format("expected bash, zsh or fish, found '{}'", name.substr(0, 40)));
+    return fail_with(fmt::format("expected bash, zsh or fish, found '{}'", name.substr(0, 40)));
   }
   return print_result(
       fmt::format(fmt::runtime(shell->script), program_name(), cases_of(root, *shell)));

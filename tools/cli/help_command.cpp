@@ -58,17 +58,17 @@ Exit print_help_of(const CLI::App& root, const std::vector<std::string>& words, 
   if (const std::string tables = words.empty() ? "" : topic_tables(words.front());
       !tables.empty()) {
     const std::string advice =
-        words.size() == 2 ? advice_on_parts(tables, words.back()) : "It takes only one name.";
-    return refuse(fmt::format("help {} takes the name of one of its tables or rows. {}",
-                              words.front(), advice));
+        words.size() == 2 ? suggest_table_or_row(tables, words.back()) : "It takes only one name.";
+    return fail_with(fmt::format("help {} takes the name of one of its tables or rows. {}",
+                                 words.front(), advice));
   }
   const CLI::App* command = &root;
   for (const std::string& word : words) {
     const CLI::App* named = subcommand_named(*command, word);
     if (named == nullptr) {
       const std::string unknown = unknown_command(*command, word);
-      if (command != &root) return refuse(unknown);
-      return refuse(unknown + (unknown.ends_with('?') ? " " : ". ") + advice_on_topics(word));
+      if (command != &root) return fail_with(unknown);
+      return fail_with(unknown + (unknown.ends_with('?') ? " " : ". ") + suggest_topic(word));
     }
     command = named;
   }
@@ -78,20 +78,20 @@ Exit print_help_of(const CLI::App& root, const std::vector<std::string>& words, 
 Exit write_man_pages(const CLI::App& root, const std::string& directory) {
   std::error_code error;
   std::filesystem::create_directories(directory, error);
-  if (error) return refuse(fmt::format("{}: {}", directory, error.message()));
+  if (error) return fail_with(fmt::format("{}: {}", directory, error.message()));
   for (std::vector<const CLI::App*> left{&root}; !left.empty();) {
     const CLI::App& command = *left.back();
     left.pop_back();
     std::vector<std::string> related;
-    if (&command != &root) related.push_back(as_typed(*command.get_parent()));
+    if (&command != &root) related.push_back(full_command_name(*command.get_parent()));
     for (const CLI::App* each : subcommands_of(command)) {
-      related.push_back(as_typed(*each));
+      related.push_back(full_command_name(*each));
       left.push_back(each);
     }
-    const std::string name = as_typed(command);
+    const std::string name = full_command_name(command);
     const auto problem = write_file(fmt::format("{}/{}.1", directory, man_name(name)),
                                     man_page(name, help_text(command), related));
-    if (problem) return refuse(*problem);
+    if (problem) return fail_with(*problem);
   }
   return Exit::pass;
 }

@@ -66,7 +66,7 @@ std::string part_of_tables(const std::string& tables, std::string_view name) {
   return part;
 }
 
-std::string advice_on_parts(const std::string& tables, std::string_view word) {
+std::string suggest_table_or_row(const std::string& tables, std::string_view word) {
   std::vector<std::string_view> titles;
   std::vector<std::string_view> names;
   for (std::string_view rest = tables; !rest.empty();) {
@@ -78,7 +78,7 @@ std::string advice_on_parts(const std::string& tables, std::string_view word) {
   return fmt::format("The tables are \"{}\".", fmt::join(titles, "\", \""));
 }
 
-std::string advice_on_topics(std::string_view word) {
+std::string suggest_topic(std::string_view word) {
   std::vector<std::string_view> names{"scenario", "checks"};
   for (const sim::PropertyRow& row : listed_properties()) names.push_back(row.name);
   const auto near = nearest(word, names);

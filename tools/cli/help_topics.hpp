@@ -13,10 +13,10 @@ std::string topic_tables(std::string_view topic);
 std::string part_of_tables(const std::string& tables, std::string_view name);
 
 /// Suggests the table or row name closest to `word`, or else lists the tables.
-std::string advice_on_parts(const std::string& tables, std::string_view word);
+std::string suggest_table_or_row(const std::string& tables, std::string_view word);
 
 /// Suggests the topic or property closest to `word`, or else lists the topics.
-std::string advice_on_topics(std::string_view word);
+std::string suggest_topic(std::string_view word);
 
 /// The kind and the rule of a property, in one line. Empty if there is no such property.
 std::string property_help(std::string_view name);

@@ -11,7 +11,7 @@ namespace snowflk::host::cli {
 // A program with a user's Raft has no server, and the bundled scenarios expect our own Raft.
 Subcommands all_commands() {
   static constexpr Subcommand kAll[] = {
-      sim_command("list", add_sim_list, Needs::our_raft),
+      sim_command("list", add_sim_list, RequiredTarget::our_raft),
       with_verdict(with_node("run", add_sim_run)),
       with_verdict(with_node("swarm", add_sim_swarm)),
       with_verdict(with_node("hunt", add_sim_hunt)),
@@ -20,12 +20,12 @@ Subcommands all_commands() {
       with_node("bisect", add_sim_bisect),
       with_node("shrink", add_sim_shrink),
       with_node("explain", add_sim_explain),
-      with_verdict(sim_command("check", add_sim_check, Needs::our_raft)),
-      sim_command("tlc", add_sim_tlc, Needs::our_raft),
+      with_verdict(sim_command("check", add_sim_check, RequiredTarget::our_raft)),
+      sim_command("tlc", add_sim_tlc, RequiredTarget::our_raft),
       with_verdict(with_node("explore", add_sim_explore)),
-      sim_command("gallery", add_sim_gallery, Needs::our_raft),
-      sim_command("play", add_sim_play, Needs::our_raft),
-      sim_command("new", add_sim_new, Needs::our_raft),
+      sim_command("gallery", add_sim_gallery, RequiredTarget::our_raft),
+      sim_command("play", add_sim_play, RequiredTarget::our_raft),
+      sim_command("new", add_sim_new, RequiredTarget::our_raft),
       {.name = "serve", .add = add_serve},
       {.name = "demo", .add = add_demo},
       {.name = "status", .add = add_status},
@@ -39,10 +39,13 @@ Subcommands all_commands() {
       {.name = "certs", .add = add_certs},
       {.name = "completion",
        .add = add_completion,
-       .needs = Needs::any_raft,
-       .describes_all = true},
-      {.name = "version", .add = add_version, .needs = Needs::any_raft},
-      {.name = "help", .add = add_help, .needs = Needs::any_raft, .describes_all = true},
+       .needs = RequiredTarget::any_raft,
+       .needs_all_commands = true},
+      {.name = "version", .add = add_version, .needs = RequiredTarget::any_raft},
+      {.name = "help",
+       .add = add_help,
+       .needs = RequiredTarget::any_raft,
+       .needs_all_commands = true},
   };
   return kAll;
 }
@@ -53,7 +56,7 @@ namespace snowflk {
 
 int run_program(const AnyType& type, int argc, char** argv) {
   if (argc > 0) host::set_program_name(argv[0]);
-  if (const auto wrong = typed::invalid(type)) return static_cast<int>(host::refuse(*wrong));
+  if (const auto wrong = typed::invalid(type)) return static_cast<int>(host::fail_with(*wrong));
   // One process may run the programs of several types, one after the other.
   const host::UserCode code{type};
   return host::cli::run_command(code.target(), host::cli::all_commands(), argc, argv);
@@ -61,7 +64,7 @@ int run_program(const AnyType& type, int argc, char** argv) {
 
 int run_program(const AnyProtocol& raft, int argc, char** argv) {
   if (argc > 0) host::set_program_name(argv[0]);
-  if (const auto wrong = sim::invalid(raft)) return static_cast<int>(host::refuse(*wrong));
+  if (const auto wrong = sim::invalid(raft)) return static_cast<int>(host::fail_with(*wrong));
   const host::UserCode code{raft};
   return host::cli::run_command(code.target(), host::cli::all_commands(), argc, argv);
 }

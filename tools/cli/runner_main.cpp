@@ -5,7 +5,7 @@
 #include "tools/cli/base/command_line.hpp"
 
 snowflk::host::Exit snowflk::host::run_with_program(const Target&, ProgramOptions&, const Action&) {
-  return refuse("--node needs the full executable: tools/build snowflk");
+  return fail_with("--node needs the full executable: tools/build snowflk");
 }
 
 int main(int argc, char** argv) {

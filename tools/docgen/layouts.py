@@ -39,7 +39,7 @@ def layouts(program: Program) -> Iterator[str]:
     yield "# Layouts on the wire and on disk"
     yield section("Frame", "core/wire/frame.hpp")
     yield section("Faults of a frame", "core/wire/frame_fault.hpp",
-                  ("^SNOWFLK_ENUM", "^bool ends_stream"))
+                  ("^SNOWFLK_ENUM", "^bool must_close_stream"))
     yield section("Fields", "core/trace/codec.hpp")
     yield section("Limits of frames and requests", "core/wire/limits.hpp",
                   ("kFrameBytesMax =", "kReplyDepthMax ="))

@@ -30,10 +30,10 @@ std::vector<Enum> enumerators() {
 }
 
 void print_recovery_cases() {
-  for (const auto standing : enumerators<bitcask::Standing>()) {
+  for (const auto standing : enumerators<bitcask::DurabilityProof>()) {
     for (const auto head : enumerators<bitcask::HeadState>()) {
-      for (const auto body : enumerators<bitcask::PieceBody>()) {
-        if (!can_be(head, body)) continue;
+      for (const auto body : enumerators<bitcask::RegionBody>()) {
+        if (!is_valid_combination(head, body)) continue;
         const auto [verdict, rule] = classify(standing, head, body);
         print_row("recovery", name_of(standing), name_of(head), name_of(body), name_of(verdict),
                   rule);

@@ -15,7 +15,7 @@ struct Edit {
 /// Source text with whitespace and comments stripped.
 struct Code {
   std::string text;
-  std::vector<std::size_t> places;  // each character's offset in the original text
+  std::vector<std::size_t> offsets;  // each character's offset in the original text
 };
 
 Code code_of(std::string_view text) {
@@ -28,7 +28,7 @@ Code code_of(std::string_view text) {
     if (text[at] == '\n') in_string = false;
     if (std::isspace(static_cast<unsigned char>(text[at])) != 0) continue;
     code.text += text[at];
-    code.places.push_back(at);
+    code.offsets.push_back(at);
   }
   return code;
 }
@@ -61,8 +61,8 @@ bool apply(const Edit& edit, std::string& text) {
   std::string put = edit.replace;
   put.erase(0, put.find_first_not_of(" \n"));
   const Code kept = code_of(put);
-  put.resize(kept.places.empty() ? 0 : kept.places.back() + 1);
-  text.replace(code.places[at], code.places[at + wanted.size() - 1] + 1 - code.places[at], put);
+  put.resize(kept.offsets.empty() ? 0 : kept.offsets.back() + 1);
+  text.replace(code.offsets[at], code.offsets[at + wanted.size() - 1] + 1 - code.offsets[at], put);
   return true;
 }
 

@@ -12,7 +12,7 @@ namespace snowflk::plant {
 namespace {
 
 using Text = std::string_view;
-constexpr std::size_t kNowhere = Text::npos;
+constexpr std::size_t kNotFound = Text::npos;
 
 std::vector<std::string> lines_in(const std::string& text) {
   std::vector<std::string> lines;
@@ -22,36 +22,36 @@ std::vector<std::string> lines_in(const std::string& text) {
 }
 
 /// The line without its indentation and its comment.
-Text bare(Text line) {
+Text stripped_line(Text line) {
   line = line.substr(0, line.find("//"));
   line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
   return line.substr(0, line.find_last_not_of(' ') + 1);
 }
 
 /// Finds the first `wanted` at or after `from` that is at the same bracket depth as `from`.
-std::size_t find_outside(Text code, Text wanted, std::size_t from) {
+std::size_t find_at_same_depth(Text code, Text wanted, std::size_t from) {
   int depth = 0;
   for (std::size_t at = from; at < code.size() && depth >= 0; ++at) {
     if (depth == 0 && code.substr(at).starts_with(wanted)) return at;
     if (Text{"([{"}.contains(code[at])) depth += 1;
     if (Text{")]}"}.contains(code[at])) depth -= 1;
   }
-  return kNowhere;
+  return kNotFound;
 }
 
 /// Whether `code` is a complete call, assignment, `if` or `for`. Declarations do not count.
 bool is_whole_statement(Text code) {
-  if (!code.ends_with(';') || find_outside(code, ";", 0) != code.size() - 1) return false;
+  if (!code.ends_with(';') || find_at_same_depth(code, ";", 0) != code.size() - 1) return false;
   if (code.starts_with("if (") || code.starts_with("for (")) return true;
-  const std::size_t space = find_outside(code, " ", 0);
-  if (space == kNowhere) return code.ends_with(");") || code.contains("++") || code.contains("--");
+  const std::size_t space = find_at_same_depth(code, " ", 0);
+  if (space == kNotFound) return code.ends_with(");") || code.contains("++") || code.contains("--");
   const Text rest = code.substr(space + 1);
   return rest.starts_with("= ") || (rest.size() > 2 && rest.substr(1).starts_with("= "));
 }
 
-class Rules {
+class LineMutator {
  public:
-  Rules(Text code, Change place, std::vector<Change>& changes)
+  LineMutator(Text code, Change place, std::vector<Change>& changes)
       : code_(code), place_(std::move(place)), changes_(changes) {}
 
   void drop_statement() {
@@ -61,15 +61,15 @@ class Rules {
   void change_condition() {
     for (const Text head : {"if (", "} else if (", "while ("}) {
       if (!code_.starts_with(head)) continue;
-      const std::size_t end = find_outside(code_, ")", head.size());
+      const std::size_t end = find_at_same_depth(code_, ")", head.size());
       const Text condition = code_.substr(head.size(), end - head.size());
-      if (end == kNowhere || condition.contains(" = ")) return;
+      if (end == kNotFound || condition.contains(" = ")) return;
       add("a condition is negated", head.size(), end, "!(" + std::string{condition} + ")");
-      halve(head.size(), end);
+      drop_operand(head.size(), end);
     }
     if (!code_.ends_with(';')) return;
-    if (code_.starts_with("return ")) halve(Text{"return "}.size(), code_.size() - 1);
-    if (code_.starts_with("const bool ")) halve(code_.find('=') + 2, code_.size() - 1);
+    if (code_.starts_with("return ")) drop_operand(Text{"return "}.size(), code_.size() - 1);
+    if (code_.starts_with("const bool ")) drop_operand(code_.find('=') + 2, code_.size() - 1);
   }
 
   void shift_bounds() {
@@ -80,7 +80,7 @@ class Rules {
                                                             {" + 1", ""},
                                                             {" - 1", ""}}};
     for (const auto& [from, to] : kShifts) {
-      for (std::size_t at = 0; (at = code_.find(from, at)) != kNowhere; ++at) {
+      for (std::size_t at = 0; (at = code_.find(from, at)) != kNotFound; ++at) {
         const std::size_t end = at + from.size();
         const bool is_one =
             !to.empty() || end == code_.size() || Text{" );,]"}.contains(code_[end]);
@@ -93,30 +93,31 @@ class Rules {
   void leave_out_sync() {
     constexpr Text kRule = "a sync is left out";
     constexpr Text kOfDirectory = "SyncDirectory{}";
-    if (const std::size_t at = code_.find("Sync{"); at != kNowhere) {
-      add(kRule, at, find_outside(code_, "}", at + 5) + 1, std::string{kOfDirectory});
+    if (const std::size_t at = code_.find("Sync{"); at != kNotFound) {
+      add(kRule, at, find_at_same_depth(code_, "}", at + 5) + 1, std::string{kOfDirectory});
     }
-    if (const std::size_t at = code_.find(kOfDirectory); at != kNowhere) {
+    if (const std::size_t at = code_.find(kOfDirectory); at != kNotFound) {
       add(kRule, at, at + kOfDirectory.size(), "Sync{.file = {bitcask::FileKind::meta, 0}}");
     }
   }
 
  private:
   /// Splits a condition at its first top-level || (or else &&), and emits a mutation for each side.
-  void halve(std::size_t begin, std::size_t end) {
-    if (find_outside(code_, " ? ", begin) < end) return;
-    std::size_t at = find_outside(code_, " || ", begin);
-    if (at >= end) at = find_outside(code_, " && ", begin);
+  void drop_operand(std::size_t begin, std::size_t end) {
+    if (find_at_same_depth(code_, " ? ", begin) < end) return;
+    std::size_t at = find_at_same_depth(code_, " || ", begin);
+    if (at >= end) at = find_at_same_depth(code_, " && ", begin);
     if (at >= end) return;
     add("a condition is halved", at, end, "");
     add("a condition is halved", begin, at + 4, "");
   }
 
-  void add(Text rule, std::size_t begin, std::size_t end, const std::string& instead) {
+  void add(Text rule, std::size_t begin, std::size_t end, const std::string& replacement) {
     Change change = place_;
     change.rule = rule;
     change.before = code_;
-    change.after = std::string{code_.substr(0, begin)} + instead + std::string{code_.substr(end)};
+    change.after =
+        std::string{code_.substr(0, begin)} + replacement + std::string{code_.substr(end)};
     changes_.push_back(std::move(change));
   }
 
@@ -130,15 +131,15 @@ class Rules {
 std::vector<Change> changes_of(const File& file) {
   std::vector<Change> changes;
   const std::vector<std::string> lines = lines_in(file.text);
-  bool begins = true;   // a statement begins with this line
-  bool spared = false;  // the current statement is exempt from mutation
+  bool begins = true;      // a statement begins with this line
+  bool is_exempt = false;  // the current statement is exempt from mutation
   for (std::size_t at = 0; at < lines.size(); ++at) {
-    const Text code = bare(lines[at]);
+    const Text code = stripped_line(lines[at]);
     if (code.empty() || code.starts_with('#')) continue;
-    spared = (spared && !begins) || code.contains("SNOWFLK_") || code.contains("static_assert") ||
-             code.contains("constexpr");
-    if (!spared && lines[at].starts_with("  ")) {
-      Rules rules{code, {.path = file.path, .line = at + 1}, changes};
+    is_exempt = (is_exempt && !begins) || code.contains("SNOWFLK_") ||
+                code.contains("static_assert") || code.contains("constexpr");
+    if (!is_exempt && lines[at].starts_with("  ")) {
+      LineMutator rules{code, {.path = file.path, .line = at + 1}, changes};
       if (begins) rules.drop_statement();
       if (begins) rules.change_condition();
       if (!code.contains('"')) rules.shift_bounds();
@@ -163,16 +164,16 @@ void shuffle(std::vector<Change>& changes, std::string_view seed) {
 }
 
 std::string mutant_of(const Change& change, const File& file, const Tree& tree) {
-  constexpr std::size_t kLinesAroundMax = 12;
+  constexpr std::size_t kContextLinesMax = 12;
   const std::vector<std::string> lines = lines_in(file.text);
   const std::size_t own = change.line - 1;
-  for (std::size_t around = 0; around <= kLinesAroundMax; ++around) {
+  for (std::size_t around = 0; around <= kContextLinesMax; ++around) {
     std::string find;
     std::string replace;
     for (std::size_t at = own - std::min(own, around); at <= own + around && at < lines.size();
          ++at) {
-      find += "  " + std::string{bare(lines[at])} + "\n";
-      replace += "  " + (at == own ? change.after : std::string{bare(lines[at])}) + "\n";
+      find += "  " + std::string{stripped_line(lines[at])} + "\n";
+      replace += "  " + (at == own ? change.after : std::string{stripped_line(lines[at])}) + "\n";
     }
     std::ostringstream text;
     text << "rule: " << change.rule << "\nplace: " << change.path << ":" << change.line

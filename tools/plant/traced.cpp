@@ -3,22 +3,22 @@
 #include <cstdint>
 #include <utility>
 
-#include "sim/hunt/scout.hpp"
+#include "sim/hunt/coverage_run.hpp"
 
 namespace {
 
 using snowflk::u64;
-using snowflk::sim::hunt::reach_code;
+using snowflk::sim::hunt::record_code_coverage;
 
 /// A code address that is independent of the program's load address.
-u64 place_of(const void* code) {
-  return reinterpret_cast<std::uintptr_t>(code) - reinterpret_cast<std::uintptr_t>(&place_of);
+u64 code_offset(const void* code) {
+  return reinterpret_cast<std::uintptr_t>(code) - reinterpret_cast<std::uintptr_t>(&code_offset);
 }
 
-void compared(const void* code, u64 one, u64 other) {
+void record_comparison(const void* code, u64 one, u64 other) {
   // A call instruction is five bytes long, so each of the five outcomes gets its own address.
   const u64 relation = one - other + 1 <= 2 ? one - other + 1 : one < other ? 3 : 4;
-  reach_code(place_of(code) - relation);
+  record_code_coverage(code_offset(code) - relation);
 }
 
 }  // namespace
@@ -30,17 +30,17 @@ extern "C" {
 void __sanitizer_cov_trace_pc() {
   constexpr u64 kNear = 2048;  // An edge from further away is a call or a return.
   static u64 last = 0;
-  const u64 place = place_of(__builtin_return_address(0));
+  const u64 place = code_offset(__builtin_return_address(0));
   const u64 step = place - std::exchange(last, place) + kNear;
-  reach_code(place + (step < 2 * kNear ? step % 64 * 4099 : 0));
+  record_code_coverage(place + (step < 2 * kNear ? step % 64 * 4099 : 0));
 }
 
 #define SNOWFLK_TRACE(bytes, Type)                                    \
   void __sanitizer_cov_trace_cmp##bytes(Type one, Type other) {       \
-    compared(__builtin_return_address(0), one, other);                \
+    record_comparison(__builtin_return_address(0), one, other);       \
   }                                                                   \
   void __sanitizer_cov_trace_const_cmp##bytes(Type one, Type other) { \
-    compared(__builtin_return_address(0), one, other);                \
+    record_comparison(__builtin_return_address(0), one, other);       \
   }
 SNOWFLK_TRACE(1, std::uint8_t)
 SNOWFLK_TRACE(2, std::uint16_t)

@@ -7,7 +7,7 @@ namespace snowflk::tidy {
 namespace {
 
 constexpr int kColumnsMax = 100;
-constexpr int kLinesAim = 400;
+constexpr int kLongFileLines = 400;
 
 /// Counts characters by skipping UTF-8 continuation bytes.
 int columns_of(std::string_view line) {
@@ -16,7 +16,7 @@ int columns_of(std::string_view line) {
 }
 
 /// Whether the column limit applies. Prose and data files are exempt.
-bool has_columns(std::string_view path) {
+bool has_column_limit(std::string_view path) {
   return !path.ends_with(".md") && !path.ends_with(".json") && !path.ends_with(".golden") &&
          !path.ends_with(".mutant") && !path.ends_with(".txt") && !path.ends_with(".html") &&
          !path.ends_with(".corpus");
@@ -32,7 +32,7 @@ std::vector<Finding> check_layout(const Source& source) {
   for (const std::string_view line : lines_of(source.text)) {
     ++number;
     const int columns = columns_of(line);
-    if (columns > kColumnsMax && has_columns(source.path)) {
+    if (columns > kColumnsMax && has_column_limit(source.path)) {
       findings.push_back({source.path, number, std::to_string(columns) + " columns, 100 at most"});
     }
     if (line.ends_with(' ') || line.ends_with('\t') || line.ends_with('\r')) {
@@ -48,41 +48,40 @@ std::vector<Finding> check_layout(const Source& source) {
   return findings;
 }
 
-Figures figures_of(std::span<const Source> sources) {
-  Figures figures;
+SourceStats source_stats_of(std::span<const Source> sources) {
+  SourceStats stats;
   std::vector<int> lengths;
   for (const Source& source : sources) {
     if (!source.path.ends_with(".cpp") && !source.path.ends_with(".hpp")) continue;
     const int length = static_cast<int>(lines_of(source.text).size());
     lengths.push_back(length);
-    figures.lines += length;
-    figures.head_comments += source.text.starts_with("//") ? 1 : 0;
-    figures.files_over_400 += length > kLinesAim ? 1 : 0;
-    if (length > figures.longest_lines) {
-      figures.longest_lines = length;
-      figures.longest = source.path;
+    stats.lines += length;
+    stats.head_comments += source.text.starts_with("//") ? 1 : 0;
+    stats.files_over_400 += length > kLongFileLines ? 1 : 0;
+    if (length > stats.longest_lines) {
+      stats.longest_lines = length;
+      stats.longest = source.path;
     }
     if (!source.path.starts_with("core/")) continue;
     const std::string code = code_of(source.text);
     for (const std::string_view line : lines_of(code)) {
-      figures.core_lines += line.find_first_not_of(' ') != std::string_view::npos ? 1 : 0;
-      figures.core_asserts += line.find("SNOWFLK_ASSERT(") != std::string_view::npos ? 1 : 0;
+      stats.core_lines += line.find_first_not_of(' ') != std::string_view::npos ? 1 : 0;
+      stats.core_asserts += line.find("SNOWFLK_ASSERT(") != std::string_view::npos ? 1 : 0;
     }
   }
   std::ranges::sort(lengths);
-  figures.files = static_cast<int>(lengths.size());
-  if (!lengths.empty()) figures.lines_median = lengths[lengths.size() / 2];
-  return figures;
+  stats.files = static_cast<int>(lengths.size());
+  if (!lengths.empty()) stats.lines_median = lengths[lengths.size() / 2];
+  return stats;
 }
 
-std::string to_text(const Figures& figures) {
+std::string to_text(const SourceStats& stats) {
   const auto text = [](int number) { return std::to_string(number); };
-  return "files=" + text(figures.files) + " lines=" + text(figures.lines) +
-         " lines_median=" + text(figures.lines_median) +
-         " files_over_400=" + text(figures.files_over_400) + " longest=" + figures.longest + ":" +
-         text(figures.longest_lines) + " head_comments=" + text(figures.head_comments) +
-         " core_code_lines=" + text(figures.core_lines) +
-         " core_asserts=" + text(figures.core_asserts);
+  return "files=" + text(stats.files) + " lines=" + text(stats.lines) +
+         " lines_median=" + text(stats.lines_median) +
+         " files_over_400=" + text(stats.files_over_400) + " longest=" + stats.longest + ":" +
+         text(stats.longest_lines) + " head_comments=" + text(stats.head_comments) +
+         " core_code_lines=" + text(stats.core_lines) + " core_asserts=" + text(stats.core_asserts);
 }
 
 }  // namespace snowflk::tidy

@@ -21,9 +21,9 @@ namespace fs = std::filesystem;
 using snowflk::tidy::Finding;
 using snowflk::tidy::Source;
 
-constexpr const char* kPlaces[] = {"core",     "sim",       "real",  "tools", "tests",
-                                   "docs",     "scenarios", "cmake", ".ci",   "CMakeLists.txt",
-                                   "README.md"};
+constexpr const char* kCheckedPaths[] = {
+    "core",      "sim",   "real", "tools",          "tests",    "docs",
+    "scenarios", "cmake", ".ci",  "CMakeLists.txt", "README.md"};
 
 Source read_source(const fs::path& top, const fs::path& file) {
   std::ifstream stream(file, std::ios::binary);
@@ -32,7 +32,7 @@ Source read_source(const fs::path& top, const fs::path& file) {
 }
 
 /// Third-party packages, caches, archives and images are not checked.
-bool is_foreign(const fs::path& file) {
+bool is_excluded(const fs::path& file) {
   return file.extension() == ".gz" || file.extension() == ".gif" ||
          std::ranges::any_of(file, [](const fs::path& part) {
            return part == "node_modules" || part == "__pycache__";
@@ -41,12 +41,12 @@ bool is_foreign(const fs::path& file) {
 
 std::vector<Source> read_tree(const fs::path& top) {
   std::vector<Source> sources;
-  for (const char* place : kPlaces) {
+  for (const char* place : kCheckedPaths) {
     const fs::path path = top / place;
     if (fs::is_regular_file(path)) sources.push_back(read_source(top, path));
     if (!fs::is_directory(path)) continue;
     for (const auto& entry : fs::recursive_directory_iterator(path)) {
-      if (entry.is_regular_file() && !is_foreign(entry.path())) {
+      if (entry.is_regular_file() && !is_excluded(entry.path())) {
         sources.push_back(read_source(top, entry.path()));
       }
     }
@@ -71,14 +71,14 @@ int check_tree(const fs::path& top) {
     findings.insert(findings.end(), more.begin(), more.end());
   };
   for (const Source& source : sources) {
-    add(snowflk::tidy::check_arrows(source));
+    add(snowflk::tidy::check_layering(source));
     add(snowflk::tidy::check_words(source));
     add(snowflk::tidy::check_layout(source));
   }
   add(snowflk::tidy::check_unused_headers(sources));
   add(snowflk::tidy::check_cycles(sources));
   const int code = report(findings);
-  std::cout << to_text(snowflk::tidy::figures_of(sources)) << "\n";
+  std::cout << to_text(snowflk::tidy::source_stats_of(sources)) << "\n";
   return code;
 }
 

@@ -9,14 +9,14 @@ namespace snowflk::tidy {
 namespace {
 
 // Memory allocation, copying and comparison, and abort().
-constexpr std::array<std::string_view, 11> kNames{
+constexpr std::array<std::string_view, 11> kAllowedSymbols{
     "abort",  "memchr", "memcmp", "memcpy", "memmove", "memset", "strlen",
     "bcmp",    // clang replaces memcmp() == 0 by it
     "_Znwm",   // operator new(unsigned long)
     "_ZdlPv",  // operator delete(void*)
     "_ZdlPvm"  // operator delete(void*, unsigned long)
 };
-constexpr std::array kBeginnings{
+constexpr std::array kAllowedPrefixes{
     // std::__throw_*: called when, for example, a container cannot grow. The core catches no
     // exceptions, so these terminate the process.
     std::string_view{"_ZSt17__throw_"},
@@ -44,8 +44,8 @@ constexpr std::array kBeginnings{
 };
 
 bool allowed(std::string_view symbol) {
-  if (std::ranges::find(kNames, symbol) != kNames.end()) return true;
-  return std::ranges::any_of(kBeginnings,
+  if (std::ranges::find(kAllowedSymbols, symbol) != kAllowedSymbols.end()) return true;
+  return std::ranges::any_of(kAllowedPrefixes,
                              [&](std::string_view start) { return symbol.starts_with(start); });
 }
 
@@ -60,8 +60,8 @@ std::vector<Finding> check_symbols(std::string_view archive, std::string_view nm
     if (name_end == std::string_view::npos || name_end + 1 >= line.size()) continue;
     const char type = line[name_end + 1];
     if (line.ends_with(':')) continue;
-    const bool asked_for = type == 'U' || type == 'w' || type == 'v';
-    (asked_for ? undefined : defined).insert(line.substr(0, name_end));
+    const bool is_undefined = type == 'U' || type == 'w' || type == 'v';
+    (is_undefined ? undefined : defined).insert(line.substr(0, name_end));
   }
   std::vector<Finding> findings;
   const std::string path{archive};

@@ -23,7 +23,7 @@ struct Source {
 struct Finding {
   std::string path;
   int line = 0;
-  std::string sentence;
+  std::string message;
   friend bool operator==(const Finding&, const Finding&) = default;
 };
 
@@ -41,7 +41,7 @@ std::string code_of(std::string_view text);
 
 /// Checks includes against the layering: base <- trace <- {raft, bitcask, wire} <- machine <- {kv,
 /// node} <- {sim, real} <- {tests, tools}. Core may otherwise include only the standard library.
-std::vector<Finding> check_arrows(const Source& source);
+std::vector<Finding> check_layering(const Source& source);
 
 /// Finds identifiers that are banned in the file's folder, and suggests replacements.
 std::vector<Finding> check_words(const Source& source);
@@ -62,7 +62,7 @@ std::vector<Finding> check_cycles(std::span<const Source> sources);
 std::vector<Finding> check_symbols(std::string_view archive, std::string_view nm);
 
 /// Source statistics. They are printed, not enforced.
-struct Figures {
+struct SourceStats {
   int files = 0;
   int lines = 0;
   int lines_median = 0;
@@ -73,7 +73,7 @@ struct Figures {
   int core_lines = 0;     // excluding comments and blank lines
   int core_asserts = 0;
 };
-Figures figures_of(std::span<const Source> sources);
-std::string to_text(const Figures& figures);
+SourceStats source_stats_of(std::span<const Source> sources);
+std::string to_text(const SourceStats& stats);
 
 }  // namespace snowflk::tidy

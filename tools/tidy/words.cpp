@@ -9,101 +9,110 @@ namespace snowflk::tidy {
 namespace {
 
 // Where a match needs a word boundary: `left` finds "mutex" in "mutexes", not in "xmutex".
-enum class Edges : std::uint8_t { both, left, right, none };
+enum class WordBoundary : std::uint8_t { both, left, right, none };
 
-struct Word {
+struct BannedWord {
   std::string_view text;
-  Edges edges;
-  std::string_view instead;
+  WordBoundary boundary;
+  std::string_view advice;
 };
 
-constexpr std::string_view kDraw = "use base/prng.hpp, which is portable and deterministic";
-constexpr std::string_view kOrder =
+constexpr std::string_view kRandomAdvice = "use base/prng.hpp, which is portable and deterministic";
+constexpr std::string_view kOrderAdvice =
     "its order differs between libraries: use a sorted vector, or the keydir";
-constexpr std::string_view kTime = "pass the time as an argument (Instant)";
-constexpr std::string_view kThread = "this code must be single-threaded";
-constexpr std::string_view kExact = "floats round differently: use Ratio, or integer nanoseconds";
-constexpr std::string_view kEffect = "core must not call out: return the request in Effects";
-constexpr std::string_view kText = "core prints nothing: emit an event (trace)";
-constexpr std::string_view kMemory = "use a container, and reserve its memory";
+constexpr std::string_view kTimeAdvice = "pass the time as an argument (Instant)";
+constexpr std::string_view kThreadAdvice = "this code must be single-threaded";
+constexpr std::string_view kFloatAdvice =
+    "floats round differently: use Ratio, or integer nanoseconds";
+constexpr std::string_view kCallbackAdvice =
+    "core must not call out: return the request in Effects";
+constexpr std::string_view kPrintAdvice = "core prints nothing: emit an event (trace)";
+constexpr std::string_view kMemoryAdvice = "use a container, and reserve its memory";
 
 // Banned so that a seed produces the same run on every platform.
 constexpr std::array kCoreAndSim{
-    Word{"unordered_", Edges::left, kOrder},
-    Word{"_distribution", Edges::none, kDraw},
-    Word{"std::shuffle", Edges::both, kDraw},
-    Word{"random_device", Edges::both, kDraw},
-    Word{"mt19937", Edges::left, kDraw},
-    Word{"rand(", Edges::left, kDraw},
-    Word{"std::hash", Edges::both, "use base/hash.hpp, which is the same on every platform"},
-    Word{"std::chrono", Edges::both, kTime},
-    Word{"::time(", Edges::none, kTime},
-    Word{"clock_gettime", Edges::both, kTime},
-    Word{"gettimeofday", Edges::both, kTime},
-    Word{"std::thread", Edges::both, kThread},
-    Word{"std::jthread", Edges::both, kThread},
-    Word{"mutex", Edges::both, kThread},
-    Word{"atomic", Edges::both, kThread},
-    Word{"thread_local", Edges::both, kThread},
-    Word{"float", Edges::both, kExact},
-    Word{"double", Edges::both, kExact},
-    Word{"<unistd.h>", Edges::none, "system calls belong in sim/host or real"},
-    Word{"getenv", Edges::both, "pass settings as arguments"},
-    Word{"__DATE__", Edges::both, "builds must be reproducible"},
-    Word{"__TIME__", Edges::both, "builds must be reproducible"},
-    Word{"assert(", Edges::left, "use SNOWFLK_ASSERT, which stays on in release builds"},
+    BannedWord{"unordered_", WordBoundary::left, kOrderAdvice},
+    BannedWord{"_distribution", WordBoundary::none, kRandomAdvice},
+    BannedWord{"std::shuffle", WordBoundary::both, kRandomAdvice},
+    BannedWord{"random_device", WordBoundary::both, kRandomAdvice},
+    BannedWord{"mt19937", WordBoundary::left, kRandomAdvice},
+    BannedWord{"rand(", WordBoundary::left, kRandomAdvice},
+    BannedWord{"std::hash", WordBoundary::both,
+               "use base/hash.hpp, which is the same on every platform"},
+    BannedWord{"std::chrono", WordBoundary::both, kTimeAdvice},
+    BannedWord{"::time(", WordBoundary::none, kTimeAdvice},
+    BannedWord{"clock_gettime", WordBoundary::both, kTimeAdvice},
+    BannedWord{"gettimeofday", WordBoundary::both, kTimeAdvice},
+    BannedWord{"std::thread", WordBoundary::both, kThreadAdvice},
+    BannedWord{"std::jthread", WordBoundary::both, kThreadAdvice},
+    BannedWord{"mutex", WordBoundary::both, kThreadAdvice},
+    BannedWord{"atomic", WordBoundary::both, kThreadAdvice},
+    BannedWord{"thread_local", WordBoundary::both, kThreadAdvice},
+    BannedWord{"float", WordBoundary::both, kFloatAdvice},
+    BannedWord{"double", WordBoundary::both, kFloatAdvice},
+    BannedWord{"<unistd.h>", WordBoundary::none, "system calls belong in sim/host or real"},
+    BannedWord{"getenv", WordBoundary::both, "pass settings as arguments"},
+    BannedWord{"__DATE__", WordBoundary::both, "builds must be reproducible"},
+    BannedWord{"__TIME__", WordBoundary::both, "builds must be reproducible"},
+    BannedWord{"assert(", WordBoundary::left,
+               "use SNOWFLK_ASSERT, which stays on in release builds"},
 };
 constexpr std::array kCore{
-    Word{"std::function", Edges::both, kEffect},
-    Word{"iostream", Edges::both, kText},
-    Word{"fstream", Edges::both, kText},
-    Word{"printf", Edges::none, kText},
-    Word{"std::cout", Edges::both, kText},
-    Word{"std::cerr", Edges::both, kText},
-    Word{"new ", Edges::left, kMemory},
-    Word{"malloc", Edges::right, kMemory},
-    Word{"default:", Edges::left, "name every case, so that a new one breaks the build"},
-    Word{"throw", Edges::both, "use std::expected for bad input, SNOWFLK_ASSERT for bugs"},
+    BannedWord{"std::function", WordBoundary::both, kCallbackAdvice},
+    BannedWord{"iostream", WordBoundary::both, kPrintAdvice},
+    BannedWord{"fstream", WordBoundary::both, kPrintAdvice},
+    BannedWord{"printf", WordBoundary::none, kPrintAdvice},
+    BannedWord{"std::cout", WordBoundary::both, kPrintAdvice},
+    BannedWord{"std::cerr", WordBoundary::both, kPrintAdvice},
+    BannedWord{"new ", WordBoundary::left, kMemoryAdvice},
+    BannedWord{"malloc", WordBoundary::right, kMemoryAdvice},
+    BannedWord{"default:", WordBoundary::left,
+               "name every case, so that a new one breaks the build"},
+    BannedWord{"throw", WordBoundary::both,
+               "use std::expected for bad input, SNOWFLK_ASSERT for bugs"},
 };
 // Only state machines, including user types, may use virtual calls (docs/adr/0013).
-constexpr std::array kCoreWithoutMachines{Word{"virtual", Edges::both, kEffect}};
+constexpr std::array kCoreWithoutMachines{
+    BannedWord{"virtual", WordBoundary::both, kCallbackAdvice}};
 constexpr std::array<std::string_view, 3> kMachines{"core/machine/", "core/kv/", "core/typed/"};
 // Banned in every kind of file, including comments. The literals are split so that this table does
 // not match itself.
 constexpr std::array kAnywhere{
-    Word{"TO"
-         "DO",
-         Edges::both, "do it, or write down what is missing where users read it"},
-    Word{"FIX"
-         "ME",
-         Edges::both, "fix it before merging"},
-    Word{"X"
-         "XX",
-         Edges::both, "describe the problem, or fix it"},
+    BannedWord{"TO"
+               "DO",
+               WordBoundary::both, "do it, or write down what is missing where users read it"},
+    BannedWord{"FIX"
+               "ME",
+               WordBoundary::both, "fix it before merging"},
+    BannedWord{"X"
+               "XX",
+               WordBoundary::both, "describe the problem, or fix it"},
 };
 
-bool stands_in(std::string_view line, const Word& word) {
+bool contains_word(std::string_view line, const BannedWord& word) {
   for (std::size_t at = line.find(word.text); at != std::string_view::npos;
        at = line.find(word.text, at + 1)) {
     const std::size_t end = at + word.text.size();
     const bool left_free = at == 0 || !is_word_char(line[at - 1]);
     const bool right_free = end == line.size() || !is_word_char(line[end]);
-    const bool left_counts = word.edges == Edges::both || word.edges == Edges::left;
-    const bool right_counts = word.edges == Edges::both || word.edges == Edges::right;
+    const bool left_counts =
+        word.boundary == WordBoundary::both || word.boundary == WordBoundary::left;
+    const bool right_counts =
+        word.boundary == WordBoundary::both || word.boundary == WordBoundary::right;
     if ((left_free || !left_counts) && (right_free || !right_counts)) return true;
   }
   return false;
 }
 
-void search(const Source& source, std::string_view text, std::span<const Word> words,
+void search(const Source& source, std::string_view text, std::span<const BannedWord> words,
             std::vector<Finding>& findings) {
   int number = 0;
   for (const std::string_view line : lines_of(text)) {
     ++number;
-    for (const Word& word : words) {
-      if (!stands_in(line, word)) continue;
-      findings.push_back({source.path, number,
-                          "\"" + std::string{word.text} + "\": " + std::string{word.instead}});
+    for (const BannedWord& word : words) {
+      if (!contains_word(line, word)) continue;
+      findings.push_back(
+          {source.path, number, "\"" + std::string{word.text} + "\": " + std::string{word.advice}});
     }
   }
 }
@@ -129,12 +138,14 @@ std::vector<Finding> check_words(const Source& source) {
   const std::string code = code_of(source.text);
   // Public headers are compiled into user programs, so the core's bans do not apply.
   const bool core = source.path.starts_with("core/") && !source.path.starts_with("core/public/");
-  const auto holds = [&](std::string_view folder) { return source.path.starts_with(folder); };
+  const auto is_in_folder = [&](std::string_view folder) {
+    return source.path.starts_with(folder);
+  };
   search_file_scope(source, code, findings);
-  const bool simulator = holds("sim/") && !holds("sim/host/");
+  const bool simulator = is_in_folder("sim/") && !is_in_folder("sim/host/");
   if (core || simulator) search(source, code, kCoreAndSim, findings);
   if (core) search(source, code, kCore, findings);
-  if (core && std::ranges::none_of(kMachines, holds)) {
+  if (core && std::ranges::none_of(kMachines, is_in_folder)) {
     search(source, code, kCoreWithoutMachines, findings);
   }
   return findings;

@@ -51,7 +51,7 @@ extern "C" {
   main_of_example(0, nullptr);
 }
 
-[[clang::export_name("inputBuffer")]] char* snowflk_room(u32 text, u32 size) {
+[[clang::export_name("inputBuffer")]] char* snowflk_input_buffer(u32 text, u32 size) {
   instance().texts[text].resize(size);
   return instance().texts[text].data();
 }
@@ -68,7 +68,7 @@ extern "C" {
   const auto& [text, steps] = instance().texts;
   return answer_with(instance().playground.act(text, {event, notes, microseconds}, steps));
 }
-[[clang::export_name("runSeed")]] bool snowflk_judge(u32 seed) {
+[[clang::export_name("runSeed")]] bool snowflk_run_seed(u32 seed) {
   return answer_with(instance().playground.judge(instance().texts[0], seed));
 }
 

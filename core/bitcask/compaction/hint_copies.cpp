@@ -5,40 +5,41 @@
 
 namespace snowflk::bitcask {
 
-std::optional<ManifestFile> CopyCheck::go_on(const Store& store, Output out) {
+std::optional<ManifestFile> HintCopyVerifier::make_progress(const Store& store, Output out) {
   while (!hints_.empty() && !hint_.busy() && !copy_.busy()) {
     const ManifestFile hint = hints_.back();
-    const bool counts = store.manifest().lists(hint);
+    const bool in_manifest = store.manifest().lists(hint);
     const bool differs = length_ != 0 && as_text(hint_.bytes()) != as_text(copy_.bytes());
     offset_ += length_;
-    if (counts && !differs && offset_ < hint.bytes) {
-      length_ = std::min(store.portion_bytes(), hint.bytes - offset_);
+    if (in_manifest && !differs && offset_ < hint.bytes) {
+      length_ = std::min(store.io_chunk_bytes(), hint.bytes - offset_);
       hint_.begin({FileKind::hint, hint.number}, offset_, length_, out);
       copy_.begin({FileKind::hint_copy, hint.number}, offset_, length_, out);
       continue;
     }
     hints_.pop_back();
-    forget_reads();
-    if (counts && differs) return hint;
+    abandon_reads();
+    if (in_manifest && differs) return hint;
   }
   return std::nullopt;
 }
 
-bool CopyCheck::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out) {
+bool HintCopyVerifier::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out) {
   return hint_.on_read(id, bytes, out) || copy_.on_read(id, bytes, out);
 }
 
-void CopyCheck::forget_reads() {
+void HintCopyVerifier::abandon_reads() {
   offset_ = length_ = 0;
   hint_ = copy_ = {};
 }
 
-void HintCopies::go_on(std::span<const FoundFile> files, bool may_begin, Store& store, Output out) {
+void HintCopies::make_progress(std::span<const FoundFile> files, bool may_begin, Store& store,
+                               Output out) {
   if (active() && !reader_.busy()) copy(store, out);
   if (active()) return;
-  if (!std::exchange(surveyed_, true)) survey(files, store);
+  if (!std::exchange(surveyed_, true)) find_existing_copies(files, store);
   if (planned_after_ != store.snapshots()) plan(files, store);
-  if (const auto hint = may_begin ? check_.go_on(store, out) : std::nullopt) {
+  if (const auto hint = may_begin ? check_.make_progress(store, out) : std::nullopt) {
     faulty_.push_back(*hint);
     lacking_.push_back(*hint);
   }
@@ -46,12 +47,12 @@ void HintCopies::go_on(std::span<const FoundFile> files, bool may_begin, Store& 
   decoder_ = HintDecoder{lacking_.back().number};
   // Write under a temporary file number that matches no hint, so that a partial copy is never read
   // and is cleaned up after a crash.
-  file_.create({FileKind::hint_copy, store.take_number()}, lacking_.back().bytes, out);
+  file_.create({FileKind::hint_copy, store.allocate_file_number()}, lacking_.back().bytes, out);
 }
 
 void HintCopies::plan(std::span<const FoundFile> files, Store& store) {
   planned_after_ = store.snapshots();
-  lacking_ = store.counted().hints;
+  lacking_ = store.durable_manifest().hints;
   for (const auto& [file, size] : files) {
     if (file.kind != FileKind::hint_copy) continue;
     const auto hint = std::ranges::find(lacking_, file.number, &ManifestFile::number);
@@ -66,26 +67,26 @@ void HintCopies::plan(std::span<const FoundFile> files, Store& store) {
 void HintCopies::copy(const Store& store, Output out) {
   const ManifestFile hint = lacking_.back();
   switch (file_.step()) {
-    case FileStep::closed:
-    case FileStep::busy: return;
-    case FileStep::full: return end_copy();
-    case FileStep::open:
+    case FileWriterState::closed:
+    case FileWriterState::busy: return;
+    case FileWriterState::full: return end_copy();
+    case FileWriterState::open:
       if (file_.position() == hint.bytes) return file_.sync(out);
       return reader_.begin({FileKind::hint, hint.number}, file_.position(),
-                           std::min(store.portion_bytes(), hint.bytes - file_.position()), out);
-    case FileStep::synced:
+                           std::min(store.io_chunk_bytes(), hint.bytes - file_.position()), out);
+    case FileWriterState::synced:
       if (file_.file().number != hint.number) {
         return file_.rename({FileKind::hint_copy, hint.number}, out);
       }
       if (std::erase(faulty_, hint) != 0) {
-        out.events.emplace_back(FileMended{FileKind::hint_copy, hint.number});
+        out.events.emplace_back(FileRepaired{FileKind::hint_copy, hint.number});
       }
       return end_copy();
   }
 }
 
-void HintCopies::survey(std::span<const FoundFile> files, const Store& store) {
-  for (const ManifestFile& hint : store.counted().hints) {
+void HintCopies::find_existing_copies(std::span<const FoundFile> files, const Store& store) {
+  for (const ManifestFile& hint : store.durable_manifest().hints) {
     if (has_file(files, {FileKind::hint_copy, hint.number}, hint.bytes)) {
       check_.add(hint);
     } else {
@@ -94,11 +95,11 @@ void HintCopies::survey(std::span<const FoundFile> files, const Store& store) {
   }
 }
 
-void HintCopies::forget_work() {
+void HintCopies::abandon_work() {
   planned_after_ = UINT64_MAX;
   reader_ = {};
   file_ = {};
-  check_.forget_reads();
+  check_.abandon_reads();
 }
 
 void HintCopies::end_copy() {
@@ -112,10 +113,10 @@ ReadStatus HintCopies::on_read(DiskReadId id, std::expected<Bytes, DiskError> by
   if (!reader_.on_read(id, bytes, out)) return ReadStatus::not_mine;
   if (reader_.busy()) return ReadStatus::taken;
   const ManifestFile hint = lacking_.back();
-  std::vector<std::byte> portion{reader_.bytes().begin(), reader_.bytes().end()};
-  const bool ends = file_.position() + portion.size() == hint.bytes;
-  if (decoder_.check(portion, ends)) {
-    file_.write(portion, out);
+  std::vector<std::byte> chunk{reader_.bytes().begin(), reader_.bytes().end()};
+  const bool ends = file_.position() + chunk.size() == hint.bytes;
+  if (decoder_.check(chunk, ends)) {
+    file_.write(chunk, out);
     return ReadStatus::taken;
   }
   store.discard(file_.file());

@@ -20,15 +20,15 @@
 namespace snowflk::bitcask {
 
 /// Compares hint files with their copies, one chunk at a time.
-class CopyCheck {
+class HintCopyVerifier {
  public:
   void add(const ManifestFile& hint) { hints_.push_back(hint); }
   /// Continues the comparison. Returns a hint that is in the manifest and differs from its copy.
-  std::optional<ManifestFile> go_on(const Store& store, Output out);
+  std::optional<ManifestFile> make_progress(const Store& store, Output out);
   /// Returns false if this object did not issue the read.
   bool on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out);
   /// Abandons in-flight reads, whose completions will never arrive.
-  void forget_reads();
+  void abandon_reads();
 
  private:
   std::vector<ManifestFile> hints_;  // still to compare; back() is in progress
@@ -42,23 +42,23 @@ class CopyCheck {
 class HintCopies {
  public:
   /// Whether a copy is being made.
-  [[nodiscard]] bool active() const { return file_.step() != FileStep::closed; }
+  [[nodiscard]] bool active() const { return file_.step() != FileWriterState::closed; }
   /// Whether the disk may still read from this object's write buffer.
   [[nodiscard]] bool busy() const { return file_.busy(); }
 
   /// Removes copies of obsolete hints and works on the next missing copy. `files` is the directory
   /// listing. A copy that fails for lack of space is retried after the next snapshot.
-  void go_on(std::span<const FoundFile> files, bool may_begin, Store& store, Output out);
+  void make_progress(std::span<const FoundFile> files, bool may_begin, Store& store, Output out);
   /// Handles a completed read. Returns `ReadStatus::rot` if it shows that a live hint is corrupt.
   ReadStatus on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Store& store,
                      Output out);
   void on_done(u64 up_to, Output out) { file_.on_done(up_to, out); }
-  bool on_refused(u64 sequence, DiskError error) { return file_.on_refused(sequence, error); }
+  bool on_disk_error(u64 sequence, DiskError error) { return file_.on_disk_error(sequence, error); }
   /// Abandons work in progress when the store is reopened. REQUIRES: no disk operation in flight.
-  void forget_work();
+  void abandon_work();
 
  private:
-  void survey(std::span<const FoundFile> files, const Store& store);
+  void find_existing_copies(std::span<const FoundFile> files, const Store& store);
   void plan(std::span<const FoundFile> files, Store& store);
   void copy(const Store& store, Output out);
   void end_copy();
@@ -69,7 +69,7 @@ class HintCopies {
   HintDecoder decoder_;
   FileWriter file_;
   bool surveyed_ = false;
-  CopyCheck check_;
+  HintCopyVerifier check_;
   std::vector<ManifestFile> faulty_;  // hints whose copy was missing or corrupt at startup
   SNOWFLK_STATE(planned_after_, lacking_, reader_, decoder_, file_, surveyed_, check_, faulty_);
 };

@@ -11,7 +11,7 @@
 
 namespace snowflk::bitcask {
 
-class HintFile {
+class HintFileWriter {
  public:
   struct Content {
     const Keydir& keys;
@@ -27,14 +27,14 @@ class HintFile {
   static u64 bytes_for(const Content& content);
 
   [[nodiscard]] bool busy() const { return file_.busy(); }
-  [[nodiscard]] bool lacks_space() const { return file_.step() == FileStep::full; }
+  [[nodiscard]] bool lacks_space() const { return file_.step() == FileWriterState::full; }
   /// Abandons the file and schedules its removal. REQUIRES: !busy().
   void drop(Store& store);
   /// Resets the writer for a new hint file.
   void begin();
   /// Does a bounded amount of work. Returns true if it should be called again immediately.
-  bool go_on(Instant now, const Content& content, Store& store, Output out);
-  [[nodiscard]] bool done() const { return file_.step() == FileStep::synced; }
+  bool make_progress(Instant now, const Content& content, Store& store, Output out);
+  [[nodiscard]] bool done() const { return file_.step() == FileWriterState::synced; }
   /// The manifest entry and the row count of the finished file. REQUIRES: done().
   [[nodiscard]] ManifestFile listed() const {
     return {.number = file_.file().number, .bytes = file_.size()};
@@ -44,7 +44,7 @@ class HintFile {
   /// When to retry after the disk was full; `kNever` if no retry is pending.
   [[nodiscard]] Instant deadline() const { return retry_at_; }
   void on_done(u64 up_to, Output out) { file_.on_done(up_to, out); }
-  bool on_refused(u64 sequence, DiskError error) { return file_.on_refused(sequence, error); }
+  bool on_disk_error(u64 sequence, DiskError error) { return file_.on_disk_error(sequence, error); }
 
  private:
   void create(const Content& content, Store& store, Output out);

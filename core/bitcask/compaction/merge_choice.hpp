@@ -10,7 +10,7 @@
 namespace snowflk::bitcask {
 
 /// Space usage of one data file.
-struct FileUse {
+struct FileUsage {
   u64 number = 0;  // file number, as in `RecordLocation::segment`
   u64 bytes = 0;
   u64 live = 0;  // bytes of live records; a lower bound if `unsized`
@@ -21,7 +21,7 @@ struct FileUse {
   SNOWFLK_STATE(number, bytes, live, records, hinted, unsized, chosen);
 };
 
-struct MergeRules {
+struct MergePolicy {
   bool thorough = false;  // merge every file that is at least one eighth dead
   u64 room = UINT64_MAX;  // maximum number of bytes to copy
   u64 small_bytes = 0;    // a file below this size is small
@@ -31,19 +31,19 @@ struct MergeRules {
 };
 
 /// Returns the size of a merged file that holds `records` bytes of records.
-u64 merged_bytes(u64 records);
+u64 merged_file_size(u64 records);
 
 /// Whether the files and their hints take more than twice the live data.
-bool is_crowded(std::span<const FileUse> files);
+bool is_bloated(std::span<const FileUsage> files);
 
 /// Sets `chosen` on the input files of the next merge (see docs/run/STORAGE.md for the policy).
 /// Every merge reduces the number of bytes or of files, so merging terminates. Returns the number
 /// of records to copy.
-u64 choose_files(std::span<FileUse> files, const MergeRules& rules,
+u64 choose_files(std::span<FileUsage> files, const MergePolicy& rules,
                  const NodeBounds& bounds = kShippedBounds);
 
 /// Deselects files with live records if there is a lot to copy and `rules.slack` permits waiting:
 /// under write load, many of those records will be overwritten anyway. Returns true if it did so.
-bool postpone_copies(std::span<FileUse> files, const MergeRules& rules);
+bool postpone_copies(std::span<FileUsage> files, const MergePolicy& rules);
 
 }  // namespace snowflk::bitcask

@@ -29,11 +29,11 @@ void prefetch_group(const Records& records, std::size_t next, std::size_t end, K
 
 }  // namespace
 
-void Merges::begin(const Records& records, const Store& store, bool thorough, u64 room) {
+void Merger::begin(const Records& records, const Store& store, bool thorough, u64 room) {
   SNOWFLK_ASSERT(step_ == MergeStep::idle);
   rules_ = {.thorough = thorough,
             .room = room,
-            .small_bytes = 16 * store.portion_bytes(),
+            .small_bytes = 16 * store.io_chunk_bytes(),
             .next_number = store.next_number(),
             .slack = store.is_quiet() ? 0 : store.segment_bytes()};
   postponed_ = false;
@@ -51,25 +51,25 @@ void Merges::begin(const Records& records, const Store& store, bool thorough, u6
     const u64 number = file.number | kMergedBit;
     if (!is_merged(number)) uses_.push_back({.number = number, .bytes = file.bytes});
   }
-  std::ranges::sort(uses_, {}, &FileUse::number);
+  std::ranges::sort(uses_, {}, &FileUsage::number);
   // Space amplification grows from 2 to 3 once a sixth of the bytes on disk has died. Measuring
   // again after an eighth leaves a margin.
   outdated_at_ = records.dead_bytes();
-  for (const FileUse& use : uses_) outdated_at_ += use.bytes / 8;
+  for (const FileUsage& use : uses_) outdated_at_ += use.bytes / 8;
   table_ = 0;
   if (!uses_.empty()) step_ = MergeStep::measuring;
 }
 
-FileUse* Merges::use_of(u64 number) {
-  const auto found = std::ranges::lower_bound(uses_, number, {}, &FileUse::number);
+FileUsage* Merger::usage_of(u64 number) {
+  const auto found = std::ranges::lower_bound(uses_, number, {}, &FileUsage::number);
   return found == uses_.end() || found->number != number ? nullptr : &*found;
 }
 
-void Merges::measure(const Keydir& keys) {
+void Merger::measure(const Keydir& keys) {
   table_ = keys.for_each_in(table_, [&](Bytes key, u64 slot) {
-    if (!Records::is_placed(slot)) return;
+    if (!Records::is_on_disk(slot)) return;
     const auto location = RecordLocation::unpack(slot);
-    FileUse* const use = use_of(location.segment);
+    FileUsage* const use = usage_of(location.segment);
     if (use == nullptr) return;
     use->live += location.is_sized() ? location.length : record_bytes(key.size(), 0);
     use->records += 1;
@@ -78,44 +78,45 @@ void Merges::measure(const Keydir& keys) {
   });
 }
 
-void Merges::measure_again() {
-  for (FileUse& use : uses_) use = {.number = use.number, .bytes = use.bytes};
+void Merger::measure_again() {
+  for (FileUsage& use : uses_) use = {.number = use.number, .bytes = use.bytes};
   table_ = 0;
   step_ = MergeStep::measuring;
 }
 
-void Merges::choose(const NodeBounds& bounds) {
+void Merger::choose(const NodeBounds& bounds) {
   moves_.reserve(std::min(choose_files(uses_, rules_, bounds), bounds.merge_records_max));
-  postponed_ = postpone_copies(uses_, rules_) || (rules_.slack != 0 && is_crowded(uses_));
-  sizes_ = std::ranges::any_of(uses_, [](const FileUse& use) { return use.chosen && use.unsized; });
+  postponed_ = postpone_copies(uses_, rules_) || (rules_.slack != 0 && is_bloated(uses_));
+  sizes_ =
+      std::ranges::any_of(uses_, [](const FileUsage& use) { return use.chosen && use.unsized; });
   table_ = 0;
   moves_.clear();
   keys_.clear();
   step_ = MergeStep::marking;
 }
 
-void Merges::mark(const Keydir& keys, u64 records_max) {
+void Merger::collect_live_records(const Keydir& keys, u64 records_max) {
   table_ = keys.for_each_in(table_, [&](Bytes, u64 slot) {
-    if (!Records::is_placed(slot) || moves_.size() >= records_max) return;
+    if (!Records::is_on_disk(slot) || moves_.size() >= records_max) return;
     const auto location = RecordLocation::unpack(slot);
-    const FileUse* const use = use_of(location.segment);
+    const FileUsage* const use = usage_of(location.segment);
     if (use == nullptr || !use->chosen || (sizes_ && location.is_sized())) return;
     moves_.push_back({.from = slot});
-    std::ranges::push_heap(moves_, {}, &Move::from);
+    std::ranges::push_heap(moves_, {}, &Relocation::from);
   });
   next_ = moves_.size();
 }
 
 /// Incremental heapsort; the first `next_` moves form the heap. Returns true when fully sorted.
-bool Merges::sort(u64 moves_max) {
+bool Merger::sort(u64 moves_max) {
   for (std::size_t i = 0; i < moves_max && next_ > 0; ++i, --next_) {
-    std::ranges::pop_heap(std::span{moves_}.first(next_), {}, &Move::from);
+    std::ranges::pop_heap(std::span{moves_}.first(next_), {}, &Relocation::from);
     SNOWFLK_ASSERT(next_ == moves_.size() || moves_[next_ - 1].from <= moves_[next_].from);
   }
   return next_ == 0;
 }
 
-bool Merges::go_on(Instant now, Records& records, Store& store, Output out) {
+bool Merger::make_progress(Instant now, Records& records, Store& store, Output out) {
   const Keydir& keys = records.keydir();
   const NodeBounds& bounds = store.bounds();
   const std::size_t end = std::min<u64>(keys.tables_end(), table_ + bounds.tables_per_step_max);
@@ -126,7 +127,7 @@ bool Merges::go_on(Instant now, Records& records, Store& store, Output out) {
       if (table_ == keys.tables_end()) choose(bounds);
       return true;
     case MergeStep::marking:
-      while (table_ < end) mark(keys, bounds.merge_records_max);
+      while (table_ < end) collect_live_records(keys, bounds.merge_records_max);
       if (table_ < keys.tables_end()) return true;
       // Stop collecting: tables that split from now on were already visited, and adding records
       // during the sort would break the heap.
@@ -144,7 +145,7 @@ bool Merges::go_on(Instant now, Records& records, Store& store, Output out) {
     case MergeStep::copying: copy(now, store, out); return step_ == MergeStep::measuring;
     case MergeStep::checking: return false;
     case MergeStep::naming:
-      while (table_ < end) name(keys);
+      while (table_ < end) find_corrupt_keys(keys);
       if (table_ == keys.tables_end()) step_ = MergeStep::moving;
       return true;
     case MergeStep::moving: return move(records, bounds);
@@ -153,76 +154,76 @@ bool Merges::go_on(Instant now, Records& records, Store& store, Output out) {
 }
 
 /// Reads the next records to learn their sizes. Returns true if more work is ready immediately.
-bool Merges::size(Instant now, const Store& store, Output out) {
+bool Merger::size(Instant now, const Store& store, Output out) {
   if (reading_) return false;
   if (next_ == moves_.size()) {
-    start_moving();
+    start_relocating();
     return true;
   }
-  if (!pauses(now, store.portion_bytes())) ask(store, out);
+  if (!throttle(now, store.io_chunk_bytes())) issue_read(store, out);
   return false;
 }
 
 /// Returns true if the merge must wait for the rate limiter. Otherwise charges it with `bytes`.
-bool Merges::pauses(Instant now, u64 bytes) {
+bool Merger::throttle(Instant now, u64 bytes) {
   pauses_ = now < next_copy_;
   if (pauses_) return true;
   next_copy_ = std::max(next_copy_, now - kDelayMax) + kTimePerByte * static_cast<i64>(bytes);
   return false;
 }
 
-void Merges::start_copying(Store& store, Output out) {
+void Merger::start_copying(Store& store, Output out) {
   if (moves_.empty()) return finish(false, store.bounds());
 
   u64 bytes = 0;
-  for (const Move& move : moves_) bytes += RecordLocation::unpack(move.from).length;
+  for (const Relocation& move : moves_) bytes += RecordLocation::unpack(move.from).length;
   next_ = 0;
   window_end_ = 0;
-  const u64 number = store.take_number();
-  file_.create({FileKind::merged, number}, merged_bytes(bytes), out, store.sizes().headroom);
+  const u64 number = store.allocate_file_number();
+  file_.create({FileKind::merged, number}, merged_file_size(bytes), out, store.sizes().headroom);
   portion_.clear();
   encode_merged_header({.identity = store.identity(), .number = number}, portion_);
   written_crc_ = read_crc_ = 0;
   step_ = MergeStep::copying;
 }
 
-void Merges::copy(Instant now, const Store& store, Output out) {
-  if (reading_ || file_.step() == FileStep::busy) return;
-  if (file_.step() == FileStep::full) {
+void Merger::copy(Instant now, const Store& store, Output out) {
+  if (reading_ || file_.step() == FileWriterState::busy) return;
+  if (file_.step() == FileWriterState::full) {
     // The disk is full. Still remove fully dead files, which may free space for the next merge.
-    for (FileUse& use : uses_) use.chosen = use.live == 0;
-    if (std::ranges::any_of(uses_, &FileUse::chosen)) return finish(false, store.bounds());
+    for (FileUsage& use : uses_) use.chosen = use.live == 0;
+    if (std::ranges::any_of(uses_, &FileUsage::chosen)) return finish(false, store.bounds());
     // A smaller merge may fit.
     rules_.room = std::min(rules_.room, file_.size()) * 2 / 3;
     file_.close();
     return measure_again();
   }
-  if (file_.step() == FileStep::synced) {
+  if (file_.step() == FileWriterState::synced) {
     step_ = MergeStep::checking;
     read_ = {.id = {}, .file = file_.file(), .offset = 0, .length = 0};
     tries_ = {};
-    return ask_back(out);
+    return issue_read_back(out);
   }
   if (!portion_.empty()) {
-    if (pauses(now, portion_.size())) return;
+    if (throttle(now, portion_.size())) return;
     written_crc_ = crc32c(portion_, written_crc_);
     file_.write(portion_, out);
   } else if (next_ < moves_.size()) {
-    ask(store, out);
+    issue_read(store, out);
   } else {
     file_.sync(out);
   }
 }
 
 /// Issues one read for the next group of nearby records in the same file.
-void Merges::ask(const Store& store, Output out) {
+void Merger::issue_read(const Store& store, Output out) {
   const auto first = RecordLocation::unpack(moves_[next_].from);
   u64 end = first.offset + first.length;
   window_end_ = next_ + 1;
   for (; window_end_ < moves_.size(); ++window_end_) {
     const auto location = RecordLocation::unpack(moves_[window_end_].from);
     const bool near = location.segment == first.segment &&
-                      location.offset + location.length <= first.offset + store.portion_bytes();
+                      location.offset + location.length <= first.offset + store.io_chunk_bytes();
     if (!near) break;
     end = std::max(end, location.offset + location.length);
   }
@@ -233,27 +234,28 @@ void Merges::ask(const Store& store, Output out) {
   reading_ = true;
 }
 
-void Merges::ask_back(Output out) {
+void Merger::issue_read_back(Output out) {
   const u64 left = file_.position() - read_.offset;
   read_.length = static_cast<u32>(std::min<u64>(left, kReadBytesMax));
   read_.id = out.disk.read(read_.file, read_.offset, read_.length);
   reading_ = true;
 }
 
-ReadStatus Merges::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Records& records,
+ReadStatus Merger::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Records& records,
                            Store& store, Output out) {
   if (!reading_ || id != read_.id) return ReadStatus::not_mine;
   reading_ = false;
   const Bytes got =
       bytes ? bytes->first(std::min<std::size_t>(bytes->size(), read_.length)) : Bytes{};
   if (step_ == MergeStep::checking) return check(got, store, out);
-  return take(got, records, store, out);
+  return copy_live_records(got, records, store, out);
 }
 
 /// Verifies the records in a completed read, and copies those that are still live.
-ReadStatus Merges::take(Bytes bytes, const Records& records, Store& store, Output out) {
+ReadStatus Merger::copy_live_records(Bytes bytes, const Records& records, Store& store,
+                                     Output out) {
   const u64 number = file_.file().number | kMergedBit;
-  const auto bytes_of = [&](const Move& move) {
+  const auto bytes_of = [&](const Relocation& move) {
     const auto location = RecordLocation::unpack(move.from);
     const u64 at = location.offset - read_.offset;
     const Bytes read = at < bytes.size() ? bytes.subspan(at) : Bytes{};
@@ -264,7 +266,7 @@ ReadStatus Merges::take(Bytes bytes, const Records& records, Store& store, Outpu
     prefetch_group(records, next_, window_end_, [&](std::size_t at) {
       return peek_record(bytes_of(moves_[at])).value_or(RecordView{}).key;
     });
-    Move& move = moves_[next_];
+    Relocation& move = moves_[next_];
     const auto location = RecordLocation::unpack(move.from);
     const auto record = store.check_record(location, bytes_of(move));
     if (!record) return missed(location, record.error(), store, out);
@@ -284,82 +286,83 @@ ReadStatus Merges::take(Bytes bytes, const Records& records, Store& store, Outpu
   return ReadStatus::taken;
 }
 
-void Merges::keep_key(Move& move, Bytes key) {
+void Merger::keep_key(Relocation& move, Bytes key) {
   move.key_at = keys_.size();
   move.key_bytes = key.size();
   keys_.insert(keys_.end(), key.begin(), key.end());
 }
 
-ReadStatus Merges::missed(const RecordLocation& location, ReadFault fault, Store& store,
+ReadStatus Merger::missed(const RecordLocation& location, ReadFault fault, Store& store,
                           Output out) {
   switch (tries_.missed(fault)) {
-    case ReadVerdict::again: ask(store, out); return ReadStatus::taken;
-    case ReadVerdict::failed: give_up(store); return ReadStatus::taken;
+    case ReadVerdict::again: issue_read(store, out); return ReadStatus::taken;
+    case ReadVerdict::failed: abort_merge(store); return ReadStatus::taken;
     case ReadVerdict::rot: break;
   }
   rotten_ = location;
   return ReadStatus::rot;
 }
 
-void Merges::skip_rotten() {
-  moves_[next_++].to = kDamageMark.pack();
+void Merger::skip_corrupt_record() {
+  moves_[next_++].to = kCorruptValueLocation.pack();
   tries_ = {};
 }
 
 /// Verifies the read-back of the new file against the CRC of what was written.
-ReadStatus Merges::check(Bytes bytes, Store& store, Output out) {
+ReadStatus Merger::check(Bytes bytes, Store& store, Output out) {
   if (bytes.empty()) {
     if (tries_.missed(ReadFault::too_short) != ReadVerdict::again) {
-      give_up(store);
+      abort_merge(store);
     } else {
-      ask_back(out);
+      issue_read_back(out);
     }
     return ReadStatus::taken;
   }
   read_crc_ = crc32c(bytes, read_crc_);
   read_.offset += bytes.size();
   if (read_.offset < file_.position()) {
-    ask_back(out);
+    issue_read_back(out);
   } else if (read_crc_ != written_crc_) {
-    give_up(store);
+    abort_merge(store);
   } else {
-    start_moving();
+    start_relocating();
   }
   return ReadStatus::taken;
 }
 
 /// Aborts the merge after a read error or a failed verification. The input files are untouched.
-void Merges::give_up(Store& store) {
+void Merger::abort_merge(Store& store) {
   if (!sizes_) store.discard(file_.file());
   tries_ = {};  // Otherwise one bad read in the next merge would count as corruption.
   file_.close();
   step_ = MergeStep::idle;
 }
 
-void Merges::start_moving() {
-  const bool damaged = std::ranges::find(moves_, kDamageMark.pack(), &Move::to) != moves_.end();
+void Merger::start_relocating() {
+  const bool damaged =
+      std::ranges::find(moves_, kCorruptValueLocation.pack(), &Relocation::to) != moves_.end();
   step_ = damaged ? MergeStep::naming : MergeStep::moving;
   table_ = 0;
   next_ = 0;
 }
 
 /// Finds the keys of corrupt records by scanning the keydir; the key on disk cannot be trusted.
-void Merges::name(const Keydir& keys) {
+void Merger::find_corrupt_keys(const Keydir& keys) {
   table_ = keys.for_each_in(table_, [&](Bytes key, u64 slot) {
-    const auto move = std::ranges::lower_bound(moves_, slot, {}, &Move::from);
+    const auto move = std::ranges::lower_bound(moves_, slot, {}, &Relocation::from);
     if (move == moves_.end() || move->from != slot) return;
-    if (move->to == kDamageMark.pack()) keep_key(*move, key);
+    if (move->to == kCorruptValueLocation.pack()) keep_key(*move, key);
   });
 }
 
-bool Merges::move(Records& records, const NodeBounds& bounds) {
+bool Merger::move(Records& records, const NodeBounds& bounds) {
   const std::size_t end = std::min<u64>(moves_.size(), next_ + bounds.moves_per_step_max);
   const auto key_at = [&](std::size_t at) {
     return Bytes{keys_}.subspan(moves_[at].key_at, moves_[at].key_bytes);
   };
   for (; next_ < end; ++next_) {
     prefetch_group(records, next_, end, key_at);
-    const Move& move = moves_[next_];
+    const Relocation& move = moves_[next_];
     if (move.to == 0) continue;
     records.relocate(key_at(next_), RecordLocation::unpack(move.from),
                      RecordLocation::unpack(move.to));
@@ -375,10 +378,10 @@ bool Merges::move(Records& records, const NodeBounds& bounds) {
 
 /// Ends the merge and marks the fully copied input files obsolete. `made`: an output file was
 /// written.
-void Merges::finish(bool made, const NodeBounds& bounds) {
+void Merger::finish(bool made, const NodeBounds& bounds) {
   if (made) ready_.made.push_back({.number = file_.file().number, .bytes = file_.size()});
   const bool all = moves_.size() < bounds.merge_records_max;
-  for (const FileUse& use : uses_) {
+  for (const FileUsage& use : uses_) {
     if (use.chosen && (all || use.live == 0)) ready_.useless.push_back(use.number);
   }
   file_.close();
@@ -387,6 +390,6 @@ void Merges::finish(bool made, const NodeBounds& bounds) {
   step_ = MergeStep::idle;
 }
 
-MergedFiles Merges::take_ready() { return std::exchange(ready_, {}); }
+MergedFiles Merger::take_ready() { return std::exchange(ready_, {}); }
 
 }  // namespace snowflk::bitcask

@@ -36,12 +36,12 @@ SNOWFLK_ENUM(MergeStep, idle,
              moving     // points the keydir at the new file
 );
 
-class Merges {
+class Merger {
  public:
   [[nodiscard]] MergeStep step() const { return step_; }
   /// Whether the disk may still read from this object's write buffer.
   [[nodiscard]] bool busy() const { return file_.busy(); }
-  /// Looks for files that are worth merging; see MergeRules. REQUIRES: step() is idle.
+  /// Looks for files that are worth merging; see MergePolicy. REQUIRES: step() is idle.
   void begin(const Records& records, const Store& store, bool thorough, u64 room);
   /// Whether begin() is worth calling again, because many records have died or copying was
   /// postponed.
@@ -49,7 +49,7 @@ class Merges {
     return postponed_ || records.dead_bytes() > outdated_at_;
   }
   /// Does a bounded amount of work. Returns true if it should be called again immediately.
-  bool go_on(Instant now, Records& records, Store& store, Output out);
+  bool make_progress(Instant now, Records& records, Store& store, Output out);
   /// When the rate limiter allows the merge to resume; `kNever` if it is not throttled.
   [[nodiscard]] Instant deadline() const { return pauses_ ? next_copy_ : kNever; }
   /// Handles a completed read. Returns `not_mine` if this object did not issue it.
@@ -57,22 +57,24 @@ class Merges {
                      Store& store, Output out);
   /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
   [[nodiscard]] const RecordLocation& rotten() const { return rotten_; }
-  /// Skips the corrupt record; its key will point to `kDamageMark`. REQUIRES: on_read() reported
-  /// corruption.
-  void skip_rotten();
+  /// Skips the corrupt record; its key will point to `kCorruptValueLocation`. REQUIRES: on_read()
+  /// reported corruption.
+  void skip_corrupt_record();
 
   /// Whether some keys point into a file that is not yet in ready(). A snapshot taken now would
   /// omit that file from the manifest, and recovery would delete it.
-  [[nodiscard]] bool is_half_moved() const { return step_ == MergeStep::moving && next_ != 0; }
+  [[nodiscard]] bool is_partly_relocated() const {
+    return step_ == MergeStep::moving && next_ != 0;
+  }
   /// The files that the next snapshot must add to and remove from the manifest.
   [[nodiscard]] const MergedFiles& ready() const { return ready_; }
   MergedFiles take_ready();
 
   void on_done(u64 up_to, Output out) { file_.on_done(up_to, out); }
-  bool on_refused(u64 sequence, DiskError error) { return file_.on_refused(sequence, error); }
+  bool on_disk_error(u64 sequence, DiskError error) { return file_.on_disk_error(sequence, error); }
 
  private:
-  struct Move {
+  struct Relocation {
     u64 from = 0;  // packed locations
     u64 to = 0;    // 0: not copied
     std::size_t key_at = 0;
@@ -80,38 +82,38 @@ class Merges {
     SNOWFLK_STATE(from, to, key_at, key_bytes);
   };
 
-  [[nodiscard]] FileUse* use_of(u64 number);
+  [[nodiscard]] FileUsage* usage_of(u64 number);
   void measure(const Keydir& keys);
   void measure_again();
   void choose(const NodeBounds& bounds);
-  void mark(const Keydir& keys, u64 records_max);
+  void collect_live_records(const Keydir& keys, u64 records_max);
   bool sort(u64 moves_max);
   bool size(Instant now, const Store& store, Output out);
-  bool pauses(Instant now, u64 bytes);
+  bool throttle(Instant now, u64 bytes);
   void start_copying(Store& store, Output out);
   void copy(Instant now, const Store& store, Output out);
-  void ask(const Store& store, Output out);
-  ReadStatus take(Bytes bytes, const Records& records, Store& store, Output out);
-  void keep_key(Move& move, Bytes key);
+  void issue_read(const Store& store, Output out);
+  ReadStatus copy_live_records(Bytes bytes, const Records& records, Store& store, Output out);
+  void keep_key(Relocation& move, Bytes key);
   ReadStatus missed(const RecordLocation& location, ReadFault fault, Store& store, Output out);
   ReadStatus check(Bytes bytes, Store& store, Output out);
-  void ask_back(Output out);
-  void start_moving();
-  void name(const Keydir& keys);
+  void issue_read_back(Output out);
+  void start_relocating();
+  void find_corrupt_keys(const Keydir& keys);
   bool move(Records& records, const NodeBounds& bounds);
   void finish(bool made, const NodeBounds& bounds);
-  void give_up(Store& store);
+  void abort_merge(Store& store);
 
   MergeStep step_ = MergeStep::idle;
-  MergeRules rules_;
+  MergePolicy rules_;
   u64 outdated_at_ = UINT64_MAX;  // `Records::dead_bytes()` threshold for measuring again
   Instant next_copy_{INT64_MIN};  // earliest time that the rate limit allows
   bool pauses_ = false;           // throttled until `next_copy_`
   bool postponed_ = false;
-  bool sizes_ = false;         // this pass only learns record sizes, and copies nothing
-  std::vector<FileUse> uses_;  // ascending by number
-  std::size_t table_ = 0;      // next keydir table to visit
-  std::vector<Move> moves_;
+  bool sizes_ = false;           // this pass only learns record sizes, and copies nothing
+  std::vector<FileUsage> uses_;  // ascending by number
+  std::size_t table_ = 0;        // next keydir table to visit
+  std::vector<Relocation> moves_;
   std::vector<std::byte> keys_;  // concatenated keys of `moves_`
   std::size_t next_ = 0;         // next index into `moves_`
   std::size_t window_end_ = 0;   // end of the `moves_` covered by the current read

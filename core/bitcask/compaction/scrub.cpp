@@ -6,8 +6,8 @@
 
 namespace snowflk::bitcask {
 
-void Scrub::go_on(Instant now, Duration interval, const Keydir& keys, const Store& store,
-                  Output out) {
+void Scrubber::make_progress(Instant now, Duration interval, const Keydir& keys, const Store& store,
+                             Output out) {
   constexpr Duration kPerRead = milliseconds(5);
   constexpr Duration kPerByte{100};
   // Snapshots and merges may have removed files meanwhile.
@@ -23,17 +23,17 @@ void Scrub::go_on(Instant now, Duration interval, const Keydir& keys, const Stor
   if (!hints_.empty()) {
     const ManifestFile& hint = hints_.back();
     if (hint_at_ == 0) decoder_ = HintDecoder{hint.number};
-    length = std::min(store.portion_bytes(), hint.bytes - hint_at_);
+    length = std::min(store.io_chunk_bytes(), hint.bytes - hint_at_);
     reader_.begin({FileKind::hint, hint.number}, hint_at_, length, out);
   } else if (!places_.empty()) {
     const auto place = RecordLocation::unpack(places_.back());
     length = place.length;
     reader_.begin(data_file(place.segment), place.offset, length, out);
   } else if (table_ < keys.tables_end()) {
-    if (table_ == 0) hints_ = store.counted().hints;
+    if (table_ == 0) hints_ = store.durable_manifest().hints;
     visited_ = table_;
     table_ = keys.for_each_in(table_, [&](Bytes, u64 slot) {
-      const bool has_record = Records::is_placed(slot) && slot != kDamageMark.pack();
+      const bool has_record = Records::is_on_disk(slot) && slot != kCorruptValueLocation.pack();
       if (has_record) places_.push_back(slot);
     });
   } else {
@@ -44,17 +44,17 @@ void Scrub::go_on(Instant now, Duration interval, const Keydir& keys, const Stor
   pause(now + kPerRead + kPerByte * static_cast<i64>(length));
 }
 
-Scrub::Finding Scrub::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes,
-                              const Keydir& keys, const Store& store, Output out) {
+Scrubber::Finding Scrubber::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes,
+                                    const Keydir& keys, const Store& store, Output out) {
   if (!reader_.on_read(id, bytes, out)) return Finding::not_mine;
   if (reader_.busy()) return Finding::none;
   if (hints_.empty()) return check_record(keys, store);
-  const bool counts = store.manifest().lists(hints_.back());
+  const bool in_manifest = store.manifest().lists(hints_.back());
   const Finding finding = check_hint();
-  return counts ? finding : Finding::none;
+  return in_manifest ? finding : Finding::none;
 }
 
-Scrub::Finding Scrub::check_hint() {
+Scrubber::Finding Scrubber::check_hint() {
   const Bytes read = reader_.bytes();
   hint_at_ += read.size();
   const bool ends = hint_at_ == hints_.back().bytes;
@@ -66,7 +66,7 @@ Scrub::Finding Scrub::check_hint() {
   return good ? Finding::none : Finding::hint;
 }
 
-Scrub::Finding Scrub::check_record(const Keydir& keys, const Store& store) {
+Scrubber::Finding Scrubber::check_record(const Keydir& keys, const Store& store) {
   const u64 place = places_.back();
   const auto record = store.check_record(RecordLocation::unpack(place), reader_.bytes());
   if (!record && record.error() == ReadFault::checksum) {

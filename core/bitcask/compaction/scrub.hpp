@@ -13,7 +13,7 @@
 
 namespace snowflk::bitcask {
 
-class Scrub {
+class Scrubber {
  public:
   enum class Finding : u8 { not_mine, none, hint, record };
 
@@ -21,7 +21,8 @@ class Scrub {
   void pause(Instant until) { next_at_ = until; }
   [[nodiscard]] Instant deadline() const { return reader_.busy() ? kNever : next_at_; }
   /// Begins the next read. `interval`: the pause after a pass. REQUIRES: now >= deadline().
-  void go_on(Instant now, Duration interval, const Keydir& keys, const Store& store, Output out);
+  void make_progress(Instant now, Duration interval, const Keydir& keys, const Store& store,
+                     Output out);
   Finding on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, const Keydir& keys,
                   const Store& store, Output out);
 

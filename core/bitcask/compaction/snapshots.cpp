@@ -11,7 +11,7 @@ namespace {
 /// Wasted space in hint files that is always tolerated.
 constexpr u64 kHintSlackBytes = kShippedBounds.hints_max * kBlockBytes;
 
-bool uses_state_hints(const Store& store) { return store.newest_format() > kSizedFormat; }
+bool uses_state_hints(const Store& store) { return store.newest_format() > kSmallLengthsFormat; }
 
 KeyCount count_keys(const Keydir& keys) {
   if (keys.size() == 0 || keys.size() > UINT32_MAX) return {};
@@ -21,16 +21,16 @@ KeyCount count_keys(const Keydir& keys) {
 
 }  // namespace
 
-bool Snapshots::wastes_space(const Records& records, const Store& store, u64 more) const {
+bool Snapshotter::wastes_space(const Records& records, const Store& store, u64 more) const {
   if (!store.is_quiet() || lacked_room_) return false;
   u64 bytes = more;
   for (const ManifestFile& hint : store.manifest().hints) bytes += hint.bytes;
-  const u64 needed = HintFile::bytes_for(
+  const u64 needed = HintFileWriter::bytes_for(
       {.keys = records.keydir(), .state = state_, .deadlines = &records.deadlines().keys()});
   return bytes > needed + needed / 4 + kHintSlackBytes;
 }
 
-void Snapshots::begin(const Records& records, const Store& store, u64 room) {
+void Snapshotter::begin(const Records& records, const Store& store, u64 room) {
   SNOWFLK_ASSERT(step_ == SnapshotStep::idle);
   hints_.clear();
   file_.begin();
@@ -43,16 +43,17 @@ void Snapshots::begin(const Records& records, const Store& store, u64 room) {
   // copies would take space that merges need.
   const bool state_is_large = state_.size() > std::max(bytes, std::min(kChunkBytes, room / 4));
   const NodeBounds& bounds = store.bounds();
-  const bool worth_it = rows_ + records.changes() > 2 * rows + bounds.spare_hint_rows_max ||
-                        state_is_large || store.manifest().hints.size() >= bounds.hints_max ||
-                        wastes_space(records, store, state_.size());
-  writes_all_ = distrusted_ || (worth_it && bytes < room);
+  const bool full_snapshot_due =
+      rows_ + records.changes() > 2 * rows + bounds.spare_hint_rows_max || state_is_large ||
+      store.manifest().hints.size() >= bounds.hints_max ||
+      wastes_space(records, store, state_.size());
+  writes_all_ = distrusted_ || (full_snapshot_due && bytes < room);
   step_ = writes_all_ ? SnapshotStep::writing_all : SnapshotStep::placing;
   wants_state_ = !writes_all_;
 }
 
-void Snapshots::freeze(LogIndex index, std::vector<std::byte>&& state, MergedFiles&& merged,
-                       Records& records, Store& store) {
+void Snapshotter::freeze(LogIndex index, std::vector<std::byte>&& state, MergedFiles&& merged,
+                         Records& records, Store& store) {
   SNOWFLK_ASSERT(wants_state_);
   wants_state_ = false;
   index_ = index;
@@ -69,20 +70,22 @@ void Snapshots::freeze(LogIndex index, std::vector<std::byte>&& state, MergedFil
   records.freeze();
 }
 
-bool Snapshots::write_frozen(Instant now, const Records& records, Store& store, Output out) {
-  const bool is_apart =
+bool Snapshotter::write_frozen(Instant now, const Records& records, Store& store, Output out) {
+  const bool separate_state_hint =
       uses_state_hints(store) && state_.size() > store.bounds().inline_state_bytes_max;
   if (!file_.done()) {
-    if (writes_state_) return file_.go_on(now, {.keys = Keydir{0}, .state = state_}, store, out);
-    return file_.go_on(now,
-                       {.keys = records.frozen(),
-                        .state = is_apart ? Bytes{} : state_,
-                        .deadlines = &records.frozen_deadlines()},
-                       store, out);
+    if (writes_state_) {
+      return file_.make_progress(now, {.keys = Keydir{0}, .state = state_}, store, out);
+    }
+    return file_.make_progress(now,
+                               {.keys = records.frozen(),
+                                .state = separate_state_hint ? Bytes{} : state_,
+                                .deadlines = &records.frozen_expiries()},
+                               store, out);
   }
   hints_.push_back(file_.listed());
   rows_ += file_.rows();
-  if (is_apart && !std::exchange(writes_state_, true)) {
+  if (separate_state_hint && !std::exchange(writes_state_, true)) {
     file_.begin();
   } else {
     step_ = SnapshotStep::listing;
@@ -90,7 +93,8 @@ bool Snapshots::write_frozen(Instant now, const Records& records, Store& store, 
   return true;
 }
 
-bool Snapshots::go_on(Instant now, const Kept& kept, Records& records, Store& store, Output out) {
+bool Snapshotter::make_progress(Instant now, const LogRetention& kept, Records& records,
+                                Store& store, Output out) {
   switch (step_) {
     case SnapshotStep::idle: return false;
     case SnapshotStep::writing_all:
@@ -101,12 +105,12 @@ bool Snapshots::go_on(Instant now, const Kept& kept, Records& records, Store& st
         writes_all_ = false;  // Fall back to an incremental snapshot, which is smaller.
         lacked_room_ = true;
       } else {
-        return file_.go_on(now,
-                           {.keys = records.keydir(),
-                            .state = {},
-                            .changed = &records.changed(),
-                            .deadlines = &records.deadlines().keys()},
-                           store, out);
+        return file_.make_progress(now,
+                                   {.keys = records.keydir(),
+                                    .state = {},
+                                    .changed = &records.changed(),
+                                    .deadlines = &records.deadlines().keys()},
+                                   store, out);
       }
       file_.begin();
       step_ = SnapshotStep::placing;
@@ -114,8 +118,8 @@ bool Snapshots::go_on(Instant now, const Kept& kept, Records& records, Store& st
       return true;
     case SnapshotStep::placing:
       if (wants_state_) return true;
-      if (!records.frozen_are_placed()) {
-        store.hurry();
+      if (!records.frozen_are_on_disk()) {
+        store.cap_think_time();
         return false;
       }
       step_ = SnapshotStep::writing;
@@ -136,7 +140,7 @@ bool Snapshots::go_on(Instant now, const Kept& kept, Records& records, Store& st
       has_state_hint_ = std::exchange(writes_state_, false);
       merged_ = {};
       distrusted_ = distrusted_ && !writes_all_;
-      records.thaw();
+      records.release_frozen();
       step_ = SnapshotStep::idle;
       return false;
   }

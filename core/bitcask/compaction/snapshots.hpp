@@ -43,16 +43,16 @@ struct MergedFiles {
   [[nodiscard]] bool empty() const { return made.empty() && useless.empty(); }
 };
 
-class Snapshots {
+class Snapshotter {
  public:
   [[nodiscard]] SnapshotStep step() const { return step_; }
   /// Whether the disk may still read from this object's write buffer.
   [[nodiscard]] bool busy() const { return file_.busy(); }
   /// Forces the next snapshot to be a full one, because a hint file is corrupt.
-  void distrust() { distrusted_ = true; }
+  void mark_hints_corrupt() { distrusted_ = true; }
   /// Called at startup if the last hint file holds only state and no keys.
   void found_state_hint() { has_state_hint_ = true; }
-  [[nodiscard]] bool is_distrusted() const { return distrusted_; }
+  [[nodiscard]] bool has_corrupt_hints() const { return distrusted_; }
   /// Whether the node is idle, and its hints plus `more` bytes are a quarter larger than a single
   /// hint with all keys. The next snapshot then writes such a hint.
   [[nodiscard]] bool wastes_space(const Records& records, const Store& store, u64 more = 0) const;
@@ -66,17 +66,18 @@ class Snapshots {
   void freeze(LogIndex index, std::vector<std::byte>&& state, MergedFiles&& merged,
               Records& records, Store& store);
   /// How much of the log to retain for lagging followers.
-  struct Kept {
+  struct LogRetention {
     LogIndex after;            // retain all entries after this index
     std::size_t segments = 0;  // and at least this many sealed segments
   };
   /// Does a bounded amount of work. Returns true if it should be called again immediately.
-  bool go_on(Instant now, const Kept& kept, Records& records, Store& store, Output out);
+  bool make_progress(Instant now, const LogRetention& kept, Records& records, Store& store,
+                     Output out);
   /// When to retry after the disk was full; `kNever` if no retry is pending.
   [[nodiscard]] Instant deadline() const { return file_.deadline(); }
 
   void on_done(u64 up_to, Output out) { file_.on_done(up_to, out); }
-  bool on_refused(u64 sequence, DiskError error) { return file_.on_refused(sequence, error); }
+  bool on_disk_error(u64 sequence, DiskError error) { return file_.on_disk_error(sequence, error); }
 
  private:
   bool write_frozen(Instant now, const Records& records, Store& store, Output out);
@@ -87,7 +88,7 @@ class Snapshots {
   KeyCount key_count_;
   std::vector<std::byte> state_;
   MergedFiles merged_;
-  HintFile file_;
+  HintFileWriter file_;
   std::vector<ManifestFile> hints_;  // files written so far for this snapshot
   bool writes_all_ = false;
   bool distrusted_ = false;

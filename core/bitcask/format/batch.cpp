@@ -60,38 +60,40 @@ std::byte* put(Bytes bytes, std::byte* at) {
 
 /// Computes the checksum tree bottom-up (body sectors, checksum sectors, header), then copies the
 /// header to the trailer. The body must be zero after `filled` bytes.
-void seal(const BatchShape& shape, u64 filled, u32 seed, MutableBytes batch) {
-  std::byte* const checksums = batch.data() + kUnitBytes;
-  const u64 units_filled = align_up(filled, kUnitBytes) / kUnitBytes;
+void seal(const BatchLayout& layout, u64 filled, u32 seed, MutableBytes batch) {
+  std::byte* const checksums = batch.data() + kDiskSectorBytes;
+  const u64 sectors_filled = align_up(filled, kDiskSectorBytes) / kDiskSectorBytes;
   u32 crc = 0;
-  for (u64 unit = 0; unit < shape.body; ++unit) {
+  for (u64 sector = 0; sector < layout.body; ++sector) {
     // Most sectors of a small batch are all zero, so compute their common checksum only once.
-    if (unit <= units_filled) {
-      crc = crc32c(batch.subspan(shape.body_offset() + unit * kUnitBytes, kUnitBytes), seed);
+    if (sector <= sectors_filled) {
+      crc = crc32c(
+          batch.subspan(layout.body_offset() + sector * kDiskSectorBytes, kDiskSectorBytes), seed);
     }
-    store_le<u32>(checksums + unit * sizeof(u32), crc);
+    store_le<u32>(checksums + sector * sizeof(u32), crc);
   }
-  for (u64 unit = 0; unit < shape.checksums; ++unit) {
-    const Bytes bytes = batch.subspan((1 + unit) * kUnitBytes, kUnitBytes);
-    store_le<u32>(batch.data() + kBatchHeaderBytes + unit * sizeof(u32), crc32c(bytes, seed));
+  for (u64 sector = 0; sector < layout.checksums; ++sector) {
+    const Bytes bytes = batch.subspan((1 + sector) * kDiskSectorBytes, kDiskSectorBytes);
+    store_le<u32>(batch.data() + kBatchHeaderBytes + sector * sizeof(u32), crc32c(bytes, seed));
   }
-  const Bytes covered = batch.subspan(field::kCoveredAt, kUnitBytes - field::kCoveredAt);
+  const Bytes covered =
+      batch.subspan(field::kCrcCoverageOffset, kDiskSectorBytes - field::kCrcCoverageOffset);
   store_le<u32>(batch.data() + field::kCrcAt, crc32c(covered, seed));
-  std::memcpy(batch.data() + shape.trailer_offset(), batch.data(), kUnitBytes);
+  std::memcpy(batch.data() + layout.trailer_offset(), batch.data(), kDiskSectorBytes);
 }
 
 }  // namespace
 
-BatchShape shape_of_body(u64 body_bytes) {
-  const u64 body = align_up(body_bytes, kUnitBytes) / kUnitBytes;
-  const u64 checksums = align_up(body, kChecksumsPerUnit) / kChecksumsPerUnit;
-  BatchShape shape = shape_of_units(align_up(2 + checksums + body, kUnitsPerBlock));
-  if (shape.body < body) shape = shape_of_units(shape.units + kUnitsPerBlock);
-  SNOWFLK_ASSERT(shape.body >= body);
-  return shape;
+BatchLayout layout_for_body(u64 body_bytes) {
+  const u64 body = align_up(body_bytes, kDiskSectorBytes) / kDiskSectorBytes;
+  const u64 checksums = align_up(body, kChecksumsPerSector) / kChecksumsPerSector;
+  BatchLayout layout = layout_for_sectors(align_up(2 + checksums + body, kSectorsPerBlock));
+  if (layout.body < body) layout = layout_for_sectors(layout.units + kSectorsPerBlock);
+  SNOWFLK_ASSERT(layout.body >= body);
+  return layout;
 }
 
-void encode_batch(BatchHeader& header, const BatchBody& body, const BatchPlace& place,
+void encode_batch(BatchHeader& header, const BatchBody& body, const BatchLocation& place,
                   std::vector<std::byte>& out) {
   SNOWFLK_ASSERT(body.payloads.size() % kPayloadAlign == 0);
   SNOWFLK_ASSERT(body.records.size() % kPayloadAlign == 0);
@@ -99,22 +101,22 @@ void encode_batch(BatchHeader& header, const BatchBody& body, const BatchPlace& 
   header.derived_count = static_cast<u32>(body.derived.size());
   header.payload_bytes = static_cast<u32>(body.payloads.size());
   header.derived_bytes = static_cast<u32>(body.records.size());
-  const BatchShape shape = shape_of_body(header.body_bytes());
-  SNOWFLK_ASSERT(shape.checksums <= kChecksumUnitsMax);
-  header.blocks = static_cast<u32>(shape.units / kUnitsPerBlock);
+  const BatchLayout layout = layout_for_body(header.body_bytes());
+  SNOWFLK_ASSERT(layout.checksums <= kChecksumSectorsMax);
+  header.blocks = static_cast<u32>(layout.units / kSectorsPerBlock);
   // The body overwrites what `out` had, so only the bytes around it are zeroed.
-  out.resize(shape.bytes());
-  std::memset(out.data(), 0, shape.body_offset());
+  out.resize(layout.bytes());
+  std::memset(out.data(), 0, layout.body_offset());
   encode_header(header, out.data());
-  std::byte* at = encode_entries(body.entries, out.data() + shape.body_offset());
+  std::byte* at = encode_entries(body.entries, out.data() + layout.body_offset());
   at = encode_derived(body.derived, at);
   at = put(body.payloads, at);
   at = put(body.records, at);
-  SNOWFLK_ASSERT(at == out.data() + shape.body_offset() + header.body_bytes());
-  SNOWFLK_ASSERT(at <= out.data() + shape.trailer_offset());
-  std::memset(at, 0, shape.trailer_offset() - shape.body_offset() - header.body_bytes());
+  SNOWFLK_ASSERT(at == out.data() + layout.body_offset() + header.body_bytes());
+  SNOWFLK_ASSERT(at <= out.data() + layout.trailer_offset());
+  std::memset(at, 0, layout.trailer_offset() - layout.body_offset() - header.body_bytes());
   mask_batch(header, body.entries, place, out);
-  seal(shape, header.body_bytes(), place.seed, out);
+  seal(layout, header.body_bytes(), place.seed, out);
 }
 
 void store_entry_row(std::byte* at, const EntryRow& row) {
@@ -126,15 +128,16 @@ void store_entry_row(std::byte* at, const EntryRow& row) {
   store_le<u32>(at + 28, 0);
 }
 
-void seal_again(u64 body_bytes, u32 seed, MutableBytes batch) {
-  const BatchShape shape = shape_of_units(batch.size() / kUnitBytes);
-  std::ranges::fill(batch.subspan(kUnitBytes, shape.checksums * kUnitBytes), std::byte{0});
-  std::ranges::fill(batch.subspan(shape.body_offset() + body_bytes), std::byte{0});
-  seal(shape, body_bytes, seed, batch);
+void recompute_checksums(u64 body_bytes, u32 seed, MutableBytes batch) {
+  const BatchLayout layout = layout_for_sectors(batch.size() / kDiskSectorBytes);
+  std::ranges::fill(batch.subspan(kDiskSectorBytes, layout.checksums * kDiskSectorBytes),
+                    std::byte{0});
+  std::ranges::fill(batch.subspan(layout.body_offset() + body_bytes), std::byte{0});
+  seal(layout, body_bytes, seed, batch);
 }
 
 void mask_batch(const BatchHeader& header, std::span<const EntryRow> entries,
-                const BatchPlace& place, MutableBytes batch) {
+                const BatchLocation& place, MutableBytes batch) {
   u64 at = payload_offset(header);
   const u64 records = records_offset(header);
   for (const EntryRow& row : entries) {
@@ -147,13 +150,13 @@ void mask_batch(const BatchHeader& header, std::span<const EntryRow> entries,
 
 u64 chain_start(u32 seed) { return mix64(seed); }
 
-u64 chain_after(u64 chain, Bytes unit) {
-  SNOWFLK_ASSERT(unit.size() == kUnitBytes);
-  return hash64(unit, chain);
+u64 chain_after(u64 chain, Bytes sector) {
+  SNOWFLK_ASSERT(sector.size() == kDiskSectorBytes);
+  return hash64(sector, chain);
 }
 
 u64 payload_offset(const BatchHeader& header) {
-  return shape_of_units(header.blocks * kUnitsPerBlock).body_offset() +
+  return layout_for_sectors(header.blocks * kSectorsPerBlock).body_offset() +
          header.count * kEntryRowBytes + header.derived_count * kDerivedRowBytes;
 }
 

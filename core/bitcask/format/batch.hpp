@@ -70,42 +70,43 @@ inline constexpr u64 kEntryRowBytes = 32;
 inline constexpr u64 kDerivedRowBytes = 16;
 /// Payloads and derived records start on multiples of this.
 inline constexpr u64 kPayloadAlign = 8;
-inline constexpr u64 kChecksumsPerUnit = kUnitBytes / sizeof(u32);
+inline constexpr u64 kChecksumsPerSector = kDiskSectorBytes / sizeof(u32);
 /// The maximum number of checksum sectors whose CRCs fit into the header sector.
-inline constexpr u64 kChecksumUnitsMax = (kUnitBytes - kBatchHeaderBytes) / sizeof(u32);
+inline constexpr u64 kChecksumSectorsMax = (kDiskSectorBytes - kBatchHeaderBytes) / sizeof(u32);
 
 /// The layout of a batch. All counts are in sectors.
-struct BatchShape {
-  u64 units = 0;      // total; a multiple of `kUnitsPerBlock`
+struct BatchLayout {
+  u64 units = 0;      // total; a multiple of `kSectorsPerBlock`
   u64 checksums = 0;  // checksum sectors, right after the header
   u64 body = 0;       // body sectors, between the checksums and the trailer
 
-  [[nodiscard]] u64 bytes() const { return units * kUnitBytes; }
-  [[nodiscard]] u64 body_offset() const { return (1 + checksums) * kUnitBytes; }
-  [[nodiscard]] u64 trailer_offset() const { return bytes() - kUnitBytes; }
+  [[nodiscard]] u64 bytes() const { return units * kDiskSectorBytes; }
+  [[nodiscard]] u64 body_offset() const { return (1 + checksums) * kDiskSectorBytes; }
+  [[nodiscard]] u64 trailer_offset() const { return bytes() - kDiskSectorBytes; }
 };
 
 /// Returns the layout of a batch of `units` sectors. REQUIRES: a positive multiple of
-/// `kUnitsPerBlock`.
-[[nodiscard]] constexpr BatchShape shape_of_units(u64 units) {
+/// `kSectorsPerBlock`.
+[[nodiscard]] constexpr BatchLayout layout_for_sectors(u64 units) {
   const u64 between = units - 2;
-  const u64 checksums = (between + kChecksumsPerUnit) / (kChecksumsPerUnit + 1);
-  return BatchShape{.units = units, .checksums = checksums, .body = between - checksums};
+  const u64 checksums = (between + kChecksumsPerSector) / (kChecksumsPerSector + 1);
+  return BatchLayout{.units = units, .checksums = checksums, .body = between - checksums};
 }
 /// Returns the smallest layout whose body holds `body_bytes`.
-[[nodiscard]] BatchShape shape_of_body(u64 body_bytes);
+[[nodiscard]] BatchLayout layout_for_body(u64 body_bytes);
 
 /// The maximum size of a batch, in blocks.
 inline constexpr u64 kBatchBlocksMax =
-    (2 + kChecksumUnitsMax * (kChecksumsPerUnit + 1)) / kUnitsPerBlock;
-static_assert(shape_of_units(kBatchBlocksMax * kUnitsPerBlock).checksums <= kChecksumUnitsMax);
+    (2 + kChecksumSectorsMax * (kChecksumsPerSector + 1)) / kSectorsPerBlock;
+static_assert(layout_for_sectors(kBatchBlocksMax * kSectorsPerBlock).checksums <=
+              kChecksumSectorsMax);
 /// The largest payload fits, with half as much again for the tables.
-static_assert(shape_of_units(kBatchBlocksMax * kUnitsPerBlock).body * kUnitBytes >=
+static_assert(layout_for_sectors(kBatchBlocksMax * kSectorsPerBlock).body * kDiskSectorBytes >=
               kBatchBytesMax + kBatchBytesMax / 2);
 
 /// Bits of BatchHeader::flags.
-inline constexpr u16 kBatchRehome = 1;   // recovery batch: the first batch after a restart
-inline constexpr u16 kBatchWitness = 2;  // sync marker: proves the previous batch durable
+inline constexpr u16 kRecoveryBatchFlag = 1;  // recovery batch: the first batch after a restart
+inline constexpr u16 kSyncMarkerFlag = 2;     // sync marker: proves the previous batch durable
 
 struct BatchHeader {
   u64 sequence = 0;      // starts at 1 in each incarnation, and spans segments
@@ -130,7 +131,7 @@ struct BatchHeader {
     return count * kEntryRowBytes + derived_count * kDerivedRowBytes + payload_bytes +
            derived_bytes;
   }
-  [[nodiscard]] bool rehome() const { return (flags & kBatchRehome) != 0; }
+  [[nodiscard]] bool is_recovery_batch() const { return (flags & kRecoveryBatchFlag) != 0; }
   friend bool operator==(const BatchHeader&, const BatchHeader&) = default;
 };
 
@@ -155,7 +156,7 @@ struct DerivedRow {
 
 /// Where a batch will be written: at `offset` in the file of `segment`, whose checksums start from
 /// `seed`.
-struct BatchPlace {
+struct BatchLocation {
   u64 segment = 0;
   u64 offset = 0;
   u32 seed = 0;
@@ -173,7 +174,7 @@ struct BatchBody {
 /// Encodes the batch into `out`, replacing its contents, and fills in the header's counts and
 /// sizes. REQUIRES: the rows of `body` match its payloads and records; the batch fits
 /// `kBatchBlocksMax`.
-void encode_batch(BatchHeader& header, const BatchBody& body, const BatchPlace& place,
+void encode_batch(BatchHeader& header, const BatchBody& body, const BatchLocation& place,
                   std::vector<std::byte>& out);
 
 /// Encode and decode one row of the entry table (`kEntryRowBytes` bytes).
@@ -181,24 +182,24 @@ void store_entry_row(std::byte* at, const EntryRow& row);
 [[nodiscard]] EntryRow load_entry_row(const std::byte* at);
 
 /// Recomputes the padding, checksums and trailer from the batch's header and body.
-void seal_again(u64 body_bytes, u32 seed, MutableBytes batch);
+void recompute_checksums(u64 body_bytes, u32 seed, MutableBytes batch);
 
 /// Masks or unmasks the checksum of every record in the batch with its location (see record.hpp).
 /// `entries` is the batch's entry table. If a row overruns the payload area, that payload and all
 /// later ones are skipped.
 void mask_batch(const BatchHeader& header, std::span<const EntryRow> entries,
-                const BatchPlace& place, MutableBytes batch);
+                const BatchLocation& place, MutableBytes batch);
 
-/// Extends the hash chain with the header sector `unit`. An incarnation's chain begins at
+/// Extends the hash chain with the header sector `sector`. An incarnation's chain begins at
 /// chain_start() of its first segment's seed.
-[[nodiscard]] u64 chain_after(u64 chain, Bytes unit);
+[[nodiscard]] u64 chain_after(u64 chain, Bytes sector);
 [[nodiscard]] u64 chain_start(u32 seed);
 
 // ---- Reading -------------------------------------------------------------------------------
 
 /// Decodes a header or trailer sector from untrusted bytes. Returns nullopt unless it is intact,
-/// consistent and belongs to this segment. REQUIRES: unit.size() == kUnitBytes.
-std::optional<BatchHeader> decode_head(Bytes unit, u32 seed, u64 segment);
+/// consistent and belongs to this segment. REQUIRES: unit.size() == kDiskSectorBytes.
+std::optional<BatchHeader> decode_header_sector(Bytes sector, u32 seed, u64 segment);
 
 /// The state of the sectors between a batch's header and trailer.
 enum class BodyState : u8 {
@@ -208,7 +209,7 @@ enum class BodyState : u8 {
 };
 /// Verifies every sector between header and trailer. `head` is whichever of those two is intact.
 /// REQUIRES: batch.size() == header.blocks * kBlockBytes.
-BodyState judge_body(const BatchHeader& header, Bytes batch, Bytes head, u32 seed);
+BodyState verify_body(const BatchHeader& header, Bytes batch, Bytes head, u32 seed);
 
 /// Decodes the entry and derived-record tables of an intact body. Returns false if they are
 /// inconsistent.

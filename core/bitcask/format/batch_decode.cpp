@@ -31,30 +31,30 @@ BatchHeader decode_header(const std::byte* at) {
 
 /// Whether the header's fields are consistent. A crafted file can have a valid checksum without
 /// that.
-bool sensible(const BatchHeader& header) {
+bool is_consistent_header(const BatchHeader& header) {
   if (header.blocks == 0 || header.blocks > kBatchBlocksMax) return false;
   if (header.sequence == 0 || header.durable_upto >= header.sequence) return false;
   if ((header.count == 0) != (header.first_index == 0)) return false;
-  if (!countable({header.sequence, header.durable_upto, header.first_index, header.term.value,
-                  header.commit, header.trunc_from, header.kept_incarnation,
-                  header.kept_sequence})) {
+  if (!counters_in_range({header.sequence, header.durable_upto, header.first_index,
+                          header.term.value, header.commit, header.trunc_from,
+                          header.kept_incarnation, header.kept_sequence})) {
     return false;
   }
   if (header.payload_bytes % kPayloadAlign != 0) return false;
   if (header.derived_bytes % kPayloadAlign != 0) return false;
-  if (header.rehome() != (header.sequence == 1)) return false;
-  const BatchShape shape = shape_of_units(header.blocks * kUnitsPerBlock);
-  return header.body_bytes() <= shape.body * kUnitBytes;
+  if (header.is_recovery_batch() != (header.sequence == 1)) return false;
+  const BatchLayout layout = layout_for_sectors(header.blocks * kSectorsPerBlock);
+  return header.body_bytes() <= layout.body * kDiskSectorBytes;
 }
 
-class UnitJudge {
+class SectorVerifier {
  public:
-  explicit UnitJudge(u32 seed) : seed_(seed) {}
+  explicit SectorVerifier(u32 seed) : seed_(seed) {}
 
   /// Returns true if the sector matches its checksum. Otherwise updates state().
-  bool judge(Bytes unit, const std::byte* expected) {
-    if (crc32c(unit, seed_) == load_le<u32>(expected)) return true;
-    const bool blank = all_zero(unit);
+  bool verify(Bytes sector, const std::byte* expected) {
+    if (crc32c(sector, seed_) == load_le<u32>(expected)) return true;
+    const bool blank = all_zero(sector);
     if (!blank) state_ = BodyState::rotten;
     if (blank && state_ == BodyState::intact) state_ = BodyState::unwritten;
     return false;
@@ -84,7 +84,7 @@ bool decode_derived(const BatchHeader& header, const std::byte* at,
   for (u32 row = 0; row < header.derived_count; ++row, at += kDerivedRowBytes) {
     derived.push_back(
         {.index = load_le<u64>(at), .sub = load_le<u32>(at + 8), .bytes = load_le<u32>(at + 12)});
-    if (!countable({derived.back().index}) || derived.back().bytes == 0 ||
+    if (!counters_in_range({derived.back().index}) || derived.back().bytes == 0 ||
         derived.back().bytes % kPayloadAlign != 0) {
       return false;
     }
@@ -95,39 +95,41 @@ bool decode_derived(const BatchHeader& header, const std::byte* at,
 
 }  // namespace
 
-std::optional<BatchHeader> decode_head(Bytes unit, u32 seed, u64 segment) {
-  SNOWFLK_ASSERT(unit.size() == kUnitBytes);
-  if (load_le<u32>(unit.data() + field::kMagicAt) != field::kMagic) return std::nullopt;
-  if (crc32c(unit.subspan(field::kCoveredAt), seed) != load_le<u32>(unit.data() + field::kCrcAt)) {
+std::optional<BatchHeader> decode_header_sector(Bytes sector, u32 seed, u64 segment) {
+  SNOWFLK_ASSERT(sector.size() == kDiskSectorBytes);
+  if (load_le<u32>(sector.data() + field::kMagicAt) != field::kMagic) return std::nullopt;
+  if (crc32c(sector.subspan(field::kCrcCoverageOffset), seed) !=
+      load_le<u32>(sector.data() + field::kCrcAt)) {
     return std::nullopt;
   }
-  const BatchHeader header = decode_header(unit.data());
+  const BatchHeader header = decode_header(sector.data());
   if (header.segment_low != static_cast<u32>(segment)) return std::nullopt;
-  if (!sensible(header)) return std::nullopt;
+  if (!is_consistent_header(header)) return std::nullopt;
   return header;
 }
 
-BodyState judge_body(const BatchHeader& header, Bytes batch, Bytes head, u32 seed) {
+BodyState verify_body(const BatchHeader& header, Bytes batch, Bytes head, u32 seed) {
   SNOWFLK_ASSERT(batch.size() == header.blocks * kBlockBytes);
-  const BatchShape shape = shape_of_units(header.blocks * kUnitsPerBlock);
-  UnitJudge judge(seed);
-  for (u64 group = 0; group < shape.checksums; ++group) {
-    const Bytes checksums = batch.subspan((1 + group) * kUnitBytes, kUnitBytes);
-    if (!judge.judge(checksums, head.data() + kBatchHeaderBytes + group * sizeof(u32))) continue;
-    const u64 first = group * kChecksumsPerUnit;
-    const u64 last = std::min(first + kChecksumsPerUnit, shape.body);
-    for (u64 unit = first; unit < last; ++unit) {
-      judge.judge(batch.subspan(shape.body_offset() + unit * kUnitBytes, kUnitBytes),
-                  checksums.data() + (unit - first) * sizeof(u32));
+  const BatchLayout layout = layout_for_sectors(header.blocks * kSectorsPerBlock);
+  SectorVerifier verify(seed);
+  for (u64 group = 0; group < layout.checksums; ++group) {
+    const Bytes checksums = batch.subspan((1 + group) * kDiskSectorBytes, kDiskSectorBytes);
+    if (!verify.verify(checksums, head.data() + kBatchHeaderBytes + group * sizeof(u32))) continue;
+    const u64 first = group * kChecksumsPerSector;
+    const u64 last = std::min(first + kChecksumsPerSector, layout.body);
+    for (u64 sector = first; sector < last; ++sector) {
+      verify.verify(
+          batch.subspan(layout.body_offset() + sector * kDiskSectorBytes, kDiskSectorBytes),
+          checksums.data() + (sector - first) * sizeof(u32));
     }
   }
-  return judge.state();
+  return verify.state();
 }
 
 bool decode_tables(const BatchHeader& header, Bytes batch, std::vector<EntryRow>& entries,
                    std::vector<DerivedRow>& derived) {
-  const BatchShape shape = shape_of_units(header.blocks * kUnitsPerBlock);
-  const std::byte* at = batch.data() + shape.body_offset();
+  const BatchLayout layout = layout_for_sectors(header.blocks * kSectorsPerBlock);
+  const std::byte* at = batch.data() + layout.body_offset();
   if (!decode_entries(header, at, entries)) return false;
   return decode_derived(header, at + header.count * kEntryRowBytes, derived);
 }

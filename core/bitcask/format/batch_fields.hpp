@@ -30,6 +30,6 @@ inline constexpr u64 kReservedAt = 110;
 static_assert(kReservedAt + 2 == kBatchHeaderBytes);
 
 /// The header CRC covers the sector from this offset to its end.
-inline constexpr u64 kCoveredAt = 8;
+inline constexpr u64 kCrcCoverageOffset = 8;
 
 }  // namespace snowflk::bitcask::field

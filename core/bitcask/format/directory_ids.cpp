@@ -15,11 +15,11 @@ constexpr u32 kIdsMagic = 0x53444946;  // "FIDS"
 // as of 8 | ids, 8 each
 constexpr u64 kHeaderBytes = 64;
 static_assert(kEnvelopeBytes + 4 * 8 + 4 * 4 == kHeaderBytes);
-constexpr u32 kBegun = 1;
-constexpr u32 kEarly = 2;
-constexpr u32 kReused = 4;
-constexpr u32 kDiffers = 8;
-constexpr u32 kExtended = 16;
+constexpr u32 kBootstrappedFlag = 1;
+constexpr u32 kPredatesIdsFlag = 2;
+constexpr u32 kReusedDirectoryFlag = 4;
+constexpr u32 kDivergedFlag = 8;
+constexpr u32 kHasExtensionFlag = 16;
 
 /// Optional fields stored after the array of ids.
 struct Extension {
@@ -34,7 +34,7 @@ struct Extension {
 constexpr std::size_t kKnownBytes = trace::kEncodedSize<KnownDirectory>;
 static_assert(kHeaderBytes + kIdsMax * (8 + 4) + trace::encoded_size(Extension{}) +
                       kKnownDirectoriesMax * kKnownBytes <=
-                  kUnitBytes,
+                  kDiskSectorBytes,
               "must fit in one sector to be written atomically");
 
 /// Returns no bytes if no extension field is set.
@@ -45,7 +45,7 @@ std::vector<std::byte> encode_extension(const DirectoryIds& ids) {
   std::byte* at = founders.data();
   for (const NodeId founder : ids.founders) at = trace::store(at, founder);
   std::vector<std::byte> members;
-  encode_known(ids.members, members);
+  encode_known_directories(ids.members, members);
   trace::encode(Extension{.as_of_term = ids.as_of_term,
                           .restored = ids.restored,
                           .promise = ids.promise,
@@ -58,7 +58,7 @@ std::vector<std::byte> encode_extension(const DirectoryIds& ids) {
 bool decode_extension(Bytes bytes, DirectoryIds& into) {
   const auto found = trace::decode<Extension>(bytes);
   if (!found || !bytes.empty() || found->founders.size() % sizeof(u32) != 0) return false;
-  auto members = decode_known(found->members);
+  auto members = decode_known_directories(found->members);
   if (!members || found->founders.size() > kIdsMax * sizeof(u32)) return false;
   for (std::size_t at = 0; at < found->founders.size(); at += sizeof(u32)) {
     const auto founder = trace::loaded<NodeId>(found->founders.data() + at);
@@ -70,7 +70,7 @@ bool decode_extension(Bytes bytes, DirectoryIds& into) {
   into.restored = found->restored;
   into.promise = found->promise;
   return (into.members.empty() || !into.founders.empty()) && into.promise >= Duration{} &&
-         countable(
+         counters_in_range(
              {into.as_of_term.value, into.restored.value, static_cast<u64>(into.promise.value)});
 }
 
@@ -86,10 +86,10 @@ std::optional<DirectoryIds> decode_file(Bytes file) {
   DirectoryIds found{
       .generation = load_le<u64>(at + 16),
       .identity = {.cluster = {load_le<u64>(at + 24)}, .node = {load_le<u32>(at + 32)}},
-      .begun = (flags & kBegun) != 0,
-      .early = (flags & kEarly) != 0,
-      .reused = (flags & kReused) != 0,
-      .differs = (flags & kDiffers) != 0,
+      .begun = (flags & kBootstrappedFlag) != 0,
+      .early = (flags & kPredatesIdsFlag) != 0,
+      .reused = (flags & kReusedDirectoryFlag) != 0,
+      .differs = (flags & kDivergedFlag) != 0,
       .doubt = load_le<u32>(at + 44),
       .lost_votes = {load_le<u64>(at + 48)},
       .as_of = {load_le<u64>(at + 56)},
@@ -98,11 +98,12 @@ std::optional<DirectoryIds> decode_file(Bytes file) {
     found.ids.push_back(load_le<u64>(at + kHeaderBytes + i * 8));
   }
   const Bytes rest = opened->subspan(kHeaderBytes + count * 8);
-  if ((flags & kExtended) != 0 ? !decode_extension(rest, found) : !rest.empty()) {
+  if ((flags & kHasExtensionFlag) != 0 ? !decode_extension(rest, found) : !rest.empty()) {
     return std::nullopt;
   }
-  const bool counts = countable({found.generation, found.lost_votes.value, found.as_of.value});
-  if (found.generation == 0 || !counts) return std::nullopt;
+  const bool counters_valid =
+      counters_in_range({found.generation, found.lost_votes.value, found.as_of.value});
+  if (found.generation == 0 || !counters_valid) return std::nullopt;
   return found;
 }
 
@@ -113,11 +114,12 @@ Bytes content_of(Bytes files, u64 number) {
 
 }  // namespace
 
-void encode_known(const std::vector<KnownDirectory>& known, std::vector<std::byte>& out) {
+void encode_known_directories(const std::vector<KnownDirectory>& known,
+                              std::vector<std::byte>& out) {
   for (const KnownDirectory& row : known) trace::encode(row, out);
 }
 
-std::optional<std::vector<KnownDirectory>> decode_known(Bytes bytes) {
+std::optional<std::vector<KnownDirectory>> decode_known_directories(Bytes bytes) {
   if (bytes.size() > kKnownDirectoriesMax * kKnownBytes) return std::nullopt;
   std::vector<KnownDirectory> known;
   while (!bytes.empty()) {
@@ -140,9 +142,10 @@ void encode_ids(const DirectoryIds& ids, MutableBytes file) {
   store_le<u64>(at + 16, ids.generation);
   store_le<u64>(at + 24, ids.identity.cluster.value);
   store_le<u32>(at + 32, ids.identity.node.value);
-  store_le<u32>(at + 36, (ids.begun ? kBegun : 0U) | (ids.early ? kEarly : 0U) |
-                             (ids.reused ? kReused : 0U) | (ids.differs ? kDiffers : 0U) |
-                             (extension.empty() ? 0U : kExtended));
+  store_le<u32>(at + 36,
+                (ids.begun ? kBootstrappedFlag : 0U) | (ids.early ? kPredatesIdsFlag : 0U) |
+                    (ids.reused ? kReusedDirectoryFlag : 0U) | (ids.differs ? kDivergedFlag : 0U) |
+                    (extension.empty() ? 0U : kHasExtensionFlag));
   store_le<u32>(at + 40, static_cast<u32>(ids.ids.size()));
   store_le<u32>(at + 44, ids.doubt);
   store_le<u64>(at + 48, ids.lost_votes.value);
@@ -178,11 +181,11 @@ u64 restored_id(u64 entropy, u64 backup) {
   return (mix64(backup) >> 33 << 32) | (mix64(entropy) >> 34 << 2) | 2;
 }
 
-bool are_of_different_backups(u64 one, u64 other) {
+bool from_different_backups(u64 one, u64 other) {
   return one % 2 == 0 && other % 2 == 0 && one >> 32 != other >> 32;
 }
 
-DirectoryIds agreed_ids(Identity self, const std::vector<NodeId>& members) {
+DirectoryIds bootstrapped_ids(Identity self, const std::vector<NodeId>& members) {
   DirectoryIds agreed{.generation = 1,
                       .identity = self,
                       .begun = true,
@@ -246,7 +249,7 @@ bool IdsWriter::on_done(u64 up_to, Output out) {
   last_operation_ = 0;
   if (!unconfirmed_) return true;
   unconfirmed_ = false;
-  report_mended(FileKind::ids, faulty_, out);
+  report_repaired(FileKind::ids, faulty_, out);
   return false;
 }
 

@@ -59,9 +59,10 @@ struct KnownDirectory {
   friend bool operator==(const KnownDirectory&, const KnownDirectory&) = default;
 };
 
-void encode_known(const std::vector<KnownDirectory>& known, std::vector<std::byte>& out);
+void encode_known_directories(const std::vector<KnownDirectory>& known,
+                              std::vector<std::byte>& out);
 /// Returns nullopt if a row is incomplete, the rows are not ascending, or there are too many.
-std::optional<std::vector<KnownDirectory>> decode_known(Bytes bytes);
+std::optional<std::vector<KnownDirectory>> decode_known_directories(Bytes bytes);
 
 struct DirectoryIds {
   u64 generation = 0;  // incremented by each update, from 1
@@ -114,11 +115,11 @@ u64 directory_id(u64 entropy);
 /// Generates the id of a restored directory. It embeds bits of `backup`, a hash of the log.
 u64 restored_id(u64 entropy, u64 backup);
 /// Whether the two ids belong to directories that were restored from different backups.
-bool are_of_different_backups(u64 one, u64 other);
+bool from_different_backups(u64 one, u64 other);
 
 /// For the simulator: returns the ids of an already bootstrapped cluster, derived from the node
 /// ids.
-DirectoryIds agreed_ids(Identity self, const std::vector<NodeId>& members);
+DirectoryIds bootstrapped_ids(Identity self, const std::vector<NodeId>& members);
 
 /// Writes the ids files, one generation at a time. Owns the buffer of the write in flight.
 class IdsWriter {

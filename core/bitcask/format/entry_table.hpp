@@ -12,15 +12,15 @@
 namespace snowflk::bitcask {
 
 /// The location, size and checksum of an entry's payload, and the leader's timestamp.
-struct EntryPlace {
-  u64 packed = 0;  // segment and offset; kNoPlace: not yet written
+struct EntryLocation {
+  u64 packed = 0;  // segment and offset; kNoLocation: not yet written
   u32 size = 0;
   u32 crc = 0;
   WallTime time;
   SNOWFLK_STATE(packed, size, crc, time);
 
-  static constexpr u64 kNoPlace = UINT64_MAX;
-  [[nodiscard]] bool written() const { return packed != kNoPlace; }
+  static constexpr u64 kNoLocation = UINT64_MAX;
+  [[nodiscard]] bool written() const { return packed != kNoLocation; }
   [[nodiscard]] u64 segment() const { return packed >> kOffsetBits; }
   [[nodiscard]] u64 offset() const { return (packed & ((1ULL << kOffsetBits) - 1)) * kRecordAlign; }
   /// REQUIRES: `segment` and `offset` are in the ranges that `RecordLocation` allows.
@@ -31,7 +31,7 @@ struct EntryPlace {
     return (segment << kOffsetBits) | (offset / kRecordAlign);
   }
 };
-static_assert(sizeof(EntryPlace) == 24);
+static_assert(sizeof(EntryLocation) == 24);
 
 class EntryTable {
  public:
@@ -39,13 +39,14 @@ class EntryTable {
   [[nodiscard]] LogIndex floor() const { return floor_; }
   [[nodiscard]] LogIndex last_index() const { return floor_ + places_.size(); }
   /// REQUIRES: floor() < index <= last_index().
-  [[nodiscard]] const EntryPlace& at(LogIndex index) const {
+  [[nodiscard]] const EntryLocation& at(LogIndex index) const {
     SNOWFLK_ASSERT(index > floor_);
     SNOWFLK_ASSERT(index <= last_index());
     return places_[index - floor_ - 1];
   }
   void append(u32 size, u32 crc, WallTime time) {
-    places_.push_back({.packed = EntryPlace::kNoPlace, .size = size, .crc = crc, .time = time});
+    places_.push_back(
+        {.packed = EntryLocation::kNoLocation, .size = size, .crc = crc, .time = time});
   }
   /// Removes the entries at and after `from`. REQUIRES: from > floor().
   void truncate(LogIndex from) {
@@ -55,7 +56,7 @@ class EntryTable {
   void place(LogIndex index, u64 segment, u64 offset) {
     SNOWFLK_ASSERT(index > floor_);
     SNOWFLK_ASSERT(index <= last_index());
-    places_[index - floor_ - 1].packed = EntryPlace::pack(segment, offset);
+    places_[index - floor_ - 1].packed = EntryLocation::pack(segment, offset);
   }
   /// Forgets the entries up to `upto`. REQUIRES: floor() <= upto <= last_index().
   void compact(LogIndex upto) {
@@ -64,14 +65,14 @@ class EntryTable {
     places_.erase(places_.begin(), places_.begin() + count);
     floor_ = upto;
   }
-  void assign(LogIndex floor, std::vector<EntryPlace>&& places) {
+  void assign(LogIndex floor, std::vector<EntryLocation>&& places) {
     floor_ = floor;
     places_ = std::move(places);
   }
 
  private:
   LogIndex floor_;
-  std::vector<EntryPlace> places_;  // [0] is the entry after floor_
+  std::vector<EntryLocation> places_;  // [0] is the entry after floor_
   SNOWFLK_STATE(floor_, places_);
 };
 

@@ -19,21 +19,21 @@ void seal_envelope(u32 magic, MutableBytes bytes, u16 version) {
 
 u16 envelope_version(Bytes opened) { return load_le<u16>(opened.data() + 8); }
 
-std::expected<Bytes, HeaderFault> open_envelope(u32 magic, Bytes bytes, u16 newest) {
-  if (all_zero(bytes.first(std::min<std::size_t>(bytes.size(), kUnitBytes)))) {
-    return std::unexpected(HeaderFault::blank);
+std::expected<Bytes, HeaderError> open_envelope(u32 magic, Bytes bytes, u16 newest) {
+  if (all_zero(bytes.first(std::min<std::size_t>(bytes.size(), kDiskSectorBytes)))) {
+    return std::unexpected(HeaderError::blank);
   }
   if (bytes.size() < kEnvelopeBytes || load_le<u32>(bytes.data()) != magic) {
-    return std::unexpected(HeaderFault::damaged);
+    return std::unexpected(HeaderError::damaged);
   }
   const u64 length = load_le<u32>(bytes.data() + 12);
   if (length < kEnvelopeBytes || length > bytes.size()) {
-    return std::unexpected(HeaderFault::damaged);
+    return std::unexpected(HeaderError::damaged);
   }
   if (crc32c(bytes.subspan(8, length - 8)) != load_le<u32>(bytes.data() + 4)) {
-    return std::unexpected(HeaderFault::damaged);
+    return std::unexpected(HeaderError::damaged);
   }
-  if (envelope_version(bytes) > newest) return std::unexpected(HeaderFault::newer);
+  if (envelope_version(bytes) > newest) return std::unexpected(HeaderError::newer);
   return bytes.first(length);
 }
 

@@ -25,7 +25,7 @@ inline constexpr u64 kEnvelopeBytes = 16;
 void seal_envelope(u32 magic, MutableBytes bytes, u16 version = kFormatVersion);
 /// Returns the structure at the start of `bytes`, including the prefix. Fails if it is blank or
 /// corrupt, or if its version exceeds `newest`.
-std::expected<Bytes, HeaderFault> open_envelope(u32 magic, Bytes bytes,
+std::expected<Bytes, HeaderError> open_envelope(u32 magic, Bytes bytes,
                                                 u16 newest = kFormatVersion);
 /// The version of a structure that open_envelope() has returned.
 u16 envelope_version(Bytes opened);

@@ -21,7 +21,9 @@ std::optional<LogEndRecord> decode_log_end_slot(Bytes slot) {
       .segment = load_le<u64>(at + 40),
       .offset = load_le<u64>(at + 48),
       .seed = load_le<u32>(at + 56)};
-  if (!countable({record.batch.incarnation.value, record.batch.sequence})) return std::nullopt;
+  if (!counters_in_range({record.batch.incarnation.value, record.batch.sequence})) {
+    return std::nullopt;
+  }
   return record;
 }
 

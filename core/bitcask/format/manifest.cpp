@@ -25,7 +25,7 @@ constexpr u64 members_bytes(u64 count) { return align_up(count * sizeof(u32), 8)
 // segment 8 | incarnation 8 | base index 8 | flags 4 | reserved 4
 constexpr u64 kRowBytes = 32;
 static_assert(3 * 8 + 2 * 4 == kRowBytes);
-constexpr u32 kDoomed = 1;
+constexpr u32 kObsoleteSegmentFlag = 1;
 constexpr u32 kCompacted = 2;
 // In version 1, after the segments: incarnation 8 | sequence 8 | chain 8 | last index 8 | last
 // durable batch (incarnation 8 | sequence 8)
@@ -41,11 +41,11 @@ bool is_member_list(const std::vector<NodeId>& members) {
 // Ids start at 1 and fit a RecordLocation.
 bool in_range(const ManifestSegment& row) {
   return row.segment > 0 && row.segment < kMergedBit && row.incarnation.value > 0 &&
-         countable({row.incarnation.value, row.base_index});
+         counters_in_range({row.incarnation.value, row.base_index});
 }
 
-bool is_file(const ManifestFile& file) {
-  return file.number > 0 && file.number < kMergedBit && countable({file.bytes});
+bool is_valid_file_entry(const ManifestFile& file) {
+  return file.number > 0 && file.number < kMergedBit && counters_in_range({file.bytes});
 }
 
 void store_files(std::span<const ManifestFile> files, std::byte*& at) {
@@ -60,7 +60,7 @@ void store_files(std::span<const ManifestFile> files, std::byte*& at) {
 bool load_files(const std::byte*& at, u64 count, std::vector<ManifestFile>& files) {
   for (u64 i = 0; i < count; ++i, at += kFileBytes) {
     files.push_back({.number = load_le<u64>(at), .bytes = load_le<u64>(at + 8)});
-    if (!is_file(files.back())) return false;
+    if (!is_valid_file_entry(files.back())) return false;
   }
   return true;
 }
@@ -87,7 +87,7 @@ bool load_snapshot(const std::byte* at, u64 merged, u64 hints, Manifest& manifes
   at += kStartBytes;
   const LogStart& start = manifest.start;
   return load_files(at, merged, manifest.merged) && load_files(at, hints, manifest.hints) &&
-         countable({manifest.snapshot.value, start.incarnation.value, start.sequence}) &&
+         counters_in_range({manifest.snapshot.value, start.incarnation.value, start.sequence}) &&
          start.last_index <= manifest.snapshot;
 }
 
@@ -131,17 +131,18 @@ void encode_manifest(const Manifest& manifest, std::vector<std::byte>& out) {
     store_le<u64>(at, row.segment);
     store_le<u64>(at + 8, row.incarnation.value);
     store_le<u64>(at + 16, row.base_index);
-    store_le<u32>(at + 24, (row.doomed ? kDoomed : 0) | (row.compacted ? kCompacted : 0));
+    store_le<u32>(at + 24,
+                  (row.doomed ? kObsoleteSegmentFlag : 0) | (row.compacted ? kCompacted : 0));
     at += kRowBytes;
   }
   if (has_snapshot) store_snapshot(manifest, at);
   seal_envelope(kManifestMagic, out, has_snapshot ? kManifestFormat : u16{0});
 }
 
-std::expected<Manifest, HeaderFault> decode_manifest(Bytes bytes) {
+std::expected<Manifest, HeaderError> decode_manifest(Bytes bytes) {
   const auto opened = open_envelope(kManifestMagic, bytes, kManifestFormat);
   if (!opened) return std::unexpected(opened.error());
-  if (opened->size() < kManifestFieldBytes) return std::unexpected(HeaderFault::damaged);
+  if (opened->size() < kManifestFieldBytes) return std::unexpected(HeaderError::damaged);
   const std::byte* at = opened->data();
   const u64 count = load_le<u32>(at + 36);
   const u64 members = load_le<u32>(at + 64);
@@ -152,7 +153,7 @@ std::expected<Manifest, HeaderFault> decode_manifest(Bytes bytes) {
   const u64 snapshot_bytes = has_snapshot ? kStartBytes + (merged + hints) * kFileBytes : 0;
   if (members > Manifest::kMembersMax ||
       opened->size() != rows_at + count * kRowBytes + snapshot_bytes) {
-    return std::unexpected(HeaderFault::damaged);
+    return std::unexpected(HeaderError::damaged);
   }
   Manifest manifest{
       .generation = load_le<u64>(at + 16),
@@ -171,16 +172,17 @@ std::expected<Manifest, HeaderFault> decode_manifest(Bytes bytes) {
     manifest.segments.push_back({.segment = load_le<u64>(from),
                                  .incarnation = {load_le<u64>(from + 8)},
                                  .base_index = load_le<u64>(from + 16),
-                                 .doomed = (flags & kDoomed) != 0,
+                                 .doomed = (flags & kObsoleteSegmentFlag) != 0,
                                  .compacted = (flags & kCompacted) != 0});
   }
   const std::byte* const rows_end = at + rows_at + count * kRowBytes;
   if (has_snapshot && !load_snapshot(rows_end, merged, hints, manifest)) {
-    return std::unexpected(HeaderFault::damaged);
+    return std::unexpected(HeaderError::damaged);
   }
-  if (!countable({manifest.generation}) || !std::ranges::all_of(manifest.segments, in_range) ||
-      !ordered(manifest.segments) || !is_member_list(manifest.members)) {
-    return std::unexpected(HeaderFault::damaged);
+  if (!counters_in_range({manifest.generation}) ||
+      !std::ranges::all_of(manifest.segments, in_range) || !ordered(manifest.segments) ||
+      !is_member_list(manifest.members)) {
+    return std::unexpected(HeaderError::damaged);
   }
   return manifest;
 }

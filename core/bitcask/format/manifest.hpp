@@ -120,7 +120,7 @@ struct Manifest {
 /// Encodes the manifest into `out`, replacing its contents.
 void encode_manifest(const Manifest& manifest, std::vector<std::byte>& out);
 /// Safe on arbitrary input.
-std::expected<Manifest, HeaderFault> decode_manifest(Bytes bytes);
+std::expected<Manifest, HeaderError> decode_manifest(Bytes bytes);
 /// The checksum of a manifest's bytes, which the metadata stores.
 u32 manifest_crc(Bytes bytes);
 

@@ -22,10 +22,10 @@ void encode_merged_header(const MergedHeader& header, std::vector<std::byte>& ou
   seal_envelope(kMergedMagic, MutableBytes{out}.subspan(from, kMergedFieldBytes));
 }
 
-std::expected<MergedHeader, HeaderFault> decode_merged_header(Bytes bytes) {
+std::expected<MergedHeader, HeaderError> decode_merged_header(Bytes bytes) {
   const auto opened = open_envelope(kMergedMagic, bytes);
   if (!opened) return std::unexpected(opened.error());
-  if (opened->size() != kMergedFieldBytes) return std::unexpected(HeaderFault::damaged);
+  if (opened->size() != kMergedFieldBytes) return std::unexpected(HeaderError::damaged);
   const std::byte* const at = opened->data();
   return MergedHeader{
       .identity = {.cluster = {load_le<u64>(at + 16)}, .node = {load_le<u32>(at + 32)}},

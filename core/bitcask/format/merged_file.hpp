@@ -27,6 +27,6 @@ struct MergedHeader {
 /// Appends kMergedHeaderBytes to `out`.
 void encode_merged_header(const MergedHeader& header, std::vector<std::byte>& out);
 /// Safe on arbitrary input.
-std::expected<MergedHeader, HeaderFault> decode_merged_header(Bytes bytes);
+std::expected<MergedHeader, HeaderError> decode_merged_header(Bytes bytes);
 
 }  // namespace snowflk::bitcask

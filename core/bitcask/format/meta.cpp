@@ -15,9 +15,10 @@ constexpr u32 kMetaMagic = 0x54454d46;  // "FMET"
 constexpr u64 kMetaEncodedBytes = 72;
 constexpr u32 kHasIds = 1;
 static_assert(kEnvelopeBytes + 5 * 8 + 4 * 4 == kMetaEncodedBytes);
-static_assert(kMetaEncodedBytes <= kUnitBytes, "must fit in one sector to be written atomically");
+static_assert(kMetaEncodedBytes <= kDiskSectorBytes,
+              "must fit in one sector to be written atomically");
 
-bool any_slot_is(const MetaSlots& slots, HeaderFault fault) {
+bool any_slot_is(const MetaSlots& slots, HeaderError fault) {
   for (const auto& file : slots.slots) {
     for (const auto& slot : file) {
       if (!slot && slot.error() == fault) return true;
@@ -50,7 +51,7 @@ bool proves_newest(const MetaSlots& slots, u64 file, u64 generation) {
   const auto& later = slots.slots[file][(generation + 1) % 2];
   if (later) return later->generation + 1 == generation;
   const bool holds_first = generation == 1 && slots.slots[file][1].has_value();
-  return holds_first && later.error() == HeaderFault::blank;
+  return holds_first && later.error() == HeaderError::blank;
 }
 
 }  // namespace
@@ -72,10 +73,10 @@ void encode_meta(const Meta& meta, MutableBytes slot) {
   seal_envelope(kMetaMagic, slot.first(kMetaEncodedBytes), meta.format);
 }
 
-std::expected<Meta, HeaderFault> decode_meta(Bytes slot, u64 parity, u16 newest) {
+std::expected<Meta, HeaderError> decode_meta(Bytes slot, u64 parity, u16 newest) {
   const auto opened = open_envelope(kMetaMagic, slot, newest);
   if (!opened) return std::unexpected(opened.error());
-  if (opened->size() != kMetaEncodedBytes) return std::unexpected(HeaderFault::damaged);
+  if (opened->size() != kMetaEncodedBytes) return std::unexpected(HeaderError::damaged);
   const std::byte* at = opened->data();
   const Meta meta{.generation = load_le<u64>(at + 16),
                   .identity = {.cluster = {load_le<u64>(at + 24)}, .node = {load_le<u32>(at + 56)}},
@@ -86,10 +87,10 @@ std::expected<Meta, HeaderFault> decode_meta(Bytes slot, u64 parity, u16 newest)
                   .manifest_crc = load_le<u32>(at + 64),
                   .has_ids = (load_le<u32>(at + 68) & kHasIds) != 0,
                   .format = envelope_version(*opened)};
-  const bool counts =
-      countable({meta.generation, meta.term.value, meta.incarnation.value, meta.manifest});
-  if (!counts || meta.generation == 0 || meta.generation % 2 != parity) {
-    return std::unexpected(HeaderFault::damaged);
+  const bool counters_valid =
+      counters_in_range({meta.generation, meta.term.value, meta.incarnation.value, meta.manifest});
+  if (!counters_valid || meta.generation == 0 || meta.generation % 2 != parity) {
+    return std::unexpected(HeaderError::damaged);
   }
   return meta;
 }
@@ -104,10 +105,10 @@ void read_meta_file(Bytes bytes, u64 file, MetaSlots& out, u16 newest) {
 }
 
 MetaChoice choose_meta(const MetaSlots& slots) {
-  if (any_slot_is(slots, HeaderFault::newer)) return {.kind = MetaChoice::Kind::newer, .meta = {}};
+  if (any_slot_is(slots, HeaderError::newer)) return {.kind = MetaChoice::Kind::newer, .meta = {}};
   const auto best = newest(slots);
   if (!best) {
-    const bool damaged = any_slot_is(slots, HeaderFault::damaged);
+    const bool damaged = any_slot_is(slots, HeaderError::damaged);
     return {.kind = damaged ? MetaChoice::Kind::damaged : MetaChoice::Kind::blank, .meta = {}};
   }
   if (conflicting(slots, *best)) return {.kind = MetaChoice::Kind::conflict, .meta = *best};
@@ -116,7 +117,7 @@ MetaChoice choose_meta(const MetaSlots& slots) {
   return {.kind = MetaChoice::Kind::found, .meta = *best, .proven = proven};
 }
 
-bool is_sound(const MetaSlots& slots, u64 file, u64 newest) {
+bool is_self_sufficient(const MetaSlots& slots, u64 file, u64 newest) {
   return std::ranges::any_of(slots.slots[file], [&](const auto& slot) {
     return slot && slot->generation + 1 >= newest && proves_newest(slots, file, slot->generation);
   });

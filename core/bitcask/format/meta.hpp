@@ -60,11 +60,11 @@ struct Meta {
 void encode_meta(const Meta& meta, MutableBytes slot);
 /// Decodes one slot from untrusted bytes. A generation that does not match the slot's `parity` is
 /// treated as corrupt. `newest` is the newest format version to accept.
-std::expected<Meta, HeaderFault> decode_meta(Bytes slot, u64 parity, u16 newest = kMetaFormat);
+std::expected<Meta, HeaderError> decode_meta(Bytes slot, u64 parity, u16 newest = kMetaFormat);
 
 /// The content of the two files: [file][slot].
 struct MetaSlots {
-  std::array<std::array<std::expected<Meta, HeaderFault>, 2>, kMetaFiles> slots;
+  std::array<std::array<std::expected<Meta, HeaderError>, 2>, kMetaFiles> slots;
 };
 /// Decodes both slots of metadata file number `file`. `bytes` may be short or empty.
 void read_meta_file(Bytes bytes, u64 file, MetaSlots& out, u16 newest = kMetaFormat);
@@ -88,6 +88,6 @@ MetaChoice choose_meta(const MetaSlots& slots);
 
 /// Whether `file` alone would suffice if its mirror were lost. It may be one generation behind
 /// `newest`, as after a crash.
-bool is_sound(const MetaSlots& slots, u64 file, u64 newest);
+bool is_self_sufficient(const MetaSlots& slots, u64 file, u64 newest);
 
 }  // namespace snowflk::bitcask

@@ -14,31 +14,33 @@ namespace {
 // exponent of 4 bits: n <= (16 + mantissa) << exponent. No record needs the last exponent, so it
 // has another meaning: the mantissa is n itself, and 0 stands for kLengthMax.
 constexpr u32 kMantissaBits = 4;
-constexpr u32 kImplied = 1U << kMantissaBits;
+constexpr u32 kImplicitMantissaBit = 1U << kMantissaBits;
 constexpr u32 kLastExponent = 15;
-constexpr u32 kSmallCodes = kLastExponent << kMantissaBits;
+constexpr u32 kSmallLengthCodeBase = kLastExponent << kMantissaBits;
 constexpr u64 kCodeMask = (1U << kLengthBits) - 1;
 
 u32 length_code(u32 bytes) {
   const u32 units = static_cast<u32>(align_up(bytes, kRecordAlign) / kRecordAlign);
-  if (units < kImplied) return kSmallCodes | units;
+  if (units < kImplicitMantissaBit) return kSmallLengthCodeBase | units;
   u32 exponent = 0;
   u32 mantissa = units;
-  while (mantissa >= 2 * kImplied) {
+  while (mantissa >= 2 * kImplicitMantissaBit) {
     mantissa = (mantissa + 1) / 2;
     exponent += 1;
   }
   SNOWFLK_ASSERT(exponent <= kLastExponent);
-  if (exponent == kLastExponent) return kSmallCodes;
-  return (exponent << kMantissaBits) | (mantissa - kImplied);
+  if (exponent == kLastExponent) return kSmallLengthCodeBase;
+  return (exponent << kMantissaBits) | (mantissa - kImplicitMantissaBit);
 }
 
 static_assert(kBatchBlocksMax * kBlockBytes <= RecordLocation::kLengthMax);
-static_assert(RecordLocation::kUnsizedLength == kImplied * kRecordAlign);
+static_assert(RecordLocation::kUnsizedLength == kImplicitMantissaBit * kRecordAlign);
 
 u32 length_of_code(u32 code) {
-  const u32 mantissa = code & (kImplied - 1);
-  if (code < kSmallCodes) return ((kImplied + mantissa) << (code >> kMantissaBits)) * kRecordAlign;
+  const u32 mantissa = code & (kImplicitMantissaBit - 1);
+  if (code < kSmallLengthCodeBase) {
+    return ((kImplicitMantissaBit + mantissa) << (code >> kMantissaBits)) * kRecordAlign;
+  }
   return mantissa == 0 ? RecordLocation::kLengthMax : mantissa * kRecordAlign;
 }
 
@@ -62,7 +64,7 @@ void encode_record(Bytes key, Bytes value, std::vector<std::byte>& out) {
   store_le<u32>(at, crc32c(Bytes{at + 4, bytes - 4}));
 }
 
-u32 place_mask(u64 segment, u64 offset) {
+u32 location_mask(u64 segment, u64 offset) {
   return static_cast<u32>(mix64((segment << kOffsetBits) | (offset / kRecordAlign)));
 }
 
@@ -70,7 +72,7 @@ void mask_records(MutableBytes records, u64 segment, u64 offset) {
   u64 at = 0;
   while (const auto next = peek_record(records.subspan(at))) {
     std::byte* const record = records.data() + at;
-    store_le<u32>(record, load_le<u32>(record) ^ place_mask(segment, offset + at));
+    store_le<u32>(record, load_le<u32>(record) ^ location_mask(segment, offset + at));
     at += next->bytes;
   }
 }
@@ -80,14 +82,14 @@ void mask_payload(MutableBytes payload, u64 segment, u64 offset) {
   mask_records(payload.subspan(kPayloadPrefixBytes), segment, offset + kPayloadPrefixBytes);
 }
 
-std::expected<RecordView, RecordFault> decode_record(Bytes bytes, u32 mask) {
+std::expected<RecordView, RecordError> decode_record(Bytes bytes, u32 mask) {
   const auto record = peek_record(bytes);
-  if (!record) return std::unexpected(RecordFault::too_short);
+  if (!record) return std::unexpected(RecordError::too_short);
   const u64 size = record->bytes;
   if (crc32c(bytes.subspan(4, size - 4)) != (load_le<u32>(bytes.data()) ^ mask)) {
-    return std::unexpected(RecordFault::checksum);
+    return std::unexpected(RecordError::checksum);
   }
-  if (load_le<u32>(bytes.data() + 12) != 0) return std::unexpected(RecordFault::flags);
+  if (load_le<u32>(bytes.data() + 12) != 0) return std::unexpected(RecordError::flags);
   return *record;
 }
 
@@ -120,7 +122,7 @@ RecordLocation RecordLocation::unpack(u64 packed) {
 }
 
 u64 without_small_length(u64 packed) {
-  return (packed & kCodeMask) > kSmallCodes ? packed & ~kCodeMask : packed;
+  return (packed & kCodeMask) > kSmallLengthCodeBase ? packed & ~kCodeMask : packed;
 }
 
 }  // namespace snowflk::bitcask

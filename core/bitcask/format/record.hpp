@@ -58,7 +58,7 @@ inline std::optional<RecordView> peek_record(Bytes bytes) {
 
 /// Returns the XOR mask for the checksum of the record at `offset` in `segment`. Two locations
 /// share a mask with probability 2^-32.
-[[nodiscard]] u32 place_mask(u64 segment, u64 offset);
+[[nodiscard]] u32 location_mask(u64 segment, u64 offset);
 
 /// Masks the checksums of consecutive records; a second call unmasks them. `offset` is the file
 /// offset of `records`. Safe on arbitrary input: stops at the first record that overruns the
@@ -77,11 +77,11 @@ inline std::optional<RecordView> peek_first_record(Bytes payload) {
 /// Like mask_records, for the records in a payload at `offset` of the segment's file.
 void mask_payload(MutableBytes payload, u64 segment, u64 offset);
 
-SNOWFLK_ENUM(RecordFault, too_short, flags, checksum);
+SNOWFLK_ENUM(RecordError, too_short, flags, checksum);
 
 /// Decodes and verifies the record at the start of the untrusted `bytes`. `mask` is the
-/// `place_mask` of the disk location, or 0 for a record in memory or on the wire.
-std::expected<RecordView, RecordFault> decode_record(Bytes bytes, u32 mask = 0);
+/// `location_mask` of the disk location, or 0 for a record in memory or on the wire.
+std::expected<RecordView, RecordError> decode_record(Bytes bytes, u32 mask = 0);
 
 /// Where a record is stored. It packs into 63 bits, leaving one flag bit in a keydir value.
 ///
@@ -102,7 +102,7 @@ struct RecordLocation {
   static constexpr u32 kUnsizedLength = 128;
   [[nodiscard]] constexpr bool is_sized() const { return length != kUnsizedLength; }
   /// Whether both locations refer to the same record, ignoring their lengths.
-  [[nodiscard]] constexpr bool begins_with(const RecordLocation& other) const {
+  [[nodiscard]] constexpr bool is_same_record(const RecordLocation& other) const {
     return segment == other.segment && offset == other.offset;
   }
 
@@ -114,10 +114,11 @@ struct RecordLocation {
 };
 
 /// Sentinel location for a key whose value was lost to corruption. No file has number 0.
-inline constexpr RecordLocation kDamageMark{.segment = 0, .offset = 0, .length = 136};
+inline constexpr RecordLocation kCorruptValueLocation{.segment = 0, .offset = 0, .length = 136};
 
-/// The first metadata format version whose hints store small record lengths and `kDamageMark`.
-inline constexpr u16 kSizedFormat = 2;
+/// The first metadata format version whose hints store small record lengths and
+/// `kCorruptValueLocation`.
+inline constexpr u16 kSmallLengthsFormat = 2;
 /// Converts a packed location to the older hint format, which omits the length of small records.
 [[nodiscard]] u64 without_small_length(u64 packed);
 

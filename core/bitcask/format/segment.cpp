@@ -16,22 +16,22 @@ constexpr u32 kSegmentMagic = 0x47455346;  // "FSEG"
 // salt 8
 constexpr u64 kSegmentFieldBytes = 64;
 static_assert(kEnvelopeBytes + 4 * 8 + 4 + 2 + 2 + 8 == kSegmentFieldBytes);
-static_assert(kSegmentFieldBytes <= kUnitBytes);
+static_assert(kSegmentFieldBytes <= kDiskSectorBytes);
 
-std::expected<SegmentHeader, HeaderFault> decode_copy(Bytes block) {
+std::expected<SegmentHeader, HeaderError> decode_copy(Bytes block) {
   const auto opened = open_envelope(kSegmentMagic, block);
   if (!opened) return std::unexpected(opened.error());
-  if (opened->size() != kSegmentFieldBytes) return std::unexpected(HeaderFault::damaged);
+  if (opened->size() != kSegmentFieldBytes) return std::unexpected(HeaderError::damaged);
   const std::byte* at = opened->data();
-  if (load_le<u16>(at + 52) != kUnitBytes || load_le<u16>(at + 54) != kBlockBytes) {
-    return std::unexpected(HeaderFault::damaged);
+  if (load_le<u16>(at + 52) != kDiskSectorBytes || load_le<u16>(at + 54) != kBlockBytes) {
+    return std::unexpected(HeaderError::damaged);
   }
   const u64 bytes = load_le<u64>(at + 40);
   if (bytes % kBlockBytes != 0 || bytes < kSegmentBytesMin || bytes > kSegmentBytesMax) {
-    return std::unexpected(HeaderFault::damaged);
+    return std::unexpected(HeaderError::damaged);
   }
-  if (!countable({load_le<u64>(at + 24), load_le<u64>(at + 32)})) {
-    return std::unexpected(HeaderFault::damaged);
+  if (!counters_in_range({load_le<u64>(at + 24), load_le<u64>(at + 32)})) {
+    return std::unexpected(HeaderError::damaged);
   }
   return SegmentHeader{
       .identity = {.cluster = {load_le<u64>(at + 16)}, .node = {load_le<u32>(at + 48)}},
@@ -52,14 +52,14 @@ void encode_segment_header(const SegmentHeader& header, MutableBytes out) {
   store_le<u64>(at + 32, header.incarnation.value);
   store_le<u64>(at + 40, header.bytes);
   store_le<u32>(at + 48, header.identity.node.value);
-  store_le<u16>(at + 52, static_cast<u16>(kUnitBytes));
+  store_le<u16>(at + 52, static_cast<u16>(kDiskSectorBytes));
   store_le<u16>(at + 54, static_cast<u16>(kBlockBytes));
   store_le<u64>(at + 56, header.salt);
   seal_envelope(kSegmentMagic, out.first(kSegmentFieldBytes));
   std::ranges::copy(out.first(kBlockBytes), out.begin() + kBlockBytes);
 }
 
-std::expected<DecodedSegmentHeader, HeaderFault> decode_segment_header(Bytes bytes) {
+std::expected<DecodedSegmentHeader, HeaderError> decode_segment_header(Bytes bytes) {
   const auto first = decode_copy(bytes.first(std::min<std::size_t>(bytes.size(), kBlockBytes)));
   if (bytes.size() < kSegmentHeaderBytes) {
     if (!first) return std::unexpected(first.error());
@@ -67,12 +67,12 @@ std::expected<DecodedSegmentHeader, HeaderFault> decode_segment_header(Bytes byt
   }
   const auto second = decode_copy(bytes.subspan(kBlockBytes, kBlockBytes));
   if (!first && !second) {
-    return std::unexpected(first.error() == HeaderFault::blank ? second.error() : first.error());
+    return std::unexpected(first.error() == HeaderError::blank ? second.error() : first.error());
   }
   if (!first || !second) {
     return DecodedSegmentHeader{.header = first ? *first : *second, .copies = 1};
   }
-  if (*first != *second) return std::unexpected(HeaderFault::damaged);
+  if (*first != *second) return std::unexpected(HeaderError::damaged);
   return DecodedSegmentHeader{.header = *first, .copies = 2};
 }
 

@@ -46,7 +46,7 @@ struct SegmentHeader {
 };
 
 /// Why the header of a file in the directory cannot be used.
-SNOWFLK_ENUM(HeaderFault,
+SNOWFLK_ENUM(HeaderError,
              blank,    // all zero
              damaged,  // the checksum or a field is wrong
              newer     // written by a later version of this program
@@ -59,7 +59,7 @@ struct DecodedSegmentHeader {
   SegmentHeader header;
   unsigned copies = 0;
 };
-std::expected<DecodedSegmentHeader, HeaderFault> decode_segment_header(Bytes bytes);
+std::expected<DecodedSegmentHeader, HeaderError> decode_segment_header(Bytes bytes);
 
 /// Returns the CRC seed for the segment's batches. It makes a batch from another segment or
 /// directory fail verification here.

@@ -4,19 +4,20 @@
 
 namespace snowflk::bitcask {
 
-bool DataDrop::go_on(std::span<const FoundFile> files, DiskRequests& disk) {
+bool DataDrop::make_progress(std::span<const FoundFile> files, DiskRequests& disk) {
   SNOWFLK_ASSERT(active());
-  if (step_ == Step::removing) {
-    step_ = Step::idle;
+  if (step_ == DropPhase::removing) {
+    step_ = DropPhase::idle;
     return true;
   }
-  step_ = step_ == Step::waiting ? Step::renaming : Step::removing;
+  step_ = step_ == DropPhase::waiting ? DropPhase::renaming : DropPhase::removing;
   for (const auto& [file, size] : files) {
     // Rename every manifest, because the metadata may just have switched to a newer one.
-    if (step_ == Step::renaming && file.kind == FileKind::manifest && file != kDroppedManifest) {
+    if (step_ == DropPhase::renaming && file.kind == FileKind::manifest &&
+        file != kDroppedManifest) {
       disk.issue(Lane::background, Rename{.from = file, .to = kDroppedManifest});
     }
-    if (step_ == Step::removing && is_numbered(file.kind)) {
+    if (step_ == DropPhase::removing && is_numbered(file.kind)) {
       disk.issue(Lane::background, Unlink{.file = file});
     }
   }

@@ -18,17 +18,17 @@ inline constexpr FileId kDroppedManifest{FileKind::manifest, 0};
 
 class DataDrop {
  public:
-  void begin() { step_ = Step::waiting; }
-  [[nodiscard]] bool active() const { return step_ != Step::idle; }
+  void begin() { step_ = DropPhase::waiting; }
+  [[nodiscard]] bool active() const { return step_ != DropPhase::idle; }
   /// Whether this object issued the disk operations in flight. The node must stop if one fails.
-  [[nodiscard]] bool owns_disk() const { return step_ > Step::waiting; }
+  [[nodiscard]] bool owns_disk() const { return step_ > DropPhase::waiting; }
   /// Starts the next phase. Returns true when finished. REQUIRES: active(); no disk operation is in
   /// flight, and no other component will issue one.
-  bool go_on(std::span<const FoundFile> files, DiskRequests& disk);
+  bool make_progress(std::span<const FoundFile> files, DiskRequests& disk);
 
  private:
-  enum class Step : u8 { idle, waiting, renaming, removing };
-  Step step_ = Step::idle;
+  enum class DropPhase : u8 { idle, waiting, renaming, removing };
+  DropPhase step_ = DropPhase::idle;
   SNOWFLK_STATE(step_);
 };
 

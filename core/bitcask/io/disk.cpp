@@ -17,14 +17,15 @@ constexpr std::string_view kLogEndName = "LOG_END";
 constexpr std::size_t kHexDigits = 16;
 
 /// Files that are numbered in hexadecimal digits.
-struct Numbered {
+struct FileNamePattern {
   FileKind kind;
   std::string_view prefix;
   std::string_view suffix;
 };
-constexpr std::array kNumbered{
-    Numbered{FileKind::segment, "seg-", ".log"}, Numbered{FileKind::merged, "merged-", ".dat"},
-    Numbered{FileKind::hint, "hint-", ".idx"}, Numbered{FileKind::hint_copy, "keys-", ".dat"}};
+constexpr std::array kFileNamePatterns{FileNamePattern{FileKind::segment, "seg-", ".log"},
+                                       FileNamePattern{FileKind::merged, "merged-", ".dat"},
+                                       FileNamePattern{FileKind::hint, "hint-", ".idx"},
+                                       FileNamePattern{FileKind::hint_copy, "keys-", ".dat"}};
 
 std::string decimal(u64 number) {
   std::array<char, 24> text{};
@@ -40,7 +41,7 @@ std::string hex16(u64 number) {
 }
 
 /// Parses all of `text` as a number in `base`.
-std::optional<u64> whole_number(std::string_view text, int base) {
+std::optional<u64> parse_file_number(std::string_view text, int base) {
   u64 number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base);
   if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
@@ -48,7 +49,7 @@ std::optional<u64> whole_number(std::string_view text, int base) {
 }
 
 std::optional<FileId> file_of(FileKind kind, std::string_view number, int base) {
-  const auto value = whole_number(number, base);
+  const auto value = parse_file_number(number, base);
   if (!value) return std::nullopt;
   return FileId{.kind = kind, .number = *value};
 }
@@ -70,12 +71,13 @@ std::optional<FileId> parse_any_spelling(std::string_view name) {
   if (name.starts_with(kManifestPrefix)) {
     return file_of(FileKind::manifest, name.substr(kManifestPrefix.size()), 10);
   }
-  for (const Numbered& some : kNumbered) {
-    const std::size_t around = some.prefix.size() + some.suffix.size();
-    if (name.size() < around || !name.starts_with(some.prefix) || !name.ends_with(some.suffix)) {
+  for (const FileNamePattern& pattern : kFileNamePatterns) {
+    const std::size_t affix_bytes = pattern.prefix.size() + pattern.suffix.size();
+    if (name.size() < affix_bytes || !name.starts_with(pattern.prefix) ||
+        !name.ends_with(pattern.suffix)) {
       continue;
     }
-    return file_of(some.kind, name.substr(some.prefix.size(), name.size() - around), 16);
+    return file_of(pattern.kind, name.substr(pattern.prefix.size(), name.size() - affix_bytes), 16);
   }
   return std::nullopt;
 }
@@ -95,9 +97,9 @@ std::string file_name(FileId file) {
     case FileKind::hint:
     case FileKind::hint_copy: break;
   }
-  for (const Numbered& some : kNumbered) {
-    if (some.kind != file.kind) continue;
-    return std::string(some.prefix) + hex16(file.number) + std::string(some.suffix);
+  for (const FileNamePattern& pattern : kFileNamePatterns) {
+    if (pattern.kind != file.kind) continue;
+    return std::string(pattern.prefix) + hex16(file.number) + std::string(pattern.suffix);
   }
   return {};
 }
@@ -106,8 +108,8 @@ std::optional<FileId> parse_file_name(std::string_view name) {
   const auto file = parse_any_spelling(name);
   // Accept only the canonical spelling: seg-1.log and meta.01 are foreign files.
   if (!file || file_name(*file) != name) return std::nullopt;
-  const bool twice = file->kind == FileKind::meta || file->kind == FileKind::ids;
-  if (twice && file->number > 1) return std::nullopt;
+  const bool mirrored = file->kind == FileKind::meta || file->kind == FileKind::ids;
+  if (mirrored && file->number > 1) return std::nullopt;
   return file;
 }
 

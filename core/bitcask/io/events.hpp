@@ -36,25 +36,25 @@ struct TornTailDropped {
   SNOWFLK_FIELDS(TornTailDropped, segment, offset);
 };
 /// Recovery or a read detected corruption of durable data.
-struct RotFound {
+struct CorruptionFound {
   static constexpr std::string_view kName = "rot_found";
   u64 segment = 0;
   u64 offset = 0;
-  SNOWFLK_FIELDS(RotFound, segment, offset);
+  SNOWFLK_FIELDS(CorruptionFound, segment, offset);
 };
 struct NoSpace {
   static constexpr std::string_view kName = "no_space";
   static constexpr auto fields() { return field_list(); }
 };
 /// One copy of a mirrored file was corrupt, short or missing, and was rewritten from the other.
-struct FileMended {
+struct FileRepaired {
   static constexpr std::string_view kName = "file_mended";
   FileKind kind = FileKind::meta;
   u64 number = 0;
-  SNOWFLK_FIELDS(FileMended, kind, number);
+  SNOWFLK_FIELDS(FileRepaired, kind, number);
 };
 
-using Event = std::variant<BatchWritten, BatchDurable, SegmentOpened, TornTailDropped, RotFound,
-                           NoSpace, FileMended>;
+using Event = std::variant<BatchWritten, BatchDurable, SegmentOpened, TornTailDropped,
+                           CorruptionFound, NoSpace, FileRepaired>;
 
 }  // namespace snowflk::bitcask

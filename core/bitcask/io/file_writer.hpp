@@ -14,7 +14,7 @@
 
 namespace snowflk::bitcask {
 
-SNOWFLK_ENUM(FileStep, closed,
+SNOWFLK_ENUM(FileWriterState, closed,
              busy,    // an operation is in flight
              open,    // ready for the next write
              synced,  // the data and the file name are durable
@@ -26,18 +26,18 @@ class FileWriter {
   /// Creates and preallocates the file, provided that `headroom` bytes remain free. REQUIRES:
   /// !busy().
   void create(FileId file, u64 bytes, Output out, u64 headroom = 0);
-  /// Appends `portion`, taking its contents and leaving it empty. REQUIRES: step() is open; the
+  /// Appends `chunk`, taking its contents and leaving it empty. REQUIRES: step() is open; the
   /// bytes fit in the preallocated size.
-  void write(std::vector<std::byte>& portion, Output out);
+  void write(std::vector<std::byte>& chunk, Output out);
   /// REQUIRES: step() is open.
   void sync(Output out);
   /// Renames the file and syncs the directory. REQUIRES: step() is synced.
   void rename(FileId to, Output out);
   /// Detaches from the file without deleting it. REQUIRES: !busy().
-  void close() { step_ = FileStep::closed; }
+  void close() { step_ = FileWriterState::closed; }
 
-  [[nodiscard]] FileStep step() const { return step_; }
-  [[nodiscard]] bool busy() const { return step_ == FileStep::busy; }
+  [[nodiscard]] FileWriterState step() const { return step_; }
+  [[nodiscard]] bool busy() const { return step_ == FileWriterState::busy; }
   [[nodiscard]] FileId file() const { return file_; }
   [[nodiscard]] u64 size() const { return size_; }
   /// The file offset of the next write.
@@ -47,11 +47,11 @@ class FileWriter {
   void on_done(u64 up_to, Output out);
   /// Handles a failed disk operation. Returns true if it was this file's creation on a full disk.
   /// Any other failure belongs to another component or is fatal.
-  bool on_refused(u64 sequence, DiskError error);
+  bool on_disk_error(u64 sequence, DiskError error);
 
  private:
-  FileStep step_ = FileStep::closed;
-  FileStep next_ = FileStep::closed;  // the state after the operation in flight
+  FileWriterState step_ = FileWriterState::closed;
+  FileWriterState next_ = FileWriterState::closed;  // the state after the operation in flight
   FileId file_;
   u64 size_ = 0;
   u64 position_ = 0;

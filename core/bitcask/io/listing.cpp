@@ -50,7 +50,7 @@ void Listing::on_done(Lane lane, u64 up_to) {
   }
 }
 
-void Listing::on_refused(Lane lane, u64 sequence) {
+void Listing::on_disk_error(Lane lane, u64 sequence) {
   if (lane == Lane::background) {
     changes_.remove_if([&](const Change& change) { return change.sequence == sequence; });
   }

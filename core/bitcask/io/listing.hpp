@@ -19,7 +19,7 @@ class Listing {
   /// To be called for each operation, in order.
   void issued(const DiskOp& op);
   void on_done(Lane lane, u64 up_to);
-  void on_refused(Lane lane, u64 sequence);
+  void on_disk_error(Lane lane, u64 sequence);
 
   /// Whether every operation issued through `disk` has completed or failed.
   [[nodiscard]] bool is_settled(const DiskRequests& disk) const {

@@ -13,10 +13,10 @@ struct Output {
   std::vector<Event>& events;
 };
 
-/// Emits a `FileMended` event for each file of `kind` whose bit is set in `files`.
-inline void report_mended(FileKind kind, unsigned files, Output out) {
+/// Emits a `FileRepaired` event for each file of `kind` whose bit is set in `files`.
+inline void report_repaired(FileKind kind, unsigned files, Output out) {
   for (u64 number = 0; files >> number != 0; ++number) {
-    if ((files >> number & 1U) != 0) out.events.emplace_back(FileMended{kind, number});
+    if ((files >> number & 1U) != 0) out.events.emplace_back(FileRepaired{kind, number});
   }
 }
 

@@ -13,10 +13,10 @@ void RangeReader::begin(FileId file, u64 offset, u64 length, Output out) {
   left_ = length;
   errors_ = 0;
   bytes_.clear();
-  ask(out);
+  issue_read(out);
 }
 
-void RangeReader::ask(Output out) {
+void RangeReader::issue_read(Output out) {
   read_.length = static_cast<u32>(std::min<u64>(left_, kReadBytesMax));
   read_.id = out.disk.read(read_.file, read_.offset, read_.length);
 }
@@ -32,7 +32,7 @@ bool RangeReader::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, 
   } else if (++errors_ == kErrorsMax) {
     left_ = 0;
   }
-  if (busy()) ask(out);
+  if (busy()) issue_read(out);
   return true;
 }
 

@@ -20,7 +20,7 @@ class RangeReader {
   [[nodiscard]] Bytes bytes() const { return bytes_; }
 
  private:
-  void ask(Output out);
+  void issue_read(Output out);
 
   DiskRead read_;
   u64 left_ = 0;

@@ -33,36 +33,38 @@ class Reserve {
   bool release(Output out);
   /// Creates or grows the reserve if an attempt is due. Returns true if an attempt to restore a
   /// released reserve has just failed.
-  bool go_on(Instant now, Output out);
-  [[nodiscard]] Instant deadline() const { return step_ == Step::waiting ? retry_at_ : kNever; }
+  bool make_progress(Instant now, Output out);
+  [[nodiscard]] Instant deadline() const {
+    return step_ == ReservePhase::waiting ? retry_at_ : kNever;
+  }
 
   /// Probes the free space, to notice early that the disk is filling up. It does so only if
   /// `wanted`, and again whenever `used`, the directory's bytes, has changed by the size of the
   /// reserve.
-  void look_ahead(Instant now, bool wanted, u64 used, Output out);
+  void monitor_free_space(Instant now, bool wanted, u64 used, Output out);
   /// Whether a probe in the last second found less free space than four times the reserve.
-  [[nodiscard]] bool is_tight() const { return look_.tight; }
+  [[nodiscard]] bool is_space_low() const { return look_.tight; }
 
   void on_done(u64 up_to, Output out);
   /// Handles a failed background operation. Returns true if this object issued it, in which case
   /// the failure is harmless.
-  bool on_refused(u64 sequence);
+  bool on_disk_error(u64 sequence);
 
  private:
-  enum class Step : u8 { idle, waiting, probing, taking, refused };
-  struct Look {
+  enum class ReservePhase : u8 { idle, waiting, probing, allocating, refused };
+  struct FreeSpaceProbe {
     u64 operation = 0;
     u64 used = 0;  // directory size at the last probe; 0 if none
     Instant until{};
     bool tight = false;
     SNOWFLK_STATE(operation, used, until, tight);
   };
-  u64 try_room(u64 bytes, Output out);
+  u64 probe_free_space(u64 bytes, Output out);
   u64 issue(const DiskAction& action, Output out);
   void wait(Instant until);
   void probe(Output out);
 
-  Step step_ = Step::idle;
+  ReservePhase step_ = ReservePhase::idle;
   u64 wanted_ = 0;
   u64 bytes_ = 0;
   u64 tried_ = 0;  // reserve size of the current attempt
@@ -72,7 +74,7 @@ class Reserve {
   u64 waits_for_ = 0;
   std::vector<u64> operations_;  // sequence numbers in flight
   std::vector<FileId> stale_;    // leftover reserve files to remove
-  Look look_;
+  FreeSpaceProbe look_;
   SNOWFLK_STATE(step_, wanted_, bytes_, tried_, released_, unverified_, retry_at_, waits_for_,
                 operations_, stale_, look_);
 };

@@ -4,13 +4,13 @@
 
 namespace snowflk::bitcask {
 
-bool Deadlines::set(Bytes key, WallTime deadline) {
+bool ExpiryTable::set(Bytes key, WallTime deadline) {
   const WallTime before = of(key);
   if (before == deadline) return false;
-  if (before != kNoDeadline && --counts_[before] == 0) counts_.erase(before);
+  if (before != kNoExpiry && --counts_[before] == 0) counts_.erase(before);
   if (has_passed(before)) expired_ -= 1;
   if (has_passed(deadline)) expired_ += 1;
-  if (deadline == kNoDeadline) {
+  if (deadline == kNoExpiry) {
     keys_.erase(key);
   } else {
     keys_.put(key, static_cast<u64>(deadline.value));
@@ -19,13 +19,13 @@ bool Deadlines::set(Bytes key, WallTime deadline) {
   return true;
 }
 
-void Deadlines::erase_all() {
+void ExpiryTable::erase_all() {
   keys_.erase_all();
   counts_.clear();
   expired_ = 0;
 }
 
-void Deadlines::set_time(WallTime time) {
+void ExpiryTable::set_time(WallTime time) {
   if (time == time_) return;
   const auto end = counts_.lower_bound(std::max(time, time_));
   for (auto at = counts_.lower_bound(std::min(time, time_)); at != end; ++at) {
@@ -34,9 +34,9 @@ void Deadlines::set_time(WallTime time) {
   time_ = time;
 }
 
-WallTime Deadlines::next() const {
+WallTime ExpiryTable::next() const {
   const auto first = counts_.lower_bound(time_);
-  return first == counts_.end() ? kNoDeadline : first->first;
+  return first == counts_.end() ? kNoExpiry : first->first;
 }
 
 }  // namespace snowflk::bitcask

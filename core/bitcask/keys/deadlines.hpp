@@ -11,31 +11,30 @@
 
 namespace snowflk::bitcask {
 
-inline constexpr WallTime kNoDeadline{0};
-inline constexpr WallTime kLastDeadline{INT64_MAX};
+inline constexpr WallTime kNoExpiry{0};
+inline constexpr WallTime kMaxExpiry{INT64_MAX};
 
-class Deadlines {
+class ExpiryTable {
  public:
-  Deadlines(u64 salt, u64 table_keys_max, u64 secret) : keys_(salt, table_keys_max, secret) {}
+  ExpiryTable(u64 salt, u64 table_keys_max, u64 secret) : keys_(salt, table_keys_max, secret) {}
 
   [[nodiscard]] WallTime of(Bytes key) const {
-    return keys_.size() == 0 ? kNoDeadline
-                             : WallTime{static_cast<i64>(keys_.find(key).value_or(0))};
+    return keys_.size() == 0 ? kNoExpiry : WallTime{static_cast<i64>(keys_.find(key).value_or(0))};
   }
   [[nodiscard]] bool has_passed(WallTime deadline) const {
-    return deadline != kNoDeadline && deadline < time_;
+    return deadline != kNoExpiry && deadline < time_;
   }
   [[nodiscard]] bool has_expired(Bytes key) const { return expired_ != 0 && has_passed(of(key)); }
-  /// Sets the key's expiry time; `kNoDeadline` clears it. Returns true if it changed.
+  /// Sets the key's expiry time; `kNoExpiry` clears it. Returns true if it changed.
   bool set(Bytes key, WallTime deadline);
   void erase_all();
 
   [[nodiscard]] WallTime time() const { return time_; }
   /// Sets the current time. It may move backwards, provided that no expired key was removed since.
   void set_time(WallTime time);
-  /// The earliest expiry time that has not passed, or `kNoDeadline`.
+  /// The earliest expiry time that has not passed, or `kNoExpiry`.
   [[nodiscard]] WallTime next() const;
-  [[nodiscard]] bool any_is(WallTime deadline) const { return counts_.contains(deadline); }
+  [[nodiscard]] bool any_expires_at(WallTime deadline) const { return counts_.contains(deadline); }
   /// The number of keys that have expired but have not been removed yet.
   [[nodiscard]] u64 expired() const { return expired_; }
   /// Maps keys to their expiry times. Includes expired keys.

@@ -11,7 +11,7 @@ namespace snowflk::bitcask {
 namespace {
 
 /// The position in (low, high] with the most trailing zeros, or 0 if there is none.
-u64 roundest_between(u64 low, u64 high) { return high & ~(std::bit_floor(low ^ high) - 1); }
+u64 most_aligned_between(u64 low, u64 high) { return high & ~(std::bit_floor(low ^ high) - 1); }
 
 }  // namespace
 
@@ -28,7 +28,7 @@ u64 roundest_between(u64 low, u64 high) { return high & ~(std::bit_floor(low ^ h
     highest = std::max(highest, entry.position);
   }
   // The next bit of the hash divides ordinary keys evenly, so they need no sorting.
-  const u64 middle = roundest_between(lowest, highest);
+  const u64 middle = most_aligned_between(lowest, highest);
   u64 below = 0;
   for (const SplitEntry& entry : entries) {
     below += weight(entry) * (entry.position < middle ? 1 : 0);
@@ -46,7 +46,7 @@ u64 roundest_between(u64 low, u64 high) { return high & ~(std::bit_floor(low ^ h
   for (u64 sum = weight(*high); 4 * sum < total;) sum += weight(*--high);
   SNOWFLK_ASSERT(low < high);
   if (low->position != high->position) {
-    return {.position = roundest_between(low->position, high->position)};
+    return {.position = most_aligned_between(low->position, high->position)};
   }
   const auto median = high - (high - low) / 2;
   return {.position = median->position, .key = std::string{as_text(median->key)}};

@@ -15,13 +15,13 @@ namespace {
 constexpr u64 kSlotsMin = 8;
 constexpr u64 kShrinkBytesMin = 4096;  // erase() does not shrink smaller tables
 constexpr u32 kNoEntry = UINT32_MAX;
-constexpr u32 kPlaceMask = (1U << 24) - 1;
+constexpr u32 kArenaOffsetMask = (1U << 24) - 1;
 constexpr u64 kEntryHeadBytesMax = sizeof(u64) + 4;
 
-constexpr u32 tag_of(u64 hash) { return static_cast<u32>(hash) & ~kPlaceMask; }
-constexpr u64 place_in(u32 slot) { return slot & kPlaceMask; }
+constexpr u32 tag_of(u64 hash) { return static_cast<u32>(hash) & ~kArenaOffsetMask; }
+constexpr u64 arena_offset_of(u32 slot) { return slot & kArenaOffsetMask; }
 /// Grows in small steps, because unused capacity adds to the memory per key.
-constexpr u64 grown(u64 bytes) { return bytes + std::max<u64>(bytes / 8, 64); }
+constexpr u64 grown_capacity(u64 bytes) { return bytes + std::max<u64>(bytes / 8, 64); }
 /// Adds a margin, because keys do not hash evenly across tables.
 constexpr u64 with_margin(u64 keys) { return keys + keys / 16; }
 /// Returns a slot count that gives a load factor of at most 2/3.
@@ -41,44 +41,44 @@ bool is_same_key(Bytes a, Bytes b) {
 u64 KeydirTable::probe(u64 hash, Bytes key) const {
   SNOWFLK_ASSERT(size_ < slots_.size());
   const u64 home = slot_hash_.of(hash, key);
-  u64 at = wrapped(home);
-  for (; slots_[at] != kNoEntry; at = wrapped(at + 1)) {
+  u64 at = wrap_index(home);
+  for (; slots_[at] != kNoEntry; at = wrap_index(at + 1)) {
     if (tag_of(slots_[at]) != tag_of(home)) continue;
-    if (is_same_key(entry_at(place_in(slots_[at])).key, key)) break;
+    if (is_same_key(entry_at(arena_offset_of(slots_[at])).key, key)) break;
   }
   return at;
 }
 
 void KeydirTable::prefetch_slot(u64 hash) const {
-  if (!slots_.empty() && !is_hardened()) prefetch_line(&slots_[wrapped(slot_hash_.of(hash))]);
+  if (!slots_.empty() && !is_hardened()) prefetch_line(&slots_[wrap_index(slot_hash_.of(hash))]);
 }
 
 void KeydirTable::prefetch_entry(u64 hash) const {
   if (slots_.empty() || is_hardened()) return;
   const u64 home = slot_hash_.of(hash);
-  u64 at = wrapped(home);
-  while (slots_[at] != kNoEntry && tag_of(slots_[at]) != tag_of(home)) at = wrapped(at + 1);
-  const u64 place = slots_[at] == kNoEntry ? used_ : place_in(slots_[at]);
-  prefetch_line(arena_.data() + place);
-  prefetch_line(arena_.data() + std::min<u64>(place + 32, arena_.size()));
+  u64 at = wrap_index(home);
+  while (slots_[at] != kNoEntry && tag_of(slots_[at]) != tag_of(home)) at = wrap_index(at + 1);
+  const u64 offset = slots_[at] == kNoEntry ? used_ : arena_offset_of(slots_[at]);
+  prefetch_line(arena_.data() + offset);
+  prefetch_line(arena_.data() + std::min<u64>(offset + 32, arena_.size()));
 }
 
 std::optional<u64> KeydirTable::find(u64 hash, Bytes key) const {
   const u32 slot = slots_.empty() ? kNoEntry : slots_[probe(hash, key)];
   if (slot == kNoEntry) return std::nullopt;
-  return value_at(place_in(slot));
+  return value_at(arena_offset_of(slot));
 }
 
 std::optional<u64> KeydirTable::put(u64 hash, Bytes key, u64 value) {
   SNOWFLK_ASSERT(key.size() <= kKeyBytesMax);
   const u32 slot = slots_.empty() ? kNoEntry : slots_[probe(hash, key)];
   if (slot == kNoEntry) {
-    make_room(kEntryHeadBytesMax + key.size());
+    ensure_capacity(kEntryHeadBytesMax + key.size());
     add(hash, key, value);
     return std::nullopt;
   }
-  const u64 before = value_at(place_in(slot));
-  store_le<u64>(arena_.data() + place_in(slot), value);
+  const u64 before = value_at(arena_offset_of(slot));
+  store_le<u64>(arena_.data() + arena_offset_of(slot), value);
   return before;
 }
 
@@ -88,7 +88,7 @@ bool KeydirTable::replace(u64 hash, Bytes key, u64 expected, u64 value) {
 
 /// REQUIRES: the key is absent, and a slot is free.
 void KeydirTable::add(u64 hash, Bytes key, u64 value) {
-  SNOWFLK_ASSERT(used_ < kPlaceMask);
+  SNOWFLK_ASSERT(used_ < kArenaOffsetMask);
   const u64 most = kEntryHeadBytesMax + key.size();
   if (used_ + most > arena_.size()) grow_arena(most);
   while (!link(hash, key, used_)) harden();
@@ -103,17 +103,17 @@ void KeydirTable::add(u64 hash, Bytes key, u64 value) {
   used_ = static_cast<u64>(std::copy_n(key.data(), key.size(), end) - arena_.data());
 }
 
-/// Inserts a slot for the entry at arena offset `place`. Returns false on signs of hash flooding;
+/// Inserts a slot for the entry at arena offset `offset`. Returns false on signs of hash flooding;
 /// the caller must then harden() and retry.
-bool KeydirTable::link(u64 hash, Bytes key, u64 place) {
+bool KeydirTable::link(u64 hash, Bytes key, u64 offset) {
   const u64 home = slot_hash_.of(hash, key);
-  u64 at = wrapped(home);
-  for (; slots_[at] != kNoEntry; at = wrapped(at + 1)) {
+  u64 at = wrap_index(home);
+  for (; slots_[at] != kNoEntry; at = wrap_index(at + 1)) {
     if (tag_of(slots_[at]) != tag_of(home) || is_hardened()) continue;
-    if (hash64(entry_at(place_in(slots_[at])).key, salt_) == hash) return false;
+    if (hash64(entry_at(arena_offset_of(slots_[at])).key, salt_) == hash) return false;
   }
-  if (wrapped(at - home) > kProbesMax && !is_hardened()) return false;
-  slots_[at] = tag_of(home) | static_cast<u32>(place);
+  if (wrap_index(at - home) > kProbesMax && !is_hardened()) return false;
+  slots_[at] = tag_of(home) | static_cast<u32>(offset);
   return true;
 }
 
@@ -122,8 +122,8 @@ bool KeydirTable::link(u64 hash, Bytes key, u64 place) {
   slot_hash_.harden();
   for (const u32 slot : std::exchange(slots_, std::vector<u32>(slots_.size(), kNoEntry))) {
     if (slot == kNoEntry) continue;
-    const Bytes key = entry_at(place_in(slot)).key;
-    const bool linked = link(hash64(key, salt_), key, place_in(slot));
+    const Bytes key = entry_at(arena_offset_of(slot)).key;
+    const bool linked = link(hash64(key, salt_), key, arena_offset_of(slot));
     SNOWFLK_ASSERT(linked);
   }
 }
@@ -132,27 +132,27 @@ std::optional<u64> KeydirTable::erase(u64 hash, Bytes key) {
   if (slots_.empty()) return std::nullopt;
   u64 hole = probe(hash, key);
   if (slots_[hole] == kNoEntry) return std::nullopt;
-  const u64 place = place_in(slots_[hole]);
-  arena_[place + sizeof(u64)] |= std::byte{1};
-  dead_bytes_ += entry_at(place).bytes;
+  const u64 offset = arena_offset_of(slots_[hole]);
+  arena_[offset + sizeof(u64)] |= std::byte{1};
+  dead_bytes_ += entry_at(offset).bytes;
   size_ -= 1;
   // The slots after the hole move back into it, unless that would put them before their home slot.
-  for (u64 at = wrapped(hole + 1); slots_[at] != kNoEntry; at = wrapped(at + 1)) {
-    const Bytes moved = entry_at(place_in(slots_[at])).key;
+  for (u64 at = wrap_index(hole + 1); slots_[at] != kNoEntry; at = wrap_index(at + 1)) {
+    const Bytes moved = entry_at(arena_offset_of(slots_[at])).key;
     const u64 home = slot_hash_.of(hash64(moved, salt_), moved);
-    if (wrapped(at - home) < wrapped(at - hole)) continue;
+    if (wrap_index(at - home) < wrap_index(at - hole)) continue;
     slots_[hole] = slots_[at];
     hole = at;
   }
   slots_[hole] = kNoEntry;
-  const u64 value = value_at(place);
+  const u64 value = value_at(offset);
   if (used_ >= kShrinkBytesMin && dead_bytes_ > used_ - used_ / 8) {
     rebuild(std::bit_ceil(std::max(kSlotsMin, 2 * size_)), 0);
   }
   return value;
 }
 
-KeydirTable KeydirTable::empty_with(u64 slots, u64 arena_bytes) const {
+KeydirTable KeydirTable::make_empty_table(u64 slots, u64 arena_bytes) const {
   KeydirTable table{salt_, slot_hash_.secret()};
   table.slots_.assign(slots, kNoEntry);
   table.arena_.resize(arena_bytes);
@@ -164,18 +164,18 @@ bool KeydirTable::holds(u64 keys, u64 key_bytes, u64 keys_max) {
 }
 
 void KeydirTable::reserve(u64 keys, u64 key_bytes) {
-  *this = empty_with(std::bit_ceil(std::max(kSlotsMin, with_margin(keys) * 4 / 3)),
-                     with_margin(keys) * (sizeof(u64) + key_bytes));
+  *this = make_empty_table(std::bit_ceil(std::max(kSlotsMin, with_margin(keys) * 4 / 3)),
+                           with_margin(keys) * (sizeof(u64) + key_bytes));
 }
 
 [[gnu::noinline]] void KeydirTable::grow_arena(u64 entry_bytes) {
-  const u64 bytes = grown(used_ + entry_bytes);
+  const u64 bytes = grown_capacity(used_ + entry_bytes);
   arena_.reserve(bytes);  // resize() alone would double the capacity.
   arena_.resize(bytes);
 }
 
 /// Rebuilds the table if it needs more slots, or if the arena is full and over 1/16 garbage.
-void KeydirTable::make_room(u64 entry_bytes) {
+void KeydirTable::ensure_capacity(u64 entry_bytes) {
   const bool slots_full = 4 * (size_ + 1) > 3 * slots_.size();
   const bool arena_full = used_ + entry_bytes > arena_.size();
   if (!slots_full && (!arena_full || 16 * dead_bytes_ <= used_)) return;
@@ -184,10 +184,10 @@ void KeydirTable::make_room(u64 entry_bytes) {
 }
 
 [[gnu::noinline, gnu::flatten]] void KeydirTable::rebuild(u64 slots, u64 spare_bytes) {
-  KeydirTable anew = empty_with(slots, grown(live_bytes() + spare_bytes));
-  for_each([&](Bytes key, u64 value) { anew.add(hash64(key, salt_), key, value); });
-  SNOWFLK_ASSERT(anew.size_ == size_);
-  *this = std::move(anew);
+  KeydirTable rebuilt = make_empty_table(slots, grown_capacity(live_bytes() + spare_bytes));
+  for_each([&](Bytes key, u64 value) { rebuilt.add(hash64(key, salt_), key, value); });
+  SNOWFLK_ASSERT(rebuilt.size_ == size_);
+  *this = std::move(rebuilt);
 }
 
 [[gnu::flatten]] std::pair<KeyBound, KeydirTable> KeydirTable::split(u64 keys_max) {
@@ -207,8 +207,8 @@ void KeydirTable::make_room(u64 entry_bytes) {
     bytes[side_of(entry)] += sizeof(u64) + stored_bytes(entry.key);
   }
   SNOWFLK_ASSERT(keys[0] < keys_max && keys[1] < keys_max);
-  std::array halves{empty_with(slots_for(keys[0]), grown(bytes[0])),
-                    empty_with(slots_for(keys[1]), grown(bytes[1]))};
+  std::array halves{make_empty_table(slots_for(keys[0]), grown_capacity(bytes[0])),
+                    make_empty_table(slots_for(keys[1]), grown_capacity(bytes[1]))};
   for (const SplitEntry& entry : entries) {
     halves[side_of(entry)].add(entry.hash, entry.key, entry.value);
   }

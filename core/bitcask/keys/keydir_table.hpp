@@ -95,16 +95,16 @@ class KeydirTable {
             .erased = number % 2 != 0};
   }
   [[nodiscard]] u64 value_at(u64 at) const { return load_le<u64>(arena_.data() + at); }
-  [[nodiscard]] u64 wrapped(u64 at) const { return at & (slots_.size() - 1); }
+  [[nodiscard]] u64 wrap_index(u64 at) const { return at & (slots_.size() - 1); }
   /// The slot of `key`, or the empty slot where it would go. REQUIRES: slots_ is not empty.
   [[nodiscard]] u64 probe(u64 hash, Bytes key) const;
   void add(u64 hash, Bytes key, u64 value);
-  [[nodiscard]] bool link(u64 hash, Bytes key, u64 place);
+  [[nodiscard]] bool link(u64 hash, Bytes key, u64 offset);
   void harden();
-  void make_room(u64 entry_bytes);
+  void ensure_capacity(u64 entry_bytes);
   void rebuild(u64 slots, u64 spare_bytes);
   void grow_arena(u64 entry_bytes);
-  [[nodiscard]] KeydirTable empty_with(u64 slots, u64 arena_bytes) const;
+  [[nodiscard]] KeydirTable make_empty_table(u64 slots, u64 arena_bytes) const;
 
   u64 salt_ = 0;
   SlotHash slot_hash_;

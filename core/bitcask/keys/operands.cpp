@@ -12,7 +12,7 @@ void Operands::clear() {
 }
 
 void Operands::add(RecordLocation location, Bytes value) {
-  const Held held{.from = bytes_.size(), .size = value.size()};
+  const ValueRange held{.from = bytes_.size(), .size = value.size()};
   if (!held_.try_emplace(location.pack(), held).second) return;  // already stored
   bytes_.insert(bytes_.end(), value.begin(), value.end());
 }
@@ -24,7 +24,8 @@ std::optional<Bytes> Operands::find(RecordLocation location) const {
 }
 
 bool Operands::is_damaged(RecordLocation location) const {
-  return location == kDamageMark || std::ranges::find(damaged_, location) != damaged_.end();
+  return location == kCorruptValueLocation ||
+         std::ranges::find(damaged_, location) != damaged_.end();
 }
 
 }  // namespace snowflk::bitcask

@@ -23,19 +23,19 @@ class Operands {
   [[nodiscard]] std::optional<Bytes> find(RecordLocation location) const;
   /// Notes that the record at `location` is corrupt.
   void add_damaged(RecordLocation location) { damaged_.push_back(location); }
-  /// Whether `location` was passed to add_damaged() or is `kDamageMark`.
+  /// Whether `location` was passed to add_damaged() or is `kCorruptValueLocation`.
   [[nodiscard]] bool is_damaged(RecordLocation location) const;
   /// The total size of the stored values.
   [[nodiscard]] u64 bytes() const { return bytes_.size(); }
 
  private:
-  struct Held {
+  struct ValueRange {
     u64 from = 0;
     u64 size = 0;
     SNOWFLK_STATE(from, size);
   };
 
-  std::map<u64, Held> held_;  // by packed location; a tree, to rule out hash flooding
+  std::map<u64, ValueRange> held_;  // by packed location; a tree, to rule out hash flooding
   std::vector<std::byte> bytes_;
   std::vector<RecordLocation> damaged_;
   SNOWFLK_STATE(held_, bytes_, damaged_);

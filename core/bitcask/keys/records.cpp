@@ -36,8 +36,8 @@ Found Records::find(Bytes key) const {
 
 void Records::prefetch(std::span<const Bytes> keys) const {
   SNOWFLK_ASSERT(keys.size() <= kPrefetchMax);
-  std::array<u64, kPrefetchMax> room{};
-  const auto words = std::span{room}.first(keys.size());
+  std::array<u64, kPrefetchMax> scratch{};
+  const auto words = std::span{scratch}.first(keys.size());
   for (std::size_t at = 0; at < keys.size(); ++at) words[at] = keydir_.hash_of(keys[at]);
   for (const u64 hash : words) keydir_.prefetch_slot(hash);
   for (const u64 hash : words) keydir_.prefetch_entry(hash);
@@ -75,13 +75,13 @@ std::optional<Bytes> Records::value_of(Bytes key, const Operands& operands) cons
     case Found::Where::file: break;
   }
   const auto value = operands.find(found.location);
-  SNOWFLK_ASSERT(value);  // The command requested it through `Query::at_hand`.
+  SNOWFLK_ASSERT(value);  // The command requested it through `Query::ensure_loaded`.
   return value;
 }
 
 /// Adds a key's previous record, if any, to the dead bytes. Returns whether the key existed.
 bool Records::count_dead(std::optional<u64> slot) {
-  if (slot && is_placed(*slot)) dead_bytes_ += RecordLocation::unpack(*slot).length;
+  if (slot && is_on_disk(*slot)) dead_bytes_ += RecordLocation::unpack(*slot).length;
   return slot.has_value();
 }
 
@@ -101,13 +101,13 @@ Derived Records::put_computed(LogIndex index, u32 sub, Bytes key, Bytes value) {
       .index = index, .sub = sub, .key = pending_.key(handle), .value = pending_.value(handle)};
 }
 
-void Records::put_unread(Bytes key, RecordLocation location) {
+void Records::put_uncached(Bytes key, RecordLocation location) {
   put_slot(keydir_.hash_of(key), key, location.pack());
 }
 
 void Records::put_slot(u64 hash, Bytes key, u64 slot) {
   count_dead(keydir_.put(hash, key, slot));
-  if (tracks_) note(hash, key, slot);
+  if (tracks_) track_change(hash, key, slot);
 }
 
 void Records::derived_durable(LogIndex index, u32 sub, RecordLocation location) {
@@ -128,9 +128,9 @@ void Records::derived_durable(LogIndex index, u32 sub, RecordLocation location) 
 
 bool Records::erase(Bytes key) {
   const bool existed = count_dead(keydir_.erase(key));
-  if (existed && tracks_) note(key, kErased);
+  if (existed && tracks_) track_change(key, kErased);
   const bool had_expired = deadlines_.has_expired(key);
-  set_deadline(key, kNoDeadline);
+  set_deadline(key, kNoExpiry);
   return existed && !had_expired;
 }
 
@@ -161,11 +161,13 @@ u64 Records::reap(std::size_t table) {
 
 // A three-stage pipeline: prefetch the key's slots, prefetch its entries, then insert it.
 [[gnu::flatten]] void BulkPuts::put(u32 offset, u32 length, Bytes key) {
-  if (taken_ - done_ == kUnderWayMax) put_oldest();
+  if (taken_ - done_ == kPipelineDepth) put_oldest();
   row(taken_++) = {.key = key,
                    .hash = records_.prefetch_slots(key),
                    .place = RecordLocation::of(segment_, offset_ + offset, length).pack()};
-  if (taken_ >= kUnderWayMax / 2) records_.prefetch_entries(row(taken_ - kUnderWayMax / 2).hash);
+  if (taken_ >= kPipelineDepth / 2) {
+    records_.prefetch_entries(row(taken_ - kPipelineDepth / 2).hash);
+  }
 }
 
 void BulkPuts::put_oldest() {
@@ -179,7 +181,7 @@ void BulkPuts::flush() {
 
 // ---- Snapshots ---------------------------------------------------------------------------------
 
-void Records::note(u64 hash, Bytes key, u64 slot) {
+void Records::track_change(u64 hash, Bytes key, u64 slot) {
   const auto before = changes_.put(hash, key, slot);
   if (before && waits_for_disk(*before)) changes_computed_ -= 1;
   if (waits_for_disk(slot)) changes_computed_ += 1;
@@ -195,7 +197,7 @@ void Records::freeze() {
 
 bool Records::relocate(Bytes key, const RecordLocation& from, const RecordLocation& to) {
   if (!keydir_.replace(key, from.pack(), to.pack())) return false;
-  note(key, to.pack());
+  track_change(key, to.pack());
   return true;
 }
 

@@ -2,8 +2,8 @@
 //
 // Values stay in the log entries that wrote them. `Records` holds a keydir that points into the
 // log, a bounded value cache, and the derived values that are not on disk yet. Before a command
-// runs, it declares the values that it needs (`Query::at_hand` in machine.hpp), and those on disk
-// are passed in as `Operands`. No reply therefore depends on what happens to be cached.
+// runs, it declares the values that it needs (`Query::ensure_loaded` in machine.hpp), and those on
+// disk are passed in as `Operands`. No reply therefore depends on what happens to be cached.
 #pragma once
 
 #include <array>
@@ -69,16 +69,16 @@ class Records {
 
   /// Points `key` at its record in the log. None of the put methods changes a key's expiry time.
   void put(Bytes key, Bytes value, RecordLocation location);
-  /// Like put(), but caches no value. `location` may be `kDamageMark`.
-  void put_unread(Bytes key, RecordLocation location);
+  /// Like put(), but caches no value. `location` may be `kCorruptValueLocation`.
+  void put_uncached(Bytes key, RecordLocation location);
   /// Stores a value computed by entry `index`. The result is valid until that value is durable.
   Derived put_computed(LogIndex index, u32 sub, Bytes key, Bytes value);
   /// Returns whether the key existed.
   bool erase(Bytes key);
   void erase_all();
 
-  [[nodiscard]] const Deadlines& deadlines() const { return deadlines_; }
-  /// REQUIRES: the key is in keydir(), or `deadline` is kNoDeadline.
+  [[nodiscard]] const ExpiryTable& deadlines() const { return deadlines_; }
+  /// REQUIRES: the key is in keydir(), or `deadline` is kNoExpiry.
   void set_deadline(Bytes key, WallTime deadline);
   void set_time(WallTime time) { deadlines_.set_time(time); }
   /// Erases the expired keys in one table of deadlines().keys(). Returns their number.
@@ -104,17 +104,17 @@ class Records {
   void freeze();
   /// Whether every frozen key has a disk location. Derived values may still be waiting to be
   /// written.
-  [[nodiscard]] bool frozen_are_placed() const { return frozen_computed_ == 0; }
+  [[nodiscard]] bool frozen_are_on_disk() const { return frozen_computed_ == 0; }
   /// Maps each frozen key to its packed location, or to `HintEncoder::kErased`.
   [[nodiscard]] const Keydir& frozen() const { return frozen_; }
-  [[nodiscard]] const Keydir& frozen_deadlines() const { return frozen_deadlines_; }
-  void thaw() {
+  [[nodiscard]] const Keydir& frozen_expiries() const { return frozen_deadlines_; }
+  void release_frozen() {
     frozen_.clear();
     frozen_deadlines_.clear();
   }
   /// Maps every key to its packed location. The top bit is set if the value is not on disk yet.
   [[nodiscard]] const Keydir& keydir() const { return keydir_; }
-  static constexpr bool is_placed(u64 slot) { return slot >> 63 == 0; }
+  static constexpr bool is_on_disk(u64 slot) { return slot >> 63 == 0; }
 
   /// Repoints `key` after a merge copied its record. Returns false if the key has changed since.
   bool relocate(Bytes key, const RecordLocation& from, const RecordLocation& to);
@@ -122,7 +122,7 @@ class Records {
   void reserve(u64 keys, u64 key_bytes) { keydir_.reserve(keys, key_bytes); }
   /// Applies one row of a hint file.
   void load(Bytes key, u64 place);
-  void load_deadline(Bytes key, WallTime deadline) { deadlines_.set(key, deadline); }
+  void load_expiry(Bytes key, WallTime deadline) { deadlines_.set(key, deadline); }
 
   /// Derived values that are not yet durable. The node applies backpressure when they pile up.
   [[nodiscard]] const PendingDerived& pending() const { return pending_; }
@@ -145,8 +145,8 @@ class Records {
   [[nodiscard]] u64 prefetch_slots(Bytes key) const;
   void prefetch_entries(u64 hash) const;
   void put_slot(u64 hash, Bytes key, u64 slot);
-  void note(Bytes key, u64 slot) { note(changes_.hash_of(key), key, slot); }
-  void note(u64 hash, Bytes key, u64 slot);
+  void track_change(Bytes key, u64 slot) { track_change(changes_.hash_of(key), key, slot); }
+  void track_change(u64 hash, Bytes key, u64 slot);
   bool count_dead(std::optional<u64> slot);
 
   Keydir keydir_;
@@ -158,7 +158,7 @@ class Records {
   Keydir frozen_;             // `changes_` as of the last freeze()
   u64 frozen_computed_ = 0;
   u64 dead_bytes_ = 0;
-  Deadlines deadlines_;
+  ExpiryTable deadlines_;
   Keydir changed_deadlines_;
   Keydir frozen_deadlines_;
   bool was_emptied_ = false;
@@ -179,13 +179,13 @@ class BulkPuts {
   void flush();
 
  private:
-  static constexpr std::size_t kUnderWayMax = 16;
+  static constexpr std::size_t kPipelineDepth = 16;
   struct Row {
     Bytes key;
     u64 hash = 0;
     u64 place = 0;
   };
-  Row& row(std::size_t number) { return rows_[number % kUnderWayMax]; }
+  Row& row(std::size_t number) { return rows_[number % kPipelineDepth]; }
   void put_oldest();
 
   Records& records_;
@@ -193,7 +193,7 @@ class BulkPuts {
   u64 offset_;
   std::size_t taken_ = 0;
   std::size_t done_ = 0;
-  std::array<Row, kUnderWayMax> rows_{};
+  std::array<Row, kPipelineDepth> rows_{};
 };
 
 }  // namespace snowflk::bitcask

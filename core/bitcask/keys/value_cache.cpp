@@ -24,7 +24,7 @@ std::optional<Bytes> ValueCache::find(RecordLocation location) const {
 void ValueCache::put(RecordLocation location, Bytes value) {
   const u64 need = bytes_of(value.size());
   if (need > bytes_max_ / 4 || find(location)) return;
-  make_room(need);
+  ensure_capacity(need);
   if (bytes_.size() < head_ + need) bytes_.resize(head_ + need);
   set_word(head_, location.pack());
   set_word(head_ + 8, value.size());
@@ -35,7 +35,7 @@ void ValueCache::put(RecordLocation location, Bytes value) {
 }
 
 /// Evicts values until [head_, head_ + need) is free and within the bound.
-void ValueCache::make_room(u64 need) {
+void ValueCache::ensure_capacity(u64 need) {
   while (true) {
     if (wrapped_) {
       if (head_ + need <= tail_) return;
@@ -55,7 +55,7 @@ void ValueCache::evict_oldest() {
   SNOWFLK_ASSERT(count_ > 0);
   const u64 location = word_at(tail_);
   const u64 bytes = bytes_of(word_at(tail_ + 8));
-  forget(location);
+  remove_from_table(location);
   tail_ += bytes;
   if (wrapped_ && tail_ == end_) {
     tail_ = 0;
@@ -118,7 +118,7 @@ void ValueCache::harden() {
 }
 
 /// Removes `location`, and moves later entries of the same probe sequence back into the gap.
-void ValueCache::forget(u64 location) {
+void ValueCache::remove_from_table(u64 location) {
   const u64 mask = table_.size() - 1;
   u64 hole = slot_of(location);
   SNOWFLK_ASSERT(table_[hole].place != 0);

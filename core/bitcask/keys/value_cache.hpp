@@ -51,8 +51,8 @@ class ValueCache {
   }
   [[nodiscard]] u64 slot_of(u64 location) const;
   void insert(u64 location, u64 place);
-  void forget(u64 location);
-  void make_room(u64 need);
+  void remove_from_table(u64 location);
+  void ensure_capacity(u64 need);
   void evict_oldest();
   void harden();
   void rebuild_table(u64 slots);

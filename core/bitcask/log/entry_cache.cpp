@@ -17,10 +17,10 @@ void EntryCache::append(LogIndex index, Bytes payload) {
   SNOWFLK_ASSERT(count_ == 0 || index.value == first_index_ + count_);
   if (count_ == 0) first_index_ = index.value;
   if (count_ == rows_.size()) grow_rows();
-  auto at = place_for(payload.size());
+  auto at = find_free_offset(payload.size());
   if (!at) {
     grow_bytes(payload.size());
-    at = place_for(payload.size());
+    at = find_free_offset(payload.size());
   }
   SNOWFLK_ASSERT(at.has_value());
   if (!payload.empty()) std::memcpy(bytes_.data() + *at, payload.data(), payload.size());
@@ -63,7 +63,7 @@ void EntryCache::pop_front() {
 
 // Returns a ring offset with `size` contiguous free bytes, or nullopt if the ring must grow. A
 // payload that does not fit before the end of the buffer is placed at offset 0.
-std::optional<u64> EntryCache::place_for(u64 size) const {
+std::optional<u64> EntryCache::find_free_offset(u64 size) const {
   if (count_ == 0) return size <= bytes_.size() ? std::optional<u64>{0} : std::nullopt;
   const u64 begin = row(0).at;
   const u64 end = row(count_ - 1).at + row(count_ - 1).size;

@@ -39,7 +39,7 @@ class EntryCache {
   }
   void evict();
   void pop_front();
-  [[nodiscard]] std::optional<u64> place_for(u64 size) const;
+  [[nodiscard]] std::optional<u64> find_free_offset(u64 size) const;
   void grow_bytes(u64 size);
   void grow_rows();
 

@@ -17,9 +17,9 @@ void MetaWriter::start(const Meta& found, unsigned missing, Output out) {
 // Uses the background queue, which orders the erasure before the next manifest and therefore before
 // the next generation. That queue is not ordered after the write in start(), so the recovered
 // generation is synced here too, before anything is erased.
-void MetaWriter::erase_next(unsigned hiding, Output out) {
+void MetaWriter::erase_next_slot(unsigned unreadable_files, Output out) {
   static constexpr std::array<std::byte, kMetaSlotBytes> kBlank{};
-  if (hiding == 0) return;
+  if (unreadable_files == 0) return;
   const auto store = [&](u64 number, u64 generation, Bytes bytes) {
     const FileId file{FileKind::meta, number};
     out.disk.issue(Lane::background,
@@ -28,11 +28,11 @@ void MetaWriter::erase_next(unsigned hiding, Output out) {
   };
   for (u64 number = 0; number < kMetaFiles; ++number) store(number, durable_.generation, slot_);
   for (u64 number = 0; number < kMetaFiles; ++number) {
-    if ((hiding >> number & 1U) != 0) store(number, durable_.generation + 1, kBlank);
+    if ((unreadable_files >> number & 1U) != 0) store(number, durable_.generation + 1, kBlank);
   }
 }
 
-void MetaWriter::touch(u64 ticket) {
+void MetaWriter::mark_dirty(u64 ticket) {
   dirty_ = true;
   if (dirty_ticket_ == 0) dirty_ticket_ = ticket;
 }
@@ -43,31 +43,31 @@ void MetaWriter::set_hard_state(Term term, NodeId vote, u64 ticket) {
   SNOWFLK_ASSERT(term > wanted_.term || wanted_.vote.nobody() || vote == wanted_.vote);
   wanted_.term = term;
   wanted_.vote = vote;
-  touch(ticket);
+  mark_dirty(ticket);
 }
 
 void MetaWriter::set_manifest(u64 generation, u32 crc) {
   SNOWFLK_ASSERT(generation > wanted_.manifest);
   wanted_.manifest = generation;
   wanted_.manifest_crc = crc;
-  touch(0);
+  mark_dirty(0);
 }
 
 void MetaWriter::set_incarnation(Incarnation incarnation) {
   SNOWFLK_ASSERT(incarnation > wanted_.incarnation);
   wanted_.incarnation = incarnation;
-  touch(0);
+  mark_dirty(0);
 }
 
 void MetaWriter::set_has_ids() {
   if (wanted_.has_ids) return;
   wanted_.has_ids = true;
-  touch(0);
+  mark_dirty(0);
 }
 
 void MetaWriter::set_format(u16 format, u64 ticket) {
   wanted_.format = format;
-  touch(ticket);
+  mark_dirty(ticket);
 }
 
 void MetaWriter::flush(Output out) {
@@ -105,7 +105,7 @@ bool MetaWriter::on_done(u64 up_to) {
 
 void MetaWriter::write_again(Output out) {
   SNOWFLK_ASSERT(at_rest());
-  touch(0);
+  mark_dirty(0);
   flush(out);
 }
 

@@ -20,10 +20,10 @@ class MetaWriter {
   /// recovery could not prove which generation is the newest (docs/build-on/FORMAT.md). `missing`
   /// is a bitmask of the files that do not exist yet.
   void start(const Meta& found, unsigned missing, Output out);
-  /// Zeroes the next slot of each file in the bitmask `hiding`. That slot was unreadable, and may
-  /// hold an unfinished generation whose number and manifest are about to be reused. REQUIRES:
-  /// called right after start().
-  void erase_next(unsigned hiding, Output out);
+  /// Zeroes the next slot of each file in the bitmask `unreadable_files`. That slot was unreadable,
+  /// and may hold an unfinished generation whose number and manifest are about to be reused.
+  /// REQUIRES: called right after start().
+  void erase_next_slot(unsigned unreadable_files, Output out);
 
   /// The content of the next generation. The setters below change it, and flush() writes it.
   [[nodiscard]] const Meta& wanted() const { return wanted_; }
@@ -51,7 +51,7 @@ class MetaWriter {
   [[nodiscard]] u64 first_waiting_ticket() const;
 
  private:
-  void touch(u64 ticket);
+  void mark_dirty(u64 ticket);
   void write(const Meta& meta, unsigned missing, Output out);
 
   Meta durable_;

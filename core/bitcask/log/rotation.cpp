@@ -15,7 +15,7 @@ void Rotation::start(Manifest&& manifest, u64 next_segment) {
 
 void Rotation::make(const SegmentHeader& header, u64 base_index, unsigned missing_meta,
                     Output out) {
-  SNOWFLK_ASSERT(can_make());
+  SNOWFLK_ASSERT(can_create_segment());
   SNOWFLK_ASSERT(header.segment == next_segment_);
   next_segment_ += 1;
   header_ = header;
@@ -48,7 +48,7 @@ void Rotation::begin(RotationStep step, Output out) {
     case RotationStep::writing_manifest: return write_manifest(out);
     case RotationStep::renaming_manifest: return rename_manifest(out);
     case RotationStep::idle:
-    case RotationStep::naming_manifest: return;
+    case RotationStep::committing_manifest: return;
   }
 }
 
@@ -121,7 +121,7 @@ void Rotation::on_done(u64 up_to, MetaWriter& meta, Output out) {
   if (up_to < waits_for_ || lacks_space_) return;
   switch (step_) {
     case RotationStep::idle:
-    case RotationStep::naming_manifest: return;
+    case RotationStep::committing_manifest: return;
     case RotationStep::creating_meta:
       missing_meta_ &= missing_meta_ - 1;
       if (missing_meta_ == 0 && !making_) return write_next_manifest(out);
@@ -136,14 +136,14 @@ void Rotation::on_done(u64 up_to, MetaWriter& meta, Output out) {
     case RotationStep::creating_manifest: return begin(RotationStep::writing_manifest, out);
     case RotationStep::writing_manifest: return begin(RotationStep::renaming_manifest, out);
     case RotationStep::renaming_manifest:
-      step_ = RotationStep::naming_manifest;
+      step_ = RotationStep::committing_manifest;
       meta.set_manifest(manifest_.generation, manifest_crc(manifest_bytes_));
       return;
   }
 }
 
 void Rotation::on_meta_durable(const MetaWriter& meta, Output out) {
-  if (step_ != RotationStep::naming_manifest) return;
+  if (step_ != RotationStep::committing_manifest) return;
   if (meta.durable().manifest != manifest_.generation) return;
   step_ = RotationStep::idle;
   if (making_) {
@@ -160,7 +160,7 @@ void Rotation::on_meta_durable(const MetaWriter& meta, Output out) {
 // Unlinks stale files and obsolete segments. If a crash undoes that, the next startup repeats it.
 void Rotation::remove_files(Output out) {
   removes_later_ = false;
-  const auto stays = [&](FileId file) {
+  const auto is_pinned = [&](FileId file) {
     const bool held = std::ranges::binary_search(held_, file);
     withholds_ = withholds_ || held;
     return held;
@@ -171,12 +171,12 @@ void Rotation::remove_files(Output out) {
   SNOWFLK_MAYBE(stale_.empty());
   const FileId current{FileKind::manifest, manifest_.generation};
   for (const FileId file : stale_) {
-    if (file != current && !stays(file)) unlink(file);
+    if (file != current && !is_pinned(file)) unlink(file);
   }
-  std::erase_if(stale_, [&](FileId file) { return !stays(file); });
+  std::erase_if(stale_, [&](FileId file) { return !is_pinned(file); });
   for (const ManifestSegment& row : manifest_.segments) {
     const auto known = std::ranges::find(removals_, row.segment, &Removal::segment);
-    if (!row.doomed || known != removals_.end() || stays({FileKind::segment, row.segment})) {
+    if (!row.doomed || known != removals_.end() || is_pinned({FileKind::segment, row.segment})) {
       continue;
     }
     unlink({FileKind::segment, row.segment});
@@ -193,7 +193,7 @@ void Rotation::remove_files(Output out) {
   }
 }
 
-bool Rotation::on_refused(u64 sequence, DiskError error, Output out) {
+bool Rotation::on_disk_error(u64 sequence, DiskError error, Output out) {
   // If a segment's unlink failed, keep it in the manifest and retry later.
   std::erase_if(removals_, [&](const Removal& one) { return one.unlinked_by == sequence; });
   if (std::erase(ignorable_, sequence) != 0) return true;
@@ -214,7 +214,7 @@ bool Rotation::on_refused(u64 sequence, DiskError error, Output out) {
 void Rotation::flush(Instant now, Output out) {
   if (removes_later_ && can_edit()) remove_files(out);
   if (!lacks_space_) return;
-  if (!retry_at_) retry_at_ = now + kRetry;
+  if (!retry_at_) retry_at_ = now + kNoSpaceRetryDelay;
   if (now >= *retry_at_) create_next(out);
 }
 
@@ -223,7 +223,7 @@ Instant Rotation::deadline() const {
   return retry_at_ ? *retry_at_ : Instant{0};
 }
 
-void Rotation::doom(u64 segment) {
+void Rotation::mark_obsolete(u64 segment) {
   for (ManifestSegment& row : manifest_.segments) {
     if (row.segment == segment) row.doomed = true;
   }

@@ -29,29 +29,29 @@ enum class RotationStep : u8 {
   creating_segment,
   writing_segment,  // write the header, sync the file and the directory
   creating_manifest,
-  writing_manifest,   // write and sync under a temporary name
-  renaming_manifest,  // rename, then sync the directory
-  naming_manifest,    // point the metadata at the new manifest
+  writing_manifest,     // write and sync under a temporary name
+  renaming_manifest,    // rename, then sync the directory
+  committing_manifest,  // point the metadata at the new manifest
 };
 
 class Rotation {
  public:
-  static constexpr Duration kRetry = milliseconds(100);
+  static constexpr Duration kNoSpaceRetryDelay = milliseconds(100);
 
   /// Starts from the current manifest (generation 0: none). `next_segment`: the first unused id.
   void start(Manifest&& manifest, u64 next_segment);
 
   /// Starts creating a segment. `missing_meta` is a bitmask of metadata files to create first.
-  /// REQUIRES: can_make().
+  /// REQUIRES: can_create_segment().
   void make(const SegmentHeader& header, u64 base_index, unsigned missing_meta, Output out);
   /// Sets a smaller size to fall back to if the segment being created does not fit on the disk.
-  void settle_for(u64 bytes) { least_bytes_ = bytes; }
+  void set_fallback_size(u64 bytes) { least_bytes_ = bytes; }
   /// Sets the bitmask of metadata files to create before the next edit().
   void set_missing_meta(unsigned missing) { missing_meta_ = missing; }
   /// Sets how many bytes must remain free after a segment is created.
   void set_headroom(u64 bytes) { headroom_ = bytes; }
   /// Whether no update is in progress and no spare segment exists.
-  [[nodiscard]] bool can_make() const { return step_ == RotationStep::idle && !ready(); }
+  [[nodiscard]] bool can_create_segment() const { return step_ == RotationStep::idle && !ready(); }
   /// Whether a spare segment is ready for use.
   [[nodiscard]] bool ready() const { return spare_.has_value(); }
   /// Returns the spare segment and gives up ownership of it. REQUIRES: ready().
@@ -77,7 +77,7 @@ class Rotation {
 
   [[nodiscard]] RotationStep step() const { return step_; }
   /// Allocates a file number for a segment, merged file or hint file.
-  u64 take_number() { return next_segment_++; }
+  u64 allocate_file_number() { return next_segment_++; }
   [[nodiscard]] u64 next_segment() const { return next_segment_; }
 
   /// Handles the completion of background disk operations through sequence number `up_to`.
@@ -86,7 +86,7 @@ class Rotation {
   void on_meta_durable(const MetaWriter& meta, Output out);
   /// Handles a failed disk operation. Returns true if it is recoverable (a create on a full disk,
   /// or an unlink), and false otherwise.
-  bool on_refused(u64 sequence, DiskError error, Output out);
+  bool on_disk_error(u64 sequence, DiskError error, Output out);
   /// Removes discarded files, and retries a failed create when it is due.
   void flush(Instant now, Output out);
   [[nodiscard]] Instant deadline() const;
@@ -97,7 +97,7 @@ class Rotation {
   }
 
   /// Marks `segment` obsolete in the next manifest. Its file is removed once that takes effect.
-  void doom(u64 segment);
+  void mark_obsolete(u64 segment);
   /// Schedules an unreferenced file for removal once the next manifest takes effect.
   void add_stale(FileId file);
   /// Schedules a file that no manifest ever listed for removal as soon as no update is in progress.
@@ -106,16 +106,16 @@ class Rotation {
     removes_later_ = true;
   }
   /// Pins `files` against removal, replacing the previous set. REQUIRES: `files` is sorted.
-  void hold(std::vector<FileId> files) {
+  void pin(std::vector<FileId> files) {
     removes_later_ = removes_later_ || withholds_;
     withholds_ = false;
     held_ = std::move(files);
   }
   /// Whether a pin is delaying the removal of an obsolete file.
-  [[nodiscard]] bool withholds() const { return withholds_; }
+  [[nodiscard]] bool pins_obsolete_files() const { return withholds_; }
   /// Drops the manifest rows of obsolete segments for which gone(segment) reports the file deleted.
   template <class Gone>
-  void forget_doomed(Gone&& gone) {
+  void forget_deleted_segments(Gone&& gone) {
     std::erase_if(manifest_.segments,
                   [&](const ManifestSegment& row) { return row.doomed && gone(row.segment); });
   }

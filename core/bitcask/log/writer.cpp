@@ -7,9 +7,9 @@
 
 namespace snowflk::bitcask {
 
-void Writer::start(const SegmentHeader& segment, u64 load_max) {
+void Writer::start(const SegmentHeader& segment, u64 body_bytes_max) {
   SNOWFLK_ASSERT(sequence_ == 0);
-  load_max_ = load_max;
+  load_max_ = body_bytes_max;
   rotate(segment);
   chain_ = chain_start(seed_);
 }
@@ -23,13 +23,13 @@ void Writer::rotate(const SegmentHeader& segment) {
 }
 
 bool Writer::fits(u64 body_bytes) const {
-  return position_ + shape_of_body(body_bytes).bytes() <= segment_.bytes;
+  return position_ + layout_for_body(body_bytes).bytes() <= segment_.bytes;
 }
 
 u64 Writer::next_body(u64 more) const {
-  const Gather::Portion portion = gather_.portion(load_max_);
-  const u64 load = portion.entries * kEntryRowBytes + portion.payload_bytes +
-                   portion.derived * kDerivedRowBytes + portion.record_bytes;
+  const BatchBuffer::BatchPrefix prefix = gather_.prefix(load_max_);
+  const u64 load = prefix.entries * kEntryRowBytes + prefix.payload_bytes +
+                   prefix.derived * kDerivedRowBytes + prefix.record_bytes;
   return load + (more == 0 ? 0 : more + kEntryRowBytes);
 }
 
@@ -47,33 +47,33 @@ BatchHeader Writer::header_of(const BatchContext& context) const {
 
 void Writer::write(const BatchContext& context, Output out) {
   BatchHeader header = header_of(context);
-  write_portion(header, gather_.portion(load_max_), out);
+  write_batch(header, gather_.prefix(load_max_), out);
 }
 
-void Writer::write_rehome(const BatchContext& context, Incarnation kept, u64 kept_sequence,
-                          Output out) {
+void Writer::write_recovery_batch(const BatchContext& context, Incarnation kept, u64 kept_sequence,
+                                  Output out) {
   SNOWFLK_ASSERT(sequence_ == 0);
   BatchHeader header = header_of(context);
-  header.flags = kBatchRehome;
+  header.flags = kRecoveryBatchFlag;
   header.kept_incarnation = kept.value;
   header.kept_sequence = kept_sequence;
-  write_portion(header, gather_.all(), out);
+  write_batch(header, gather_.all(), out);
 }
 
-void Writer::write_witness(const BatchContext& context, Output out) {
+void Writer::write_sync_marker(const BatchContext& context, Output out) {
   SNOWFLK_ASSERT(!gather_.must_write());
   BatchHeader header = header_of(context);
-  header.flags = kBatchWitness;
-  write_portion(header, {}, out);
+  header.flags = kSyncMarkerFlag;
+  write_batch(header, {}, out);
   flight_.witness = true;
   last_was_witness_ = true;
 }
 
-void Writer::write_portion(BatchHeader& header, const Gather::Portion& portion, Output out) {
+void Writer::write_batch(BatchHeader& header, const BatchBuffer::BatchPrefix& prefix, Output out) {
   SNOWFLK_ASSERT(!flying());
   SNOWFLK_ASSERT(durable_ + 1 == header.sequence);  // one batch in flight
-  if (portion.entries == 0) header.first_index = 0;
-  const BatchBody body = gather_.body(portion);
+  if (prefix.entries == 0) header.first_index = 0;
+  const BatchBody body = gather_.body(prefix);
   encode_batch(header, body, {.segment = segment_.segment, .offset = position_, .seed = seed_},
                bytes_);
   SNOWFLK_ASSERT(position_ + bytes_.size() <= segment_.bytes);
@@ -91,21 +91,21 @@ void Writer::write_portion(BatchHeader& header, const Gather::Portion& portion, 
   SNOWFLK_MAYBE(header.derived_count != 0);
   if (header.count != 0) written_last_ = LogIndex{header.first_index + header.count - 1};
   flight_.valid_last = written_last_.value;
-  note_derived(header, body);
-  gather_.taken(portion);
+  record_derived_locations(header, body);
+  gather_.taken(prefix);
   const FileId file{FileKind::segment, segment_.segment};
   flight_.first_operation =
       out.disk.issue(Lane::log, Write{.file = file, .offset = position_, .bytes = bytes_});
   flight_.last_operation = out.disk.issue(Lane::log, Sync{.file = file});
   out.events.emplace_back(BatchWritten{
       .sequence = header.sequence, .first = {header.first_index}, .count = header.count});
-  chain_ = chain_after(chain_, Bytes{bytes_}.first(kUnitBytes));
+  chain_ = chain_after(chain_, Bytes{bytes_}.first(kDiskSectorBytes));
   position_ += bytes_.size();
   sequence_ = header.sequence;
   last_was_witness_ = false;
 }
 
-void Writer::note_derived(const BatchHeader& header, const BatchBody& body) {
+void Writer::record_derived_locations(const BatchHeader& header, const BatchBody& body) {
   flight_.derived.clear();
   u64 offset = position_ + records_offset(header);
   for (const DerivedRow& row : body.derived) {
@@ -117,9 +117,11 @@ void Writer::note_derived(const BatchHeader& header, const BatchBody& body) {
   }
 }
 
-bool Writer::landed(u64 up_to) const { return flying() && up_to >= flight_.last_operation; }
+bool Writer::is_batch_synced(u64 up_to) const {
+  return flying() && up_to >= flight_.last_operation;
+}
 
-void Writer::land() {
+void Writer::complete_batch() {
   SNOWFLK_ASSERT(flying());
   durable_ = flight_.sequence;
   flight_.sequence = 0;
@@ -127,8 +129,8 @@ void Writer::land() {
 }
 
 void Writer::truncate(LogIndex from, u64 ticket) {
-  const bool recorded = from <= written_last_;
-  gather_.truncate(from, recorded, ticket);
+  const bool already_written = from <= written_last_;
+  gather_.truncate(from, already_written, ticket);
   SNOWFLK_MAYBE(flying());  // Entries in flight may be truncated.
   if (flying()) flight_.valid_last = std::min(flight_.valid_last, from.value - 1);
 }

@@ -14,7 +14,7 @@
 #include "core/bitcask/format/recovered.hpp"
 #include "core/bitcask/format/segment.hpp"
 #include "core/bitcask/io/output.hpp"
-#include "core/bitcask/log/gather.hpp"
+#include "core/bitcask/log/batch_buffer.hpp"
 
 namespace snowflk::bitcask {
 
@@ -26,7 +26,7 @@ struct BatchContext {
 };
 
 /// The batch in flight.
-struct Flight {
+struct InFlightBatch {
   u64 sequence = 0;  // 0 if no batch is in flight
   u64 offset = 0;    // offset in the segment
   u64 last_operation = 0;
@@ -36,16 +36,16 @@ struct Flight {
   u32 count = 0;
   u64 valid_last = 0;  // the durable log index once this batch is synced
   bool witness = false;
-  std::vector<DerivedDurable> derived;
+  std::vector<DurableDerivedRecord> derived;
   SNOWFLK_STATE(sequence, offset, last_operation, first_operation, first_ticket, first_index, count,
                 valid_last, witness, derived);
 };
 
 class Writer {
  public:
-  /// Starts writing into the first segment of an incarnation. `load_max` limits the body size of a
-  /// batch, unless a single change is larger.
-  void start(const SegmentHeader& segment, u64 load_max);
+  /// Starts writing into the first segment of an incarnation. `body_bytes_max` limits the body size
+  /// of a batch, unless a single change is larger.
+  void start(const SegmentHeader& segment, u64 body_bytes_max);
   /// Further batches go into `segment`. REQUIRES: nothing in flight.
   void rotate(const SegmentHeader& segment);
   /// Marks the segment as full. If the log is idle, a sync marker will start the next segment.
@@ -54,19 +54,19 @@ class Writer {
     last_was_witness_ = false;
   }
 
-  [[nodiscard]] Gather& gather() { return gather_; }
-  [[nodiscard]] const Gather& gather() const { return gather_; }
-  [[nodiscard]] const Flight& flight() const { return flight_; }
+  [[nodiscard]] BatchBuffer& batch_buffer() { return gather_; }
+  [[nodiscard]] const BatchBuffer& batch_buffer() const { return gather_; }
+  [[nodiscard]] const InFlightBatch& in_flight_batch() const { return flight_; }
   [[nodiscard]] bool flying() const { return flight_.sequence != 0; }
-  [[nodiscard]] u64 load_max() const { return load_max_; }
+  [[nodiscard]] u64 body_bytes_max() const { return load_max_; }
   [[nodiscard]] const SegmentHeader& segment() const { return segment_; }
   [[nodiscard]] u32 seed() const { return seed_; }
   [[nodiscard]] u64 position() const { return position_; }
   /// Whether the last batch still lacks a successor on disk that proves it durable.
-  [[nodiscard]] bool unwitnessed() const { return sequence_ != 0 && !last_was_witness_; }
+  [[nodiscard]] bool needs_sync_marker() const { return sequence_ != 0 && !last_was_witness_; }
   /// The current end of the log, as the starting point of a new segment. REQUIRES: nothing in
   /// flight.
-  [[nodiscard]] LogStart log_so_far() const {
+  [[nodiscard]] LogStart current_log_end() const {
     return {.incarnation = segment_.incarnation,
             .sequence = sequence_,
             .chain = chain_,
@@ -86,14 +86,15 @@ class Writer {
   void write(const BatchContext& context, Output out);
   /// Writes the recovery batch, the first after a restart. It holds all buffered changes, and
   /// points to (`kept`, `kept_sequence`), the last batch that recovery retained.
-  void write_rehome(const BatchContext& context, Incarnation kept, u64 kept_sequence, Output out);
+  void write_recovery_batch(const BatchContext& context, Incarnation kept, u64 kept_sequence,
+                            Output out);
   /// Writes a sync marker: an empty batch that proves the previous batch durable.
-  void write_witness(const BatchContext& context, Output out);
+  void write_sync_marker(const BatchContext& context, Output out);
 
-  /// Whether the disk completions through `up_to` make the batch in flight durable. `flight()`
-  /// stays valid until `land()` is called.
-  [[nodiscard]] bool landed(u64 up_to) const;
-  void land();
+  /// Whether the disk completions through `up_to` make the batch in flight durable.
+  /// `in_flight_batch()` stays valid until `complete_batch()` is called.
+  [[nodiscard]] bool is_batch_synced(u64 up_to) const;
+  void complete_batch();
   /// Removes the entries at and after `from`.
   void truncate(LogIndex from, u64 ticket);
   [[nodiscard]] bool owns(u64 sequence) const;
@@ -103,9 +104,9 @@ class Writer {
   void set_written_last(LogIndex index) { written_last_ = index; }
 
  private:
-  void write_portion(BatchHeader& header, const Gather::Portion& portion, Output out);
+  void write_batch(BatchHeader& header, const BatchBuffer::BatchPrefix& prefix, Output out);
   [[nodiscard]] BatchHeader header_of(const BatchContext& context) const;
-  void note_derived(const BatchHeader& header, const BatchBody& body);
+  void record_derived_locations(const BatchHeader& header, const BatchBody& body);
 
   SegmentHeader segment_;
   u32 seed_ = 0;
@@ -117,8 +118,8 @@ class Writer {
   u64 payloads_at_ = 0;
   bool last_was_witness_ = false;
   LogIndex written_last_;
-  Gather gather_;
-  Flight flight_;
+  BatchBuffer gather_;
+  InFlightBatch flight_;
   std::vector<std::byte> bytes_;  // buffer of the batch in flight
   SNOWFLK_STATE(segment_, seed_, position_, sequence_, durable_, chain_, load_max_, payloads_at_,
                 last_was_witness_, written_last_, gather_, flight_, bytes_);

@@ -2,32 +2,32 @@
 #include <algorithm>
 
 #include "core/base/assert.hpp"
-#include "core/bitcask/recovery/judge.hpp"
+#include "core/bitcask/recovery/log_analysis.hpp"
 
 namespace snowflk::bitcask {
 namespace {
 
-class Builder {
+class LogBuilder {
  public:
-  Builder(std::span<const SegmentScan> segments, const LogJudgement& judgement,
-          const LogStart& start, BuiltLog& out)
-      : segments_(segments), judgement_(judgement), compacted_(start.last_index), out_(out) {
+  LogBuilder(std::span<const SegmentScan> segments, const LogAnalysis& analysis,
+             const LogStart& start, BuiltLog& out)
+      : segments_(segments), analysis_(analysis), compacted_(start.last_index), out_(out) {
     out_.floor = start.last_index;
   }
 
-  std::optional<Rot> run() {
-    for (std::size_t k = 0; k < judgement_.kept.size(); ++k) {
-      const JudgedPiece& judged = judgement_.pieces[judgement_.kept[k]];
-      const SegmentScan& segment = segments_[judged.segment];
-      const Piece& piece = segment.pieces[judged.piece];
-      const bool tail = k >= judgement_.witnessed_count;
+  std::optional<Corruption> run() {
+    for (std::size_t k = 0; k < analysis_.kept.size(); ++k) {
+      const ClassifiedRegion& classified = analysis_.regions[analysis_.kept[k]];
+      const SegmentScan& segment = segments_[classified.segment];
+      const SegmentRegion& region = segment.regions[classified.region];
+      const bool tail = k >= analysis_.proven_durable_count;
       if (out_.starts.empty() || out_.starts.back().segment != segment.header.segment) {
-        note_start(segment, piece);
+        note_start(segment, region);
       }
-      if (auto rot = take(segment, piece, tail)) return rot;
+      if (auto rot = take(segment, region, tail)) return rot;
     }
-    if (out_.last_index().value < judgement_.commit || out_.last_index() < compacted_) {
-      return floor_rot();
+    if (out_.last_index().value < analysis_.commit || out_.last_index() < compacted_) {
+      return missing_commit_error();
     }
     drop_compacted();
     sort_derived();
@@ -36,38 +36,39 @@ class Builder {
   }
 
  private:
-  void note_start(const SegmentScan& segment, const Piece& piece) {
+  void note_start(const SegmentScan& segment, const SegmentRegion& region) {
     out_.starts.push_back({.segment = segment.header.segment,
                            .start = {.incarnation = segment.header.incarnation,
-                                     .sequence = piece.header.sequence - 1,
-                                     .chain = piece.header.chain,
+                                     .sequence = region.header.sequence - 1,
+                                     .chain = region.header.chain,
                                      .last_index = out_.last_index()}});
   }
 
-  std::optional<Rot> take(const SegmentScan& segment, const Piece& piece, bool tail) {
-    const BatchHeader& header = piece.header;
+  std::optional<Corruption> take(const SegmentScan& segment, const SegmentRegion& region,
+                                 bool tail) {
+    const BatchHeader& header = region.header;
     if (header.trunc_from != 0) truncate(header.trunc_from, tail);
     if (header.count != 0 && header.first_index != out_.last_index().next().value) {
-      return gap_rot(segment, piece);
+      return log_gap_error(segment, region);
     }
     const u64 source_at = source_bytes_;
-    if (tail) add_source(segment, piece);
+    if (tail) add_source(segment, region);
     u64 offset = 0;
     for (u32 i = 0; i < header.count; ++i) {
-      const EntryRow& row = segment.entries[piece.entries_at + i];
+      const EntryRow& row = segment.entries[region.entries_at + i];
       out_.entries.push_back({.term = row.term, .size = row.size, .kind = row.kind});
       if (tail) {
         out_.tail.push_back({.row = row, .payload_at = source_at + offset});
       } else {
-        const u64 at = piece.offset + payload_offset(header) + offset;
-        out_.places.push_back({.packed = EntryPlace::pack(segment.header.segment, at),
+        const u64 at = region.offset + payload_offset(header) + offset;
+        out_.places.push_back({.packed = EntryLocation::pack(segment.header.segment, at),
                                .size = row.size,
                                .crc = row.crc,
                                .time = row.time});
       }
       offset += align_up(row.size, kPayloadAlign);
     }
-    if (!tail) take_derived(segment, piece);
+    if (!tail) take_derived(segment, region);
     return std::nullopt;
   }
 
@@ -100,17 +101,17 @@ class Builder {
     out_.floor = compacted_;
   }
 
-  void add_source(const SegmentScan& segment, const Piece& piece) {
+  void add_source(const SegmentScan& segment, const SegmentRegion& region) {
     out_.sources.push_back({.segment = segment.header.segment,
-                            .offset = piece.offset + payload_offset(piece.header),
-                            .bytes = piece.header.payload_bytes});
-    source_bytes_ += piece.header.payload_bytes;
+                            .offset = region.offset + payload_offset(region.header),
+                            .bytes = region.header.payload_bytes});
+    source_bytes_ += region.header.payload_bytes;
   }
 
-  void take_derived(const SegmentScan& segment, const Piece& piece) {
-    u64 offset = piece.offset + records_offset(piece.header);
-    for (u32 i = 0; i < piece.header.derived_count; ++i) {
-      const DerivedRow& row = segment.derived[piece.derived_at + i];
+  void take_derived(const SegmentScan& segment, const SegmentRegion& region) {
+    u64 offset = region.offset + records_offset(region.header);
+    for (u32 i = 0; i < region.header.derived_count; ++i) {
+      const DerivedRow& row = segment.derived[region.derived_at + i];
       out_.derived.push_back(
           {.index = {row.index},
            .sub = row.sub,
@@ -120,41 +121,42 @@ class Builder {
   }
 
   void sort_derived() {
-    const auto before = [](const DerivedDurable& a, const DerivedDurable& b) {
+    const auto before = [](const DurableDerivedRecord& a, const DurableDerivedRecord& b) {
       if (a.index != b.index) return a.index < b.index;
       if (a.sub != b.sub) return a.sub < b.sub;
       return a.location < b.location;
     };
-    const auto same = [](const DerivedDurable& a, const DerivedDurable& b) {
+    const auto same = [](const DurableDerivedRecord& a, const DurableDerivedRecord& b) {
       return a.index == b.index && a.sub == b.sub;
     };
     std::ranges::sort(out_.derived, before);
-    const auto doubles = std::ranges::unique(out_.derived, same);
-    out_.derived.erase(doubles.begin(), doubles.end());
+    const auto duplicates = std::ranges::unique(out_.derived, same);
+    out_.derived.erase(duplicates.begin(), duplicates.end());
   }
 
-  [[nodiscard]] Rot gap_rot(const SegmentScan& segment, const Piece& piece) const {
-    return Rot{.file = {FileKind::segment, segment.header.segment},
-               .offset = piece.offset,
-               .rule = rules::kGap,
-               .what = "the batch begins at index " + std::to_string(piece.header.first_index) +
-                       ", but the log before it ends at " +
-                       std::to_string(out_.last_index().value)};
+  [[nodiscard]] Corruption log_gap_error(const SegmentScan& segment,
+                                         const SegmentRegion& region) const {
+    return Corruption{
+        .file = {FileKind::segment, segment.header.segment},
+        .offset = region.offset,
+        .rule = rules::kGap,
+        .what = "the batch begins at index " + std::to_string(region.header.first_index) +
+                ", but the log before it ends at " + std::to_string(out_.last_index().value)};
   }
 
-  [[nodiscard]] Rot floor_rot() const {
+  [[nodiscard]] Corruption missing_commit_error() const {
     const u64 last = segments_.empty() ? 0 : segments_.back().header.segment;
-    return Rot{.file = {FileKind::segment, last},
-               .offset = 0,
-               .rule = rules::kCommitFloor,
-               .what = "entries up to " +
-                       std::to_string(std::max(judgement_.commit, compacted_.value)) +
-                       " were committed here, but the log ends at " +
-                       std::to_string(out_.last_index().value)};
+    return Corruption{.file = {FileKind::segment, last},
+                      .offset = 0,
+                      .rule = rules::kCommittedEntryMissing,
+                      .what = "entries up to " +
+                              std::to_string(std::max(analysis_.commit, compacted_.value)) +
+                              " were committed here, but the log ends at " +
+                              std::to_string(out_.last_index().value)};
   }
 
   std::span<const SegmentScan> segments_;
-  const LogJudgement& judgement_;
+  const LogAnalysis& analysis_;
   const LogIndex compacted_;
   BuiltLog& out_;
   u64 source_bytes_ = 0;
@@ -162,10 +164,11 @@ class Builder {
 
 }  // namespace
 
-std::optional<Rot> build_log(std::span<const SegmentScan> segments, const LogJudgement& judgement,
-                             BuiltLog& out, const LogStart& start) {
-  SNOWFLK_ASSERT(!judgement.rot);
-  return Builder(segments, judgement, start, out).run();
+std::optional<Corruption> build_log(std::span<const SegmentScan> segments,
+                                    const LogAnalysis& analysis, BuiltLog& out,
+                                    const LogStart& start) {
+  SNOWFLK_ASSERT(!analysis.rot);
+  return LogBuilder(segments, analysis, start, out).run();
 }
 
 }  // namespace snowflk::bitcask

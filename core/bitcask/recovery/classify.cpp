@@ -9,13 +9,13 @@
 namespace snowflk::bitcask {
 namespace {
 
-using enum Standing;
+using enum DurabilityProof;
 
 // A bitset of enum values.
 template <class Enum>
-struct Any {
+struct EnumSet {
   u8 bits = 0;
-  constexpr Any(std::initializer_list<Enum> values) {
+  constexpr EnumSet(std::initializer_list<Enum> values) {
     for (const Enum value : values) {
       bits = static_cast<u8>(bits | (1U << static_cast<unsigned>(value)));
     }
@@ -26,13 +26,13 @@ struct Any {
 };
 
 struct Row {
-  Any<Standing> standing;
-  Any<HeadState> head;
-  Any<PieceBody> body;
+  EnumSet<DurabilityProof> standing;
+  EnumSet<HeadState> head;
+  EnumSet<RegionBody> body;
   Verdict verdict;
   std::string_view rule;
 
-  [[nodiscard]] constexpr bool covers(Standing s, HeadState h, PieceBody b) const {
+  [[nodiscard]] constexpr bool covers(DurabilityProof s, HeadState h, RegionBody b) const {
     return standing.has(s) && head.has(h) && body.has(b);
   }
 };
@@ -41,11 +41,11 @@ constexpr auto kBoth = HeadState::both;
 constexpr auto kOne = HeadState::one;
 constexpr auto kBlank = HeadState::blank;
 constexpr auto kGarbage = HeadState::garbage;
-constexpr auto kIntact = PieceBody::intact;
-constexpr auto kUnwritten = PieceBody::unwritten;
-constexpr auto kRotten = PieceBody::rotten;
-constexpr auto kEmpty = PieceBody::empty;
-constexpr auto kUnknown = PieceBody::unknown;
+constexpr auto kIntact = RegionBody::intact;
+constexpr auto kUnwritten = RegionBody::unwritten;
+constexpr auto kCorruptBody = RegionBody::rotten;
+constexpr auto kEmpty = RegionBody::empty;
+constexpr auto kUnknown = RegionBody::unknown;
 
 // A new segment is all zero, and its space is never reused. So bytes that an interrupted write did
 // not reach are still zero. Bytes that are neither zero nor what was written do not come from a
@@ -53,7 +53,7 @@ constexpr auto kUnknown = PieceBody::unknown;
 constexpr std::array<Row, 12> kRows{{
     {{dead},
      {kBoth, kOne, kBlank, kGarbage},
-     {kIntact, kUnwritten, kRotten, kUnknown},
+     {kIntact, kUnwritten, kCorruptBody, kUnknown},
      Verdict::dead,
      "dead-whatever-it-holds"},
     {{dead, unwitnessed}, {kBlank}, {kEmpty}, Verdict::end, "nothing-was-written-here"},
@@ -66,31 +66,35 @@ constexpr std::array<Row, 12> kRows{{
 
     // The batch is proven durable, so any damage is corruption, even zeroed sectors.
     {{witnessed}, {kBoth, kOne}, {kUnwritten}, Verdict::rotten, "witnessed-but-blank"},
-    {{witnessed}, {kBoth, kOne}, {kRotten}, Verdict::rotten, "witnessed-but-rotten"},
-    {{witnessed}, {kBlank, kGarbage}, {kEmpty, kUnknown}, Verdict::rotten, rules::kWitnessedLost},
+    {{witnessed}, {kBoth, kOne}, {kCorruptBody}, Verdict::rotten, "witnessed-but-rotten"},
+    {{witnessed},
+     {kBlank, kGarbage},
+     {kEmpty, kUnknown},
+     Verdict::rotten,
+     rules::kDurableBatchLost},
 
     // The batch is not proven durable, so zeroed sectors indicate a torn write.
     {{unwitnessed}, {kBoth, kOne}, {kUnwritten}, Verdict::torn, "cut-off-while-written"},
-    {{unwitnessed}, {kBoth, kOne}, {kRotten}, Verdict::rotten, "neither-old-nor-new"},
+    {{unwitnessed}, {kBoth, kOne}, {kCorruptBody}, Verdict::rotten, "neither-old-nor-new"},
     {{unwitnessed}, {kBlank}, {kUnknown}, Verdict::torn, "head-never-written"},
     {{unwitnessed}, {kGarbage}, {kUnknown}, Verdict::rotten, "head-neither-old-nor-new"},
 }};
 
-constexpr std::array kStandings{dead, witnessed, unwitnessed};
+constexpr std::array kDurabilityProofs{dead, witnessed, unwitnessed};
 constexpr std::array kHeads{kBoth, kOne, kBlank, kGarbage};
-constexpr std::array kBodies{kIntact, kUnwritten, kRotten, kEmpty, kUnknown};
+constexpr std::array kBodies{kIntact, kUnwritten, kCorruptBody, kEmpty, kUnknown};
 
-constexpr unsigned rows_that_cover(Standing s, HeadState h, PieceBody b) {
+constexpr unsigned rows_that_cover(DurabilityProof s, HeadState h, RegionBody b) {
   unsigned count = 0;
   for (const Row& row : kRows) count += row.covers(s, h, b) ? 1U : 0U;
   return count;
 }
 
 constexpr bool each_case_has_one_row() {
-  for (const Standing s : kStandings) {
+  for (const DurabilityProof s : kDurabilityProofs) {
     for (const HeadState h : kHeads) {
-      for (const PieceBody b : kBodies) {
-        if (can_be(h, b) && rows_that_cover(s, h, b) != 1) return false;
+      for (const RegionBody b : kBodies) {
+        if (is_valid_combination(h, b) && rows_that_cover(s, h, b) != 1) return false;
       }
     }
   }
@@ -100,8 +104,8 @@ static_assert(each_case_has_one_row(), "exactly one row covers each case");
 
 }  // namespace
 
-Classification classify(Standing standing, HeadState head, PieceBody body) {
-  SNOWFLK_ASSERT(can_be(head, body));
+Classification classify(DurabilityProof standing, HeadState head, RegionBody body) {
+  SNOWFLK_ASSERT(is_valid_combination(head, body));
   for (const Row& row : kRows) {
     if (row.covers(standing, head, body)) return {.verdict = row.verdict, .rule = row.rule};
   }

@@ -15,7 +15,7 @@
 namespace snowflk::bitcask {
 
 /// What the rest of the log proves about the durability of a region.
-enum class Standing : u8 {
+enum class DurabilityProof : u8 {
   dead,         // discarded by an earlier recovery, or located after a torn batch
   witnessed,    // proven durable, for example by a later batch
   unwitnessed,  // not proven durable; its sync may never have completed
@@ -26,7 +26,7 @@ enum class HeadState : u8 {
   blank,    // neither is intact; the header sector is all zero
   garbage,  // neither is intact; the header sector is not all zero
 };
-enum class PieceBody : u8 {
+enum class RegionBody : u8 {
   intact,
   unwritten,  // every bad sector is all zero
   rotten,     // corrupt: a bad sector is not all zero, or the tables are inconsistent
@@ -41,9 +41,9 @@ enum class Verdict : u8 {
   dead,    // not part of the log, regardless of its contents
 };
 
-SNOWFLK_NAMES(Standing, dead, witnessed, unwitnessed);
+SNOWFLK_NAMES(DurabilityProof, dead, witnessed, unwitnessed);
 SNOWFLK_NAMES(HeadState, both, one, blank, garbage);
-SNOWFLK_NAMES(PieceBody, intact, unwritten, rotten, empty, unknown);
+SNOWFLK_NAMES(RegionBody, intact, unwritten, rotten, empty, unknown);
 SNOWFLK_NAMES(Verdict, ok, end, torn, rotten, dead);
 
 struct Classification {
@@ -53,20 +53,20 @@ struct Classification {
 
 /// Whether a scan can produce this combination. `empty` and `unknown` apply only to regions without
 /// an intact header or trailer, and a region that starts with garbage is not empty.
-[[nodiscard]] constexpr bool can_be(HeadState head, PieceBody body) {
+[[nodiscard]] constexpr bool is_valid_combination(HeadState head, RegionBody body) {
   const bool headless = head == HeadState::blank || head == HeadState::garbage;
   if (headless) {
-    return body == PieceBody::unknown || (body == PieceBody::empty && head == HeadState::blank);
+    return body == RegionBody::unknown || (body == RegionBody::empty && head == HeadState::blank);
   }
-  return body != PieceBody::empty && body != PieceBody::unknown;
+  return body != RegionBody::empty && body != RegionBody::unknown;
 }
 
-/// REQUIRES: can_be(head, body).
-Classification classify(Standing standing, HeadState head, PieceBody body);
+/// REQUIRES: is_valid_combination(head, body).
+Classification classify(DurabilityProof standing, HeadState head, RegionBody body);
 
 namespace rules {
 /// A batch that is proven durable is missing.
-inline constexpr std::string_view kWitnessedLost = "witnessed-but-lost";
+inline constexpr std::string_view kDurableBatchLost = "witnessed-but-lost";
 // Names of the other kinds of corruption, which concern the log as a whole.
 inline constexpr std::string_view kSegmentMissing = "listed-segment-missing";
 inline constexpr std::string_view kSegmentSize = "segment-has-another-size";
@@ -76,9 +76,9 @@ inline constexpr std::string_view kManifest = "manifest-lost";
 inline constexpr std::string_view kDropped = "dropped-for-room";  // data_drop.hpp
 inline constexpr std::string_view kSequence = "batch-out-of-sequence";
 inline constexpr std::string_view kChain = "chain-broken";
-inline constexpr std::string_view kKeptMissing = "kept-batch-missing";
+inline constexpr std::string_view kRetainedBatchMissing = "kept-batch-missing";
 inline constexpr std::string_view kGap = "gap-in-the-log";
-inline constexpr std::string_view kCommitFloor = "committed-entry-missing";
+inline constexpr std::string_view kCommittedEntryMissing = "committed-entry-missing";
 inline constexpr std::string_view kTwoVotes = "two-votes-in-a-term";
 inline constexpr std::string_view kReadBack = "read-back-differs";
 /// The files are intact, but the state has diverged from the other members'

@@ -9,11 +9,11 @@
 
 namespace snowflk::bitcask {
 
-bool DamagedBatch::open(const BatchExtent& extent, Bytes read, bool doubts_rows) {
+bool DamagedBatch::open(const BatchExtent& extent, Bytes read, bool repair_entry_table) {
   if (read.size() != extent.bytes) return false;
-  Bytes head = read.first(kUnitBytes);
-  if (!decode_head(head, extent.seed, extent.segment)) head = read.last(kUnitBytes);
-  const auto header = decode_head(head, extent.seed, extent.segment);
+  Bytes head = read.first(kDiskSectorBytes);
+  if (!decode_header_sector(head, extent.seed, extent.segment)) head = read.last(kDiskSectorBytes);
+  const auto header = decode_header_sector(head, extent.seed, extent.segment);
   if (!header || header->blocks * kBlockBytes != extent.bytes) return false;
   if (header->sequence != extent.sequence) return false;  // This read was misdirected.
   if (header->first_index != extent.first.value || header->count != extent.count) return false;
@@ -21,23 +21,25 @@ bool DamagedBatch::open(const BatchExtent& extent, Bytes read, bool doubts_rows)
   extent_ = extent;
   bytes_.assign(read.begin(), read.end());
   std::ranges::copy(head, bytes_.begin());
-  table_at_ = shape_of_units(extent.bytes / kUnitBytes).body_offset();
+  table_at_ = layout_for_sectors(extent.bytes / kDiskSectorBytes).body_offset();
   payloads_end_ = records_offset(*header);
   body_bytes_ = header->body_bytes();
   next_ = 0;
   at_ = payload_offset(*header);
   doubted_.clear();
-  for (u64 unit = 0; doubts_rows && unit * kUnitBytes < extent.count * kEntryRowBytes; ++unit) {
-    const u32 crc = crc32c(read.subspan(table_at_ + unit * kUnitBytes, kUnitBytes), extent.seed);
-    if (crc != load_le<u32>(read.data() + kUnitBytes + unit * sizeof(u32))) {
-      doubted_.push_back(unit);
+  for (u64 sector = 0;
+       repair_entry_table && sector * kDiskSectorBytes < extent.count * kEntryRowBytes; ++sector) {
+    const u32 crc =
+        crc32c(read.subspan(table_at_ + sector * kDiskSectorBytes, kDiskSectorBytes), extent.seed);
+    if (crc != load_le<u32>(read.data() + kDiskSectorBytes + sector * sizeof(u32))) {
+      doubted_.push_back(sector);
     }
   }
   return true;
 }
 
-bool DamagedBatch::is_doubted() const {
-  return std::ranges::binary_search(doubted_, next_ * kEntryRowBytes / kUnitBytes);
+bool DamagedBatch::row_is_suspect() const {
+  return std::ranges::binary_search(doubted_, next_ * kEntryRowBytes / kDiskSectorBytes);
 }
 
 /// Copies the current entry's payload, and returns whether it matches the CRC in the entry table.
@@ -64,7 +66,7 @@ void DamagedBatch::advance() {
 std::optional<LogIndex> DamagedBatch::wanted() {
   std::vector<std::byte> payload;
   for (; next_ < extent_.count; advance()) {
-    if (is_doubted() || !is_intact(payload)) return extent_.first + next_;
+    if (row_is_suspect() || !is_intact(payload)) return extent_.first + next_;
   }
   return std::nullopt;
 }
@@ -72,7 +74,7 @@ std::optional<LogIndex> DamagedBatch::wanted() {
 bool DamagedBatch::take(const EntryRow& row, Bytes payload) {
   SNOWFLK_ASSERT(next_ < extent_.count);
   SNOWFLK_ASSERT(row.size == payload.size());
-  if (!fits(row) || (row != this->row() && !is_doubted())) return false;
+  if (!fits(row) || (row != this->row() && !row_is_suspect())) return false;
   store_entry_row(bytes_.data() + row_at(), row);
   const MutableBytes stored = MutableBytes{bytes_}.subspan(at_, row.size);
   std::ranges::copy(payload, stored.begin());
@@ -90,20 +92,20 @@ bool DamagedBatch::keep() {
 
 bool DamagedBatch::seal() {
   SNOWFLK_ASSERT(next_ == extent_.count);
-  std::array<std::byte, kUnitBytes> head{};
-  std::ranges::copy(bytes().first(kUnitBytes), head.begin());
-  const Bytes checksums = bytes().subspan(kUnitBytes, table_at_ - kUnitBytes);
+  std::array<std::byte, kDiskSectorBytes> head{};
+  std::ranges::copy(bytes().first(kDiskSectorBytes), head.begin());
+  const Bytes checksums = bytes().subspan(kDiskSectorBytes, table_at_ - kDiskSectorBytes);
   const std::vector<std::byte> before{checksums.begin(), checksums.end()};
-  seal_again(body_bytes_, extent_.seed, bytes_);
+  recompute_checksums(body_bytes_, extent_.seed, bytes_);
   // The header holds CRCs of CRCs, in which two bit flips in the body can cancel out. So a checksum
   // sector whose CRC is unchanged must also be unchanged byte for byte.
-  for (u64 at = 0; at < before.size(); at += kUnitBytes) {
-    const Bytes old = Bytes{before}.subspan(at, kUnitBytes);
-    const Bytes anew = checksums.subspan(at, kUnitBytes);
-    const bool was_intact = crc32c(old, extent_.seed) == crc32c(anew, extent_.seed);
-    if (was_intact && !std::ranges::equal(old, anew)) return false;
+  for (u64 at = 0; at < before.size(); at += kDiskSectorBytes) {
+    const Bytes old = Bytes{before}.subspan(at, kDiskSectorBytes);
+    const Bytes recomputed = checksums.subspan(at, kDiskSectorBytes);
+    const bool was_intact = crc32c(old, extent_.seed) == crc32c(recomputed, extent_.seed);
+    if (was_intact && !std::ranges::equal(old, recomputed)) return false;
   }
-  return std::ranges::equal(head, bytes().first(kUnitBytes));
+  return std::ranges::equal(head, bytes().first(kDiskSectorBytes));
 }
 
 std::optional<EntryRow> DamagedBatch::copy(LogIndex index, std::vector<std::byte>& payload) {

@@ -30,8 +30,9 @@ struct BatchExtent {
 class DamagedBatch {
  public:
   /// Loads the untrusted bytes `read`. Returns false if they are not the batch at `extent`. With
-  /// `doubts_rows`, entry table rows in corrupt sectors are also fetched and may be replaced.
-  bool open(const BatchExtent& extent, Bytes read, bool doubts_rows);
+  /// `repair_entry_table`, entry table rows in corrupt sectors are also fetched and may be
+  /// replaced.
+  bool open(const BatchExtent& extent, Bytes read, bool repair_entry_table);
 
   /// Advances to the next entry that must be fetched from a peer. Returns nullopt if none remains.
   std::optional<LogIndex> wanted();
@@ -53,7 +54,7 @@ class DamagedBatch {
   [[nodiscard]] u64 row_at() const { return table_at_ + next_ * kEntryRowBytes; }
   [[nodiscard]] EntryRow row() const { return load_entry_row(bytes_.data() + row_at()); }
   [[nodiscard]] bool fits(const EntryRow& row) const { return row.size <= payloads_end_ - at_; }
-  [[nodiscard]] bool is_doubted() const;
+  [[nodiscard]] bool row_is_suspect() const;
   bool is_intact(std::vector<std::byte>& payload) const;
   void advance();
 

@@ -34,10 +34,10 @@ void Recovery::start(const StoreOptions& options, std::span<const FoundFile> fil
     if (!is_numbered(found.file.kind) || found.file.number >= kMergedBit) continue;
     next_segment_ = std::max(next_segment_, found.file.number + 1);
   }
-  for (auto& file : slots_.slots) file.fill(std::unexpected(HeaderFault::blank));
+  for (auto& file : slots_.slots) file.fill(std::unexpected(HeaderError::blank));
   step_ = RecoveryStep::meta;
   next_meta(out);
-  go_on(out);
+  make_progress(out);
 }
 
 std::optional<u64> Recovery::size_of(FileId file) const {
@@ -52,16 +52,16 @@ void Recovery::fail(std::string why, bool disk) {
   disk_failed_ = disk;
 }
 
-void Recovery::refuse(const Rot& rot, Output out) {
+void Recovery::refuse(const Corruption& rot, Output out) {
   step_ = RecoveryStep::refused;
-  reason_ = sentence(rot);
+  reason_ = corruption_message(rot);
   rot_ = rot;
   if (rot.rule == rules::kDropped) return;
-  out.events.emplace_back(RotFound{.segment = rot.file.number, .offset = rot.offset});
+  out.events.emplace_back(CorruptionFound{.segment = rot.file.number, .offset = rot.offset});
 }
 
 void Recovery::refuse(FileId file, std::string_view rule, std::string what, Output out) {
-  refuse(Rot{.file = file, .offset = 0, .rule = rule, .what = std::move(what)}, out);
+  refuse(Corruption{.file = file, .offset = 0, .rule = rule, .what = std::move(what)}, out);
 }
 
 // ---- Reading ---------------------------------------------------------------------------------
@@ -74,18 +74,18 @@ void Recovery::read(FileId file, u64 offset, u64 end, Output out) {
   slot_by_slot_ = false;
   unreadable_slots_ = 0;
   file_ended_ = offset == end;
-  if (!file_ended_) ask(out);
+  if (!file_ended_) issue_read(out);
 }
 
 // Iterates instead of recursing from file to file, because many files may be empty.
-void Recovery::go_on(Output out) {
+void Recovery::make_progress(Output out) {
   while (file_ended_) {
     file_ended_ = false;
     file_ended(out);
   }
 }
 
-void Recovery::ask(Output out) {
+void Recovery::issue_read(Output out) {
   const u64 end = slot_by_slot_ ? end_of_slot() : read_end_;
   read_.length = static_cast<u32>(std::min<u64>(kReadBytesMax, end - read_.offset));
   read_.id = out.disk.read(read_.file, read_.offset, read_.length);
@@ -99,8 +99,8 @@ void Recovery::on_read(std::expected<Bytes, DiskError> bytes, Output out) {
     // A read error, or a file that is shorter than it was listed, does not mean that the log ends
     // there. The read is tried again; if that fails, the node stops.
     tries_ += 1;
-    if (tries_ < kReadTriesMax) return ask(out);
-    if (!bytes && step_ == RecoveryStep::meta) return leave_slot_out(out);
+    if (tries_ < kReadTriesMax) return issue_read(out);
+    if (!bytes && step_ == RecoveryStep::meta) return skip_unreadable_slot(out);
     return fail(file_name(read_.file) + " cannot be read at offset " +
                     std::to_string(read_.offset) + " (tried " + std::to_string(tries_) + " times)",
                 true);
@@ -111,8 +111,8 @@ void Recovery::on_read(std::expected<Bytes, DiskError> bytes, Output out) {
   take(got, out);
   if (step_ == RecoveryStep::refused || step_ == RecoveryStep::failed) return;
   file_ended_ = got.empty() || read_.offset == read_end_;  // empty: unexpected end of file
-  if (!file_ended_) return ask(out);
-  go_on(out);
+  if (!file_ended_) return issue_read(out);
+  make_progress(out);
 }
 
 // ---- Metadata --------------------------------------------------------------------------------
@@ -123,25 +123,25 @@ u64 Recovery::end_of_slot() const {
 
 // Handles a persistent metadata read error by retrying slot by slot. An unreadable slot is treated
 // as corrupt, which the mirrored file can make up for.
-void Recovery::leave_slot_out(Output out) {
+void Recovery::skip_unreadable_slot(Output out) {
   tries_ = 0;
   if (!slot_by_slot_) {
     slot_by_slot_ = true;
-    return ask(out);
+    return issue_read(out);
   }
   unreadable_slots_ |= 1U << (read_.offset / kMetaSlotBytes);
   read_.offset = end_of_slot();
   buffer_.resize(read_.offset);
   file_ended_ = read_.offset == read_end_;
-  if (!file_ended_) return ask(out);
-  go_on(out);
+  if (!file_ended_) return issue_read(out);
+  make_progress(out);
 }
 
 void Recovery::end_of_meta_file(u64 file) {
   read_meta_file(buffer_, file, slots_, options_.meta_format);
   for (u64 slot = 0; slot < 2; ++slot) {
     if ((unreadable_slots_ >> slot & 1U) == 0) continue;
-    slots_.slots[file][slot] = std::unexpected(HeaderFault::damaged);
+    slots_.slots[file][slot] = std::unexpected(HeaderError::damaged);
     meta_unreadable_ = true;
   }
 }
@@ -161,7 +161,9 @@ void Recovery::note_meta_files(const MetaChoice& choice) {
     const auto& slots = slots_.slots[file];
     const bool whole = size_of({FileKind::meta, file}) == kMetaBytes;
     if (!slots[0] && !slots[1] && !(is_new && whole)) missing_meta_ |= 1U << file;
-    if (!is_new && !is_sound(slots_, file, choice.meta.generation)) faulty_meta_ |= 1U << file;
+    if (!is_new && !is_self_sufficient(slots_, file, choice.meta.generation)) {
+      faulty_meta_ |= 1U << file;
+    }
   }
 }
 
@@ -172,7 +174,7 @@ unsigned Recovery::hiding_meta() const {
   unsigned files = 0;
   for (u64 file = 0; file < kMetaFiles; ++file) {
     const auto& next = slots_.slots[file][(meta_.generation + 1) % 2];
-    if (!next && next.error() == HeaderFault::damaged) files |= 1U << file;
+    if (!next && next.error() == HeaderError::damaged) files |= 1U << file;
   }
   return files;
 }
@@ -200,7 +202,7 @@ void Recovery::after_meta(Output out) {
     case MetaChoice::Kind::conflict:
       return fail("the two copies of the metadata's generation " +
                   std::to_string(choice.meta.generation) + " differ");
-    case MetaChoice::Kind::blank: return begin_blank(out);
+    case MetaChoice::Kind::blank: return start_without_metadata(out);
     case MetaChoice::Kind::found: break;
   }
   if (!choice.proven) return fail_outdated();
@@ -217,7 +219,7 @@ void Recovery::after_meta(Output out) {
 // There is no metadata: the directory is new, or bootstrap crashed before the node sent anything.
 // All segments must then be empty, because a batch would show that the node has participated
 // before.
-void Recovery::begin_blank(Output out) {
+void Recovery::start_without_metadata(Output out) {
   if (!options_.bootstrap) {
     return fail(files_.empty() ? "the directory is empty, and the node was not told to bootstrap"
                                : "the directory has no metadata, and the node was not told to "
@@ -327,7 +329,7 @@ void Recovery::file_ended(Output out) {
       return next_meta(out);
     case RecoveryStep::manifest: {
       auto manifest = decode_manifest(buffer_);
-      if (!manifest && manifest.error() == HeaderFault::newer) {
+      if (!manifest && manifest.error() == HeaderError::newer) {
         return fail(file_name(file) + " was written by a newer version of this program");
       }
       if (!manifest || manifest_crc(buffer_) != meta_.manifest_crc ||

@@ -22,7 +22,7 @@
 #include "core/bitcask/format/meta.hpp"
 #include "core/bitcask/format/store_options.hpp"
 #include "core/bitcask/io/output.hpp"
-#include "core/bitcask/recovery/judge.hpp"
+#include "core/bitcask/recovery/log_analysis.hpp"
 
 namespace snowflk::bitcask {
 
@@ -54,7 +54,7 @@ class Recovery {
   [[nodiscard]] RecoveryStep step() const { return step_; }
   [[nodiscard]] const std::string& reason() const { return reason_; }
   /// The corruption that was found. REQUIRES: step() is `refused`.
-  [[nodiscard]] const Rot& rot() const {
+  [[nodiscard]] const Corruption& rot() const {
     SNOWFLK_ASSERT(rot_.has_value());
     return *rot_;
   }
@@ -80,7 +80,7 @@ class Recovery {
   [[nodiscard]] unsigned hiding_meta() const;
   [[nodiscard]] Manifest& manifest() { return manifest_; }
   [[nodiscard]] const Manifest& manifest() const { return manifest_; }
-  [[nodiscard]] const LogJudgement& judgement() const { return judgement_; }
+  [[nodiscard]] const LogAnalysis& analysis() const { return analysis_; }
   /// The records of LOG_END that refer to a segment of this log.
   [[nodiscard]] const LogEndSlots& log_end() const { return log_end_; }
   [[nodiscard]] BuiltLog& log() { return log_; }
@@ -91,7 +91,7 @@ class Recovery {
   /// Segments that are safe to delete only once the next recovery batch is durable.
   [[nodiscard]] const std::vector<u64>& replaced() const { return replaced_; }
   /// Merged files and hints that the manifest does not list, ascending.
-  [[nodiscard]] std::vector<FoundFile> unlisted_of_snapshots() const;
+  [[nodiscard]] std::vector<FoundFile> unlisted_snapshot_files() const;
   /// Unlisted segments and leftover manifests, to be deleted.
   [[nodiscard]] const std::vector<FileId>& stale() const { return stale_; }
   [[nodiscard]] bool found(FileId file) const { return size_of(file).has_value(); }
@@ -99,25 +99,25 @@ class Recovery {
  private:
   [[nodiscard]] std::optional<u64> size_of(FileId file) const;
   void fail(std::string why, bool disk = false);
-  void refuse(const Rot& rot, Output out);
+  void refuse(const Corruption& rot, Output out);
   void refuse(FileId file, std::string_view rule, std::string what, Output out);
 
   /// Reads `file` from `offset` to `end`, at most kReadBytesMax at a time.
   void read(FileId file, u64 offset, u64 end, Output out);
-  void ask(Output out);
+  void issue_read(Output out);
   /// Processes finished files until a read is pending or recovery ends.
-  void go_on(Output out);
+  void make_progress(Output out);
   void take(Bytes bytes, Output out);
   void file_ended(Output out);
 
   [[nodiscard]] u64 end_of_slot() const;
-  void leave_slot_out(Output out);
+  void skip_unreadable_slot(Output out);
   void end_of_meta_file(u64 file);
   void next_meta(Output out);
   void after_meta(Output out);
   void note_meta_files(const MetaChoice& choice);
   void fail_outdated();
-  void begin_blank(Output out);
+  void start_without_metadata(Output out);
   void read_manifest(Output out);
   [[nodiscard]] std::optional<FileId> missing_file() const;
   void after_manifest(Output out);
@@ -130,12 +130,12 @@ class Recovery {
   void after_segments(Output out);
   void next_tail(Output out);
   void after_tail(Output out);
-  void note_stale();
+  void find_obsolete_files();
 
   StoreOptions options_;
   std::vector<FoundFile> files_;
   std::string reason_;
-  std::optional<Rot> rot_;
+  std::optional<Corruption> rot_;
   RecoveryStep step_ = RecoveryStep::idle;
   bool disk_failed_ = false;
 
@@ -160,7 +160,7 @@ class Recovery {
   std::vector<SegmentScan> scans_;
   SegmentScanner scanner_;
   std::vector<u64> unlisted_;
-  LogJudgement judgement_;
+  LogAnalysis analysis_;
   BuiltLog log_;
   u64 next_segment_ = 1;
   std::vector<u64> useless_;
@@ -172,7 +172,7 @@ class Recovery {
                 read_, read_end_, file_ended_, slot_by_slot_, tries_, unreadable_slots_, buffer_,
                 current_, SNOWFLK_NOT_STATE(slots_), meta_, meta_unreadable_, missing_meta_,
                 faulty_meta_, manifest_, SNOWFLK_NOT_STATE(log_end_, scans_, scanner_), scanning_,
-                unlisted_, SNOWFLK_NOT_STATE(judgement_, log_), next_segment_, useless_, replaced_,
+                unlisted_, SNOWFLK_NOT_STATE(analysis_, log_), next_segment_, useless_, replaced_,
                 stale_);
 };
 

@@ -38,7 +38,7 @@ bool Recovery::begin_segment(Output out) {
   const ManifestSegment& row = manifest_.segments[current_];
   const FileId file{FileKind::segment, row.segment};
   const auto decoded = decode_segment_header(buffer_);
-  if (!decoded && decoded.error() == HeaderFault::newer) {
+  if (!decoded && decoded.error() == HeaderError::newer) {
     fail(file_name(file) + " was written by a newer version of this program");
     return false;
   }
@@ -61,7 +61,7 @@ bool Recovery::begin_segment(Output out) {
   }
   scans_.push_back(SegmentScan{.header = header,
                                .header_copies = decoded->copies,
-                               .pieces = {},
+                               .regions = {},
                                .entries = {},
                                .derived = {}});
   scanner_ = SegmentScanner(header);
@@ -89,31 +89,31 @@ BatchId Recovery::last_known_synced() {
 }
 
 void Recovery::after_segments(Output out) {
-  judgement_ = judge_log(scans_, manifest_.start, manifest_.witnessed);
+  analysis_ = analyze_log(scans_, manifest_.start, manifest_.witnessed);
   // A batch known to be synced cannot be torn. If intact, it is still rewritten like any other
   // tail.
   const BatchId synced = last_known_synced();
-  if (!judgement_.rot && synced > judgement_.witnessed) {
-    LogJudgement stricter = judge_log(scans_, manifest_.start, synced);
-    if (stricter.rot) judgement_ = std::move(stricter);
+  if (!analysis_.rot && synced > analysis_.witnessed) {
+    LogAnalysis stricter = analyze_log(scans_, manifest_.start, synced);
+    if (stricter.rot) analysis_ = std::move(stricter);
   }
-  if (judgement_.rot) return refuse(*judgement_.rot, out);
-  if (auto rot = build_log(scans_, judgement_, log_, manifest_.start)) return refuse(*rot, out);
-  const bool same_term = judgement_.term == meta_.term;
-  const bool both_voted = !judgement_.vote.nobody() && !meta_.vote.nobody();
-  if (judgement_.two_votes || (same_term && both_voted && judgement_.vote != meta_.vote)) {
+  if (analysis_.rot) return refuse(*analysis_.rot, out);
+  if (auto rot = build_log(scans_, analysis_, log_, manifest_.start)) return refuse(*rot, out);
+  const bool same_term = analysis_.term == meta_.term;
+  const bool both_voted = !analysis_.vote.nobody() && !meta_.vote.nobody();
+  if (analysis_.two_votes || (same_term && both_voted && analysis_.vote != meta_.vote)) {
     return refuse({FileKind::meta, 0}, rules::kTwoVotes,
-                  "votes for two candidates in term " + std::to_string(judgement_.term.value) +
+                  "votes for two candidates in term " + std::to_string(analysis_.term.value) +
                       " are on record",
                   out);
   }
-  for (const JudgedPiece& judged : judgement_.pieces) {
-    if (judged.classification.verdict != Verdict::torn) continue;
-    const SegmentScan& scan = scans_[judged.segment];
+  for (const ClassifiedRegion& classified : analysis_.regions) {
+    if (classified.classification.verdict != Verdict::torn) continue;
+    const SegmentScan& scan = scans_[classified.segment];
     out.events.emplace_back(TornTailDropped{.segment = scan.header.segment,
-                                            .offset = scan.pieces[judged.piece].offset});
+                                            .offset = scan.regions[classified.region].offset});
   }
-  note_stale();
+  find_obsolete_files();
   SNOWFLK_MAYBE(log_.sources.empty());  // Every retained batch is proven durable.
   SNOWFLK_MAYBE(useless_.empty());
   SNOWFLK_MAYBE(stale_.empty());
@@ -122,19 +122,19 @@ void Recovery::after_segments(Output out) {
   next_tail(out);
 }
 
-void Recovery::note_stale() {
+void Recovery::find_obsolete_files() {
   std::vector<bool> used(scans_.size());
-  for (const std::size_t kept : judgement_.kept) used[judgement_.pieces[kept].segment] = true;
+  for (const std::size_t kept : analysis_.kept) used[analysis_.regions[kept].segment] = true;
   // A recovery batch that is not proven durable may exist only in the page cache. If a power
   // failure loses it, the batches that it superseded are needed again.
-  std::vector<bool> may_count(scans_.size());
-  for (const JudgedPiece& judged : judgement_.pieces) {
-    const BatchId batch{scans_[judged.segment].header.incarnation, judged.sequence};
-    const bool dead = judged.classification.verdict == Verdict::dead;
-    if (dead && batch > judgement_.witnessed) may_count[judged.segment] = true;
+  std::vector<bool> may_be_needed(scans_.size());
+  for (const ClassifiedRegion& classified : analysis_.regions) {
+    const BatchId batch{scans_[classified.segment].header.incarnation, classified.sequence};
+    const bool dead = classified.classification.verdict == Verdict::dead;
+    if (dead && batch > analysis_.witnessed) may_be_needed[classified.segment] = true;
   }
   for (std::size_t s = 0; s < scans_.size(); ++s) {
-    if (!used[s]) (may_count[s] ? replaced_ : useless_).push_back(scans_[s].header.segment);
+    if (!used[s]) (may_be_needed[s] ? replaced_ : useless_).push_back(scans_[s].header.segment);
   }
   for (const u64 segment : unlisted_) stale_.push_back({FileKind::segment, segment});
   for (const FoundFile& found : files_) {
@@ -144,14 +144,14 @@ void Recovery::note_stale() {
   }
 }
 
-std::vector<FoundFile> Recovery::unlisted_of_snapshots() const {
+std::vector<FoundFile> Recovery::unlisted_snapshot_files() const {
   std::vector<FoundFile> unlisted;
   for (const FoundFile& found : files_) {
     const bool listed = found.file.kind == FileKind::merged ? is_in(manifest_.merged, found.file)
                                                             : is_in(manifest_.hints, found.file);
-    const bool of_snapshot =
+    const bool is_snapshot_file =
         found.file.kind == FileKind::merged || found.file.kind == FileKind::hint;
-    if (of_snapshot && !listed) unlisted.push_back(found);
+    if (is_snapshot_file && !listed) unlisted.push_back(found);
   }
   return unlisted;
 }
@@ -178,11 +178,12 @@ void Recovery::after_tail(Output out) {
                    source.offset + entry.payload_at);
     }
     if (!whole || crc32c(tail_payload(entry)) != entry.row.crc) {
-      return refuse(Rot{.file = {FileKind::segment, source.segment},
-                        .offset = source.offset + entry.payload_at,
-                        .rule = rules::kReadBack,
-                        .what = "an entry of the last batch differs from what was read before"},
-                    out);
+      return refuse(
+          Corruption{.file = {FileKind::segment, source.segment},
+                     .offset = source.offset + entry.payload_at,
+                     .rule = rules::kReadBack,
+                     .what = "an entry of the last batch differs from what was read before"},
+          out);
     }
   }
   step_ = RecoveryStep::done;

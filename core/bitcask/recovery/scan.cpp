@@ -24,19 +24,19 @@ SegmentScanner::SegmentScanner(const SegmentHeader& header)
 
 void SegmentScanner::feed(Bytes bytes, SegmentScan& out) {
   const u64 fed = base_ + window_.size();
-  const u64 room = header_.bytes - std::min(header_.bytes, fed);
-  bytes = bytes.first(std::min<u64>(bytes.size(), room));
-  const bool goes_on = !window_.empty();
-  if (goes_on) window_.insert(window_.end(), bytes.begin(), bytes.end());
-  view_ = goes_on ? Bytes{window_} : bytes;
+  const u64 remaining = header_.bytes - std::min(header_.bytes, fed);
+  bytes = bytes.first(std::min<u64>(bytes.size(), remaining));
+  const bool has_buffered_bytes = !window_.empty();
+  if (has_buffered_bytes) window_.insert(window_.end(), bytes.begin(), bytes.end());
+  view_ = has_buffered_bytes ? Bytes{window_} : bytes;
   while (step(out)) {
   }
   if (end() == header_.bytes) drop_before(end());  // No later byte can complete a batch.
-  keep_rest(goes_on);
+  buffer_remainder(has_buffered_bytes);
 }
 
 // Buffers the bytes of the incomplete region for the next feed(). Most bytes are never copied.
-void SegmentScanner::keep_rest(bool in_window) {
+void SegmentScanner::buffer_remainder(bool in_window) {
   if (in_window) {
     const auto used = static_cast<std::ptrdiff_t>(window_.size() - view_.size());
     window_.erase(window_.begin(), window_.begin() + used);
@@ -64,7 +64,7 @@ Bytes SegmentScanner::at(u64 offset, u64 bytes) const {
 }
 
 std::optional<BatchHeader> SegmentScanner::head_at(u64 offset) const {
-  return decode_head(unit_at(offset), seed_, header_.segment);
+  return decode_header_sector(sector_at(offset), seed_, header_.segment);
 }
 
 bool SegmentScanner::fits(u64 offset, const BatchHeader& header) const {
@@ -84,22 +84,22 @@ bool SegmentScanner::step_at_batch(SegmentScan& out) {
   }
   const u64 bytes = header->blocks * kBlockBytes;
   if (end() < position_ + bytes) return false;
-  const u64 trailer_at = position_ + bytes - kUnitBytes;
-  const Bytes head = unit_at(position_);
-  const bool both = std::memcmp(head.data(), unit_at(trailer_at).data(), kUnitBytes) == 0;
+  const u64 trailer_at = position_ + bytes - kDiskSectorBytes;
+  const Bytes head = sector_at(position_);
+  const bool both = std::memcmp(head.data(), sector_at(trailer_at).data(), kDiskSectorBytes) == 0;
   add_batch(position_, *header, position_, both ? HeadState::both : HeadState::one, out);
   return true;
 }
 
 void SegmentScanner::open_hole() {
   in_hole_ = true;
-  looked_until_ = position_;
-  hole_blank_ = all_zero(unit_at(position_));
+  searched_until_ = position_;
+  hole_blank_ = all_zero(sector_at(position_));
   hole_empty_ = true;
 }
 
 bool SegmentScanner::step_in_hole(SegmentScan& out) {
-  const u64 block = looked_until_;
+  const u64 block = searched_until_;
   if (end() < block + kBlockBytes) return false;
   if (block > position_) {
     const auto header = head_at(block);
@@ -108,7 +108,7 @@ bool SegmentScanner::step_in_hole(SegmentScan& out) {
       return true;
     }
   }
-  const u64 trailer_at = block + kBlockBytes - kUnitBytes;
+  const u64 trailer_at = block + kBlockBytes - kDiskSectorBytes;
   if (const auto trailer = head_at(trailer_at)) {
     const u64 bytes = trailer->blocks * kBlockBytes;
     const u64 end_of_batch = block + kBlockBytes;
@@ -120,8 +120,8 @@ bool SegmentScanner::step_in_hole(SegmentScan& out) {
     }
   }
   hole_empty_ = hole_empty_ && all_zero(at(block, kBlockBytes));
-  looked_until_ = block + kBlockBytes;
-  if (looked_until_ > kWindowBytesMax) drop_before(looked_until_ - kWindowBytesMax);
+  searched_until_ = block + kBlockBytes;
+  if (searched_until_ > kWindowBytesMax) drop_before(searched_until_ - kWindowBytesMax);
   return true;
 }
 
@@ -130,10 +130,10 @@ void SegmentScanner::close_hole(u64 until, SegmentScan& out) {
   SNOWFLK_ASSERT(until >= position_);
   in_hole_ = false;
   if (until == position_) return;
-  Piece piece{.offset = position_, .bytes = until - position_};
-  piece.head = hole_blank_ ? HeadState::blank : HeadState::garbage;
-  piece.body = hole_blank_ && hole_empty_ ? PieceBody::empty : PieceBody::unknown;
-  out.pieces.push_back(piece);
+  SegmentRegion region{.offset = position_, .bytes = until - position_};
+  region.head = hole_blank_ ? HeadState::blank : HeadState::garbage;
+  region.body = hole_blank_ && hole_empty_ ? RegionBody::empty : RegionBody::unknown;
+  out.regions.push_back(region);
   position_ = until;
 }
 
@@ -141,22 +141,23 @@ void SegmentScanner::add_batch(u64 offset, const BatchHeader& header, u64 head_o
                                HeadState head, SegmentScan& out) {
   SNOWFLK_ASSERT(offset == position_);
   const Bytes batch = at(offset, header.blocks * kBlockBytes);
-  const Bytes unit = unit_at(head_offset);
-  Piece piece{.offset = offset, .bytes = batch.size(), .head = head, .header = header};
-  piece.chain_after = chain_after(header.chain, unit);
-  piece.entries_at = out.entries.size();
-  piece.derived_at = out.derived.size();
-  switch (judge_body(header, batch, unit, seed_)) {
-    case BodyState::intact: piece.body = PieceBody::intact; break;
-    case BodyState::unwritten: piece.body = PieceBody::unwritten; break;
-    case BodyState::rotten: piece.body = PieceBody::rotten; break;
+  const Bytes sector = sector_at(head_offset);
+  SegmentRegion region{.offset = offset, .bytes = batch.size(), .head = head, .header = header};
+  region.chain_after = chain_after(header.chain, sector);
+  region.entries_at = out.entries.size();
+  region.derived_at = out.derived.size();
+  switch (verify_body(header, batch, sector, seed_)) {
+    case BodyState::intact: region.body = RegionBody::intact; break;
+    case BodyState::unwritten: region.body = RegionBody::unwritten; break;
+    case BodyState::rotten: region.body = RegionBody::rotten; break;
   }
-  if (piece.body == PieceBody::intact && !decode_tables(header, batch, out.entries, out.derived)) {
-    out.entries.resize(piece.entries_at);
-    out.derived.resize(piece.derived_at);
-    piece.body = PieceBody::rotten;
+  if (region.body == RegionBody::intact &&
+      !decode_tables(header, batch, out.entries, out.derived)) {
+    out.entries.resize(region.entries_at);
+    out.derived.resize(region.derived_at);
+    region.body = RegionBody::rotten;
   }
-  out.pieces.push_back(piece);
+  out.regions.push_back(region);
   position_ = offset + batch.size();
   drop_before(position_);
 }

@@ -15,24 +15,26 @@
 namespace snowflk::bitcask {
 
 /// A region of a segment: one batch or one hole.
-struct Piece {
+struct SegmentRegion {
   u64 offset = 0;  // offset in the segment
   u64 bytes = 0;
   HeadState head = HeadState::blank;
-  PieceBody body = PieceBody::empty;
-  BatchHeader header{};        // valid if `headed()`
+  RegionBody body = RegionBody::empty;
+  BatchHeader header{};        // valid if `has_header()`
   u64 chain_after = 0;         // hash chain value expected in the next batch's header
   std::size_t entries_at = 0;  // first index into `SegmentScan::entries`, if the body is intact
   std::size_t derived_at = 0;
 
-  [[nodiscard]] bool headed() const { return head == HeadState::both || head == HeadState::one; }
+  [[nodiscard]] bool has_header() const {
+    return head == HeadState::both || head == HeadState::one;
+  }
 };
 
 /// The result of scanning one segment.
 struct SegmentScan {
   SegmentHeader header;
   unsigned header_copies = 0;
-  std::vector<Piece> pieces;
+  std::vector<SegmentRegion> regions;
   std::vector<EntryRow> entries;
   std::vector<DerivedRow> derived;
 };
@@ -52,7 +54,7 @@ class SegmentScanner {
  private:
   [[nodiscard]] u64 end() const { return base_ + view_.size(); }
   [[nodiscard]] Bytes at(u64 offset, u64 bytes) const;
-  [[nodiscard]] Bytes unit_at(u64 offset) const { return at(offset, kUnitBytes); }
+  [[nodiscard]] Bytes sector_at(u64 offset) const { return at(offset, kDiskSectorBytes); }
   bool step(SegmentScan& out);
   bool step_at_batch(SegmentScan& out);
   bool step_in_hole(SegmentScan& out);
@@ -63,7 +65,7 @@ class SegmentScanner {
   [[nodiscard]] bool fits(u64 offset, const BatchHeader& header) const;
   void open_hole();
   void drop_before(u64 offset);
-  void keep_rest(bool in_window);
+  void buffer_remainder(bool in_window);
 
   SegmentHeader header_;
   u32 seed_ = 0;
@@ -72,7 +74,7 @@ class SegmentScanner {
   u64 base_ = 0;                   // file offset of `view_`
   u64 position_ = 0;               // start of the next region or of the current hole
   bool in_hole_ = false;
-  u64 looked_until_ = 0;     // in a hole: end of the blocks searched for a header
+  u64 searched_until_ = 0;   // in a hole: end of the blocks searched for a header
   bool hole_blank_ = false;  // the hole's first sector is all zero
   bool hole_empty_ = false;  // the whole hole is zero so far
 };

@@ -9,8 +9,8 @@ ReadVerdict ReadRetries::missed(ReadFault fault) {
     made_ += 1;
     return ReadVerdict::again;
   }
-  const bool is_rot = is_wrong && wrong_ >= kWrongReadingsMin;
-  return is_rot ? ReadVerdict::rot : ReadVerdict::failed;
+  const bool is_corrupt = is_wrong && wrong_ >= kChecksumFailuresMin;
+  return is_corrupt ? ReadVerdict::rot : ReadVerdict::failed;
 }
 
 }  // namespace snowflk::bitcask

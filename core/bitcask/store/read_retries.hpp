@@ -8,7 +8,7 @@ namespace snowflk::bitcask {
 
 /// The maximum number of attempts per read, and how many checksum failures establish corruption.
 inline constexpr u32 kReadAttemptsMax = 3;
-inline constexpr u32 kWrongReadingsMin = 2;
+inline constexpr u32 kChecksumFailuresMin = 2;
 
 /// The result of offering a completed disk read to a component.
 enum class ReadStatus : u8 {

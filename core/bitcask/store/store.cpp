@@ -13,7 +13,7 @@ namespace {
 
 /// The size of a segment that holds one batch with a body of `body_bytes`.
 u64 segment_bytes_for(u64 body_bytes) {
-  return kSegmentHeaderBytes + align_up(shape_of_body(body_bytes).bytes(), kBlockBytes);
+  return kSegmentHeaderBytes + align_up(layout_for_body(body_bytes).bytes(), kBlockBytes);
 }
 
 }  // namespace
@@ -45,8 +45,9 @@ void Store::open(std::span<const FoundFile> files, Output out) {
 
 bool Store::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out) {
   if (!recovery_.owns(id)) return false;
-  std::vector<Event> told;  // Discard the events of a rescan, which would be duplicates.
-  recovery_.on_read(bytes, surveying_ ? Output{out.disk, told} : out);
+  std::vector<Event>
+      discarded_events;  // Discard the events of a rescan, which would be duplicates.
+  recovery_.on_read(bytes, surveying_ ? Output{out.disk, discarded_events} : out);
   after_recovery(out);
   return true;
 }
@@ -57,7 +58,7 @@ void Store::after_recovery(Output out) {
     fail(recovery_.reason(), recovery_.disk_failed());
   } else if (surveying_) {
     const RecoveryStep step = recovery_.step();
-    if (step == RecoveryStep::refused || step == RecoveryStep::done) end_survey();
+    if (step == RecoveryStep::refused || step == RecoveryStep::done) end_damage_scan();
   } else if (recovery_.step() == RecoveryStep::refused) {
     state_ = StoreState::refusing;
     reason_ = recovery_.reason();
@@ -73,10 +74,10 @@ void Store::on_done(Lane lane, u64 up_to, Output out) {
   if (lane == Lane::background) {
     log_end_.on_done(up_to, out);
     rotation_.on_done(up_to, meta_, out);
-    if (rotation_.step() == RotationStep::naming_manifest) meta_.flush(out);
+    if (rotation_.step() == RotationStep::committing_manifest) meta_.flush(out);
     return;
   }
-  if (writer_.landed(up_to)) after_batch(up_to, out);
+  if (writer_.is_batch_synced(up_to)) after_batch(up_to, out);
   if (meta_.on_done(up_to)) after_meta(out);
 }
 
@@ -84,7 +85,7 @@ void Store::after_meta(Output out) {
   rotation_.on_meta_durable(meta_, out);
   // The manifest pointer may have been queued behind the rewrite of the recovered metadata. Write
   // it here, because flush() does not write metadata while the store is opening.
-  if (rotation_.step() == RotationStep::naming_manifest) meta_.flush(out);
+  if (rotation_.step() == RotationStep::committing_manifest) meta_.flush(out);
   if (state_ == StoreState::opening && rotation_.ready()) {
     // A second generation fills both slots of a faulty file. It also makes a lost file too stale to
     // vouch for a vote if it reappears. The recovery batch is queued behind this write.
@@ -93,40 +94,41 @@ void Store::after_meta(Output out) {
     // vote in generation 2. Use that generation up. Stores without LOG_END emulate older releases,
     // which did not.
     if (meta_.durable().generation == 1 && options_.directory) meta_.write_again(out);
-    write_rehome(out);
+    write_recovery_batch(out);
   }
-  const bool rehomed = state_ == StoreState::opening && writer_.durable_batch() != 0;
-  if (rehomed && rotation_.can_edit()) become_ready(out);
+  const bool recovery_batch_durable = state_ == StoreState::opening && writer_.durable_batch() != 0;
+  if (recovery_batch_durable && rotation_.can_edit()) become_ready(out);
   if (edited_ != 0 && meta_.durable().manifest >= edited_) after_edit();
 }
 
 void Store::after_batch(u64 up_to, Output out) {
-  const Flight& flight = writer_.flight();
-  SNOWFLK_ASSERT(up_to >= flight.last_operation);
-  durable_index_ = LogIndex{flight.valid_last};
-  derived_durable_.assign(flight.derived.begin(), flight.derived.end());
+  const InFlightBatch& in_flight_batch = writer_.in_flight_batch();
+  SNOWFLK_ASSERT(up_to >= in_flight_batch.last_operation);
+  durable_index_ = LogIndex{in_flight_batch.valid_last};
+  derived_durable_.assign(in_flight_batch.derived.begin(), in_flight_batch.derived.end());
   cache_.set_durable(durable_index_);
-  out.events.emplace_back(BatchDurable{.sequence = flight.sequence, .last = durable_index_});
+  out.events.emplace_back(
+      BatchDurable{.sequence = in_flight_batch.sequence, .last = durable_index_});
   // A sync marker holds no data, so losing it alone must not count as corruption.
-  if (options_.directory && !flight.witness) {
+  if (options_.directory && !in_flight_batch.witness) {
     log_end_.advance({.directory = *options_.directory,
-                      .batch = {writer_.segment().incarnation, flight.sequence},
+                      .batch = {writer_.segment().incarnation, in_flight_batch.sequence},
                       .segment = writer_.segment().segment,
-                      .offset = flight.offset,
+                      .offset = in_flight_batch.offset,
                       .seed = writer_.seed()});
   }
-  writer_.land();
+  writer_.complete_batch();
   witness_at_.reset();
-  if (state_ == StoreState::opening) after_rehome(out);
+  if (state_ == StoreState::opening) after_recovery_batch(out);
 }
 
 // Startup waits until superseded segments are marked obsolete in the manifest. Otherwise a node in
 // a crash loop would fill its disk.
-void Store::after_rehome(Output out) {
+void Store::after_recovery_batch(Output out) {
   if (recovery_.replaced().empty()) return become_ready(out);
   rotation_.edit(
       [&](Manifest&) {
-        for (const u64 segment : recovery_.replaced()) rotation_.doom(segment);
+        for (const u64 segment : recovery_.replaced()) rotation_.mark_obsolete(segment);
       },
       out);
 }
@@ -135,13 +137,13 @@ void Store::become_ready(Output out) {
   state_ = StoreState::ready;
   counted_ = rotation_.manifest();
   snapshots_ = snapshot() == LogIndex{} ? 0 : 1;
-  report_mended(FileKind::meta, recovery_.faulty_meta(), out);
+  report_repaired(FileKind::meta, recovery_.faulty_meta(), out);
   recovery_ = Recovery{};
 }
 
-void Store::on_refused(Lane lane, u64 sequence, DiskError error, Output out) {
+void Store::on_disk_error(Lane lane, u64 sequence, DiskError error, Output out) {
   if (stopped()) return;
-  if (lane == Lane::background && rotation_.on_refused(sequence, error, out)) return;
+  if (lane == Lane::background && rotation_.on_disk_error(sequence, error, out)) return;
   const std::string why = " (" + std::string(name_of(error)) + ")";
   if (lane == Lane::background && log_end_.owns(sequence)) {
     if (error == DiskError::no_space) return log_end_.on_no_space(sequence, out);
@@ -151,7 +153,7 @@ void Store::on_refused(Lane lane, u64 sequence, DiskError error, Output out) {
     return fail("the metadata could not be written or synced" + why, true);
   }
   if (lane == Lane::log && writer_.owns(sequence)) {
-    return fail("batch " + std::to_string(writer_.flight().sequence) +
+    return fail("batch " + std::to_string(writer_.in_flight_batch().sequence) +
                     " could not be written or "
                     "synced to " +
                     file_name({FileKind::segment, writer_.segment().segment}) + why,
@@ -174,23 +176,23 @@ SegmentHeader Store::next_header(u64 bytes) const {
 
 // Adopts the recovered state and creates a new segment. Old segments are never appended to.
 void Store::begin_incarnation(Output out) {
-  const LogJudgement& judgement = recovery_.judgement();
+  const LogAnalysis& analysis = recovery_.analysis();
   BuiltLog& log = recovery_.log();
   if (recovery_.next_segment() >= kMergedBit - 1) {
     return fail("the directory has used up its segment numbers", false);
   }
 
   const Meta& meta = recovery_.meta();
-  const bool batch_newer = judgement.term > meta.term;
-  const Term term = std::max(meta.term, judgement.term);
-  NodeId vote = batch_newer ? judgement.vote : meta.vote;
-  if (judgement.term == meta.term && vote.nobody()) vote = judgement.vote;
+  const bool batch_newer = analysis.term > meta.term;
+  const Term term = std::max(meta.term, analysis.term);
+  NodeId vote = batch_newer ? analysis.vote : meta.vote;
+  if (analysis.term == meta.term && vote.nobody()) vote = analysis.vote;
   Incarnation incarnation = meta.incarnation;
   for (const ManifestSegment& row : recovery_.manifest().segments) {
     incarnation = std::max(incarnation, row.incarnation);
   }
   meta_.start(meta, recovery_.missing_meta(), out);
-  meta_.erase_next(recovery_.hiding_meta(), out);
+  meta_.erase_next_slot(recovery_.hiding_meta(), out);
   meta_.set_hard_state(term, vote, 0);
   meta_.set_incarnation(incarnation.next());
   const bool has_ids = meta.has_ids || (meta.generation == 0 && options_.has_ids);
@@ -201,26 +203,27 @@ void Store::begin_incarnation(Output out) {
                          .vote = vote,
                          .incarnation = incarnation.next(),
                          .has_ids = has_ids,
-                         .commit = std::max(snapshot, LogIndex{judgement.commit}),
+                         .commit = std::max(snapshot, LogIndex{analysis.commit}),
                          .floor = log.floor,
                          .entries = std::move(log.entries),
                          .derived = std::move(log.derived),
-                         .unlisted = recovery_.unlisted_of_snapshots()};
+                         .unlisted = recovery_.unlisted_snapshot_files()};
   log_end_.start(has_file(recovery_.files(), kLogEndFile, kLogEndBytes),
                  recovery_.log_end().older_slot());
   rotation_.start(std::move(recovery_.manifest()), recovery_.next_segment());
-  for (const u64 segment : recovery_.useless()) rotation_.doom(segment);
-  rotation_.forget_doomed(
+  for (const u64 segment : recovery_.useless()) rotation_.mark_obsolete(segment);
+  rotation_.forget_deleted_segments(
       [&](u64 segment) { return !recovery_.found({FileKind::segment, segment}); });
   for (const FileId file : recovery_.stale()) rotation_.add_stale(file);
 
-  u64 tail_load = 0;
+  u64 tail_bytes = 0;
   for (const TailEntry& entry : log.tail) {
-    tail_load += kEntryRowBytes + align_up(entry.row.size, kPayloadAlign);
+    tail_bytes += kEntryRowBytes + align_up(entry.row.size, kPayloadAlign);
   }
   // Start with a small segment: the node may restart soon, and unused space is not trimmed.
   const u64 small = std::max(align_up(options_.segment_bytes / 16, kBlockBytes), kSegmentBytesMin);
-  make_segment(small, tail_load, log.last_placed().value, recovery_.missing_meta(), out);
+  make_segment(small, tail_bytes, log.last_index_before_tail().value, recovery_.missing_meta(),
+               out);
 }
 
 /// Makes a segment of the usual size, or a larger one if a batch with `body_bytes` needs it.
@@ -230,16 +233,16 @@ void Store::make_segment(u64 usual, u64 body_bytes, u64 base_index, unsigned mis
   const u64 bytes = std::max(std::min(usual, sizes_.most), needed);
   rotation_.set_headroom(state_ == StoreState::ready ? sizes_.headroom : 0);
   rotation_.make(next_header(bytes), base_index, missing_meta, out);
-  rotation_.settle_for(std::max(sizes_.least, needed));
+  rotation_.set_fallback_size(std::max(sizes_.least, needed));
 }
 
 // Writes the recovery batch, which points to the last batch retained from earlier incarnations and
 // rewrites the entries that are not proven durable.
-void Store::write_rehome(Output out) {
-  const LogJudgement& judgement = recovery_.judgement();
+void Store::write_recovery_batch(Output out) {
+  const LogAnalysis& analysis = recovery_.analysis();
   BuiltLog& log = recovery_.log();
   writer_.start(rotation_.take(), options_.segment_per_entry ? 1 : options_.batch_bytes_max);
-  durable_index_ = log.last_placed();
+  durable_index_ = log.last_index_before_tail();
   starts_ = std::move(log.starts);
   starts_.push_back(
       {.segment = writer_.segment().segment,
@@ -254,12 +257,12 @@ void Store::write_rehome(Output out) {
     const Bytes payload = recovery_.tail_payload(entry);
     entries_.append(entry.row.size, entry.row.crc, entry.row.time);
     cache_.append(LogIndex{index}, payload);
-    writer_.gather().append(LogIndex{index}, entry.row, payload, 0);
+    writer_.batch_buffer().append(LogIndex{index}, entry.row, payload, 0);
   }
   SNOWFLK_ASSERT(index == recovered_.floor.value + recovered_.entries.size());
-  writer_.write_rehome(context(recovered_.commit), judgement.witnessed.incarnation,
-                       judgement.witnessed.sequence, out);
-  place_entries();
+  writer_.write_recovery_batch(context(recovered_.commit), analysis.witnessed.incarnation,
+                               analysis.witnessed.sequence, out);
+  record_entry_locations();
 }
 
 // ---- Writing -----------------------------------------------------------------------------------
@@ -268,11 +271,11 @@ BatchContext Store::context(LogIndex commit) const {
   return {.term = meta_.wanted().term, .vote = meta_.wanted().vote, .commit = commit};
 }
 
-void Store::place_entries() {
-  const Flight& flight = writer_.flight();
+void Store::record_entry_locations() {
+  const InFlightBatch& in_flight_batch = writer_.in_flight_batch();
   u64 offset = writer_.payloads_at();
-  for (u32 i = 0; i < flight.count; ++i) {
-    const LogIndex index{flight.first_index + i};
+  for (u32 i = 0; i < in_flight_batch.count; ++i) {
+    const LogIndex index{in_flight_batch.first_index + i};
     entries_.place(index, writer_.segment().segment, offset);
     offset += align_up(entries_.at(index).size, kPayloadAlign);
   }
@@ -284,12 +287,12 @@ void Store::flush(Instant now, LogIndex commit, Output out) {
   if (state_ != StoreState::ready) return;
   meta_.flush(out);
   if (installing_) return;  // The install discards all segments.
-  if (options_.segment_per_entry && !writer_.flying() && writer_.flight().count != 0 &&
+  if (options_.segment_per_entry && !writer_.flying() && writer_.in_flight_batch().count != 0 &&
       writer_.position() != kSegmentHeaderBytes) {
     writer_.seal();
-    static_cast<void>(find_room(out));
+    static_cast<void>(ensure_segment_space(out));
   }
-  cut(commit, out);
+  maybe_write_batch(commit, out);
   witness(now, commit, out);
   log_end_.flush(now, is_quiet(), out);
 }
@@ -298,29 +301,30 @@ void Store::close() {
   if (options_.directory) log_end_.close();
 }
 
-void Store::cut(LogIndex commit, Output out) {
-  const Gather& gather = writer_.gather();
+void Store::maybe_write_batch(LogIndex commit, Output out) {
+  const BatchBuffer& batch_buffer = writer_.batch_buffer();
   // Write derived records alone once they pile up: above their limit they block new entries, so no
   // batch would come to carry them.
-  const u64 enough = std::min(writer_.load_max() / 2, bounds().derived_bytes_max);
-  const bool derived_alone = gather.has_derived() && (hurries_ || gather.derived_load() >= enough);
-  if (writer_.flying() || !(gather.must_write() || derived_alone)) return;
-  if (!find_room(out)) return;
+  const u64 enough = std::min(writer_.body_bytes_max() / 2, bounds().derived_bytes_max);
+  const bool derived_alone =
+      batch_buffer.has_derived() && (hurries_ || batch_buffer.buffered_derived_bytes() >= enough);
+  if (writer_.flying() || !(batch_buffer.must_write() || derived_alone)) return;
+  if (!ensure_segment_space(out)) return;
   writer_.write(context(std::min(commit, durable_index_)), out);
-  place_entries();
-  hurries_ = hurries_ && gather.has_derived();
+  record_entry_locations();
+  hurries_ = hurries_ && batch_buffer.has_derived();
   const bool half_full = writer_.position() > writer_.segment().bytes / 2;
-  if (half_full && rotation_.can_make()) make_next_segment(out);
+  if (half_full && rotation_.can_create_segment()) make_next_segment(out);
 }
 
-bool Store::find_room(Output out) {
+bool Store::ensure_segment_space(Output out) {
   // The spare segment may be too small for an entry that arrived after it was created. It then
   // stays empty, and a larger one is created.
   while (!writer_.fits(writer_.next_body(0))) {
-    if (rotation_.can_make()) make_next_segment(out);
+    if (rotation_.can_create_segment()) make_next_segment(out);
     if (!rotation_.ready()) return false;
     const SegmentHeader next = rotation_.take();
-    starts_.push_back({.segment = next.segment, .start = writer_.log_so_far()});
+    starts_.push_back({.segment = next.segment, .start = writer_.current_log_end()});
     writer_.rotate(next);
   }
   return true;
@@ -333,18 +337,18 @@ void Store::make_next_segment(Output out) {
 // Writes a sync marker once the log is idle, so that later corruption of the last batch is not
 // mistaken for a torn write. If the segment is full, the marker goes into the next one.
 void Store::witness(Instant now, LogIndex commit, Output out) {
-  if (writer_.flying() || writer_.gather().must_write() || !writer_.unwitnessed()) {
+  if (writer_.flying() || writer_.batch_buffer().must_write() || !writer_.needs_sync_marker()) {
     witness_at_.reset();
     return;
   }
-  if (!witness_at_) witness_at_ = now + kWitnessAfter;
+  if (!witness_at_) witness_at_ = now + kSyncMarkerDelay;
   if (now < *witness_at_) return;
-  if (!writer_.fits(0) && !find_room(out)) {
-    witness_at_ = now + kWitnessAfter;  // The next segment is not ready yet.
+  if (!writer_.fits(0) && !ensure_segment_space(out)) {
+    witness_at_ = now + kSyncMarkerDelay;  // The next segment is not ready yet.
     return;
   }
   witness_at_.reset();
-  writer_.write_witness(context(std::min(commit, durable_index_)), out);
+  writer_.write_sync_marker(context(std::min(commit, durable_index_)), out);
 }
 
 Instant Store::deadline() const {
@@ -370,7 +374,7 @@ u64 Store::append(LogIndex index, Term term, u8 kind, WallTime time, Bytes paylo
   ticket_ += 1;
   entries_.append(row.size, row.crc, row.time);
   cache_.append(index, payload);
-  writer_.gather().append(index, row, payload, ticket_);
+  writer_.batch_buffer().append(index, row, payload, ticket_);
   return ticket_;
 }
 
@@ -396,7 +400,7 @@ void Store::set_has_ids() {
   if (state_ == StoreState::ready) meta_.set_has_ids();
 }
 
-void Store::need_format(u16 format) {
+void Store::require_format(u16 format) {
   SNOWFLK_ASSERT(state_ == StoreState::ready);
   if (format <= meta_.wanted().format) return;
   ticket_ += 1;
@@ -406,13 +410,14 @@ void Store::need_format(u16 format) {
 void Store::add_derived(LogIndex index, u32 sub, Bytes key, Bytes value) {
   SNOWFLK_ASSERT(state_ == StoreState::ready);
   SNOWFLK_ASSERT(index <= durable_index_);
-  writer_.gather().add_derived(index, sub, key, value);
+  writer_.batch_buffer().add_derived(index, sub, key, value);
 }
 
 u64 Store::durable_ticket() const {
   // A stage with nothing pending reports ticket 0, so subtracting 1 wraps to UINT64_MAX.
-  return std::min(std::min(ticket_, writer_.flight().first_ticket - 1),
-                  std::min(writer_.gather().first_ticket() - 1, meta_.first_waiting_ticket() - 1));
+  return std::min(
+      std::min(ticket_, writer_.in_flight_batch().first_ticket - 1),
+      std::min(writer_.batch_buffer().first_ticket() - 1, meta_.first_waiting_ticket() - 1));
 }
 
 }  // namespace snowflk::bitcask

@@ -4,8 +4,8 @@
 // once. The store does not interpret entries: each is an index, a term, a kind and a payload.
 //
 // The store is sans-IO and not thread-safe. It emits disk operations through `Output`, and receives
-// their results in `on_done`, `on_refused` and `on_read`. Each change returns a ticket, a sequence
-// number that the caller compares with durable_ticket() before acknowledging the change.
+// their results in `on_done`, `on_disk_error` and `on_read`. Each change returns a ticket, a
+// sequence number that the caller compares with durable_ticket() before acknowledging the change.
 //
 // Invariants:
 // - Segments are append-only. A truncation is logged in the next batch.
@@ -21,7 +21,7 @@
 //   store.cpp         startup, disk completions and writes
 //   store_read.cpp    reads
 //   store_files.cpp   manifest updates for snapshots, and log compaction
-//   store_survey.cpp  rescanning and replacing a corrupt directory
+//   store_damage_scan.cpp  rescanning and replacing a corrupt directory
 #pragma once
 
 #include <algorithm>
@@ -81,7 +81,7 @@ struct SegmentSizes {
 };
 
 /// The result of rescanning a corrupt directory, from which the node plans its repair.
-struct Survey {
+struct DamageScan {
   Meta meta;
   unsigned missing_meta = 0;         // see `Recovery::missing_meta`
   unsigned hiding_meta = 0;          // see `Recovery::hiding_meta`
@@ -96,7 +96,7 @@ struct Survey {
 class Store {
  public:
   /// Idle time after which a sync marker is written.
-  static constexpr Duration kWitnessAfter = milliseconds(50);
+  static constexpr Duration kSyncMarkerDelay = milliseconds(50);
 
   /// REQUIRES: the options are within the ranges documented in `StoreOptions`.
   explicit Store(const StoreOptions& options);
@@ -109,7 +109,7 @@ class Store {
   /// Reports that the operations of `lane` have completed through sequence number `up_to`.
   void on_done(Lane lane, u64 up_to, Output out);
   /// Reports a failed operation. Unless the failure is recoverable, state() becomes `failed`.
-  void on_refused(Lane lane, u64 sequence, DiskError error, Output out);
+  void on_disk_error(Lane lane, u64 sequence, DiskError error, Output out);
   /// Returns false if recovery did not issue the read; it then belongs to the caller.
   bool on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out);
   /// Call at the end of each node step. Writes the buffered changes if no batch is in flight, and
@@ -126,7 +126,7 @@ class Store {
   /// The error message, if state() is `refusing` or `failed`.
   [[nodiscard]] const std::string& reason() const { return reason_; }
   /// The corruption that was found. Null unless state() is `refusing`.
-  [[nodiscard]] const Rot* rot() const { return rot_ ? &*rot_ : nullptr; }
+  [[nodiscard]] const Corruption* rot() const { return rot_ ? &*rot_ : nullptr; }
   /// Whether the failure was an I/O error, which a restart may fix, rather than an unusable
   /// directory.
   [[nodiscard]] bool disk_failed() const { return disk_failed_; }
@@ -155,13 +155,15 @@ class Store {
   void set_has_ids();
   /// Raises the metadata format version to at least `format`, so that older programs reject the
   /// directory.
-  void need_format(u16 format);
+  void require_format(u16 format);
   /// Buffers value number `sub` computed by applying entry `index`. It is written with the next
   /// batch and gets no ticket, because after a crash it can be recomputed from the log. REQUIRES:
   /// index <= durable_index().
   void add_derived(LogIndex index, u32 sub, Bytes key, Bytes value);
   /// The bytes of the derived records that wait for a batch.
-  [[nodiscard]] u64 derived_load() const { return writer_.gather().derived_load(); }
+  [[nodiscard]] u64 buffered_derived_bytes() const {
+    return writer_.batch_buffer().buffered_derived_bytes();
+  }
 
   /// Whether an entry of `bytes` would be written without a long wait. False when the disk is full
   /// or cannot keep up.
@@ -178,7 +180,7 @@ class Store {
   /// How many snapshots have taken effect, including the one found at the start.
   [[nodiscard]] u64 snapshots() const { return snapshots_; }
   /// The durable manifest as of the last snapshot or startup.
-  [[nodiscard]] const Manifest& counted() const { return counted_; }
+  [[nodiscard]] const Manifest& durable_manifest() const { return counted_; }
   /// The latest manifest, which may not be durable yet.
   [[nodiscard]] const Manifest& manifest() const { return rotation_.manifest(); }
   /// The number of log segments, excluding the active one.
@@ -188,20 +190,20 @@ class Store {
   /// The usual size of a new segment.
   [[nodiscard]] u64 segment_bytes() const { return std::min(options_.segment_bytes, sizes_.most); }
   /// The I/O chunk size for snapshots and merges: 256 KiB with 64 MiB segments.
-  [[nodiscard]] u64 portion_bytes() const {
+  [[nodiscard]] u64 io_chunk_bytes() const {
     return std::max(kBlockBytes, options_.segment_bytes / 256);
   }
   /// The next number for a new file.
   [[nodiscard]] u64 next_number() const { return rotation_.next_segment(); }
   /// Allocates a file number for a merged file or hint file.
-  u64 take_number() { return rotation_.take_number(); }
+  u64 allocate_file_number() { return rotation_.allocate_file_number(); }
   /// Schedules the removal of a file that was never added to the manifest.
   void discard(FileId file) { rotation_.discard(file); }
-  /// Pins the files of the current snapshot until release_files(), even if they become obsolete.
-  void hold_files();
-  void release_files() { rotation_.hold({}); }
+  /// Pins the files of the current snapshot until unpin_files(), even if they become obsolete.
+  void pin_files();
+  void unpin_files() { rotation_.pin({}); }
   /// Whether a pin is delaying the removal of an obsolete file.
-  [[nodiscard]] bool withholds_files() const { return rotation_.withholds(); }
+  [[nodiscard]] bool has_pinned_obsolete_files() const { return rotation_.pins_obsolete_files(); }
   /// The bytes of the last `count` sealed segments. REQUIRES: count <= sealed_segments().
   [[nodiscard]] u64 bytes_of_sealed(std::size_t count) const;
   /// The total size of the live files, excluding the active and spare segments. Also valid after a
@@ -210,7 +212,7 @@ class Store {
   /// Whether no other manifest update is in progress.
   [[nodiscard]] bool can_edit() const { return edited_ == 0 && rotation_.can_edit(); }
   /// How many segments a snapshot at index `covered` would compact, retaining `kept` sealed ones.
-  [[nodiscard]] std::size_t leaving_segments(LogIndex covered, std::size_t kept) const;
+  [[nodiscard]] std::size_t compactable_segments(LogIndex covered, std::size_t kept) const;
   /// Commits the snapshot to the manifest, and compacts the segments that it covers. REQUIRES:
   /// can_edit(); the snapshot's files and the records that they refer to are durable.
   void edit(const SnapshotEdit& snapshot, Output out);
@@ -221,7 +223,7 @@ class Store {
   /// Whether install() has taken effect.
   [[nodiscard]] bool installed() const { return installing_ && edited_ == 0; }
   /// Forces the buffered derived records to be written soon, even without new entries.
-  void hurry() { hurries_ = writer_.gather().has_derived(); }
+  void cap_think_time() { hurries_ = writer_.batch_buffer().has_derived(); }
   /// Whether a recent merge removed the file of `location`, so that the key must be looked up
   /// again.
   [[nodiscard]] bool was_merged(const RecordLocation& location) const;
@@ -242,10 +244,10 @@ class Store {
 
   /// Discards the in-memory log and rescans the directory to assess the damage. Afterwards,
   /// snapshot files can be created as in a ready store. REQUIRES: no disk operation is in flight.
-  void begin_survey(std::span<const FoundFile> files, Output out);
-  [[nodiscard]] bool is_surveying() const { return surveying_; }
+  void begin_damage_scan(std::span<const FoundFile> files, Output out);
+  [[nodiscard]] bool is_scanning_damage() const { return surveying_; }
   /// The result of the rescan; null until it has finished.
-  [[nodiscard]] const Survey* survey() const { return survey_ ? &*survey_ : nullptr; }
+  [[nodiscard]] const DamageScan* survey() const { return survey_ ? &*survey_ : nullptr; }
   /// Like install(), for a corrupt directory. `term` is that of the snapshot's last entry.
   /// REQUIRES: `survey()`; `at_rest()`.
   void replace(const SnapshotEdit& snapshot, Term term, Output out);
@@ -266,13 +268,13 @@ class Store {
   /// Whether an entry of `bytes` needs a new segment, and the disk is too full to create one.
   [[nodiscard]] bool out_of_space(u64 bytes) const;
   /// Whether the log is idle, that is, the last batch written is a sync marker.
-  [[nodiscard]] bool is_quiet() const { return !writer_.unwitnessed(); }
+  [[nodiscard]] bool is_quiet() const { return !writer_.needs_sync_marker(); }
   /// The last batch that this process has synced, even if nothing on disk proves that yet.
   [[nodiscard]] BatchId synced() const;
   /// All entries of the log up to this one are durable.
   [[nodiscard]] LogIndex durable_index() const { return durable_index_; }
   /// The derived records made durable by the last on_done(). Valid until the next on_done().
-  [[nodiscard]] std::span<const DerivedDurable> derived_durable() const;
+  [[nodiscard]] std::span<const DurableDerivedRecord> derived_durable() const;
 
   /// Returns the payload if it is cached, valid until the next non-const call. Entries that are not
   /// yet durable are always cached. REQUIRES: floor() < index <= last_index().
@@ -296,14 +298,14 @@ class Store {
   [[nodiscard]] std::expected<RecordView, ReadFault> check_record(const RecordLocation& location,
                                                                   Bytes read) const;
   /// Reports corruption of durable data. The store stops writing and enters the `refusing` state.
-  void refuse_rotten(const RecordLocation& location, Output out);
-  void refuse_rotten(FileId file, u64 offset, Output out);
+  void enter_corrupt_state(const RecordLocation& location, Output out);
+  void enter_corrupt_state(FileId file, u64 offset, Output out);
   /// Enters `refusing` because all data is suspect, as after divergence. `why` becomes reason().
   void refuse_all(std::string_view rule, std::string why);
   /// Enters `refusing` because the data is about to be dropped (data_drop.hpp).
   void refuse_dropped();
   /// Emits an event for a corrupt record, but keeps running. Ignores consecutive duplicates.
-  void report_rotten(const RecordLocation& location, Output out);
+  void report_corrupt_record(const RecordLocation& location, Output out);
   /// Marks segment `number` for early compaction, and seals it if it is active. Ignores merged
   /// files.
   void retire(u64 number);
@@ -316,18 +318,18 @@ class Store {
   void fail(std::string why, bool disk);
   void after_recovery(Output out);
   void begin_incarnation(Output out);
-  void write_rehome(Output out);
+  void write_recovery_batch(Output out);
   void after_batch(u64 up_to, Output out);
   void after_meta(Output out);
-  void after_rehome(Output out);
+  void after_recovery_batch(Output out);
   void become_ready(Output out);
   void make_next_segment(Output out);
-  bool find_room(Output out);
-  void cut(LogIndex commit, Output out);
+  bool ensure_segment_space(Output out);
+  void maybe_write_batch(LogIndex commit, Output out);
   void witness(Instant now, LogIndex commit, Output out);
-  void place_entries();
+  void record_entry_locations();
   void after_edit();
-  void end_survey();
+  void end_damage_scan();
   void make_segment(u64 usual, u64 body_bytes, u64 base_index, unsigned missing_meta, Output out);
   [[nodiscard]] BatchContext context(LogIndex commit) const;
   [[nodiscard]] SegmentHeader next_header(u64 bytes) const;
@@ -340,7 +342,7 @@ class Store {
   StoreState state_ = StoreState::opening;
   bool disk_failed_ = false;
   std::string reason_;
-  std::optional<Rot> rot_;  // the corruption found, while `refusing`
+  std::optional<Corruption> rot_;  // the corruption found, while `refusing`
   Recovery recovery_;
   Recovered recovered_;
   MetaWriter meta_;
@@ -352,7 +354,7 @@ class Store {
   u64 ticket_ = 0;
   LogIndex durable_index_;
   std::optional<Instant> witness_at_;
-  std::vector<DerivedDurable> derived_durable_;
+  std::vector<DurableDerivedRecord> derived_durable_;
   bool hurries_ = false;              // derived records must be written without delay
   std::vector<SegmentStart> starts_;  // one per log segment
   Manifest counted_;
@@ -362,7 +364,7 @@ class Store {
   std::vector<u64> was_merged_;  // files recently removed by merges
   SegmentSizes sizes_;
   bool surveying_ = false;
-  std::optional<Survey> survey_;
+  std::optional<DamageScan> survey_;
   RecordLocation reported_;  // the last corrupt record reported
   u64 retired_ = 0;          // highest segment passed to retire()
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), state_, disk_failed_, reason_, rot_, recovery_,

@@ -8,7 +8,7 @@
 namespace snowflk::bitcask {
 namespace {
 
-constexpr std::size_t kMergedKept = 1024;
+constexpr std::size_t kRecentlyMergedMax = 1024;
 
 void add_files(std::vector<ManifestFile>& to, const std::vector<ManifestFile>& files) {
   to.insert(to.end(), files.begin(), files.end());
@@ -60,9 +60,9 @@ void Store::edit(const SnapshotEdit& snapshot, Output out) {
             return file.kind == FileKind::merged && merged.number == file.number;
           });
           for (ManifestSegment& row : manifest.segments) {
-            const bool is_it = file.kind == FileKind::segment && row.segment == file.number;
-            SNOWFLK_ASSERT(!is_it || row.compacted);
-            row.doomed = row.doomed || is_it;
+            const bool matches = file.kind == FileKind::segment && row.segment == file.number;
+            SNOWFLK_ASSERT(!matches || row.compacted);
+            row.doomed = row.doomed || matches;
           }
           if (file.kind == FileKind::merged) rotation_.add_stale(file);
           was_merged_.push_back(number);
@@ -70,8 +70,8 @@ void Store::edit(const SnapshotEdit& snapshot, Output out) {
       },
       out);
   edited_ = rotation_.manifest().generation;
-  if (was_merged_.size() > 2 * kMergedKept) {
-    was_merged_.erase(was_merged_.begin(), was_merged_.end() - kMergedKept);
+  if (was_merged_.size() > 2 * kRecentlyMergedMax) {
+    was_merged_.erase(was_merged_.begin(), was_merged_.end() - kRecentlyMergedMax);
   }
 }
 
@@ -99,7 +99,7 @@ void Store::install(const SnapshotEdit& snapshot, Output out) {
   witness_at_.reset();
 }
 
-void Store::hold_files() {
+void Store::pin_files() {
   std::vector<FileId> files;
   for (const ManifestSegment& row : counted_.segments) {
     if (!row.doomed) files.push_back({FileKind::segment, row.segment});
@@ -107,7 +107,7 @@ void Store::hold_files() {
   for (const ManifestFile& file : counted_.merged) files.push_back({FileKind::merged, file.number});
   for (const ManifestFile& hint : counted_.hints) files.push_back({FileKind::hint, hint.number});
   std::ranges::sort(files);
-  rotation_.hold(std::move(files));
+  rotation_.pin(std::move(files));
 }
 
 u64 Store::bytes_of_sealed(std::size_t count) const {
@@ -131,10 +131,10 @@ u64 Store::stored_bytes() const {
 }
 
 bool Store::at_rest() const {
-  return can_edit() && !writer_.flying() && !writer_.gather().must_write() && meta_.at_rest();
+  return can_edit() && !writer_.flying() && !writer_.batch_buffer().must_write() && meta_.at_rest();
 }
 
-std::size_t Store::leaving_segments(LogIndex covered, std::size_t kept) const {
+std::size_t Store::compactable_segments(LogIndex covered, std::size_t kept) const {
   const SegmentStart* const start = last_start(starts_, covered, kept);
   // After a truncation, a later segment may start below the last compacted index.
   if (start == nullptr || start->start.last_index < floor()) return 0;

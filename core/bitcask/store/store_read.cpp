@@ -31,16 +31,17 @@ void Store::forget_recovered() {
 
 bool Store::can_append(u64 bytes) const {
   if (state_ != StoreState::ready || log_end_.is_closing()) return false;
-  const Gather& gather = writer_.gather();
-  if (gather.derived_load() > options_.batch_bytes_max) return false;
-  const u64 load = gather.entry_load() + kEntryRowBytes + align_up(bytes, kPayloadAlign);
-  if (gather.must_write() && load > std::min(options_.batch_bytes_max, sizes_.gathered)) {
+  const BatchBuffer& batch_buffer = writer_.batch_buffer();
+  if (batch_buffer.buffered_derived_bytes() > options_.batch_bytes_max) return false;
+  const u64 load =
+      batch_buffer.buffered_entry_bytes() + kEntryRowBytes + align_up(bytes, kPayloadAlign);
+  if (batch_buffer.must_write() && load > std::min(options_.batch_bytes_max, sizes_.gathered)) {
     return false;
   }
   if (rotation_.ready()) return true;
   if (writer_.fits(writer_.next_body(align_up(bytes, kPayloadAlign)))) return true;
   // Accept the entry if nothing else is buffered; a large enough segment will be created for it.
-  return !gather.must_write() && !rotation_.lacks_space();
+  return !batch_buffer.must_write() && !rotation_.lacks_space();
 }
 
 bool Store::out_of_space(u64 bytes) const {
@@ -50,7 +51,7 @@ bool Store::out_of_space(u64 bytes) const {
 
 WallTime Store::time_at(LogIndex index) const { return entries_.at(index).time; }
 
-std::span<const DerivedDurable> Store::derived_durable() const { return derived_durable_; }
+std::span<const DurableDerivedRecord> Store::derived_durable() const { return derived_durable_; }
 
 std::optional<Bytes> Store::payload(LogIndex index) const {
   if (entries_.at(index).size == 0) return Bytes{};
@@ -59,14 +60,14 @@ std::optional<Bytes> Store::payload(LogIndex index) const {
 
 DiskReadId Store::read_payload(LogIndex index, Output out) const {
   SNOWFLK_ASSERT(index <= durable_index_);
-  const EntryPlace& place = entries_.at(index);
+  const EntryLocation& place = entries_.at(index);
   SNOWFLK_ASSERT(place.written());
   return out.disk.read({FileKind::segment, place.segment()}, place.offset(), place.size);
 }
 
 std::expected<void, ReadFault> Store::check_payload(LogIndex index, Bytes read,
                                                     MutableBytes payload) const {
-  const EntryPlace& place = entries_.at(index);
+  const EntryLocation& place = entries_.at(index);
   SNOWFLK_ASSERT(payload.size() == place.size);
   if (read.size() < place.size) return std::unexpected(ReadFault::too_short);
   std::copy_n(read.data(), place.size, payload.data());  // GCC 12's ranges::copy goes byte by byte.
@@ -76,14 +77,14 @@ std::expected<void, ReadFault> Store::check_payload(LogIndex index, Bytes read,
 }
 
 RecordLocation Store::payload_location(LogIndex index) const {
-  const EntryPlace& place = entries_.at(index);
+  const EntryLocation& place = entries_.at(index);
   SNOWFLK_ASSERT(place.written());
   return {.segment = place.segment(), .offset = place.offset(), .length = place.size};
 }
 
 RecordLocation Store::record_location(LogIndex index, u32 offset, u32 bytes) const {
   SNOWFLK_ASSERT(index <= durable_index_);
-  const EntryPlace& place = entries_.at(index);
+  const EntryLocation& place = entries_.at(index);
   SNOWFLK_ASSERT(place.written());
   SNOWFLK_ASSERT(offset + bytes <= align_up(place.size, kPayloadAlign));
   return RecordLocation::of(place.segment(), place.offset() + offset, bytes);
@@ -96,44 +97,44 @@ DiskReadId Store::read_record(const RecordLocation& location, Output out) const 
 std::expected<RecordView, ReadFault> Store::check_record(const RecordLocation& location,
                                                          Bytes read) const {
   SNOWFLK_ASSERT(location.length > 0);
-  const auto record = decode_record(read, place_mask(location.segment, location.offset));
+  const auto record = decode_record(read, location_mask(location.segment, location.offset));
   if (record) return *record;
   // A truncated file is corrupt. Retrying, or restarting as after an I/O error, would not help.
   if (segment_ends_by(counted_, location.segment, location.offset + read.size())) {
     return std::unexpected(ReadFault::checksum);
   }
-  const bool shorter = record.error() == RecordFault::too_short && read.size() < location.length;
+  const bool shorter = record.error() == RecordError::too_short && read.size() < location.length;
   return std::unexpected(shorter ? ReadFault::too_short : ReadFault::checksum);
 }
 
-void Store::refuse_rotten(const RecordLocation& location, Output out) {
+void Store::enter_corrupt_state(const RecordLocation& location, Output out) {
   if (stopped()) return;
-  refuse_rotten(data_file(location.segment), location.offset, out);
+  enter_corrupt_state(data_file(location.segment), location.offset, out);
   rot_->bytes = location.length;
 }
 
-void Store::refuse_rotten(FileId file, u64 offset, Output out) {
+void Store::enter_corrupt_state(FileId file, u64 offset, Output out) {
   if (stopped()) return;
   state_ = StoreState::refusing;
-  rot_ = Rot{.file = file,
-             .offset = offset,
-             .rule = rules::kReadBack,
-             .what = "bytes read back fail their checksum"};
-  reason_ = sentence(*rot_);
-  out.events.emplace_back(RotFound{.segment = file.number, .offset = offset});
+  rot_ = Corruption{.file = file,
+                    .offset = offset,
+                    .rule = rules::kReadBack,
+                    .what = "bytes read back fail their checksum"};
+  reason_ = corruption_message(*rot_);
+  out.events.emplace_back(CorruptionFound{.segment = file.number, .offset = offset});
 }
 
 void Store::refuse_all(std::string_view rule, std::string why) {
   if (stopped()) return;
   state_ = StoreState::refusing;
-  rot_ = Rot{.file = {}, .offset = 0, .rule = rule, .what = why};
+  rot_ = Corruption{.file = {}, .offset = 0, .rule = rule, .what = why};
   reason_ = std::move(why);
 }
 
-void Store::report_rotten(const RecordLocation& location, Output out) {
+void Store::report_corrupt_record(const RecordLocation& location, Output out) {
   if (std::exchange(reported_, location) == location) return;
   const u64 number = data_file(location.segment).number;
-  out.events.emplace_back(RotFound{.segment = number, .offset = location.offset});
+  out.events.emplace_back(CorruptionFound{.segment = number, .offset = location.offset});
 }
 
 void Store::retire(u64 number) {
@@ -154,9 +155,9 @@ void Store::check_invariants() const {
   SNOWFLK_ASSERT(meta_.durable().generation > 0);
   SNOWFLK_ASSERT(meta_.durable().term <= meta_.wanted().term);
   SNOWFLK_ASSERT(writer_.segment().incarnation == meta_.durable().incarnation);
-  const Gather& gather = writer_.gather();
+  const BatchBuffer& batch_buffer = writer_.batch_buffer();
   // With nothing buffered and nothing in flight, the whole log must be durable.
-  if (!writer_.flying() && !gather.must_write()) {
+  if (!writer_.flying() && !batch_buffer.must_write()) {
     SNOWFLK_ASSERT(durable_index_ == entries_.last_index());
   }
 }

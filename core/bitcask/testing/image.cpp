@@ -11,23 +11,23 @@ class ImageMaker {
  public:
   explicit ImageMaker(const StoreOptions& options) : store_(options) {
     store_.open({}, output());
-    settle(LogIndex{0});
+    run_until_idle(LogIndex{0});
     SNOWFLK_ASSERT(store_.state() == StoreState::ready);
   }
 
   void set_hard_state(Term term, NodeId vote) {
     // In term 0 there is no vote to store.
     if (term > Term{0}) store_.set_hard_state(term, vote);
-    settle(LogIndex{0});
+    run_until_idle(LogIndex{0});
   }
   void append(LogIndex index, const ImageEntry& entry) {
     store_.append(index, entry.term, entry.kind, entry.time, entry.payload);
-    settle(LogIndex{0});
+    run_until_idle(LogIndex{0});
   }
   /// Advances time so that a sync marker is written, which also persists the commit index.
   void close(LogIndex commit) {
-    now_ = now_ + Store::kWitnessAfter;
-    settle(commit);
+    now_ = now_ + Store::kSyncMarkerDelay;
+    run_until_idle(commit);
     SNOWFLK_ASSERT(store_.durable_ticket() == store_.ticket());
   }
   std::vector<ImageFile> files() const {
@@ -42,7 +42,7 @@ class ImageMaker {
   Output output() { return {.disk = requests_, .events = events_}; }
 
   // Executes the store's disk operations until it issues no more.
-  void settle(LogIndex commit) {
+  void run_until_idle(LogIndex commit) {
     store_.flush(now_, commit, output());
     while (!requests_.operations().empty() || !requests_.reads().empty()) {
       const std::vector<DiskOp> operations = requests_.operations();

@@ -57,17 +57,17 @@ struct Waiting {
 };
 /// Member `by` has a different directory id on record for this node, so this node has lost its
 /// disk.
-struct NotKnown {
+struct DirectoryRejected {
   static constexpr std::string_view kName = "not_known";
   NodeId by;
-  SNOWFLK_FIELDS(NotKnown, by);
+  SNOWFLK_FIELDS(DirectoryRejected, by);
 };
 
 /// The cluster has activated this protocol version (see versions.hpp).
-struct VersionBegun {
+struct VersionActivated {
   static constexpr std::string_view kName = "version_begun";
   u16 version = 0;
-  SNOWFLK_FIELDS(VersionBegun, version);
+  SNOWFLK_FIELDS(VersionActivated, version);
 };
 /// `member` runs an older protocol version than the cluster requires. Its votes and
 /// acknowledgements are ignored.
@@ -108,12 +108,12 @@ struct FilesMerged {
 };
 
 /// A peer sent its copy of an entry or value that is corrupt on this node.
-struct CopyReceived {
+struct RepairDataReceived {
   static constexpr std::string_view kName = "copy_received";
   NodeId from;
   LogIndex index;  // the entry's index, or 0 for a value
   u64 bytes = 0;
-  SNOWFLK_FIELDS(CopyReceived, from, index, bytes);
+  SNOWFLK_FIELDS(RepairDataReceived, from, index, bytes);
 };
 
 /// The corruption cannot be repaired in place, so the node requests the leader's snapshot.
@@ -135,10 +135,10 @@ struct SnapshotDamaged {
 };
 
 /// The disk has become full, or has free space again.
-struct RoomChanged {
+struct DiskFullChanged {
   static constexpr std::string_view kName = "room_changed";
   bool full = false;
-  SNOWFLK_FIELDS(RoomChanged, full);
+  SNOWFLK_FIELDS(DiskFullChanged, full);
 };
 
 /// The replica consistency check at `index` gave a different result than the previous check (see
@@ -153,31 +153,31 @@ struct StatesCompared {
 
 /// A message from `told_by` proved that the data directory was rolled back to a stale copy. The
 /// node discards its directory id.
-struct OlderCopy {
+struct RollbackDetected {
   static constexpr std::string_view kName = "older_copy";
   NodeId told_by;
-  SNOWFLK_FIELDS(OlderCopy, told_by);
+  SNOWFLK_FIELDS(RollbackDetected, told_by);
 };
 
 /// Why a leader aborts a snapshot transfer.
-SNOWFLK_ENUM(Hindrance,
+SNOWFLK_ENUM(SnapshotAbortReason,
              silent,    // the follower does not answer
              too_slow,  // the log retained for the follower exceeds its limit
              own_room,  // the leader is low on disk space
              no_room    // the follower is out of disk space
 );
 /// The leader stops sending its snapshot to `member`. It tries again later.
-struct InstallGivenUp {
+struct SnapshotSendAborted {
   static constexpr std::string_view kName = "install_given_up";
   NodeId member;
-  Hindrance why = Hindrance::silent;
-  SNOWFLK_FIELDS(InstallGivenUp, member, why);
+  SnapshotAbortReason why = SnapshotAbortReason::silent;
+  SNOWFLK_FIELDS(SnapshotSendAborted, member, why);
 };
 /// `member` lacks the disk space to catch up. Meanwhile the leader retains no log for it.
-struct MemberLacksRoom {
+struct MemberOutOfSpace {
   static constexpr std::string_view kName = "member_lacks_room";
   NodeId member;
-  SNOWFLK_FIELDS(MemberLacksRoom, member);
+  SNOWFLK_FIELDS(MemberOutOfSpace, member);
 };
 /// The node deletes its data to make space for a snapshot. It is part of no quorum until it has
 /// installed one.
@@ -187,10 +187,10 @@ struct DataDropped {
 };
 
 /// The command at `index` needed a corrupt value and was applied without it.
-struct ValueLacked {
+struct CorruptValueSkipped {
   static constexpr std::string_view kName = "value_lacked";
   LogIndex index;
-  SNOWFLK_FIELDS(ValueLacked, index);
+  SNOWFLK_FIELDS(CorruptValueSkipped, index);
 };
 
 /// The node has learned that its removal is committed. It no longer campaigns or serves clients.
@@ -200,11 +200,11 @@ struct Removed {
 };
 
 using NodeEvent =
-    std::variant<Started, Applied, FrameRejected, Refusing, MemberRefused, Waiting, NotKnown,
-                 VersionBegun, MemberTooOld, Restored, SnapshotTaken, SnapshotReceived, FilesMerged,
-                 CopyReceived, SnapshotWanted, Repaired, SnapshotDamaged, RoomChanged,
-                 InstallGivenUp, MemberLacksRoom, DataDropped, StatesCompared, OlderCopy,
-                 ValueLacked, Removed>;
+    std::variant<Started, Applied, FrameRejected, Refusing, MemberRefused, Waiting,
+                 DirectoryRejected, VersionActivated, MemberTooOld, Restored, SnapshotTaken,
+                 SnapshotReceived, FilesMerged, RepairDataReceived, SnapshotWanted, Repaired,
+                 SnapshotDamaged, DiskFullChanged, SnapshotSendAborted, MemberOutOfSpace,
+                 DataDropped, StatesCompared, RollbackDetected, CorruptValueSkipped, Removed>;
 using Event = std::variant<NodeEvent, raft::Event, bitcask::Event>;
 
 }  // namespace snowflk::node

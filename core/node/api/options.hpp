@@ -83,20 +83,22 @@ struct Options {
 
 /// Whether the protocol version supports directory ids
 /// (core/node/membership/member_directories.hpp).
-constexpr bool knows_ids(const Options& options) {
+constexpr bool supports_directory_ids(const Options& options) {
   return options.version >= wire::kSinceOf<wire::Introduction>;
 }
 
 /// Whether the protocol version supports replica consistency checks and detects rolled-back data
 /// directories.
-constexpr bool audits(const Options& options) { return options.version >= wire::Compare::kSince; }
+constexpr bool supports_consistency_checks(const Options& options) {
+  return options.version >= wire::Compare::kSince;
+}
 
 /// Whether the protocol version verifies that members are reachable before a membership change or a
 /// leadership transfer.
-constexpr bool checks_presence(const Options& options) { return options.version >= 6; }
+constexpr bool checks_reachability(const Options& options) { return options.version >= 6; }
 
 /// Whether the protocol version batches the entries of simultaneous requests into one message.
-constexpr bool gathers_entries(const Options& options) { return options.version >= 6; }
+constexpr bool batches_proposals(const Options& options) { return options.version >= 6; }
 
 /// The metadata format that makes programs older than `version` refuse a directory. The first
 /// versions shared one format.
@@ -107,7 +109,9 @@ static_assert(meta_format_of(wire::kFrameMinor) == bitcask::kMetaFormat,
               "each protocol version needs a new metadata format version");
 
 /// Upper bound on the duration of a graceful shutdown.
-inline Duration longest_stop(const Options& options) { return options.election_timeout_max * 4; }
+inline Duration shutdown_timeout(const Options& options) {
+  return options.election_timeout_max * 4;
+}
 
 inline constexpr u32 kDriftPpmMax = 500'000;
 

@@ -47,10 +47,11 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
   SNOWFLK_ASSERT(last <= log.last_index());
   const LogIndex index = replica_.applied().next();
   if (!recovered_.empty() && recovered_.back().index < index) {
-    recovered_ = std::vector<bitcask::DerivedDurable>{};  // Unlike clear(), this frees the memory.
+    recovered_ =
+        std::vector<bitcask::DurableDerivedRecord>{};  // Unlike clear(), this frees the memory.
     recovered_next_ = 0;
   }
-  if (index > last || fetch_.reads_several()) return std::nullopt;
+  if (index > last || fetch_.has_multiple_reads_pending()) return std::nullopt;
   if (fetch_.is_reading() && !store.payload(index)) return std::nullopt;  // Finish that read first.
   const raft::EntryInfo& entry = log.entry(index);
   const machine::EntryHead head{.index = index, .term = entry.term, .time = store.time_at(index)};
@@ -77,7 +78,7 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
         .index = index, .term = entry.term, .reply = why->head().bytes, .stops = true};
   }
   SNOWFLK_ASSERT(replica_.applied() == index);
-  const bool lacked_value = fetch_.damaged().has_value();
+  const bool needed_corrupt_value = fetch_.damaged().has_value();
   fetch_.clear();
   for (const bitcask::Derived& derived : derived_) {
     store.add_derived(derived.index, derived.sub, derived.key, derived.value);
@@ -89,7 +90,7 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
                       .payload_hash = replica_.last_hash(),
                       .reply = reply_,
                       .replacement = replacement_in(order_),
-                      .lacked_value = lacked_value};
+                      .needed_corrupt_value = needed_corrupt_value};
 }
 
 machine::ApplyStatus Applier::apply_command(const machine::EntryHead& head, u32 size, Bytes payload,
@@ -111,10 +112,10 @@ machine::ApplyStatus Applier::apply_command(const machine::EntryHead& head, u32 
 
 /// Returns the payload's location in the log, and the locations of any derived values that were
 /// persisted for the entry before a restart.
-machine::EntryPlace Applier::place_of(LogIndex index, u32 size, const bitcask::Store& store) {
+machine::PayloadLocation Applier::place_of(LogIndex index, u32 size, const bitcask::Store& store) {
   SNOWFLK_ASSERT(index <= store.durable_index());
   const bitcask::RecordLocation payload = store.record_location(index, 0, std::max(size, 1U));
-  machine::EntryPlace place{
+  machine::PayloadLocation place{
       .segment = payload.segment, .offset = payload.offset, .has_peers = has_peers_};
   while (recovered_next_ < recovered_.size() && recovered_[recovered_next_].index < index) {
     recovered_next_ += 1;
@@ -134,8 +135,8 @@ bitcask::ReadStatus Applier::on_read(bitcask::DiskReadId id,
   return operand;
 }
 
-void Applier::derived_durable(std::span<const bitcask::DerivedDurable> derived) {
-  for (const bitcask::DerivedDurable& durable : derived) {
+void Applier::derived_durable(std::span<const bitcask::DurableDerivedRecord> derived) {
+  for (const bitcask::DurableDerivedRecord& durable : derived) {
     replica_.records().derived_durable(durable.index, durable.sub, durable.location);
   }
 }

@@ -12,8 +12,8 @@
 #include "core/base/state.hpp"
 #include "core/bitcask/store/store.hpp"
 #include "core/machine/replica.hpp"
-#include "core/node/apply/apply_ahead.hpp"
-#include "core/node/apply/fetch.hpp"
+#include "core/node/apply/payload_read_ahead.hpp"
+#include "core/node/apply/value_loader.hpp"
 #include "core/raft/log.hpp"
 
 namespace snowflk::node {
@@ -31,8 +31,8 @@ struct AppliedEntry {
   u64 payload_hash = 0;  // hash64(payload, 0)
   Bytes reply;  // for commands and configurations; valid until the applier's next non-const call
   std::optional<Replacement> replacement = std::nullopt;
-  bool lacked_value = false;  // the command needed a corrupt value
-  bool stops = false;         // this binary can never apply the entry; `reply` holds the reason
+  bool needed_corrupt_value = false;  // the command needed a corrupt value
+  bool stops = false;  // this binary can never apply the entry; `reply` holds the reason
 };
 
 class Applier {
@@ -43,7 +43,7 @@ class Applier {
 
   /// `recovered` lists derived values (such as INCR results) that were persisted before the
   /// restart.
-  void start(std::vector<bitcask::DerivedDurable>&& recovered) {
+  void start(std::vector<bitcask::DurableDerivedRecord>&& recovered) {
     recovered_ = std::move(recovered);
   }
   /// Whether other nodes apply the log too.
@@ -60,9 +60,9 @@ class Applier {
   /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
   /// Whether the corruption is in a value that a command reads, rather than in a log entry.
-  [[nodiscard]] bool rot_is_in_value() const { return fetch_.is_damaged(rotten_); }
+  [[nodiscard]] bool corruption_is_in_value() const { return fetch_.is_damaged(rotten_); }
   /// Records the on-disk locations of derived values that have become durable.
-  void derived_durable(std::span<const bitcask::DerivedDurable> derived);
+  void derived_durable(std::span<const bitcask::DurableDerivedRecord> derived);
 
   [[nodiscard]] LogIndex applied() const { return replica_.applied(); }
   [[nodiscard]] const machine::Replica& replica() const { return replica_; }
@@ -71,14 +71,14 @@ class Applier {
  private:
   machine::ApplyStatus apply_command(const machine::EntryHead& head, u32 size, Bytes payload,
                                      bitcask::Store& store, bitcask::Output out);
-  machine::EntryPlace place_of(LogIndex index, u32 size, const bitcask::Store& store);
+  machine::PayloadLocation place_of(LogIndex index, u32 size, const bitcask::Store& store);
 
   machine::Replica replica_;
   u16 version_;
-  ApplyAhead ahead_;
-  Fetch fetch_;
+  PayloadReadAhead ahead_;
+  ValueLoader fetch_;
   bitcask::RecordLocation rotten_;
-  std::vector<bitcask::DerivedDurable> recovered_;  // sorted by index; for unapplied entries
+  std::vector<bitcask::DurableDerivedRecord> recovered_;  // sorted by index; for unapplied entries
   std::size_t recovered_next_ = 0;
   bool has_peers_ = false;
 

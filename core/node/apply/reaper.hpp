@@ -9,7 +9,7 @@ namespace snowflk::node {
 
 class Reaper {
  public:
-  void go_on(Instant now, bitcask::Records& records, const NodeBounds& bounds) {
+  void make_progress(Instant now, bitcask::Records& records, const NodeBounds& bounds) {
     if (now < deadline(records)) return;
     const bitcask::Keydir& keys = records.deadlines().keys();
     table_ = keys.next_table(table_) % keys.tables_end();

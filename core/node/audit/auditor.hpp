@@ -15,21 +15,21 @@ class Auditor {
   [[nodiscard]] const Comparison& comparison() const { return comparison_; }
 
   /// Starts a round, sends this node's hash or publishes the results, whichever is due.
-  void go_on(const Context& context, Membership& membership);
+  void make_progress(const Context& context, Membership& membership);
   /// Schedules the next round early. Called when a member has started.
-  void hurry(Instant now) { comparison_.hurry(now); }
+  void cap_think_time(Instant now) { comparison_.cap_think_time(now); }
   /// Must be called after every applied entry.
   void on_applied(const Context& context) {
     comparison_.on_applied(context.replica, context.store, context.out());
   }
-  void on_question(const Context& context, NodeId from, const wire::Compare& question);
+  void on_hash_request(const Context& context, NodeId from, const wire::Compare& hash_request);
   void on_reply(Instant now, NodeId from, const wire::CompareReply& reply) {
     comparison_.on_reply(now, from, reply);
   }
   /// Handles the hashes of a finished round. Sets `MemberDirectories::differs()` if this node has
   /// diverged from the leader and a majority.
-  void on_table(const Context& context, Membership& membership, NodeId from,
-                const wire::Compared& table);
+  void on_round_hashes(const Context& context, Membership& membership, NodeId from,
+                       const wire::ComparisonResult& table);
   ReadResult on_read(const Context& context, const ReadDone& input) {
     return ReadResult::taken_if(
         comparison_.on_read(input.id, input.bytes, context.store, context.out()));
@@ -41,8 +41,8 @@ class Auditor {
   }
 
  private:
-  void follow_members(const Membership& membership);
-  void end_dispute(const Context& context, Membership& membership);
+  void sync_members(const Membership& membership);
+  void clear_divergence(const Context& context, Membership& membership);
 
   Comparison comparison_;
   SNOWFLK_STATE(comparison_);

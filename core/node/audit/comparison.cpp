@@ -10,10 +10,10 @@ namespace snowflk::node {
 namespace {
 
 // Delay before an early round, and timeout of a round, in maximum election timeouts.
-constexpr i64 kRoundSoon = 1;
-constexpr i64 kRoundLength = 4;  // restarts when the leader's own hash is ready
+constexpr i64 kEarlyRoundTimeouts = 1;
+constexpr i64 kRoundTimeouts = 4;  // restarts when the leader's own hash is ready
 /// Rounds per maximum election timeout while all keys are being swept.
-constexpr i64 kSweepRounds = 64;
+constexpr i64 kSweepRoundsPerTimeout = 64;
 /// Delays grow by their base length for every this many bytes hashed.
 constexpr u64 kBytesPerPause = 1U << 20;
 
@@ -23,8 +23,8 @@ bool has_majority(const raft::Configuration& members, std::span<const u64> hashe
   return hash != 0 && members.majority_at([&](std::size_t at) { return hashes[at] == hash; });
 }
 
-ComparisonResult read_table(std::span<const u64> hashes, const raft::Configuration& members,
-                            std::size_t leader) {
+ComparisonResult evaluate_hashes(std::span<const u64> hashes, const raft::Configuration& members,
+                                 std::size_t leader) {
   SNOWFLK_ASSERT(leader < hashes.size());
   u64 common = 0;  // the hash of a majority
   u64 any = 0;
@@ -87,25 +87,27 @@ Duration Comparison::pause(i64 timeouts) const {
 
 // ---- The leader --------------------------------------------------------------------------------
 
-std::optional<wire::Compare> Comparison::lead(Instant now, Term term, LogIndex last_index,
-                                              const bitcask::Keydir& keys) {
+std::optional<wire::Compare> Comparison::maybe_start_round(Instant now, Term term,
+                                                           LogIndex last_index,
+                                                           const bitcask::Keydir& keys) {
   if (term != term_) {
     term_ = term;
     round_ = {};
     silent_ = 0;
-    due_at_ = term == Term{} ? kNever : now + pause(kRoundSoon);
+    due_at_ = term == Term{} ? kNever : now + pause(kEarlyRoundTimeouts);
   }
   if (round_ != LogIndex{} || now < due_at_) return std::nullopt;
   round_ = last_index;
-  Slice slice = Slice::around(is_disputed() ? dispute_.position() : cursor_, keys, slice_keys_);
+  Slice slice =
+      Slice::around(has_unresolved_divergence() ? dispute_.position() : cursor_, keys, slice_keys_);
   // Routine rounds skip slices large enough to stall the members. A sweep must cover every key.
-  while (!is_disputed() && suspects_ == 0 && slice.is_oversized(keys)) {
+  while (!has_unresolved_divergence() && suspects_ == 0 && slice.is_oversized(keys)) {
     slice = Slice::around(static_cast<u32>(slice.end()), keys, slice_keys_);
   }
   slice_ = slice.code;
   // The round needs a timeout: committing the entry may require sending a snapshot, which an
   // unresolved divergence blocks.
-  due_at_ = now + pause(kRoundLength);
+  due_at_ = now + pause(kRoundTimeouts);
   awaited_ = 0;
   hurried_ = false;
   table_.assign(members_.ids().size() * sizeof(u64), std::byte{0});
@@ -116,56 +118,61 @@ void Comparison::on_reply(Instant now, NodeId from, const wire::CompareReply& re
   if (reply.index != round_ || reply.slice != slice_ || (awaited_ & bit_of(from)) == 0) return;
   SNOWFLK_ASSERT(table_.size() == members_.ids().size() * sizeof(u64));
   awaited_ &= ~bit_of(from);
-  trace::store(table_.data() + place_of(from) * sizeof(u64), reply.hash);
-  if (from == self_) due_at_ = now + pause(kRoundLength);
+  trace::store(table_.data() + position_of(from) * sizeof(u64), reply.hash);
+  if (from == self_) due_at_ = now + pause(kRoundTimeouts);
 }
 
-std::optional<wire::Compared> Comparison::conclude(Instant now) {
+std::optional<wire::ComparisonResult> Comparison::maybe_finish_round(Instant now) {
   if (round_ == LogIndex{} || ((awaited_ & ~silent_) != 0 && now < due_at_)) return std::nullopt;
-  if (task_.step == Step::hashing) {
+  if (task_.step == HashStage::hashing) {
     due_at_ = kNever;  // Wait for the leader's own hash.
     return std::nullopt;
   }
   silent_ = 0;
-  due_at_ = now + pause(hurried_ ? kRoundSoon : interval_);
-  return wire::Compared{.index = std::exchange(round_, {}),
-                        .slice = slice_,
-                        .hashes = table_,
-                        .configured = configured_};
+  due_at_ = now + pause(hurried_ ? kEarlyRoundTimeouts : interval_);
+  return wire::ComparisonResult{.index = std::exchange(round_, {}),
+                                .slice = slice_,
+                                .hashes = table_,
+                                .configured = configured_};
 }
 
-void Comparison::hurry(Instant now) {
+void Comparison::cap_think_time(Instant now) {
   hurried_ = true;
-  if (term_ != Term{} && round_ == LogIndex{}) due_at_ = std::min(due_at_, now + pause(kRoundSoon));
+  if (term_ != Term{} && round_ == LogIndex{}) {
+    due_at_ = std::min(due_at_, now + pause(kEarlyRoundTimeouts));
+  }
 }
 
 // ---- Each member -------------------------------------------------------------------------------
 
-void Comparison::on_question(NodeId from, const wire::Compare& question) {
-  task_ = {.step = Step::waiting, .asker = from, .index = question.index, .slice = question.slice};
+void Comparison::on_hash_request(NodeId from, const wire::Compare& hash_request) {
+  task_ = {.step = HashStage::waiting,
+           .asker = from,
+           .index = hash_request.index,
+           .slice = hash_request.slice};
 }
 
 /// If later entries were applied before the request arrived, the requested state is gone and the
 /// node misses the round.
 void Comparison::begin_hash(const machine::Replica& replica, const bitcask::Store& store,
                             bitcask::Output out) {
-  task_.step = replica.applied() == task_.index ? Step::hashing : Step::missed;
-  if (task_.step == Step::hashing) hash_.begin(replica, Slice{task_.slice}, store, out);
+  task_.step = replica.applied() == task_.index ? HashStage::hashing : HashStage::missed;
+  if (task_.step == HashStage::hashing) hash_.begin(replica, Slice{task_.slice}, store, out);
 }
 
 std::optional<wire::CompareReply> Comparison::take_answer() {
-  if (task_.step == Step::hashing) {
+  if (task_.step == HashStage::hashing) {
     const auto hash = hash_.result();
     if (!hash) return std::nullopt;
     task_.hash = *hash;
-  } else if (task_.step != Step::missed) {
+  } else if (task_.step != HashStage::missed) {
     return std::nullopt;
   }
-  task_.step = Step::answered;
+  task_.step = HashStage::answered;
   return wire::CompareReply{.index = task_.index, .slice = task_.slice, .hash = task_.hash};
 }
 
-bool Comparison::on_table(Instant now, NodeId leader, const wire::Compared& table) {
+bool Comparison::on_round_hashes(Instant now, NodeId leader, const wire::ComparisonResult& table) {
   if (table.configured != configured_ || !members_.has(self_) || !members_.has(leader)) {
     return false;
   }
@@ -178,33 +185,33 @@ bool Comparison::on_table(Instant now, NodeId leader, const wire::Compared& tabl
     if (hashes[at] != 0) answered |= 1U << at;
   }
   // An answer from before this node was restarted or rebuilt says nothing about its state.
-  const u64 own = hashes[place_of(self_)];
+  const u64 own = hashes[position_of(self_)];
   const bool is_ours = task_.index == table.index && task_.slice == table.slice;
   if (own != 0 && (!is_ours || own != task_.hash)) return false;
 
-  ComparisonResult result = read_table(hashes, members_, place_of(leader));
+  ComparisonResult result = evaluate_hashes(hashes, members_, position_of(leader));
   result.index = table.index;
   const Slice slice{table.slice};
   const bool all_agree = result.agreement == Agreement::all;
-  move_on(slice, result, answered);
+  advance_sweep(slice, result, answered);
   // A node that has missed the round learns nothing about its own state.
-  const u64 questioned = is_in_doubt() ? own : hashes[place_of(leader)];
+  const u64 hash_to_confirm = is_state_suspect() ? own : hashes[position_of(leader)];
   bool changed = false;
-  if (!follow_dispute(slice, result, has_majority(members_, hashes, questioned))) {
+  if (!track_divergence(slice, result, has_majority(members_, hashes, hash_to_confirm))) {
     changed = result.agreement != result_.agreement || result.differing != result_.differing;
     result_ = std::move(result);
   }
   if (!has_majority(members_, hashes, own)) return changed;
-  if (!is_in_doubt()) confirmed_ = table.index;
-  const bool sweeps = is_disputed() || (suspects_ & answered) != 0;
+  if (!is_state_suspect()) confirmed_ = table.index;
+  const bool sweeps = has_unresolved_divergence() || (suspects_ & answered) != 0;
   if (leader == self_ && all_agree && sweeps) {
-    due_at_ = now + pause(1) / kSweepRounds;
+    due_at_ = now + pause(1) / kSweepRoundsPerTimeout;
     silent_ = ~answered;
   }
   return changed;
 }
 
-void Comparison::move_on(Slice slice, const ComparisonResult& found, u32 answered) {
+void Comparison::advance_sweep(Slice slice, const ComparisonResult& found, u32 answered) {
   const u32 present = suspects_ & answered;
   if (found.agreement != Agreement::all) {
     for (const NodeId member : found.differing) suspects_ |= bit_of(member);
@@ -223,11 +230,11 @@ void Comparison::move_on(Slice slice, const ComparisonResult& found, u32 answere
   SNOWFLK_ASSERT((swept_ & ~suspects_) == 0);  // Only suspects are swept.
 }
 
-bool Comparison::follow_dispute(Slice slice, const ComparisonResult& found, bool confirmed) {
-  if (!found.is_dispute()) {
+bool Comparison::track_divergence(Slice slice, const ComparisonResult& found, bool confirmed) {
+  if (!found.is_unresolved_divergence()) {
     if (std::ranges::binary_search(found.differing, self_)) return false;  // Outvoted.
     if (confirmed && slice.has(dispute_.position())) dispute_.pass(slice);
-    return is_disputed() && !dispute_.is_done();
+    return has_unresolved_divergence() && !dispute_.is_done();
   }
   disputed_in_ = slice.middle();
   dispute_.begin(slice);
@@ -237,9 +244,9 @@ bool Comparison::follow_dispute(Slice slice, const ComparisonResult& found, bool
          found.differing.size() < members_.ids().size();
 }
 
-bool Comparison::is_in_doubt() const {
+bool Comparison::is_state_suspect() const {
   return result_.agreement == Agreement::no_majority ||
-         (is_disputed() && std::ranges::binary_search(result_.differing, self_));
+         (has_unresolved_divergence() && std::ranges::binary_search(result_.differing, self_));
 }
 
 void Comparison::resume(u32 doubt) {
@@ -249,7 +256,7 @@ void Comparison::resume(u32 doubt) {
   result_.agreement = Agreement::no_majority;
 }
 
-bool Comparison::is_outvoted() const {
+bool Comparison::differs_from_majority() const {
   return result_.agreement == Agreement::outvoted &&
          std::ranges::binary_search(result_.differing, self_);
 }

@@ -47,7 +47,7 @@ struct ComparisonResult {
   Agreement agreement = Agreement::all;
   /// The members that differ from the majority or, if there is no majority, all that replied.
   std::vector<NodeId> differing{};
-  [[nodiscard]] bool is_dispute() const {
+  [[nodiscard]] bool is_unresolved_divergence() const {
     return agreement == Agreement::leader_differs || agreement == Agreement::no_majority;
   }
   SNOWFLK_STATE(index, agreement, differing);
@@ -65,25 +65,25 @@ class Comparison {
   // ---- The leader ---------------------------------------------------------------------------
 
   /// Must be called in every step. `term` is the current term if this node is the leader, otherwise
-  /// 0. Returns the request if a round starts. The caller must then call `asks()` for each
-  /// recipient, including this node.
-  std::optional<wire::Compare> lead(Instant now, Term term, LogIndex last_index,
-                                    const bitcask::Keydir& keys);
-  void asks(NodeId member) { awaited_ |= bit_of(member); }
+  /// 0. Returns the request if a round starts. The caller must then call `expect_reply_from()` for
+  /// each recipient, including this node.
+  std::optional<wire::Compare> maybe_start_round(Instant now, Term term, LogIndex last_index,
+                                                 const bitcask::Keydir& keys);
+  void expect_reply_from(NodeId member) { awaited_ |= bit_of(member); }
   void on_reply(Instant now, NodeId from, const wire::CompareReply& reply);
   /// Returns the members' hashes if the round has finished. Valid until the next call.
-  std::optional<wire::Compared> conclude(Instant now);
+  std::optional<wire::ComparisonResult> maybe_finish_round(Instant now);
   /// Schedules the next round early. Called when a member has started.
-  void hurry(Instant now);
+  void cap_think_time(Instant now);
   [[nodiscard]] Instant deadline() const { return due_at_; }
 
   // ---- Each member --------------------------------------------------------------------------
 
-  void on_question(NodeId from, const wire::Compare& question);
+  void on_hash_request(NodeId from, const wire::Compare& hash_request);
   /// Must be called after every request and every applied entry.
   void on_applied(const machine::Replica& replica, const bitcask::Store& store,
                   bitcask::Output out) {
-    if (task_.step == Step::waiting && replica.applied() >= task_.index) {
+    if (task_.step == HashStage::waiting && replica.applied() >= task_.index) {
       begin_hash(replica, store, out);
     }
   }
@@ -96,33 +96,35 @@ class Comparison {
   std::optional<wire::CompareReply> take_answer();
   [[nodiscard]] NodeId asker() const { return task_.asker; }
   /// Evaluates the hashes sent by `leader`. Returns whether the result changed, ignoring its index.
-  bool on_table(Instant now, NodeId leader, const wire::Compared& table);
+  bool on_round_hashes(Instant now, NodeId leader, const wire::ComparisonResult& table);
 
   /// The result of the last round, or of the round that found a still unresolved divergence.
   [[nodiscard]] const ComparisonResult& result() const { return result_; }
-  [[nodiscard]] bool is_disputed() const { return result_.is_dispute(); }
+  [[nodiscard]] bool has_unresolved_divergence() const {
+    return result_.is_unresolved_divergence();
+  }
   /// Whether this node's state is suspect: a divergence is unresolved, and no majority has agreed
   /// with this node.
-  [[nodiscard]] bool is_in_doubt() const;
+  [[nodiscard]] bool is_state_suspect() const;
   /// If this node's state is suspect, `Slice::middle()` of the mismatching slice. Otherwise 0.
-  [[nodiscard]] u32 doubt() const { return is_in_doubt() ? disputed_in_ : 0; }
+  [[nodiscard]] u32 doubt() const { return is_state_suspect() ? disputed_in_ : 0; }
   /// Restores the suspicion that `doubt()` reported before a restart.
   void resume(u32 doubt);
   /// Clears an unresolved divergence. Called when no other member is left.
-  void end_dispute() { result_ = {}; }
+  void clear_divergence() { result_ = {}; }
   /// Whether the last hash failed because a value was unreadable.
-  [[nodiscard]] bool has_abstained() const { return hash_.result() == u64{0}; }
+  [[nodiscard]] bool last_hash_failed() const { return hash_.result() == u64{0}; }
   /// Whether the last round found that this node differs from the leader and a majority.
-  [[nodiscard]] bool is_outvoted() const;
+  [[nodiscard]] bool differs_from_majority() const;
   /// The last index at which this node agreed with a majority, or 0 if it has not since startup.
   [[nodiscard]] LogIndex confirmed() const { return confirmed_; }
   [[nodiscard]] const StateHash& hash() const { return hash_; }
 
  private:
-  enum class Step : u8 { idle, waiting, hashing, missed, answered };
+  enum class HashStage : u8 { idle, waiting, hashing, missed, answered };
   /// The most recent hash request from a leader.
-  struct Task {
-    Step step = Step::idle;
+  struct HashRequest {
+    HashStage step = HashStage::idle;
     NodeId asker{};
     LogIndex index{};
     u64 slice = 0;
@@ -132,12 +134,12 @@ class Comparison {
 
   void begin_hash(const machine::Replica& replica, const bitcask::Store& store,
                   bitcask::Output out);
-  void move_on(Slice slice, const ComparisonResult& found, u32 answered);
+  void advance_sweep(Slice slice, const ComparisonResult& found, u32 answered);
   /// Tracks an unresolved divergence. Returns true if the previous result must be kept instead of
   /// `found`, the result for `slice`.
-  bool follow_dispute(Slice slice, const ComparisonResult& found, bool confirmed);
-  [[nodiscard]] std::size_t place_of(NodeId member) const { return members_.position(member); }
-  [[nodiscard]] u32 bit_of(NodeId member) const { return 1U << place_of(member); }
+  bool track_divergence(Slice slice, const ComparisonResult& found, bool confirmed);
+  [[nodiscard]] std::size_t position_of(NodeId member) const { return members_.position(member); }
+  [[nodiscard]] u32 bit_of(NodeId member) const { return 1U << position_of(member); }
   /// Returns `timeouts` maximum election timeouts, scaled up if the last hash was expensive.
   [[nodiscard]] Duration pause(i64 timeouts) const;
 
@@ -157,7 +159,7 @@ class Comparison {
   bool hurried_ = false;     // an early round was requested during the current one
   std::vector<std::byte> table_;
 
-  Task task_;
+  HashRequest task_;
   StateHash hash_;
   u64 cursor_ = 0;    // where the next round hashes, unless a divergence is unresolved
   u32 suspects_ = 0;  // bit mask of members that diverged and have not matched on all keys since

@@ -12,7 +12,8 @@ namespace {
 constexpr unsigned kPositionBits = bitcask::kCoarseBits;
 constexpr u64 kSliceKeyBytesMax = 32U << 20;
 constexpr u64 kSliceKeysMax = 65536;
-constexpr u64 kCrowdedSlice = 8;  // narrow a slice that exceeds its target size by this factor
+constexpr u64 kSliceOversizeFactor =
+    8;  // narrow a slice that exceeds its target size by this factor
 
 }  // namespace
 
@@ -26,7 +27,7 @@ Slice Slice::around(u64 position, u64 keys, u64 wanted) {
 Slice Slice::around(u64 position, const bitcask::Keydir& keys, u64 wanted) {
   Slice slice = around(position, keys.size(), wanted);
   while (slice.bits() < kPositionBits &&
-         keys.is_crowded(slice.range(), kCrowdedSlice * wanted, kSliceKeyBytesMax)) {
+         keys.is_crowded(slice.range(), kSliceOversizeFactor * wanted, kSliceKeyBytesMax)) {
     slice.code += 1;
   }
   return slice;
@@ -84,9 +85,9 @@ void StateHash::begin(const machine::Replica& replica, Slice slice, const bitcas
     const bitcask::Found found = records.find(key);
     if (found.where == bitcask::Found::Where::absent) return;  // Expired; peers may have erased it.
     const WallTime deadline = records.deadlines().of(key);
-    if (deadline != bitcask::kNoDeadline) sum_ += hash64(key, static_cast<u64>(deadline.value));
+    if (deadline != bitcask::kNoExpiry) sum_ += hash64(key, static_cast<u64>(deadline.value));
     if (found.where == bitcask::Found::Where::memory) return add(key, found.value);
-    if (found.location == bitcask::kDamageMark) {
+    if (found.location == bitcask::kCorruptValueLocation) {
       sum_ += hash64(key, 1);
     } else {
       unread_.push_back(found.location);

@@ -9,7 +9,7 @@ namespace snowflk::node {
 namespace {
 
 /// The log counts as full if it cannot take this many payload bytes.
-constexpr u64 kLeastRoom = 4096;
+constexpr u64 kMinFreeLogBytes = 4096;
 
 bool can_take(const Context& context, u64 bytes) {
   const bool fits = context.store.can_append(bytes);
@@ -52,7 +52,7 @@ void DiskHealth::on_done(const Context& context, u64 up_to) {
   // Recovery has accepted the directory, so verify the reserve now. That takes fewer background
   // operations than opening the store, so the node knows whether its disk is full before it runs.
   if (reserve_.is_unverified() && context.store.state() == bitcask::StoreState::opening) {
-    take_reserve_back(context);
+    reallocate_reserve(context);
   }
   size_segments(context);
 }
@@ -66,44 +66,48 @@ void DiskHealth::on_no_space(const Context& context) {
 
 // ---- In each step ------------------------------------------------------------------------------
 
-bool DiskHealth::watch_room(const Context& context, bool in_use) {
+bool DiskHealth::poll_free_space(const Context& context, bool in_use) {
   SNOWFLK_ASSERT(!in_use || is_full());
   if (!context.options.reserves) return false;
-  const bool still_full = !in_use && reserve_.go_on(context.now, context.out());
+  const bool still_full = !in_use && reserve_.make_progress(context.now, context.out());
   if (is_full() != full_.has_value()) {
-    context.emit(RoomChanged{.full = is_full()});
+    context.emit(DiskFullChanged{.full = is_full()});
     full_.reset();
     if (is_full()) full_ = Full{.since = context.now};
-    announce_room(context);
+    broadcast_disk_status(context);
   }
   SNOWFLK_ASSERT(is_full() == full_.has_value());
   if (!full_) return false;
-  if (context.now >= full_->tell_at) announce_room(context);
+  if (context.now >= full_->tell_at) broadcast_disk_status(context);
   if (!still_full || full_->merged_at >= context.replica.applied()) return false;
   full_->merged_at = context.replica.applied();
   return true;
 }
 
-void DiskHealth::announce_room(const Context& context) {
+void DiskHealth::broadcast_disk_status(const Context& context) {
   if (full_) full_->tell_at = context.now + context.options.heartbeat_interval;
-  for (const NodeId peer : context.members.ids()) context.send(peer, wire::Room{is_full()});
+  for (const NodeId peer : context.members.ids()) {
+    context.send(peer, wire::DiskSpaceStatus{is_full()});
+  }
 }
 
 /// A node with a full or stalled disk neither leads nor campaigns. As leader it could not apply
 /// entries, answer clients or read entries for lagging followers, yet its heartbeats would prevent
 /// the election of a healthy node.
-std::optional<raft::StepDownReason> DiskHealth::watch_progress(const Context& context) {
+std::optional<raft::StepDownReason> DiskHealth::check_for_stall(const Context& context) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   const u64 durable = context.store.durable_ticket();
   // An append that waits for space counts as pending disk work, even if the log is durable.
-  const bool owes = durable < context.store.ticket() || refused_room_ > 0;
-  write_watch_.look(context.now, owes, durable);
-  read_watch_.look(context.now, reads_ended_ < reads_begun_, reads_ended_);
+  const bool has_pending = durable < context.store.ticket() || refused_room_ > 0;
+  write_watch_.observe(context.now, has_pending, durable);
+  read_watch_.observe(context.now, reads_ended_ < reads_begun_, reads_ended_);
   const bool full = out_of_space(context);
   // Keep tracking the rejected append after its request is gone: the request may time out before
   // the stall is detected.
   if (!full && refused_room_ != 0 && can_take(context, refused_room_)) refused_room_ = 0;
-  if (!context.leads() || context.is_only_voter() || !is_unfit(context)) return std::nullopt;
+  if (!context.leads() || context.is_only_voter() || !is_full_or_stalled(context)) {
+    return std::nullopt;
+  }
   return full ? raft::StepDownReason::disk_full : raft::StepDownReason::disk_stalled;
 }
 
@@ -111,7 +115,7 @@ std::optional<raft::StepDownReason> DiskHealth::watch_progress(const Context& co
 
 /// A disk counts as stalled after two election timeouts without progress. Followers allow a leader
 /// only one (§5.2), but disks are slower than networks.
-bool DiskHealth::is_unfit(const Context& context) const {
+bool DiskHealth::is_full_or_stalled(const Context& context) const {
   const Duration timeout = context.options.election_timeout_max * 2;
   const bool writes_stall = write_watch_.has_waited(context.now, timeout);
   const bool reads_stall = read_watch_.has_waited(context.now, timeout);
@@ -122,8 +126,8 @@ bool DiskHealth::is_unfit(const Context& context) const {
 /// because they may be unable to win.
 bool DiskHealth::yields_election(const Context& context) {
   SNOWFLK_ASSERT(!context.leads());
-  constexpr u32 kTurn = 3;
-  return full_ && majority_has_room(context) && ++full_->timeouts % kTurn != 0;
+  constexpr u32 kCampaignEveryNthTimeout = 3;
+  return full_ && majority_has_space(context) && ++full_->timeouts % kCampaignEveryNthTimeout != 0;
 }
 
 /// Disks of equal size fill up at almost the same time, so a leader waits two heartbeats for its
@@ -133,7 +137,7 @@ bool DiskHealth::is_newly_full(const Context& context) const {
          (!full_ || context.now < full_->since + context.options.heartbeat_interval * 2);
 }
 
-bool DiskHealth::can_give_way(const Context& context) const {
+bool DiskHealth::can_yield_leadership(const Context& context) const {
   if (!context.leads() || is_newly_full(context)) return false;
   return context.members.holds_for_majority([&](NodeId voter) {
     const raft::Progress& progress = context.raft->progress(voter);
@@ -148,20 +152,20 @@ bool DiskHealth::can_give_way(const Context& context) const {
 
 bool DiskHealth::out_of_space(const Context& context) const {
   return context.phase == Phase::running &&
-         context.store.out_of_space(std::max(refused_room_, kLeastRoom));
+         context.store.out_of_space(std::max(refused_room_, kMinFreeLogBytes));
 }
 
-bool DiskHealth::majority_has_room(const Context& context) const {
+bool DiskHealth::majority_has_space(const Context& context) const {
   if (!is_full() && !context.peers().any_is_full(context.now)) return true;
   return context.members.holds_for_majority([&](NodeId voter) {
     return voter == context.options.self ? !is_full()
-                                         : context.peers().has_room(voter, context.now);
+                                         : context.peers().has_space(voter, context.now);
   });
 }
 
 /// A new leader cannot commit until a majority stores its whole log, even on full disks. The
 /// uncommitted entries must therefore fit in the reserve, with up to one block of padding each.
-bool DiskHealth::strains_reserve(const Context& context) const {
+bool DiskHealth::uncommitted_exceeds_quota(const Context& context) const {
   SNOWFLK_ASSERT(context.leads());
   if (reserve_.bytes() == 0 || context.is_only_voter()) return false;
   const u64 entries = context.raft->log().last_index() - context.raft->commit_index();
@@ -170,7 +174,7 @@ bool DiskHealth::strains_reserve(const Context& context) const {
   return context.raft->uncommitted_bytes() + padding > reserve_.bytes() / 4;
 }
 
-bool DiskHealth::has_room(const Context& context, u64 bytes) {
+bool DiskHealth::has_space(const Context& context, u64 bytes) {
   const bool has = can_take(context, bytes);
   if (!has) refused_room_ = std::max({refused_room_, bytes, u64{1}});  // No-ops have size 0.
   return has;
@@ -180,15 +184,15 @@ bool DiskHealth::takes_entries(const Context& context, u32 count, u64 bytes) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   const bool fits = count == 0 || context.store.can_append(bytes);
   if (!fits) refused_room_ = std::max({refused_room_, bytes, u64{1}});
-  if (!fits || has_spent_its_share(context)) return false;
-  if (full_ && majority_has_room(context)) full_->spent += bytes;
+  if (!fits || reserve_quota_exhausted(context)) return false;
+  if (full_ && majority_has_space(context)) full_->spent += bytes;
   return true;
 }
 
 /// While a majority still accepts all writes, a follower with a full disk uses up to a quarter of
 /// its reserve to keep up. The rest is saved for merges.
-bool DiskHealth::has_spent_its_share(const Context& context) const {
-  return full_ && majority_has_room(context) && full_->spent >= reserve_.bytes() / 4;
+bool DiskHealth::reserve_quota_exhausted(const Context& context) const {
+  return full_ && majority_has_space(context) && full_->spent >= reserve_.bytes() / 4;
 }
 
 }  // namespace snowflk::node

@@ -9,15 +9,15 @@
 #include <optional>
 
 #include "core/bitcask/io/reserve.hpp"
-#include "core/node/disk/disk_watch.hpp"
+#include "core/node/disk/stall_detector.hpp"
 #include "core/node/outbox/context.hpp"
 
 namespace snowflk::node {
 
 /// Free space status, as seen by other components.
-struct DiskRoom {
-  bool is_full = false;   // only the released reserve is left
-  bool is_short = false;  // full, or nearly full given the files retained for followers
+struct DiskSpace {
+  bool is_full = false;  // only the released reserve is left
+  bool is_low = false;   // full, or nearly full given the files retained for followers
   u64 reserve_bytes = 0;
 };
 
@@ -30,9 +30,9 @@ class DiskHealth {
   [[nodiscard]] bool is_full() const { return reserve_.is_released(); }
   /// For status reports. Unlike is_full(), false during startup until the free space is verified.
   [[nodiscard]] bool is_known_full() const { return is_full() && !reserve_.is_unverified(); }
-  [[nodiscard]] DiskRoom room() const {
+  [[nodiscard]] DiskSpace disk_space() const {
     return {.is_full = is_full(),
-            .is_short = is_full() || reserve_.is_tight(),
+            .is_low = is_full() || reserve_.is_space_low(),
             .reserve_bytes = reserve_.bytes()};
   }
 
@@ -41,7 +41,7 @@ class DiskHealth {
   /// Handles the completion of background disk operations up to sequence number `up_to`.
   void on_done(const Context& context, u64 up_to);
   /// Handles a failed background operation. Returns true if it was on the reserve file.
-  bool on_refused(u64 sequence) { return reserve_.on_refused(sequence); }
+  bool on_disk_error(u64 sequence) { return reserve_.on_disk_error(sequence); }
   /// Releases the reserve after another file has run out of space.
   void on_no_space(const Context& context);
   void reads_begun(u64 count) { reads_begun_ += count; }
@@ -51,15 +51,17 @@ class DiskHealth {
 
   /// Tries to reallocate the reserve unless it is `in_use`, and tells peers whether the disk is
   /// full. Returns true if the caller should start a merge to free space.
-  [[nodiscard]] bool watch_room(const Context& context, bool in_use);
+  [[nodiscard]] bool poll_free_space(const Context& context, bool in_use);
   /// Tries to reallocate the reserve. Used outside the running phase.
-  void take_reserve_back(const Context& context) { reserve_.go_on(context.now, context.out()); }
+  void reallocate_reserve(const Context& context) {
+    reserve_.make_progress(context.now, context.out());
+  }
   /// Probes the remaining free space while the node retains files for followers.
-  void look_ahead(const Context& context, bool keeps_files, u64 file_bytes) {
-    reserve_.look_ahead(context.now, keeps_files, file_bytes, context.out());
+  void monitor_free_space(const Context& context, bool keeps_files, u64 file_bytes) {
+    reserve_.monitor_free_space(context.now, keeps_files, file_bytes, context.out());
   }
   /// Tracks disk progress. Returns a reason if the leader must step down.
-  [[nodiscard]] std::optional<raft::StepDownReason> watch_progress(const Context& context);
+  [[nodiscard]] std::optional<raft::StepDownReason> check_for_stall(const Context& context);
   [[nodiscard]] Instant deadline(bool reserve_in_use) const {
     return std::min(reserve_in_use ? kNever : reserve_.deadline(), full_ ? full_->tell_at : kNever);
   }
@@ -67,34 +69,34 @@ class DiskHealth {
   // ---- Elections -----------------------------------------------------------------------------
 
   /// Whether the disk is out of space or stalled.
-  [[nodiscard]] bool is_unfit(const Context& context) const;
+  [[nodiscard]] bool is_full_or_stalled(const Context& context) const;
   /// Whether to skip this election timeout so that a node with free space can win.
   bool yields_election(const Context& context);
   /// Whether this leader should transfer leadership: its disk is full, and a majority has free
   /// space.
-  [[nodiscard]] bool gives_way(const Context& context) const {
-    return full_ && can_give_way(context);
+  [[nodiscard]] bool should_yield_leadership(const Context& context) const {
+    return full_ && can_yield_leadership(context);
   }
 
   // ---- Writes --------------------------------------------------------------------------------
 
   /// Whether there is no space for the largest recently rejected append.
   [[nodiscard]] bool out_of_space(const Context& context) const;
-  [[nodiscard]] bool majority_has_room(const Context& context) const;
+  [[nodiscard]] bool majority_has_space(const Context& context) const;
   /// Whether a leader with a full disk may soon be replaced by one with free space.
   [[nodiscard]] bool expects_other_leader(const Context& context) const {
-    return is_newly_full(context) || can_give_way(context);
+    return is_newly_full(context) || can_yield_leadership(context);
   }
   /// Whether a leader must wait for commits before it appends more.
-  [[nodiscard]] bool strains_reserve(const Context& context) const;
+  [[nodiscard]] bool uncommitted_exceeds_quota(const Context& context) const;
   /// Whether a leader can append `bytes` bytes now. If not, remembers the size.
-  bool has_room(const Context& context, u64 bytes);
+  bool has_space(const Context& context, u64 bytes);
   /// Whether a rejected append is still waiting for space in the log.
-  [[nodiscard]] bool awaits_room() const { return refused_room_ != 0; }
+  [[nodiscard]] bool awaits_space() const { return refused_room_ != 0; }
   /// Whether a follower can accept `count` entries totalling `bytes` bytes.
   bool takes_entries(const Context& context, u32 count, u64 bytes);
   /// Whether a follower with a full disk has used up its reserve quota for new entries.
-  [[nodiscard]] bool has_spent_its_share(const Context& context) const;
+  [[nodiscard]] bool reserve_quota_exhausted(const Context& context) const;
 
   void check_invariants(const Context& context) const {
     SNOWFLK_ASSERT(reads_ended_ <= reads_begun_);
@@ -111,15 +113,15 @@ class DiskHealth {
     SNOWFLK_STATE(since, tell_at, merged_at, spent, timeouts);
   };
 
-  void announce_room(const Context& context);
+  void broadcast_disk_status(const Context& context);
   [[nodiscard]] bool is_newly_full(const Context& context) const;
-  [[nodiscard]] bool can_give_way(const Context& context) const;
+  [[nodiscard]] bool can_yield_leadership(const Context& context) const;
 
   bitcask::Reserve reserve_;
   std::optional<Full> full_;
-  u64 refused_room_ = 0;   // size of the largest append that is waiting for space
-  DiskWatch write_watch_;  // detects stalled writes and syncs
-  DiskWatch read_watch_;
+  u64 refused_room_ = 0;       // size of the largest append that is waiting for space
+  StallDetector write_watch_;  // detects stalled writes and syncs
+  StallDetector read_watch_;
   u64 reads_begun_ = 0;
   u64 reads_ended_ = 0;
   SNOWFLK_STATE(reserve_, full_, refused_room_, write_watch_, read_watch_, reads_begun_,

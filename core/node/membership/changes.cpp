@@ -22,7 +22,7 @@ class Plan {
     const std::string name = text_of(std::vector{change.member});
     const auto found = std::ranges::find(members_, change.member, &raft::Member::id);
     const bool is_member = found != members_.end();
-    if (!is_plain(change.address)) return "ERR that is no address";
+    if (!is_valid_address(change.address)) return "ERR that is no address";
     if (change.verb == MemberVerb::add) return is_member ? add_again(change, *found) : add(change);
     if (!is_member && change.verb == MemberVerb::remove && change.member <= highest_) return {};
     if (!is_member) return "ERR there is no " + name;
@@ -42,7 +42,7 @@ class Plan {
 
  private:
   /// Addresses must be printable ASCII without spaces, because they appear in space-separated text.
-  static bool is_plain(Bytes address) {
+  static bool is_valid_address(Bytes address) {
     return address.size() <= raft::kAddressBytesMax &&
            std::ranges::all_of(as_text(address), [](char c) { return c > ' ' && c <= '~'; });
   }
@@ -81,7 +81,8 @@ void Membership::take_configuration(const raft::Raft& raft) {
   versions_.set_members(members_.ids());
 }
 
-raft::Configuration Membership::meant_by(LogIndex index, raft::Configuration named) const {
+raft::Configuration Membership::effective_configuration(LogIndex index,
+                                                        raft::Configuration named) const {
   if (index <= directories_.restored()) return founders_;
   return named;
 }
@@ -115,9 +116,9 @@ std::expected<raft::Configuration, std::string> Membership::plan(Bytes changes) 
   return plan.result();
 }
 
-bool Membership::is_gone(const Context& context, NodeId member) {
+bool Membership::is_unreachable(const Context& context, NodeId member) {
   constexpr i64 kSilentHeartbeats = 4;
-  if (!checks_presence(context.options)) return false;
+  if (!checks_reachability(context.options)) return false;
   const Duration silence = context.now - context.raft->progress(member).last_contact;
   return context.peers().epoch(member) == 0 ||
          silence > context.options.heartbeat_interval * kSilentHeartbeats;
@@ -128,8 +129,8 @@ bool Membership::can_take_over(const Context& context, NodeId member) const {
   const auto knows_transfers = [&](NodeId it) { return versions_.of(it) >= raft::kWholeRaftSince; };
   return knows_transfers(self_) && knows_transfers(member) &&
          members_.holds_for_majority(knows_transfers) && !directories_.refuses(member) &&
-         context.raft->answers(context.now, member) && !is_gone(context, member) &&
-         context.peers().has_room(member, context.now);
+         context.raft->answers(context.now, member) && !is_unreachable(context, member) &&
+         context.peers().has_space(member, context.now);
 }
 
 NodeId Membership::successor(const Context& context) const {

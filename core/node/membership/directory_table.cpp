@@ -31,31 +31,32 @@ u64 DirectoryTable::id_of(NodeId member) const {
   return row == nullptr ? 0 : row->id;
 }
 
-std::optional<Introduced> Introduced::of(NodeId from, const wire::Directories& said) {
-  auto rows = bitcask::decode_known(said.members);
+std::optional<PeerHandshake> PeerHandshake::of(NodeId from, const wire::Directories& peer_message) {
+  auto rows = bitcask::decode_known_directories(peer_message.members);
   if (!rows) return std::nullopt;
-  return Introduced{
-      .from = from,
-      .term = said.term,
-      .own = said.own,
-      .begun = said.begun,
-      .early = said.early,
-      .damaged = said.damaged,
-      .restored = said.restored,
-      .table = {.as_of = said.as_of, .as_of_term = said.as_of_term, .rows = *std::move(rows)}};
+  return PeerHandshake{.from = from,
+                       .term = peer_message.term,
+                       .own = peer_message.own,
+                       .begun = peer_message.begun,
+                       .early = peer_message.early,
+                       .damaged = peer_message.damaged,
+                       .restored = peer_message.restored,
+                       .table = {.as_of = peer_message.as_of,
+                                 .as_of_term = peer_message.as_of_term,
+                                 .rows = *std::move(rows)}};
 }
 
-std::optional<Introduced> Introduced::of(NodeId from, const wire::Introduction& said,
-                                         const std::vector<NodeId>& founders) {
-  auto table = DirectoryTable::of(said.as_of, founders, said.ids);
+std::optional<PeerHandshake> PeerHandshake::of(NodeId from, const wire::Introduction& peer_message,
+                                               const std::vector<NodeId>& founders) {
+  auto table = DirectoryTable::of(peer_message.as_of, founders, peer_message.ids);
   if (!table || table->find(from) == nullptr) return std::nullopt;
   const u64 own = table->id_of(from);
-  return Introduced{.from = from,
-                    .term = said.term,
-                    .own = own,
-                    .begun = said.begun,
-                    .early = said.early,
-                    .table = *std::move(table)};
+  return PeerHandshake{.from = from,
+                       .term = peer_message.term,
+                       .own = own,
+                       .begun = peer_message.begun,
+                       .early = peer_message.early,
+                       .table = *std::move(table)};
 }
 
 }  // namespace snowflk::node

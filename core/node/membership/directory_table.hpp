@@ -35,7 +35,7 @@ struct DirectoryTable {
 
 /// A peer's announcement of directory ids on the current connection, decoded from
 /// `wire::Directories` or the older `wire::Introduction`.
-struct Introduced {
+struct PeerHandshake {
   NodeId from{};
   Term term{};
   u64 own = 0;
@@ -47,9 +47,9 @@ struct Introduced {
   SNOWFLK_STATE(from, term, own, begun, early, damaged, restored, table);
 
   /// Returns nullopt if the message is malformed.
-  static std::optional<Introduced> of(NodeId from, const wire::Directories& said);
-  static std::optional<Introduced> of(NodeId from, const wire::Introduction& said,
-                                      const std::vector<NodeId>& founders);
+  static std::optional<PeerHandshake> of(NodeId from, const wire::Directories& peer_message);
+  static std::optional<PeerHandshake> of(NodeId from, const wire::Introduction& peer_message,
+                                         const std::vector<NodeId>& founders);
 };
 
 }  // namespace snowflk::node

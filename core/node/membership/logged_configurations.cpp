@@ -15,7 +15,7 @@ const bitcask::RecoveredEntry& entry_at(const bitcask::Store& store, LogIndex in
 
 }  // namespace
 
-bool LoggedConfigurations::go_on(const Context& context) {
+bool LoggedConfigurations::make_progress(const Context& context) {
   SNOWFLK_ASSERT(!context.raft);
   SNOWFLK_ASSERT(context.store.state() == bitcask::StoreState::ready);
   const bitcask::Store& store = context.store;

@@ -12,7 +12,7 @@ class LoggedConfigurations {
  public:
   /// Starts the next read unless one is in flight. Returns true once all configurations are loaded.
   /// REQUIRES: the store is ready and still holds its recovery result.
-  bool go_on(const Context& context);
+  bool make_progress(const Context& context);
   ReadResult on_read(const Context& context, const ReadDone& input);
   /// The loaded configurations, in log order.
   [[nodiscard]] const std::vector<raft::Configured>& found() const { return found_; }

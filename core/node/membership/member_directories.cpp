@@ -15,7 +15,7 @@ MemberDirectories::MemberDirectories(bitcask::Identity self, const std::vector<N
   wanted_ = writing_ = durable_;
 }
 
-bool MemberDirectories::is_founder(NodeId node) const {
+bool MemberDirectories::is_initial_member(NodeId node) const {
   return std::ranges::binary_search(founders_, node);
 }
 
@@ -93,16 +93,16 @@ std::optional<bitcask::DirectoryIds> MemberDirectories::unwritten() {
 void MemberDirectories::written() {
   durable_ = writing_;
   generation_ += 1;
-  if (!wanted_.begun) begin_if_all_agree();
+  if (!wanted_.begun) bootstrap_if_all_agree();
 }
 
-void MemberDirectories::is_early() {
+void MemberDirectories::mark_legacy() {
   if (has_stored_id()) return;
   wanted_.early = true;
   wanted_.begun = true;
 }
 
-void MemberDirectories::has_lost_ids() {
+void MemberDirectories::mark_ids_lost() {
   if (generation_ == 0 && !wanted_.begun) wanted_.reused = true;
 }
 
@@ -143,24 +143,24 @@ void MemberDirectories::restore(const DirectoryTable& table) {
 
 // ---- Peer handshakes ---------------------------------------------------------------------------
 
-const Introduced* MemberDirectories::heard_of(NodeId member) const {
-  const auto found = std::ranges::find(heard_, member, &Introduced::from);
+const PeerHandshake* MemberDirectories::handshake_of(NodeId member) const {
+  const auto found = std::ranges::find(heard_, member, &PeerHandshake::from);
   return found == heard_.end() ? nullptr : &*found;
 }
 
 /// A peer whose table is at least as recent as ours is authoritative for this node's directory id.
-bool MemberDirectories::is_replaced(const Introduced& said) const {
-  if (!begun() || !said.begun || said.restored != restored()) return false;
-  if (said.table.as_of == LogIndex{} || said.table.as_of < as_of()) return false;
-  const u64 known = said.table.id_of(identity_.node);
+bool MemberDirectories::is_replaced(const PeerHandshake& peer_message) const {
+  if (!begun() || !peer_message.begun || peer_message.restored != restored()) return false;
+  if (peer_message.table.as_of == LogIndex{} || peer_message.table.as_of < as_of()) return false;
+  const u64 known = peer_message.table.id_of(identity_.node);
   return known != 0 && known != own();
 }
 
 bool MemberDirectories::refuses(NodeId member) const {
   if (!begun()) return true;
   // Accept a member that has sent no handshake. Old versions never send one, and for newer ones
-  // `Membership::awaits_introduction()` filters the messages.
-  const Introduced* heard = heard_of(member);
+  // `Membership::awaits_handshake()` filters the messages.
+  const PeerHandshake* heard = handshake_of(member);
   if (heard == nullptr) return false;
   if (heard->begun && heard->restored != restored()) return true;  // Different backup lineage.
   // A node that is not listed has been admitted by an entry that this node has not applied yet.
@@ -171,8 +171,8 @@ bool MemberDirectories::refuses(NodeId member) const {
 /// Whether a trusted peer with a newer table confirms the directory id in `shown`. This is needed
 /// when the replaced member is the leader, since only it can send the replacement entry. Unlisted
 /// peers are trusted too, because all the members that this node knows may have been removed.
-bool MemberDirectories::is_vouched_for(const Introduced& shown) const {
-  return std::ranges::any_of(heard_, [&](const Introduced& other) {
+bool MemberDirectories::is_vouched_for(const PeerHandshake& shown) const {
+  return std::ranges::any_of(heard_, [&](const PeerHandshake& other) {
     if (!other.begun || other.table.as_of <= as_of()) return false;
     const KnownDirectory* known = wanted_.table.find(other.from);
     const bool is_trusted = known == nullptr || other.own == known->id;
@@ -182,48 +182,50 @@ bool MemberDirectories::is_vouched_for(const Introduced& shown) const {
 
 /// Whether an admitted peer has a different directory id on record for this node. A peer with no id
 /// on record belongs to a cluster that was bootstrapped without this new directory.
-bool MemberDirectories::knows_another(const Introduced& said) const {
-  const u64 known = said.table.id_of(identity_.node);
-  if (!said.begun || known == own()) return false;
+bool MemberDirectories::rejects_our_id(const PeerHandshake& peer_message) const {
+  const u64 known = peer_message.table.id_of(identity_.node);
+  if (!peer_message.begun || known == own()) return false;
   // The peer has not yet applied the entry that admits this directory.
-  if (begun() && (said.table.as_of < as_of() || said.restored != restored())) return false;
+  if (begun() && (peer_message.table.as_of < as_of() || peer_message.restored != restored())) {
+    return false;
+  }
   return known != 0 || !begun();
 }
 
 NodeId MemberDirectories::refused_by() const {
-  const auto found =
-      std::ranges::find_if(heard_, [&](const Introduced& said) { return knows_another(said); });
+  const auto found = std::ranges::find_if(
+      heard_, [&](const PeerHandshake& peer_message) { return rejects_our_id(peer_message); });
   return found == heard_.end() ? NodeId{} : found->from;
 }
 
 bool MemberDirectories::is_refused_by(NodeId member) const {
-  const Introduced* heard = heard_of(member);
-  return heard != nullptr && knows_another(*heard);
+  const PeerHandshake* heard = handshake_of(member);
+  return heard != nullptr && rejects_our_id(*heard);
 }
 
 std::vector<NodeId> MemberDirectories::missing() const {
   std::vector<NodeId> missing;
   for (const NodeId founder : founders_) {
-    const Introduced* heard = heard_of(founder);
+    const PeerHandshake* heard = handshake_of(founder);
     const bool confirms = heard != nullptr && heard->table.rows == durable_.table.rows;
     if (founder != identity_.node && !confirms) missing.push_back(founder);
   }
   return missing;
 }
 
-u64 MemberDirectories::shown_by(NodeId member) const {
-  const Introduced* heard = heard_of(member);
+u64 MemberDirectories::announced_id_of(NodeId member) const {
+  const PeerHandshake* heard = handshake_of(member);
   return heard == nullptr ? 0 : heard->own;
 }
 
 bool MemberDirectories::waits(NodeId member) const {
-  const Introduced* heard = heard_of(member);
+  const PeerHandshake* heard = handshake_of(member);
   return heard != nullptr && !heard->begun;
 }
 
 wire::Directories MemberDirectories::directories(Term term, std::vector<std::byte>& scratch) const {
   scratch.clear();
-  bitcask::encode_known(durable_.table.rows, scratch);
+  bitcask::encode_known_directories(durable_.table.rows, scratch);
   return {.term = term,
           .as_of = durable_.table.as_of,
           .as_of_term = durable_.table.as_of_term,
@@ -236,7 +238,7 @@ wire::Directories MemberDirectories::directories(Term term, std::vector<std::byt
 
 std::optional<wire::Introduction> MemberDirectories::introduction(
     Term term, std::vector<std::byte>& scratch) const {
-  if (durable_.table.has_changed() || !is_founder(identity_.node)) return std::nullopt;
+  if (durable_.table.has_changed() || !is_initial_member(identity_.node)) return std::nullopt;
   durable_.table.encode_ids(scratch);
   return wire::Introduction{.term = term,
                             .as_of = durable_.table.as_of,
@@ -245,50 +247,60 @@ std::optional<wire::Introduction> MemberDirectories::introduction(
                             .ids = scratch};
 }
 
-bool MemberDirectories::hear(const Introduced& said) {
-  if (said.from == identity_.node) return false;
-  forget(said.from);
-  heard_.insert(std::ranges::lower_bound(heard_, said.from, {}, &Introduced::from), said);
-  if (said.own == 0) return false;
-  const KnownDirectory* own_row = said.table.find(identity_.node);
+bool MemberDirectories::hear(const PeerHandshake& peer_message) {
+  if (peer_message.from == identity_.node) return false;
+  forget(peer_message.from);
+  heard_.insert(std::ranges::lower_bound(heard_, peer_message.from, {}, &PeerHandshake::from),
+                peer_message);
+  if (peer_message.own == 0) return false;
+  const KnownDirectory* own_row = peer_message.table.find(identity_.node);
   if (wanted_.begun) {
-    if (wanted_.table.id_of(said.from) == 0 && said.early) set_id(said.from, said.own);
-    const bool is_later = said.begun && said.restored == restored() && said.table.as_of > as_of();
-    if (is_later && said.table.has_changed() && own_row == nullptr) wanted_.table = said.table;
-    return !said.begun;
+    if (wanted_.table.id_of(peer_message.from) == 0 && peer_message.early) {
+      set_id(peer_message.from, peer_message.own);
+    }
+    const bool is_later = peer_message.begun && peer_message.restored == restored() &&
+                          peer_message.table.as_of > as_of();
+    if (is_later && peer_message.table.has_changed() && own_row == nullptr) {
+      wanted_.table = peer_message.table;
+    }
+    return !peer_message.begun;
   }
-  if (!said.begun) {
-    hear_of_new_cluster(said);
-  } else if (own_row != nullptr && own_row->id == own() && !said.damaged) {
-    wanted_.table = said.table;
-    wanted_.restored = said.restored;
+  if (!peer_message.begun) {
+    on_bootstrap_handshake(peer_message);
+  } else if (own_row != nullptr && own_row->id == own() && !peer_message.damaged) {
+    wanted_.table = peer_message.table;
+    wanted_.restored = peer_message.restored;
     wanted_.begun = true;
     // The lost directory may have voted in any term up to the one in which it was replaced. In
     // later terms its vote cannot elect anyone, because a majority of the others has the
     // replacement entry. Adding one term deposes a leader that still relies on the lost log. A
     // newly added member has no lost votes, and adopts the term only to pass it on. The sender may
     // be a removed node whose own term is far behind the table it relays, hence the maximum.
-    const Term term = std::max(said.term, said.table.as_of_term);
+    const Term term = std::max(peer_message.term, peer_message.table.as_of_term);
     if (as_of() != LogIndex{}) wanted_.lost_votes = own_row->is_first ? term : term.next();
   }
   return false;
 }
 
-void MemberDirectories::hear_of_new_cluster(const Introduced& said) {
+void MemberDirectories::on_bootstrap_handshake(const PeerHandshake& peer_message) {
   // All directories of a new cluster are empty, or all are restored from one backup.
-  const bool same_log = said.table.as_of == as_of() && !wanted_.reused &&
-                        !bitcask::are_of_different_backups(said.own, own());
-  if (!same_log || joins_ || !is_founder(said.from)) return forget(said.from);
-  set_id(said.from, said.own);  // The id may change if the peer loses its disk during bootstrap.
-  begin_if_all_agree();
+  const bool same_log = peer_message.table.as_of == as_of() && !wanted_.reused &&
+                        !bitcask::from_different_backups(peer_message.own, own());
+  if (!same_log || joins_ || !is_initial_member(peer_message.from)) {
+    return forget(peer_message.from);
+  }
+  set_id(peer_message.from,
+         peer_message.own);  // The id may change if the peer loses its disk during bootstrap.
+  bootstrap_if_all_agree();
 }
 
 void MemberDirectories::forget(NodeId member) {
-  std::erase_if(heard_, [&](const Introduced& said) { return said.from == member; });
+  std::erase_if(heard_,
+                [&](const PeerHandshake& peer_message) { return peer_message.from == member; });
 }
 
 /// Completes bootstrap once every initial member has confirmed the ids that are durable here.
-void MemberDirectories::begin_if_all_agree() {
+void MemberDirectories::bootstrap_if_all_agree() {
   const auto& rows = durable_.table.rows;
   if (joins_ || wanted_.table.rows != rows) return;
   if (std::ranges::find(rows, 0U, &KnownDirectory::id) != rows.end()) return;

@@ -44,36 +44,36 @@ class MemberDirectories {
   /// a new directory, even if only the id files were lost.
   void open(std::optional<bitcask::DirectoryIds> found, u64 entropy);
   /// Marks the directory as predating directory ids. No effect if open() found ids.
-  void is_early();
+  void mark_legacy();
   /// Marks the directory as having a term but no id files. No effect if open() found ids.
-  void has_lost_ids();
+  void mark_ids_lost();
   /// Gives a rolled-back directory a new id, generated from `entropy`. It must be admitted again.
   void give_up(u64 entropy);
   /// Whether the directory got its id when it already had a term and a log.
   [[nodiscard]] bool is_reused() const { return wanted_.reused; }
-  /// Whether `said` proves that another directory has replaced this one.
-  [[nodiscard]] bool is_replaced(const Introduced& said) const;
+  /// Whether `peer_message` proves that another directory has replaced this one.
+  [[nodiscard]] bool is_replaced(const PeerHandshake& peer_message) const;
   /// Whether the state has diverged and must be rebuilt (comparison.hpp). Persisted.
   [[nodiscard]] bool differs() const { return wanted_.differs; }
-  void set_differs(bool differs) { wanted_.differs = differs; }
+  void set_diverged(bool differs) { wanted_.differs = differs; }
   /// The persisted marker of a suspected divergence; see `Comparison::doubt()`.
   [[nodiscard]] u32 doubt() const { return wanted_.doubt; }
-  void set_doubt(u32 doubt) { wanted_.doubt = doubt; }
+  void set_suspect_slice(u32 doubt) { wanted_.doubt = doubt; }
   /// How long the node withholds votes after a restart, to honour leases (core/raft/lease.cpp).
   [[nodiscard]] Duration promise() const { return wanted_.promise; }
-  void set_promise(Duration promise) { wanted_.promise = promise; }
+  void set_lease_duration(Duration promise) { wanted_.promise = promise; }
   /// The longest lease that the node would honour after a crash, whether or not pending writes
   /// survive.
-  [[nodiscard]] Duration stored_promise() const {
+  [[nodiscard]] Duration durable_lease_duration() const {
     return std::min({durable_.promise, writing_.promise, wanted_.promise});
   }
   /// Whether a rollback or divergence still has to be persisted. That write happens in any phase.
-  [[nodiscard]] bool owes_reason() const {
+  [[nodiscard]] bool must_persist_exclusion() const {
     return (durable_.begun && !wanted_.begun) || (wanted_.differs && !durable_.differs);
   }
   /// For protocol versions without directory ids: the node participates immediately and rejects no
   /// peer.
-  void know_none() { durable_.begun = wanted_.begun = true; }
+  void disable_id_checks() { durable_.begun = wanted_.begun = true; }
   /// Whether the id of this node's directory is durable.
   [[nodiscard]] bool has_stored_id() const { return durable_.own != 0; }
 
@@ -95,7 +95,7 @@ class MemberDirectories {
   /// The id of this node's directory.
   [[nodiscard]] u64 own() const { return wanted_.own; }
   /// The directory id that `member` announced, or 0 if it has not.
-  [[nodiscard]] u64 shown_by(NodeId member) const;
+  [[nodiscard]] u64 announced_id_of(NodeId member) const;
   /// Whether `member` announced that it is waiting for admission.
   [[nodiscard]] bool waits(NodeId member) const;
   /// The highest term in which a previous directory of this node may have voted.
@@ -121,7 +121,7 @@ class MemberDirectories {
   [[nodiscard]] std::optional<wire::Introduction> introduction(
       Term term, std::vector<std::byte>& scratch) const;
   /// Processes a peer's handshake. Returns true if this node should resend its own.
-  bool hear(const Introduced& said);
+  bool hear(const PeerHandshake& peer_message);
   /// Discards the handshake of `member`. A new connection may lead to a different directory.
   void forget(NodeId member);
 
@@ -148,14 +148,14 @@ class MemberDirectories {
   };
 
   /// Returns the handshake of `member`, or null if none was received.
-  [[nodiscard]] const Introduced* heard_of(NodeId member) const;
-  [[nodiscard]] bool is_vouched_for(const Introduced& shown) const;
-  [[nodiscard]] bool knows_another(const Introduced& said) const;
-  [[nodiscard]] bool is_founder(NodeId node) const;
+  [[nodiscard]] const PeerHandshake* handshake_of(NodeId member) const;
+  [[nodiscard]] bool is_vouched_for(const PeerHandshake& shown) const;
+  [[nodiscard]] bool rejects_our_id(const PeerHandshake& peer_message) const;
+  [[nodiscard]] bool is_initial_member(NodeId node) const;
   void set_id(NodeId member, u64 id);
   void set_own(u64 id);
-  void hear_of_new_cluster(const Introduced& said);
-  void begin_if_all_agree();
+  void on_bootstrap_handshake(const PeerHandshake& peer_message);
+  void bootstrap_if_all_agree();
 
   bitcask::Identity identity_;
   std::vector<NodeId> founders_;
@@ -163,8 +163,8 @@ class MemberDirectories {
   u64 generation_ = 0;  // generation of `durable_`
   Stored durable_;
   Stored wanted_;
-  Stored writing_;                 // the write in flight; equals `durable_` if there is none
-  std::vector<Introduced> heard_;  // received handshakes, sorted by sender
+  Stored writing_;                    // the write in flight; equals `durable_` if there is none
+  std::vector<PeerHandshake> heard_;  // received handshakes, sorted by sender
   SNOWFLK_STATE(identity_, founders_, joins_, generation_, durable_, wanted_, writing_, heard_);
 };
 

@@ -38,7 +38,8 @@ class Membership {
   void take_configuration(const raft::Raft& raft);
   /// Returns the effective configuration for the entry at `index`, whose payload is `named`.
   /// Entries restored from a backup map to the initial members.
-  [[nodiscard]] raft::Configuration meant_by(LogIndex index, raft::Configuration named) const;
+  [[nodiscard]] raft::Configuration effective_configuration(LogIndex index,
+                                                            raft::Configuration named) const;
   /// Must be called when a configuration entry is applied.
   void on_applied(const Context& context, LogIndex index, Term term);
   /// The peers that may hold copies of this node's data. Available even if the log is unreadable.
@@ -52,9 +53,9 @@ class Membership {
   [[nodiscard]] NodeId successor(const Context& context) const;
   /// Whether the leader is disconnected from `member` or has not heard from it for a few
   /// heartbeats.
-  [[nodiscard]] static bool is_gone(const Context& context, NodeId member);
+  [[nodiscard]] static bool is_unreachable(const Context& context, NodeId member);
 
-  // ---- Directories (introductions.cpp) -------------------------------------------------------
+  // ---- Directories (handshake.cpp) -------------------------------------------------------
 
   void open(const Options& options, const Booted& input);
   /// Whether the ids that open() has found are durable.
@@ -63,28 +64,30 @@ class Membership {
   void wait_for_cluster(const Context& context);
   /// When to resend the handshake. REQUIRES: the node is in the waiting phase.
   [[nodiscard]] Instant deadline() const { return introduce_at_; }
-  void introduce_to_all(const Context& context);
+  void send_handshake_to_all(const Context& context);
   void on_peer_up(const Context& context, NodeId peer);
   void on_peer_down(NodeId peer);
   /// Decodes the handshake in `frame`. Returns nullopt for other frames and for redundant
   /// old-format handshakes.
-  [[nodiscard]] std::optional<Introduced> introduced_by(const Context& context,
-                                                        const wire::Frame& frame) const;
+  [[nodiscard]] std::optional<PeerHandshake> decode_handshake(const Context& context,
+                                                              const wire::Frame& frame) const;
   /// Processes a handshake. `asks` is true if the sender wants a reply. Returns false if this
   /// node's directory has been replaced; the caller must then discard its id.
-  [[nodiscard]] bool on_introduction(const Context& context, const Introduced& said, bool asks);
+  [[nodiscard]] bool on_directory_handshake(const Context& context,
+                                            const PeerHandshake& peer_message, bool asks);
   /// Whether `frame` must be dropped because its sender has sent no handshake. If so, requests one.
-  [[nodiscard]] bool awaits_introduction(const Context& context, const wire::Frame& frame);
+  [[nodiscard]] bool awaits_handshake(const Context& context, const wire::Frame& frame);
   /// Whether a majority rejects this node's directory id.
   [[nodiscard]] bool is_refused() const {
     return members_.holds_for_majority([&](NodeId it) { return directories_.is_refused_by(it); });
   }
   /// If `reply` suggests that the follower has lost acknowledged entries, sends it its match index
   /// so that it can detect a rollback.
-  void doubt_refusal(const Context& context, NodeId from,
-                     const raft::AppendEntriesReply& reply) const;
-  /// Whether `said` proves that this node's directory was rolled back to a stale copy.
-  [[nodiscard]] static bool is_older_copy(const Context& context, const wire::Acknowledged& said);
+  void probe_for_rollback(const Context& context, NodeId from,
+                          const raft::AppendEntriesReply& reply) const;
+  /// Whether `peer_message` proves that this node's directory was rolled back to a stale copy.
+  [[nodiscard]] static bool proves_rollback(const Context& context,
+                                            const wire::Acknowledged& peer_message);
   /// Whether `command` names the directory id announced by a currently rejected member. This keeps
   /// an operator from locking out a healthy member.
   [[nodiscard]] bool can_replace(const machine::AdminCommand& command) const;
@@ -95,10 +98,10 @@ class Membership {
   /// Whether background operation `sequence` is part of writing the ids.
   [[nodiscard]] bool owns(u64 sequence) const { return ids_writer_.owns(sequence); }
 
-  // ---- Leases (promises.cpp) -----------------------------------------------------------------
+  // ---- Leases (leases.cpp) -----------------------------------------------------------------
 
   /// Raises the persisted lease duration after a leader has requested a lease of length `asked`.
-  void want_promise(const Context& context, Duration asked);
+  void raise_lease_duration(const Context& context, Duration asked);
   /// Tells `raft` whether it may use leases, and the longest lease that it may grant.
   void allow_leases(const Context& context, raft::Raft& raft);
 
@@ -117,16 +120,18 @@ class Membership {
   /// Records the sender's protocol version. Must be called for every frame.
   void note_version(const Context& context, NodeId member, u16 version);
   /// On the leader, a newer protocol version that all members support. 0 if there is none.
-  [[nodiscard]] u16 version_to_begin(const Context& context) const;
+  [[nodiscard]] u16 version_to_activate(const Context& context) const;
   /// Whether to process a message from `from`. Replies with an error to a write forwarded by a
   /// member whose version is too old.
-  [[nodiscard]] bool takes_from(const Context& context, NodeId from, const wire::Body& body) const;
+  [[nodiscard]] bool accepts_message_from(const Context& context, NodeId from,
+                                          const wire::Body& body) const;
   /// Validates an operator's request to activate protocol version `own` without waiting for some
   /// members. Returns an error message if the request is invalid.
-  [[nodiscard]] std::optional<std::string> why_not_given_up(
+  [[nodiscard]] std::optional<std::string> validate_forced_upgrade(
       u16 own, const machine::AdminCommand& order) const;
   /// Returns the error message for a command that needs a protocol version that is not yet active.
-  [[nodiscard]] std::string why_too_new(NodeId leader, const machine::CommandInfo& judged) const;
+  [[nodiscard]] std::string unsupported_command_error(
+      NodeId leader, const machine::CommandInfo& command_info) const;
 
   /// REQUIRES: the node is running, as for the invariants of every component.
   void check_invariants(const Context& context) const {
@@ -136,7 +141,7 @@ class Membership {
   }
 
  private:
-  void introduce(const Context& context, NodeId to);
+  void send_handshake(const Context& context, NodeId to);
 
   NodeId self_;
   raft::Configuration founders_;

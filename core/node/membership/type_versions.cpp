@@ -15,31 +15,32 @@ bool has_applied_its_term(const Context& context) {
 
 }  // namespace
 
-void TypeVersions::tell(const Context& context, NodeId peer, bool asks) const {
+void TypeVersions::send_version(const Context& context, NodeId peer, bool asks) const {
   const Options& options = context.options;
   if (options.type->newest_version() == 1 || options.version < wire::TypeVersion::kSince) return;
-  context.send(
-      peer, wire::TypeVersion{.newest = own_, .mark = options.type->mark_of(own_), .asks = asks});
+  context.send(peer, wire::TypeVersion{
+                         .newest = own_, .mark = options.type->schema_hash(own_), .asks = asks});
 }
 
-void TypeVersions::introduce(const Context& context, NodeId peer) const {
-  tell(context, peer, true);
+void TypeVersions::send_handshake(const Context& context, NodeId peer) const {
+  send_version(context, peer, true);
 }
 
-void TypeVersions::introduce_to_all(const Context& context) const {
-  context.peers().for_each_connected([&](NodeId peer) { introduce(context, peer); });
+void TypeVersions::send_handshake_to_all(const Context& context) const {
+  context.peers().for_each_connected([&](NodeId peer) { send_handshake(context, peer); });
 }
 
-void TypeVersions::on_frame(const Context& context, NodeId from, const wire::TypeVersion& said) {
+void TypeVersions::on_frame(const Context& context, NodeId from,
+                            const wire::TypeVersion& peer_message) {
   SNOWFLK_ASSERT(from != context.options.self);
   if (context.peers().epoch(from) == 0) return;  // Requested again on `PeerUp`.
   forget(from);
-  heard_.push_back({.peer = from, .newest = said.newest, .mark = said.mark});
-  if (said.asks) tell(context, from, false);
+  heard_.push_back({.peer = from, .newest = peer_message.newest, .mark = peer_message.mark});
+  if (peer_message.asks) send_version(context, from, false);
 }
 
 void TypeVersions::forget(NodeId peer) {
-  std::erase_if(heard_, [&](const Heard& heard) { return heard.peer == peer; });
+  std::erase_if(heard_, [&](const PeerTypeVersion& heard) { return heard.peer == peer; });
 }
 
 std::vector<NodeId> TypeVersions::lacking(const Options& options,
@@ -47,9 +48,9 @@ std::vector<NodeId> TypeVersions::lacking(const Options& options,
   std::vector<NodeId> lacking = members.ids();
   std::erase_if(lacking, [&](NodeId member) {
     if (member == options.self) return own_ >= version;
-    const auto heard = std::ranges::find(heard_, member, &Heard::peer);
+    const auto heard = std::ranges::find(heard_, member, &PeerTypeVersion::peer);
     if (heard == heard_.end() || heard->newest < version) return false;
-    return heard->newest > version || heard->mark == options.type->mark_of(version);
+    return heard->newest > version || heard->mark == options.type->schema_hash(version);
   });
   return lacking;
 }
@@ -58,14 +59,14 @@ std::vector<NodeId> TypeVersions::lacking(const Options& options,
 u32 TypeVersions::due(const Context& context) const {
   if (!context.leads()) return 0;
   u32 common = own_;
-  for (const Heard& heard : heard_) {
+  for (const PeerTypeVersion& heard : heard_) {
     if (context.members.has(heard.peer)) common = std::min(common, heard.newest);
   }
   if (common <= context.replica.machine().type_version() || has_proposed(context, common)) return 0;
   return lacking(context.options, context.members, common).empty() ? common : 0;
 }
 
-bool TypeVersions::may_switch_first(const Context& context) const {
+bool TypeVersions::upgrade_may_be_pending(const Context& context) const {
   return own_ != 1 && own_ > context.replica.machine().type_version() &&
          !has_applied_its_term(context);
 }
@@ -79,12 +80,12 @@ std::optional<machine::TypeSwitch> TypeVersions::take_switch(const Context& cont
   SNOWFLK_ASSERT(version <= own_);
   // If this program lacks the active version, no command has been applied: it would have halted.
   const bool is_empty = machine.type_version() < context.options.type->oldest_version();
-  const machine::TypeSwitch wanted{.version = version, .anew = is_empty};
+  const machine::TypeSwitch wanted{.version = version, .from_scratch = is_empty};
   if (std::exchange(tried_, version) != version) {
     if (auto tried = machine.clone()->switch_type(wanted, {}); !tried) {
       failure_ = std::move(tried).error();
       own_ = machine.type_version();
-      context.peers().for_each_connected([&](NodeId peer) { tell(context, peer, false); });
+      context.peers().for_each_connected([&](NodeId peer) { send_version(context, peer, false); });
       return std::nullopt;
     }
   }

@@ -19,9 +19,9 @@ class TypeVersions {
   explicit TypeVersions(const Options& options) : own_(options.type->newest_version()) {}
 
   /// Sends this node's type version to `peer` and requests the peer's.
-  void introduce(const Context& context, NodeId peer) const;
-  void introduce_to_all(const Context& context) const;
-  void on_frame(const Context& context, NodeId from, const wire::TypeVersion& said);
+  void send_handshake(const Context& context, NodeId peer) const;
+  void send_handshake_to_all(const Context& context) const;
+  void on_frame(const Context& context, NodeId from, const wire::TypeVersion& peer_message);
   /// Forgets the version of a disconnected peer, which may reconnect with a different binary.
   void forget(NodeId peer);
 
@@ -36,7 +36,7 @@ class TypeVersions {
   /// failure().
   [[nodiscard]] std::optional<machine::TypeSwitch> take_switch(const Context& context);
   /// Whether this leader has a newer version, and has yet to apply the entries of earlier terms.
-  [[nodiscard]] bool may_switch_first(const Context& context) const;
+  [[nodiscard]] bool upgrade_may_be_pending(const Context& context) const;
   /// Whether this leader has proposed `version`, or a later one, in the current term.
   [[nodiscard]] bool has_proposed(const Context& context, u32 version) const {
     return proposed_in_ == context.term() && proposed_ >= version;
@@ -45,18 +45,18 @@ class TypeVersions {
   [[nodiscard]] const std::string& failure() const { return failure_; }
 
  private:
-  struct Heard {
+  struct PeerTypeVersion {
     NodeId peer;
     u32 newest = 0;
     u64 mark = 0;
     SNOWFLK_STATE(peer, newest, mark);
   };
 
-  void tell(const Context& context, NodeId peer, bool asks) const;
+  void send_version(const Context& context, NodeId peer, bool asks) const;
   [[nodiscard]] u32 due(const Context& context) const;
 
   u32 own_;  // the newest version that this node offers
-  std::vector<Heard> heard_;
+  std::vector<PeerTypeVersion> heard_;
   Term proposed_in_;
   u32 proposed_ = 0;
   // The last version that had a dry run. It is not repeated, because it may take long enough to

@@ -11,7 +11,7 @@ void Membership::note_entry(bitcask::Store& store, LogIndex index, raft::EntryKi
   SNOWFLK_ASSERT(index == store.last_index());
   versions_.appended(index, kind);
   if (const u16 version = raft::version_of(kind); version != 0) {
-    store.need_format(meta_format_of(version));
+    store.require_format(meta_format_of(version));
   }
 }
 
@@ -21,7 +21,7 @@ void Membership::note_version(const Context& context, NodeId member, u16 version
   if (versions_.refuses(member)) context.emit(MemberTooOld{.member = member});
 }
 
-u16 Membership::version_to_begin(const Context& context) const {
+u16 Membership::version_to_activate(const Context& context) const {
   if (versions_.needed() >= context.options.version || !context.leads()) return 0;
   if (!context.raft->transferee().nobody()) return 0;
   // A leader that removes itself may be older than all members.
@@ -31,7 +31,8 @@ u16 Membership::version_to_begin(const Context& context) const {
 
 /// AppendEntries from a leader with an older version is still accepted, because the entry that
 /// activates the newer version may be uncommitted.
-bool Membership::takes_from(const Context& context, NodeId from, const wire::Body& body) const {
+bool Membership::accepts_message_from(const Context& context, NodeId from,
+                                      const wire::Body& body) const {
   if (directories_.refuses(from)) return false;
   if (!versions_.refuses(from) || std::holds_alternative<wire::AppendEntriesView>(body)) {
     return true;
@@ -43,13 +44,13 @@ bool Membership::takes_from(const Context& context, NodeId from, const wire::Bod
   return false;
 }
 
-std::optional<std::string> Membership::why_not_given_up(u16 own,
-                                                        const machine::AdminCommand& order) const {
-  SNOWFLK_ASSERT(order.kind == machine::AdminCommand::Kind::give_up);
+std::optional<std::string> Membership::validate_forced_upgrade(
+    u16 own, const machine::AdminCommand& admin_command) const {
+  SNOWFLK_ASSERT(admin_command.kind == machine::AdminCommand::Kind::give_up);
   if (versions_.needed() >= own) return "ERR the cluster uses its newest version";
   std::vector<NodeId> behind = versions_.behind(own);
   const auto is_left = [&](NodeId member) { return versions_.of(member) >= own; };
-  for (const i64 number : order.operands) {
+  for (const i64 number : admin_command.operands) {
     if (number == 0) continue;
     const auto found = std::ranges::find(behind, number, [](NodeId id) { return i64{id.value}; });
     if (found == behind.end()) {
@@ -62,13 +63,15 @@ std::optional<std::string> Membership::why_not_given_up(u16 own,
   return std::nullopt;
 }
 
-std::string Membership::why_too_new(NodeId leader, const machine::CommandInfo& judged) const {
-  if (judged.order && judged.order->kind == machine::AdminCommand::Kind::give_up) {
+std::string Membership::unsupported_command_error(NodeId leader,
+                                                  const machine::CommandInfo& command_info) const {
+  if (command_info.admin_command &&
+      command_info.admin_command->kind == machine::AdminCommand::Kind::give_up) {
     return "ERR stop member " + std::to_string(leader.value) +
            " first: it leads, in an earlier version";
   }
   return "ERR not all members know this command: upgrade " +
-         text_of(versions_.behind(judged.since)) + " first";
+         text_of(versions_.behind(command_info.since)) + " first";
 }
 
 }  // namespace snowflk::node

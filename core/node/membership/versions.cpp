@@ -17,18 +17,18 @@ Versions::Versions(const std::vector<NodeId>& members, NodeId self, u16 own, u16
     : members_(members), heard_{{.id = self, .version = own}}, first_(first) {}
 
 void Versions::heard(NodeId member, u16 version) {
-  auto at = std::ranges::lower_bound(heard_, member, {}, &Heard::id);
+  auto at = std::ranges::lower_bound(heard_, member, {}, &PeerVersion::id);
   if (at == heard_.end() || at->id != member) at = heard_.insert(at, {.id = member});
   at->version = version;
 }
 
-void Versions::forget_stranger(NodeId node) {
+void Versions::forget_non_member(NodeId node) {
   if (std::ranges::binary_search(members_, node)) return;
-  std::erase_if(heard_, [&](const Heard& heard) { return heard.id == node; });
+  std::erase_if(heard_, [&](const PeerVersion& heard) { return heard.id == node; });
 }
 
 u16 Versions::of(NodeId member) const {
-  const auto found = std::ranges::find(heard_, member, &Heard::id);
+  const auto found = std::ranges::find(heard_, member, &PeerVersion::id);
   return found == heard_.end() ? u16{0} : found->version;
 }
 
@@ -47,13 +47,13 @@ std::vector<NodeId> Versions::behind(u16 version) const {
 }
 
 u16 Versions::in_use(LogIndex commit) const {
-  const u16 version = begun_by(commit).second;
+  const u16 version = last_activation_at(commit).second;
   return version != 0 ? version : first_;
 }
 
-std::pair<LogIndex, u16> Versions::begun_by(LogIndex index) const {
+std::pair<LogIndex, u16> Versions::last_activation_at(LogIndex index) const {
   std::pair<LogIndex, u16> last{};
-  for (const Begun& begun : begun_) {
+  for (const Activation& begun : begun_) {
     if (begun.index <= index) last = {begun.index, begun.version};
   }
   return last;

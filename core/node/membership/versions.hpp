@@ -39,7 +39,7 @@ class Versions {
   /// Records the version from a frame header. The sender need not be a member.
   void heard(NodeId member, u16 version);
   /// Forgets the version of a disconnected node, unless it is a member.
-  void forget_stranger(NodeId node);
+  void forget_non_member(NodeId node);
   /// The version that `member` last reported, or 0 if unknown.
   [[nodiscard]] u16 of(NodeId member) const;
   /// The newest version that all members support, or 0 if any member's version is unknown.
@@ -53,8 +53,8 @@ class Versions {
     if (version > needed()) begun_.push_back({index, version});
   }
   /// Returns the index and version of the last version entry at or before `index`, or {0, 0}.
-  [[nodiscard]] std::pair<LogIndex, u16> begun_by(LogIndex index) const;
-  /// Restores a result of `begun_by()` that was saved in a snapshot.
+  [[nodiscard]] std::pair<LogIndex, u16> last_activation_at(LogIndex index) const;
+  /// Restores a result of `last_activation_at()` that was saved in a snapshot.
   void restore(LogIndex index, u16 version) {
     if (version != 0) begun_.assign(1, {index, version});
   }
@@ -70,20 +70,20 @@ class Versions {
   [[nodiscard]] bool refuses(NodeId member) const;
 
  private:
-  struct Heard {
+  struct PeerVersion {
     NodeId id;
     u16 version = 0;
     SNOWFLK_STATE(id, version);
   };
-  struct Begun {
+  struct Activation {
     LogIndex index;
     u16 version = 0;
     SNOWFLK_STATE(index, version);
   };
   std::vector<NodeId> members_;
-  std::vector<Heard> heard_;  // sorted by node id
+  std::vector<PeerVersion> heard_;  // sorted by node id
   u16 first_;
-  std::vector<Begun> begun_;  // the version entries, in log order
+  std::vector<Activation> begun_;  // the version entries, in log order
   SNOWFLK_STATE(members_, heard_, first_, begun_);
 };
 

@@ -51,12 +51,12 @@ struct Context {
   [[nodiscard]] bool is_alone() const { return members.ids().size() == 1 && is_only_voter(); }
   /// Whether a corrupt value fails only the commands that read it, instead of taking the node out
   /// of service. This applies to a sole voter, which has no other voter to repair from. A merge
-  /// that skips such a value points its key at `bitcask::kDamageMark`. A larger cluster can only
-  /// inherit these markers from a backup or from its time as a single voter, so all its replicas
-  /// have the same ones.
+  /// that skips such a value points its key at `bitcask::kCorruptValueLocation`. A larger cluster
+  /// can only inherit these markers from a backup or from its time as a single voter, so all its
+  /// replicas have the same ones.
   [[nodiscard]] bool serves_with_damage() const {
     constexpr u16 kSinceDamageMarks = 5;
-    static_assert(meta_format_of(kSinceDamageMarks) == bitcask::kSizedFormat);
+    static_assert(meta_format_of(kSinceDamageMarks) == bitcask::kSmallLengthsFormat);
     return is_only_voter() && options.version >= kSinceDamageMarks;
   }
   [[nodiscard]] Term term() const { return raft->hard_state().current_term; }

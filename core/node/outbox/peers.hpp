@@ -49,9 +49,9 @@ class Peers {
     return std::ranges::any_of(streams_, [&](const Stream& one) { return now < one.full_until; });
   }
   /// Treats `peer` as unable to accept entries until `until`, because it awaits a rebuild.
-  void set_out_until(NodeId peer, Instant until) { find_or_add(peer).out_until = until; }
+  void set_rebuilding_until(NodeId peer, Instant until) { find_or_add(peer).out_until = until; }
   /// Whether `peer` is connected, has free space and is not awaiting a rebuild.
-  [[nodiscard]] bool has_room(NodeId peer, Instant now) const {
+  [[nodiscard]] bool has_space(NodeId peer, Instant now) const {
     const auto found = std::ranges::find(streams_, peer, &Stream::peer);
     return found != streams_.end() && found->stands &&
            now >= std::max(found->full_until, found->out_until);
@@ -68,12 +68,12 @@ class Peers {
   };
 
   /// Any node may connect, so disconnected peers are evicted when the table reaches this size.
-  static constexpr std::size_t kRememberedMax = 64;
+  static constexpr std::size_t kTrackedPeersMax = 64;
 
   Stream& find_or_add(NodeId peer) {
     const auto found = std::ranges::find(streams_, peer, &Stream::peer);
     if (found != streams_.end()) return *found;
-    if (streams_.size() >= kRememberedMax) {
+    if (streams_.size() >= kTrackedPeersMax) {
       std::erase_if(streams_, [](const Stream& one) { return !one.stands; });
     }
     return *streams_.insert(std::ranges::lower_bound(streams_, peer, {}, &Stream::peer),

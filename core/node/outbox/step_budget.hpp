@@ -18,7 +18,7 @@ class StepBudget {
     entries_ = bounds.applies_per_step_max;
     reply_bytes_ = bounds.reply_bytes_per_step_max;
   }
-  void renew_work() { entry_work_ = read_work_ = 0; }
+  void reset_work_budget() { entry_work_ = read_work_ = 0; }
 
   [[nodiscard]] bool may_answer() const { return entries_ != 0 && reply_bytes_ != 0; }
   [[nodiscard]] bool may_apply() const { return may_answer() && entry_work_ < work_max_; }

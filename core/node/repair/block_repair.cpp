@@ -11,87 +11,85 @@ namespace snowflk::node {
 void BlockRepair::begin(const bitcask::Store& store, Instant start) {
   SNOWFLK_ASSERT(store.survey() != nullptr);
   SNOWFLK_ASSERT(store.rot() != nullptr);
-  const bitcask::Survey& survey = *store.survey();
-  const bitcask::Rot& rot = *store.rot();
-  step_ = Step::pausing;
+  const bitcask::DamageScan& survey = *store.survey();
+  const bitcask::Corruption& rot = *store.rot();
+  step_ = RepairStage::pausing;
   again_at_ = start;
-  if (rot.rule == bitcask::rules::kStateDiffers) return give_up();
+  if (rot.rule == bitcask::rules::kStateDiffers) return abandon();
   for (const bitcask::BatchExtent& batch : survey.batches) {
     if (batch.damaged) batches_.push_back(batch);
   }
   if (!batches_.empty()) return;
-  if (!survey.log_is_intact) return give_up();
+  if (!survey.log_is_intact) return abandon();
   // The scan found the log intact: the read error was transient, or recovery does not need the
   // file.
   if (survey.rot_is_in_log) return;
-  if (rot.bytes == 0) return give_up();
+  if (rot.bytes == 0) return abandon();
   const u64 merged = rot.file.kind == bitcask::FileKind::merged ? bitcask::kMergedBit : 0;
   place_ = {.segment = rot.file.number | merged, .offset = rot.offset, .length = rot.bytes};
-  step_ = Step::finding_key;
+  step_ = RepairStage::finding_key;
 }
 
 /// Abandons in-place repair, because no checksum survives to verify a copy against.
-void BlockRepair::give_up() {
-  step_ = Step::pausing;
+void BlockRepair::abandon() {
+  step_ = RepairStage::pausing;
   again_at_ = kNever;
   stuck_ = true;
 }
 
 /// Looks up the record's key in the keydir by location, because the key on disk may be corrupt too.
 void BlockRepair::find_key(const bitcask::Keydir& keys) {
-  SNOWFLK_ASSERT(step_ == Step::finding_key);
+  SNOWFLK_ASSERT(step_ == RepairStage::finding_key);
   SNOWFLK_ASSERT(place_.has_value());
-  if (table_ == keys.tables_end()) return give_up();
+  if (table_ == keys.tables_end()) return abandon();
   table_ = keys.for_each_in(table_, [&](Bytes key, u64 slot) {
-    if (!bitcask::Records::is_placed(slot)) return;
-    if (!bitcask::RecordLocation::unpack(slot).begins_with(*place_)) return;
+    if (!bitcask::Records::is_on_disk(slot)) return;
+    if (!bitcask::RecordLocation::unpack(slot).is_same_record(*place_)) return;
     key_.assign(key.begin(), key.end());
-    step_ = Step::pausing;
+    step_ = RepairStage::pausing;
   });
 }
 
-std::optional<BlockRepair::Question> BlockRepair::go_on(Instant now, const Options& options,
-                                                        const std::vector<NodeId>& peers,
-                                                        const Peers& streams,
-                                                        const bitcask::Keydir& keys,
-                                                        bitcask::Output out) {
-  if (step_ == Step::finding_key) find_key(keys);
-  if (step_ == Step::pausing && now >= again_at_) {
+std::optional<BlockRepair::PeerRequest> BlockRepair::make_progress(
+    Instant now, const Options& options, const std::vector<NodeId>& peers, const Peers& streams,
+    const bitcask::Keydir& keys, bitcask::Output out) {
+  if (step_ == RepairStage::finding_key) find_key(keys);
+  if (step_ == RepairStage::pausing && now >= again_at_) {
     poll_ = PeerPoll{peers, options.election_timeout_max};
     read_next(out);
   }
-  while (step_ == Step::asking) {
+  while (step_ == RepairStage::asking) {
     const NodeId to = poll_.due(now, streams);
-    if (!to.nobody()) return Question{.to = to, .message = {.index = wanted_, .key = key_}};
+    if (!to.nobody()) return PeerRequest{.to = to, .message = {.index = wanted_, .key = key_}};
     if (!poll_.is_over()) return std::nullopt;
-    step_ = Step::failed;
+    step_ = RepairStage::failed;
     if (!place_) next_entry(batch_.keep(), out);
   }
-  if (step_ == Step::failed) {
+  if (step_ == RepairStage::failed) {
     rounds_ += 1;
     stuck_ = poll_.all_answered() || rounds_ > 1;  // A silent peer may have been starting.
-    step_ = Step::pausing;
+    step_ = RepairStage::pausing;
     again_at_ = poll_.size() == 0 ? kNever : now + options.election_timeout_max;
   }
   return std::nullopt;
 }
 
 Instant BlockRepair::deadline() const {
-  if (step_ == Step::finding_key) return Instant{0};
-  if (step_ == Step::asking) return poll_.deadline();
-  return step_ == Step::pausing ? again_at_ : kNever;
+  if (step_ == RepairStage::finding_key) return Instant{0};
+  if (step_ == RepairStage::asking) return poll_.deadline();
+  return step_ == RepairStage::pausing ? again_at_ : kNever;
 }
 
 void BlockRepair::read_next(bitcask::Output out) {
-  SNOWFLK_ASSERT(step_ == Step::pausing || step_ == Step::writing);
-  step_ = Step::reading;
+  SNOWFLK_ASSERT(step_ == RepairStage::pausing || step_ == RepairStage::writing);
+  step_ = RepairStage::reading;
   if (place_) {
     reader_.begin(bitcask::data_file(place_->segment), place_->offset, place_->length, out);
   } else if (!batches_.empty()) {
     const bitcask::BatchExtent& batch = batches_.back();
     reader_.begin(bitcask::data_file(batch.segment), batch.offset, batch.bytes, out);
   } else {
-    step_ = Step::done;
+    step_ = RepairStage::done;
   }
 }
 
@@ -100,8 +98,8 @@ bool BlockRepair::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::
   if (!reader_.on_read(id, bytes, out)) return false;
   if (reader_.busy()) return true;
   if (place_) {
-    const u32 mask = bitcask::place_mask(place_->segment, place_->offset);
-    step_ = bitcask::decode_record(reader_.bytes(), mask) ? Step::done : Step::asking;
+    const u32 mask = bitcask::location_mask(place_->segment, place_->offset);
+    step_ = bitcask::decode_record(reader_.bytes(), mask) ? RepairStage::done : RepairStage::asking;
     poll_.begin();
   } else {
     attempt_ = 0;
@@ -120,7 +118,7 @@ void BlockRepair::try_batch(bitcask::Output out) {
     if (attempt_ > 0) poll_.prefer(attempt_ - 1);
     if (advance_batch(out)) return;
   }
-  step_ = Step::failed;
+  step_ = RepairStage::failed;
 }
 
 /// Requests the next missing entry, or writes the completed batch. Returns false if this attempt
@@ -130,7 +128,7 @@ bool BlockRepair::advance_batch(bitcask::Output out) {
   if (const auto index = batch_.wanted()) {
     wanted_ = *index;
     poll_.begin();
-    step_ = Step::asking;
+    step_ = RepairStage::asking;
     return true;
   }
   if (!batch_.seal()) return false;
@@ -146,7 +144,7 @@ void BlockRepair::next_entry(bool has_last, bitcask::Output out) {
 }
 
 bool BlockRepair::on_reply(NodeId from, const wire::RepairReply& reply, bitcask::Output out) {
-  if (step_ != Step::asking || !poll_.awaits(from) || reply.index != wanted_) return false;
+  if (step_ != RepairStage::asking || !poll_.awaits(from) || reply.index != wanted_) return false;
   if (reply.found && place_ && take_value(reply.data, out)) return true;
   const bitcask::EntryRow row{.term = reply.entry_term,
                               .time = {static_cast<i64>(reply.time_ms)},
@@ -163,7 +161,7 @@ bool BlockRepair::on_reply(NodeId from, const wire::RepairReply& reply, bitcask:
 
 /// The peer may have an older or newer value, so accept it only if it matches the local checksum.
 bool BlockRepair::take_value(Bytes value, bitcask::Output out) {
-  SNOWFLK_ASSERT(step_ == Step::asking);
+  SNOWFLK_ASSERT(step_ == RepairStage::asking);
   SNOWFLK_ASSERT(place_.has_value());
   record_.clear();
   bitcask::encode_record(key_, value, record_);
@@ -179,7 +177,7 @@ bool BlockRepair::take_value(Bytes value, bitcask::Output out) {
 /// Rewrites only the range that differs from what was read. If a crash tears the write, each sector
 /// is either repaired or no worse than before.
 void BlockRepair::write(bitcask::FileId file, u64 offset, Bytes restored, bitcask::Output out) {
-  SNOWFLK_ASSERT(step_ != Step::writing);
+  SNOWFLK_ASSERT(step_ != RepairStage::writing);
   const Bytes found = reader_.bytes();
   std::size_t begin = 0;
   std::size_t end = restored.size();
@@ -192,11 +190,11 @@ void BlockRepair::write(bitcask::FileId file, u64 offset, Bytes restored, bitcas
             .file = file, .offset = offset + begin, .bytes = restored.subspan(begin, end - begin)});
   }
   synced_by_ = out.disk.issue(bitcask::Lane::log, bitcask::Sync{.file = file});
-  step_ = Step::writing;
+  step_ = RepairStage::writing;
 }
 
 void BlockRepair::on_done(u64 up_to, bitcask::Output out) {
-  if (step_ == Step::writing && up_to >= synced_by_) read_next(out);
+  if (step_ == RepairStage::writing && up_to >= synced_by_) read_next(out);
 }
 
 }  // namespace snowflk::node

@@ -19,7 +19,7 @@ namespace snowflk::node {
 
 class BlockRepair {
  public:
-  struct Question {
+  struct PeerRequest {
     NodeId to;
     wire::Repair message;  // borrowed until the next call
   };
@@ -28,9 +28,9 @@ class BlockRepair {
   void begin(const bitcask::Store& store, Instant start);
   /// Does a bounded amount of work, and returns a request to send, if any. `keys` is the keydir
   /// from when the corruption was detected.
-  std::optional<Question> go_on(Instant now, const Options& options,
-                                const std::vector<NodeId>& peers, const Peers& streams,
-                                const bitcask::Keydir& keys, bitcask::Output out);
+  std::optional<PeerRequest> make_progress(Instant now, const Options& options,
+                                           const std::vector<NodeId>& peers, const Peers& streams,
+                                           const bitcask::Keydir& keys, bitcask::Output out);
   /// Handles a completed disk read. Returns false if another component issued it.
   bool on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
                bitcask::Output out);
@@ -39,17 +39,26 @@ class BlockRepair {
   /// Handles the completion of log disk operations up to sequence number `up_to`.
   void on_done(u64 up_to, bitcask::Output out);
 
-  [[nodiscard]] bool has_begun() const { return step_ != Step::idle; }
+  [[nodiscard]] bool has_begun() const { return step_ != RepairStage::idle; }
   /// Whether everything has been repaired and synced.
-  [[nodiscard]] bool done() const { return step_ == Step::done; }
+  [[nodiscard]] bool done() const { return step_ == RepairStage::done; }
   /// Whether no peer appears to have a usable copy. Retries may still continue.
   [[nodiscard]] bool is_stuck() const { return stuck_; }
   [[nodiscard]] Instant deadline() const;
 
  private:
-  enum class Step : u8 { idle, finding_key, pausing, reading, asking, failed, writing, done };
+  enum class RepairStage : u8 {
+    idle,
+    finding_key,
+    pausing,
+    reading,
+    asking,
+    failed,
+    writing,
+    done
+  };
 
-  void give_up();
+  void abandon();
   void find_key(const bitcask::Keydir& keys);
   void read_next(bitcask::Output out);
   void try_batch(bitcask::Output out);
@@ -58,7 +67,7 @@ class BlockRepair {
   bool take_value(Bytes value, bitcask::Output out);
   void write(bitcask::FileId file, u64 offset, Bytes restored, bitcask::Output out);
 
-  Step step_ = Step::idle;
+  RepairStage step_ = RepairStage::idle;
   Instant again_at_ = kNever;
   u32 rounds_ = 0;
   bool stuck_ = false;

@@ -18,11 +18,11 @@ class PeerPoll {
 
   [[nodiscard]] std::size_t size() const { return peers_.size(); }
   /// Starts a new request.
-  void begin() { turn_to(at_, 0); }
+  void begin() { follow_redirect(at_, 0); }
   /// Tries the `nth` peer first for the next request.
   void prefer(std::size_t nth) { at_ = nth; }
   /// Moves on to the next peer, because the current one cannot help.
-  void pass() { turn_to((at_ + 1) % size(), passed_ + 1); }
+  void pass() { follow_redirect((at_ + 1) % size(), passed_ + 1); }
   /// Returns the peer to send to now, or NodeId{} while waiting or after all peers have been tried.
   NodeId due(Instant now, const Peers& streams) {
     if (now >= until_) silent_ |= 1U << at_;
@@ -39,7 +39,7 @@ class PeerPoll {
   [[nodiscard]] Instant deadline() const { return until_; }
 
  private:
-  void turn_to(std::size_t at, std::size_t passed) {
+  void follow_redirect(std::size_t at, std::size_t passed) {
     at_ = at;
     passed_ = passed;
     sent_ = false;

@@ -31,7 +31,7 @@ std::optional<RepairSource::Answer> RepairSource::of_entry(NodeId peer, LogIndex
                                                            const bitcask::Store& store,
                                                            bitcask::Output out) {
   SNOWFLK_ASSERT(index != LogIndex{});  // Index 0 denotes a request for a value.
-  if (const bitcask::Survey* survey = store.survey()) {
+  if (const bitcask::DamageScan* survey = store.survey()) {
     const auto batch = std::find_if(survey->batches.rbegin(), survey->batches.rend(),
                                     [&](const auto& extent) { return extent.has(index); });
     if (batch == survey->batches.rend()) return no_copy(peer, index);
@@ -56,12 +56,13 @@ std::optional<RepairSource::Answer> RepairSource::of_value(NodeId peer, const bi
                                                            bitcask::Output out) {
   if (found.where == bitcask::Found::Where::absent) return no_copy(peer, {});
   if (found.where == bitcask::Found::Where::memory) return with_copy(peer, {}, {}, found.value);
-  if (found.location == bitcask::kDamageMark) return no_copy(peer, {});
+  if (found.location == bitcask::kCorruptValueLocation) return no_copy(peer, {});
   return read({.peer = peer, .place = found.location}, out);
 }
 
-std::nullopt_t RepairSource::read(Wanted wanted, bitcask::Output out) {
-  std::erase_if(wanted_, [&](const Wanted& earlier) { return earlier.peer == wanted.peer; });
+std::nullopt_t RepairSource::read(PendingRepairRead wanted, bitcask::Output out) {
+  std::erase_if(wanted_,
+                [&](const PendingRepairRead& earlier) { return earlier.peer == wanted.peer; });
   const bitcask::RecordLocation& place = wanted.place;
   wanted.reader.begin(bitcask::data_file(place.segment), place.offset, place.length, out);
   wanted_.push_back(std::move(wanted));
@@ -69,7 +70,7 @@ std::nullopt_t RepairSource::read(Wanted wanted, bitcask::Output out) {
 }
 
 /// Verifies the bytes read and stores them in `data_`. Returns nullopt if this copy is corrupt too.
-std::optional<bitcask::EntryRow> RepairSource::take_data(const Wanted& wanted) {
+std::optional<bitcask::EntryRow> RepairSource::take_data(const PendingRepairRead& wanted) {
   SNOWFLK_ASSERT(!wanted.reader.busy());
   const Bytes bytes = wanted.reader.bytes();
   const bitcask::RecordLocation& place = wanted.place;
@@ -80,7 +81,7 @@ std::optional<bitcask::EntryRow> RepairSource::take_data(const Wanted& wanted) {
   }
   if (wanted.index == LogIndex{}) {
     const auto record =
-        bitcask::decode_record(bytes, bitcask::place_mask(place.segment, place.offset));
+        bitcask::decode_record(bytes, bitcask::location_mask(place.segment, place.offset));
     if (!record) return std::nullopt;
     data_.assign(record->value.begin(), record->value.end());
     return wanted.row;

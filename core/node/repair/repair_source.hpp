@@ -32,7 +32,7 @@ class RepairSource {
                bitcask::Output out, std::optional<Answer>& answer);
 
  private:
-  struct Wanted {
+  struct PendingRepairRead {
     NodeId peer{};
     LogIndex index{};  // 0 if a value is requested
     bitcask::RecordLocation place{};
@@ -41,10 +41,10 @@ class RepairSource {
     bitcask::RangeReader reader{};
     SNOWFLK_STATE(peer, index, place, row, batch, reader);
   };
-  std::nullopt_t read(Wanted wanted, bitcask::Output out);
-  std::optional<bitcask::EntryRow> take_data(const Wanted& wanted);
+  std::nullopt_t read(PendingRepairRead wanted, bitcask::Output out);
+  std::optional<bitcask::EntryRow> take_data(const PendingRepairRead& wanted);
 
-  std::vector<Wanted> wanted_;
+  std::vector<PendingRepairRead> wanted_;
   std::vector<std::byte> data_;
   SNOWFLK_STATE(wanted_, SNOWFLK_NOT_STATE(data_));
 };

@@ -8,7 +8,7 @@ namespace snowflk::node {
 
 void Repairer::cancel() {
   block_repair_ = BlockRepair{};
-  scrub_ = bitcask::Scrub{};
+  scrub_ = bitcask::Scrubber{};
 }
 
 // ---- The damaged node --------------------------------------------------------------------------
@@ -17,17 +17,17 @@ bool Repairer::can_repair(const Options& options, const Membership& membership,
                           const bitcask::Store& store) const {
   if (!options.repairs) return false;
   // The node's own vote cannot be recovered from a peer.
-  const bitcask::Rot* rot = store.rot();
+  const bitcask::Corruption* rot = store.rot();
   if (rot == nullptr || rot->rule == bitcask::rules::kTwoVotes) return false;
   return !block_repair_.is_stuck() || !membership.others().empty();
 }
 
-bool Repairer::go_on(const Context& context, const Membership& membership, Prng& random) {
+bool Repairer::make_progress(const Context& context, const Membership& membership, Prng& random) {
   SNOWFLK_ASSERT(context.phase == Phase::refusing && !context.raft);
   if (!has_begun()) begin(context, random);
   if (const auto question =
-          block_repair_.go_on(context.now, context.options, membership.others(), context.peers(),
-                              context.records().keydir(), context.out())) {
+          block_repair_.make_progress(context.now, context.options, membership.others(),
+                                      context.peers(), context.records().keydir(), context.out())) {
     context.send(question->to, question->message);
   }
   if (block_repair_.done()) return true;
@@ -38,7 +38,7 @@ bool Repairer::go_on(const Context& context, const Membership& membership, Prng&
 void Repairer::begin(const Context& context, Prng& random) {
   SNOWFLK_ASSERT(!has_begun());
   const Instant now = context.now;
-  const bitcask::Rot* rot = context.store.rot();
+  const bitcask::Corruption* rot = context.store.rot();
   SNOWFLK_ASSERT(rot != nullptr);
   // If the same location is corrupt again after a repair, try a rebuild into new files first.
   const bool again = last_rot_ && last_rot_->file == rot->file && last_rot_->offset == rot->offset;
@@ -58,7 +58,7 @@ void Repairer::ask_for_rebuild(const Context& context, const Membership& members
   }
   if (context.now < rebuild_.ask_at) return;
   rebuild_.ask_at = context.now + context.options.election_timeout_min;
-  const bitcask::Survey* survey = context.store.survey();
+  const bitcask::DamageScan* survey = context.store.survey();
   SNOWFLK_ASSERT(survey != nullptr);
   // A replacement directory may not yet have persisted the term from lost_votes().
   const bool unstored = survey->meta.term == Term{} ||
@@ -74,7 +74,7 @@ void Repairer::ask_for_rebuild(const Context& context, const Membership& members
 void Repairer::on_reply(const Context& context, NodeId from, const wire::RepairReply& reply) {
   SNOWFLK_ASSERT(context.phase == Phase::refusing);
   if (!block_repair_.on_reply(from, reply, context.out())) return;
-  context.emit(CopyReceived{.from = from, .index = reply.index, .bytes = reply.data.size()});
+  context.emit(RepairDataReceived{.from = from, .index = reply.index, .bytes = reply.data.size()});
 }
 
 bool Repairer::accepts_part(const wire::InstallSnapshot& part) {
@@ -115,7 +115,7 @@ void Repairer::pause_scrub(const Context& context) {
   const Options& options = context.options;
   if (!options.repairs || options.scrub_interval == Duration{0}) return;
   // Before protocol version 5 a cluster cannot grow, so it will never be able to spare this node.
-  if (!audits(options) && !context.members.can_spare(options.self)) return;
+  if (!supports_consistency_checks(options) && !context.members.can_spare(options.self)) return;
   scrub_.pause(context.now + std::max(options.scrub_interval, options.election_timeout_max * 2));
 }
 
@@ -125,15 +125,15 @@ void Repairer::scrub(const Context& context, const Membership& membership) {
   if (!context.members.can_spare(context.options.self) || membership.directories().is_removed()) {
     return scrub_.pause(context.now + context.options.scrub_interval);
   }
-  const bool all_are_there = std::ranges::all_of(context.members.ids(), [&](NodeId voter) {
+  const bool all_connected = std::ranges::all_of(context.members.ids(), [&](NodeId voter) {
     return voter == context.options.self || !context.members.votes(voter) ||
            (context.peers().epoch(voter) != 0 && !membership.directories().refuses(voter));
   });
-  if (!all_are_there || context.raft->leader().nobody()) {
+  if (!all_connected || context.raft->leader().nobody()) {
     return scrub_.pause(context.now + context.options.election_timeout_max);
   }
-  scrub_.go_on(context.now, context.options.scrub_interval, context.records().keydir(),
-               context.store, context.out());
+  scrub_.make_progress(context.now, context.options.scrub_interval, context.records().keydir(),
+                       context.store, context.out());
 }
 
 ReadResult Repairer::on_read(const Context& context, const ReadDone& input) {
@@ -145,7 +145,7 @@ ReadResult Repairer::on_read(const Context& context, const ReadDone& input) {
   if (context.phase != Phase::running) {
     return ReadResult::taken_if(block_repair_.on_read(input.id, input.bytes, context.out()));
   }
-  using Finding = bitcask::Scrub::Finding;
+  using Finding = bitcask::Scrubber::Finding;
   switch (scrub_.on_read(input.id, input.bytes, context.records().keydir(), context.store,
                          context.out())) {
     case Finding::not_mine: return {};

@@ -22,7 +22,7 @@ class Repairer {
   /// Cancels the repair and the scrub. REQUIRES: no disk operation is in flight.
   void cancel();
   /// Cancels in-place repair, because a snapshot is about to replace the corrupt files.
-  void give_up_files() { block_repair_ = BlockRepair{}; }
+  void cancel_block_repair() { block_repair_ = BlockRepair{}; }
 
   // ---- The damaged node ----------------------------------------------------------------------
 
@@ -31,11 +31,12 @@ class Repairer {
                                 const bitcask::Store& store) const;
   /// Requests the corrupt data from peers. Returns true once everything is repaired.
   /// REQUIRES: the store has finished its corruption scan.
-  [[nodiscard]] bool go_on(const Context& context, const Membership& membership, Prng& random);
+  [[nodiscard]] bool make_progress(const Context& context, const Membership& membership,
+                                   Prng& random);
   /// Whether a repair has started, so that replies from peers are expected.
   [[nodiscard]] bool has_begun() const { return block_repair_.has_begun(); }
   /// Whether a repair has started and not yet finished.
-  [[nodiscard]] bool is_under_way() const { return has_begun() && !block_repair_.done(); }
+  [[nodiscard]] bool is_in_progress() const { return has_begun() && !block_repair_.done(); }
   void on_reply(const Context& context, NodeId from, const wire::RepairReply& reply);
   void on_reply(const wire::RebuildReply& reply) { rebuild_.hear(reply); }
   /// Whether a snapshot up to `end` is at least as up-to-date as the corrupt log.
@@ -43,7 +44,7 @@ class Repairer {
   /// Like accepts(), for a snapshot chunk. Also records the sender's term for use in replies.
   bool accepts_part(const wire::InstallSnapshot& part);
   [[nodiscard]] Term sender_term() const { return rebuild_.sender_term; }
-  /// When to poll the repair again. REQUIRES: `is_under_way()`.
+  /// When to poll the repair again. REQUIRES: `is_in_progress()`.
   [[nodiscard]] Instant deadline() const {
     return std::min(block_repair_.deadline(), rebuild_.ask_at);
   }
@@ -77,10 +78,10 @@ class Repairer {
 
   BlockRepair block_repair_;
   Rebuild rebuild_;
-  std::optional<bitcask::Rot> last_rot_;  // the corruption that triggered the last repair
+  std::optional<bitcask::Corruption> last_rot_;  // the corruption that triggered the last repair
   bitcask::DataDrop data_drop_;
   RepairSource source_;
-  bitcask::Scrub scrub_;
+  bitcask::Scrubber scrub_;
   SNOWFLK_STATE(block_repair_, rebuild_, last_rot_, data_drop_, source_, scrub_);
 };
 

@@ -8,7 +8,7 @@ namespace snowflk::node {
 namespace {
 
 /// Smaller differences between log time and the majority's time may be due to message delays.
-constexpr i64 kLeadMs = 1000;
+constexpr i64 kClockToleranceMs = 1000;
 
 /// The largest clock lag that a command waits out. Bounded because it blocks later requests.
 i64 lag_ms_max(const Context& context) {
@@ -17,13 +17,13 @@ i64 lag_ms_max(const Context& context) {
 
 }  // namespace
 
-void LogClock::tell(const Context& context, const Versions& versions, NodeId to) {
+void LogClock::send_reading(const Context& context, const Versions& versions, NodeId to) {
   if (asks_voters(context) && versions.of(to) >= wire::ClockReading::kSince) {
-    VoterClocks::tell(context, to);
+    VoterClocks::send_reading(context, to);
   }
 }
 
-void LogClock::go_on(const Context& context, const Versions& versions) {
+void LogClock::make_progress(const Context& context, const Versions& versions) {
   if (!asks_voters(context) || !context.leads()) return;
   follow_majority(context, versions);
   voters_.ask(context, versions, !is_set(context) || context.now < confirms_until_);
@@ -34,7 +34,7 @@ void LogClock::follow_majority(const Context& context, const Versions& versions)
   followed_at_ = context.wall;
   auto agreed = voters_.earliest(context, versions);
   const bool probes = context.options.version >= wire::ClockProbe::kSince;
-  if (probes && agreed && agreed->value - present(context).value > kLeadMs) {
+  if (probes && agreed && agreed->value - present(context).value > kClockToleranceMs) {
     // Confirm a large jump with fresh readings. Otherwise two clocks that were wrong at different
     // times could form a majority.
     if (context.now >= confirms_until_) {
@@ -47,27 +47,28 @@ void LogClock::follow_majority(const Context& context, const Versions& versions)
   if (!is_set(context)) unsure_since_ = kNever;
   set_in_ = context.term();
   if (*agreed > later_by(base_, context.now - base_at_)) {
-    if (agreed->value - present(context).value > kLeadMs) confirms_until_ = {};
+    if (agreed->value - present(context).value > kClockToleranceMs) confirms_until_ = {};
     base_ = *agreed;
     base_at_ = context.now;
   }
-  is_ahead_ = probes && present(context).value - agreed->value > kLeadMs;
+  is_ahead_ = probes && present(context).value - agreed->value > kClockToleranceMs;
   if (unsure_since_ != kNever && lag_ms(context, versions) <= lag_ms_max(context)) {
     unsure_since_ = kNever;
   }
 }
 
 // A client measures a TTL from its request, so delaying the command by the lag cancels the lag.
-std::optional<Duration> LogClock::wait_for_span(const Context& context, const Versions& versions,
-                                                Instant came, i64 spare_ms) {
+std::optional<Duration> LogClock::ttl_admission_delay(const Context& context,
+                                                      const Versions& versions, Instant came,
+                                                      i64 tolerance_ms) {
   SNOWFLK_ASSERT(is_set(context) && came <= context.now);
   if (!asks_voters(context)) return Duration{0};
   follow_majority(context, versions);
   const i64 lag = lag_ms(context, versions);
-  if (lag <= spare_ms) return Duration{0};
+  if (lag <= tolerance_ms) return Duration{0};
   voters_.ask(context, versions, true);
-  if (lag - spare_ms <= lag_ms_max(context)) {
-    return std::max(came + milliseconds(lag - spare_ms) - context.now, Duration{0});
+  if (lag - tolerance_ms <= lag_ms_max(context)) {
+    return std::max(came + milliseconds(lag - tolerance_ms) - context.now, Duration{0});
   }
   unsure_since_ = std::min(unsure_since_, context.now);
   const Duration left = unsure_since_ + context.options.park_timeout / 2 - context.now;

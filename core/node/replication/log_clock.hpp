@@ -29,9 +29,9 @@ class LogClock {
     return voters_;
   }
   /// Sends the local wall clock time along with a vote, so that a new leader need not request it.
-  static void tell(const Context& context, const Versions& versions, NodeId to);
+  static void send_reading(const Context& context, const Versions& versions, NodeId to);
   /// On the leader, advances to the majority's time and periodically requests new clock readings.
-  void go_on(const Context& context, const Versions& versions);
+  void make_progress(const Context& context, const Versions& versions);
   /// Returns the timestamp for a new entry.
   WallTime stamp(const Context& context, const Versions& versions);
 
@@ -40,9 +40,9 @@ class LogClock {
     return !asks_voters(context) || set_in_ == context.term();
   }
   [[nodiscard]] WallTime present(const Context& context) const;
-  [[nodiscard]] WallTime last_stamp() const { return last_stamp_; }
+  [[nodiscard]] WallTime last_timestamp() const { return last_stamp_; }
   /// The timestamp of the last applied entry.
-  [[nodiscard]] WallTime applied_stamp(const Context& context) const {
+  [[nodiscard]] WallTime applied_timestamp(const Context& context) const {
     return std::max(first_stamp_, context.records().deadlines().time());
   }
   /// Whether log time is ahead of the majority's wall clocks, so a new leader could not derive it
@@ -50,11 +50,11 @@ class LogClock {
   [[nodiscard]] bool is_ahead() const { return is_ahead_; }
 
   /// Log time may lag, and catching up would shorten a TTL that starts now. Returns how much longer
-  /// a command that arrived at `came` must wait so that its TTL loses at most `spare_ms`. Returns
-  /// nullopt if the clocks have been too far apart for too long.
-  [[nodiscard]] std::optional<Duration> wait_for_span(const Context& context,
-                                                      const Versions& versions, Instant came,
-                                                      i64 spare_ms);
+  /// a command that arrived at `came` must wait so that its TTL loses at most `tolerance_ms`.
+  /// Returns nullopt if the clocks have been too far apart for too long.
+  [[nodiscard]] std::optional<Duration> ttl_admission_delay(const Context& context,
+                                                            const Versions& versions, Instant came,
+                                                            i64 tolerance_ms);
 
  private:
   static bool asks_voters(const Context& context) {

@@ -37,7 +37,8 @@ void PendingSends::add(NodeId to, const raft::AppendEntries& message,
       continue;
     }
     waiting.payloads.resize(waiting.payloads.size() + rows[i].info.size);
-    waiting.wanted.push_back(Wanted{.id = store.read_payload(index, out), .row = i, .tries = {}});
+    waiting.wanted.push_back(
+        PayloadRead{.id = store.read_payload(index, out), .row = i, .tries = {}});
   }
   SNOWFLK_ASSERT(!waiting.wanted.empty());
   waiting_.push_back(std::move(waiting));
@@ -45,7 +46,7 @@ void PendingSends::add(NodeId to, const raft::AppendEntries& message,
 
 std::size_t PendingSends::find(bitcask::DiskReadId id) const {
   for (std::size_t at = 0; at < waiting_.size(); ++at) {
-    if (std::ranges::find(waiting_[at].wanted, id, &Wanted::id) != waiting_[at].wanted.end()) {
+    if (std::ranges::find(waiting_[at].wanted, id, &PayloadRead::id) != waiting_[at].wanted.end()) {
       return at;
     }
   }
@@ -55,7 +56,7 @@ std::size_t PendingSends::find(bitcask::DiskReadId id) const {
 bitcask::ReadStatus PendingSends::fill(Waiting& waiting, bitcask::DiskReadId id,
                                        std::expected<Bytes, bitcask::DiskError> bytes,
                                        const bitcask::Store& store, bitcask::Output out) {
-  const auto wanted = std::ranges::find(waiting.wanted, id, &Wanted::id);
+  const auto wanted = std::ranges::find(waiting.wanted, id, &PayloadRead::id);
   SNOWFLK_ASSERT(wanted != waiting.wanted.end());
   const u32 row = wanted->row;
   const LogIndex index = waiting.message.prev_log_index + row + 1;

@@ -9,7 +9,7 @@
 
 #include "core/base/state.hpp"
 #include "core/bitcask/store/store.hpp"
-#include "core/node/apply/fetch.hpp"
+#include "core/node/apply/value_loader.hpp"
 #include "core/raft/messages.hpp"
 #include "core/wire/frame.hpp"
 
@@ -46,7 +46,7 @@ class PendingSends {
   void clear() { waiting_.clear(); }
 
  private:
-  struct Wanted {
+  struct PayloadRead {
     bitcask::DiskReadId id;
     u32 row = 0;
     bitcask::ReadRetries tries;
@@ -57,7 +57,7 @@ class PendingSends {
     raft::AppendEntries message;
     std::vector<wire::Entry> rows;  // entries() fills in the payloads once all are loaded
     std::vector<std::byte> payloads;
-    std::vector<Wanted> wanted;
+    std::vector<PayloadRead> wanted;
     SNOWFLK_STATE(to, message, rows, payloads, wanted);
   };
 

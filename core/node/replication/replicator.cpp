@@ -21,9 +21,8 @@ void Replicator::cancel() {
   pending_sends_.clear();
 }
 
-std::span<const raft::ReadOutcome> Replicator::carry_out(const Context& context,
-                                                         Membership& membership,
-                                                         const wire::AppendEntriesView* view) {
+std::span<const raft::ReadOutcome> Replicator::process_raft_output(
+    const Context& context, Membership& membership, const wire::AppendEntriesView* view) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   bitcask::Store& store = context.store;
   // Issue the writes first, in this order, so that gated messages wait for all of them.
@@ -90,7 +89,7 @@ void Replicator::on_append_entries(Instant now, raft::Raft& raft, const Membersh
       if (entry.info.kind != raft::EntryKind::configuration) return;
       auto named = raft::Configuration::decode(entry.payload);
       SNOWFLK_ASSERT(named.has_value());  // wire::decode() has checked it.
-      configurations.push_back(membership.meant_by(index, *std::move(named)));
+      configurations.push_back(membership.effective_configuration(index, *std::move(named)));
     });
   }
   raft.on(now, from, raft::Message{message}, {entry_infos_, configurations}, raft_output_);

@@ -26,11 +26,12 @@ class Replicator {
   /// Drops the messages that wait for payload reads. Called after log compaction.
   void forget_pending_sends() { pending_sends_.clear(); }
 
-  /// The output buffer to pass to Raft. Every such call must be followed by `carry_out()`.
+  /// The output buffer to pass to Raft. Every such call must be followed by
+  /// `process_raft_output()`.
   [[nodiscard]] raft::Output& raft_output() { return raft_output_; }
   /// Executes and clears Raft's output. `view` is the AppendEntries that Raft just processed, if
   /// any. Returns the ReadIndex results, valid until the next call.
-  [[nodiscard]] std::span<const raft::ReadOutcome> carry_out(
+  [[nodiscard]] std::span<const raft::ReadOutcome> process_raft_output(
       const Context& context, Membership& membership,
       const wire::AppendEntriesView* view = nullptr);
 
@@ -45,7 +46,7 @@ class Replicator {
   /// would fill the in-flight window, and the rest would wait for a follower's fsync.
   void gather() { gathers_ = true; }
   /// Stops batching. Returns whether Raft has unsent proposals.
-  [[nodiscard]] bool end_gathering() {
+  [[nodiscard]] bool end_batching() {
     gathers_ = false;
     return std::exchange(has_unsent_, false);
   }

@@ -28,7 +28,7 @@ WallTime later_by(WallTime time, Duration passed) {
 
 void VoterClocks::on_reading(const Context& context, NodeId from,
                              const wire::ClockReading& reading) {
-  if (reading.asks) return tell(context, from);
+  if (reading.asks) return send_reading(context, from);
   keep(context, from, {.time = reading.wall, .asked = {}, .came = context.now});
 }
 
@@ -41,20 +41,20 @@ void VoterClocks::on_probe(const Context& context, NodeId from, const wire::Cloc
   keep(context, from, {.time = probe.wall, .asked = probe.asked, .came = context.now});
 }
 
-void VoterClocks::keep(const Context& context, NodeId from, const Heard& heard) {
+void VoterClocks::keep(const Context& context, NodeId from, const ClockSample& heard) {
   SNOWFLK_ASSERT(from != context.options.self);
   heard_[from] = heard;
   std::erase_if(heard_, [&](const auto& one) { return !context.members.has(one.first); });
 }
 
-void VoterClocks::tell(const Context& context, NodeId to) {
+void VoterClocks::send_reading(const Context& context, NodeId to) {
   send_clock(context, to, wire::ClockReading{.wall = context.wall});
 }
 
-void VoterClocks::ask(const Context& context, const Versions& versions, bool hurries) {
+void VoterClocks::ask(const Context& context, const Versions& versions, bool urgent) {
   SNOWFLK_ASSERT(context.leads());
   const Duration heartbeat = context.options.heartbeat_interval;
-  const Duration pause = hurries ? heartbeat / 2 : heartbeat * kHeartbeatsPerReading;
+  const Duration pause = urgent ? heartbeat / 2 : heartbeat * kHeartbeatsPerReading;
   if (context.now < asked_at_ + pause) return;
   asked_at_ = context.now;
   for (const NodeId peer : context.members.ids()) {
@@ -67,29 +67,32 @@ void VoterClocks::ask(const Context& context, const Versions& versions, bool hur
   }
 }
 
-std::optional<VoterClocks::Heard> VoterClocks::of(const Context& context, const Versions& versions,
-                                                  NodeId voter) const {
+std::optional<VoterClocks::ClockSample> VoterClocks::of(const Context& context,
+                                                        const Versions& versions,
+                                                        NodeId voter) const {
   // Older versions do not report their clocks, and are assumed to agree with the leader.
   const u16 version = versions.of(voter);
   const bool trusts =
       version != 0 && version < wire::ClockReading::kSince && !versions.refuses(voter);
-  if (voter == context.options.self || trusts) return Heard{context.wall, context.now, context.now};
+  if (voter == context.options.self || trusts) {
+    return ClockSample{context.wall, context.now, context.now};
+  }
   const Duration age_max = context.options.heartbeat_interval * (2 * kHeartbeatsPerReading);
   const auto found = heard_.find(voter);
   if (found == heard_.end() || context.now - found->second.came > age_max) return std::nullopt;
-  Heard heard = found->second;
+  ClockSample heard = found->second;
   if (!can_probe(context, versions, voter)) heard.asked = heard.came;  // Round trip unknown.
   return heard;
 }
 
 std::optional<WallTime> VoterClocks::earliest(const Context& context,
                                               const Versions& versions) const {
-  constexpr WallTime kUnheard{-1};
+  constexpr WallTime kNoReading{-1};
   const WallTime reached = context.members.majority_reached([&](NodeId voter) {
     const auto heard = of(context, versions, voter);
-    return heard ? later_by(heard->time, context.now - heard->came) : kUnheard;
+    return heard ? later_by(heard->time, context.now - heard->came) : kNoReading;
   });
-  return reached == kUnheard ? std::nullopt : std::optional{reached};
+  return reached == kNoReading ? std::nullopt : std::optional{reached};
 }
 
 WallTime VoterClocks::latest(const Context& context, const Versions& versions) const {

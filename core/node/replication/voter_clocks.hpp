@@ -16,13 +16,13 @@ class VoterClocks {
  public:
   void on_reading(const Context& context, NodeId from, const wire::ClockReading& reading);
   void on_probe(const Context& context, NodeId from, const wire::ClockProbe& probe);
-  static void tell(const Context& context, NodeId to);
+  static void send_reading(const Context& context, NodeId to);
   /// Discards the readings received before `time`.
   void forget_before(Instant time) {
     std::erase_if(heard_, [&](const auto& one) { return one.second.came < time; });
   }
-  /// Requests clock readings from all members. Rate-limited; `hurries` shortens the interval.
-  void ask(const Context& context, const Versions& versions, bool hurries);
+  /// Requests clock readings from all members. Rate-limited; `urgent` shortens the interval.
+  void ask(const Context& context, const Versions& versions, bool urgent);
 
   /// A lower bound on the time that a majority has reached, or nullopt without recent readings from
   /// a majority.
@@ -35,17 +35,17 @@ class VoterClocks {
  private:
   /// A clock reading. The voter sampled `time` between the request (`asked`) and the reply
   /// (`came`).
-  struct Heard {
+  struct ClockSample {
     WallTime time;
     std::optional<Instant> asked;
     Instant came;
     SNOWFLK_STATE(time, asked, came);
   };
-  void keep(const Context& context, NodeId from, const Heard& heard);
-  [[nodiscard]] std::optional<Heard> of(const Context& context, const Versions& versions,
-                                        NodeId voter) const;
+  void keep(const Context& context, NodeId from, const ClockSample& heard);
+  [[nodiscard]] std::optional<ClockSample> of(const Context& context, const Versions& versions,
+                                              NodeId voter) const;
 
-  std::map<NodeId, Heard> heard_;
+  std::map<NodeId, ClockSample> heard_;
   Instant asked_at_;
   SNOWFLK_STATE(heard_, asked_at_);
 };

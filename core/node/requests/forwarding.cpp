@@ -9,42 +9,42 @@ namespace snowflk::node {
 
 /// Sends the command to the leader and tracks it in `forwards_` until it is answered or its outcome
 /// is declared unknown. It is resent only after a definite rejection.
-Requests::Admitted Requests::forward(const Lent& lent, const Origin& origin, Bytes command,
-                                     const machine::CommandInfo& judged) {
-  const Context& context = lent.context;
+Requests::AdmitResult Requests::forward(const Dependencies& deps, const Origin& origin,
+                                        Bytes command, const machine::CommandInfo& command_info) {
+  const Context& context = deps.context;
   const NodeId leader = context.raft->leader();
   SNOWFLK_ASSERT(leader != context.options.self);
   if (origin.kind == Origin::Kind::peer) {
     context.answer(origin, machine::NodeError::no_leader);
-    return Admitted::done;
+    return AdmitResult::done;
   }
   SNOWFLK_ASSERT(origin.kind == Origin::Kind::client);
-  if (leader.nobody()) return Admitted::wait;
-  if (awaits_leader_) return Admitted::wait;
+  if (leader.nobody()) return AdmitResult::wait;
+  if (awaits_leader_) return AdmitResult::wait;
   const u64 epoch = context.peers().epoch(leader);
   SNOWFLK_MAYBE(epoch == 0);  // There may be no stream to the leader, or none yet.
-  if (epoch == 0 || forwards_.has_others(origin, leader, epoch)) return Admitted::wait;
-  if (const u16 version = lent.membership.versions().of(leader);
-      version != 0 && version < judged.since) {
-    context.refuse(origin, lent.membership.why_too_new(leader, judged));
-    return Admitted::done;
+  if (epoch == 0 || forwards_.would_reorder(origin, leader, epoch)) return AdmitResult::wait;
+  if (const u16 version = deps.membership.versions().of(leader);
+      version != 0 && version < command_info.since) {
+    context.refuse(origin, deps.membership.unsupported_command_error(leader, command_info));
+    return AdmitResult::done;
   }
   const ForwardId id =
       forwards_.add(leader, epoch, origin, command, context.now + context.options.request_timeout);
   context.send(leader, wire::Forward{.id = id.value, .command = command});
-  return Admitted::done;
+  return AdmitResult::done;
 }
 
 /// Commands are forwarded at most one hop. A leader without log space queues the command. A
 /// non-leader rejects it, which tells the peer that it was not executed.
-void Requests::on_forward(const Lent& lent, NodeId from, const wire::Forward& forward) {
-  const Context& context = lent.context;
+void Requests::on_forward(const Dependencies& deps, NodeId from, const wire::Forward& forward) {
+  const Context& context = deps.context;
   SNOWFLK_ASSERT(context.phase == Phase::running);
   const u64 epoch = context.peers().epoch(from);
   if (epoch == 0) return;  // The stream is gone, so the answer could not reach the peer.
   const Origin origin = Origin::of_peer(from, epoch, ForwardId{forward.id});
   const bool others_wait = context.leads() && !parking_.empty();
-  if (others_wait || admit(lent, origin, forward.command) == Admitted::wait) {
+  if (others_wait || admit(deps, origin, forward.command) == AdmitResult::wait) {
     park(context, origin, forward.command);
   }
 }
@@ -70,7 +70,7 @@ void Requests::on_forward_reply(const Context& context, NodeId from,
   }
   const Origin origin = forwarded->origin;
   forwards_.answered(forwarded->id,
-                     [&](const Forwarded& before) { give_up_forward(context, before); });
+                     [&](const Forwarded& before) { fail_forward(context, before); });
   if (!read) {
     context.answer(origin, machine::NodeError::outcome_unknown);
   } else if (is_malformed) {
@@ -83,11 +83,11 @@ void Requests::on_forward_reply(const Context& context, NodeId from,
 
 void Requests::on_peer_down(const Context& context, const PeerDown& input) {
   forwards_.broken(input.peer, input.epoch,
-                   [&](const Forwarded& forwarded) { give_up_forward(context, forwarded); });
+                   [&](const Forwarded& forwarded) { fail_forward(context, forwarded); });
 }
 
 /// Fails a forwarded command for which no result will arrive.
-void Requests::give_up_forward(const Context& context, const Forwarded& forwarded) {
+void Requests::fail_forward(const Context& context, const Forwarded& forwarded) {
   SNOWFLK_ASSERT(forwarded.origin.kind != Origin::Kind::peer);  // At most one hop.
   context.answer(forwarded.origin, forwarded.refused ? machine::NodeError::no_leader
                                                      : machine::NodeError::outcome_unknown);

@@ -21,14 +21,18 @@ ForwardId Forwards::add(NodeId leader, u64 epoch, const Origin& origin, Bytes co
   return last_;
 }
 
-bool Forwards::has_others(const Origin& origin, NodeId leader, u64 epoch) const {
+bool Forwards::would_reorder(const Origin& origin, NodeId leader, u64 epoch) const {
   if (empty() || origin.kind != Origin::Kind::client) return false;
-  const auto is_in_line = [&](const Forwarded& one) {
+  const auto is_on_same_stream = [&](const Forwarded& one) {
     return one.leader == leader && one.epoch == epoch && !one.refused;
   };
-  if (!has_refused_ && waiting_.front().id >= run_ && is_in_line(waiting_.front())) return false;
+  if (!has_refused_ && waiting_.front().id >= run_ && is_on_same_stream(waiting_.front())) {
+    return false;
+  }
   for (std::size_t at = 0; at < waiting_.size(); ++at) {
-    if (waiting_[at].origin.is_client(origin.client) && !is_in_line(waiting_[at])) return true;
+    if (waiting_[at].origin.is_client(origin.client) && !is_on_same_stream(waiting_[at])) {
+      return true;
+    }
   }
   return false;
 }

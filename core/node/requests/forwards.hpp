@@ -34,11 +34,11 @@ class Forwards {
  public:
   [[nodiscard]] bool empty() const { return waiting_.empty(); }
   [[nodiscard]] std::size_t size() const { return waiting_.size(); }
-  /// Returns the id that the answer will carry. REQUIRES: !has_others(origin, leader, epoch).
+  /// Returns the id that the answer will carry. REQUIRES: !would_reorder(origin, leader, epoch).
   ForwardId add(NodeId leader, u64 epoch, const Origin& origin, Bytes command, Instant deadline);
   /// Whether a new command sent to `leader` on stream `epoch` could overtake pending commands from
   /// the same client. If so, it must wait.
-  [[nodiscard]] bool has_others(const Origin& origin, NodeId leader, u64 epoch) const;
+  [[nodiscard]] bool would_reorder(const Origin& origin, NodeId leader, u64 epoch) const;
 
   /// The sort key in the queue of parked requests. A rejected command is retried before all
   /// requests that arrived after it.
@@ -128,9 +128,9 @@ class Forwards {
   void remove_if(Unwanted unwanted) {
     has_refused_ = false;
     waiting_.remove_if([&](Forwarded& one) {
-      const bool goes = unwanted(one);
-      if (!goes && one.refused) has_refused_ = true;
-      return goes;
+      const bool should_remove = unwanted(one);
+      if (!should_remove && one.refused) has_refused_ = true;
+      return should_remove;
     });
   }
 

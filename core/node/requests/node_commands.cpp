@@ -24,76 +24,79 @@ std::string error_for(const raft::ChangeRefusal& refusal) {
 
 }  // namespace
 
-Requests::Admitted Requests::admit_of_node(const Lent& lent, const Origin& origin, Bytes command,
-                                           const machine::NodeCommand& own) {
-  SNOWFLK_ASSERT(lent.membership.uses(*lent.context.raft, machine::kNodeCommandsSince));
+Requests::AdmitResult Requests::admit_node_command(const Dependencies& deps, const Origin& origin,
+                                                   Bytes command, const machine::NodeCommand& own) {
+  SNOWFLK_ASSERT(deps.membership.uses(*deps.context.raft, machine::kNodeCommandsMinVersion));
   switch (own.op) {
-    case machine::NodeOp::change_members: return change_members(lent, origin, own.changes);
-    case machine::NodeOp::transfer: return transfer(lent, origin, own.subject);
-    case machine::NodeOp::close_session: return admit_write(lent, origin, command);
+    case machine::NodeOp::change_members: return change_members(deps, origin, own.changes);
+    case machine::NodeOp::transfer: return transfer(deps, origin, own.subject);
+    case machine::NodeOp::close_session: return admit_write(deps, origin, command);
     case machine::NodeOp::begin_type:
     case machine::NodeOp::switch_type:  // Only propose_switch() may append these.
-      lent.context.answer(origin, machine::NodeError::malformed);
-      return Admitted::done;
+      deps.context.answer(origin, machine::NodeError::malformed);
+      return AdmitResult::done;
     case machine::NodeOp::open_session: break;
   }
-  const NodeBounds& bounds = lent.context.options.bounds;
+  const NodeBounds& bounds = deps.context.options.bounds;
   std::vector<std::byte> bounded;
   trace::encode(machine::NodeCommand{.op = own.op,
                                      .bounds = {.sessions = bounds.sessions_max,
                                                 .bytes = bounds.session_bytes_max,
                                                 .idle_ms = bounds.session_ms_max}},
                 bounded);
-  return admit_write(lent, origin, bounded);
+  return admit_write(deps, origin, bounded);
 }
 
 /// Replies when the first configuration entry is applied. The change can no longer be rolled back
 /// then.
-Requests::Admitted Requests::change_members(const Lent& lent, const Origin& origin, Bytes changes) {
+Requests::AdmitResult Requests::change_members(const Dependencies& deps, const Origin& origin,
+                                               Bytes changes) {
   using Reason = raft::ChangeRefusal::Reason;
-  const Context& context = lent.context;
+  const Context& context = deps.context;
   SNOWFLK_ASSERT(context.leads());
   const auto refuse = [&](std::string_view text) {
     context.refuse(origin, text);
-    return Admitted::done;
+    return AdmitResult::done;
   };
   if (context.members.is_joint()) return refuse(error_for({.reason = Reason::under_way}));
-  const auto next = lent.membership.plan(changes);
+  const auto next = deps.membership.plan(changes);
   if (!next) return refuse(next.error());
-  if (!lent.disk.has_room(context, next->encoded_bytes())) return Admitted::wait;
-  raft::Output& output = lent.replicator.raft_output();
-  if (checks_presence(context.options) && !lent.raft->refusal_of(context.now, *next)) {
+  if (!deps.disk.has_space(context, next->encoded_bytes())) return AdmitResult::wait;
+  raft::Output& output = deps.replicator.raft_output();
+  if (checks_reachability(context.options) && !deps.raft->refusal_of(context.now, *next)) {
     const auto is_linked = [&](NodeId it) {
       return it == context.options.self || context.peers().epoch(it) != 0;
     };
     if (!next->holds_for_majority(is_linked)) return refuse(error_for({Reason::no_majority}));
-    const Instant came = parking_.first_came(context.now);
-    const bool are_there = roll_call_.has_majority(context, *lent.raft, *next, came, output);
-    on_raft_output(context, lent.replicator.carry_out(context, lent.membership));
-    if (!are_there) {
+    const Instant came = parking_.first_arrival(context.now);
+    const bool majority_reachable =
+        roll_call_.has_majority(context, *deps.raft, *next, came, output);
+    on_raft_output(context, deps.replicator.process_raft_output(context, deps.membership));
+    if (!majority_reachable) {
       retry_at_ = roll_call_.again_at();
-      return Admitted::wait;
+      return AdmitResult::wait;
     }
   }
-  const auto refusal = lent.raft->change(context.now, *next, output);
+  const auto refusal = deps.raft->change(context.now, *next, output);
   if (refusal) {
-    return refusal->reason == Reason::not_ready ? Admitted::wait : refuse(error_for(*refusal));
+    return refusal->reason == Reason::not_ready ? AdmitResult::wait : refuse(error_for(*refusal));
   }
-  await_entry(lent, origin, output.configured);
-  return Admitted::done;
+  await_entry(deps, origin, output.configured);
+  return AdmitResult::done;
 }
 
 /// Starts a leadership transfer and replies with the target's id, without waiting for completion.
-Requests::Admitted Requests::transfer(const Lent& lent, const Origin& origin, u64 target) {
-  const Context& context = lent.context;
+Requests::AdmitResult Requests::transfer(const Dependencies& deps, const Origin& origin,
+                                         u64 target) {
+  const Context& context = deps.context;
   SNOWFLK_ASSERT(context.leads());
   SNOWFLK_ASSERT(context.raft->transferee().nobody());
   const auto refuse = [&](const std::string& text) {
     context.refuse(origin, text);
-    return Admitted::done;
+    return AdmitResult::done;
   };
-  if (!context.outbox.budget().may_answer()) return Admitted::wait;
-  const NodeId to = target == 0 ? lent.membership.successor(context)
+  if (!context.outbox.budget().may_answer()) return AdmitResult::wait;
+  const NodeId to = target == 0 ? deps.membership.successor(context)
                                 : NodeId{static_cast<u32>(std::min<u64>(target, UINT32_MAX))};
   const std::string name = text_of(std::vector{to});
   if (to.nobody() && context.is_only_voter()) return refuse("ERR there is no other voter");
@@ -101,16 +104,16 @@ Requests::Admitted Requests::transfer(const Lent& lent, const Origin& origin, u6
   if (!context.members.has(to)) return refuse("ERR there is no " + name);
   if (!context.members.stays_voter(to)) return refuse("ERR " + name + " is no voter");
   if (to != context.options.self) {
-    if (!lent.membership.can_take_over(context, to)) {
+    if (!deps.membership.can_take_over(context, to)) {
       return refuse("BUSY " + name + " does not answer, or has no room on its disk");
     }
-    lent.raft->transfer(context.now, to, lent.replicator.raft_output());
-    on_raft_output(context, lent.replicator.carry_out(context, lent.membership));
+    deps.raft->transfer(context.now, to, deps.replicator.raft_output());
+    on_raft_output(context, deps.replicator.process_raft_output(context, deps.membership));
   }
   std::vector<std::byte> reply;
   machine::ReplyWriter{reply}.integer(to.value);
   context.answer(origin, reply);
-  return Admitted::done;
+  return AdmitResult::done;
 }
 
 }  // namespace snowflk::node

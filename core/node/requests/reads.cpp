@@ -22,14 +22,14 @@ void Reads::add(const Origin& origin, Bytes command, Instant deadline, LogIndex 
   awaits_entries_ = awaits_entries_ || awaited != LogIndex{};
 }
 
-void Reads::await_no_entries() {
+void Reads::clear_awaited_entries() {
   if (!std::exchange(awaits_entries_, false)) return;
   for (std::size_t at = 0; at < waiting_.size(); ++at) waiting_[at].awaited = {};
 }
 
 bool Reads::gathered() const { return !waiting_.empty() && !waiting_.back().confirmed; }
 
-void Reads::round_asked(raft::ReadId id, Instant ask_again_at) {
+void Reads::on_round_sent(raft::ReadId id, Instant ask_again_at) {
   SNOWFLK_ASSERT(gathered());
   if (!asked_) {
     asked_ = true;
@@ -42,7 +42,7 @@ void Reads::round_asked(raft::ReadId id, Instant ask_again_at) {
   ask_again_at_ = ask_again_at;
 }
 
-void Reads::round_answered(const raft::ReadOutcome& outcome) {
+void Reads::on_round_result(const raft::ReadOutcome& outcome) {
   if (!asked_ || outcome.read < first_asked_ || outcome.read > last_asked_) return;
   SNOWFLK_ASSERT(asked_round_ < gathering_round_);
   asked_ = false;
@@ -80,7 +80,7 @@ std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
     }
     fetch_.ask(store, out);
     fetching_.push_back(
-        FetchingRead{.read = std::move(*read), .fetch = std::exchange(fetch_, Fetch{})});
+        FetchingRead{.read = std::move(*read), .fetch = std::exchange(fetch_, ValueLoader{})});
     pop_ready();
   }
   return std::nullopt;
@@ -133,7 +133,7 @@ std::optional<ReadAnswer> Reads::answer_fetched(const machine::Replica& replica,
 }
 
 /// Runs the read and writes its reply. Returns false if it needs values that are not in memory.
-bool Reads::answer(Bytes command, const machine::Replica& replica, Fetch& fetch,
+bool Reads::answer(Bytes command, const machine::Replica& replica, ValueLoader& fetch,
                    StepBudget& budget) {
   reply_.clear();
   machine::ReplyWriter reply{reply_};
@@ -143,7 +143,7 @@ bool Reads::answer(Bytes command, const machine::Replica& replica, Fetch& fetch,
   SNOWFLK_ASSERT(ran != machine::ApplyStatus::malformed);  // Validated at admission.
   if (ran == machine::ApplyStatus::done) return true;
   const auto damaged = fetch.damaged();
-  if (damaged) reply.error(machine::ErrorKind::refused, damage_text(*damaged));
+  if (damaged) reply.error(machine::ErrorKind::refused, corrupt_value_error(*damaged));
   return damaged.has_value();
 }
 
@@ -157,7 +157,7 @@ bitcask::ReadStatus Reads::on_read(bitcask::DiskReadId id,
     if (fetched == bitcask::ReadStatus::not_mine) continue;
     if (fetched == bitcask::ReadStatus::rot) rotten_ = fetching.fetch.rotten();
     if (fetched == bitcask::ReadStatus::failed) fetching.failed = true;
-    if (fetched != bitcask::ReadStatus::taken || !fetching.fetch.reads_several()) {
+    if (fetched != bitcask::ReadStatus::taken || !fetching.fetch.has_multiple_reads_pending()) {
       fetching.news = true;
     }
     return fetched == bitcask::ReadStatus::failed ? bitcask::ReadStatus::taken : fetched;

@@ -11,7 +11,7 @@
 #include "core/base/ring.hpp"
 #include "core/base/state.hpp"
 #include "core/machine/replica.hpp"
-#include "core/node/apply/fetch.hpp"
+#include "core/node/apply/value_loader.hpp"
 #include "core/node/outbox/origin.hpp"
 #include "core/node/outbox/step_budget.hpp"
 #include "core/raft/output.hpp"
@@ -33,7 +33,7 @@ struct WaitingRead {
 /// A read whose values are being fetched.
 struct FetchingRead {
   WaitingRead read;
-  Fetch fetch;
+  ValueLoader fetch;
   bool news = false;    // a disk read has completed since the last attempt
   bool failed = false;  // the disk cannot read a value
   void release() { *this = {}; }
@@ -49,7 +49,7 @@ class Reads {
  public:
   void add(const Origin& origin, Bytes command, Instant deadline, LogIndex awaited = {});
   /// Stops waiting for this node's own entries, which may never commit after it loses leadership.
-  void await_no_entries();
+  void clear_awaited_entries();
   [[nodiscard]] std::size_t size() const { return waiting_.size() + fetching_.size(); }
 
   /// Whether to start a round: reads need a read index, and no round is in flight.
@@ -57,13 +57,13 @@ class Reads {
   /// Whether the current round's ReadIndex request has timed out and should be resent.
   [[nodiscard]] bool round_overdue(Instant now) const { return asked_ && now >= ask_again_at_; }
   /// Records that ReadIndex request `id` was sent, either for a new round or as a retry.
-  void round_asked(raft::ReadId id, Instant ask_again_at);
+  void on_round_sent(raft::ReadId id, Instant ask_again_at);
   /// Abandons the current round. Its reads join the next one.
-  void round_given_up() { asked_ = false; }
+  void abandon_round() { asked_ = false; }
   /// Handles a ReadIndex result. A reply to any attempt of the current round serves all its reads,
   /// because they arrived before the first attempt, so slow replies are still useful. Replies to
   /// older rounds are ignored. After an unconfirmed result, the reads join the next round.
-  void round_answered(const raft::ReadOutcome& outcome);
+  void on_round_result(const raft::ReadOutcome& outcome);
 
   /// The first read that a state machine at `applied` may answer; null if there is none.
   [[nodiscard]] WaitingRead* first_ready(LogIndex applied);
@@ -109,7 +109,8 @@ class Reads {
   std::optional<ReadAnswer> answer_fetched(const machine::Replica& replica,
                                            const bitcask::Store& store, bitcask::Output out,
                                            StepBudget& budget);
-  bool answer(Bytes command, const machine::Replica& replica, Fetch& fetch, StepBudget& budget);
+  bool answer(Bytes command, const machine::Replica& replica, ValueLoader& fetch,
+              StepBudget& budget);
 
   Ring<WaitingRead> waiting_;  // in arrival order, so confirmed reads come first
   Ring<FetchingRead> fetching_;
@@ -124,7 +125,7 @@ class Reads {
   u64 attempts_ = 0;  // number of read executions, including retries
   bitcask::RecordLocation rotten_;
   // Scratch buffers, reused across reads.
-  Fetch fetch_;
+  ValueLoader fetch_;
   std::vector<std::byte> reply_;
   std::size_t prefetched_ = 0;  // number of upcoming reads whose keys have been prefetched
   SNOWFLK_STATE(waiting_, fetching_, gathering_round_, asked_round_, asked_, first_asked_,

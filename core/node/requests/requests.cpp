@@ -4,12 +4,12 @@
 
 namespace snowflk::node {
 
-void Requests::on_request(const Lent& lent, const ClientRequest& input) {
+void Requests::on_request(const Dependencies& deps, const ClientRequest& input) {
   const Origin origin = Origin::of_client(input.client, input.request);
   // Parked requests go first, so that the requests of a client are admitted in their order.
-  const bool others_wait = lent.context.phase == Phase::running && !parking_.empty();
-  if (others_wait || admit(lent, origin, input.command) == Admitted::wait) {
-    park(lent.context, origin, input.command);
+  const bool others_wait = deps.context.phase == Phase::running && !parking_.empty();
+  if (others_wait || admit(deps, origin, input.command) == AdmitResult::wait) {
+    park(deps.context, origin, input.command);
   }
 }
 
@@ -42,8 +42,8 @@ void Requests::on_raft_output(const Context& context, std::span<const raft::Read
     forwards_.followed(leader,
                        is_decided ? context.now + context.options.election_timeout_max : kNever);
   }
-  if (!context.leads()) reads_.await_no_entries();
-  for (const raft::ReadOutcome& outcome : reads) reads_.round_answered(outcome);
+  if (!context.leads()) reads_.clear_awaited_entries();
+  for (const raft::ReadOutcome& outcome : reads) reads_.on_round_result(outcome);
 }
 
 void Requests::on_applied(const Context& context, const AppliedEntry& entry) {
@@ -65,14 +65,14 @@ ReadResult Requests::on_read(const Context& context, const ReadDone& input) {
       reads_);
 }
 
-void Requests::go_on(const Lent& lent) {
-  const Context& context = lent.context;
+void Requests::make_progress(const Dependencies& deps) {
+  const Context& context = deps.context;
   SNOWFLK_ASSERT(context.phase == Phase::running);
-  if (lent.membership.directories().is_removed() && !context.leads()) {
+  if (deps.membership.directories().is_removed() && !context.leads()) {
     // A removed node receives no more entries, so its pending reads could never complete.
     reads_.expire(kNever, [&](const Origin& it) { context.refuse(it, machine::kRemovedText); });
   }
-  if (reads_.round_due() || reads_.round_overdue(context.now)) ask_for_round(lent);
+  if (reads_.round_due() || reads_.round_overdue(context.now)) request_read_index(deps);
   while (context.outbox.budget().may_read()) {
     const auto answered =
         reads_.next_answer(context.replica, context.store, context.out(), context.outbox.budget());
@@ -81,52 +81,52 @@ void Requests::go_on(const Lent& lent) {
   }
   retry_at_ = kNever;
   parking_.retry([&](const Parked& waiting) {
-    if (write_check_.reads_several()) return false;
-    return admit(lent, waiting.origin, waiting.command) == Admitted::done;
+    if (write_check_.has_multiple_reads_pending()) return false;
+    return admit(deps, waiting.origin, waiting.command) == AdmitResult::done;
   });
   if (parking_.empty()) write_check_.end();
-  tick_if_due(lent);
+  tick_if_due(deps);
 }
 
-void Requests::ask_for_round(const Lent& lent) {
-  const Context& context = lent.context;
+void Requests::request_read_index(const Dependencies& deps) {
+  const Context& context = deps.context;
   SNOWFLK_ASSERT(context.phase == Phase::running);
   // Make the id unique across nodes and restarts: node id (8 bits), incarnation (24), counter (32).
   last_read_ += 1;
-  const raft::ReadId id{(u64{context.options.self.value} << 56) + (lent.incarnation.value << 32) +
+  const raft::ReadId id{(u64{context.options.self.value} << 56) + (deps.incarnation.value << 32) +
                         last_read_};
-  if (!lent.raft->read_index(context.now, id, lent.replicator.raft_output())) {
-    reads_.round_given_up();  // There is no leader to ask. Each later step tries again.
+  if (!deps.raft->read_index(context.now, id, deps.replicator.raft_output())) {
+    reads_.abandon_round();  // There is no leader to ask. Each later step tries again.
     return;
   }
   // A follower retries, because the request or its reply may be lost. A leader always gets a
   // result.
   const Instant again =
       context.leads() ? kNever : context.now + context.options.heartbeat_interval * 2;
-  reads_.round_asked(id, again);
-  on_raft_output(context, lent.replicator.carry_out(context, lent.membership));
+  reads_.on_round_sent(id, again);
+  on_raft_output(context, deps.replicator.process_raft_output(context, deps.membership));
 }
 
-void Requests::expire(const Lent& lent, Instant time) {
+void Requests::expire(const Dependencies& deps, Instant time) {
   using machine::NodeError;
-  const Context& context = lent.context;
+  const Context& context = deps.context;
   // If the disk is full, the error says so: there may well be a leader and a quorum.
-  const bool full = lent.disk.out_of_space(context);
+  const bool full = deps.disk.out_of_space(context);
   parking_.expire(time, [&](const Parked& waiting) {
     context.answer(waiting.origin, full ? NodeError::disk_error : NodeError::no_leader);
   });
-  forwards_.expire(time, [&](const Forwarded& waiting) { give_up_forward(context, waiting); });
-  give_up_proposals(context, time);
+  forwards_.expire(time, [&](const Forwarded& waiting) { fail_forward(context, waiting); });
+  fail_proposals(context, time);
   reads_.expire(time, [&](const Origin& origin) {
     if (context.phase == Phase::refusing) {
-      return context.refuse(origin, "MISCONF " + std::string{lent.refusing_reason});
+      return context.refuse(origin, "MISCONF " + std::string{deps.refusing_reason});
     }
     context.answer(origin, full ? NodeError::disk_error : NodeError::no_quorum_for_read);
   });
   SNOWFLK_ASSERT(time != kNever || under_way() + parked() == 0);
 }
 
-void Requests::give_up_proposals(const Context& context, Instant time) {
+void Requests::fail_proposals(const Context& context, Instant time) {
   proposals_.expire(time, [&](const Proposal& proposal) {
     context.answer(proposal.origin, machine::NodeError::outcome_unknown);
   });

@@ -15,8 +15,8 @@
 #include "core/node/requests/forwards.hpp"
 #include "core/node/requests/parking.hpp"
 #include "core/node/requests/proposals.hpp"
+#include "core/node/requests/reachability_probe.hpp"
 #include "core/node/requests/reads.hpp"
-#include "core/node/requests/roll_call.hpp"
 #include "core/node/requests/write_check.hpp"
 
 namespace snowflk::node {
@@ -24,7 +24,7 @@ namespace snowflk::node {
 class Requests {
  public:
   /// The components that request handling needs besides the `Context`, borrowed for one call.
-  struct Lent {
+  struct Dependencies {
     const Context& context;
     std::optional<raft::Raft>& raft;
     Replicator& replicator;
@@ -35,30 +35,30 @@ class Requests {
     std::string_view refusing_reason;
   };
 
-  void on_request(const Lent& lent, const ClientRequest& input);
+  void on_request(const Dependencies& deps, const ClientRequest& input);
   void on_client_gone(ClientId client);
   /// Handles a client command forwarded by a peer.
-  void on_forward(const Lent& lent, NodeId from, const wire::Forward& forward);
+  void on_forward(const Dependencies& deps, NodeId from, const wire::Forward& forward);
   void on_forward_reply(const Context& context, NodeId from, const wire::ForwardReply& reply);
   void on_peer_down(const Context& context, const PeerDown& input);
   /// Called on each AppendEntries. Resumes forwarding, which pauses after a rejection.
   void on_leader_heard() { awaits_leader_ = false; }
-  /// Must be called with the result of every `Replicator::carry_out()`.
+  /// Must be called with the result of every `Replicator::process_raft_output()`.
   void on_raft_output(const Context& context, std::span<const raft::ReadOutcome> reads);
   void on_applied(const Context& context, const AppliedEntry& entry);
   ReadResult on_read(const Context& context, const ReadDone& input);
 
   /// Proposes the entry that activates protocol version `version`. REQUIRES: the node is the
   /// leader.
-  void propose_version(const Lent& lent, u16 version);
+  void propose_version(const Dependencies& deps, u16 version);
   /// Proposes a switch to a newer version of the user-defined type, if all members support one.
-  void propose_switch(const Lent& lent);
+  void propose_switch(const Dependencies& deps);
   /// Requests a read index if needed, executes ready reads and retries parked requests.
-  void go_on(const Lent& lent);
+  void make_progress(const Dependencies& deps);
   /// Fails the requests whose deadline is at or before `time`. Pass kNever to fail all.
-  void expire(const Lent& lent, Instant time);
+  void expire(const Dependencies& deps, Instant time);
   /// Replies "outcome unknown" to the proposals whose deadline is at or before `time`.
-  void give_up_proposals(const Context& context, Instant time = kNever);
+  void fail_proposals(const Context& context, Instant time = kNever);
   /// When the next request times out. Replaces deadline() while the node is not running.
   [[nodiscard]] Instant expiry() const {
     return std::min({parking_.deadline(), forwards_.deadline(), reads_.expiry()});
@@ -79,8 +79,9 @@ class Requests {
   /// Number of requests in flight, excluding parked ones.
   [[nodiscard]] std::size_t under_way() const { return proposed() + forwarded() + reading(); }
 
-  /// Whether more requests can be batched before the next `go_on()` without overflowing a queue.
-  [[nodiscard]] bool may_gather(const Context& context) const {
+  /// Whether more requests can be batched before the next `make_progress()` without overflowing a
+  /// queue.
+  [[nodiscard]] bool can_batch_more(const Context& context) const {
     return parked() == 0 && reading() <= context.options.bounds.pending_reads_max / 16;
   }
 
@@ -89,42 +90,43 @@ class Requests {
   }
 
  private:
-  enum class Admitted : u8 { done, wait };
+  enum class AdmitResult : u8 { done, wait };
 
   // admission.cpp
-  Admitted admit(const Lent& lent, const Origin& origin, Bytes command);
-  Admitted admit_read(const Context& context, const Origin& origin, Bytes command,
-                      LogIndex awaited = {});
-  Admitted admit_as_leader(const Lent& lent, const Origin& origin, Bytes command,
-                           const machine::CommandInfo& judged);
-  std::optional<Admitted> check_values(const Context& context, const Origin& origin,
-                                       std::span<const Bytes> keys);
-  std::optional<Admitted> hold_for_room(const Lent& lent, const Origin& origin, Bytes command);
-  Admitted admit_write(const Lent& lent, const Origin& origin, Bytes command);
-  void await_entry(const Lent& lent, const Origin& origin, LogIndex index);
-  void propose(const Lent& lent, const Origin& origin, raft::EntryKind kind, Bytes payload);
+  AdmitResult admit(const Dependencies& deps, const Origin& origin, Bytes command);
+  AdmitResult admit_read(const Context& context, const Origin& origin, Bytes command,
+                         LogIndex awaited = {});
+  AdmitResult admit_as_leader(const Dependencies& deps, const Origin& origin, Bytes command,
+                              const machine::CommandInfo& command_info);
+  std::optional<AdmitResult> check_values(const Context& context, const Origin& origin,
+                                          std::span<const Bytes> keys);
+  std::optional<AdmitResult> hold_for_space(const Dependencies& deps, const Origin& origin,
+                                            Bytes command);
+  AdmitResult admit_write(const Dependencies& deps, const Origin& origin, Bytes command);
+  void await_entry(const Dependencies& deps, const Origin& origin, LogIndex index);
+  void propose(const Dependencies& deps, const Origin& origin, raft::EntryKind kind, Bytes payload);
   // node_commands.cpp
-  Admitted admit_of_node(const Lent& lent, const Origin& origin, Bytes command,
-                         const machine::NodeCommand& own);
-  Admitted change_members(const Lent& lent, const Origin& origin, Bytes changes);
-  Admitted transfer(const Lent& lent, const Origin& origin, u64 target);
+  AdmitResult admit_node_command(const Dependencies& deps, const Origin& origin, Bytes command,
+                                 const machine::NodeCommand& own);
+  AdmitResult change_members(const Dependencies& deps, const Origin& origin, Bytes changes);
+  AdmitResult transfer(const Dependencies& deps, const Origin& origin, u64 target);
   // ticks.cpp
-  bool tick(const Lent& lent);
-  void tick_if_due(const Lent& lent);
-  Admitted admit_timed_read(const Lent& lent, const Origin& origin, Bytes command,
-                            const machine::CommandInfo& judged);
-  std::optional<Admitted> hold_for_clocks(const Lent& lent, const Origin& origin,
-                                          const machine::CommandInfo& judged);
+  bool tick(const Dependencies& deps);
+  void tick_if_due(const Dependencies& deps);
+  AdmitResult admit_timed_read(const Dependencies& deps, const Origin& origin, Bytes command,
+                               const machine::CommandInfo& command_info);
+  std::optional<AdmitResult> hold_for_clocks(const Dependencies& deps, const Origin& origin,
+                                             const machine::CommandInfo& command_info);
   // type_switch.cpp
-  std::optional<Admitted> hold_for_type(const Lent& lent, const Origin& origin, Bytes command,
-                                        const machine::CommandInfo& judged);
+  std::optional<AdmitResult> hold_for_type(const Dependencies& deps, const Origin& origin,
+                                           Bytes command, const machine::CommandInfo& command_info);
   // forwarding.cpp
-  Admitted forward(const Lent& lent, const Origin& origin, Bytes command,
-                   const machine::CommandInfo& judged);
-  static void give_up_forward(const Context& context, const Forwarded& forwarded);
+  AdmitResult forward(const Dependencies& deps, const Origin& origin, Bytes command,
+                      const machine::CommandInfo& command_info);
+  static void fail_forward(const Context& context, const Forwarded& forwarded);
   // requests.cpp
   void park(const Context& context, const Origin& origin, Bytes command);
-  void ask_for_round(const Lent& lent);
+  void request_read_index(const Dependencies& deps);
 
   Proposals proposals_;
   Forwards forwards_;
@@ -135,7 +137,7 @@ class Requests {
   u64 last_read_ = 0;
   Instant tick_at_ = kNever;
   Instant retry_at_ = kNever;  // when to retry the first parked request
-  RollCall roll_call_;
+  ReachabilityProbe roll_call_;
   SNOWFLK_STATE(proposals_, forwards_, parking_, reads_, write_check_, awaits_leader_, last_read_,
                 tick_at_, retry_at_, roll_call_);
 };

@@ -4,35 +4,35 @@
 
 namespace snowflk::node {
 
-void Requests::propose_switch(const Lent& lent) {
-  const Context& context = lent.context;
+void Requests::propose_switch(const Dependencies& deps) {
+  const Context& context = deps.context;
   SNOWFLK_ASSERT(context.phase == Phase::running);
-  TypeVersions& versions = lent.membership.type_versions();
+  TypeVersions& versions = deps.membership.type_versions();
   if (!versions.is_due(context)) return;
-  if (!lent.replicator.clock().is_set(context)) return;
-  if (lent.membership.versions().needed() < machine::kNodeCommandsSince) return;
-  if (!lent.disk.has_room(context, machine::TypeSwitch{}.encoded().size())) return;
+  if (!deps.replicator.clock().is_set(context)) return;
+  if (deps.membership.versions().needed() < machine::kNodeCommandsMinVersion) return;
+  if (!deps.disk.has_space(context, machine::TypeSwitch{}.encoded().size())) return;
   if (const auto due = versions.take_switch(context)) {
-    propose(lent, Origin{}, raft::EntryKind::command, due->encoded());
+    propose(deps, Origin{}, raft::EntryKind::command, due->encoded());
   }
 }
 
 /// Handles commands that need a newer type version. Returns nullopt if the command proceeds
 /// normally. Only the leader knows whether an upgrade is pending, so a follower forwards such
 /// commands, even reads.
-std::optional<Requests::Admitted> Requests::hold_for_type(const Lent& lent, const Origin& origin,
-                                                          Bytes command,
-                                                          const machine::CommandInfo& judged) {
-  const Context& context = lent.context;
-  SNOWFLK_ASSERT(judged.access != machine::Access::malformed);
-  const u32 needed = judged.type_version;
+std::optional<Requests::AdmitResult> Requests::hold_for_type(
+    const Dependencies& deps, const Origin& origin, Bytes command,
+    const machine::CommandInfo& command_info) {
+  const Context& context = deps.context;
+  SNOWFLK_ASSERT(command_info.access != machine::Access::malformed);
+  const u32 needed = command_info.type_version;
   const auto refuse = [&](const std::vector<NodeId>& lacking) {
     context.refuse(origin, "ERR this command needs version " + std::to_string(needed) +
                                " of the type, which waits for " + text_of(lacking));
-    return Admitted::done;
+    return AdmitResult::done;
   };
-  const TypeVersions& versions = lent.membership.type_versions();
-  const bool writes = judged.access == machine::Access::write;
+  const TypeVersions& versions = deps.membership.type_versions();
+  const bool writes = command_info.access == machine::Access::write;
   const bool is_ahead = needed != 1 && needed > context.replica.machine().type_version();
   if (is_ahead && needed > context.options.type->newest_version()) {
     return refuse({context.options.self});
@@ -41,16 +41,16 @@ std::optional<Requests::Admitted> Requests::hold_for_type(const Lent& lent, cons
     const NodeId leader = context.raft->leader();
     const bool lacks_stream = !leader.nobody() && context.peers().epoch(leader) == 0;
     if (!is_ahead || lacks_stream) return std::nullopt;
-    return forward(lent, origin, command, judged);
+    return forward(deps, origin, command, command_info);
   }
   // Wait for a possible upgrade, so that a new cluster applies its first command in the newest
   // version.
-  if ((writes || is_ahead) && versions.may_switch_first(context)) return Admitted::wait;
+  if ((writes || is_ahead) && versions.upgrade_may_be_pending(context)) return AdmitResult::wait;
   if (!is_ahead) return std::nullopt;
-  if (versions.has_proposed(context, needed)) return Admitted::wait;
+  if (versions.has_proposed(context, needed)) return AdmitResult::wait;
   if (!writes) return std::nullopt;  // The state machine rejects the read.
   const std::vector<NodeId> lacking = versions.lacking(context.options, context.members, needed);
-  return lacking.empty() ? Admitted::wait : refuse(lacking);
+  return lacking.empty() ? AdmitResult::wait : refuse(lacking);
 }
 
 }  // namespace snowflk::node

@@ -18,7 +18,7 @@ WriteCheck::Verdict WriteCheck::of(std::span<const bitcask::RecordLocation> plac
   places_ = std::move(sorted);
   fetch_.clear();
   fetch_.given().wanted = places_;
-  damaged_ = bitcask::kDamageMark;
+  damaged_ = bitcask::kCorruptValueLocation;
   verdict_ = fetch_.damaged() ? Verdict::damaged : Verdict::reading;
   if (verdict_ == Verdict::reading) fetch_.ask(store, out);
   return verdict_;

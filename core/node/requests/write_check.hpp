@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "core/base/state.hpp"
-#include "core/node/apply/fetch.hpp"
+#include "core/node/apply/value_loader.hpp"
 
 namespace snowflk::node {
 
@@ -29,7 +29,9 @@ class WriteCheck {
 
   /// Whether a check is in progress or its result is cached.
   [[nodiscard]] bool active() const { return !places_.empty(); }
-  [[nodiscard]] bool reads_several() const { return active() && fetch_.reads_several(); }
+  [[nodiscard]] bool has_multiple_reads_pending() const {
+    return active() && fetch_.has_multiple_reads_pending();
+  }
   /// The location of the corrupt value. REQUIRES: the verdict is `damaged`.
   [[nodiscard]] bitcask::RecordLocation damaged() const { return damaged_; }
   /// Discards the cached result. Called when no request is waiting.
@@ -39,7 +41,7 @@ class WriteCheck {
   std::vector<bitcask::RecordLocation> places_;  // sorted
   bitcask::RecordLocation damaged_;
   Verdict verdict_ = Verdict::reading;
-  Fetch fetch_;
+  ValueLoader fetch_;
   SNOWFLK_STATE(places_, damaged_, verdict_, fetch_);
 };
 

@@ -8,7 +8,7 @@ namespace snowflk::node {
 namespace {
 
 /// Number of chunks into which a maximum-size state machine state is split.
-constexpr u64 kPiecesAtBound = 64;
+constexpr u64 kChunksPerMaxState = 64;
 constexpr u64 kPieceBytesMin = 48;
 /// A chunk is resent after this many heartbeat intervals without a reply.
 constexpr i64 kChunkResendHeartbeats = 4;
@@ -21,54 +21,57 @@ constexpr i64 kRebuildRequestTimeouts = 8;   // lifetime of a rebuild request
 }  // namespace
 
 /// Whether this leader should send `voter` a snapshot whose last index is `snapshot`.
-bool CatchUp::is_served_by(const Context& context, const Facts& facts, NodeId voter,
-                           LogIndex snapshot) const {
-  if (!context.leads() || facts.is_in_doubt || !context.members.has(voter)) return false;
+bool CatchUp::should_send_snapshot(const Context& context, const NodeStatus& node_status,
+                                   NodeId voter, LogIndex snapshot) const {
+  if (!context.leads() || node_status.is_state_suspect || !context.members.has(voter)) return false;
   const LogIndex needed = rebuilds_.needed_by(voter);
   if (needed != LogIndex{}) return snapshot >= needed;
   return context.raft->progress(voter).state == raft::ProgressState::snapshot;
 }
 
-bool CatchUp::owes_snapshot(const Context& context) {
+bool CatchUp::follower_needs_snapshot(const Context& context) {
   return context.leads() && std::ranges::any_of(context.members.ids(), [&](NodeId member) {
            return context.peers().epoch(member) != 0 &&
                   context.raft->progress(member).state == raft::ProgressState::snapshot;
          });
 }
 
-void CatchUp::go_on(const Context& context, const Membership& membership, const Facts& facts) {
+void CatchUp::make_progress(const Context& context, const Membership& membership,
+                            const NodeStatus& node_status) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   const LogIndex snapshot = context.store.snapshot();
   const auto in_pieces = [&] {
     return membership.uses(*context.raft, wire::kSinceOf<wire::InstallState>);
   };
   rebuilds_.expire(context.now, context.term());
-  if (context.leads()) watch_followers(context, membership, facts);
-  if (sender_.active() && !is_served_by(context, facts, sender_.to(), sender_.index())) {
+  if (context.leads()) watch_followers(context, membership, node_status);
+  if (sender_.active() &&
+      !should_send_snapshot(context, node_status, sender_.to(), sender_.index())) {
     sender_.end(context.store);
   }
   if (sender_.active() && sender_.is_ignored(context.now, context.options.election_timeout_max *
                                                               kSnapshotSilenceTimeouts)) {
-    give_up_install(context, Hindrance::silent);
+    abort_snapshot_send(context, SnapshotAbortReason::silent);
   }
   if (!refused_.peer.nobody() &&
-      (in_pieces() || !is_served_by(context, facts, refused_.peer, snapshot))) {
+      (in_pieces() || !should_send_snapshot(context, node_status, refused_.peer, snapshot))) {
     refused_ = {};  // The install is possible now, or is not needed any more.
   }
-  if (context.leads() && !sender_.active() && facts.has_snapshot && refused_.index != snapshot) {
-    begin_install(context, membership, facts);
+  if (context.leads() && !sender_.active() && node_status.has_snapshot &&
+      refused_.index != snapshot) {
+    begin_install(context, membership, node_status);
   }
   if (sender_.active()) send_part(context, in_pieces());
 }
 
 /// Serves followers round-robin, so that an unresponsive one cannot starve the others.
 void CatchUp::begin_install(const Context& context, const Membership& membership,
-                            const Facts& facts) {
+                            const NodeStatus& node_status) {
   SNOWFLK_ASSERT(context.leads());
-  SNOWFLK_ASSERT(facts.has_snapshot);
+  SNOWFLK_ASSERT(node_status.has_snapshot);
   const auto waits = [&](NodeId voter) {
     if (context.peers().epoch(voter) == 0) return false;
-    if (!is_served_by(context, facts, voter, context.store.snapshot())) return false;
+    if (!should_send_snapshot(context, node_status, voter, context.store.snapshot())) return false;
     const Duration silence = context.now - context.raft->progress(voter).last_contact;
     const bool answers = rebuilds_.needed_by(voter) != LogIndex{} ||
                          silence < context.options.election_timeout_max * 2;
@@ -88,11 +91,12 @@ void CatchUp::send_part(const Context& context, bool in_pieces) {
   SNOWFLK_ASSERT(context.leads());
   SNOWFLK_ASSERT(sender_.active());
   const u64 piece_bytes =
-      in_pieces ? std::max(kPieceBytesMin, context.options.bounds.state_bytes_max / kPiecesAtBound)
-                : UINT64_MAX;
-  const auto part =
-      sender_.go_on(context.now, context.options.heartbeat_interval * kChunkResendHeartbeats,
-                    piece_bytes, context.store, context.out());
+      in_pieces
+          ? std::max(kPieceBytesMin, context.options.bounds.state_bytes_max / kChunksPerMaxState)
+          : UINT64_MAX;
+  const auto part = sender_.make_progress(
+      context.now, context.options.heartbeat_interval * kChunkResendHeartbeats, piece_bytes,
+      context.store, context.out());
   if (!part) return;
   const NodeId to = sender_.to();
   const LogIndex index = sender_.index();
@@ -120,13 +124,13 @@ void CatchUp::send_part(const Context& context, bool in_pieces) {
 }
 
 /// The follower keeps what it has received, so a later transfer may resume from there.
-void CatchUp::give_up_install(const Context& context, Hindrance why) {
+void CatchUp::abort_snapshot_send(const Context& context, SnapshotAbortReason why) {
   SNOWFLK_ASSERT(sender_.active());
   const Instant now = context.now;
   const NodeId follower = sender_.to();
-  context.emit(InstallGivenUp{.member = follower, .why = why});
+  context.emit(SnapshotSendAborted{.member = follower, .why = why});
   const Instant later = now + context.options.election_timeout_max * kSnapshotBackoffTimeouts;
-  laggards_.give_up(follower, why == Hindrance::no_room ? now : later, later);
+  laggards_.give_up(follower, why == SnapshotAbortReason::no_room ? now : later, later);
   // Even an idle leader waits for a heartbeat interval before it tries again.
   Instant& until = laggards_.of(follower).no_snapshot_until;
   until = std::max(until, now + context.options.heartbeat_interval);
@@ -134,16 +138,17 @@ void CatchUp::give_up_install(const Context& context, Hindrance why) {
   SNOWFLK_ASSERT(!sender_.active());
 }
 
-/// Tracks how long each follower has lagged, and sends `Behind` to those that may be out of space.
+/// Tracks how long each follower has lagged, and sends `FollowerBehind` to those that may be out of
+/// space.
 void CatchUp::watch_followers(const Context& context, const Membership& membership,
-                              const Facts& facts) {
+                              const NodeStatus& node_status) {
   SNOWFLK_ASSERT(context.leads());
   if (!laggards_.is_due(context.now, context.options.heartbeat_interval, context.term())) return;
   const bitcask::Store& store = context.store;
   const raft::Raft& raft = *context.raft;
   const LogIndex commit = raft.commit_index();
-  const bool can_rebuild =
-      membership.can_compact(context.options, raft) && !facts.is_full && !facts.is_in_doubt;
+  const bool can_rebuild = membership.can_compact(context.options, raft) && !node_status.is_full &&
+                           !node_status.is_state_suspect;
   for (const NodeId voter : context.members.ids()) {
     if (voter == context.options.self) continue;
     const raft::Progress& progress = raft.progress(voter);
@@ -160,17 +165,18 @@ void CatchUp::watch_followers(const Context& context, const Membership& membersh
     // unknown.
     const bool is_stuck =
         progress.match_index < commit && context.peers().is_full(voter, context.now);
-    const bool may_lack_room = is_served_by(context, facts, voter, commit) || is_stuck;
-    if (!may_lack_room || !membership.uses(raft, wire::kSinceOf<wire::Behind>)) continue;
-    const LogIndex held = can_rebuild ? held_without(context, voter) : LogIndex{};
-    context.send(voter, wire::Behind{.held_index = held,
-                                     .held_term = raft.log().term_at(held),
-                                     .bytes = store.stored_bytes()});
+    const bool may_lack_room =
+        should_send_snapshot(context, node_status, voter, commit) || is_stuck;
+    if (!may_lack_room || !membership.uses(raft, wire::kSinceOf<wire::FollowerBehind>)) continue;
+    const LogIndex held = can_rebuild ? quorum_match_without(context, voter) : LogIndex{};
+    context.send(voter, wire::FollowerBehind{.held_index = held,
+                                             .held_term = raft.log().term_at(held),
+                                             .bytes = store.stored_bytes()});
   }
 }
 
 /// Returns the last committed index stored on a healthy majority that excludes `follower`, or 0.
-LogIndex CatchUp::held_without(const Context& context, NodeId follower) const {
+LogIndex CatchUp::quorum_match_without(const Context& context, NodeId follower) const {
   SNOWFLK_ASSERT(context.leads());
   SNOWFLK_ASSERT(follower != context.options.self);
   const LogIndex held = context.members.majority_reached([&](NodeId voter) {
@@ -198,19 +204,20 @@ bool CatchUp::on_reply(const Context& context, NodeId from,
   return false;
 }
 
-void CatchUp::on_no_room(const Context& context, NodeId from, const wire::NoRoom& said) {
+void CatchUp::on_no_room(const Context& context, NodeId from,
+                         const wire::NoDiskSpace& peer_message) {
   if (!context.leads() || !context.members.has(from)) return;
   Laggards::Follower& follower = laggards_.of(from);
-  if (context.now >= follower.no_log_until) context.emit(MemberLacksRoom{.member = from});
+  if (context.now >= follower.no_log_until) context.emit(MemberOutOfSpace{.member = from});
   follower.no_log_until = context.now + context.options.election_timeout_max;
-  if (!said.for_snapshot) return;
+  if (!peer_message.for_snapshot) return;
   follower.no_snapshot_until = follower.no_log_until;
-  if (sender_.to() == from) give_up_install(context, Hindrance::no_room);
+  if (sender_.to() == from) abort_snapshot_send(context, SnapshotAbortReason::no_room);
 }
 
 bool CatchUp::on_rebuild(const Context& context, const Membership& membership, NodeId from,
                          const wire::Rebuild& request) {
-  context.peers().set_out_until(from, context.now + context.options.election_timeout_max);
+  context.peers().set_rebuilding_until(from, context.now + context.options.election_timeout_max);
   if (!context.leads() || !membership.can_compact(context.options, *context.raft)) return false;
   if (request.members != wire::members_hash(context.options.voters)) return false;
   if (!context.members.has(from)) return false;
@@ -233,7 +240,8 @@ ReadResult CatchUp::on_read(const Context& context, const ReadDone& input) {
   if (status == bitcask::ReadStatus::not_mine || status == bitcask::ReadStatus::taken) {
     return {status};
   }
-  if (status == bitcask::ReadStatus::rot && sender_.rotten_is_in(context.records().keydir())) {
+  if (status == bitcask::ReadStatus::rot &&
+      sender_.corrupt_record_is_live(context.records().keydir())) {
     return ReadResult::of(status, sender_);
   }
   sender_.end(context.store);  // The transfer is restarted later.

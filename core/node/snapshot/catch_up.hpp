@@ -20,10 +20,10 @@ namespace snowflk::node {
 class CatchUp {
  public:
   /// Status supplied by other components.
-  struct Facts {
+  struct NodeStatus {
     bool is_full = false;
-    bool is_in_doubt = false;   // this node's state may have diverged
-    bool has_snapshot = false;  // an intact snapshot exists
+    bool is_state_suspect = false;  // this node's state may have diverged
+    bool has_snapshot = false;      // an intact snapshot exists
   };
 
   /// Resets the snapshot transfer and its log retention. Called when the store is reopened.
@@ -31,15 +31,16 @@ class CatchUp {
   /// Ends the snapshot transfer and unpins its files.
   void end_install(bitcask::Store& store) { sender_.end(store); }
 
-  // ---- Log retention (kept_log.cpp) ----------------------------------------------------------
+  // ---- Log retention (log_retention.cpp)
+  // ----------------------------------------------------------
 
   /// Returns the highest index that may be compacted.
-  [[nodiscard]] LogIndex kept_after(const Context& context, const DiskRoom& room) const;
+  [[nodiscard]] LogIndex kept_after(const Context& context, const DiskSpace& disk_space) const;
   /// Whether files are retained only for followers. Call in every step, before
-  /// `bound_what_is_kept()`.
-  bool keeps_files(const Context& context, const DiskRoom& room);
+  /// `enforce_retention_limit()`.
+  bool keeps_files(const Context& context, const DiskSpace& disk_space);
   /// Aborts the snapshot transfer if it pins too much log or disk space.
-  void bound_what_is_kept(const Context& context, const DiskRoom& room);
+  void enforce_retention_limit(const Context& context, const DiskSpace& disk_space);
   /// Called when compaction is idle, which means that an aborted transfer's files have been
   /// removed.
   void on_merged() { laggards_.merged(); }
@@ -47,17 +48,18 @@ class CatchUp {
   // ---- Snapshot transfers (catch_up.cpp) -----------------------------------------------------
 
   /// Starts, advances or ends a snapshot transfer.
-  void go_on(const Context& context, const Membership& membership, const Facts& facts);
+  void make_progress(const Context& context, const Membership& membership,
+                     const NodeStatus& node_status);
   /// Returns whether the follower has installed the snapshot. The caller then tells Raft.
   [[nodiscard]] bool on_reply(const Context& context, NodeId from,
                               const wire::InstallSnapshotReply& reply);
-  void on_no_room(const Context& context, NodeId from, const wire::NoRoom& said);
+  void on_no_room(const Context& context, NodeId from, const wire::NoDiskSpace& peer_message);
   /// Handles a corrupt node's snapshot request (rebuild.hpp). Returns true if the leader must step
   /// down.
   [[nodiscard]] bool on_rebuild(const Context& context, const Membership& membership, NodeId from,
                                 const wire::Rebuild& request);
   /// Whether this node is the leader and a connected follower needs a snapshot.
-  [[nodiscard]] static bool owes_snapshot(const Context& context);
+  [[nodiscard]] static bool follower_needs_snapshot(const Context& context);
   /// Whether a corrupt node needs a newer snapshot, and one taken now would be recent enough.
   [[nodiscard]] bool rebuild_waits(const Context& context) const {
     return rebuilds_.waits_for(context.store.snapshot(), context.replica.applied());
@@ -78,15 +80,17 @@ class CatchUp {
   }
 
  private:
-  [[nodiscard]] bool may_keep_log_after(const Context& context, const DiskRoom& room,
+  [[nodiscard]] bool may_keep_log_after(const Context& context, const DiskSpace& disk_space,
                                         LogIndex index) const;
-  [[nodiscard]] bool is_served_by(const Context& context, const Facts& facts, NodeId voter,
-                                  LogIndex snapshot) const;
-  void begin_install(const Context& context, const Membership& membership, const Facts& facts);
+  [[nodiscard]] bool should_send_snapshot(const Context& context, const NodeStatus& node_status,
+                                          NodeId voter, LogIndex snapshot) const;
+  void begin_install(const Context& context, const Membership& membership,
+                     const NodeStatus& node_status);
   void send_part(const Context& context, bool in_pieces);
-  void give_up_install(const Context& context, Hindrance why);
-  void watch_followers(const Context& context, const Membership& membership, const Facts& facts);
-  [[nodiscard]] LogIndex held_without(const Context& context, NodeId follower) const;
+  void abort_snapshot_send(const Context& context, SnapshotAbortReason why);
+  void watch_followers(const Context& context, const Membership& membership,
+                       const NodeStatus& node_status);
+  [[nodiscard]] LogIndex quorum_match_without(const Context& context, NodeId follower) const;
 
   SnapshotSender sender_;
   Laggards laggards_;

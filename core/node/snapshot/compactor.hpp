@@ -18,17 +18,17 @@ namespace snowflk::node {
 class Compactor {
  public:
   /// Status supplied by other components.
-  struct Facts {
-    DiskRoom room;
+  struct NodeStatus {
+    DiskSpace disk_space;
     LogIndex kept_after;         // Followers need the entries after this one.
     bool rebuild_waits = false;  // A damaged follower waits for the next snapshot.
-    WallTime last_stamp;
+    WallTime last_timestamp;
     std::span<const bitcask::FoundFile> files;
   };
   struct Outcome {
-    bool has_more_work = false;  // poll again immediately
-    bool is_at_rest = false;     // no snapshot or merge is running or due
-    bool took_snapshot = false;  // the log was compacted up to the store's floor()
+    bool has_more_work = false;    // poll again immediately
+    bool compaction_idle = false;  // no snapshot or merge is running or due
+    bool took_snapshot = false;    // the log was compacted up to the store's floor()
   };
 
   void start(const Context& context, bool last_hint_lacks_rows) {
@@ -39,8 +39,8 @@ class Compactor {
   void cancel();
 
   /// Does a bounded amount of work. REQUIRES: the node is running, and `Options::compacts` is set.
-  [[nodiscard]] Outcome go_on(const Context& context, const Membership& membership,
-                              const Facts& facts);
+  [[nodiscard]] Outcome make_progress(const Context& context, const Membership& membership,
+                                      const NodeStatus& node_status);
   /// Takes a snapshot soon, and then merges every file with dead records.
   void compact_all(const Context& context, const Membership& membership);
   /// Allows the log to be compacted up to `up_to`; see `Compact::up_to`.
@@ -54,13 +54,13 @@ class Compactor {
   void on_done(const Context& context, u64 up_to);
   /// Handles a failed disk operation. Returns true if it was on an optional hint file copy.
   bool on_copy_refused(const DiskRefused& input) {
-    return hint_copies_.on_refused(input.sequence, input.error);
+    return hint_copies_.on_disk_error(input.sequence, input.error);
   }
   /// Handles a failed disk operation. Returns true if it belongs to a snapshot or merge, which then
   /// waits for free space.
-  bool on_refused(const DiskRefused& input) {
-    return snapshots_.on_refused(input.sequence, input.error) ||
-           merges_.on_refused(input.sequence, input.error);
+  bool on_disk_error(const DiskRefused& input) {
+    return snapshots_.on_disk_error(input.sequence, input.error) ||
+           merges_.on_disk_error(input.sequence, input.error);
   }
   ReadResult on_read(const Context& context, const ReadDone& input);
   [[nodiscard]] Instant deadline() const {
@@ -81,11 +81,12 @@ class Compactor {
     return snapshots_.busy() || merges_.busy() || hint_copies_.busy();
   }
   [[nodiscard]] bool has_intact_snapshot(const bitcask::Store& store) const {
-    return store.snapshot() != LogIndex{} && !snapshots_.is_distrusted();
+    return store.snapshot() != LogIndex{} && !snapshots_.has_corrupt_hints();
   }
   /// Whether the snapshot is corrupt and there is no space for a new one.
-  [[nodiscard]] bool lacks_room_to_renew(const bitcask::Store& store) const {
-    return snapshots_.is_distrusted() && (snapshots_.deadline() != kNever || store.lacks_space());
+  [[nodiscard]] bool lacks_space_to_rewrite(const bitcask::Store& store) const {
+    return snapshots_.has_corrupt_hints() &&
+           (snapshots_.deadline() != kNever || store.lacks_space());
   }
 
   void check_invariants(const Context& context) const {
@@ -98,15 +99,15 @@ class Compactor {
   /// The current stage of compact_all().
   enum class ManualCompaction : u8 { none, snapshot, merge };
 
-  [[nodiscard]] bitcask::Snapshots::Kept kept_of_log(const Context& context,
-                                                     const Facts& facts) const;
+  [[nodiscard]] bitcask::Snapshotter::LogRetention log_retention(
+      const Context& context, const NodeStatus& node_status) const;
   [[nodiscard]] bool snapshot_is_due(const Context& context, const Membership& membership,
-                                     const Facts& facts,
-                                     const bitcask::Snapshots::Kept& kept) const;
-  void begin_merge_if_due(const Context& context, bool is_full, u64 room);
+                                     const NodeStatus& node_status,
+                                     const bitcask::Snapshotter::LogRetention& kept) const;
+  void begin_merge_if_due(const Context& context, bool is_full, u64 disk_space);
 
-  bitcask::Snapshots snapshots_;
-  bitcask::Merges merges_;
+  bitcask::Snapshotter snapshots_;
+  bitcask::Merger merges_;
   bitcask::HintCopies hint_copies_;
   u64 merged_after_ = 0;  // snapshot count when the last merge started
   u64 seen_snapshots_ = 0;

@@ -69,10 +69,10 @@ void CheckpointSearch::begin(std::vector<bitcask::FoundFile> unlisted) {
   at_ = unlisted_.size();
 }
 
-std::optional<InstallCheckpoint> CheckpointSearch::go_on(bitcask::Store& store,
-                                                         bitcask::Output out) {
+std::optional<InstallCheckpoint> CheckpointSearch::make_progress(bitcask::Store& store,
+                                                                 bitcask::Output out) {
   if (reader_.busy()) return std::nullopt;
-  auto found = at_ < unlisted_.size() ? claim() : std::nullopt;
+  auto found = at_ < unlisted_.size() ? validate_checkpoint() : std::nullopt;
   if (!found && read_next(out)) return std::nullopt;
   if (found) {
     // Sync the checkpoint: it may be only in the page cache, and the previous one is removed next,
@@ -99,7 +99,7 @@ bool CheckpointSearch::read_next(bitcask::Output out) {
 
 /// The checkpoint that was read, if it is valid and all its files exist. Removes those files from
 /// unlisted_.
-std::optional<InstallCheckpoint> CheckpointSearch::claim() {
+std::optional<InstallCheckpoint> CheckpointSearch::validate_checkpoint() {
   SNOWFLK_ASSERT(!reader_.busy());
   SNOWFLK_ASSERT(at_ < unlisted_.size());
   const bitcask::FoundFile read = unlisted_[at_];

@@ -42,7 +42,7 @@ class CheckpointSearch {
   void begin(std::vector<bitcask::FoundFile> unlisted);
   [[nodiscard]] bool active() const { return !unlisted_.empty(); }
   /// Returns the checkpoint once it is found.
-  std::optional<InstallCheckpoint> go_on(bitcask::Store& store, bitcask::Output out);
+  std::optional<InstallCheckpoint> make_progress(bitcask::Store& store, bitcask::Output out);
   /// Handles a completed disk read. Returns false if another component issued it.
   bool on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
                bitcask::Output out) {
@@ -51,7 +51,7 @@ class CheckpointSearch {
 
  private:
   bool read_next(bitcask::Output out);
-  std::optional<InstallCheckpoint> claim();
+  std::optional<InstallCheckpoint> validate_checkpoint();
 
   std::vector<bitcask::FoundFile> unlisted_;
   std::size_t at_ = 0;  // index of the file being read; counts down

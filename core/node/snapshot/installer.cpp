@@ -11,11 +11,11 @@ namespace {
 constexpr Duration kWaitPerByte{8};
 
 /// Whether a majority has every committed entry that this node may hold, and can rebuild it.
-bool can_do_without_data(const Context& context, const wire::Behind& told,
-                         const Installer::Facts& facts) {
-  if (!facts.may_drop_data || told.held_index == LogIndex{}) return false;
-  if (context.raft) return !context.has_entry(told.held_index, told.held_term);
-  return facts.can_be_rebuilt;
+bool can_safely_drop_data(const Context& context, const wire::FollowerBehind& notice,
+                          const Installer::NodeStatus& node_status) {
+  if (!node_status.may_drop_data || notice.held_index == LogIndex{}) return false;
+  if (context.raft) return !context.has_entry(notice.held_index, notice.held_term);
+  return node_status.can_be_rebuilt;
 }
 
 }  // namespace
@@ -58,33 +58,33 @@ void Installer::take_part(const Context& context, NodeId from, const wire::Insta
                         text_of(std::vector{from}) + " is refused: " + *why};
 }
 
-bool Installer::on_behind(const Context& context, NodeId from, const wire::Behind& told,
-                          const Facts& facts) {
+bool Installer::on_behind(const Context& context, NodeId from, const wire::FollowerBehind& notice,
+                          const NodeStatus& node_status) {
   SNOWFLK_ASSERT(!is_installing());
   if (context.raft && context.raft->leader() != from) return false;
-  if (context.raft && facts.is_merging) {
+  if (context.raft && node_status.is_merging) {
     shortage_.end();
     return false;
   }
   const bool for_snapshot = receiver_.lacks_space();
-  if (!for_snapshot && !(context.raft && facts.refuses_entries)) return false;
+  if (!for_snapshot && !(context.raft && node_status.refuses_entries)) return false;
   const Duration timeout = context.options.election_timeout_max;
   const Duration lasted = shortage_.lasts(
       context.now, {.last = context.store.last_index(), .part = receiver_.next_part()}, timeout);
   if (lasted < timeout) return false;
   // The leader's data may have shrunk enough to fit in the space of the chunks received so far.
   const u64 received = receiver_.bytes();
-  if (for_snapshot && told.bytes <= received && receiver_.can_drop() &&
-      shortage_.tries(told.bytes)) {
+  if (for_snapshot && notice.bytes <= received && receiver_.can_drop() &&
+      shortage_.tries(notice.bytes)) {
     shortage_.end();
     receiver_.drop(context.store);
     return false;
   }
-  const bool has_waited = lasted >= timeout + kWaitPerByte * static_cast<i64>(told.bytes);
+  const bool has_waited = lasted >= timeout + kWaitPerByte * static_cast<i64>(notice.bytes);
   const u64 own = context.store.stored_bytes();
-  const bool would_fit = own != 0 && told.bytes + facts.reserve_bytes <= own + received;
-  if (has_waited && would_fit && can_do_without_data(context, told, facts)) return true;
-  if (for_snapshot || has_waited) context.send(from, wire::NoRoom{for_snapshot});
+  const bool would_fit = own != 0 && notice.bytes + node_status.reserve_bytes <= own + received;
+  if (has_waited && would_fit && can_safely_drop_data(context, notice, node_status)) return true;
+  if (for_snapshot || has_waited) context.send(from, wire::NoDiskSpace{for_snapshot});
   return false;
 }
 
@@ -93,19 +93,19 @@ void Installer::resume(const Context& context) {
     refused_ = {};  // The node has caught up in another way.
   }
   if (!search_.active()) return;
-  const auto found = search_.go_on(context.store, context.out());
+  const auto found = search_.make_progress(context.store, context.out());
   if (found) receiver_.resume(*found);
 }
 
-bool Installer::go_on(const Context& context, Term term) {
+bool Installer::make_progress(const Context& context, Term term) {
   SNOWFLK_ASSERT(is_active() && !is_installing());
   const bool useless = context.raft && context.has_entry(receiver_.index(), receiver_.term());
   if (useless && receiver_.can_drop()) {
     receiver_.drop(context.store);
     return false;
   }
-  const bool has_more_work = receiver_.go_on(context.now, context.store, context.out());
-  if (receiver_.step() == SnapshotReceiver::Step::complete && !useless) {
+  const bool has_more_work = receiver_.make_progress(context.now, context.store, context.out());
+  if (receiver_.step() == SnapshotReceiver::ReceiveStage::complete && !useless) {
     context.emit(SnapshotReceived{.index = receiver_.index(), .from = receiver_.from()});
     receiver_.begin_install();
   } else if (receiver_.take_answer()) {

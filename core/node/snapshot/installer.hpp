@@ -17,16 +17,16 @@
 
 #include "core/node/outbox/context.hpp"
 #include "core/node/snapshot/install_checkpoint.hpp"
+#include "core/node/snapshot/out_of_space_timer.hpp"
 #include "core/node/snapshot/refused_install.hpp"
-#include "core/node/snapshot/shortage.hpp"
 #include "core/node/snapshot/snapshot_receiver.hpp"
 
 namespace snowflk::node {
 
 class Installer {
  public:
-  /// Status supplied by other components for handling a `Behind` message.
-  struct Facts {
+  /// Status supplied by other components for handling a `FollowerBehind` message.
+  struct NodeStatus {
     bool is_merging = false;
     bool refuses_entries = false;  // rejecting entries for lack of space
     bool may_drop_data = false;    // the options allow it, and the node is not stopping
@@ -47,20 +47,20 @@ class Installer {
   void take_part(const Context& context, NodeId from, const wire::InstallSnapshot& message,
                  const std::optional<StatePiece>& piece);
   /// Returns true if the node must delete its data to make space for a snapshot.
-  [[nodiscard]] bool on_behind(const Context& context, NodeId from, const wire::Behind& told,
-                               const Facts& facts);
+  [[nodiscard]] bool on_behind(const Context& context, NodeId from,
+                               const wire::FollowerBehind& notice, const NodeStatus& node_status);
 
-  /// Advances the search begun by start(). Must be called before `go_on()`.
+  /// Advances the search begun by start(). Must be called before `make_progress()`.
   void resume(const Context& context);
   /// Writes received data and requests the next chunk, using `term` in the reply. Returns true if
   /// more work is ready. If is_installing() is true afterwards, the node must leave Raft.
-  [[nodiscard]] bool go_on(const Context& context, Term term);
+  [[nodiscard]] bool make_progress(const Context& context, Term term);
   /// Switches the store to the snapshot. REQUIRES: is_installing(), and the store is quiescent.
   void install(const Context& context) const;
 
   void on_done(const Context& context, u64 up_to) { receiver_.on_done(up_to, context.out()); }
-  bool on_refused(const DiskRefused& input) {
-    return receiver_.on_refused(input.sequence, input.error);
+  bool on_disk_error(const DiskRefused& input) {
+    return receiver_.on_disk_error(input.sequence, input.error);
   }
   ReadResult on_read(const Context& context, const ReadDone& input) {
     return ReadResult::taken_if(search_.on_read(input.id, input.bytes, context.out()));
@@ -71,7 +71,7 @@ class Installer {
   [[nodiscard]] bool is_active() const { return receiver_.active(); }
   /// Whether the node has left Raft to restart from the received snapshot.
   [[nodiscard]] bool is_installing() const {
-    return receiver_.step() == SnapshotReceiver::Step::installing;
+    return receiver_.step() == SnapshotReceiver::ReceiveStage::installing;
   }
   [[nodiscard]] bool lacks_space() const { return receiver_.lacks_space(); }
   /// Why the node rejects the leader's snapshot. Empty if it does not.
@@ -85,7 +85,7 @@ class Installer {
  private:
   SnapshotReceiver receiver_;
   CheckpointSearch search_;
-  Shortage shortage_;
+  OutOfSpaceTimer shortage_;
   RefusedInstall refused_;
   SNOWFLK_STATE(receiver_, search_, shortage_, refused_);
 };

@@ -47,7 +47,7 @@ class Rebuilds {
   /// Returns the position that the node's snapshot must reach: the leader's log `end` when `token`
   /// was first seen. The request expires at `until`.
   LogEnd ask(NodeId node, u64 token, const LogEnd& end, Instant until) {
-    const auto known = std::ranges::find(asked_, node, &Asked::node);
+    const auto known = std::ranges::find(asked_, node, &PendingRebuild::node);
     const bool same = known != asked_.end() && known->token == token;
     const LogEnd needed = same ? known->needed : end;
     forget(node);
@@ -55,36 +55,36 @@ class Rebuilds {
     return needed;
   }
   void forget(NodeId node) {
-    std::erase_if(asked_, [&](const Asked& asked) { return asked.node == node; });
+    std::erase_if(asked_, [&](const PendingRebuild& asked) { return asked.node == node; });
   }
   /// Removes requests that have expired or were answered in another term.
   void expire(Instant now, Term term) {
-    std::erase_if(asked_, [&](const Asked& asked) {
+    std::erase_if(asked_, [&](const PendingRebuild& asked) {
       return asked.until <= now || asked.needed.term != term;
     });
   }
 
   /// The index that a snapshot for `node` must reach, or 0 if it has not requested a rebuild.
   [[nodiscard]] LogIndex needed_by(NodeId node) const {
-    const auto known = std::ranges::find(asked_, node, &Asked::node);
+    const auto known = std::ranges::find(asked_, node, &PendingRebuild::node);
     return known == asked_.end() ? LogIndex{} : known->needed.index;
   }
   /// Whether a snapshot at `next` would satisfy a request that the snapshot at `last` does not.
   [[nodiscard]] bool waits_for(LogIndex last, LogIndex next) const {
-    return std::ranges::any_of(asked_, [&](const Asked& asked) {
+    return std::ranges::any_of(asked_, [&](const PendingRebuild& asked) {
       return last < asked.needed.index && asked.needed.index <= next;
     });
   }
 
  private:
-  struct Asked {
+  struct PendingRebuild {
     NodeId node;
     u64 token = 0;
     LogEnd needed;
     Instant until;
     SNOWFLK_STATE(node, token, needed, until);
   };
-  std::vector<Asked> asked_;
+  std::vector<PendingRebuild> asked_;
   SNOWFLK_STATE(asked_);
 };
 

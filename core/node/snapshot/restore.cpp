@@ -17,14 +17,16 @@ void Restore::begin(const bitcask::Store& store, std::span<const bitcask::FoundF
   first_version_ = options.first_version;
   founders_ = options.voters;
   prepare(replica.machine(), options);
-  const bitcask::Manifest& manifest = store.counted();
+  const bitcask::Manifest& manifest = store.durable_manifest();
   snapshot_ = manifest.snapshot;
   keys_ = manifest.key_count.keys;
   u64 all_bytes = 0;
   for (const auto& [number, bytes] : manifest.hints) {
     const bool has_copy = has_file(files, {bitcask::FileKind::hint_copy, number}, bytes);
     hints_.push_back({.number = number, .bytes = bytes, .has_copy = has_copy});
-    if (!has_file(files, {bitcask::FileKind::hint, number}, bytes)) turn_to_copy(hints_.back());
+    if (!has_file(files, {bitcask::FileKind::hint, number}, bytes)) {
+      fall_back_to_copy(hints_.back());
+    }
     all_bytes += bytes;
   }
   // Reserve no memory for a key count that is too large for the hints to hold.
@@ -35,7 +37,7 @@ void Restore::begin(const bitcask::Store& store, std::span<const bitcask::FoundF
   if (!hints_.empty()) read_file(out);
 }
 
-bool Restore::turn_to_copy(Hint& hint) {
+bool Restore::fall_back_to_copy(Hint& hint) {
   if (!std::exchange(hint.has_copy, false)) return false;
   SNOWFLK_ASSERT(hint.kind == bitcask::FileKind::hint);
   hint.kind = bitcask::FileKind::hint_copy;
@@ -49,7 +51,7 @@ bool Restore::turn_to_copy(Hint& hint) {
 bitcask::ReadStatus Restore::read_all_copies(bitcask::Output out) {
   SNOWFLK_ASSERT(next_ + 1 == hints_.size());
   bool any = false;
-  for (Hint& hint : hints_) any = turn_to_copy(hint) || any;
+  for (Hint& hint : hints_) any = fall_back_to_copy(hint) || any;
   if (!any) return bitcask::ReadStatus::rot;
   next_ = 0;
   read_file(out);
@@ -63,12 +65,12 @@ void Restore::read_file(bitcask::Output out) {
   decoder_ = bitcask::HintDecoder{number};
   has_rows_ = false;
   read_ = {.id = {}, .file = {hints_[next_].kind, number}, .offset = 0, .length = 0};
-  ask(out);
+  read_next_range(out);
 }
 
 bitcask::ReadStatus Restore::missed(bitcask::ReadFault fault, bitcask::Output out) {
   const bitcask::ReadVerdict verdict = tries_.missed(fault);
-  if (verdict != bitcask::ReadVerdict::again && !turn_to_copy(hints_[next_])) {
+  if (verdict != bitcask::ReadVerdict::again && !fall_back_to_copy(hints_[next_])) {
     return verdict == bitcask::ReadVerdict::rot ? bitcask::ReadStatus::rot
                                                 : bitcask::ReadStatus::failed;
   }
@@ -76,7 +78,7 @@ bitcask::ReadStatus Restore::missed(bitcask::ReadFault fault, bitcask::Output ou
   return bitcask::ReadStatus::taken;
 }
 
-void Restore::ask(bitcask::Output out) {
+void Restore::read_next_range(bitcask::Output out) {
   SNOWFLK_ASSERT(read_.offset <= hints_[next_].bytes);
   const u64 left = hints_[next_].bytes - read_.offset;
   read_.length = static_cast<u32>(std::min<u64>(left, bitcask::kReadBytesMax));
@@ -93,7 +95,7 @@ bitcask::ReadStatus Restore::on_read(bitcask::DiskReadId id,
   if (!take(got, replica)) return missed(bitcask::ReadFault::checksum, out);
   if (!refusal_.empty()) return bitcask::ReadStatus::failed;
   if (read_.offset < hints_[next_].bytes) {
-    ask(out);
+    read_next_range(out);
     return bitcask::ReadStatus::taken;
   }
   const bool is_last = next_ + 1 == hints_.size();
@@ -124,14 +126,14 @@ bool Restore::take(Bytes bytes, machine::Replica& replica) {
       [&](Bytes state) { good = good && take_state(state, replica); },
       [&](Bytes key, u64 ms) {
         has_rows_ = true;
-        replica.records().load_deadline(key, {static_cast<i64>(ms)});
+        replica.records().load_expiry(key, {static_cast<i64>(ms)});
       });
   return whole && good;
 }
 
 bool Restore::take_state(Bytes bytes, machine::Replica& replica) {
   const auto state = trace::decode<SnapshotState>(bytes);
-  auto rest = state ? decode_rest(*state, bytes) : std::nullopt;
+  auto rest = state ? decode_extension(*state, bytes) : std::nullopt;
   if (!rest) return false;
   auto terms = decode_terms(state->terms);
   if (!terms || terms->empty() || terms->back().last != state->index) return false;
@@ -152,7 +154,7 @@ bool Restore::take_state(Bytes bytes, machine::Replica& replica) {
   replica.restore(state->index, state->digest);
   // Load only the final state. Earlier hint files may use an obsolete field order.
   if (index_ != snapshot_) return true;
-  const machine::Loaded loaded = load_machine(*state, first_version_, replica.machine());
+  const machine::LoadedScenario loaded = load_machine(*state, first_version_, replica.machine());
   if (!loaded) refusal_ = loaded.error();
   return true;
 }

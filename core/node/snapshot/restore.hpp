@@ -8,7 +8,7 @@
 #include "core/bitcask/format/hint.hpp"
 #include "core/bitcask/store/store.hpp"
 #include "core/machine/replica.hpp"
-#include "core/node/apply/fetch.hpp"
+#include "core/node/apply/value_loader.hpp"
 #include "core/node/snapshot/snapshot_state.hpp"
 
 namespace snowflk::node {
@@ -54,9 +54,9 @@ class Restore {
     SNOWFLK_STATE(number, bytes, kind, has_copy);
   };
 
-  bool turn_to_copy(Hint& hint);
+  bool fall_back_to_copy(Hint& hint);
   bitcask::ReadStatus read_all_copies(bitcask::Output out);
-  void ask(bitcask::Output out);
+  void read_next_range(bitcask::Output out);
   void read_file(bitcask::Output out);
   bitcask::ReadStatus missed(bitcask::ReadFault fault, bitcask::Output out);
   [[nodiscard]] bool take(Bytes bytes, machine::Replica& replica);

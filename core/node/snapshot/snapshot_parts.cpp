@@ -12,7 +12,7 @@ namespace {
 
 constexpr u32 kDeletedRow = UINT32_MAX;
 constexpr u32 kDamagedRow = UINT32_MAX - 1;
-constexpr u32 kDeadlineRow = UINT32_MAX - 2;
+constexpr u32 kExpiryRow = UINT32_MAX - 2;
 
 }  // namespace
 
@@ -55,7 +55,7 @@ void encode(const SnapshotRow& row, std::vector<std::byte>& out) {
   bitcask::store_le<u32>(out.data() + at, static_cast<u32>(row.key.size()));
   const u32 no_value = row.damaged ? kDamagedRow : kDeletedRow;
   const u32 value_bytes = row.value ? static_cast<u32>(row.value->size()) : no_value;
-  bitcask::store_le<u32>(out.data() + at + 4, row.deadline ? kDeadlineRow : value_bytes);
+  bitcask::store_le<u32>(out.data() + at + 4, row.deadline ? kExpiryRow : value_bytes);
   out.insert(out.end(), row.key.begin(), row.key.end());
   if (row.value) out.insert(out.end(), row.value->begin(), row.value->end());
   if (!row.deadline) return;
@@ -67,8 +67,8 @@ std::optional<SnapshotRow> take_row(Bytes& part) {
   if (part.size() < kSnapshotRowHeadBytes) return std::nullopt;
   const u64 key_bytes = bitcask::load_le<u32>(part.data());
   const u32 value_bytes = bitcask::load_le<u32>(part.data() + 4);
-  const bool has_value = value_bytes < kDeadlineRow;
-  const u64 deadline_bytes = value_bytes == kDeadlineRow ? sizeof(u64) : 0;
+  const bool has_value = value_bytes < kExpiryRow;
+  const u64 deadline_bytes = value_bytes == kExpiryRow ? sizeof(u64) : 0;
   const u64 end = kSnapshotRowHeadBytes + key_bytes + (has_value ? value_bytes : deadline_bytes);
   if (end > part.size()) return std::nullopt;
   SnapshotRow row{.key = part.subspan(kSnapshotRowHeadBytes, key_bytes),

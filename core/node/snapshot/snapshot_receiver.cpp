@@ -15,7 +15,7 @@ void SnapshotReceiver::drop(bitcask::Store& store) {
   if (!active()) return;
   if (received_.file != 0) store.discard({bitcask::FileKind::hint, received_.file});
   for (const bitcask::FoundFile& made : received_.files()) store.discard(made.file);
-  if (file_.step() != bitcask::FileStep::closed) store.discard(file_.file());
+  if (file_.step() != bitcask::FileWriterState::closed) store.discard(file_.file());
   hint_.drop(store);
   *this = SnapshotReceiver{file_bytes_};
 }
@@ -36,7 +36,7 @@ bool SnapshotReceiver::continues_with(NodeId from, LogIndex index, u64 part) con
 std::optional<std::string> SnapshotReceiver::take(NodeId from, LogIndex index, Term term,
                                                   const SnapshotPart& part, const Options& options,
                                                   bitcask::Store& store) {
-  if (step_ >= Step::finishing || !part_.empty()) return {};
+  if (step_ >= ReceiveStage::finishing || !part_.empty()) return {};
   if (!continues_with(from, index, part.number)) {
     if (!can_drop()) return {};  // The leader sends it again.
     drop(store);
@@ -45,7 +45,7 @@ std::optional<std::string> SnapshotReceiver::take(NodeId from, LogIndex index, T
   }
   received_.index = index;
   received_.term = term;
-  step_ = Step::answering;
+  step_ = ReceiveStage::answering;
   if (!pieces_.includes(part)) next_part_ -= pieces_.forget();
   if (part.number != next_part_) return {};
   if (part.done || part.piece) return take_state(part, options, store);
@@ -71,10 +71,10 @@ std::optional<std::string> SnapshotReceiver::take_state(const SnapshotPart& part
   if (pieces_.add(part)) {
     next_part_ += 1;
     if (!part.done) return {};
-    refusal = why_refused(pieces_.bytes(), received_.index, options, store.entropy());
-    if (!refusal) step_ = Step::finishing;
+    refusal = validate_snapshot_state(pieces_.bytes(), received_.index, options, store.entropy());
+    if (!refusal) step_ = ReceiveStage::finishing;
   }
-  if (step_ == Step::finishing) {
+  if (step_ == ReceiveStage::finishing) {
     state_.assign(pieces_.bytes().begin(), pieces_.bytes().end());
     pieces_.forget();
     return {};
@@ -87,10 +87,10 @@ std::optional<std::string> SnapshotReceiver::take_state(const SnapshotPart& part
 
 /// Moves rows into the write buffer until the buffer or the file is full.
 void SnapshotReceiver::add_rows(bitcask::Store& store) {
-  SNOWFLK_ASSERT(file_.step() == bitcask::FileStep::open);
+  SNOWFLK_ASSERT(file_.step() == bitcask::FileWriterState::open);
   SNOWFLK_ASSERT(taken_ <= part_.size());
   Bytes left = Bytes{part_}.subspan(taken_);
-  while (!left.empty() && portion_.size() < store.portion_bytes()) {
+  while (!left.empty() && portion_.size() < store.io_chunk_bytes()) {
     Bytes rest = left;
     const auto row = take_row(rest);
     if (!row) {  // Malformed; a correct leader never sends this.
@@ -100,7 +100,7 @@ void SnapshotReceiver::add_rows(bitcask::Store& store) {
     if (row->deadline) {
       deadlines_.put(row->key, *row->deadline);
     } else if (row->damaged) {
-      keys_.put(row->key, bitcask::kDamageMark.pack());
+      keys_.put(row->key, bitcask::kCorruptValueLocation.pack());
     } else if (row->value) {
       const u64 bytes = bitcask::record_bytes(row->key.size(), row->value->size());
       const u64 offset = file_.position() + portion_.size();
@@ -126,21 +126,21 @@ void SnapshotReceiver::add_rows(bitcask::Store& store) {
 bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask::Output out) {
   SNOWFLK_ASSERT(writing_ == Writing::records);
   switch (file_.step()) {
-    case bitcask::FileStep::busy: return false;
-    case bitcask::FileStep::synced:
+    case bitcask::FileWriterState::busy: return false;
+    case bitcask::FileWriterState::synced:
       received_.merged.push_back({.number = file_.file().number, .bytes = file_.size()});
       file_.close();
       writing_ = Writing::hint;
       return true;
-    case bitcask::FileStep::full:
-      if (retry_at_ == kNever) retry_at_ = now + bitcask::Rotation::kRetry;
+    case bitcask::FileWriterState::full:
+      if (retry_at_ == kNever) retry_at_ = now + bitcask::Rotation::kNoSpaceRetryDelay;
       if (now < retry_at_) return false;
       retry_at_ = kNever;
       [[fallthrough]];
-    case bitcask::FileStep::closed: {
+    case bitcask::FileWriterState::closed: {
       if (part_.empty()) return false;
       const u64 least = bitcask::kMergedHeaderBytes + part_.size() + bitcask::kBlockBytes;
-      const u64 number = store.take_number();
+      const u64 number = store.allocate_file_number();
       file_.create({bitcask::FileKind::merged, number},
                    std::max(std::min(file_bytes_, store.sizes().most),
                             bitcask::align_up(least, bitcask::kBlockBytes)),
@@ -149,13 +149,13 @@ bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask
       bitcask::encode_merged_header({.identity = store.identity(), .number = number}, portion_);
       return false;
     }
-    case bitcask::FileStep::open: break;
+    case bitcask::FileWriterState::open: break;
   }
   add_rows(store);
   if (!active()) return false;
-  const bool is_full = !part_.empty() && portion_.size() < store.portion_bytes();
-  const bool ends = is_full || step_ == Step::finishing;
-  if (portion_.size() >= store.portion_bytes() || (ends && !portion_.empty())) {
+  const bool is_full = !part_.empty() && portion_.size() < store.io_chunk_bytes();
+  const bool ends = is_full || step_ == ReceiveStage::finishing;
+  if (portion_.size() >= store.io_chunk_bytes() || (ends && !portion_.empty())) {
     file_.write(portion_, out);
   } else if (ends) {
     file_.sync(out);
@@ -167,7 +167,8 @@ bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask
 bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::Output out) {
   SNOWFLK_ASSERT(writing_ != Writing::records);
   if (!hint_.done()) {
-    return hint_.go_on(now, {.keys = keys_, .state = state_, .deadlines = &deadlines_}, store, out);
+    return hint_.make_progress(now, {.keys = keys_, .state = state_, .deadlines = &deadlines_},
+                               store, out);
   }
   const bitcask::ManifestFile written = hint_.listed();
   hint_.begin();
@@ -181,8 +182,8 @@ bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::O
     return true;
   }
   received_.hints.push_back(written);
-  if (step_ == Step::finishing) {
-    step_ = Step::complete;
+  if (step_ == ReceiveStage::finishing) {
+    step_ = ReceiveStage::complete;
     return false;
   }
   // The file filled up mid-chunk, so resume with that chunk. Replaying rows in order is harmless.
@@ -192,9 +193,9 @@ bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::O
   return true;
 }
 
-bool SnapshotReceiver::go_on(Instant now, bitcask::Store& store, bitcask::Output out) {
-  if (!active() || step_ >= Step::complete) return false;
-  if (step_ == Step::finishing && file_.step() == bitcask::FileStep::closed) {
+bool SnapshotReceiver::make_progress(Instant now, bitcask::Store& store, bitcask::Output out) {
+  if (!active() || step_ >= ReceiveStage::complete) return false;
+  if (step_ == ReceiveStage::finishing && file_.step() == bitcask::FileWriterState::closed) {
     writing_ = Writing::hint;
   }
   if (writing_ == Writing::records) return write_records(now, store, out);
@@ -202,20 +203,20 @@ bool SnapshotReceiver::go_on(Instant now, bitcask::Store& store, bitcask::Output
 }
 
 bool SnapshotReceiver::take_answer() {
-  if (step_ != Step::answering || !part_.empty()) return false;
-  step_ = Step::listening;
+  if (step_ != ReceiveStage::answering || !part_.empty()) return false;
+  step_ = ReceiveStage::listening;
   return true;
 }
 
 void SnapshotReceiver::begin_install() {
-  SNOWFLK_ASSERT(step_ == Step::complete);
+  SNOWFLK_ASSERT(step_ == ReceiveStage::complete);
   SNOWFLK_ASSERT(part_.empty());
   SNOWFLK_ASSERT(!received_.hints.empty());
-  step_ = Step::installing;
+  step_ = ReceiveStage::installing;
 }
 
 bitcask::SnapshotEdit SnapshotReceiver::edit() const {
-  SNOWFLK_ASSERT(step_ == Step::installing);
+  SNOWFLK_ASSERT(step_ == ReceiveStage::installing);
   return {.index = received_.index,
           .hints = received_.hints,
           .replaces_hints = true,

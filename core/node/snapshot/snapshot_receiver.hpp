@@ -19,7 +19,7 @@ namespace snowflk::node {
 class SnapshotReceiver {
  public:
   /// The stage of the transfer.
-  enum class Step : u8 {
+  enum class ReceiveStage : u8 {
     listening,  // waiting for a chunk
     answering,  // writing a chunk; the next one is requested afterwards
     finishing,  // the last chunk has arrived; writing the final files
@@ -43,7 +43,7 @@ class SnapshotReceiver {
     for (const bitcask::FoundFile& made : received_.files()) sum += made.size;
     return sum;
   }
-  [[nodiscard]] Step step() const { return step_; }
+  [[nodiscard]] ReceiveStage step() const { return step_; }
 
   /// Resumes a transfer that a restart interrupted. REQUIRES: !active().
   void resume(const InstallCheckpoint& checkpoint);
@@ -52,7 +52,7 @@ class SnapshotReceiver {
   std::optional<std::string> take(NodeId from, LogIndex index, Term term, const SnapshotPart& part,
                                   const Options& options, bitcask::Store& store);
   /// Does a bounded amount of work. Returns true if more work is ready.
-  bool go_on(Instant now, bitcask::Store& store, bitcask::Output out);
+  bool make_progress(Instant now, bitcask::Store& store, bitcask::Output out);
   /// Whether to request next_part() from the sender now. Returns true once per chunk.
   bool take_answer();
   /// REQUIRES: step() is complete.
@@ -66,14 +66,14 @@ class SnapshotReceiver {
   [[nodiscard]] Instant deadline() const { return std::min(hint_.deadline(), retry_at_); }
   /// Whether the next file could not be created for lack of space.
   [[nodiscard]] bool lacks_space() const {
-    return file_.step() == bitcask::FileStep::full || hint_.lacks_space();
+    return file_.step() == bitcask::FileWriterState::full || hint_.lacks_space();
   }
   void on_done(u64 up_to, bitcask::Output out) {
     file_.on_done(up_to, out);
     hint_.on_done(up_to, out);
   }
-  bool on_refused(u64 sequence, bitcask::DiskError error) {
-    return file_.on_refused(sequence, error) || hint_.on_refused(sequence, error);
+  bool on_disk_error(u64 sequence, bitcask::DiskError error) {
+    return file_.on_disk_error(sequence, error) || hint_.on_disk_error(sequence, error);
   }
 
  private:
@@ -88,7 +88,7 @@ class SnapshotReceiver {
 
   u64 file_bytes_;
   InstallCheckpoint received_;
-  Step step_ = Step::listening;
+  ReceiveStage step_ = ReceiveStage::listening;
   Writing writing_ = Writing::records;
   u64 next_part_ = 0;
   std::vector<std::byte> part_;  // the chunk being written
@@ -99,7 +99,7 @@ class SnapshotReceiver {
   bitcask::Keydir deadlines_;
   bitcask::FileWriter file_;
   std::vector<std::byte> portion_;
-  bitcask::HintFile hint_;
+  bitcask::HintFileWriter hint_;
   Instant retry_at_ = kNever;  // when to retry after running out of space
   SNOWFLK_STATE(file_bytes_, received_, step_, writing_, next_part_, part_, taken_, pieces_, state_,
                 keys_, deadlines_, file_, portion_, hint_, retry_at_);

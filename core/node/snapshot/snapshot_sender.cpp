@@ -12,8 +12,8 @@ namespace snowflk::node {
 void SnapshotSender::begin(NodeId to, u64 directory, Instant now, bitcask::Store& store) {
   SNOWFLK_ASSERT(!active());
   SNOWFLK_ASSERT(store.snapshot() != LogIndex{});
-  store.hold_files();
-  const bitcask::Manifest& manifest = store.counted();
+  store.pin_files();
+  const bitcask::Manifest& manifest = store.durable_manifest();
   to_ = to;
   index_ = manifest.snapshot;
   hints_ = manifest.hints;
@@ -29,19 +29,19 @@ void SnapshotSender::begin(NodeId to, u64 directory, Instant now, bitcask::Store
   for (const bitcask::ManifestFile& hint : hints_) bytes_ += hint.bytes;
   std::ranges::sort(numbers_);
   begun_at_ = heard_at_ = now;
-  const u64 series = mix64(directory ^ store.portion_bytes()) + hints_.front().number;
-  go_to(series << 32);
+  const u64 series = mix64(directory ^ store.io_chunk_bytes()) + hints_.front().number;
+  seek_to_chunk(series << 32);
   SNOWFLK_ASSERT(active());
 }
 
 void SnapshotSender::end(bitcask::Store& store) {
   if (!active()) return;
-  store.release_files();
+  store.unpin_files();
   *this = SnapshotSender{};
 }
 
 /// Reads the hints from their start, and skips the rows before `part`.
-void SnapshotSender::go_to(u64 part) {
+void SnapshotSender::seek_to_chunk(u64 part) {
   hint_ = 0;
   read_ = {};
   reading_ = false;
@@ -52,40 +52,41 @@ void SnapshotSender::go_to(u64 part) {
   cutting_ = first_of_series(part);
   cut_bytes_ = 0;
   number_ = part;
-  step_ = Step::gathering;
+  step_ = ChunkStage::loading;
   is_last_ = false;
   again_at_ = kNever;
 }
 
 void SnapshotSender::wants(u64 part, Instant now) {
   heard_at_ = now;
-  if (part == number_ || step_ == Step::gathering) {
+  if (part == number_ || step_ == ChunkStage::loading) {
     return;  // A stale reply, or a lost chunk that the timer will resend.
   }
   if (part != 0 && first_of_series(part) != first_of_series(number_)) return;
-  if (part != number_ + 1) return go_to(part);
+  if (part != number_ + 1) return seek_to_chunk(part);
   number_ = part;
   tries_ = {};
-  step_ = Step::gathering;
+  step_ = ChunkStage::loading;
   is_last_ = false;
   again_at_ = kNever;
   part_.clear();
 }
 
-std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration timeout, u64 piece_bytes,
-                                                  const bitcask::Store& store,
-                                                  bitcask::Output out) {
+std::optional<SnapshotPart> SnapshotSender::make_progress(Instant now, Duration timeout,
+                                                          u64 piece_bytes,
+                                                          const bitcask::Store& store,
+                                                          bitcask::Output out) {
   SNOWFLK_ASSERT(active());
-  if (step_ == Step::gathering) piece_.reset();
+  if (step_ == ChunkStage::loading) piece_.reset();
   // Loop until a read is pending, because nothing else would trigger the next step soon.
-  for (std::size_t before = SIZE_MAX; step_ == Step::gathering && before != added_;) {
+  for (std::size_t before = SIZE_MAX; step_ == ChunkStage::loading && before != added_;) {
     before = added_;
     ask_for_values(store, out);
     add_values();
   }
-  if (step_ == Step::gathering && added_ == rows_.size() && !reading_) {
+  if (step_ == ChunkStage::loading && added_ == rows_.size() && !reading_) {
     const bool is_beyond = cutting_ + state_.parts(piece_bytes) <= number_;
-    if (hint_ == hints_.size() && is_beyond) go_to(0);  // There is no such part.
+    if (hint_ == hints_.size() && is_beyond) seek_to_chunk(0);  // There is no such part.
     if (hint_ < hints_.size()) {
       heard_at_ = now;
       read_hint(store, out);
@@ -94,11 +95,13 @@ std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration timeout,
       part_.assign(part.data.begin(), part.data.end());
       piece_ = part.piece;
       is_last_ = part.done;
-      step_ = Step::ready;
+      step_ = ChunkStage::ready;
     }
   }
-  if (step_ == Step::gathering || (step_ == Step::sent && now < again_at_)) return std::nullopt;
-  step_ = Step::sent;
+  if (step_ == ChunkStage::loading || (step_ == ChunkStage::sent && now < again_at_)) {
+    return std::nullopt;
+  }
+  step_ = ChunkStage::sent;
   again_at_ = now + timeout;
   return SnapshotPart{.number = number_, .done = is_last_, .data = part_, .piece = piece_};
 }
@@ -113,7 +116,7 @@ void SnapshotSender::read_hint(const bitcask::Store& store, bitcask::Output out)
     read_ = {.id = {}, .file = file, .offset = 0, .length = 0};
     decoder_ = bitcask::HintDecoder{hint.number};
   }
-  read_.length = static_cast<u32>(std::min(store.portion_bytes(), hint.bytes - read_.offset));
+  read_.length = static_cast<u32>(std::min(store.io_chunk_bytes(), hint.bytes - read_.offset));
   read_.id = out.disk.read(read_.file, read_.offset, read_.length);
   reading_ = true;
 }
@@ -144,17 +147,17 @@ bitcask::ReadStatus SnapshotSender::take_hint(Bytes bytes, const bitcask::Store&
   const bool good =
       !bytes.empty() &&
       decoder_.feed(
-          bytes, [&](Bytes key, u64 place) { add_row(key, place, store.portion_bytes()); },
+          bytes, [&](Bytes key, u64 place) { add_row(key, place, store.io_chunk_bytes()); },
           [&](Bytes state) { state_.assign(state); },
           [&](Bytes key, u64 deadline) {
-            add_row(key, bitcask::HintEncoder::kErased, store.portion_bytes(), deadline);
+            add_row(key, bitcask::HintEncoder::kErased, store.io_chunk_bytes(), deadline);
           });
   // A hint chunk with a corrupt length looks unfinished at end of file, and hides later chunks.
   const bool ends = read_.offset + bytes.size() == hints_[hint_].bytes;
   if (!good || (ends && !decoder_.at_end())) {
     const auto fault = bytes.empty() ? bitcask::ReadFault::too_short : bitcask::ReadFault::checksum;
     const bitcask::ReadVerdict verdict = tries_.missed(fault);
-    go_to(number_);
+    seek_to_chunk(number_);
     if (verdict == bitcask::ReadVerdict::rot) return bitcask::ReadStatus::rot;
     return verdict == bitcask::ReadVerdict::again ? bitcask::ReadStatus::taken
                                                   : bitcask::ReadStatus::failed;
@@ -171,8 +174,8 @@ bitcask::ReadStatus SnapshotSender::take_hint(Bytes bytes, const bitcask::Store&
 void SnapshotSender::ask_for_values(const bitcask::Store& store, bitcask::Output out) {
   for (; asked_ < rows_.size() && asked_ < added_ + store.bounds().install_reads_max; ++asked_) {
     Row& row = rows_[asked_];
-    row.arrived =
-        row.place == bitcask::HintEncoder::kErased || row.place == bitcask::kDamageMark.pack();
+    row.arrived = row.place == bitcask::HintEncoder::kErased ||
+                  row.place == bitcask::kCorruptValueLocation.pack();
     if (row.arrived) continue;
     const auto location = bitcask::RecordLocation::unpack(row.place);
     // A merge has removed the file, so a later row supersedes this one.
@@ -187,13 +190,13 @@ void SnapshotSender::ask_for_values(const bitcask::Store& store, bitcask::Output
 }
 
 void SnapshotSender::add_values() {
-  SNOWFLK_ASSERT(step_ == Step::gathering);
+  SNOWFLK_ASSERT(step_ == ChunkStage::loading);
   SNOWFLK_ASSERT(asked_ <= rows_.size());
   for (; added_ < asked_ && rows_[added_].arrived && rows_[added_].part == number_; ++added_) {
     Row& row = rows_[added_];
     if (row.key_bytes == SIZE_MAX) continue;
     const bool deleted = row.place == bitcask::HintEncoder::kErased;
-    const bool damaged = row.place == bitcask::kDamageMark.pack();
+    const bool damaged = row.place == bitcask::kCorruptValueLocation.pack();
     encode({.key = Bytes{keys_}.subspan(row.key_at, row.key_bytes),
             .value = deleted || damaged ? std::nullopt : std::optional<Bytes>{row.value},
             .damaged = damaged,
@@ -201,7 +204,7 @@ void SnapshotSender::add_values() {
            part_);
     row.value = std::vector<std::byte>{};
   }
-  if ((added_ < rows_.size() ? rows_[added_].part : cutting_) > number_) step_ = Step::ready;
+  if ((added_ < rows_.size() ? rows_[added_].part : cutting_) > number_) step_ = ChunkStage::ready;
 }
 
 bitcask::ReadStatus SnapshotSender::on_read(bitcask::DiskReadId id,
@@ -236,12 +239,12 @@ bitcask::ReadStatus SnapshotSender::on_read(bitcask::DiskReadId id,
   return bitcask::ReadStatus::not_mine;
 }
 
-bool SnapshotSender::rotten_is_in(const bitcask::Keydir& keys) const {
+bool SnapshotSender::corrupt_record_is_live(const bitcask::Keydir& keys) const {
   return std::ranges::any_of(rows_, [&](const Row& row) {
     if (row.arrived || row.place != rotten_.pack()) return false;
     const auto slot = keys.find(Bytes{keys_}.subspan(row.key_at, row.key_bytes));
-    return slot && bitcask::Records::is_placed(*slot) &&
-           bitcask::RecordLocation::unpack(*slot).begins_with(rotten_);
+    return slot && bitcask::Records::is_on_disk(*slot) &&
+           bitcask::RecordLocation::unpack(*slot).is_same_record(rotten_);
   });
 }
 

@@ -2,8 +2,8 @@
 //
 // The sender reads the snapshot's hint files in order, and the record that each row points to.
 // Chunks ("parts") are sent stop-and-wait: the follower names the next one it wants. During the
-// transfer, the snapshot's files are pinned and the log after it is retained (see kept_log.cpp for
-// the limit).
+// transfer, the snapshot's files are pinned and the log after it is retained (see log_retention.cpp
+// for the limit).
 //
 // Chunk boundaries depend only on the hint files, so the sender can seek to any chunk without
 // reading the preceding values, even after its own restart.
@@ -16,7 +16,7 @@
 #include "core/bitcask/format/hint.hpp"
 #include "core/bitcask/keys/keydir.hpp"
 #include "core/bitcask/store/store.hpp"
-#include "core/node/apply/fetch.hpp"
+#include "core/node/apply/value_loader.hpp"
 #include "core/node/snapshot/snapshot_parts.hpp"
 
 namespace snowflk::node {
@@ -35,8 +35,8 @@ class SnapshotSender {
   void end(bitcask::Store& store);
   /// Reads the data for the next chunk. Returns a chunk to send now, or to resend after `timeout`.
   /// A state larger than `piece_bytes` is split across chunks.
-  std::optional<SnapshotPart> go_on(Instant now, Duration timeout, u64 piece_bytes,
-                                    const bitcask::Store& store, bitcask::Output out);
+  std::optional<SnapshotPart> make_progress(Instant now, Duration timeout, u64 piece_bytes,
+                                            const bitcask::Store& store, bitcask::Output out);
   /// Handles the follower's request for chunk `part`.
   void wants(u64 part, Instant now);
   /// Whether the follower has not answered for `timeout`. After the last part the follower
@@ -51,13 +51,13 @@ class SnapshotSender {
                               const bitcask::Store& store, bitcask::Output out);
   /// Whether the corruption is in a live record of `keys`, rather than in a hint file or a dead
   /// record. REQUIRES: on_read() reported corruption.
-  [[nodiscard]] bool rotten_is_in(const bitcask::Keydir& keys) const;
+  [[nodiscard]] bool corrupt_record_is_live(const bitcask::Keydir& keys) const;
   /// The location of the corrupt record.
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
 
  private:
   /// The stage of the current chunk.
-  enum class Step : u8 { gathering, ready, sent };
+  enum class ChunkStage : u8 { loading, ready, sent };
 
   /// A hint file row and the read of its value.
   struct Row {
@@ -73,7 +73,7 @@ class SnapshotSender {
     SNOWFLK_STATE(key_at, key_bytes, place, part, deadline, id, tries, arrived, value);
   };
 
-  void go_to(u64 part);
+  void seek_to_chunk(u64 part);
   void add_row(Bytes key, u64 place, u64 part_bytes, std::optional<u64> deadline = {});
   void read_hint(const bitcask::Store& store, bitcask::Output out);
   bitcask::ReadStatus take_hint(Bytes bytes, const bitcask::Store& store);
@@ -101,7 +101,7 @@ class SnapshotSender {
   u64 cutting_ = 0;                  // chunk to which the next hint row is assigned
   u64 cut_bytes_ = 0;                // bytes assigned to that chunk so far
   u64 number_ = 0;                   // number of the current chunk
-  Step step_ = Step::gathering;
+  ChunkStage step_ = ChunkStage::loading;
   bool is_last_ = false;  // the current chunk is the final one
   Instant again_at_ = kNever;
   Instant heard_at_;

@@ -10,21 +10,22 @@ namespace {
 
 constexpr std::size_t kTermBytes = 2 * sizeof(u64);
 
-struct EncodedRest {
+struct EncodedSnapshotExtension {
   static constexpr std::string_view kName = "snapshot_rest";
   LogIndex configured;
   Bytes configuration;
   Term as_of_term;
   Bytes members;
   Bytes sessions;
-  SNOWFLK_FIELDS(EncodedRest, configured, configuration, as_of_term, members, sessions);
+  SNOWFLK_FIELDS(EncodedSnapshotExtension, configured, configuration, as_of_term, members,
+                 sessions);
 };
 
 }  // namespace
 
-void append_rest(const raft::Configured* configured, const DirectoryTable& table,
-                 const machine::Sessions& sessions, const SavedDeadlines& deadlines,
-                 std::vector<std::byte>& out) {
+void append_extension(const raft::Configured* configured, const DirectoryTable& table,
+                      const machine::Sessions& sessions, const SavedExpiries& deadlines,
+                      std::vector<std::byte>& out) {
   if (configured == nullptr && !table.has_changed() && sessions.size() + deadlines.count == 0) {
     return;
   }
@@ -32,28 +33,29 @@ void append_rest(const raft::Configured* configured, const DirectoryTable& table
   std::vector<std::byte> members;
   std::vector<std::byte> saved;
   if (configured != nullptr) configured->configuration.encode(configuration);
-  if (table.has_changed()) bitcask::encode_known(table.rows, members);
+  if (table.has_changed()) bitcask::encode_known_directories(table.rows, members);
   sessions.save(saved);
-  trace::encode(EncodedRest{.configured = configured != nullptr ? configured->index : LogIndex{},
-                            .configuration = configuration,
-                            .as_of_term = table.as_of_term,
-                            .members = members,
-                            .sessions = saved},
-                out);
+  trace::encode(
+      EncodedSnapshotExtension{.configured = configured != nullptr ? configured->index : LogIndex{},
+                               .configuration = configuration,
+                               .as_of_term = table.as_of_term,
+                               .members = members,
+                               .sessions = saved},
+      out);
   if (deadlines.count != 0) trace::encode(deadlines, out);
 }
 
-std::optional<SnapshotRest> decode_rest(const SnapshotState& state, Bytes bytes) {
-  if (bytes.empty()) return SnapshotRest{};
-  const auto encoded = trace::decode<EncodedRest>(bytes);
+std::optional<SnapshotExtension> decode_extension(const SnapshotState& state, Bytes bytes) {
+  if (bytes.empty()) return SnapshotExtension{};
+  const auto encoded = trace::decode<EncodedSnapshotExtension>(bytes);
   const bool has_deadlines = !bytes.empty();
-  const auto deadlines = has_deadlines ? trace::decode<SavedDeadlines>(bytes) : SavedDeadlines{};
+  const auto deadlines = has_deadlines ? trace::decode<SavedExpiries>(bytes) : SavedExpiries{};
   if (!deadlines || has_deadlines != (deadlines->count != 0)) return std::nullopt;
   if (!encoded || !bytes.empty() || encoded->configured > state.index) return std::nullopt;
-  auto rows = bitcask::decode_known(encoded->members);
+  auto rows = bitcask::decode_known_directories(encoded->members);
   auto sessions = machine::Sessions::load(encoded->sessions);
   if (!rows || !sessions || rows->empty() != (encoded->as_of_term == Term{})) return std::nullopt;
-  SnapshotRest rest{
+  SnapshotExtension rest{
       .table = {.as_of = state.as_of, .as_of_term = encoded->as_of_term, .rows = *std::move(rows)},
       .sessions = *std::move(sessions),
       .deadlines = *deadlines};
@@ -70,23 +72,23 @@ void prepare(machine::Machine& machine, const Options& options) {
 }
 
 void save_machine(const machine::Machine& machine, u16 version, std::vector<std::byte>& out) {
-  if (version < machine::kWholeStateSince) return machine.save_by_place(out);
+  if (version < machine::kFullStateMinVersion) return machine.save_positional(out);
   machine.save(out);
 }
 
-machine::Loaded load_machine(const SnapshotState& state, u16 first_version,
-                             machine::Machine& machine) {
-  const bool is_whole = std::max(state.version, first_version) >= machine::kWholeStateSince;
-  return is_whole ? machine.load(state.machine) : machine.load_by_place(state.machine);
+machine::LoadedScenario load_machine(const SnapshotState& state, u16 first_version,
+                                     machine::Machine& machine) {
+  const bool is_whole = std::max(state.version, first_version) >= machine::kFullStateMinVersion;
+  return is_whole ? machine.load(state.machine) : machine.load_positional(state.machine);
 }
 
-std::optional<std::string> why_refused(Bytes encoded, LogIndex index, const Options& options,
-                                       u64 secret) {
+std::optional<std::string> validate_snapshot_state(Bytes encoded, LogIndex index,
+                                                   const Options& options, u64 secret) {
   const auto state = trace::decode<SnapshotState>(encoded);
   if (!state || state->index != index) return std::nullopt;
   const auto made = options.type->make();
   made->set_secret(secret);
-  const machine::Loaded loaded = load_machine(*state, options.first_version, *made);
+  const machine::LoadedScenario loaded = load_machine(*state, options.first_version, *made);
   return loaded ? std::nullopt : std::optional{loaded.error()};
 }
 

@@ -40,38 +40,38 @@ struct SnapshotState {
 };
 
 /// Trailer of the snapshot state, present if any key has an expiry.
-struct SavedDeadlines {
+struct SavedExpiries {
   static constexpr std::string_view kName = "saved_deadlines";
   WallTime time{};  // timestamp of the last applied entry
   u64 count = 0;
-  SNOWFLK_FIELDS(SavedDeadlines, time, count);
+  SNOWFLK_FIELDS(SavedExpiries, time, count);
 };
 
 /// Fields added in protocol version 5. They follow the `SnapshotState` only if any is in use.
-struct SnapshotRest {
+struct SnapshotExtension {
   std::optional<raft::Configured> configured{};  // the last configuration up to the snapshot
   DirectoryTable table{};                        // empty unless the membership has changed
   machine::Sessions sessions{};
-  SavedDeadlines deadlines{};
+  SavedExpiries deadlines{};
 };
-/// Appends the encoding of a `SnapshotRest`, if one is needed. `configured` may be null.
-void append_rest(const raft::Configured* configured, const DirectoryTable& table,
-                 const machine::Sessions& sessions, const SavedDeadlines& deadlines,
-                 std::vector<std::byte>& out);
+/// Appends the encoding of a `SnapshotExtension`, if one is needed. `configured` may be null.
+void append_extension(const raft::Configured* configured, const DirectoryTable& table,
+                      const machine::Sessions& sessions, const SavedExpiries& deadlines,
+                      std::vector<std::byte>& out);
 /// Decodes the `bytes` that follow `state`. Returns nullopt if they are malformed.
-std::optional<SnapshotRest> decode_rest(const SnapshotState& state, Bytes bytes);
+std::optional<SnapshotExtension> decode_extension(const SnapshotState& state, Bytes bytes);
 
 /// Sets the limits and the initial protocol version of a new state machine.
 void prepare(machine::Machine& machine, const Options& options);
 /// Appends `SnapshotState::machine`, in a format that protocol version `version` can read.
 void save_machine(const machine::Machine& machine, u16 version, std::vector<std::byte>& out);
 /// Loads `state.machine` into `machine`. For `first_version`, see `Options`.
-machine::Loaded load_machine(const SnapshotState& state, u16 first_version,
-                             machine::Machine& machine);
+machine::LoadedScenario load_machine(const SnapshotState& state, u16 first_version,
+                                     machine::Machine& machine);
 /// Returns the reason if this program's state machine would reject the encoded snapshot state at
 /// `index`. Corruption is not reported here; recovery detects it.
-std::optional<std::string> why_refused(Bytes encoded, LogIndex index, const Options& options,
-                                       u64 secret);
+std::optional<std::string> validate_snapshot_state(Bytes encoded, LogIndex index,
+                                                   const Options& options, u64 secret);
 
 /// The terms of the entries up to `upto`. REQUIRES: upto <= log.last_index().
 std::vector<raft::TermRun> terms_until(const raft::Log& log, LogIndex upto);

@@ -45,7 +45,7 @@ std::string name_of_command(const kv::CommandView& command) {
 std::string options_in(const kv::CommandView& command) {
   std::string text;
   const bool is_getex = command.op() == kv::Op::getex;
-  if (command.has(kv::kTimed) && (is_getex || command.op() == kv::Op::set)) {
+  if (command.has(kv::kHasExpiry) && (is_getex || command.op() == kv::Op::set)) {
     text += fmt::format(" PX{} {}", command.has(kv::kFromNow) ? "" : "AT", command.operand());
   }
   if (is_getex) return command.flags() == 0 ? " PERSIST" : text;
@@ -54,7 +54,7 @@ std::string options_in(const kv::CommandView& command) {
       std::to_array<std::pair<u16, std::string_view>>({{kv::kIfAbsent, " NX"},
                                                        {kv::kIfPresent, " XX"},
                                                        {kv::kReturnOld, " GET"},
-                                                       {kv::kKeepsDeadline, " KEEPTTL"},
+                                                       {kv::kKeepTtl, " KEEPTTL"},
                                                        {kv::kIfLater, " GT"},
                                                        {kv::kIfEarlier, " LT"},
                                                        {kv::kInBits, " BIT"}});
@@ -77,21 +77,22 @@ std::string phrase_command_of(const kv::CommandView& command) {
   }
   const std::string name = name_of_command(command);
   std::string text = name;
-  u32 told = 0;
+  u32 key_count = 0;
   command.for_each_key([&](const kv::CommandRecord& record) {
-    told += 1;
-    if (told > kKeysShown) return;
+    key_count += 1;
+    if (key_count > kKeysShown) return;
     append_word(text, record.key);
     if (name == "SETRANGE") text += fmt::format(" {}", command.operand());
-    if (command.spec().has(kv::kBringsValues)) append_word(text, record.value);
+    if (command.spec().has(kv::kCarriesValues)) append_word(text, record.value);
   });
-  if (told > kKeysShown) text += " …";
+  if (key_count > kKeysShown) text += " …";
   if (command.has(kv::kIfEqual)) {
     text += " IFEQ";
     append_word(text, command.second().value);
   }
-  const bool is_told = name == "INCR" || name == "DECR" || name == "GETEX" || name == "SETRANGE";
-  const u32 operands = is_told ? 0 : command.spec().operands;
+  const bool operands_printed =
+      name == "INCR" || name == "DECR" || name == "GETEX" || name == "SETRANGE";
+  const u32 operands = operands_printed ? 0 : command.spec().operands;
   for (u32 at = 0; at < operands; ++at) text += fmt::format(" {}", command.operand(at));
   return text + options_in(command);
 }
@@ -107,9 +108,9 @@ std::string phrase_command_in(const machine::Type* of, Bytes payload) {
 }  // namespace
 
 void append_quoted_value(std::string& text, std::string_view value) {
-  if (value.size() > kWordShown || value.contains('"') || value.contains('\\') ||
+  if (value.size() > kWordDisplayBytesMax || value.contains('"') || value.contains('\\') ||
       printable(value) != value) {
-    return trace::append_quoted(text, as_bytes(value), kWordShown);
+    return trace::append_quoted(text, as_bytes(value), kWordDisplayBytesMax);
   }
   text += fmt::format("\"{}\"", value);
 }
@@ -117,14 +118,14 @@ void append_quoted_value(std::string& text, std::string_view value) {
 void append_value(std::string& text, std::string_view value) {
   const bool plain =
       !value.empty() && std::ranges::all_of(value, [](char c) { return c > ' ' && c < 0x7f; });
-  if (plain && value.size() <= kWordShown) {
+  if (plain && value.size() <= kWordDisplayBytesMax) {
     text += value;
   } else {
     append_quoted_value(text, value);
   }
 }
 
-std::string phrase_payload(const machine::Type* of, Bytes payload) {
+std::string format_payload(const machine::Type* of, Bytes payload) {
   if (const auto own = machine::decode_node_command(payload)) {
     return own->subject == 0 ? std::string{name_of(own->op)}
                              : fmt::format("{} {}", name_of(own->op), own->subject);

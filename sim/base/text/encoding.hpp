@@ -5,8 +5,8 @@
 
 namespace snowflk::sim {
 
-inline constexpr std::string_view kUtf8Mark = "\xef\xbb\xbf";
-inline constexpr const char* kUtf16Refusal = "the file is in UTF-16: save it as UTF-8";
+inline constexpr std::string_view kUtf8Bom = "\xef\xbb\xbf";
+inline constexpr const char* kUtf16Error = "the file is in UTF-16: save it as UTF-8";
 
 constexpr bool is_utf16(std::string_view file) {
   const bool has_mark = file.starts_with("\xff\xfe") || file.starts_with("\xfe\xff");

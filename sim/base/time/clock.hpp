@@ -14,7 +14,7 @@
 
 namespace snowflk::sim {
 
-inline constexpr i64 kWorldBeganMs = 1'700'000'000'000;
+inline constexpr i64 kWorldEpochMs = 1'700'000'000'000;
 
 inline constexpr i64 kDriftPpmMax = 50'000;
 
@@ -37,7 +37,7 @@ class Clock {
   }
 
   [[nodiscard]] WallTime wall(VirtualTime at) const {
-    return WallTime{kWorldBeganMs + wall_since_start(at).value / 1'000'000};
+    return WallTime{kWorldEpochMs + wall_since_start(at).value / 1'000'000};
   }
   /// How far the wall clock is ahead of the true time.
   [[nodiscard]] Duration wall_error(VirtualTime at) const {
@@ -74,7 +74,7 @@ class Clock {
   }
 
   /// Freezes the clock for `span`, or until it is next adjusted.
-  void stand_still(VirtualTime at, Duration span) {
+  void freeze_for(VirtualTime at, Duration span) {
     base_ = monotonic(at);
     since_ = at + span;
   }

@@ -25,8 +25,8 @@ Priorities::Priorities(u64 seed, u32 nodes, const PriorityOptions& options)
 u32 Priorities::lane_of(const Pending& pending) const {
   const u32 node = pending.node == 0 ? 0 : pending.node - 1;
   const u32 links = nodes_ * (nodes_ - 1);
-  const auto of_node = [&](u32 which) { return links + which * nodes_ + node; };
-  const u32 of_all = of_node(7) - node;
+  const auto node_lane = [&](u32 which) { return links + which * nodes_ + node; };
+  const u32 first_global_lane = node_lane(7) - node;
   switch (pending.kind) {
     case EventKind::datagram: {
       SNOWFLK_ASSERT(pending.peer != 0);
@@ -34,29 +34,29 @@ u32 Priorities::lane_of(const Pending& pending) const {
       return from * (nodes_ - 1) + (node > from ? node - 1 : node);
     }
     case EventKind::wake:
-    case EventKind::scripted_input: return of_node(0);
-    case EventKind::disk_done: return of_node(pending.argument == 0 ? 1 : 2);
-    case EventKind::read_done: return of_node(3);
+    case EventKind::scripted_input: return node_lane(0);
+    case EventKind::disk_done: return node_lane(pending.argument == 0 ? 1 : 2);
+    case EventKind::read_done: return node_lane(3);
     case EventKind::stream_message:
     case EventKind::stream_up:
-    case EventKind::stream_down: return of_node(4);
+    case EventKind::stream_down: return node_lane(4);
     case EventKind::client_request:
-    case EventKind::client_gone: return of_node(5);
-    case EventKind::boot: return of_node(6);
+    case EventKind::client_gone: return node_lane(5);
+    case EventKind::boot: return node_lane(6);
     case EventKind::client_think:
     case EventKind::client_reply:
     case EventKind::client_broken:
-    case EventKind::client_patience: return of_all;
+    case EventKind::client_timeout: return first_global_lane;
     case EventKind::stream_connect:
-    case EventKind::stream_cut: return of_all + 1;
-    case EventKind::fault: return of_all + 2;
-    case EventKind::fault_goes_on:
+    case EventKind::stream_cut: return first_global_lane + 1;
+    case EventKind::fault: return first_global_lane + 2;
+    case EventKind::fault_continues:
     case EventKind::crash:
     case EventKind::resume:
     case EventKind::recorded:
-    case EventKind::leave_out: return of_all + 3;
+    case EventKind::leave_out: return first_global_lane + 3;
   }
-  return of_all;
+  return first_global_lane;
 }
 
 bool Priorities::changes(u32 lane) {

@@ -9,15 +9,15 @@ void Schedule::push_to_heap(const Pending& pending) {
   std::push_heap(heap_.begin(), heap_.end(), Later{});
 }
 
-void Schedule::move_row_to_heap() {
-  for (const Pending& pending : row_) push_to_heap(pending);
-  row_.clear();
+void Schedule::flush_front_to_heap() {
+  for (const Pending& pending : front_) push_to_heap(pending);
+  front_.clear();
 }
 
 void Schedule::end_delays() {
   wake_delay_max_ = 0;
   if (std::exchange(tick_, 0) == 0) return;
-  move_row_to_heap();
+  flush_front_to_heap();
   for (Pending& pending : heap_) {
     if (pending.tie == 0 || pending.at <= now_) continue;
     pending.at = std::clamp(VirtualTime{static_cast<i64>(pending.tie - 1)}, now_, pending.at);
@@ -26,34 +26,34 @@ void Schedule::end_delays() {
 }
 
 void Schedule::cancel(EventKind kind) {
-  move_row_to_heap();
+  flush_front_to_heap();
   std::erase_if(heap_, [&](const Pending& pending) { return pending.kind == kind; });
   std::ranges::make_heap(heap_, Later{});
 }
 
-void Schedule::fill_row() {
-  const auto count = static_cast<std::ptrdiff_t>(std::min(kRowMin, heap_.size()));
+void Schedule::refill_front() {
+  const auto count = static_cast<std::ptrdiff_t>(std::min(kFrontMin, heap_.size()));
   for (std::ptrdiff_t taken = 0; taken < count; ++taken) {
     std::pop_heap(heap_.begin(), heap_.end() - taken, Later{});
   }
-  row_.insert(row_.begin(), heap_.end() - count, heap_.end());
+  front_.insert(front_.begin(), heap_.end() - count, heap_.end());
   heap_.erase(heap_.end() - count, heap_.end());
 }
 
 void Schedule::insert(Pending& pending) {
   SNOWFLK_ASSERT(pending.at >= now_);
   pending.sequence = ++sequence_;
-  if (row_.size() == kRowMax) {
-    for (std::size_t at = 0; at < kRowMin; ++at) push_to_heap(row_[at]);
-    row_.erase(row_.begin(), row_.begin() + kRowMin);
+  if (front_.size() == kFrontMax) {
+    for (std::size_t at = 0; at < kFrontMin; ++at) push_to_heap(front_[at]);
+    front_.erase(front_.begin(), front_.begin() + kFrontMin);
   }
   if (priorities_ || (!heap_.empty() && Later{}(pending, heap_.front()))) {
     return push_to_heap(pending);
   }
-  std::size_t at = row_.size();
-  row_.emplace_back();
-  for (; at > 0 && Later{}(pending, row_[at - 1]); --at) row_[at] = row_[at - 1];
-  row_[at] = pending;
+  std::size_t at = front_.size();
+  front_.emplace_back();
+  for (; at > 0 && Later{}(pending, front_[at - 1]); --at) front_[at] = front_[at - 1];
+  front_[at] = pending;
 }
 
 // The index of the next event in the heap. Events of push_first() that are due go first; then the

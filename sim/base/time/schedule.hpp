@@ -35,13 +35,13 @@ enum class EventKind : u8 {
   client_reply,     // argument: a request slot
   client_gone,      // argument: connection
   client_broken,    // argument: connection
-  client_patience,  // a client times out; argument: operation
+  client_timeout,   // a client times out; argument: operation
   fault,            // argument: FaultClass in the low byte, any target node above it
-  fault_goes_on,    // a fault ends or advances; argument: index in OngoingFaults
-  crash,            // argument: a packed `OrderedCrash`
+  fault_continues,  // a fault ends or advances; argument: index in OngoingFaults
+  crash,            // argument: a packed `ScheduledCrash`
   resume,           // a paused node resumes
   scripted_input,   // a script gives a node an input; argument: ScriptedInput
-  leave_out,        // a node fails permanently; argument: `LastingFault`
+  leave_out,        // a node fails permanently; argument: `PermanentFault`
   recorded,         // replays a real node's input; argument: journal index
 };
 
@@ -90,7 +90,7 @@ class Schedule {
   void end_delays();
   /// Switches to PCT scheduling (sim/base/time/priorities.hpp).
   void set_priorities(const Priorities& priorities) {
-    move_row_to_heap();
+    flush_front_to_heap();
     priorities_ = priorities;
   }
   /// Returns to time order. Overdue events run immediately.
@@ -101,13 +101,13 @@ class Schedule {
   Pending pop(VirtualTime limit = kEndOfTime) {
     SNOWFLK_ASSERT(!empty());
     if (priorities_) return pop_by_priority(limit);
-    if (row_.size() < kRowMin) fill_row();
-    const Pending pending = row_.back();
-    row_.pop_back();
+    if (front_.size() < kFrontMin) refill_front();
+    const Pending pending = front_.back();
+    front_.pop_back();
     now_ = std::max(now_, pending.at);
     return pending;
   }
-  [[nodiscard]] bool empty() const { return row_.empty() && heap_.empty(); }
+  [[nodiscard]] bool empty() const { return front_.empty() && heap_.empty(); }
   /// Whether an event that push_first() scheduled for this instant is still to come.
   [[nodiscard]] bool first_is_due() const {
     if (priorities_) {
@@ -116,13 +116,15 @@ class Schedule {
     return !empty() && next().at == now_ && next().tie == 0;
   }
   /// REQUIRES: !empty().
-  [[nodiscard]] const Pending& next() const { return row_.empty() ? heap_.front() : row_.back(); }
+  [[nodiscard]] const Pending& next() const {
+    return front_.empty() ? heap_.front() : front_.back();
+  }
   [[nodiscard]] VirtualTime now() const { return now_; }
-  [[nodiscard]] std::size_t size() const { return row_.size() + heap_.size(); }
+  [[nodiscard]] std::size_t size() const { return front_.size() + heap_.size(); }
   /// All events that are scheduled now, in their order.
   [[nodiscard]] std::vector<Pending> in_order() const {
     std::vector<Pending> pending = heap_;
-    pending.insert(pending.end(), row_.begin(), row_.end());
+    pending.insert(pending.end(), front_.begin(), front_.end());
     std::ranges::sort(pending, [](const Pending& a, const Pending& b) { return Later{}(b, a); });
     return pending;
   }
@@ -131,14 +133,14 @@ class Schedule {
   /// Whether the kind of any queued event satisfies the predicate.
   template <class Predicate>
   [[nodiscard]] bool any(Predicate of_kind) const {
-    return std::ranges::any_of(row_, of_kind, &Pending::kind) ||
+    return std::ranges::any_of(front_, of_kind, &Pending::kind) ||
            std::ranges::any_of(heap_, of_kind, &Pending::kind);
   }
   /// Each event that `which` selects comes later by `by`, or earlier if that is negative.
   /// REQUIRES: no event comes before now().
   template <class Predicate>
   void shift(Duration by, Predicate which) {
-    move_row_to_heap();
+    flush_front_to_heap();
     for (Pending& pending : heap_) {
       if (!which(pending)) continue;
       pending.at = pending.at + by;
@@ -149,7 +151,7 @@ class Schedule {
   /// Each event that `which` selects is due now.
   template <class Predicate>
   void bring_forward(Predicate which) {
-    move_row_to_heap();
+    flush_front_to_heap();
     for (Pending& pending : heap_) {
       if (which(pending)) pending.at = now_;
     }
@@ -172,12 +174,12 @@ class Schedule {
   Pending pop_by_priority(VirtualTime limit);
   [[nodiscard]] std::size_t choose(VirtualTime latest) const;
 
-  static constexpr std::size_t kRowMin = 12;
-  static constexpr std::size_t kRowMax = 48;
-  void fill_row();
+  static constexpr std::size_t kFrontMin = 12;
+  static constexpr std::size_t kFrontMax = 48;
+  void refill_front();
   void insert(Pending& pending);
   void push_to_heap(const Pending& pending);
-  void move_row_to_heap();
+  void flush_front_to_heap();
   /// A functor, so that the heap algorithms can inline the comparison.
   struct Later {
     bool operator()(const Pending& a, const Pending& b) const {
@@ -187,7 +189,7 @@ class Schedule {
     }
   };
 
-  std::vector<Pending> row_;  // the earliest events, in reverse order; empty under PCT
+  std::vector<Pending> front_;  // the earliest events, in reverse order; empty under PCT
   std::vector<Pending> heap_;
   i64 tick_ = 0;
   i64 wake_delay_max_ = 0;
@@ -196,12 +198,12 @@ class Schedule {
   u64 sequence_ = 0;
   VirtualTime now_;
   // State hashes use `in_order()`, because the heap layout depends on the standard library.
-  SNOWFLK_STATE(SNOWFLK_NOT_STATE(row_, heap_, tick_, wake_delay_max_), priorities_, ties_,
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(front_, heap_, tick_, wake_delay_max_), priorities_, ties_,
                 sequence_, now_);
 };
 
 /// The event that is happening, and the schedule for the events that it causes.
-struct Present {
+struct EventContext {
   Schedule& schedule;
   EventId event;
 };

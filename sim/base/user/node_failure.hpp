@@ -12,7 +12,7 @@
 
 namespace snowflk::sim {
 
-inline Violation against_interface(std::string what) {
+inline Violation interface_violation(std::string what) {
   return violation_of("interface", std::move(what));
 }
 

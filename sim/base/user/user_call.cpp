@@ -45,7 +45,7 @@ std::string answer_line(const UserCall& call) {
 
 }  // namespace
 
-bool UserCall::has_answer_of(const UserCall& other) const {
+bool UserCall::has_same_output(const UserCall& other) const {
   const auto parts = [](const protocol::Status& of) {
     return std::tuple{of.role, of.term, of.vote, of.last_index, of.commit_index, of.leader};
   };
@@ -53,7 +53,7 @@ bool UserCall::has_answer_of(const UserCall& other) const {
          status.transform(parts) == other.status.transform(parts);
 }
 
-Violation two_answers(const UserCall& first, const UserCall& second) {
+Violation nondeterministic_output(const UserCall& first, const UserCall& second) {
   const std::string one = answer_line(first);
   const std::string other = answer_line(second);
   const auto equal = static_cast<std::size_t>(std::ranges::mismatch(one, other).in1 - one.begin());
@@ -63,7 +63,7 @@ Violation two_answers(const UserCall& first, const UserCall& second) {
   };
   return {.property = "determinism",
           .kind = ViolationKind::nondeterminism,
-          .sentence = std::string{"gives two answers to one input. "} + kUsualCauses,
+          .sentence = std::string{"gives two answers to one input. "} + kNondeterminismCauses,
           .details =
               fmt::format("  input:  {} (now {})\n  first:  {}\n  second: {}\n", input_line(first),
                           in_microseconds(first.now), shown(one), shown(other))};

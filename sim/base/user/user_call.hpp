@@ -24,15 +24,15 @@ struct UserCall {
   Instant deadline = kNever;
   std::optional<protocol::Status> status{};  // set only for a Raft
 
-  [[nodiscard]] bool has_answer_of(const UserCall& other) const;
+  [[nodiscard]] bool has_same_output(const UserCall& other) const;
 };
 
-inline constexpr const char* kUsualCauses =
+inline constexpr const char* kNondeterminismCauses =
     "The usual causes are a real clock, an unseeded generator such as rand(), the order of a map, "
     "and a global variable";
 
 /// Reports that one input produced two different outputs. The caller prefixes "node 2".
-Violation two_answers(const UserCall& first, const UserCall& second);
+Violation nondeterministic_output(const UserCall& first, const UserCall& second);
 
 /// The calls since the node last started. Copies share storage until they diverge.
 class UserCalls {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/base/frames_seen.hpp"
+#include "sim/base/frame_inspection.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -31,12 +31,12 @@ void append_user_frame(wire::Sender sender, const UserMessage& message,
   at = trace::store(at, static_cast<u8>(message.name.size()));
   at = std::ranges::copy(as_bytes(message.name), at).out;
   std::ranges::copy(as_bytes(message.bytes), at);
-  trace::store(frame.data() + wire::kFrameCrcOffset, right_checksum(frame));
+  trace::store(frame.data() + wire::kFrameCrcOffset, expected_checksum(frame));
 }
 
 std::optional<UserMessage> user_message_in(Bytes frame) {
   if (frame.size() <= wire::kFrameHeaderBytes || trace::loaded<u32>(frame.data()) != kUserMagic ||
-      trace::loaded<u32>(frame.data() + wire::kFrameCrcOffset) != right_checksum(frame)) {
+      trace::loaded<u32>(frame.data() + wire::kFrameCrcOffset) != expected_checksum(frame)) {
     return std::nullopt;
   }
   const std::string_view rest = as_text(frame.subspan(wire::kFrameHeaderBytes + 1));

@@ -25,8 +25,8 @@ std::vector<std::string_view> lines_of(std::string_view text) {
 }
 
 /// Expands a one-letter JSON key to a readable name. Other keys are returned unchanged.
-std::string_view meaning_of(std::string_view key) {
-  constexpr std::pair<std::string_view, std::string_view> kMeanings[] = {
+std::string_view long_key_name(std::string_view key) {
+  constexpr std::pair<std::string_view, std::string_view> kLongKeyNames[] = {
       {"c", "cause"},
       {"t", "time"},
       {"n", "node"},
@@ -41,8 +41,9 @@ std::string_view meaning_of(std::string_view key) {
       {"g", "effects: closed"},
       {"h", "effects: halt"},
       {"w", "effects: deadline"}};
-  const auto* found = std::ranges::find(kMeanings, key, [](const auto& row) { return row.first; });
-  return found == std::end(kMeanings) ? key : found->second;
+  const auto* found =
+      std::ranges::find(kLongKeyNames, key, [](const auto& row) { return row.first; });
+  return found == std::end(kLongKeyNames) ? key : found->second;
 }
 
 std::string short_text(const Json& value) {
@@ -62,44 +63,45 @@ std::string element_name(const Json& element, std::size_t place) {
 }
 
 /// A member or array element whose value differs between two JSON documents.
-struct Step {
+struct JsonMismatch {
   std::string name;
   const Json* a = nullptr;  // null: this side has no such value
   const Json* b = nullptr;
 };
 
-std::optional<Step> first_unequal_member(const Json& a, const Json& b) {
+std::optional<JsonMismatch> first_unequal_member(const Json& a, const Json& b) {
   for (const auto& [key, in_a] : a.items()) {
     const auto in_b = b.find(key);
-    if (in_b == b.end()) return Step{.name = key, .a = &in_a, .b = nullptr};
-    if (in_a != *in_b) return Step{.name = key, .a = &in_a, .b = &*in_b};
+    if (in_b == b.end()) return JsonMismatch{.name = key, .a = &in_a, .b = nullptr};
+    if (in_a != *in_b) return JsonMismatch{.name = key, .a = &in_a, .b = &*in_b};
   }
   for (const auto& [key, in_b] : b.items()) {
-    if (!a.contains(key)) return Step{.name = key, .a = nullptr, .b = &in_b};
+    if (!a.contains(key)) return JsonMismatch{.name = key, .a = nullptr, .b = &in_b};
   }
   return std::nullopt;
 }
 
-std::optional<Step> first_unequal_element(const Json& a, const Json& b) {
+std::optional<JsonMismatch> first_unequal_element(const Json& a, const Json& b) {
   for (std::size_t at = 0; at < std::max(a.size(), b.size()); ++at) {
     const Json* in_a = at < a.size() ? &a[at] : nullptr;
     const Json* in_b = at < b.size() ? &b[at] : nullptr;
     if (in_a != nullptr && in_b != nullptr && *in_a == *in_b) continue;
-    return Step{.name = element_name(at < a.size() ? a[at] : b[at], at), .a = in_a, .b = in_b};
+    return JsonMismatch{
+        .name = element_name(at < a.size() ? a[at] : b[at], at), .a = in_a, .b = in_b};
   }
   return std::nullopt;
 }
 
 /// Descends to the first field in which the two lines differ.
-Difference first_field(const Json& a, const Json& b) {
+Difference first_differing_field(const Json& a, const Json& b) {
   Difference difference;
-  Step here{.name = {}, .a = &a, .b = &b};
+  JsonMismatch here{.name = {}, .a = &a, .b = &b};
   while (here.a != nullptr && here.b != nullptr) {
-    std::optional<Step> next;
+    std::optional<JsonMismatch> next;
     if (here.a->is_object() && here.b->is_object()) {
       next = first_unequal_member(*here.a, *here.b);
       if (next && here.a != &a) difference.field += '.';
-      if (next) difference.field += meaning_of(next->name);
+      if (next) difference.field += long_key_name(next->name);
     } else if (here.a->is_array() && here.b->is_array()) {
       next = first_unequal_element(*here.a, *here.b);
       if (next) difference.field += next->name;
@@ -143,7 +145,7 @@ std::optional<u64> event_of(std::string_view line) {
 }
 
 /// The lines that hold full events: all lines of a trace, or the window of a chain file.
-std::vector<std::string_view> events_of(const Recording& recording) {
+std::vector<std::string_view> events_of(const RunFile& recording) {
   std::vector<std::string_view> events = recording.lines;
   if (recording.is_chain) {
     std::erase_if(events, [](std::string_view line) {
@@ -154,20 +156,20 @@ std::vector<std::string_view> events_of(const Recording& recording) {
   return events;
 }
 
-Difference one_has_ended(std::string_view line, bool a_goes_on) {
+Difference length_mismatch(std::string_view line, bool a_is_longer) {
   const std::string what = describe(line);
   return Difference{.event = event_of(line).value_or(0),
                     .what = what,
                     .field = "the run",
-                    .a = a_goes_on ? "continues" : "has ended",
-                    .b = a_goes_on ? "has ended" : "continues",
+                    .a = a_is_longer ? "continues" : "has ended",
+                    .b = a_is_longer ? "has ended" : "continues",
                     .state_only = false};
 }
 
 }  // namespace
 
-std::expected<Recording, std::string> read_recording(std::string_view text) {
-  Recording recording;
+std::expected<RunFile, std::string> parse_run_file(std::string_view text) {
+  RunFile recording;
   recording.lines = lines_of(text);
   if (recording.lines.empty()) return std::unexpected("the file is empty");
   recording.header = recording.lines.front();
@@ -180,12 +182,13 @@ std::expected<Recording, std::string> read_recording(std::string_view text) {
   recording.identity = *std::move(identity);
   recording.lines.erase(recording.lines.begin());
   if (!recording.lines.empty()) {
-    recording.ending = trace_file::parse_ending(recording.lines.back());
+    recording.ending = trace_file::parse_footer(recording.lines.back());
     if (recording.ending) recording.lines.pop_back();
   }
   // An interrupted run may have left a partial last line.
-  const bool may_be_cut = !recording.is_chain && !recording.ending && !recording.lines.empty();
-  if (may_be_cut && !event_of(recording.lines.back())) recording.lines.pop_back();
+  const bool may_be_truncated =
+      !recording.is_chain && !recording.ending && !recording.lines.empty();
+  if (may_be_truncated && !event_of(recording.lines.back())) recording.lines.pop_back();
   for (std::size_t at = 0; recording.is_chain && at < recording.lines.size(); ++at) {
     const bool is_last = at + 1 == recording.lines.size() && !recording.ending;
     if (parse_line(recording.lines[at])) continue;
@@ -195,7 +198,7 @@ std::expected<Recording, std::string> read_recording(std::string_view text) {
   return recording;
 }
 
-std::optional<std::string> not_comparable(const Recording& a, const Recording& b) {
+std::optional<std::string> not_comparable(const RunFile& a, const RunFile& b) {
   if (a.is_chain != b.is_chain) return "one is a chain file, the other a trace";
   if (a.identity.scenario_hash != b.identity.scenario_hash) {
     return fmt::format("the runs have different scenarios: {} (hash {:016x}) and {} (hash {:016x})",
@@ -212,7 +215,8 @@ std::optional<std::string> not_comparable(const Recording& a, const Recording& b
   // Builds may differ in which options exist, so compare only those that both have.
   const Json in_a = options_of(a.header);
   const Json in_b = options_of(b.header);
-  const Difference options = first_field(common_part(in_a, in_b), common_part(in_b, in_a));
+  const Difference options =
+      first_differing_field(common_part(in_a, in_b), common_part(in_b, in_a));
   if (options.field.empty()) return std::nullopt;
   if (a.identity.generator != b.identity.generator) {
     return fmt::format("the runs have different generator versions: {} and {}",
@@ -222,10 +226,11 @@ std::optional<std::string> not_comparable(const Recording& a, const Recording& b
                      options.b);
 }
 
-std::optional<Parting> parting_of(const Recording& a, const Recording& b, Compared compared) {
+std::optional<Divergence> find_divergence(const RunFile& a, const RunFile& b,
+                                          CompareMode compared) {
   const auto are_equal = [&](const Line& in_a, const Line& in_b) {
     return in_a.event == in_b.event && in_a.digest == in_b.digest &&
-           (compared == Compared::effects || in_a.state == in_b.state);
+           (compared == CompareMode::effects || in_a.state == in_b.state);
   };
   u64 equal_up_to = 0;
   for (std::size_t at = 0; at < std::max(a.lines.size(), b.lines.size()); ++at) {
@@ -235,36 +240,36 @@ std::optional<Parting> parting_of(const Recording& a, const Recording& b, Compar
       equal_up_to = in_a->event;
       continue;
     }
-    Parting parting;
-    parting.window.first = equal_up_to + 1;
-    parting.window.last = std::max(in_a ? in_a->event : 0, in_b ? in_b->event : 0);
+    Divergence divergence;
+    divergence.window.first = equal_up_to + 1;
+    divergence.window.last = std::max(in_a ? in_a->event : 0, in_b ? in_b->event : 0);
     // One run was cut short before its next checkpoint: the difference is somewhere before that.
-    if (!in_a || !in_b) parting.window.last = equal_up_to + kEventsPerCheckpoint;
+    if (!in_a || !in_b) divergence.window.last = equal_up_to + kEventsPerCheckpoint;
     // A script may change the state after the last event. Then two checkpoints name the same event.
-    parting.window.first = std::min(parting.window.first, parting.window.last);
-    parting.effects = !in_a || !in_b || in_a->digest != in_b->digest;
-    return parting;
+    divergence.window.first = std::min(divergence.window.first, divergence.window.last);
+    divergence.effects = !in_a || !in_b || in_a->digest != in_b->digest;
+    return divergence;
   }
   return std::nullopt;
 }
 
-u64 count_events(const Recording& recording) { return events_of(recording).size(); }
+u64 count_events(const RunFile& recording) { return events_of(recording).size(); }
 
-std::optional<Difference> difference_of(const Recording& a, const Recording& b, Compared compared) {
+std::optional<Difference> difference_of(const RunFile& a, const RunFile& b, CompareMode compared) {
   const std::vector<std::string_view> in_a = events_of(a);
   const std::vector<std::string_view> in_b = events_of(b);
   for (std::size_t at = 0; at < std::max(in_a.size(), in_b.size()); ++at) {
-    if (at >= in_b.size()) return one_has_ended(in_a[at], true);
-    if (at >= in_a.size()) return one_has_ended(in_b[at], false);
+    if (at >= in_b.size()) return length_mismatch(in_a[at], true);
+    if (at >= in_a.size()) return length_mismatch(in_b[at], false);
     if (in_a[at] == in_b[at]) continue;
     Json line_a = Json::parse(in_a[at], nullptr, false);
     Json line_b = Json::parse(in_b[at], nullptr, false);
-    if (compared == Compared::effects && line_a.is_object() && line_b.is_object()) {
+    if (compared == CompareMode::effects && line_a.is_object() && line_b.is_object()) {
       line_a.erase("state");
       line_b.erase("state");
       if (line_a == line_b) continue;
     }
-    Difference difference = first_field(line_a, line_b);
+    Difference difference = first_differing_field(line_a, line_b);
     difference.event = event_of(in_a[at]).value_or(0);
     difference.what = describe(in_a[at]);
     difference.state_only = difference.field == "state";

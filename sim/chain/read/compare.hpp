@@ -15,31 +15,31 @@
 namespace snowflk::sim::chain {
 
 /// A chain file or a trace, split into lines.
-struct Recording {
+struct RunFile {
   trace_file::Identity identity;
   bool is_chain = false;  // false for a trace
   std::string_view header;
   std::vector<std::string_view> lines;  // without the header and the verdict line
-  std::optional<trace_file::Ending> ending;
+  std::optional<trace_file::TraceFooter> ending;
 };
 /// Parses a chain file or a trace, or returns an error message. The result points into `text`.
-std::expected<Recording, std::string> read_recording(std::string_view text);
+std::expected<RunFile, std::string> parse_run_file(std::string_view text);
 
 /// Returns the reason why the runs cannot be compared, such as different scenarios or seeds, or
 /// nullopt if they should be identical.
-std::optional<std::string> not_comparable(const Recording& a, const Recording& b);
+std::optional<std::string> not_comparable(const RunFile& a, const RunFile& b);
 
 /// The window of events in which two chain files first diverge.
-struct Parting {
+struct Divergence {
   Window window;
   bool effects = false;  // true if inputs or effects differ, false if only the state does
 };
 /// Which digests to compare. State digests are not comparable across builds whose classes have
 /// different members.
-enum class Compared : u8 { effects, effects_and_state };
+enum class CompareMode : u8 { effects, effects_and_state };
 /// Returns nullopt if all checkpoints match. A missing or corrupt line counts as a difference.
-std::optional<Parting> parting_of(const Recording& a, const Recording& b,
-                                  Compared compared = Compared::effects_and_state);
+std::optional<Divergence> find_divergence(const RunFile& a, const RunFile& b,
+                                          CompareMode compared = CompareMode::effects_and_state);
 
 /// The first event that differs.
 struct Difference {
@@ -50,10 +50,10 @@ struct Difference {
   std::string b;            // the field's value in the second run
   bool state_only = false;  // inputs and effects are equal, the state after the event is not
 };
-std::optional<Difference> difference_of(const Recording& a, const Recording& b,
-                                        Compared compared = Compared::effects_and_state);
+std::optional<Difference> difference_of(const RunFile& a, const RunFile& b,
+                                        CompareMode compared = CompareMode::effects_and_state);
 /// The number of events that are recorded in full, rather than only covered by a checkpoint.
-u64 count_events(const Recording& recording);
+u64 count_events(const RunFile& recording);
 
 /// Formats the difference as one line.
 std::string print(const Difference& difference);

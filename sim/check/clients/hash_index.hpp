@@ -18,11 +18,11 @@ class HashIndex {
   static constexpr u32 kNone = UINT32_MAX;
 
   /// The number stored for `hash`, or kNone.
-  [[nodiscard]] u32 find(u64 hash) const { return slots_[place_of(hash)].number; }
+  [[nodiscard]] u32 find(u64 hash) const { return slots_[slot_index(hash)].number; }
   /// The number stored for `hash`; if there is none, stores `number`. REQUIRES: number != kNone.
   u32 find_or_add(u64 hash, u32 number) {
     SNOWFLK_ASSERT(number != kNone);
-    Slot& slot = slots_[place_of(hash)];
+    Slot& slot = slots_[slot_index(hash)];
     if (slot.number != kNone) return slot.number;
     slot = Slot{.hash = hash, .number = number};
     used_ += 1;
@@ -37,7 +37,7 @@ class HashIndex {
   };
 
   /// The slot that holds `hash`, or the free slot where it belongs.
-  [[nodiscard]] std::size_t place_of(u64 hash) const {
+  [[nodiscard]] std::size_t slot_index(u64 hash) const {
     const std::size_t mask = slots_.size() - 1;
     std::size_t at = mix64(hash) & mask;
     while (slots_[at].number != kNone && slots_[at].hash != hash) at = (at + 1) & mask;
@@ -46,7 +46,7 @@ class HashIndex {
   void grow() {
     const std::vector<Slot> old = std::exchange(slots_, std::vector<Slot>(4 * slots_.size()));
     for (const Slot& slot : old) {
-      if (slot.number != kNone) slots_[place_of(slot.hash)] = slot;
+      if (slot.number != kNone) slots_[slot_index(slot.hash)] = slot;
     }
   }
 

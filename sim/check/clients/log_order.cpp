@@ -29,7 +29,7 @@ class LogOrder {
       : history_(history),
         log_(log),
         replay_(history, arguments...),
-        positions_(history.operations().size(), kNowhere) {}
+        positions_(history.operations().size(), kUnmatched) {}
 
   Finding run(const Waiver& waive = {}) {
     waive_ = waive;
@@ -46,11 +46,11 @@ class LogOrder {
       if (Finding finding = match(replay_.classes()[at], entries[at])) return finding;
     }
     if (Finding finding = unless_waived(check_order())) return finding;
-    return unless_waived(place_reads());
+    return unless_waived(linearize_reads());
   }
 
  private:
-  static constexpr u64 kNowhere = UINT64_MAX;
+  static constexpr u64 kUnmatched = UINT64_MAX;
 
   Finding unless_waived(const Finding& finding) const {
     return finding && waive_ && waive_(*finding) ? std::nullopt : finding;
@@ -69,60 +69,61 @@ class LogOrder {
 
   [[nodiscard]] const Operation& operation(OperationId id) const { return history_.operation(id); }
   /// The length of the clients' history when the entry was applied.
-  [[nodiscard]] u64 moment(u64 entry) const { return log_.entries()[entry].client_events; }
+  [[nodiscard]] u64 applied_event(u64 entry) const { return log_.entries()[entry].client_events; }
 
   /// Matches each acknowledged operation to an entry with the same payload. Greedily assigns each
   /// entry, in log order, to the eligible operation that returned first. This finds a complete
   /// matching whenever one exists.
-  Finding match(const typename Replay::Class& some, std::span<const u64> entries) {
+  Finding match(const typename Replay::PayloadClass& payload_class, std::span<const u64> entries) {
     std::vector<OperationId> waiting;
     std::size_t next = 0;
-    u64 spare = 0;             // operations of unknown outcome that may have led to this entry
+    u64 indeterminate = 0;     // operations of unknown outcome that may have led to this entry
     std::optional<u64> start;  // entry that a script preloaded into the log
     for (const u64 entry : entries) {
-      for (; next < some.operations.size(); ++next) {
-        const OperationId id = some.operations[next];
-        if (operation(id).invoked_event >= moment(entry)) break;
+      for (; next < payload_class.operations.size(); ++next) {
+        const OperationId id = payload_class.operations[next];
+        if (operation(id).invoked_event >= applied_event(entry)) break;
         if (operation(id).outcome == Outcome::ok) waiting.push_back(id);
-        if (may_have_been(operation(id).outcome)) spare += 1;
+        if (may_have_executed(operation(id).outcome)) indeterminate += 1;
       }
-      if (some.starts_at == entry + 1) {
+      if (payload_class.preloaded_index == entry + 1) {
         start = entry;
         continue;
       }
-      if (take_soonest(waiting, entry)) continue;
-      if (spare != 0) {
-        spare -= 1;
-      } else if (Finding finding = unless_waived(not_asked_for(some, entry))) {
+      if (match_earliest_return(waiting, entry)) continue;
+      if (indeterminate != 0) {
+        indeterminate -= 1;
+      } else if (Finding finding = unless_waived(unrequested_entry(payload_class, entry))) {
         return finding;
       }
     }
     // If the preloaded entry was lost, an identical client command may have taken its index.
-    if (start) take_soonest(waiting, *start);
-    return find_unmatched(some, entries);
+    if (start) match_earliest_return(waiting, *start);
+    return find_unmatched(payload_class, entries);
   }
 
-  Finding find_unmatched(const typename Replay::Class& some, std::span<const u64> entries) const {
-    for (const OperationId id : some.operations) {
+  Finding find_unmatched(const typename Replay::PayloadClass& payload_class,
+                         std::span<const u64> entries) const {
+    for (const OperationId id : payload_class.operations) {
       const bool answered = operation(id).outcome == Outcome::ok;
-      if (!answered || positions_[id.value] != kNowhere) continue;
-      if (Finding finding = unless_waived(not_there(id, entries))) return finding;
+      if (!answered || positions_[id.value] != kUnmatched) continue;
+      if (Finding finding = unless_waived(unmatched_write(id, entries))) return finding;
     }
     return std::nullopt;
   }
 
-  static bool may_have_been(Outcome outcome) {
+  static bool may_have_executed(Outcome outcome) {
     return outcome == Outcome::pending || outcome == Outcome::unknown;
   }
 
   /// Assigns `entry` to the earliest-returning operation in `waiting` that got the entry's reply
   /// and did not return before the entry was applied. Returns false if there is none.
-  bool take_soonest(std::vector<OperationId>& waiting, u64 entry) {
+  bool match_earliest_return(std::vector<OperationId>& waiting, u64 entry) {
     auto soonest = waiting.end();
     for (auto at = waiting.begin(); at != waiting.end(); ++at) {
       const std::string_view reply = history_.reply(operation(*at));
       if (!reply.empty() && reply != replay_.reply(entry)) continue;
-      if (operation(*at).returned_event < moment(entry)) continue;
+      if (operation(*at).returned_event < applied_event(entry)) continue;
       const bool sooner = soonest == waiting.end() ||
                           operation(*at).returned_event < operation(*soonest).returned_event;
       if (sooner) soonest = at;
@@ -133,16 +134,16 @@ class LogOrder {
     return true;
   }
 
-  Finding not_asked_for(const typename Replay::Class& some, u64 entry) const {
+  Finding unrequested_entry(const typename Replay::PayloadClass& payload_class, u64 entry) const {
     return violation_of("linearizability",
                         "entry " + std::to_string(entry + 1) + " of term " +
                             std::to_string(log_.entries()[entry].term.value) + " (" +
-                            joined(some.words) +
+                            joined(payload_class.words) +
                             ") matches no request of a client: a command was executed twice or "
                             "despite a refusal, or its reply differs");
   }
 
-  Finding not_there(OperationId id, std::span<const u64> entries) const {
+  Finding unmatched_write(OperationId id, std::span<const u64> entries) const {
     const std::string what = describe(history_, id);
     for (const u64 entry : entries) {
       const bool taken = std::ranges::find(positions_, entry + 1) != positions_.end();
@@ -158,14 +159,14 @@ class LogOrder {
   Finding check_order() const {
     std::map<u64, OperationId> newest;  // last write visited, per client
     std::vector<OperationId> writes;
-    for (const typename Replay::Class& some : replay_.classes()) {
+    for (const typename Replay::PayloadClass& payload_class : replay_.classes()) {
       // Skip identical commands, whose relative order cannot be determined.
-      if (some.operations.size() == 1) writes.push_back(some.operations[0]);
+      if (payload_class.operations.size() == 1) writes.push_back(payload_class.operations[0]);
     }
     std::ranges::sort(writes);
     for (const OperationId id : writes) {
-      if (operation(id).outcome != Outcome::ok || positions_[id.value] == kNowhere) continue;
-      const auto [before, first] = newest.try_emplace(operation(id).process % kProcessStep, id);
+      if (operation(id).outcome != Outcome::ok || positions_[id.value] == kUnmatched) continue;
+      const auto [before, first] = newest.try_emplace(operation(id).process % kProcessIdStride, id);
       if (!first && positions_[before->second.value] > positions_[id.value]) {
         return violation_of("client_order", describe(history_, id) +
                                                 " took effect before an earlier command of the "
@@ -181,7 +182,7 @@ class LogOrder {
 
   /// Visits the reads in return order and assigns each the earliest state that yields its reply,
   /// which constrains later reads the least.
-  Finding place_reads() {
+  Finding linearize_reads() {
     std::vector<OperationId> returned;
     for (u32 at = 0; at < history_.operations().size(); ++at) {
       if (history_.operations()[at].outcome == Outcome::ok) returned.push_back(OperationId{at});
@@ -200,26 +201,27 @@ class LogOrder {
       }
       if (read && !history_.reply(operation(id)).empty()) {
         const u64 oldest = seen[operation(id).invoked_event];
-        if (Finding finding = place(id, *read, oldest)) return finding;
+        if (Finding finding = linearize_read(id, *read, oldest)) return finding;
       }
-      if (positions_[id.value] != kNowhere) newest = std::max(newest, positions_[id.value]);
+      if (positions_[id.value] != kUnmatched) newest = std::max(newest, positions_[id.value]);
     }
     return std::nullopt;
   }
 
-  bool explains(OperationId id, const typename Replay::Read& read, u64 entries) {
+  bool read_matches_state(OperationId id, const typename Replay::Read& read, u64 entries) {
     reply_.clear();
     replay_.answer(read, entries, reply_);
     return reply_ == history_.reply(operation(id));
   }
 
-  Finding place(OperationId id, const typename Replay::Read& read, u64 oldest) {
+  Finding linearize_read(OperationId id, const typename Replay::Read& read, u64 oldest) {
     u64 newest = oldest;
-    while (newest < log_.entries().size() && moment(newest) <= operation(id).returned_event) {
+    while (newest < log_.entries().size() &&
+           applied_event(newest) <= operation(id).returned_event) {
       newest += 1;
     }
     for (u64 entries = oldest; entries <= newest; ++entries) {
-      if (!explains(id, read, entries)) continue;
+      if (!read_matches_state(id, read, entries)) continue;
       positions_[id.value] = entries;
       return std::nullopt;
     }
@@ -239,12 +241,13 @@ class LogOrder {
 
 }  // namespace
 
-Finding judge_by_log(const History& history, const CommittedLog& log, u64 starting_entries,
-                     const Waiver& waive) {
+Finding check_against_log(const History& history, const CommittedLog& log, u64 starting_entries,
+                          const Waiver& waive) {
   return LogOrder<LogReplay>{history, log, starting_entries}.run(waive);
 }
 
-Finding judge_by_type(const History& history, const CommittedLog& log, const kv::Service& service) {
+Finding check_against_user_type(const History& history, const CommittedLog& log,
+                                const kv::Service& service) {
   using States = TypedReplay::States;
   if (Finding finding = LogOrder<TypedReplay>{history, log, service, States::kept}.run()) {
     return finding;

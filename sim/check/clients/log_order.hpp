@@ -25,10 +25,12 @@ using Waiver = std::function<bool(const Violation&)>;
 /// acknowledged write is missing from the log or no client requested an entry, `client_order` if
 /// pipelined writes were reordered, and otherwise `linearizability`. See LogReplay for
 /// `starting_entries`.
-Finding judge_by_log(const History& history, const CommittedLog& log, u64 starting_entries = 0,
-                     const Waiver& waive = {});
-/// Like `judge_by_log`, but for a user-defined state machine, which serves as its own reference
-/// model. Also reports `rebuilt_state` if serializing and reloading the state changes any reply.
-Finding judge_by_type(const History& history, const CommittedLog& log, const kv::Service& service);
+Finding check_against_log(const History& history, const CommittedLog& log, u64 starting_entries = 0,
+                          const Waiver& waive = {});
+/// Like `check_against_log`, but for a user-defined state machine, which serves as its own
+/// reference model. Also reports `rebuilt_state` if serializing and reloading the state changes any
+/// reply.
+Finding check_against_user_type(const History& history, const CommittedLog& log,
+                                const kv::Service& service);
 
 }  // namespace snowflk::sim

@@ -33,7 +33,7 @@ void LogReplay::add_starting_entry(u64 index) {
   const std::string_view words[] = {"SET", "x", starting_values_[index - 1]};
   const std::optional<u64> hash = payload_hash(words, scratch_);
   SNOWFLK_ASSERT(hash);
-  classes_[class_with(*hash, *parse_command(words))].starts_at = index;
+  classes_[find_or_add_class(*hash, *parse_command(words))].preloaded_index = index;
 }
 
 void LogReplay::add_operation(const History& history, OperationId id) {
@@ -44,22 +44,22 @@ void LogReplay::add_operation(const History& history, OperationId id) {
   const std::optional<u64> hash = known != 0 ? known : payload_hash(words_, scratch_);
   if (!hash) return;
   u64 plain_hash = *hash;
-  if (command->keeps_deadline && payload_hash(words_, scratch_)) {
-    plain_hash = hash64(kv::key_value_type().make()->older_form(scratch_, 0), 0);
+  if (command->keeps_ttl && payload_hash(words_, scratch_)) {
+    plain_hash = hash64(kv::key_value_type().make()->downgrade_command(scratch_, 0), 0);
   }
-  const u32 found = class_with(plain_hash, *command);
-  if (plain_hash != *hash) keeping_.find_or_add(*hash, found);
+  const u32 found = find_or_add_class(plain_hash, *command);
+  if (plain_hash != *hash) keep_ttl_hashes_.find_or_add(*hash, found);
   if (!command->reads_only()) classes_[found].operations.push_back(id);
 }
 
 /// Copies the `command.words` array but not the strings, which must outlive the replay.
-u32 LogReplay::class_with(u64 hash, const Command& command) {
+u32 LogReplay::find_or_add_class(u64 hash, const Command& command) {
   const u32 found = class_by_hash_.find_or_add(hash, static_cast<u32>(classes_.size()));
   if (found < classes_.size()) return found;
-  Class& made = classes_.emplace_back();
-  made.words.assign(command.words.begin(), command.words.end());
-  made.command = command;
-  made.command.words = made.words;
+  PayloadClass& added = classes_.emplace_back();
+  added.words.assign(command.words.begin(), command.words.end());
+  added.command = command;
+  added.command.words = added.words;
   return found;
 }
 
@@ -68,27 +68,27 @@ bool LogReplay::advance_to(const CommittedLog& log, u64 size) {
   static const u64 kNoOp = hash64(Bytes{}, 0);
   while (replies_.size() < size) {
     const CommittedEntry& entry = log.entries()[replies_.size()];
-    const u32 keeping = keeping_.find(entry.payload_hash);
-    const u32 found =
-        keeping != HashIndex::kNone ? keeping : class_by_hash_.find(entry.payload_hash);
+    const u32 keep_ttl_class = keep_ttl_hashes_.find(entry.payload_hash);
+    const u32 found = keep_ttl_class != HashIndex::kNone ? keep_ttl_class
+                                                         : class_by_hash_.find(entry.payload_hash);
     const bool changes = found != HashIndex::kNone;
     if (!changes && entry.payload_hash != kNoOp) return false;
-    if (changes) classes_[found].command.keeps_deadline = found == keeping;
+    if (changes) classes_[found].command.keeps_ttl = found == keep_ttl_class;
     // A WATCH is checked as a read, even if it went through the log.
     classes_of_.push_back(changes && !classes_[found].command.reads_only() ? found : kNoClass);
     times_.push_back(entry.time.value);
-    if (entry.version >= kv::WatchTable::kExactSince) {
-      model_.tell_apart(log.bounds().changed_keys_max);
+    if (entry.version >= kv::WatchTable::kExactTrackingMinVersion) {
+      model_.set_exact_watch_limit(log.bounds().changed_keys_max);
     }
     model_.begin_entry(entry.time.value);
     replies_.emplace_back(changes ? model_.apply(classes_[found].command) : "");
-    note_versions();
+    record_versions();
     key_counts_.push_back(model_.map().size());
   }
   return true;
 }
 
-void LogReplay::note_versions() {
+void LogReplay::record_versions() {
   for (const std::string& key : model_.changed()) {
     versions_[key].push_back({.after = replies_.size(),
                               .value = std::optional<std::string>{model_.find(key)},

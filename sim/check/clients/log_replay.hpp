@@ -22,11 +22,11 @@ class LogReplay {
   static constexpr u32 kNoClass = UINT32_MAX;
 
   /// A group of operations with identical payloads, whose log entries are indistinguishable.
-  struct Class {
+  struct PayloadClass {
     std::vector<std::string_view> words;  // borrowed from the history, or constant
     Command command;                      // parsed from `words`
     std::vector<OperationId> operations;  // in the order of invocation, including failed ones
-    u64 starts_at = 0;                    // index of this payload in a preloaded log; 0 if absent
+    u64 preloaded_index = 0;              // index of this payload in a preloaded log; 0 if absent
   };
   using Read = Command;
 
@@ -45,7 +45,7 @@ class LogReplay {
   /// The index into classes() for the zero-based `entry`, or kNoClass for a no-op.
   [[nodiscard]] u32 class_of(u64 entry) const { return classes_of_[entry]; }
   [[nodiscard]] const std::string& reply(u64 entry) const { return replies_[entry]; }
-  [[nodiscard]] const std::vector<Class>& classes() const { return classes_; }
+  [[nodiscard]] const std::vector<PayloadClass>& classes() const { return classes_; }
   /// The state after size() entries.
   [[nodiscard]] const Model::Map& map() const { return model_.map(); }
   [[nodiscard]] const Model& model() const { return model_; }
@@ -69,15 +69,15 @@ class LogReplay {
  private:
   void add_starting_entry(u64 index);
   void add_operation(const History& history, OperationId id);
-  u32 class_with(u64 hash, const Command& command);
-  void note_versions();
+  u32 find_or_add_class(u64 hash, const Command& command);
+  void record_versions();
   class StateAt;
 
-  std::vector<Class> classes_;
+  std::vector<PayloadClass> classes_;
   HashIndex class_by_hash_;
   /// Hashes of the SET payloads that have KEEPTTL. Before protocol version 5 the flag is not
   /// logged, so a SET with and without it share one entry in `classes_`.
-  HashIndex keeping_;
+  HashIndex keep_ttl_hashes_;
   std::vector<i64> times_{0};
   std::vector<std::string> starting_values_;
   std::vector<std::string_view> words_;  // scratch: the arguments of one operation

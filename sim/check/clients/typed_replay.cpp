@@ -8,8 +8,8 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr u64 kKeptEvery = 32;
-constexpr u64 kRebuiltEvery = 8;
+constexpr u64 kCheckpointInterval = 32;
+constexpr u64 kReloadInterval = 8;
 
 bool reads(const kv::Service& service, std::string_view name) {
   const kv::CommandSpec* const spec = service.commands().find(as_bytes(name));
@@ -38,11 +38,11 @@ TypedReplay::TypedReplay(const History& history, const kv::Service& service, Sta
     : service_(service),
       type_(*service.type()),
       states_(states),
-      newest_{.machine = std::make_unique<typed::Versioned>(typed::Program{type_})} {
-  const typed::Program& program = newest_.machine->program();
+      newest_{.machine = std::make_unique<typed::VersionedState>(typed::SupportedVersions{type_})} {
+  const typed::SupportedVersions& program = newest_.machine->program();
   for (u32 version = program.oldest(); program.has(version); ++version) {
-    for (const bool anew : {false, true}) {
-      const machine::TypeSwitch one{.version = version, .anew = anew};
+    for (const bool from_scratch : {false, true}) {
+      const machine::TypeSwitch one{.version = version, .from_scratch = from_scratch};
       switches_[hash64(one.encoded(), 0)] = one;
     }
   }
@@ -55,19 +55,19 @@ TypedReplay::TypedReplay(const History& history, const kv::Service& service, Sta
     const u32 next = static_cast<u32>(classes_.size());
     const u32 found = class_by_hash_.find_or_add(hash64(payload, 0), next);
     if (found == next) {
-      Class& made = classes_.emplace_back();
-      made.words = words;
-      made.payload = std::move(payload);
+      PayloadClass& added = classes_.emplace_back();
+      added.words = words;
+      added.payload = std::move(payload);
     }
     classes_[found].operations.push_back(OperationId{at});
   }
-  kept_.push_back(newest_.copy());
+  checkpoints_.push_back(newest_.copy());
 }
 
 bool TypedReplay::advance_to(const CommittedLog& log, u64 size) {
   SNOWFLK_ASSERT(size <= log.entries().size());
   static const u64 kNoOp = hash64(Bytes{}, 0);
-  bound_ = log.bounds().state_bytes_max;
+  state_bytes_max_ = log.bounds().state_bytes_max;
   while (replies_.size() < size) {
     const CommittedEntry& entry = log.entries()[replies_.size()];
     const u32 found = class_by_hash_.find(entry.payload_hash);
@@ -77,23 +77,23 @@ bool TypedReplay::advance_to(const CommittedLog& log, u64 size) {
     }
     classes_of_.push_back(changes ? found : kNoClass);
     entries_.push_back(entry);
-    replies_.push_back(carry_out(newest_));
-    if (states_ == States::rebuilt && newest_.entries % kRebuiltEvery == 0) {
+    replies_.push_back(apply_next(newest_));
+    if (states_ == States::rebuilt && newest_.entries % kReloadInterval == 0) {
       std::string saved;
       newest_.machine->save(saved);
       const bool loaded = newest_.machine->load(saved).has_value();
       SNOWFLK_ASSERT(loaded);  // A state machine must be able to load what it saved.
     }
-    if (newest_.entries % kKeptEvery == 0) kept_.push_back(newest_.copy());
+    if (newest_.entries % kCheckpointInterval == 0) checkpoints_.push_back(newest_.copy());
   }
   return true;
 }
 
 /// Applies the next entry to `state` and returns its reply.
-std::string TypedReplay::carry_out(State& state) const {
+std::string TypedReplay::apply_next(State& state) const {
   const u64 entry = state.entries;
   state.entries += 1;
-  state.machine->set_bound(bound_);
+  state.machine->set_bound(state_bytes_max_);
   state.machine->begin_version(entries_[entry].version);
   const Context context = Context::at(entry + 1, entries_[entry].time.value);
   if (const machine::TypeSwitch* const wanted = switch_at(entry)) {
@@ -122,19 +122,19 @@ void TypedReplay::answer(const Read& read, u64 entries, std::string& reply) {
   SNOWFLK_ASSERT(call.has_value());
   std::vector<std::byte> bytes;
   state_after(entries);
-  const bool done = typed::read(*seen_.machine, *call, bytes, service_.running());
+  const bool done = typed::read(*cursor_.machine, *call, bytes, service_.running());
   SNOWFLK_ASSERT(done);
   reply += as_resp(bytes);
 }
 
 const AnyMachine& TypedReplay::state_after(u64 entries) {
   SNOWFLK_ASSERT(entries <= size());
-  const State& kept = kept_[entries / kKeptEvery];
-  if (seen_.machine == nullptr || seen_.entries > entries || seen_.entries < kept.entries) {
-    seen_ = kept.copy();
+  const State& kept = checkpoints_[entries / kCheckpointInterval];
+  if (cursor_.machine == nullptr || cursor_.entries > entries || cursor_.entries < kept.entries) {
+    cursor_ = kept.copy();
   }
-  while (seen_.entries < entries) carry_out(seen_);
-  return seen_.machine->state();
+  while (cursor_.entries < entries) apply_next(cursor_);
+  return cursor_.machine->state();
 }
 
 }  // namespace snowflk::sim

@@ -32,10 +32,10 @@ class TypedReplay {
   static constexpr u32 kNoClass = UINT32_MAX;
 
   /// A group of operations with identical payloads, whose log entries are indistinguishable.
-  struct Class {
+  struct PayloadClass {
     std::vector<std::string_view> words;  // borrowed from the history
     std::vector<OperationId> operations;  // in the order of invocation, including failed ones
-    u64 starts_at = 0;                    // always 0: user-defined types have no preloaded logs
+    u64 preloaded_index = 0;              // always 0: user-defined types have no preloaded logs
     std::vector<std::byte> payload;
   };
   using Read = std::vector<std::byte>;  // the command as bytes
@@ -59,7 +59,7 @@ class TypedReplay {
     return found == switches_.end() ? nullptr : &found->second;
   }
   [[nodiscard]] const std::string& reply(u64 entry) const { return replies_[entry]; }
-  [[nodiscard]] const std::vector<Class>& classes() const { return classes_; }
+  [[nodiscard]] const std::vector<PayloadClass>& classes() const { return classes_; }
 
   [[nodiscard]] std::optional<Read> as_read(std::span<const std::string_view> words) const;
   /// Appends the reply to `read` in the state after `entries` entries. REQUIRES: entries <= size().
@@ -69,27 +69,27 @@ class TypedReplay {
 
  private:
   struct State {
-    std::unique_ptr<typed::Versioned> machine;
+    std::unique_ptr<typed::VersionedState> machine;
     u64 entries = 0;
     [[nodiscard]] State copy() const {
-      return {.machine = std::make_unique<typed::Versioned>(*machine), .entries = entries};
+      return {.machine = std::make_unique<typed::VersionedState>(*machine), .entries = entries};
     }
   };
-  std::string carry_out(State& state) const;
+  std::string apply_next(State& state) const;
 
   const kv::Service& service_;
   const AnyType& type_;
   States states_;
-  std::vector<Class> classes_;
+  std::vector<PayloadClass> classes_;
   HashIndex class_by_hash_;
   std::map<u64, machine::TypeSwitch> switches_;  // keyed by payload hash
   std::vector<u32> classes_of_;
   std::vector<CommittedEntry> entries_;
-  u64 bound_ = 0;
+  u64 state_bytes_max_ = 0;
   std::vector<std::string> replies_;
   State newest_;
-  std::vector<State> kept_;  // periodic checkpoints for state_after()
-  State seen_;               // the state last returned by state_after()
+  std::vector<State> checkpoints_;  // periodic checkpoints for state_after()
+  State cursor_;                    // the state last returned by state_after()
 };
 
 }  // namespace snowflk::sim

@@ -11,10 +11,11 @@
 namespace snowflk::sim {
 namespace {
 
-std::string phrase(const DiskDamage& damage) {
-  const bool of_all = damage.kind == DamageKind::wiped || damage.kind == DamageKind::rolled_back ||
-                      damage.kind == DamageKind::dropped;
-  if (of_all) return std::string{phrase_of(damage.kind)};
+std::string format_damage(const DiskDamage& damage) {
+  const bool affects_whole_disk = damage.kind == DamageKind::wiped ||
+                                  damage.kind == DamageKind::rolled_back ||
+                                  damage.kind == DamageKind::dropped;
+  if (affects_whole_disk) return std::string{phrase_of(damage.kind)};
   const std::string file = bitcask::file_name(damage.file);
   if (damage.kind == DamageKind::lost_file) {
     return fmt::format("{}: {}", file, phrase_of(damage.kind));
@@ -24,7 +25,7 @@ std::string phrase(const DiskDamage& damage) {
 
 /// Returns true if the node is participating and its log contains the entry.
 bool holds(const World& world, NodeId node, LogIndex entry, Term term) {
-  if (!world.is_up(node) || !is_able(world, node)) return false;
+  if (!world.is_up(node) || !can_participate(world, node)) return false;
   const auto raft = world.raft(node);
   return raft && raft->log->contains(entry, term);
 }
@@ -52,7 +53,7 @@ std::optional<std::string> why_invalid(const Certificate::Refusal& refusal, cons
   for (const DiskDamage& damage : refusal.damages) {
     if (std::ranges::find(cause.damages, damage) != cause.damages.end()) continue;
     return fmt::format("n{} does not refuse because of this damage: {}", refusal.node.value,
-                       phrase_damages({&damage, 1}));
+                       format_damages({&damage, 1}));
   }
   return std::nullopt;
 }
@@ -88,11 +89,11 @@ std::string print_nodes(const std::vector<NodeId>& nodes) {
 
 }  // namespace
 
-std::string phrase_damages(std::span<const DiskDamage> damages) {
+std::string format_damages(std::span<const DiskDamage> damages) {
   constexpr std::size_t kShown = 3;
   std::vector<std::string> phrases;
   for (const DiskDamage& damage : damages.first(std::min(damages.size(), kShown))) {
-    phrases.push_back(phrase(damage));
+    phrases.push_back(format_damage(damage));
   }
   const std::size_t more = damages.size() - phrases.size();
   return fmt::format("{}{}", fmt::join(phrases, "; "),
@@ -112,7 +113,7 @@ Certificate certify(const World& world, const CommittedLog& committed) {
       const RefusalCause cause = rules_of(world).refusal(world, node);
       certificate.refusals.push_back(
           {.node = node, .reason = cause.reason, .damages = cause.damages});
-    } else if (world.is_left_out(node)) {
+    } else if (world.has_permanent_fault(node)) {
       certificate.left_out.push_back({.node = node, .fault = world.host(node).lasting});
     } else if (holds(world, node, certificate.entry, certificate.term)) {
       certificate.holders.push_back(node);
@@ -138,14 +139,14 @@ std::optional<std::string> why_invalid(const Certificate& certificate, const Wor
     if (auto why = why_invalid(refusal, world)) return why;
   }
   NodeId left_out_before;
-  for (const LeftOut& left_out : certificate.left_out) {
+  for (const FaultyNode& left_out : certificate.left_out) {
     const NodeId node = left_out.node;
     if (node <= left_out_before) return fmt::format("n{} is counted twice", node.value);
     left_out_before = node;
     if (rules_of(world).refuses(world, node)) {
       return fmt::format("n{} refuses, so it does not count as left out", node.value);
     }
-    if (!world.is_left_out(node) || world.host(node).lasting != left_out.fault) {
+    if (!world.has_permanent_fault(node) || world.host(node).lasting != left_out.fault) {
       return fmt::format("it is not true that n{} {}", node.value, phrase_of(left_out.fault));
     }
   }
@@ -173,9 +174,9 @@ std::string print(const Certificate& certificate) {
   std::vector<std::string> refusals;
   for (const Certificate::Refusal& refusal : certificate.refusals) {
     refusals.push_back(fmt::format("n{} refuses: {} [{}]", refusal.node.value, refusal.reason,
-                                   phrase_damages(refusal.damages)));
+                                   format_damages(refusal.damages)));
   }
-  for (const LeftOut& left_out : certificate.left_out) {
+  for (const FaultyNode& left_out : certificate.left_out) {
     refusals.push_back(fmt::format("n{} {}", left_out.node.value, phrase_of(left_out.fault)));
   }
   std::string missing;

@@ -25,12 +25,12 @@ struct Certificate {
     std::vector<DiskDamage> damages;  // corruption injected at the reported location
   };
   u32 nodes = 0;
-  LogIndex entry;                 // the newest entry that any node has applied; 0: none
-  Term term;                      // term of `entry`
-  std::vector<NodeId> holders;    // participating nodes that have `entry`, ascending
-  LogIndex missing;               // first committed entry that no participant has, or 0
-  std::vector<Refusal> refusals;  // nodes that refuse to run, ascending
-  std::vector<LeftOut> left_out;  // other nodes with a permanent fault, ascending
+  LogIndex entry;                    // the newest entry that any node has applied; 0: none
+  Term term;                         // term of `entry`
+  std::vector<NodeId> holders;       // participating nodes that have `entry`, ascending
+  LogIndex missing;                  // first committed entry that no participant has, or 0
+  std::vector<Refusal> refusals;     // nodes that refuse to run, ascending
+  std::vector<FaultyNode> left_out;  // other nodes with a permanent fault, ascending
 };
 
 Certificate certify(const World& world, const CommittedLog& committed);
@@ -41,7 +41,7 @@ std::optional<std::string> why_invalid(const Certificate& certificate, const Wor
                                        const CommittedLog& committed);
 
 /// Formats the first few `damages`: "seg-0000000000000001.log at byte 4711: a flipped bit; ...".
-std::string phrase_damages(std::span<const DiskDamage> damages);
+std::string format_damages(std::span<const DiskDamage> damages);
 
 /// Formats the certificate as a single line.
 std::string print(const Certificate& certificate);

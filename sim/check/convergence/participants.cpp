@@ -5,34 +5,37 @@
 
 namespace snowflk::sim {
 
-bool is_able(const World& world, NodeId node) {
-  return !rules_of(world).refuses(world, node) && !world.is_left_out(node);
+bool can_participate(const World& world, NodeId node) {
+  return !rules_of(world).refuses(world, node) && !world.has_permanent_fault(node);
 }
 
-bool is_in_core(const World& world, NodeId node) {
-  return world.members().has(node) && is_able(world, node);
+bool is_participant(const World& world, NodeId node) {
+  return world.members().has(node) && can_participate(world, node);
 }
 
-u32 core_size(const World& world) {
+u32 participant_count(const World& world) {
   u32 core = 0;
-  for (const NodeId node : world.nodes()) core += is_in_core(world, node) ? 1U : 0U;
+  for (const NodeId node : world.nodes()) core += is_participant(world, node) ? 1U : 0U;
   return core;
 }
 
 bool majority_is_possible(const World& world) {
   u32 able = 0;
-  for (const NodeId node : world.nodes()) able |= is_able(world, node) ? 1U << (node.value - 1) : 0;
+  for (const NodeId node : world.nodes()) {
+    able |= can_participate(world, node) ? 1U << (node.value - 1) : 0;
+  }
   return world.is_majority(able);
 }
 
 bool all_have_started(const World& world) {
   return std::ranges::all_of(world.nodes(), [&](NodeId node) {
-    return !is_in_core(world, node) || (world.is_up(node) && world.raft(node));
+    return !is_participant(world, node) || (world.is_up(node) && world.raft(node));
   });
 }
 
-bool anybody_is_left_out(const World& world) {
-  return std::ranges::any_of(world.nodes(), [&](NodeId id) { return world.is_left_out(id); });
+bool any_permanent_fault(const World& world) {
+  return std::ranges::any_of(world.nodes(),
+                             [&](NodeId id) { return world.has_permanent_fault(id); });
 }
 
 Term leading_term(const World& world) {

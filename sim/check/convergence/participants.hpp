@@ -6,17 +6,17 @@
 namespace snowflk::sim {
 
 /// Returns true unless the node refuses to run (e.g. after corruption) or has a permanent fault.
-bool is_able(const World& world, NodeId node);
-/// Returns true if the node is a cluster member for which `is_able` holds.
-bool is_in_core(const World& world, NodeId node);
+bool can_participate(const World& world, NodeId node);
+/// Returns true if the node is a cluster member for which `can_participate` holds.
+bool is_participant(const World& world, NodeId node);
 /// The current number of participants. It may still drop if a node detects corruption.
-u32 core_size(const World& world);
-/// Returns true if the nodes for which `is_able` holds form a quorum.
+u32 participant_count(const World& world);
+/// Returns true if the nodes for which `can_participate` holds form a quorum.
 bool majority_is_possible(const World& world);
 /// Returns true if every participant is up and has finished recovery, during which it could still
 /// have detected corruption.
 bool all_have_started(const World& world);
-bool anybody_is_left_out(const World& world);
+bool any_permanent_fault(const World& world);
 /// The leader's term, or 0 if there is no leader.
 Term leading_term(const World& world);
 

@@ -12,7 +12,7 @@ namespace snowflk::sim {
 namespace {
 
 /// Describes how `node` lags behind the leader. Empty if it has caught up.
-std::string behind(const World& world, NodeId node, const RaftView& leader) {
+std::string why_lagging(const World& world, NodeId node, const RaftView& leader) {
   const auto raft = world.raft(node);
   if (!world.is_up(node) || !raft) return fmt::format("n{} is not up", node.value);
   if (world.host(node).comes_back) return fmt::format("n{} is about to stop", node.value);
@@ -42,9 +42,9 @@ std::string behind(const World& world, NodeId node, const RaftView& leader) {
 /// A node with a permanently full or stalled disk may remain leader while nothing needs its disk.
 /// `serves_writes()` checks that the cluster still accepts writes.
 bool can_lead(const World& world, NodeId leader) {
-  const LastingFault lasting = world.host(leader).lasting;
-  return lasting == LastingFault::none || lasting == LastingFault::disk_full ||
-         lasting == LastingFault::disk_stalled;
+  const PermanentFault lasting = world.host(leader).lasting;
+  return lasting == PermanentFault::none || lasting == PermanentFault::disk_full ||
+         lasting == PermanentFault::disk_stalled;
 }
 
 /// A former leader may have queued seconds of data on a slow link, which delays its new requests.
@@ -72,8 +72,8 @@ std::string why_nodes_not_quiescent(const World& world) {
   const RaftView leading = *world.raft(leader);
   for (u32 id = 1; id <= world.size(); ++id) {
     if (auto why = rules.pending_work(world, NodeId{id}, leader); !why.empty()) return why;
-    if (!is_in_core(world, NodeId{id})) continue;
-    if (auto why = behind(world, NodeId{id}, leading); !why.empty()) return why;
+    if (!is_participant(world, NodeId{id})) continue;
+    if (auto why = why_lagging(world, NodeId{id}, leading); !why.empty()) return why;
     if (auto why = rules.state_difference(world, NodeId{id}, leader); !why.empty()) return why;
     if (has_backlog(world, NodeId{id}, leader)) return fmt::format("the link of n{} is full", id);
   }

@@ -15,7 +15,7 @@ namespace {
 
 bool all_follow(const World& world, NodeId leader) {
   return std::ranges::all_of(world.nodes(), [&](NodeId node) {
-    if (!is_in_core(world, node)) return true;
+    if (!is_participant(world, node)) return true;
     const auto raft = world.raft(node);
     if (!raft || leader.nobody() || raft->leader != leader) return false;
     return node == leader || rules_of(world).is_known_to_leader(world, node, leader);
@@ -25,14 +25,17 @@ bool all_follow(const World& world, NodeId leader) {
 }  // namespace
 
 ReadRound::ReadRound(const World& world)
-    : core_(core_size(world)),
-      core_leads_(!world.leader().nobody() && is_in_core(world, world.leader())),
-      followed_(all_follow(world, world.leader())),
+    : participants_(participant_count(world)),
+      leader_participates_(!world.leader().nobody() && is_participant(world, world.leader())),
+      all_followed_leader_(all_follow(world, world.leader())),
       term_(leading_term(world)),
-      incarnations_(rules_of(world).repair_count(world)) {}
+      repair_count_(rules_of(world).repair_count(world)) {}
 
 Finding ReadRound::check(const World& world) const {
-  if (world.options().safety_only || !core_leads_ || core_size(world) != core_) return std::nullopt;
+  if (world.options().safety_only || !leader_participates_ ||
+      participant_count(world) != participants_) {
+    return std::nullopt;
+  }
   const auto read = unanswered_read(world);
   if (!read) return std::nullopt;
   return violation_of("serving",
@@ -41,8 +44,8 @@ Finding ReadRound::check(const World& world) const {
 }
 
 bool ReadRound::was_disturbed(const World& world) const {
-  return !followed_ || leading_term(world) != term_ ||
-         rules_of(world).repair_count(world) != incarnations_;
+  return !all_followed_leader_ || leading_term(world) != term_ ||
+         rules_of(world).repair_count(world) != repair_count_;
 }
 
 Finding check_failed_write(const World& world, NodeId node, VirtualTime limit) {

@@ -18,11 +18,11 @@ class ReadRound {
   [[nodiscard]] bool was_disturbed(const World& world) const;
 
  private:
-  u32 core_;
-  bool core_leads_;
-  bool followed_;
+  u32 participants_;
+  bool leader_participates_;
+  bool all_followed_leader_;
   Term term_;
-  u64 incarnations_;
+  u64 repair_count_;
 };
 
 /// Call when `node` has rejected a write. That is tolerated until `limit`, and a violation after.

@@ -5,7 +5,7 @@
 namespace snowflk::sim {
 namespace {
 
-Violation spins(const StepView& view, const std::string& how) {
+Violation spinning_violation(const StepView& view, const std::string& how) {
   return violation_of("spinning_node", "node " + text_of(view.node) + " " + how + " (seen at " +
                                            text_of(view.at) + ")");
 }
@@ -15,29 +15,31 @@ Violation spins(const StepView& view, const std::string& how) {
 Finding SpinningNode::observe(const StepView& view) {
   if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
   Activity& activity = nodes_[view.node.value - 1];
-  if (view.at - activity.instant > kWindow) {
-    activity.instant = view.at;
+  if (view.at - activity.input_window_start > kWindow) {
+    activity.input_window_start = view.at;
     activity.inputs = 0;
   }
   activity.inputs += 1;
   if (activity.inputs > kInputsMax) {
-    return spins(view, "took in " + std::to_string(activity.inputs) + " inputs in 10 ms");
+    return spinning_violation(view,
+                              "took in " + std::to_string(activity.inputs) + " inputs in 10 ms");
   }
 
   // A finished merge counts as progress: merges can run back to back, and each scans all keys.
   for_each_event(view, [&](const node::FilesMerged&) { activity.wakes = 0; });
-  if (!view.woken_in_vain) return std::nullopt;
+  if (!view.deadline_still_due) return std::nullopt;
   if (view.task && std::exchange(activity.task, *view.task) != *view.task) activity.wakes = 0;
-  if (view.at - activity.window > kWindow || activity.applied != view.applied) {
-    activity.window = view.at;
+  if (view.at - activity.wake_window_start > kWindow || activity.applied != view.applied) {
+    activity.wake_window_start = view.at;
     activity.applied = view.applied;
     activity.wakes = 0;
   }
   activity.wakes += 1;
   if (activity.wakes <= kWakesMax + view.task_steps) return std::nullopt;
-  return spins(view, "was woken " + std::to_string(activity.wakes) +
-                         " times in 10 ms, applied nothing, and each time asked for a deadline "
-                         "that had already passed");
+  return spinning_violation(
+      view, "was woken " + std::to_string(activity.wakes) +
+                " times in 10 ms, applied nothing, and each time asked for a deadline "
+                "that had already passed");
 }
 
 }  // namespace snowflk::sim

@@ -24,10 +24,10 @@ class SpinningNode {
 
  private:
   struct Activity {
-    Instant instant;
-    u64 inputs = 0;  // inputs received since `instant`
-    Instant window;  // start of the current wake-up window
-    u64 wakes = 0;   // wake-ups without progress in that window
+    Instant input_window_start;
+    u64 inputs = 0;             // inputs received since `input_window_start`
+    Instant wake_window_start;  // start of the current wake-up window
+    u64 wakes = 0;              // wake-ups without progress in that window
     LogIndex applied;
     u64 task = 0;
   };

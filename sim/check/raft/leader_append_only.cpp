@@ -18,8 +18,8 @@ Finding LeaderAppendOnly::observe(const StepView& view) {
   for_each_event(
       view,
       [&](const raft::BecameLeader& elected) {
-        leading_[view.node] =
-            Leading{.term = elected.term, .last_index = elected.last_log_index, .last_term = {}};
+        leading_[view.node] = LeaderLogEnd{
+            .term = elected.term, .last_index = elected.last_log_index, .last_term = {}};
       },
       [&](const raft::LogTruncated& truncated) {
         const auto leads = leading_.find(view.node);
@@ -39,7 +39,7 @@ Finding LeaderAppendOnly::observe(const StepView& view) {
   return finding;
 }
 
-Finding LeaderAppendOnly::check_log(const StepView& view, const Leading& before) const {
+Finding LeaderAppendOnly::check_log(const StepView& view, const LeaderLogEnd& before) const {
   if (view.log->last_index() < before.last_index) {
     return violation(view, before.term,
                      "lost entry " + std::to_string(before.last_index.value) + " of its log");

@@ -15,14 +15,14 @@ class LeaderAppendOnly {
 
  private:
   /// A leader's term and last log entry after its previous step.
-  struct Leading {
+  struct LeaderLogEnd {
     Term term;
     LogIndex last_index;
     Term last_term;
   };
-  Finding check_log(const StepView& view, const Leading& before) const;
+  Finding check_log(const StepView& view, const LeaderLogEnd& before) const;
 
-  FlatMap<NodeId, Leading> leading_;
+  FlatMap<NodeId, LeaderLogEnd> leading_;
 };
 
 }  // namespace snowflk::sim

@@ -5,14 +5,14 @@
 
 #include "core/base/describe.hpp"
 #include "core/node/node.hpp"
-#include "sim/base/frames_seen.hpp"
+#include "sim/base/frame_inspection.hpp"
 
 namespace snowflk::sim {
 namespace {
 
 using spec::Action;
+using spec::GuardFailure;
 using spec::LogEnd;
-using spec::Objection;
 using spec::Server;
 using spec::TermRuns;
 
@@ -29,7 +29,7 @@ spec::Role role_of(const StepView& view) {
   return spec::Role::follower;
 }
 
-struct KeyEvents {
+struct TrustedEvents {
   bool started = false;
   // the received frame was rejected: corrupt, invalid or from an unknown node
   bool refused = false;
@@ -37,8 +37,8 @@ struct KeyEvents {
   LogIndex received;  // last index of a snapshot received from the leader, or 0
 };
 
-KeyEvents key_events_of(const StepView& view) {
-  KeyEvents events;
+TrustedEvents trusted_events_of(const StepView& view) {
+  TrustedEvents events;
   for_each_event(
       view, [&](const node::Started&) { events.started = true; },
       [&](const node::Restored& e) { events.restored = e.index; },
@@ -65,43 +65,43 @@ spec::Config config_of(const raft::Configuration& members) {
 }
 
 /// Maps one step of a node to specification actions and applies them to its spec::Server.
-class Reading {
+class StepMapper {
  public:
-  Reading(const StepView& view, Server& server, spec::Configs& configs, std::vector<Term>& terms,
-          ActionListener* listener)
+  StepMapper(const StepView& view, Server& server, spec::Configs& configs, std::vector<Term>& terms,
+             ActionListener* listener)
       : view_(view), server_(server), configs_(configs), terms_(terms), listener_(listener) {}
 
   /// `installed` is true if the node starts from a leader's snapshot rather than its own log.
   void start(bool first, bool installed);
-  void hear();
-  void act();
+  void map_received_message();
+  void map_spontaneous_actions();
   void compare(bool log_changed);
-  void speak();
+  void check_sent_messages();
 
-  [[nodiscard]] const Objection& objection() const { return objection_; }
+  [[nodiscard]] const GuardFailure& guard_failure() const { return guard_failure_; }
 
  private:
   /// Reports an allowed action to the listener, or records why its guard failed.
-  void take(Action action, NodeId peer, Objection&& why) {
+  void record_action(Action action, NodeId peer, GuardFailure&& why) {
     check(std::move(why));
-    if (!objection_ && listener_ != nullptr) listener_->taken(view_, action, peer, server_);
+    if (!guard_failure_ && listener_ != nullptr) listener_->taken(view_, action, peer, server_);
   }
-  [[gnu::cold]] void object(std::string what) {
-    if (!objection_) objection_ = std::move(what);
+  [[gnu::cold]] void reject(std::string what) {
+    if (!guard_failure_) guard_failure_ = std::move(what);
   }
-  void check(Objection&& why) {
-    if (why && !objection_) objection_ = std::move(why);
+  void check(GuardFailure&& why) {
+    if (why && !guard_failure_) guard_failure_ = std::move(why);
   }
 
   /// Decodes the received message, first applying UpdateTerm if its term is newer.
   template <class T>
   std::optional<T> heard();
-  void hear_request_vote(const std::optional<raft::RequestVote>& request);
+  void on_request_vote(const std::optional<raft::RequestVote>& request);
   void reconfigure(const raft::Configured& entry);
-  void hear_request_vote_reply();
-  void hear_append_entries();
-  void hear_append_entries_reply();
-  [[nodiscard]] u32 entries_taken(const raft::AppendEntries& message) const;
+  void on_request_vote_reply();
+  void on_append_entries();
+  void on_append_entries_reply();
+  [[nodiscard]] u32 entries_accepted(const raft::AppendEntries& message) const;
   void read_terms(Bytes frame, u32 count);
   [[nodiscard]] bool was_elected() const;
   [[nodiscard]] spec::Append append_of(NodeId from, const raft::AppendEntries& message) const {
@@ -111,19 +111,19 @@ class Reading {
             .leader_commit = message.leader_commit,
             .entries = terms_};
   }
-  void say(const node::Send& send);
+  void check_sent_message(const node::Send& send);
 
   const StepView& view_;
   Server& server_;
   spec::Configs& configs_;
   std::vector<Term>& terms_;
   ActionListener* listener_;
-  Objection objection_;
+  GuardFailure guard_failure_;
 };
 
 // ---- Start ------------------------------------------------------------------------------------
 
-void Reading::start(bool first, bool installed) {
+void StepMapper::start(bool first, bool installed) {
   std::vector<Term> log;
   log.reserve(view_.log->last_index().value);
   for (LogIndex i = LogIndex{1}; i <= view_.log->last_index(); i = i.next()) {
@@ -133,14 +133,14 @@ void Reading::start(bool first, bool installed) {
                             .voted_for = view_.voted_for,
                             .log = log,
                             .commit_index = view_.commit};
-  if (installed) return take(Action::restart, NodeId{}, server_.install(stable));
-  if (!first) return take(Action::restart, NodeId{}, server_.restart(stable));
+  if (installed) return record_action(Action::restart, NodeId{}, server_.install(stable));
+  if (!first) return record_action(Action::restart, NodeId{}, server_.restart(stable));
   server_.init(stable);
   for (const raft::Configured& entry : view_.log->configurations()) {  // preloaded by a script
     configs_.try_emplace({.term = view_.log->term_at(entry.index), .index = entry.index},
                          config_of(entry.configuration));
   }
-  take(Action::init, NodeId{}, std::nullopt);
+  record_action(Action::init, NodeId{}, std::nullopt);
 }
 
 // ---- Received messages ------------------------------------------------------------------------
@@ -148,7 +148,7 @@ void Reading::start(bool first, bool installed) {
 /// Returns nullopt if the node ignored the message. For example, a node in contact with a leader
 /// ignores vote requests for newer terms (thesis §4.2.3).
 template <class T>
-std::optional<T> Reading::heard() {
+std::optional<T> StepMapper::heard() {
   auto message = fields_in<T>(view_.heard);
   if (!message) return std::nullopt;
   if constexpr (std::is_same_v<T, raft::PreVoteReply>) {
@@ -156,25 +156,27 @@ std::optional<T> Reading::heard() {
   }
   const bool newer = message->term > server_.current_term();
   if (newer && view_.term < message->term) return std::nullopt;
-  if (newer) take(Action::update_term, view_.heard_from, server_.update_term(message->term));
+  if (newer) {
+    record_action(Action::update_term, view_.received_from, server_.update_term(message->term));
+  }
   return message;
 }
 
-void Reading::hear() {
+void StepMapper::map_received_message() {
   const auto kind = wire::frame_kind(view_.heard);
   if (!kind) return;
   wire::visit_kind(
       *kind,
       Overloaded{
           [&](std::type_identity<raft::RequestVote>) {
-            hear_request_vote(heard<raft::RequestVote>());
+            on_request_vote(heard<raft::RequestVote>());
           },
           [&](std::type_identity<raft::TransferVote>) {
-            hear_request_vote(heard<raft::TransferVote>().transform(&raft::TransferVote::request));
+            on_request_vote(heard<raft::TransferVote>().transform(&raft::TransferVote::request));
           },
-          [&](std::type_identity<raft::RequestVoteReply>) { hear_request_vote_reply(); },
-          [&](std::type_identity<wire::AppendEntriesView>) { hear_append_entries(); },
-          [&](std::type_identity<raft::AppendEntriesReply>) { hear_append_entries_reply(); },
+          [&](std::type_identity<raft::RequestVoteReply>) { on_request_vote_reply(); },
+          [&](std::type_identity<wire::AppendEntriesView>) { on_append_entries(); },
+          [&](std::type_identity<raft::AppendEntriesReply>) { on_append_entries_reply(); },
           [](std::type_identity<raft::PreVote>) {},  // A pre-vote never updates the term.
           [&]<class T>(std::type_identity<T>) {
             if constexpr (requires(T message) { message.term; }) heard<T>();
@@ -182,41 +184,42 @@ void Reading::hear() {
       });
 }
 
-void Reading::hear_request_vote(const std::optional<raft::RequestVote>& request) {
+void StepMapper::on_request_vote(const std::optional<raft::RequestVote>& request) {
   if (!request) return;
-  const NodeId candidate = view_.heard_from;
+  const NodeId candidate = view_.received_from;
   const LogEnd end{.term = request->last_log_term, .index = request->last_log_index};
   const bool of_this_term = request->term == server_.current_term();
   const bool votes = of_this_term && view_.term == request->term && view_.voted_for == candidate;
   if (votes && server_.voted_for() != candidate) {
-    return take(Action::handle_request_vote_request, candidate, server_.grant_vote(candidate, end));
+    return record_action(Action::handle_request_vote_request, candidate,
+                         server_.grant_vote(candidate, end));
   }
   const bool free_to_vote = server_.voted_for().nobody() || server_.voted_for() == candidate;
   // Neither a denied vote nor a duplicate request changes any state.
   if (votes || !of_this_term || !free_to_vote || end < server_.log_end()) {
-    take(Action::handle_request_vote_request, candidate, std::nullopt);
+    record_action(Action::handle_request_vote_request, candidate, std::nullopt);
   }
 }
 
-void Reading::hear_request_vote_reply() {
+void StepMapper::on_request_vote_reply() {
   const auto reply = heard<raft::RequestVoteReply>();
   if (!reply || !reply->vote_granted || reply->term != server_.current_term()) return;
-  take(Action::handle_request_vote_response, view_.heard_from,
-       server_.count_vote(view_.heard_from));
+  record_action(Action::handle_request_vote_response, view_.received_from,
+                server_.count_vote(view_.received_from));
 }
 
-void Reading::hear_append_entries() {
+void StepMapper::on_append_entries() {
   const auto message = heard<raft::AppendEntries>();
   if (!message || message->term != server_.current_term()) return;
   read_terms(view_.heard, message->entry_count);
-  terms_.resize(entries_taken(*message));
-  take(Action::handle_append_entries_request, view_.heard_from,
-       server_.append(append_of(view_.heard_from, *message), view_.commit));
+  terms_.resize(entries_accepted(*message));
+  record_action(Action::handle_append_entries_request, view_.received_from,
+                server_.append(append_of(view_.received_from, *message), view_.commit));
 }
 
 /// Counts the message's entries that are now in the node's log. A node that is out of space may
 /// accept only a prefix.
-u32 Reading::entries_taken(const raft::AppendEntries& message) const {
+u32 StepMapper::entries_accepted(const raft::AppendEntries& message) const {
   u32 taken = 0;
   while (taken < terms_.size() &&
          view_.log->contains(message.prev_log_index + taken + 1, terms_[taken])) {
@@ -225,14 +228,14 @@ u32 Reading::entries_taken(const raft::AppendEntries& message) const {
   return taken;
 }
 
-void Reading::hear_append_entries_reply() {
+void StepMapper::on_append_entries_reply() {
   const auto reply = heard<raft::AppendEntriesReply>();
   if (!reply || !reply->success || reply->term != server_.current_term()) return;
-  take(Action::handle_append_entries_response, view_.heard_from,
-       server_.advance_match(view_.heard_from, reply->match_index));
+  record_action(Action::handle_append_entries_response, view_.received_from,
+                server_.advance_match(view_.received_from, reply->match_index));
 }
 
-void Reading::read_terms(Bytes frame, u32 count) {
+void StepMapper::read_terms(Bytes frame, u32 count) {
   const EntryTerms terms{frame};
   terms_.clear();
   for (u32 i = 0; i < count; ++i) terms_.push_back(terms[i]);
@@ -242,7 +245,7 @@ void Reading::read_terms(Bytes frame, u32 count) {
 
 /// Whether the node leads, or led during the step: if its disk is full, a leader steps down as soon
 /// as it has appended its no-op.
-bool Reading::was_elected() const {
+bool StepMapper::was_elected() const {
   bool elected = role_of(view_) == spec::Role::leader;
   for_each_event(view_, [&](const raft::BecameLeader& event) {
     elected = elected || event.term == view_.term;
@@ -252,106 +255,109 @@ bool Reading::was_elected() const {
 
 /// Maps an appended configuration entry. Any commit index advance that the previous configuration
 /// allows is applied first.
-void Reading::reconfigure(const raft::Configured& entry) {
+void StepMapper::reconfigure(const raft::Configured& entry) {
   const LogIndex commit = std::min(view_.commit, server_.quorum_index());
   if (commit > server_.commit_index() && server_.term_at(commit) == server_.current_term()) {
-    take(Action::advance_commit_index, NodeId{}, server_.advance_commit_index(commit));
+    record_action(Action::advance_commit_index, NodeId{}, server_.advance_commit_index(commit));
   }
   const Term term = view_.log->term_at(entry.index);
   const spec::Config next = config_of(entry.configuration);
-  const bool singly = view_.state != nullptr && !view_.state->options().joint_changes;
-  take(Action::reconfigure, NodeId{}, server_.reconfigure(term, next, singly));
+  const bool single_server_change = view_.state != nullptr && !view_.state->options().joint_changes;
+  record_action(Action::reconfigure, NodeId{},
+                server_.reconfigure(term, next, single_server_change));
   configs_[{.term = term, .index = entry.index}] = next;
 }
 
-void Reading::act() {
-  if (!configs_.empty()) server_.use_latest(configs_);
+void StepMapper::map_spontaneous_actions() {
+  if (!configs_.empty()) server_.use_latest_config(configs_);
   if (view_.term > server_.current_term()) {
-    const bool stands =
+    const bool campaigns =
         view_.term == server_.current_term().next() && view_.voted_for == view_.node;
-    if (!stands) return object("took term " + number(view_.term) + " without hearing of it");
-    take(Action::timeout, NodeId{}, server_.timeout());
+    if (!campaigns) return reject("took term " + number(view_.term) + " without hearing of it");
+    record_action(Action::timeout, NodeId{}, server_.timeout());
   }
   const spec::Role role = role_of(view_);
   if (was_elected() && server_.role() != spec::Role::leader) {
-    take(Action::become_leader, NodeId{}, server_.become_leader());
+    record_action(Action::become_leader, NodeId{}, server_.become_leader());
   }
   // Appending must not change earlier entries. Comparing only the final log ends would miss that.
   if (!view_.log->contains(server_.last_index(), server_.last_term()) &&
       server_.last_index() < view_.log->last_index()) {
-    object("overwrote entry " + number(server_.last_index()) + " of term " +
+    reject("overwrote entry " + number(server_.last_index()) + " of term " +
            number(server_.last_term()) + " without a message from a newer leader");
   }
-  while (!objection_ && server_.last_index() < view_.log->last_index()) {
+  while (!guard_failure_ && server_.last_index() < view_.log->last_index()) {
     const LogIndex index = server_.last_index().next();
     if (const auto* entry = view_.log->configured_at(index);
         entry != nullptr && entry->index == index) {
       reconfigure(*entry);
     } else {
-      take(Action::client_request, NodeId{}, server_.client_request(view_.log->term_at(index)));
+      record_action(Action::client_request, NodeId{},
+                    server_.client_request(view_.log->term_at(index)));
     }
   }
   if (view_.commit > server_.commit_index()) {
-    take(Action::advance_commit_index, NodeId{}, server_.advance_commit_index(view_.commit));
+    record_action(Action::advance_commit_index, NodeId{},
+                  server_.advance_commit_index(view_.commit));
   }
-  if (role == spec::Role::follower && server_.role() != role && !objection_) {
+  if (role == spec::Role::follower && server_.role() != role && !guard_failure_) {
     server_.step_down();
-    take(Action::step_down, NodeId{}, std::nullopt);
+    record_action(Action::step_down, NodeId{}, std::nullopt);
   }
 }
 
-void Reading::compare(bool log_changed) {
-  if (objection_) return;
+void StepMapper::compare(bool log_changed) {
+  if (guard_failure_) return;
   if (view_.term != server_.current_term()) {
-    return object("went back to term " + number(view_.term) + " from term " +
+    return reject("went back to term " + number(view_.term) + " from term " +
                   number(server_.current_term()));
   }
   if (view_.voted_for != server_.voted_for()) {
-    return object(
+    return reject(
         "has a vote for " +
         (view_.voted_for.nobody() ? "nobody" : "node " + number(view_.voted_for)) + " in term " +
         number(view_.term) + ", but should have " +
         (server_.voted_for().nobody() ? "none" : "one for node " + number(server_.voted_for())));
   }
   if (role_of(view_) != server_.role()) {
-    return object("is a candidate of term " + number(view_.term) + " without an election");
+    return reject("is a candidate of term " + number(view_.term) + " without an election");
   }
   const LogEnd end{.term = view_.log->last_term(), .index = view_.log->last_index()};
   if (end != server_.log_end()) {
-    return object("has a log that ends with entry " + number(end.index) + " of term " +
+    return reject("has a log that ends with entry " + number(end.index) + " of term " +
                   number(end.term) + ", but it should end with entry " +
                   number(server_.last_index()) + " of term " + number(server_.last_term()));
   }
   // Normally only the newest runs of equal terms change. A long simulation has one run per leader,
-  // so `has_its_runs()` compares the older ones incrementally during idle steps.
+  // so `term_runs_match()` compares the older ones incrementally during idle steps.
   constexpr std::size_t kRunsCompared = 8;
   const auto runs = server_.runs();
   for (const TermRuns::Run& run :
        runs.last(log_changed ? std::min(kRunsCompared, runs.size()) : 0)) {
     if (!has_run(*view_.log, run)) {
       const LogIndex index = view_.log->contains(run.first, run.term) ? run.last : run.first;
-      return object("has entry " + number(index) + " with a wrong term, which should be " +
+      return reject("has entry " + number(index) + " with a wrong term, which should be " +
                     number(run.term));
     }
   }
   if (!configs_.empty() && view_.state != nullptr &&
       config_of(view_.state->raft()->configuration()) != server_.config()) {
-    return object("uses the " + text_of(view_.state->raft()->configuration()) +
+    return reject("uses the " + text_of(view_.state->raft()->configuration()) +
                   ", which are not those of the latest configuration in its log");
   }
   if (view_.commit != server_.commit_index()) {
-    object("lowered its commitIndex from " + number(server_.commit_index()) + " to " +
+    reject("lowered its commitIndex from " + number(server_.commit_index()) + " to " +
            number(view_.commit));
   }
 }
 
 // ---- Sent messages ----------------------------------------------------------------------------
 
-void Reading::speak() {
-  for (const node::Send& send : view_.sends) say(send);
+void StepMapper::check_sent_messages() {
+  for (const node::Send& send : view_.sends) check_sent_message(send);
 }
 
-void Reading::say(const node::Send& send) {
+void StepMapper::check_sent_message(const node::Send& send) {
   const auto kind = peek_kind(send.frame);
   if (kind == wire::kKindOf<raft::AppendEntries>) {
     const auto message = fields_in<raft::AppendEntries>(send.frame);
@@ -364,7 +370,7 @@ void Reading::say(const node::Send& send) {
     check(reply->success ? server_.sends_match(reply->term, reply->match_index)
                          : server_.sends_term(reply->term));
   } else if (const auto request = vote_request_in(send.frame)) {
-    check(server_.sends_candidacy(
+    check(server_.sends_vote_request(
         request->term, LogEnd{.term = request->last_log_term, .index = request->last_log_index}));
   } else if (kind == wire::kKindOf<raft::RequestVoteReply>) {
     const auto reply = fields_in<raft::RequestVoteReply>(send.frame);
@@ -376,10 +382,10 @@ void Reading::say(const node::Send& send) {
 
 /// Compares the next few runs of equal terms with the log, round-robin, until all have been
 /// compared since the log last changed. Returns false on a mismatch.
-bool has_its_runs(const raft::Log& log, std::span<const TermRuns::Run> runs, std::size_t& next,
-                  std::size_t& compared) {
-  constexpr std::size_t kRunsAStep = 4;
-  for (std::size_t i = 0; i < kRunsAStep && compared < runs.size(); ++i, ++compared) {
+bool term_runs_match(const raft::Log& log, std::span<const TermRuns::Run> runs, std::size_t& next,
+                     std::size_t& compared) {
+  constexpr std::size_t kRunsPerStep = 4;
+  for (std::size_t i = 0; i < kRunsPerStep && compared < runs.size(); ++i, ++compared) {
     if (next >= runs.size()) next = 0;
     if (!has_run(log, runs[next])) return false;
     next += 1;
@@ -408,7 +414,7 @@ Finding Refinement::observe(const StepView& view, ActionListener* listener) {
   SNOWFLK_ASSERT(view.node.value >= 1);
   SNOWFLK_ASSERT(view.node.value <= nodes_.size());
   NodeState& node = nodes_[view.node.value - 1];
-  const KeyEvents events = view.events.empty() ? KeyEvents{} : key_events_of(view);
+  const TrustedEvents events = view.events.empty() ? TrustedEvents{} : trusted_events_of(view);
   if (node.received == LogIndex{}) node.received = events.received;
   // The node is booting or stopped in this step. In the latter case its changes are not durable and
   // no message reveals them.
@@ -419,7 +425,7 @@ Finding Refinement::observe(const StepView& view, ActionListener* listener) {
                      events.started || view.raft == nullptr;
   if (log_changed) node.runs_compared = 0;
   if (!events.started && is_quiet(view, node.server)) {
-    if (has_its_runs(*view.log, node.server.runs(), node.next_run, node.runs_compared)) {
+    if (term_runs_match(*view.log, node.server.runs(), node.next_run, node.runs_compared)) {
       return std::nullopt;
     }
     log_changed = true;
@@ -429,20 +435,20 @@ Finding Refinement::observe(const StepView& view, ActionListener* listener) {
     node.server = Server{view.node, static_cast<u32>(nodes_.size()), founders_};
     node.has_started = false;
   }
-  Reading reading{view, node.server, configs_, terms_, listener};
+  StepMapper mapper{view, node.server, configs_, terms_, listener};
   if (events.started) {
     const bool installed = node.received != LogIndex{} && events.restored >= node.received;
-    reading.start(!node.has_started, installed && node.has_started);
+    mapper.start(!node.has_started, installed && node.has_started);
     node.has_started = true;
     node.received = LogIndex{};
   } else if (!view.heard.empty() && !events.refused) {
-    reading.hear();
+    mapper.map_received_message();
   }
-  reading.act();
-  reading.compare(log_changed);
-  reading.speak();
-  if (!reading.objection()) return std::nullopt;
-  return violation_of("refinement", "node " + text_of(view.node) + " " + *reading.objection() +
+  mapper.map_spontaneous_actions();
+  mapper.compare(log_changed);
+  mapper.check_sent_messages();
+  if (!mapper.guard_failure()) return std::nullopt;
+  return violation_of("refinement", "node " + text_of(view.node) + " " + *mapper.guard_failure() +
                                         ": no action of the specification allows that (at " +
                                         text_of(view.at) + ")");
 }

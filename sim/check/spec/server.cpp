@@ -18,7 +18,7 @@ namespace {
 u32 bit(NodeId node) { return 1U << (node.value - 1); }
 
 /// Formats a quorum count: "2 of 5", or "2 of 3 new and 1 of 3 old" in a joint configuration.
-[[gnu::cold]] std::string share_text(u32 servers, const Config& config) {
+[[gnu::cold]] std::string quorum_count_text(u32 servers, const Config& config) {
   const auto of = [&](u32 set) {
     return std::to_string(std::popcount(servers & set)) + " of " +
            std::to_string(std::popcount(set));
@@ -60,7 +60,7 @@ Term Server::term_at(LogIndex index) const {
 
 // "a server always uses the latest configuration in its log, regardless of whether the entry is
 // committed"
-void Server::use_latest(const Configs& configs) {
+void Server::use_latest_config(const Configs& configs) {
   const auto latest = std::find_if(configs.rbegin(), configs.rend(), [&](const auto& entry) {
     return has_entry(entry.first.index, entry.first.term);
   });
@@ -68,7 +68,7 @@ void Server::use_latest(const Configs& configs) {
   config_index_ = latest == configs.rend() ? LogIndex{} : latest->first.index;
 }
 
-Objection Server::reconfigure(Term term, const Config& next, bool singly) {
+GuardFailure Server::reconfigure(Term term, const Config& next, bool single_server_change) {
   if (auto why = client_request(term)) return why;
   if (config_index_ > commit_index_) {
     return "appended a configuration before that of entry " + number(config_index_) +
@@ -77,14 +77,14 @@ Objection Server::reconfigure(Term term, const Config& next, bool singly) {
   if (term_at(commit_index_) != current_term_) {
     return "appended a configuration before it had committed an entry of term " + number(term);
   }
-  if (auto why = wrong_successor(next, singly)) return why;
+  if (auto why = check_config_transition(next, single_server_change)) return why;
   config_ = next;
   config_index_ = last_index();
   return std::nullopt;
 }
 
 /// Each quorum of `next` must overlap each quorum of the present configuration.
-Objection Server::wrong_successor(const Config& next, bool singly) const {
+GuardFailure Server::check_config_transition(const Config& next, bool single_server_change) const {
   if (config_.outgoing != 0) {
     if (next.voters == config_.voters && next.outgoing == 0) return std::nullopt;
     return "left a joint configuration for a configuration other than its new one";
@@ -92,7 +92,8 @@ Objection Server::wrong_successor(const Config& next, bool singly) const {
   if ((next.voters & ~(config_.voters | config_.learners)) != 0) {
     return "promoted a server that was not a learner";
   }
-  const bool is_direct = std::popcount(next.voters ^ config_.voters) <= (singly ? 1 : 0);
+  const bool is_direct =
+      std::popcount(next.voters ^ config_.voters) <= (single_server_change ? 1 : 0);
   if (next.outgoing == config_.voters || (next.outgoing == 0 && is_direct)) return std::nullopt;
   return "changed the voters without a joint configuration";
 }
@@ -111,7 +112,7 @@ void Server::init(const Stable& stable) {
 
 // "Server i restarts from stable storage. It loses everything but its currentTerm, votedFor, and
 // log."
-Objection Server::restart(const Stable& stable) {
+GuardFailure Server::restart(const Stable& stable) {
   if (auto why = restart_hard_state(stable)) return why;
   if (auto why = restart_log(stable)) return why;
   // A faulty disk may hide the newest commitIndex at one restart and return it at a later one.
@@ -124,7 +125,7 @@ Objection Server::restart(const Stable& stable) {
   return std::nullopt;
 }
 
-Objection Server::install(const Stable& stable) {
+GuardFailure Server::install(const Stable& stable) {
   // A server with a corrupt log may first learn of a newer term from the snapshot.
   if (!stable.log.empty() && stable.log.back() > current_term_) {
     static_cast<void>(update_term(stable.log.back()));
@@ -145,7 +146,7 @@ void Server::start_as_follower(const Stable& stable) {
   truncations_.clear();
 }
 
-Objection Server::restart_hard_state(const Stable& stable) const {
+GuardFailure Server::restart_hard_state(const Stable& stable) const {
   if (stable.current_term > current_term_) {
     return "restarted in term " + number(stable.current_term) + ", which it had never seen";
   }
@@ -169,7 +170,7 @@ Objection Server::restart_hard_state(const Stable& stable) const {
          number(stable.current_term) + " that it had never given";
 }
 
-Objection Server::restart_log(const Stable& stable) const {
+GuardFailure Server::restart_log(const Stable& stable) const {
   if (stable.log.size() < reported_match_.value) {
     return "restarted without entry " + number(reported_match_) + ", which it had acknowledged";
   }
@@ -177,7 +178,7 @@ Objection Server::restart_log(const Stable& stable) const {
   std::vector<Term> earlier = log_;
   for (auto undone = truncations_.rbegin(); undone != truncations_.rend(); ++undone) {
     earlier.resize(undone->from.value - 1);
-    earlier.insert(earlier.end(), undone->taken.begin(), undone->taken.end());
+    earlier.insert(earlier.end(), undone->removed_terms.begin(), undone->removed_terms.end());
     if (is_prefix(stable.log, earlier)) return std::nullopt;
   }
   return "restarted with a log of " + std::to_string(stable.log.size()) +
@@ -185,7 +186,7 @@ Objection Server::restart_log(const Stable& stable) const {
 }
 
 // "Any RPC with a newer term causes the recipient to advance its term first."
-Objection Server::update_term(Term term) {
+GuardFailure Server::update_term(Term term) {
   if (term <= current_term_) return "took the older term " + number(term);
   end_leadership();
   current_term_ = term;
@@ -197,7 +198,7 @@ Objection Server::update_term(Term term) {
 // ---- Elections --------------------------------------------------------------------------------
 
 // "Server i times out and starts a new election." state[i] \in {Follower, Candidate}
-Objection Server::timeout() {
+GuardFailure Server::timeout() {
   if (role_ == Role::leader) {
     return "started an election while it led term " + number(current_term_);
   }
@@ -211,7 +212,7 @@ Objection Server::timeout() {
 }
 
 // logOk /\ votedFor[i] \in {Nil, j}
-Objection Server::grant_vote(NodeId candidate, const LogEnd& end) {
+GuardFailure Server::grant_vote(NodeId candidate, const LogEnd& end) {
   if (!voted_for_.nobody() && voted_for_ != candidate) {
     return "voted for node " + number(candidate) + " in term " + number(current_term_) +
            ", but had already voted for node " + number(voted_for_);
@@ -225,19 +226,19 @@ Objection Server::grant_vote(NodeId candidate, const LogEnd& end) {
   return std::nullopt;
 }
 
-Objection Server::count_vote(NodeId voter) {
+GuardFailure Server::count_vote(NodeId voter) {
   if (role_ == Role::candidate) votes_granted_ |= bit(voter);
   return std::nullopt;
 }
 
 // state[i] = Candidate /\ votesGranted[i] \in Quorum
-Objection Server::become_leader() {
+GuardFailure Server::become_leader() {
   if (role_ != Role::candidate) {
     return "became leader of term " + number(current_term_) + " without being a candidate";
   }
   if (!config_.is_quorum(votes_granted_)) {
     return "became leader of term " + number(current_term_) + " with " +
-           share_text(votes_granted_, config_) + " votes";
+           quorum_count_text(votes_granted_, config_) + " votes";
   }
   role_ = Role::leader;
   match_index_.fill(LogIndex{});
@@ -259,7 +260,7 @@ void Server::end_leadership() {
 // ---- Logs -------------------------------------------------------------------------------------
 
 // state[i] = Leader; the entry has currentTerm[i]
-Objection Server::client_request(Term term) {
+GuardFailure Server::client_request(Term term) {
   const LogIndex index = last_index().next();
   if (role_ != Role::leader) {
     return "has a new entry " + number(index) + " of term " + number(term) +
@@ -281,7 +282,7 @@ void Server::push_entry(Term term) {
 // HandleAppendEntriesRequest, with logOk: 3. "If an existing entry conflicts with a new one,
 // delete the existing entry and all that follow it", 4. "Append any new entries not already in the
 // log", 5. "set commitIndex = min(leaderCommit, index of last new entry)".
-Objection Server::append(const Append& append, LogIndex commit) {
+GuardFailure Server::append(const Append& append, LogIndex commit) {
   if (role_ == Role::leader) {
     return "accepted entries from node " + number(append.from) + " as leader of term " +
            number(current_term_);
@@ -313,13 +314,13 @@ void Server::store(LogIndex prev, std::span<const Term> entries) {
 void Server::truncate(LogIndex from) {
   const auto first = log_.begin() + static_cast<std::ptrdiff_t>(from.value - 1);
   truncations_.push_back(
-      Truncation{.during = current_term_, .from = from, .taken = {first, log_.end()}});
+      Truncation{.during = current_term_, .from = from, .removed_terms = {first, log_.end()}});
   log_.erase(first, log_.end());
   runs_.truncate(from);
   reported_match_ = std::min(reported_match_, from.previous());
 }
 
-Objection Server::advance_match(NodeId follower, LogIndex match) {
+GuardFailure Server::advance_match(NodeId follower, LogIndex match) {
   if (role_ != Role::leader) return std::nullopt;
   LogIndex& known = match_index_[follower.value - 1];
   known = std::max(known, match);
@@ -341,7 +342,7 @@ LogIndex Server::quorum_index() const {
 }
 
 // "The maximum indexes for which a quorum agrees", and log[i][index].term = currentTerm[i]
-Objection Server::advance_commit_index(LogIndex index) {
+GuardFailure Server::advance_commit_index(LogIndex index) {
   if (role_ != Role::leader) {
     return "set commitIndex to " + number(index) + " without a message from a leader";
   }
@@ -350,7 +351,7 @@ Objection Server::advance_commit_index(LogIndex index) {
   }
   if (!config_.is_quorum(holders_of(index))) {
     return "set commitIndex to " + number(index) + ", but knew that entry on only " +
-           share_text(holders_of(index), config_) + " servers";
+           quorum_count_text(holders_of(index), config_) + " servers";
   }
   if (term_at(index) != current_term_) {
     return "set commitIndex to " + number(index) + " by counting replicas as leader of term " +
@@ -362,29 +363,30 @@ Objection Server::advance_commit_index(LogIndex index) {
 
 // ---- Sent messages ----------------------------------------------------------------------------
 
-Objection Server::sends_term(Term term) {
+GuardFailure Server::sends_term(Term term) {
   if (term > current_term_) {
     return "sent a message of term " + number(term) + " while in term " + number(current_term_);
   }
   reported_term_ = std::max(reported_term_, term);
-  std::erase_if(truncations_, [&](const Truncation& some) { return some.during < term; });
+  std::erase_if(truncations_,
+                [&](const Truncation& truncation) { return truncation.during < term; });
   return std::nullopt;
 }
 
-Objection Server::sends_candidacy(Term term, const LogEnd& end) {
-  const auto stood = candidacies_.find(term);
-  if (stood == candidacies_.end()) {
+GuardFailure Server::sends_vote_request(Term term, const LogEnd& end) {
+  const auto candidacy = candidacies_.find(term);
+  if (candidacy == candidacies_.end()) {
     return "asked for votes in term " + number(term) + " without being a candidate";
   }
-  if (stood->second != end) {
+  if (candidacy->second != end) {
     return "asked for votes in term " + number(term) + " as if its log " + end_text(end) +
-           ", but it " + end_text(stood->second);
+           ", but it " + end_text(candidacy->second);
   }
   reported_vote_ = std::max(reported_vote_, term);
   return sends_term(term);
 }
 
-Objection Server::sends_vote(Term term, NodeId candidate) {
+GuardFailure Server::sends_vote(Term term, NodeId candidate) {
   const auto vote = votes_.find(term);
   if (vote == votes_.end() || vote->second != candidate) {
     return "sent node " + number(candidate) + " a vote in term " + number(term) +
@@ -396,7 +398,7 @@ Objection Server::sends_vote(Term term, NodeId candidate) {
 
 // A message of an earlier leadership may have waited for its entries to be read from disk. The
 // current log may differ by now, so the message is compared with the log of that time.
-Objection Server::sends_entries(Term term, const Append& append) {
+GuardFailure Server::sends_entries(Term term, const Append& append) {
   const auto led = leaderships_.find(term);
   if (led == leaderships_.end()) {
     return "sent entries as leader of term " + number(term) + ", but never led that term";
@@ -420,7 +422,7 @@ Objection Server::sends_entries(Term term, const Append& append) {
          (is_over ? " as leader of term " + number(term) : "");
 }
 
-Objection Server::sends_match(Term term, LogIndex match) {
+GuardFailure Server::sends_match(Term term, LogIndex match) {
   const auto known = matches_.find(term);
   if (known == matches_.end() || known->second < match) {
     return "acknowledged entry " + number(match) + " to the leader of term " + number(term) +
@@ -434,7 +436,8 @@ Objection Server::sends_match(Term term, LogIndex match) {
 /// Records that the log up to `match` is durable, including any truncations within that range.
 void Server::note_durable(LogIndex match) {
   reported_match_ = std::max(reported_match_, std::min(match, last_index()));
-  std::erase_if(truncations_, [&](const Truncation& some) { return some.from <= match; });
+  std::erase_if(truncations_,
+                [&](const Truncation& truncation) { return truncation.from <= match; });
 }
 
 }  // namespace snowflk::sim::spec

@@ -76,7 +76,7 @@ constexpr std::string_view name_of(Action action) {
 }
 
 /// Why an action or message is not allowed, phrased to follow "node 2". nullopt if it is allowed.
-using Objection = std::optional<std::string>;
+using GuardFailure = std::optional<std::string>;
 
 inline constexpr std::size_t kServersMax = 9;
 
@@ -145,7 +145,7 @@ class Server {
 
   [[nodiscard]] const Config& config() const { return config_; }
   /// Finds the latest of `configs` in the log. To be called after each change of the log.
-  void use_latest(const Configs& configs);
+  void use_latest_config(const Configs& configs);
   /// The highest index that this leader knows to be replicated on a quorum.
   [[nodiscard]] LogIndex quorum_index() const;
 
@@ -153,44 +153,44 @@ class Server {
 
   /// Init, but with the given state.
   void init(const Stable& stable);
-  Objection restart(const Stable& stable);
+  GuardFailure restart(const Stable& stable);
   /// The server starts from a leader's snapshot instead of its log: "discard the entire log"
   /// (Figure 13). Other checks compare committed entries with those of other servers.
-  Objection install(const Stable& stable);
-  Objection update_term(Term term);
-  Objection timeout();
+  GuardFailure install(const Stable& stable);
+  GuardFailure update_term(Term term);
+  GuardFailure timeout();
   /// The server grants its vote.
-  Objection grant_vote(NodeId candidate, const LogEnd& end);
+  GuardFailure grant_vote(NodeId candidate, const LogEnd& end);
   /// Counts the vote of `voter` for the current term.
-  Objection count_vote(NodeId voter);
-  Objection become_leader();
-  Objection client_request(Term term);
-  /// The leader appends the configuration `next`. If `singly` is set, it may add or remove one
-  /// voter without joint consensus.
-  Objection reconfigure(Term term, const Config& next, bool singly);
+  GuardFailure count_vote(NodeId voter);
+  GuardFailure become_leader();
+  GuardFailure client_request(Term term);
+  /// The leader appends the configuration `next`. If `single_server_change` is set, it may add or
+  /// remove one voter without joint consensus.
+  GuardFailure reconfigure(Term term, const Config& next, bool single_server_change);
   /// Handles an AppendEntries of the current term. `commit` is the server's commitIndex afterwards.
-  Objection append(const Append& append, LogIndex commit);
+  GuardFailure append(const Append& append, LogIndex commit);
   /// Handles a successful reply of the current term.
-  Objection advance_match(NodeId follower, LogIndex match);
-  Objection advance_commit_index(LogIndex index);
+  GuardFailure advance_match(NodeId follower, LogIndex match);
+  GuardFailure advance_commit_index(LogIndex index);
   void step_down();
 
   // ---- Sent messages ----------------------------------------------------------------------------
   // A message may be sent late, but must match the server's state when it was created.
 
-  Objection sends_candidacy(Term term, const LogEnd& end);
-  Objection sends_vote(Term term, NodeId candidate);
-  Objection sends_entries(Term term, const Append& append);
-  Objection sends_match(Term term, LogIndex match);
+  GuardFailure sends_vote_request(Term term, const LogEnd& end);
+  GuardFailure sends_vote(Term term, NodeId candidate);
+  GuardFailure sends_entries(Term term, const Append& append);
+  GuardFailure sends_match(Term term, LogIndex match);
   /// Sending any message in `term` implies that the server has persisted that term.
-  Objection sends_term(Term term);
+  GuardFailure sends_term(Term term);
 
  private:
   /// Truncated entries. They come back after a crash if the truncation was not durable.
   struct Truncation {
     Term during;
     LogIndex from;
-    std::vector<Term> taken;
+    std::vector<Term> removed_terms;
   };
 
   /// A term in which this server was leader. Messages from that term may be sent late, but must
@@ -202,9 +202,10 @@ class Server {
   };
 
   [[nodiscard]] u32 holders_of(LogIndex index) const;
-  [[nodiscard]] Objection wrong_successor(const Config& next, bool singly) const;
-  [[nodiscard]] Objection restart_hard_state(const Stable& stable) const;
-  [[nodiscard]] Objection restart_log(const Stable& stable) const;
+  [[nodiscard]] GuardFailure check_config_transition(const Config& next,
+                                                     bool single_server_change) const;
+  [[nodiscard]] GuardFailure restart_hard_state(const Stable& stable) const;
+  [[nodiscard]] GuardFailure restart_log(const Stable& stable) const;
   void start_as_follower(const Stable& stable);
   void end_leadership();
   void push_entry(Term term);

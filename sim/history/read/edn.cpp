@@ -41,10 +41,10 @@ std::size_t append_unicode_escape(std::string_view text, std::string& out) {
 /// The character that a backslash and `letter` stand for in a string.
 std::optional<char> unescaped(char letter) {
   constexpr std::string_view kLetters = "nrtbf\"\\";
-  constexpr std::string_view kMeant = "\n\r\t\b\f\"\\";
+  constexpr std::string_view kUnescaped = "\n\r\t\b\f\"\\";
   const std::size_t at = kLetters.find(letter);
   if (at == std::string_view::npos) return std::nullopt;
-  return kMeant[at];
+  return kUnescaped[at];
 }
 
 /// The size of the text in quotes at the beginning of `text`, with both quotes.
@@ -64,7 +64,7 @@ const Edn* Edn::find(std::string_view name) const {
   return nullptr;
 }
 
-std::unexpected<InputError> EdnReader::wrong(std::string what) const {
+std::unexpected<InputError> EdnReader::parse_error(std::string what) const {
   return std::unexpected(InputError{.line = line_, .what = std::move(what)});
 }
 
@@ -89,9 +89,9 @@ EdnReader::Result EdnReader::next() {
 
 // The recursion is bounded: value() refuses to go deeper than kDepthMax.
 EdnReader::Result EdnReader::value(u32 depth) {
-  if (!more()) return wrong("expected a value before the end of the file");
+  if (!more()) return parse_error("expected a value before the end of the file");
   if (depth > kDepthMax) {
-    return wrong("expected at most " + std::to_string(kDepthMax) + " nested brackets");
+    return parse_error("expected at most " + std::to_string(kDepthMax) + " nested brackets");
   }
   switch (rest_.front()) {
     case '{': return list('}', Edn::Kind::map, depth);
@@ -101,7 +101,7 @@ EdnReader::Result EdnReader::value(u32 depth) {
     case '#': return dispatch(depth);
     case '}':
     case ']':
-    case ')': return wrong(std::string{"expected a value, found '"} + rest_.front() + "'");
+    case ')': return parse_error(std::string{"expected a value, found '"} + rest_.front() + "'");
     default: return atom();
   }
 }
@@ -111,7 +111,7 @@ EdnReader::Result EdnReader::list(char close, Edn::Kind kind, u32 depth) {
   advance(1);
   for (;;) {
     if (!more()) {
-      return wrong(std::string{"expected '"} + close + "' before the end of the file");
+      return parse_error(std::string{"expected '"} + close + "' before the end of the file");
     }
     if (rest_.front() == close) break;
     if (rest_.starts_with("#_")) {  // a comment: the next value is ignored
@@ -125,7 +125,7 @@ EdnReader::Result EdnReader::list(char close, Edn::Kind kind, u32 depth) {
   }
   advance(1);
   if (kind == Edn::Kind::map && out.items.size() % 2 != 0) {
-    return wrong("expected a value for each key of the map");
+    return parse_error("expected a value for each key of the map");
   }
   return out;
 }
@@ -145,10 +145,10 @@ EdnReader::Result EdnReader::string() {
     } else if (const auto size = append_unicode_escape(rest_.substr(at - 1), out.text); size != 0) {
       at += size - 2;
     } else {
-      return wrong(R"(expected \n, \r, \t, \b, \f, \uXXXX, \\ or \" within a string)");
+      return parse_error(R"(expected \n, \r, \t, \b, \f, \uXXXX, \\ or \" within a string)");
     }
   }
-  if (at >= rest_.size()) return wrong("expected '\"' before the end of the file");
+  if (at >= rest_.size()) return parse_error("expected '\"' before the end of the file");
   advance(at + 1);
   return out;
 }

@@ -48,7 +48,7 @@ class EdnReader {
   Edn atom();
   Edn word(std::size_t size);
   void advance(std::size_t count);
-  [[nodiscard]] std::unexpected<InputError> wrong(std::string what) const;
+  [[nodiscard]] std::unexpected<InputError> parse_error(std::string what) const;
 
   std::string_view rest_;
   u64 line_ = 1;

@@ -29,43 +29,43 @@ std::expected<std::optional<std::string>, std::string> scalar_of(const Edn& edn)
 }
 
 /// Whether the value is the [old new] of a cas.
-bool is_exchange(const Edn& value, const PlainEvent& event) {
+bool is_cas_pair(const Edn& value, const ParsedEvent& event) {
   return event.f == "cas" && is_pair(value) && is_scalar(value.items[1]);
 }
 
 /// Whether the value is [key value], as jepsen.independent writes it.
-bool names_key(const Edn& value, const PlainEvent& event) {
+bool names_key(const Edn& value, const ParsedEvent& event) {
   return !event.has_key && is_pair(value) && is_scalar(value.items[0]);
 }
 
 /// Parses a transaction's micro-operations, such as [[:w x 1] [:r y nil]].
-Validity set_steps(const Edn& steps, PlainEvent& event) {
-  const auto wrong = [] {
+ParseStatus set_steps(const Edn& steps, ParsedEvent& event) {
+  const auto parse_error = [] {
     return std::unexpected("expected [[:r key value] [:w key value] ...] as :value of txn");
   };
-  if (steps.kind != Edn::Kind::sequence || steps.items.empty()) return wrong();
+  if (steps.kind != Edn::Kind::sequence || steps.items.empty()) return parse_error();
   for (const Edn& step : steps.items) {
-    if (step.kind != Edn::Kind::sequence || step.items.size() != 3) return wrong();
+    if (step.kind != Edn::Kind::sequence || step.items.size() != 3) return parse_error();
     const std::string& kind = step.items[0].text;
     const auto value = scalar_of(step.items[2]);
     const bool writes = kind == "w" || kind == "write";
     const bool reads = kind == "r" || kind == "read";
-    if ((!writes && !reads) || !is_scalar(step.items[1]) || !value) return wrong();
+    if ((!writes && !reads) || !is_scalar(step.items[1]) || !value) return parse_error();
     event.steps.push_back({.writes = writes, .key = step.items[1].text, .value = *value});
   }
   return {};
 }
 
 /// Sets `value` and `old_value` of `event`, and its key if the value is [key value].
-Validity set_value(const Edn& whole, PlainEvent& event) {
-  const bool keyed = !is_exchange(whole, event) && names_key(whole, event);
+ParseStatus set_value(const Edn& whole, ParsedEvent& event) {
+  const bool keyed = !is_cas_pair(whole, event) && names_key(whole, event);
   if (keyed) {
     event.key = whole.items[0].text;
     event.has_key = true;
   }
   const Edn& value = keyed ? whole.items[1] : whole;
   if (event.f == "txn") return set_steps(value, event);
-  if (is_exchange(value, event)) {
+  if (is_cas_pair(value, event)) {
     const auto old_value = scalar_of(value.items[0]);
     const auto new_value = scalar_of(value.items[1]);
     if (!old_value || !new_value) return std::unexpected("expected [old new] as :value of cas");
@@ -85,7 +85,7 @@ Validity set_value(const Edn& whole, PlainEvent& event) {
 }
 
 /// Collects unknown fields, and rejects duplicates of known ones.
-Validity scan_fields(const Edn& map, UnreadFields& unread) {
+ParseStatus scan_fields(const Edn& map, UnreadFields& unread) {
   static constexpr std::string_view kRead[] = {"process", "type", "f", "time", "key", "value"};
   for (std::size_t at = 0; at + 1 < map.items.size(); at += 2) {
     const Edn& name = map.items[at];
@@ -98,7 +98,7 @@ Validity scan_fields(const Edn& map, UnreadFields& unread) {
   return {};
 }
 
-void set_event_time(const Edn* time, PlainEvent& event, ReadDiagnostics& diagnostics) {
+void set_event_time(const Edn* time, ParsedEvent& event, ReadDiagnostics& diagnostics) {
   const std::optional<i64> number = number_of(time);
   event.at = Instant{number.value_or(static_cast<i64>(event.line))};
   event.has_time = number && *number != -1;  // Jepsen writes -1 for an unknown time.
@@ -109,19 +109,19 @@ void set_event_time(const Edn* time, PlainEvent& event, ReadDiagnostics& diagnos
 
 }  // namespace
 
-Validity set_event_value(const Edn& value, PlainEvent& event) {
+ParseStatus set_event_value(const Edn& value, ParsedEvent& event) {
   event.has_value = true;
   // A failed or unknown operation needs no value, and Jepsen sometimes gives it a different one.
   const bool is_needed = event.type == EventType::invoke || event.type == EventType::ok;
   if (!is_needed && event.f == "txn") return {};
-  const Validity valid = set_value(value, event);
-  return is_needed ? valid : Validity{};
+  const ParseStatus valid = set_value(value, event);
+  return is_needed ? valid : ParseStatus{};
 }
 
-Validity add_edn_event(const Edn& edn, HistoryEvents& events) {
+ParseStatus add_edn_event(const Edn& edn, HistoryEvents& events) {
   if (edn.kind != Edn::Kind::map) return std::unexpected("expected a map {:process ...}");
-  PlainEvent event;
-  if (const Validity valid = scan_fields(edn, event.unread); !valid) return valid;
+  ParsedEvent event;
+  if (const ParseStatus valid = scan_fields(edn, event.unread); !valid) return valid;
   const Edn* type = edn.find("type");
   const Edn* process = edn.find("process");
   if (process != nullptr && process->kind == Edn::Kind::keyword) {
@@ -147,7 +147,7 @@ Validity add_edn_event(const Edn& edn, HistoryEvents& events) {
     event.has_key = true;
   }
   if (const Edn* value = edn.find("value"); value != nullptr) {
-    if (const Validity valid = set_event_value(*value, event); !valid) return valid;
+    if (const ParseStatus valid = set_event_value(*value, event); !valid) return valid;
   }
   return add_plain_event(event, events);
 }
@@ -162,7 +162,7 @@ std::expected<History, InputError> read_edn(std::string_view text, ReadDiagnosti
     const bool all = form->kind == Edn::Kind::sequence;
     const std::span<const Edn> some = all ? std::span{form->items} : std::span{&*form, 1};
     for (const Edn& edn : some) {
-      const Validity valid = add_edn_event(edn, events);
+      const ParseStatus valid = add_edn_event(edn, events);
       if (!valid) return std::unexpected(InputError{.line = edn.line, .what = valid.error()});
     }
   }

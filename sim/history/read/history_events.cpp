@@ -21,13 +21,13 @@ std::string upper(std::string_view word) {
 /// Returns true for admin commands and for opening or closing a session. The checker skips these.
 bool touches_no_key(std::string_view name) {
   const kv::CommandSpec* spec = kv::command_table().find(as_bytes(name));
-  return spec != nullptr && (spec->flags & (kv::kOfNode | kv::kAdmin)) != 0 &&
+  return spec != nullptr && (spec->flags & (kv::kNodeCommand | kv::kAdmin)) != 0 &&
          spec->name != "snowflk.call";
 }
 
-bool is_plain_read(const PlainEvent& event) { return event.f == "read" || event.f == "get"; }
+bool is_plain_read(const ParsedEvent& event) { return event.f == "read" || event.f == "get"; }
 
-bool is_plain_write(const PlainEvent& event) {
+bool is_plain_write(const ParsedEvent& event) {
   return event.f == "write" || event.f == "put" || event.f == "append" || event.f == "cas";
 }
 
@@ -56,7 +56,7 @@ std::optional<OperationId> HistoryEvents::running(u64 process) const {
   return found->second.id;
 }
 
-const PlainEvent* HistoryEvents::invocation(u64 process) const {
+const ParsedEvent* HistoryEvents::invocation(u64 process) const {
   const auto found = running_.find(process);
   return found == running_.end() ? nullptr : &found->second.invocation;
 }
@@ -71,13 +71,13 @@ void HistoryEvents::skip_named_process(std::string_view name, bool invokes, u64 
                   name.substr(0, 40)));
 }
 
-void HistoryEvents::record_time(const PlainEvent& event) {
+void HistoryEvents::record_time(const ParsedEvent& event) {
   if (event.has_time && (latest_.line == 0 || event.at.value >= latest_.time)) {
     latest_ = {.time = event.at.value, .line = event.line};
   }
 }
 
-void HistoryEvents::check_key(const PlainEvent& event) {
+void HistoryEvents::check_key(const ParsedEvent& event) {
   const bool keyless = !event.has_key && event.key == kRegisterKey;
   if (keyless && event.f != "txn" && !event.unread.key_like.empty()) {
     return diagnostics_.warn(InputWarning::Kind::missing_key, event.line,
@@ -95,10 +95,10 @@ void HistoryEvents::check_key(const PlainEvent& event) {
           keyed_line_));
 }
 
-Validity HistoryEvents::invoke(const PlainEvent& event, const std::vector<std::string>& words) {
+ParseStatus HistoryEvents::invoke(const ParsedEvent& event, const std::vector<std::string>& words) {
   const u64 process = event.process;
   const std::vector<std::string_view> views(words.begin(), words.end());
-  const auto command = parse_command(without_call(views));
+  const auto command = parse_command(without_session_prefix(views));
   if (!command && !touches_no_key(views.front())) {
     return std::unexpected("expected a supported command, found " + command.error());
   }
@@ -112,8 +112,9 @@ Validity HistoryEvents::invoke(const PlainEvent& event, const std::vector<std::s
   return {};
 }
 
-Validity HistoryEvents::fits(u64 process, std::string_view f, std::string_view key) const {
-  const PlainEvent* begun = invocation(process);
+ParseStatus HistoryEvents::check_matches_invocation(u64 process, std::string_view f,
+                                                    std::string_view key) const {
+  const ParsedEvent* begun = invocation(process);
   if (begun == nullptr) return {};
   const auto expected = [&](std::string_view what, std::string_view began, std::string_view found) {
     return std::unexpected("expected the end of " + std::string{what} + " " +
@@ -128,7 +129,7 @@ Validity HistoryEvents::fits(u64 process, std::string_view f, std::string_view k
   return {};
 }
 
-Validity HistoryEvents::finish(const PlainEvent& event, std::string_view reply) {
+ParseStatus HistoryEvents::finish(const ParsedEvent& event, std::string_view reply) {
   const auto begun = running_.find(event.process);
   if (begun == running_.end()) {
     return std::unexpected("expected an invoke of process " + std::to_string(event.process) +
@@ -160,7 +161,7 @@ namespace {
 using MaybeWords = std::expected<std::vector<std::string>, std::string>;
 
 /// MGET if all steps read, MSET if all write, else TXN.
-MaybeWords words_of_txn(const PlainEvent& event) {
+MaybeWords words_of_txn(const ParsedEvent& event) {
   const auto writes = std::ranges::count(event.steps, true, &TxnStep::writes);
   const bool only_reads = writes == 0;
   const bool only_writes = writes == std::ssize(event.steps);
@@ -174,7 +175,7 @@ MaybeWords words_of_txn(const PlainEvent& event) {
   return words;
 }
 
-std::string reply_of_txn(const PlainEvent& event) {
+std::string reply_of_txn(const ParsedEvent& event) {
   std::string out;
   if (std::ranges::all_of(event.steps, &TxnStep::writes)) return std::string{reply::kOk};
   reply::array(event.steps.size(), out);
@@ -185,12 +186,12 @@ std::string reply_of_txn(const PlainEvent& event) {
 }
 
 /// The key that models a mutex: the event's key, or "mutex" if it has none.
-std::string mutex_of(const PlainEvent& event) {
+std::string mutex_of(const ParsedEvent& event) {
   return event.key == kRegisterKey ? "mutex" : event.key;
 }
 
 /// Translates the operation to a Redis command. A nil value corresponds to a missing key.
-MaybeWords words_of(const PlainEvent& event) {
+MaybeWords words_of(const ParsedEvent& event) {
   using Words = std::vector<std::string>;
   if (event.f == "txn") return words_of_txn(event);
   if (event.f == "acquire") return Words{"SET", mutex_of(event), "held", "NX"};
@@ -219,7 +220,7 @@ MaybeWords words_of(const PlainEvent& event) {
       event.f.substr(0, 40) + "'");
 }
 
-std::string reply_of(const PlainEvent& event) {
+std::string reply_of(const ParsedEvent& event) {
   std::string out;
   if (event.f == "txn") return reply_of_txn(event);
   if (event.f == "release") return ":1\r\n";
@@ -231,8 +232,8 @@ std::string reply_of(const PlainEvent& event) {
 }
 
 /// Checks that an `ok` event is consistent with its invocation. It may omit the written values.
-Validity check_completion(const PlainEvent& call, const PlainEvent& end,
-                          ReadDiagnostics& diagnostics) {
+ParseStatus check_completion(const ParsedEvent& call, const ParsedEvent& end,
+                             ReadDiagnostics& diagnostics) {
   const auto differs = [](const auto& invoked, const auto& completed) {
     return completed && !completed->empty() && completed != invoked;
   };
@@ -262,7 +263,7 @@ Validity check_completion(const PlainEvent& call, const PlainEvent& end,
 
 }  // namespace
 
-Validity add_plain_event(const PlainEvent& event, HistoryEvents& events) {
+ParseStatus add_plain_event(const ParsedEvent& event, HistoryEvents& events) {
   const bool is_ok = event.type == EventType::ok;
   const bool needs_value =
       event.type == EventType::invoke ? is_plain_write(event) : is_ok && is_plain_read(event);
@@ -274,8 +275,8 @@ Validity add_plain_event(const PlainEvent& event, HistoryEvents& events) {
   // A completion need not repeat the key.
   const std::string_view key = event.has_key ? event.key : std::string_view{};
   if (event.type != EventType::invoke) {
-    Validity valid = events.fits(event.process, event.f, key);
-    const PlainEvent* call = events.invocation(event.process);
+    ParseStatus valid = events.check_matches_invocation(event.process, event.f, key);
+    const ParsedEvent* call = events.invocation(event.process);
     if (valid && is_ok && call != nullptr) {
       valid = check_completion(*call, event, events.diagnostics());
     }
@@ -289,8 +290,9 @@ Validity add_plain_event(const PlainEvent& event, HistoryEvents& events) {
 namespace {
 
 /// Reads any of the formats.
-std::expected<History, InputError> read_form(std::string_view text, ReadDiagnostics& diagnostics) {
-  const std::string_view rest = without_first_comments(text);
+std::expected<History, InputError> read_any_format(std::string_view text,
+                                                   ReadDiagnostics& diagnostics) {
+  const std::string_view rest = skip_leading_comments(text);
   if (rest.empty()) return History{};
   const std::size_t inner = rest.find_first_not_of(" \t\n,{[(");
   const char first = inner == std::string_view::npos ? '\0' : rest[inner];
@@ -326,10 +328,10 @@ std::string with_plain_line_ends(std::string_view text) {
 
 std::expected<History, InputError> read_history(std::string_view text,
                                                 ReadDiagnostics& diagnostics) {
-  if (is_utf16(text)) return std::unexpected(InputError{.line = 1, .what = kUtf16Refusal});
-  if (text.starts_with(kUtf8Mark)) text.remove_prefix(kUtf8Mark.size());
-  auto history = text.contains('\r') ? read_form(with_plain_line_ends(text), diagnostics)
-                                     : read_form(text, diagnostics);
+  if (is_utf16(text)) return std::unexpected(InputError{.line = 1, .what = kUtf16Error});
+  if (text.starts_with(kUtf8Bom)) text.remove_prefix(kUtf8Bom.size());
+  auto history = text.contains('\r') ? read_any_format(with_plain_line_ends(text), diagnostics)
+                                     : read_any_format(text, diagnostics);
   // An empty history would pass and so hide that nothing was recorded.
   if (history && history->operations().empty()) {
     return std::unexpected(InputError{.line = 1, .what = "expected client events, found none"});

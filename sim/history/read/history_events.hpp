@@ -17,7 +17,7 @@
 
 namespace snowflk::sim {
 
-using Validity = std::expected<void, std::string>;
+using ParseStatus = std::expected<void, std::string>;
 
 enum class EventType : u8 { invoke, ok, fail, info };
 std::optional<EventType> parse_event_type(std::string_view word);
@@ -30,7 +30,7 @@ struct TxnStep {
 };
 
 /// An event of a register, a mutex or a key-value log. `value` is empty where the file says nil.
-struct PlainEvent {
+struct ParsedEvent {
   u64 process = 0;
   Instant at;
   EventType type = EventType::invoke;
@@ -51,16 +51,16 @@ class HistoryEvents {
   explicit HistoryEvents(ReadDiagnostics& diagnostics) : diagnostics_(diagnostics) {}
 
   /// Records the invocation `event` as the command `words`.
-  Validity invoke(const PlainEvent& event, const std::vector<std::string>& words);
+  ParseStatus invoke(const ParsedEvent& event, const std::vector<std::string>& words);
   /// Checks that a completion has the same command and key as the process's pending invocation. `f`
   /// is case-insensitive; an empty `key` matches any key.
-  Validity fits(u64 process, std::string_view f, std::string_view key) const;
+  ParseStatus check_matches_invocation(u64 process, std::string_view f, std::string_view key) const;
   /// Records a completion. `reply` is RESP2, or empty if it was not recorded.
-  Validity finish(const PlainEvent& event, std::string_view reply);
+  ParseStatus finish(const ParsedEvent& event, std::string_view reply);
   /// The process's pending operation, if any.
   [[nodiscard]] std::optional<OperationId> running(u64 process) const;
   /// The invocation event of the process's pending operation, or null.
-  [[nodiscard]] const PlainEvent* invocation(u64 process) const;
+  [[nodiscard]] const ParsedEvent* invocation(u64 process) const;
   /// Skips an event whose process is the keyword `name`.
   void skip_named_process(std::string_view name, bool invokes, u64 line);
   ReadDiagnostics& diagnostics() { return diagnostics_; }
@@ -74,11 +74,11 @@ class HistoryEvents {
   };
   struct Running {
     OperationId id;
-    PlainEvent invocation;
+    ParsedEvent invocation;
     Timestamp latest;  // the latest timestamp seen up to the invocation
   };
-  void record_time(const PlainEvent& event);
-  void check_key(const PlainEvent& event);
+  void record_time(const ParsedEvent& event);
+  void check_key(const ParsedEvent& event);
 
   ReadDiagnostics& diagnostics_;
   History history_;
@@ -89,22 +89,22 @@ class HistoryEvents {
 };
 
 /// Adds the event, or returns an error message.
-Validity add_plain_event(const PlainEvent& event, HistoryEvents& events);
+ParseStatus add_plain_event(const ParsedEvent& event, HistoryEvents& events);
 
 /// The key of a register without a name.
 inline constexpr std::string_view kRegisterKey = "register";
 
 /// Sets the value of `event`, and its key if the value is [key value]. REQUIRES: its type, `f` and
 /// key are set.
-Validity set_event_value(const Edn& value, PlainEvent& event);
+ParseStatus set_event_value(const Edn& value, ParsedEvent& event);
 /// Adds the event {:process ...}, or returns an error message.
-Validity add_edn_event(const Edn& edn, HistoryEvents& events);
+ParseStatus add_edn_event(const Edn& edn, HistoryEvents& events);
 
 // The following functions require line endings normalized to '\n'.
 std::expected<History, InputError> read_json(std::string_view text, ReadDiagnostics& diagnostics);
 std::expected<History, InputError> read_edn(std::string_view text, ReadDiagnostics& diagnostics);
 /// Skips leading whitespace and comment lines.
-std::string_view without_first_comments(std::string_view text);
+std::string_view skip_leading_comments(std::string_view text);
 /// Returns true if the text is a Jepsen history.txt, or a log that contains events.
 bool has_jepsen_lines(std::string_view text);
 std::expected<History, InputError> read_jepsen_lines(std::string_view text,

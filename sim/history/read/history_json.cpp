@@ -94,7 +94,7 @@ bool is_plain_event(const Json& json, std::string_view f) {
   return (f == "get" || f == "append") && (json.contains("key") || json.contains("value"));
 }
 
-Validity add_plain(const Json& json, PlainEvent event, HistoryEvents& events) {
+ParseStatus add_plain(const Json& json, ParsedEvent event, HistoryEvents& events) {
   for (const char* name : {"args", "reply"}) {
     if (!json.contains(name) || json[name].empty()) continue;
     events.diagnostics().warn(
@@ -106,7 +106,9 @@ Validity add_plain(const Json& json, PlainEvent event, HistoryEvents& events) {
   event.key = event.has_key ? string_in(json["key"]).value_or("") : std::string{kRegisterKey};
   if (event.key.empty()) return std::unexpected("expected a string or a number as \"key\"");
   if (json.contains("value")) {
-    if (const Validity valid = set_event_value(edn_of(json["value"]), event); !valid) return valid;
+    if (const ParseStatus valid = set_event_value(edn_of(json["value"]), event); !valid) {
+      return valid;
+    }
   }
   return add_plain_event(event, events);
 }
@@ -118,7 +120,7 @@ bool is_blind_write(const Command& command) {
 }
 
 /// Warns of a reply that is missing, or present where it is not used.
-void check_reply_field(const Json& json, const PlainEvent& event, Words words,
+void check_reply_field(const Json& json, const ParsedEvent& event, Words words,
                        ReadDiagnostics& diagnostics) {
   const auto reply = json.find("reply");
   if (event.type != EventType::ok) {
@@ -127,7 +129,7 @@ void check_reply_field(const Json& json, const PlainEvent& event, Words words,
                             R"("reply" is ignored, because "type" is not "ok")");
   }
   if (reply != json.end()) return;
-  const auto command = parse_command(without_call(words));
+  const auto command = parse_command(without_session_prefix(words));
   const UnreadFields unread = fields_except(json, {"args"});
   if (!command || (is_blind_write(*command) && unread.names.empty())) return;
   diagnostics.warn(InputWarning::Kind::missing_reply, event.line,
@@ -144,7 +146,7 @@ bool has_same_args(const Json& json, Words words) {
   });
 }
 
-Validity add_command(const Json& json, const PlainEvent& event, HistoryEvents& events) {
+ParseStatus add_command(const Json& json, const ParsedEvent& event, HistoryEvents& events) {
   if (event.type == EventType::invoke) {
     std::vector<std::string> words{event.f};
     const Json args = json.value("args", Json::array());
@@ -157,7 +159,10 @@ Validity add_command(const Json& json, const PlainEvent& event, HistoryEvents& e
     check_reply_field(json, event, {}, events.diagnostics());
     return events.invoke(event, words);
   }
-  if (const Validity valid = events.fits(event.process, event.f, {}); !valid) return valid;
+  if (const ParseStatus valid = events.check_matches_invocation(event.process, event.f, {});
+      !valid) {
+    return valid;
+  }
   std::string reply;
   if (json.contains("reply") && !write_reply(json["reply"], reply)) {
     return std::unexpected(
@@ -173,21 +178,22 @@ Validity add_command(const Json& json, const PlainEvent& event, HistoryEvents& e
                                          events.invocation(event.process)->line));
     }
     check_reply_field(json, event, words, events.diagnostics());
-    const bool is_exec = kv::is_word(as_bytes(without_call(words).front()), "snowflk.exec");
+    const bool is_exec =
+        kv::is_word(as_bytes(without_session_prefix(words).front()), "snowflk.exec");
     if (is_exec && reply == reply::kNil) reply = reply::kAborted;
   }
   return events.finish(event, reply);
 }
 
 /// `ordinal` serves as the time of an event that has none, so that messages can tell events apart.
-Validity add_event(const Json& json, u64 line, u64 ordinal, HistoryEvents& events) {
+ParseStatus add_event(const Json& json, u64 line, u64 ordinal, HistoryEvents& events) {
   if (!json.is_object()) return std::unexpected("expected a JSON object, one event per line");
   const Json process = json.value("process", Json{});
   if (process == "nemesis") return {};
   if (!process.is_number_unsigned()) {
     return std::unexpected("expected a whole number as \"process\"");
   }
-  PlainEvent event;
+  ParsedEvent event;
   event.process = process.get<u64>();
   const Json type = json.value("type", Json{});
   const auto parsed = type.is_string() ? parse_event_type(type.get<std::string>()) : std::nullopt;
@@ -228,7 +234,7 @@ std::optional<std::string> operation_name(const Json& op) {
 
 /// {"ClientId": 0, "Input": {"Op": 1, "Key": "x", "Value": "1"}, "Call": 0, "Output": ...,
 /// "Return": 10}: parses this into the invocation `call` and the completion `end`.
-Validity parse_operation(const Json& json, PlainEvent& call, PlainEvent& end) {
+ParseStatus parse_operation(const Json& json, ParsedEvent& call, ParsedEvent& end) {
   if (!json.is_object()) return std::unexpected("expected an object with \"Input\" and \"Call\"");
   const Json input = json.value("Input", Json{});
   const std::optional<std::string> name =
@@ -292,17 +298,17 @@ void check_output_status(const Json& operation, u64 line, ReadDiagnostics& diagn
 /// `lines` has the line of each element of `array`.
 std::expected<History, InputError> read_operations(const Json& array, std::span<const u64> lines,
                                                    ReadDiagnostics& diagnostics) {
-  std::vector<PlainEvent> calls(array.size());
-  std::vector<PlainEvent> ends(array.size());
+  std::vector<ParsedEvent> calls(array.size());
+  std::vector<ParsedEvent> ends(array.size());
   std::vector<OperationEvent> order;
-  const auto wrong = [lines](std::size_t at, const std::string& what) {
+  const auto parse_error = [lines](std::size_t at, const std::string& what) {
     return std::unexpected(InputError{
         .line = lines[at], .what = what + " (operation " + std::to_string(at + 1) + ")"});
   };
   for (std::size_t at = 0; at < array.size(); ++at) {
     calls[at].line = lines[at];
-    if (const Validity valid = parse_operation(array[at], calls[at], ends[at]); !valid) {
-      return wrong(at, valid.error());
+    if (const ParseStatus valid = parse_operation(array[at], calls[at], ends[at]); !valid) {
+      return parse_error(at, valid.error());
     }
     check_output_status(array[at], lines[at], diagnostics);
     order.push_back({.time = calls[at].at.value, .is_return = false, .operation = at});
@@ -313,13 +319,13 @@ std::expected<History, InputError> read_operations(const Json& array, std::span<
   // In such logs one client often stands for many goroutines. An operation that overlaps another of
   // the same client gets a process of its own.
   for (const OperationEvent& event : order) {
-    PlainEvent& plain = (event.is_return ? ends : calls)[event.operation];
+    ParsedEvent& plain = (event.is_return ? ends : calls)[event.operation];
     if (!event.is_return && events.running(plain.process)) {
       constexpr u64 kSyntheticProcessBase = 1'000'000'000;
       plain.process = ends[event.operation].process = kSyntheticProcessBase + event.operation;
     }
-    if (const Validity valid = add_plain_event(plain, events); !valid) {
-      return wrong(event.operation, valid.error());
+    if (const ParseStatus valid = add_plain_event(plain, events); !valid) {
+      return parse_error(event.operation, valid.error());
     }
   }
   return events.take();
@@ -329,7 +335,7 @@ std::expected<History, InputError> read_events(const Json& array, std::span<cons
                                                ReadDiagnostics& diagnostics) {
   HistoryEvents events{diagnostics};
   for (std::size_t at = 0; at < array.size(); ++at) {
-    if (const Validity valid = add_event(array[at], lines[at], at + 1, events); !valid) {
+    if (const ParseStatus valid = add_event(array[at], lines[at], at + 1, events); !valid) {
       return std::unexpected(InputError{
           .line = lines[at], .what = valid.error() + " (element " + std::to_string(at + 1) + ")"});
     }
@@ -389,7 +395,7 @@ std::expected<History, InputError> read_json(std::string_view text, ReadDiagnost
     if (json->contains("Input")) {
       operations.push_back(std::move(*json));
       operation_lines.push_back(line);
-    } else if (const Validity valid = add_event(*json, line, line, events); !valid) {
+    } else if (const ParseStatus valid = add_event(*json, line, line, events); !valid) {
       return std::unexpected(InputError{.line = line, .what = valid.error()});
     }
     if (!operations.empty() && !events.history().operations().empty()) {

@@ -83,7 +83,7 @@ std::string_view event_among_text(std::string_view line) {
 
 /// The first line that is neither blank nor a comment.
 std::string_view first_line_of(std::string_view text) {
-  text = without_first_comments(text);
+  text = skip_leading_comments(text);
   return take_text_line(text);
 }
 
@@ -91,9 +91,9 @@ class LineReader {
  public:
   LineReader(bool is_log, ReadDiagnostics& diagnostics) : is_log_(is_log), events_(diagnostics) {}
 
-  Validity add(std::string_view line, u64 number) {
+  ParseStatus add(std::string_view line, u64 number) {
     if (line.find_first_not_of(kBetweenWords) == std::string_view::npos) return {};
-    const bool is_comment = without_first_comments(line).empty();
+    const bool is_comment = skip_leading_comments(line).empty();
     if (!is_comment && !is_log_ && !in_error_ && begins_like_event(line)) {
       return add_columns(line, number);
     }
@@ -109,7 +109,7 @@ class LineReader {
 
  private:
   /// Turns the columns into the map that history.edn has for the same event.
-  Validity add_columns(std::string_view text, u64 number) {
+  ParseStatus add_columns(std::string_view text, u64 number) {
     const std::string_view process = take_word(text);
     const std::string_view type = take_word(text);
     if (process.starts_with(':')) {
@@ -173,7 +173,7 @@ class LineReader {
 
 }  // namespace
 
-std::string_view without_first_comments(std::string_view text) {
+std::string_view skip_leading_comments(std::string_view text) {
   while (true) {
     text.remove_prefix(std::min(text.find_first_not_of(" \t\n,"), text.size()));
     if (!text.starts_with(';') && !text.starts_with("# ")) return text;
@@ -193,7 +193,7 @@ std::expected<History, InputError> read_jepsen_lines(std::string_view text,
                                                      ReadDiagnostics& diagnostics) {
   LineReader reader{!begins_like_event(first_line_of(text)), diagnostics};
   for (u64 number = 1; !text.empty(); ++number) {
-    const Validity valid = reader.add(take_text_line(text), number);
+    const ParseStatus valid = reader.add(take_text_line(text), number);
     if (!valid) return std::unexpected(InputError{.line = number, .what = valid.error()});
   }
   return reader.take();

@@ -68,12 +68,12 @@ int make_backup(const std::string& path) {
     std::filesystem::create_hard_link(path, name, error);
     if (error && error != std::errc::file_exists) std::filesystem::copy_file(path, name, error);
     if (error == std::errc::file_exists) continue;
-    if (!error) complain(fmt::format("{}: the previous contents are kept in {}", path, name));
+    if (!error) print_error(fmt::format("{}: the previous contents are kept in {}", path, name));
     return error.value();
   }
 }
 
-void mark_as_own(const std::string& path) {
+void skip_future_backups(const std::string& path) {
   std::error_code error;
   auto absolute = std::filesystem::absolute(path, error);
   if (!error) own_files().insert(std::move(absolute));

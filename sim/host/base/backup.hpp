@@ -24,6 +24,6 @@ bool needs_backup(const std::string& path, Backup backup, std::optional<std::str
 int make_backup(const std::string& path);
 
 /// From now on this thread replaces `path` without a backup, as it does with each checkpoint.
-void mark_as_own(const std::string& path);
+void skip_future_backups(const std::string& path);
 
 }  // namespace snowflk::host

@@ -35,12 +35,12 @@ std::string junit_problem(std::string_view tag, std::string_view type, std::stri
 }  // namespace
 
 void warn(const std::string& message) {
-  complain("warning: " + message);
+  print_error("warning: " + message);
   if (CommandLog* log = CurrentLog::value()) log->warnings.push_back(message);
 }
 
 void report_inconclusive(const std::string& reason) {
-  complain("inconclusive: " + reason);
+  print_error("inconclusive: " + reason);
   if (CommandLog* log = CurrentLog::value()) log->inconclusive = reason;
 }
 

@@ -24,7 +24,7 @@ class Current {
 };
 
 /// The command that reproduces this thread's current run; empty between runs.
-using CurrentRun = Current<std::string>;
+using CurrentReproCommand = Current<std::string>;
 
 /// The buffered output of this thread's story, which the assertion handler flushes.
 using CurrentStory = Current<Output*>;

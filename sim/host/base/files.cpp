@@ -19,19 +19,19 @@ namespace {
 constexpr std::size_t kChunkBytes = 1UL << 20;
 constexpr std::size_t kFileBytesMax = 4UL << 30;
 
-std::expected<std::string, FileProblem> read_to_end(const std::string& path, int descriptor) {
+std::expected<std::string, FileError> read_to_end(const std::string& path, int descriptor) {
   std::string text;
   std::size_t size = 0;
   for (;;) {
     if (size > kFileBytesMax) {
-      return std::unexpected(FileProblem{Exit::usage, path + ": the input is larger than 4 GiB"});
+      return std::unexpected(FileError{Exit::usage, path + ": the input is larger than 4 GiB"});
     }
     text.resize(size + kChunkBytes);
     const ssize_t count = ::read(descriptor, text.data() + size, kChunkBytes);
     if (count < 0 && errno == EINTR) continue;
     if (count < 0) {
       return std::unexpected(
-          io_problem(path, errno, errno == EISDIR ? Exit::usage : Exit::environment));
+          make_io_error(path, errno, errno == EISDIR ? Exit::usage : Exit::environment));
     }
     size += static_cast<std::size_t>(count);
     if (count == 0) break;
@@ -71,27 +71,27 @@ std::optional<std::string> replaceable_file(std::filesystem::path path) {
 
 }  // namespace
 
-FileProblem io_problem(const std::string& path, int error, Exit exit) {
+FileError make_io_error(const std::string& path, int error, Exit exit) {
   return {exit, path + ": " + std::generic_category().message(error)};
 }
 
-FileProblem line_problem(const std::string& path, std::uint64_t line, std::string_view message) {
+FileError make_line_error(const std::string& path, std::uint64_t line, std::string_view message) {
   return {Exit::usage, fmt::format("{}:{}: {}", path, line, message)};
 }
 
-Exit refuse(const FileProblem& problem) {
-  complain(problem.message);
+Exit fail_with(const FileError& problem) {
+  print_error(problem.message);
   return problem.exit;
 }
 
-std::expected<std::string, FileProblem> read_file(const std::string& path) {
+std::expected<std::string, FileError> read_file(const std::string& path) {
   if (path == "-") return read_to_end("standard input", STDIN_FILENO);
   const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (descriptor < 0) return std::unexpected(io_problem(path, errno, Exit::usage));
+  if (descriptor < 0) return std::unexpected(make_io_error(path, errno, Exit::usage));
   struct stat status{};
   if (::fstat(descriptor, &status) == 0 && (S_ISCHR(status.st_mode) || S_ISBLK(status.st_mode))) {
     ::close(descriptor);
-    return std::unexpected(FileProblem{Exit::usage, path + ": is a device, not a file"});
+    return std::unexpected(FileError{Exit::usage, path + ": is a device, not a file"});
   }
   auto text = read_to_end(path, descriptor);
   ::close(descriptor);
@@ -108,23 +108,22 @@ int replace_file(const std::string& path, std::string_view text, Backup backup) 
   if (error == 0 && needs_backup(*file, backup, text)) error = make_backup(*file);
   if (error == 0 && std::rename(temporary.c_str(), file->c_str()) != 0) error = errno;
   if (error == 0) {
-    mark_as_own(*file);
+    skip_future_backups(*file);
   } else {
     ::unlink(temporary.c_str());
   }
   return error;
 }
 
-std::optional<FileProblem> write_file(const std::string& path, std::string_view text,
-                                      Backup backup) {
+std::optional<FileError> write_file(const std::string& path, std::string_view text, Backup backup) {
   const int error = replace_file(path, text, backup);
   if (error == 0) return std::nullopt;
-  return io_problem(path + ": cannot be written", error);
+  return make_io_error(path + ": cannot be written", error);
 }
 
 bool save_file(const std::string& path, std::string_view text, Backup backup) {
   const auto problem = write_file(path, text, backup);
-  if (problem) complain(problem->message);
+  if (problem) print_error(problem->message);
   return !problem;
 }
 
@@ -136,7 +135,7 @@ int check_writable(const std::string& path) {
   return ::access(changed.c_str(), W_OK) == 0 ? 0 : errno;
 }
 
-int move_aside(const std::string& path) {
+int move_to_backup(const std::string& path) {
   const auto file = replaceable_file(path);
   if (!file || !needs_backup(*file, Backup::unless_reproducible, std::nullopt)) return 0;
   if (const int error = make_backup(*file); error != 0) return error;
@@ -161,7 +160,7 @@ bool can_write_in(const std::string& directory) {
   std::error_code error;
   std::filesystem::create_directories(directory, error);
   if (!error && ::access(directory.c_str(), W_OK) != 0) error = {errno, std::generic_category()};
-  if (error) complain(fmt::format("{}: {}", directory, error.message()));
+  if (error) print_error(fmt::format("{}: {}", directory, error.message()));
   return !error;
 }
 

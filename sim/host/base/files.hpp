@@ -11,28 +11,28 @@
 
 namespace snowflk::host {
 
-struct FileProblem {
+struct FileError {
   Exit exit = Exit::usage;  // usage: the path is wrong; environment: reading or writing failed
   std::string message;      // "PATH: what is wrong"
 };
 /// "PATH: the text of the errno `error`"
-FileProblem io_problem(const std::string& path, int error, Exit exit = Exit::environment);
+FileError make_io_error(const std::string& path, int error, Exit exit = Exit::environment);
 /// "PATH:LINE: message"
-FileProblem line_problem(const std::string& path, std::uint64_t line, std::string_view message);
+FileError make_line_error(const std::string& path, std::uint64_t line, std::string_view message);
 
 /// Prints the problem and returns its exit code.
-Exit refuse(const FileProblem& problem);
+Exit fail_with(const FileError& problem);
 
 /// Reads a file; `-` is standard input.
-std::expected<std::string, FileProblem> read_file(const std::string& path);
+std::expected<std::string, FileError> read_file(const std::string& path);
 
 /// Replaces the file atomically, after a backup if it needs one. A symbolic link is followed. A
 /// pipe or a device is written to. Returns 0, or the errno of the failure.
 int replace_file(const std::string& path, std::string_view text,
                  Backup backup = Backup::unless_reproducible);
 /// Like replace_file(), but returns an error message.
-std::optional<FileProblem> write_file(const std::string& path, std::string_view text,
-                                      Backup backup = Backup::unless_reproducible);
+std::optional<FileError> write_file(const std::string& path, std::string_view text,
+                                    Backup backup = Backup::unless_reproducible);
 /// Like replace_file(), but prints the error and returns false.
 bool save_file(const std::string& path, std::string_view text,
                Backup backup = Backup::unless_reproducible);
@@ -41,7 +41,7 @@ bool save_file(const std::string& path, std::string_view text,
 int check_writable(const std::string& path);
 /// For a writer that cannot use replace_file(): moves the file to its backup, if it needs one.
 /// Returns 0 or an errno.
-int move_aside(const std::string& path);
+int move_to_backup(const std::string& path);
 
 /// A name beside `path` for a file that will be renamed to `path` when it is complete. Each process
 /// gets a different one.

@@ -35,7 +35,7 @@ void set_program_name(std::string_view path) {
 }
 
 void Output::write(std::string_view text) {
-  if (reader_left_ || failed_) return;
+  if (pipe_closed_ || failed_) return;
   buffer_ += text;
   if (buffer_.size() >= kBufferBytes) flush();
 }
@@ -50,10 +50,10 @@ void Output::flush() {
   const int error = write_all(STDOUT_FILENO, buffer_);
   buffer_.clear();
   if (error == EPIPE) {
-    reader_left_ = true;
+    pipe_closed_ = true;
   } else if (error != 0) {
     failed_ = true;
-    complain(fmt::format("standard output: {}", std::generic_category().message(error)));
+    print_error(fmt::format("standard output: {}", std::generic_category().message(error)));
   }
 }
 
@@ -73,7 +73,7 @@ void clear_status() {
   static_cast<void>(write_all(STDERR_FILENO, "\r\x1b[K"));
 }
 
-std::string complaint(std::string_view text) {
+std::string format_error_line(std::string_view text) {
   std::string line = fmt::format("{}: ", program_name());
   for (const char c : text) {
     const auto code = static_cast<unsigned char>(c);
@@ -86,13 +86,13 @@ std::string complaint(std::string_view text) {
   return line + '\n';
 }
 
-void complain(std::string_view text) {
+void print_error(std::string_view text) {
   clear_status();
-  static_cast<void>(write_all(STDERR_FILENO, complaint(text)));
+  static_cast<void>(write_all(STDERR_FILENO, format_error_line(text)));
 }
 
-Exit refuse(std::string_view message) {
-  complain(message);
+Exit fail_with(std::string_view message) {
+  print_error(message);
   return Exit::usage;
 }
 

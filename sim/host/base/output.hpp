@@ -27,7 +27,7 @@ class Output {
   void flush();
 
   /// The reader has closed the pipe.
-  [[nodiscard]] bool reader_left() const { return reader_left_; }
+  [[nodiscard]] bool pipe_closed() const { return pipe_closed_; }
   /// Printing failed for another reason, such as a full disk.
   [[nodiscard]] bool failed() const { return failed_; }
   /// Prints the rest of the buffer. Returns `verdict`, or Exit::environment in place of a pass if
@@ -36,7 +36,7 @@ class Output {
 
  private:
   std::string buffer_;
-  bool reader_left_ = false;
+  bool pipe_closed_ = false;
   bool failed_ = false;
 };
 
@@ -46,15 +46,15 @@ std::string_view program_name();
 void set_program_name(std::string_view path);
 
 /// Formats "PROGRAM: text" as one line, with control characters escaped.
-std::string complaint(std::string_view text);
+std::string format_error_line(std::string_view text);
 /// Prints "PROGRAM: text" to standard error.
-void complain(std::string_view text);
+void print_error(std::string_view text);
 /// Prints an error about the command line or an input file, and returns Exit::usage.
-Exit refuse(std::string_view message);
+Exit fail_with(std::string_view message);
 
 /// Prints an error, and returns `code`.
 inline Exit report_error(Exit code, std::string_view message) {
-  complain(message);
+  print_error(message);
   return code;
 }
 
@@ -62,10 +62,10 @@ inline Exit report_error(Exit code, std::string_view message) {
 template <class T>
 using OrExit = std::expected<T, Exit>;
 
-/// refuse() for a function that returns an OrExit.
+/// fail_with() for a function that returns an OrExit.
 template <class... Args>
 std::unexpected<Exit> usage_error(fmt::format_string<Args...> format, Args&&... args) {
-  return std::unexpected(refuse(fmt::format(format, std::forward<Args>(args)...)));
+  return std::unexpected(fail_with(fmt::format(format, std::forward<Args>(args)...)));
 }
 
 /// Prints a command's whole result, and returns as Output::finish() does.

@@ -20,7 +20,7 @@ bool ScratchDirectory::make() {
   std::error_code error;
   path_ = (std::filesystem::temp_directory_path(error) / "snowflk-XXXXXX").string();
   if (!error && ::mkdtemp(path_.data()) != nullptr) return true;
-  complain(io_problem(path_, errno).message);
+  print_error(make_io_error(path_, errno).message);
   path_.clear();
   return false;
 }

@@ -7,16 +7,16 @@
 namespace snowflk::host {
 namespace {
 
-constexpr std::chrono::milliseconds kBetween{100};
+constexpr std::chrono::milliseconds kMinRedrawInterval{100};
 
 }  // namespace
 
-StatusLine::StatusLine() : wanted_(stderr_is_terminal()) {}
+StatusLine::StatusLine() : enabled_(stderr_is_terminal()) {}
 
 void StatusLine::show(const std::function<std::string()>& text, bool last) {
-  if (!wanted_) return;
+  if (!enabled_) return;
   const Clock::time_point now = Clock::now();
-  if (!last && now - last_ < kBetween) return;
+  if (!last && now - last_ < kMinRedrawInterval) return;
   last_ = now;
   show_status(text());
 }
@@ -27,7 +27,7 @@ void StatusLine::clear() {
 }
 
 std::chrono::milliseconds StatusLine::elapsed() const {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - begun_);
+  return std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - started_at_);
 }
 
 std::string time_text(std::chrono::duration<long double> time) {

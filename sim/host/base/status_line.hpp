@@ -23,8 +23,8 @@ class StatusLine {
 
  private:
   using Clock = std::chrono::steady_clock;
-  bool wanted_;
-  Clock::time_point begun_ = Clock::now();
+  bool enabled_;
+  Clock::time_point started_at_ = Clock::now();
   Clock::time_point last_;
 };
 

@@ -17,12 +17,13 @@ constexpr int kSignals[] = {SIGTERM, SIGINT};
 /// These are left alone if they are ignored, as under nohup, or if a user's program handles them.
 /// Batch schedulers send the last three before they kill a job.
 constexpr int kOptionalSignals[] = {SIGHUP, SIGQUIT, SIGXCPU, SIGUSR1, SIGUSR2};
-constexpr int kSameRequestMs = 1000;
-constexpr int kTimeToFinishMs = 1500;
+constexpr int kDuplicateSignalWindowMs = 1000;
+constexpr int kGracePeriodMs = 1500;
 
 struct StopState {
-  volatile std::sig_atomic_t asked_at = 0;  // now_ms() at the first signal; 0: none has arrived
-  int instances = 0;                        // of StopSignals
+  volatile std::sig_atomic_t requested_at_ms =
+      0;              // now_ms() at the first signal; 0: none has arrived
+  int instances = 0;  // of StopSignals
   bool has_time_limit = true;
   bool exits_when_idle = false;  // A signal without any StopSignals exits with Exit::unfinished.
 };
@@ -41,9 +42,9 @@ std::sig_atomic_t now_ms() {
 
 /// A terminal or a scheduler may send one signal twice, to the process and to its group. Only a
 /// signal that comes later is a second request.
-void note(int signal) {
-  if (stop_state().asked_at == 0) stop_state().asked_at = now_ms();
-  if (now_ms() - stop_state().asked_at < kSameRequestMs) return;
+void on_stop_signal(int signal) {
+  if (stop_state().requested_at_ms == 0) stop_state().requested_at_ms = now_ms();
+  if (now_ms() - stop_state().requested_at_ms < kDuplicateSignalWindowMs) return;
   // Other signals, such as SIGXCPU, repeat automatically and must not interrupt a checkpoint.
   if (signal != SIGINT && signal != SIGTERM && signal != SIGQUIT) return;
   std::signal(signal, SIG_DFL);
@@ -64,7 +65,8 @@ void handle_with(void (*handler)(int)) {
   for (const int signal : kOptionalSignals) {
     struct sigaction old = {};
     ::sigaction(signal, nullptr, &old);
-    if (old.sa_handler == SIG_DFL || old.sa_handler == note || old.sa_handler == exit_at_once) {
+    if (old.sa_handler == SIG_DFL || old.sa_handler == on_stop_signal ||
+        old.sa_handler == exit_at_once) {
       ::sigaction(signal, &action, nullptr);
     }
   }
@@ -75,7 +77,7 @@ void handle_with(void (*handler)(int)) {
 StopSignals::StopSignals() {
   static_cast<void>(now_ms());
   stop_state().instances += 1;
-  handle_with(note);
+  handle_with(on_stop_signal);
 }
 
 StopSignals::~StopSignals() {
@@ -84,12 +86,12 @@ StopSignals::~StopSignals() {
   handle_with(stop_state().exits_when_idle ? exit_at_once : SIG_DFL);
 }
 
-bool StopSignals::asked() { return stop_state().asked_at != 0; }
-bool StopSignals::time_is_up() {
+bool StopSignals::asked() { return stop_state().requested_at_ms != 0; }
+bool StopSignals::grace_period_expired() {
   return stop_state().has_time_limit && asked() &&
-         now_ms() - stop_state().asked_at > kTimeToFinishMs;
+         now_ms() - stop_state().requested_at_ms > kGracePeriodMs;
 }
-void StopSignals::lift_time_limit() { stop_state().has_time_limit = false; }
+void StopSignals::disable_grace_period_limit() { stop_state().has_time_limit = false; }
 
 void exit_on_signals() {
   stop_state().exits_when_idle = true;

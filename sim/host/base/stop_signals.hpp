@@ -17,10 +17,10 @@ class StopSignals {
   [[nodiscard]] static bool asked();
   /// Whether the grace period after a stop request has expired. Callers then abandon their
   /// remaining runs, so that the command exits within two seconds.
-  [[nodiscard]] static bool time_is_up();
+  [[nodiscard]] static bool grace_period_expired();
   /// Makes the grace period unlimited, for output that the user explicitly requested. A second stop
   /// request still kills the process.
-  static void lift_time_limit();
+  static void disable_grace_period_limit();
 };
 
 /// For commands that have nothing to finish: from now on, unless a StopSignals exists, a signal

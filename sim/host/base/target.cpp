@@ -55,16 +55,17 @@ std::string_view user_code_name(const Target& target) { return target.user_code-
 constexpr const char* kClusterHelp =
     "A cluster that replicates {}, and the simulator that tests it";
 constexpr const char* kTesterHelp = "A simulator that tests {}";
-constexpr const char* kOneMode = "This program has only the mode protocol";
+constexpr const char* kSingleModeHelp = "This program has only the mode protocol";
 
 }  // namespace
 
-const TargetKind kOwnStore{Needs::store, service_name, no_suffix, kClusterHelp, {}, "world"};
-const TargetKind kUserType{Needs::our_raft, service_name, executable_suffix, kClusterHelp};
-const TargetKind kUserClass{Needs::any_raft, user_code_name, executable_suffix, kTesterHelp,
-                            kOneMode};
-const TargetKind kUserProgram{Needs::any_raft, user_code_name, command_suffix, kTesterHelp,
-                              kOneMode};
+const TargetKind kBuiltInStore{RequiredTarget::store, service_name, no_suffix,
+                               kClusterHelp,          {},           "world"};
+const TargetKind kUserType{RequiredTarget::our_raft, service_name, executable_suffix, kClusterHelp};
+const TargetKind kUserClass{RequiredTarget::any_raft, user_code_name, executable_suffix,
+                            kTesterHelp, kSingleModeHelp};
+const TargetKind kUserProgram{RequiredTarget::any_raft, user_code_name, command_suffix, kTesterHelp,
+                              kSingleModeHelp};
 
 std::string program_id(const Target& target) {
   return std::string{build_id()} + target.kind->id_suffix(target);

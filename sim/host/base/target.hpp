@@ -13,24 +13,24 @@
 namespace snowflk::host {
 
 /// How much of snowflk's own implementation a feature needs. Each level includes those before it.
-enum class Needs : u8 { any_raft, our_raft, store };
+enum class RequiredTarget : u8 { any_raft, our_raft, store };
 
 struct Target;
 
 /// Naming and help text for each kind of target. Simulation behaviour is in its sim::System.
 struct TargetKind {
-  Needs level;
+  RequiredTarget level;
   std::string_view (*name)(const Target&);
   std::string (*id_suffix)(const Target&);  // see program_id()
   std::string_view description;             // of the program, with {} for the name
   std::string_view mode_help{};             // replaces the help of --mode
   std::string_view scenario_name{};         // in the testing API; empty: the target's name
 };
-extern const TargetKind kOwnStore, kUserType, kUserClass, kUserProgram;
+extern const TargetKind kBuiltInStore, kUserType, kUserClass, kUserProgram;
 
 /// The default is snowflk's own key-value store. The pointers are borrowed.
 struct Target {
-  const TargetKind* kind = &kOwnStore;
+  const TargetKind* kind = &kBuiltInStore;
   const kv::Service* service = &kv::key_value_type();  // the replicated state machine
   const AnyProtocol* user_code = nullptr;     // a user's Raft or store, in place of our nodes
   std::vector<std::string> node_arguments{};  // --node and its options; empty: no external program
@@ -38,7 +38,7 @@ struct Target {
   /// Null for the key-value store.
   [[nodiscard]] const AnyType* user_type() const { return service->type(); }
   [[nodiscard]] std::string_view name() const { return kind->name(*this); }
-  [[nodiscard]] bool provides(Needs needs) const { return needs <= kind->level; }
+  [[nodiscard]] bool provides(RequiredTarget needs) const { return needs <= kind->level; }
   /// The sim::System that runs this target in the default mode.
   [[nodiscard]] const sim::System& system() const { return sim::system_of(user_code); }
   /// Returns an error message if the target does not support `inspection`, else an empty string.

@@ -15,21 +15,21 @@
 #include "core/typed/typed_service.hpp"
 #include "sim/base/user/user_hook.hpp"
 #include "sim/base/workers.hpp"
+#include "sim/host/base/crash_guard.hpp"
 #include "sim/host/base/current_run.hpp"
-#include "sim/host/base/fatal_call.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 
 namespace snowflk::host {
 namespace {
 
-constexpr int kTicksMax = 10;  // watchdog ticks after which a call counts as hung
+constexpr int kWatchdogTicksMax = 10;  // watchdog ticks after which a call counts as hung
 
 /// What the signal handlers read.
 struct WatchedCode {
   const Target* target = nullptr;  // null: there is no UserCode
   void (*report_callback_crash)(const std::string&) = nullptr;
-  typed::Running running;
+  typed::RunningCommand running;
   std::chrono::milliseconds time_max{10'000};
   bool for_library = false;
 };
@@ -50,19 +50,21 @@ std::string phrase(const typed::Call& call) {
 
 void report_user_code(const std::string& message) {
   if (watched().for_library) return static_cast<void>(write_all(STDERR_FILENO, message + "\n"));
-  complain(message);
-  const std::string& command = CurrentRun::value();
-  if (!command.empty()) complain(fmt::format("to repeat it: {}", command));
+  print_error(message);
+  const std::string& command = CurrentReproCommand::value();
+  if (!command.empty()) print_error(fmt::format("to repeat it: {}", command));
 }
 
 /// A run inside a search has no reproduction command, so the message becomes the run's result.
 void report_or_end_search(const std::string& message) {
-  if (!watched().for_library && CurrentRun::value().empty()) sim::end_run_of_worker(message);
+  if (!watched().for_library && CurrentReproCommand::value().empty()) {
+    sim::abort_worker_run(message);
+  }
   report_user_code(message);
 }
 
 /// The running user callback other than a command, such as "check(), after entry 5"; or empty.
-std::string running_place() {
+std::string running_hook_name() {
   if (const u32 version = watched().running.upgrades_to; version != 0) {
     return fmt::format("upgrade() to version {}", version);
   }
@@ -72,17 +74,17 @@ std::string running_place() {
 
 /// Reports the command or callback that crashed, then re-raises the signal.
 void on_crash(int signal) {
-  FatalCall::abandon(signal);
+  CrashGuard::abandon(signal);
   if (const typed::Call* const call = watched().running.call) {
     report_user_code(fmt::format("{} crashed in the command: {}", user_name(), phrase(*call)));
     const u64 index = watched().running.index;
-    if (index != 0 && !watched().for_library && CurrentRun::value().empty()) {
-      complain(
+    if (index != 0 && !watched().for_library && CurrentReproCommand::value().empty()) {
+      print_error(
           fmt::format("it is entry {} of the log, so each start applies it again. Make apply() "
                       "throw for it, and start that program on all nodes",
                       index));
     }
-  } else if (const std::string place = running_place(); !place.empty()) {
+  } else if (const std::string place = running_hook_name(); !place.empty()) {
     watched().report_callback_crash(fmt::format("{} crashed in {}", user_name(), place));
   }
   std::signal(signal, SIG_DFL);
@@ -107,8 +109,8 @@ void report_crashes(void (*report_callback_crash)(const std::string&)) {
   }
 }
 
-/// The watchdog's timer handler. It fires `kTicksMax` times per `time_max` of CPU time.
-void on_tick(int) {
+/// The watchdog's timer handler. It fires `kWatchdogTicksMax` times per `time_max` of CPU time.
+void on_user_watchdog_tick(int) {
   static u64 number = 0;
   static int ticks = 0;
   const typed::Call* const call = watched().running.call;
@@ -117,8 +119,8 @@ void on_tick(int) {
   const u64 begun = watched().running.begun + sim::UserHook::running().begun;
   const bool same = std::exchange(number, begun) == begun && runs;
   ticks = same ? ticks + 1 : 0;
-  if (ticks != kTicksMax) return;
-  FatalCall::abandon(SIGVTALRM);
+  if (ticks != kWatchdogTicksMax) return;
+  CrashGuard::abandon(SIGVTALRM);
   const auto ms = watched().time_max.count();
   const std::string time =
       ms % 1000 == 0 && ms > 1000 ? fmt::format("{} seconds", ms / 1000) : fmt::format("{} ms", ms);
@@ -126,9 +128,9 @@ void on_tick(int) {
                            ? fmt::format("{} has spent {} of processor time in the command: {}",
                                          user_name(), time, phrase(*call))
                            : fmt::format("{} has spent {} of processor time in {}", user_name(),
-                                         time, running_place()));
-  if (watched().for_library) ::_exit(kEndlessStatus);
-  if (!CurrentRun::value().empty()) ::_exit(static_cast<int>(Exit::assertion));
+                                         time, running_hook_name()));
+  if (watched().for_library) ::_exit(kHangExitStatus);
+  if (!CurrentReproCommand::value().empty()) ::_exit(static_cast<int>(Exit::assertion));
 }
 
 }  // namespace
@@ -155,13 +157,13 @@ const Target* UserCode::watch(const Target* target) {
 
 std::string running_callback() {
   const typed::Call* const call = watched().running.call;
-  return call != nullptr ? "the command: " + phrase(*call) : running_place();
+  return call != nullptr ? "the command: " + phrase(*call) : running_hook_name();
 }
 
-void time_user_code() {
+void start_user_code_watchdog() {
   if (watched().target == nullptr && !watched().for_library) return;
-  std::signal(SIGVTALRM, on_tick);
-  const auto tick = std::chrono::microseconds{watched().time_max}.count() / kTicksMax;
+  std::signal(SIGVTALRM, on_user_watchdog_tick);
+  const auto tick = std::chrono::microseconds{watched().time_max}.count() / kWatchdogTicksMax;
   const timeval time{.tv_sec = tick / 1'000'000, .tv_usec = tick % 1'000'000};
   const itimerval every{.it_interval = time, .it_value = time};
   ::setitimer(ITIMER_VIRTUAL, &every, nullptr);
@@ -170,8 +172,8 @@ void time_user_code() {
 void watch_user_code_for_library(std::chrono::milliseconds time_max) {
   watched().time_max = time_max;
   watched().for_library = true;
-  time_user_code();
-  ::pthread_atfork(nullptr, nullptr, time_user_code);
+  start_user_code_watchdog();
+  ::pthread_atfork(nullptr, nullptr, start_user_code_watchdog);
 }
 
 }  // namespace snowflk::host

@@ -36,12 +36,12 @@ std::string running_callback();
 
 /// Starts a watchdog that reports a user callback after 10 seconds of CPU time and ends the
 /// simulated run. No effect without user code. Must be called again after fork().
-void time_user_code();
+void start_user_code_watchdog();
 
 /// Starts the watchdog for the testing API, in this process and its future children. They exit with
-/// `kEndlessStatus` if one callback takes `time_max`. Reports go to standard error without a
+/// `kHangExitStatus` if one callback takes `time_max`. Reports go to standard error without a
 /// reproduction command, because there is none.
 void watch_user_code_for_library(std::chrono::milliseconds time_max);
-inline constexpr int kEndlessStatus = 124;
+inline constexpr int kHangExitStatus = 124;
 
 }  // namespace snowflk::host

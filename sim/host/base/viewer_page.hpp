@@ -6,14 +6,14 @@
 
 namespace snowflk::host {
 
-inline constexpr std::string_view kPlaceOfRun = "<!--run-->";
+inline constexpr std::string_view kRunPlaceholder = "<!--run-->";
 
 /// The template without a run.
 std::string_view viewer_page();
 
 /// The HTML report with `run`, the result of PageData::pack(). The playground takes a scenario
 /// instead.
-std::string page_with(const std::string& run, std::string_view page = viewer_page());
+std::string embed_run_in_html(const std::string& run, std::string_view page = viewer_page());
 
 /// `page` with a second run, which is taken from the page `other`.
 std::string with_second_run(std::string page, std::string_view other);

@@ -70,13 +70,13 @@ class JsonMembers {
 };
 
 std::string failure_json(const CampaignFailure& failure);
-std::string totals_json(const ShardTotals& so_far, u32 format);
-std::string weak_json(const WeakPasses& weak);
+std::string totals_json(const ShardTotals& cumulative, u32 format);
+std::string partly_checked_json(const PartlyCheckedSeeds& partly_checked);
 // These functions return nullopt if `object` is not a valid record of their kind.
-std::optional<BeginLine> begin_of(const nlohmann::json& object);
+std::optional<ShardHeader> shard_header_from_json(const nlohmann::json& object);
 std::optional<CampaignFailure> failure_of(const nlohmann::json& object);
 std::optional<ShardTotals> totals_of(const nlohmann::json& object, const ShardIdentity& identity);
-std::optional<WeakPasses> weak_of(const nlohmann::json& object);
+std::optional<PartlyCheckedSeeds> partly_checked_from_json(const nlohmann::json& object);
 
 /// Returns false unless write_evidence() could have written `object`.
 bool read_evidence(const nlohmann::json& object, Evidence& evidence);

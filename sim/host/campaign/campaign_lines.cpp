@@ -15,7 +15,7 @@ namespace snowflk::host {
 namespace {
 
 /// Format 1 lacks the `excused` and `undecided` counts and fault coverage.
-bool is_old(u32 format) { return format < 2; }
+bool is_format_v1(u32 format) { return format < 2; }
 
 template <class T>
 void write_list(trace::JsonWriter& out, std::string_view name, const std::vector<T>& list) {
@@ -28,15 +28,17 @@ void write_list(trace::JsonWriter& out, std::string_view name, const std::vector
 
 std::string campaign_schema(u32 format) { return fmt::format("snowflk.campaign/{}", format); }
 
-std::string totals_json(const ShardTotals& so_far, u32 format) {
+std::string totals_json(const ShardTotals& cumulative, u32 format) {
   std::string text;
   trace::JsonWriter out{text};
-  out.begin_object().members(so_far).member("digests", sim::trace_file::print(so_far.digests));
-  if (!is_old(format)) {
-    out.member("excused", so_far.excused).member("undecided", so_far.undecided);
+  out.begin_object()
+      .members(cumulative)
+      .member("digests", sim::trace_file::print(cumulative.digests));
+  if (!is_format_v1(format)) {
+    out.member("excused", cumulative.excused).member("undecided", cumulative.undecided);
   }
-  if (!so_far.ledger.empty()) write_list(out, "ledger", so_far.ledger);
-  if (so_far.evidence.runs != 0) write_evidence(so_far.evidence, out);
+  if (!cumulative.ledger.empty()) write_list(out, "ledger", cumulative.ledger);
+  if (cumulative.evidence.runs != 0) write_evidence(cumulative.evidence, out);
   out.end_object();
   return text;
 }
@@ -48,56 +50,64 @@ bool read_evidence(const nlohmann::json& object, Evidence& evidence) {
 }
 
 std::optional<ShardTotals> totals_of(const nlohmann::json& object, const ShardIdentity& identity) {
-  ShardTotals so_far;
+  ShardTotals cumulative;
   std::string digests;
   JsonMembers members{object};
-  members.read_fields(so_far).read("digests", digests);
-  if (!is_old(identity.format)) {
-    members.read("excused", so_far.excused).read("undecided", so_far.undecided);
+  members.read_fields(cumulative).read("digests", digests);
+  if (!is_format_v1(identity.format)) {
+    members.read("excused", cumulative.excused).read("undecided", cumulative.undecided);
   }
-  const bool has_fault_coverage = identity.ledger != 0 && so_far.ran != 0;
-  if (has_fault_coverage) members.read("ledger", so_far.ledger);
-  if (object.contains("evidence") && !read_evidence(object["evidence"], so_far.evidence)) return {};
+  const bool has_fault_coverage = identity.ledger != 0 && cumulative.ran != 0;
+  if (has_fault_coverage) members.read("ledger", cumulative.ledger);
+  if (object.contains("evidence") && !read_evidence(object["evidence"], cumulative.evidence)) {
+    return {};
+  }
   const auto chain = parse_digest(digests);
   if (!members.ok() || !chain) return std::nullopt;
-  so_far.digests = *chain;
-  if (so_far.passed > so_far.ran || so_far.failed != so_far.ran - so_far.passed) return {};
-  if (so_far.twice > so_far.ran) return {};
-  if (so_far.excused > so_far.passed || so_far.undecided > so_far.passed) return {};
-  if (so_far.ledger.size() != (has_fault_coverage ? identity.ledger : 0)) return {};
-  return so_far;
+  cumulative.digests = *chain;
+  if (cumulative.passed > cumulative.ran ||
+      cumulative.failed != cumulative.ran - cumulative.passed) {
+    return {};
+  }
+  if (cumulative.twice > cumulative.ran) return {};
+  if (cumulative.excused > cumulative.passed || cumulative.undecided > cumulative.passed) return {};
+  if (cumulative.ledger.size() != (has_fault_coverage ? identity.ledger : 0)) return {};
+  return cumulative;
 }
 
-void add_row(std::vector<u64>& ledger, const std::vector<u64>& row) {
+void add_coverage_counts(std::vector<u64>& ledger, const std::vector<u64>& row) {
   if (ledger.size() < row.size()) ledger.resize(row.size());
   for (std::size_t counter = 0; counter < row.size(); ++counter) ledger[counter] += row[counter];
 }
 
-u64 zeros_of(const std::vector<u64>& ledger) {
+u64 count_unhit(const std::vector<u64>& ledger) {
   return static_cast<u64>(std::ranges::count(ledger, u64{0}));
 }
 
-void WeakPasses::append(const WeakPasses& more) {
+void PartlyCheckedSeeds::append(const PartlyCheckedSeeds& more) {
   excused.insert(excused.end(), more.excused.begin(), more.excused.end());
   undecided.insert(undecided.end(), more.undecided.begin(), more.undecided.end());
 }
 
-void WeakPasses::cut(std::size_t count) {
+void PartlyCheckedSeeds::cut(std::size_t count) {
   excused.resize(std::min(excused.size(), count));
   undecided.resize(std::min(undecided.size(), count));
 }
 
-std::string weak_json(const WeakPasses& weak) {
-  return fmt::format(R"({{"excused":[{}],"undecided":[{}]}})", fmt::join(weak.excused, ","),
-                     fmt::join(weak.undecided, ","));
+std::string partly_checked_json(const PartlyCheckedSeeds& partly_checked) {
+  return fmt::format(R"({{"excused":[{}],"undecided":[{}]}})",
+                     fmt::join(partly_checked.excused, ","),
+                     fmt::join(partly_checked.undecided, ","));
 }
 
-std::optional<WeakPasses> weak_of(const nlohmann::json& object) {
-  WeakPasses weak;
-  const bool ok =
-      JsonMembers{object}.read("excused", weak.excused).read("undecided", weak.undecided).ok();
+std::optional<PartlyCheckedSeeds> partly_checked_from_json(const nlohmann::json& object) {
+  PartlyCheckedSeeds partly_checked;
+  const bool ok = JsonMembers{object}
+                      .read("excused", partly_checked.excused)
+                      .read("undecided", partly_checked.undecided)
+                      .ok();
   if (!ok) return std::nullopt;
-  return weak;
+  return partly_checked;
 }
 
 std::optional<CampaignFailure> failure_of(const nlohmann::json& object) {
@@ -117,7 +127,7 @@ nlohmann::json parse_json_line(std::string_view text) {
   return parsed.is_discarded() ? nlohmann::json{} : parsed;
 }
 
-std::string begin_line(const ShardIdentity& identity, u64 begun_s) {
+std::string shard_header_line(const ShardIdentity& identity, u64 started_unix_s) {
   std::string line;
   trace::JsonWriter out{line};
   out.begin_object()
@@ -130,15 +140,15 @@ std::string begin_line(const ShardIdentity& identity, u64 begun_s) {
       .member("scenario_hash", fmt::format("{:016x}", identity.scenario_hash))
       .member("seeds", fmt::format("{}..{}", identity.seeds.first, identity.seeds.last))
       .member("shard", print(identity.shard))
-      .member("twice_ppm", identity.twice_ppm);
-  if (!is_old(identity.format)) out.member("ledger", identity.ledger);
-  out.member("begun_s", begun_s).end_object();
+      .member("twice_ppm", identity.rerun_ppm);
+  if (!is_format_v1(identity.format)) out.member("ledger", identity.ledger);
+  out.member("begun_s", started_unix_s).end_object();
   return line;
 }
 
 std::string campaign_key(ShardIdentity identity) {
   identity.shard.index = 0;
-  return begin_line(identity, 0);
+  return shard_header_line(identity, 0);
 }
 
 std::string failure_json(const CampaignFailure& failure) {
@@ -152,8 +162,10 @@ std::string progress_line(const ProgressLine& progress) {
   trace::JsonWriter out{line};
   out.begin_object();
   if (progress.failure) out.key("failure").raw(failure_json(*progress.failure));
-  out.key("so_far").raw(totals_json(progress.so_far, kCampaignFormat));
-  if (progress.weak != WeakPasses{}) out.key("weak").raw(weak_json(progress.weak));
+  out.key("so_far").raw(totals_json(progress.cumulative, kCampaignFormat));
+  if (progress.partly_checked != PartlyCheckedSeeds{}) {
+    out.key("weak").raw(partly_checked_json(progress.partly_checked));
+  }
   out.end_object();
   return line;
 }
@@ -167,12 +179,12 @@ std::string counters_line(const std::vector<std::string>& counters) {
   return line;
 }
 
-std::optional<BeginLine> parse_begin(std::string_view line) {
-  return begin_of(parse_json_line(line));
+std::optional<ShardHeader> parse_shard_header(std::string_view line) {
+  return shard_header_from_json(parse_json_line(line));
 }
 
-std::optional<BeginLine> begin_of(const nlohmann::json& object) {
-  BeginLine begin;
+std::optional<ShardHeader> shard_header_from_json(const nlohmann::json& object) {
+  ShardHeader begin;
   std::string schema;
   std::string hash;
   std::string seeds;
@@ -187,10 +199,10 @@ std::optional<BeginLine> begin_of(const nlohmann::json& object) {
       .read("scenario_hash", hash)
       .read("seeds", seeds)
       .read("shard", shard)
-      .read("twice_ppm", begin.identity.twice_ppm)
-      .read("begun_s", begin.begun_s);
+      .read("twice_ppm", begin.identity.rerun_ppm)
+      .read("begun_s", begin.started_unix_s);
   begin.identity.format = schema == campaign_schema(1) ? 1 : kCampaignFormat;
-  if (!is_old(begin.identity.format)) members.read("ledger", begin.identity.ledger);
+  if (!is_format_v1(begin.identity.format)) members.read("ledger", begin.identity.ledger);
   if (!members.ok() || schema != campaign_schema(begin.identity.format)) return std::nullopt;
   const auto scenario_hash = parse_hex(hash);
   const auto range = parse_seeds(seeds);
@@ -212,13 +224,13 @@ std::optional<std::vector<std::string>> parse_counters(std::string_view line) {
 std::optional<ProgressLine> parse_progress(std::string_view line, const ShardIdentity& identity) {
   const nlohmann::json object = parse_json_line(line);
   if (!object.is_object() || !object.contains("so_far")) return std::nullopt;
-  const auto so_far = totals_of(object["so_far"], identity);
-  if (!so_far) return std::nullopt;
-  ProgressLine parsed{.so_far = *so_far};
+  const auto cumulative = totals_of(object["so_far"], identity);
+  if (!cumulative) return std::nullopt;
+  ProgressLine parsed{.cumulative = *cumulative};
   if (object.contains("weak")) {
-    const auto weak = weak_of(object["weak"]);
-    if (!weak) return std::nullopt;
-    parsed.weak = *weak;
+    const auto partly_checked = partly_checked_from_json(object["weak"]);
+    if (!partly_checked) return std::nullopt;
+    parsed.partly_checked = *partly_checked;
   }
   if (object.contains("failure")) {
     parsed.failure = failure_of(object["failure"]);

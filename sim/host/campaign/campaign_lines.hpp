@@ -29,7 +29,7 @@ struct ShardIdentity {
   u64 scenario_hash = 0;
   sim::SeedRange seeds;  // of all shards together
   Shard shard;
-  u32 twice_ppm = 0;
+  u32 rerun_ppm = 0;
   u32 ledger = 0;  // the number of fault coverage counters; 0: no --ledger
   u32 format = kCampaignFormat;
   friend bool operator==(const ShardIdentity&, const ShardIdentity&) = default;
@@ -59,9 +59,9 @@ struct ShardTotals {
 };
 
 /// Adds the counts of another seed or shard.
-void add_row(std::vector<u64>& ledger, const std::vector<u64>& row);
+void add_coverage_counts(std::vector<u64>& ledger, const std::vector<u64>& row);
 /// How many counters are zero.
-u64 zeros_of(const std::vector<u64>& ledger);
+u64 count_unhit(const std::vector<u64>& ledger);
 
 /// A seed that failed.
 struct CampaignFailure {
@@ -84,35 +84,35 @@ struct CampaignFailure {
 
 /// Seeds that passed without a convergence check (`excused`) or with an incomplete linearizability
 /// search (`undecided`), in ascending order.
-struct WeakPasses {
+struct PartlyCheckedSeeds {
   std::vector<u64> excused = {};
   std::vector<u64> undecided = {};
-  void append(const WeakPasses& more);
+  void append(const PartlyCheckedSeeds& more);
   /// Truncates both lists to `count` seeds.
   void cut(std::size_t count);
-  friend bool operator==(const WeakPasses&, const WeakPasses&) = default;
+  friend bool operator==(const PartlyCheckedSeeds&, const PartlyCheckedSeeds&) = default;
 };
 
-struct BeginLine {
+struct ShardHeader {
   ShardIdentity identity;
-  u64 begun_s = 0;  // Unix time
+  u64 started_unix_s = 0;  // Unix time
 };
 /// A checkpoint of the running totals, optionally with a new failure.
 struct ProgressLine {
   std::optional<CampaignFailure> failure = {};
-  ShardTotals so_far = {};
-  WeakPasses weak = {};  // since the line before
+  ShardTotals cumulative = {};
+  PartlyCheckedSeeds partly_checked = {};  // since the line before
 };
 
 // Each returns one line without a newline. Progress is written in the newest format.
-std::string begin_line(const ShardIdentity& identity, u64 begun_s);
+std::string shard_header_line(const ShardIdentity& identity, u64 started_unix_s);
 /// A key shared by all shards of a campaign: the header line of shard 0 with a zero timestamp.
 std::string campaign_key(ShardIdentity identity);
 std::string counters_line(const std::vector<std::string>& counters);
 std::string progress_line(const ProgressLine& progress);
 
 // The parsers return nullopt for a malformed line.
-std::optional<BeginLine> parse_begin(std::string_view line);
+std::optional<ShardHeader> parse_shard_header(std::string_view line);
 std::optional<std::vector<std::string>> parse_counters(std::string_view line);
 /// `identity` comes from the file's header line.
 std::optional<ProgressLine> parse_progress(std::string_view line, const ShardIdentity& identity);

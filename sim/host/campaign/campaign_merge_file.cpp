@@ -25,9 +25,12 @@ constexpr std::string_view kOlderMergedSchema =
 std::string shard_line(const ShardSummary& shard) {
   std::string line;
   trace::JsonWriter out{line};
-  out.begin_object().key("shard").raw(begin_line(shard.begin.identity, shard.begin.begun_s));
-  out.key("so_far").raw(totals_json(shard.so_far, shard.begin.identity.format));
-  if (shard.weak != WeakPasses{}) out.key("weak").raw(weak_json(shard.weak));
+  out.begin_object().key("shard").raw(
+      shard_header_line(shard.begin.identity, shard.begin.started_unix_s));
+  out.key("so_far").raw(totals_json(shard.cumulative, shard.begin.identity.format));
+  if (shard.partly_checked != PartlyCheckedSeeds{}) {
+    out.key("weak").raw(partly_checked_json(shard.partly_checked));
+  }
   out.key("kinds").begin_array();
   for (const auto& [signature, kind] : shard.kinds) {
     out.begin_object().member("signature", signature).members(kind).end_object();
@@ -37,8 +40,9 @@ std::string shard_line(const ShardSummary& shard) {
 }
 
 /// A record with the shard that it belongs to.
-std::string record_line(std::string_view key, const std::string& json, const BeginLine& of) {
-  return fmt::format(R"({{"{}":{},"of":{}}})", key, json, begin_line(of.identity, of.begun_s)) +
+std::string record_line(std::string_view key, const std::string& json, const ShardHeader& of) {
+  return fmt::format(R"({{"{}":{},"of":{}}})", key, json,
+                     shard_header_line(of.identity, of.started_unix_s)) +
          '\n';
 }
 
@@ -48,8 +52,9 @@ bool contains(const sim::SeedRange& seeds, u64 seed) {
 
 /// Whether `named` is a valid list of the first few of `count` seeds: it has the right length,
 /// ascends, and lies within the first `ran` seeds of the shard.
-bool are_first_of(const std::vector<u64>& named, u64 count, u64 ran, const sim::SeedRange& seeds) {
-  if (named.size() != std::min<u64>(count, kWeakPerShard)) return false;
+bool is_valid_seed_sample(const std::vector<u64>& named, u64 count, u64 ran,
+                          const sim::SeedRange& seeds) {
+  if (named.size() != std::min<u64>(count, kPartlyCheckedPerShard)) return false;
   const bool ascend = std::ranges::adjacent_find(named, std::greater_equal<>{}) == named.end();
   return ascend && std::ranges::all_of(named, [&](u64 seed) {
            return contains(seeds, seed) && seed - seeds.first < ran;
@@ -57,40 +62,46 @@ bool are_first_of(const std::vector<u64>& named, u64 count, u64 ran, const sim::
 }
 
 /// Whether the numbers of the shard agree with each other.
-bool is_possible(const ShardSummary& shard) {
+bool has_consistent_counts(const ShardSummary& shard) {
   const sim::SeedRange seeds = seeds_of(shard.begin.identity);
-  u64 failures = shard.so_far.failed;  // failures that no kind accounts for yet
+  u64 failures = shard.cumulative.failed;  // failures that no kind accounts for yet
   for (const auto& [signature, kind] : shard.kinds) {
     if (!contains(seeds, kind.first) || !contains(seeds, kind.last)) return false;
     if (kind.first > kind.last || kind.count == 0 || kind.count > failures) return false;
     failures -= kind.count;
   }
-  const ShardTotals& so_far = shard.so_far;
-  return failures == 0 && so_far.ran <= size_of(seeds) &&
-         are_first_of(shard.weak.excused, so_far.excused, so_far.ran, seeds) &&
-         are_first_of(shard.weak.undecided, so_far.undecided, so_far.ran, seeds);
+  const ShardTotals& cumulative = shard.cumulative;
+  return failures == 0 && cumulative.ran <= size_of(seeds) &&
+         is_valid_seed_sample(shard.partly_checked.excused, cumulative.excused, cumulative.ran,
+                              seeds) &&
+         is_valid_seed_sample(shard.partly_checked.undecided, cumulative.undecided, cumulative.ran,
+                              seeds);
 }
 
 std::optional<ShardSummary> parse_shard_line(const nlohmann::json& object) {
-  const auto begin = begin_of(object["shard"]);
+  const auto begin = shard_header_from_json(object["shard"]);
   if (!begin || !object.contains("so_far")) return std::nullopt;
-  const auto so_far = totals_of(object["so_far"], begin->identity);
-  const auto weak = object.contains("weak") ? weak_of(object["weak"]) : WeakPasses{};
+  const auto cumulative = totals_of(object["so_far"], begin->identity);
+  const auto partly_checked =
+      object.contains("weak") ? partly_checked_from_json(object["weak"]) : PartlyCheckedSeeds{};
   const auto kinds = object.find("kinds");
-  if (!so_far || !weak || kinds == object.end() || !kinds->is_array()) return std::nullopt;
-  ShardSummary shard{.begin = *begin, .so_far = *so_far, .weak = *weak, .kinds = {}};
+  if (!cumulative || !partly_checked || kinds == object.end() || !kinds->is_array()) {
+    return std::nullopt;
+  }
+  ShardSummary shard{
+      .begin = *begin, .cumulative = *cumulative, .partly_checked = *partly_checked, .kinds = {}};
   for (const nlohmann::json& each : *kinds) {
     std::string signature;
-    KindCount kind;
+    FailureKindCount kind;
     if (!JsonMembers{each}.read("signature", signature).read_fields(kind).ok()) return std::nullopt;
     if (!shard.kinds.emplace(signature, kind).second) return std::nullopt;
   }
-  if (!is_possible(shard)) return std::nullopt;
+  if (!has_consistent_counts(shard)) return std::nullopt;
   return shard;
 }
 
-bool read_counters_line(const nlohmann::json& object, Merged& merged) {
-  const auto of = begin_of(object["of"]);
+bool read_counters_line(const nlohmann::json& object, MergedResults& merged) {
+  const auto of = shard_header_from_json(object["of"]);
   std::vector<std::string> counters;
   if (!of || !JsonMembers{object["ledger"]}.read("ways", counters).ok()) return false;
   return !counters.empty() && counters.size() == of->identity.ledger &&
@@ -98,12 +109,12 @@ bool read_counters_line(const nlohmann::json& object, Merged& merged) {
 }
 
 /// Adds one line of a merged file. Returns false if it is malformed.
-bool read_merged_line(const nlohmann::json& object, Merged& merged) {
+bool read_merged_line(const nlohmann::json& object, MergedResults& merged) {
   if (!object.is_object()) return false;
   if (object.contains("shard")) {
     const auto shard = parse_shard_line(object);
     if (!shard) return false;
-    if (!shard->so_far.ledger.empty() && !merged.knows_counters(shard->begin.identity)) {
+    if (!shard->cumulative.ledger.empty() && !merged.knows_counters(shard->begin.identity)) {
       return false;
     }
     merged.add(*shard);
@@ -113,46 +124,48 @@ bool read_merged_line(const nlohmann::json& object, Merged& merged) {
   if (object.contains("ledger")) return read_counters_line(object, merged);
   if (!object.contains("kept")) return false;
   const auto failure = failure_of(object["kept"]);
-  const auto of = begin_of(object["of"]);
+  const auto of = shard_header_from_json(object["of"]);
   if (!failure || !of || !contains(seeds_of(of->identity), failure->seed)) return false;
-  merged.add(KeptFailure{.of = *of, .failure = *failure});
+  merged.add(SampleFailure{.of = *of, .failure = *failure});
   return true;
 }
 
-std::optional<FileProblem> read_merged(const std::string& path, std::string_view text,
-                                       Merged& merged) {
+std::optional<FileError> read_merged(const std::string& path, std::string_view text,
+                                     MergedResults& merged) {
   take_line(text);  // the schema, which the caller has read
-  if (text.empty()) return line_problem(path, 1, "a merged file without a shard");
+  if (text.empty()) return make_line_error(path, 1, "a merged file without a shard");
   for (u64 number = 2; !text.empty(); ++number) {
     if (read_merged_line(parse_json_line(take_line(text)), merged)) continue;
-    return line_problem(path, number, "invalid line in merged results");
+    return make_line_error(path, number, "invalid line in merged results");
   }
   return std::nullopt;
 }
 
-std::optional<FileProblem> read_shard(const std::string& path, std::string_view text,
-                                      Merged& merged) {
+std::optional<FileError> read_shard(const std::string& path, std::string_view text,
+                                    MergedResults& merged) {
   auto file = parse_results(path, text);
   if (!file) return file.error();
   if (!*file) return std::nullopt;  // killed before its header was complete
   const fs::path directory = fs::path{path}.parent_path();
   if (auto state = read_state(directory.string(), **file)) {
-    (*file)->so_far = std::move(state->so_far);
-    (*file)->weak.append(state->weak);
+    (*file)->cumulative = std::move(state->cumulative);
+    (*file)->partly_checked.append(state->partly_checked);
   }
-  ShardSummary shard{
-      .begin = (*file)->begin, .so_far = (*file)->so_far, .weak = (*file)->weak, .kinds = {}};
-  shard.weak.cut(kWeakPerShard);
+  ShardSummary shard{.begin = (*file)->begin,
+                     .cumulative = (*file)->cumulative,
+                     .partly_checked = (*file)->partly_checked,
+                     .kinds = {}};
+  shard.partly_checked.cut(kPartlyCheckedPerShard);
   if (!(*file)->counters.empty() && !merged.add_counters(shard.begin, (*file)->counters)) {
-    return line_problem(
+    return make_line_error(
         path, 2, "its fault coverage counters differ from those of another shard of this campaign");
   }
   for (const CampaignFailure& failure : (*file)->failures) {
-    KindCount& kind = shard.kinds[failure.signature];
+    FailureKindCount& kind = shard.kinds[failure.signature];
     if (kind.count == 0) kind.first = failure.seed;
     kind.count += 1;
     kind.last = failure.seed;
-    KeptFailure kept{.of = shard.begin, .failure = failure};
+    SampleFailure kept{.of = shard.begin, .failure = failure};
     if (!failure.file.empty()) kept.failure.file = (directory / failure.file).string();
     merged.add(kept);
   }
@@ -160,7 +173,7 @@ std::optional<FileProblem> read_shard(const std::string& path, std::string_view 
   return std::nullopt;
 }
 
-std::optional<FileProblem> read_one(const std::string& path, Merged& merged) {
+std::optional<FileError> read_one(const std::string& path, MergedResults& merged) {
   const auto text = read_file(path);
   if (!text) return text.error();
   const std::string_view first = std::string_view{*text}.substr(0, text->find('\n'));
@@ -173,7 +186,7 @@ std::optional<FileProblem> read_one(const std::string& path, Merged& merged) {
 
 }  // namespace
 
-std::optional<FileProblem> read_into(const std::string& path, Merged& merged) {
+std::optional<FileError> read_into(const std::string& path, MergedResults& merged) {
   std::error_code error;
   if (!fs::is_directory(path, error)) return read_one(path, merged);
   std::vector<std::string> files;
@@ -181,9 +194,9 @@ std::optional<FileProblem> read_into(const std::string& path, Merged& merged) {
        at.increment(error)) {
     if (at->path().filename() == kResultsName) files.push_back(at->path().string());
   }
-  if (error) return io_problem(path, error.value());
+  if (error) return make_io_error(path, error.value());
   if (files.empty()) {
-    return FileProblem{Exit::usage, fmt::format("{}: no {} in it", path, kResultsName)};
+    return FileError{Exit::usage, fmt::format("{}: no {} in it", path, kResultsName)};
   }
   std::ranges::sort(files);
   for (const std::string& file : files) {
@@ -192,16 +205,16 @@ std::optional<FileProblem> read_into(const std::string& path, Merged& merged) {
   return std::nullopt;
 }
 
-std::optional<FileProblem> write_merged(const std::string& path, const Merged& merged) {
+std::optional<FileError> write_merged(const std::string& path, const MergedResults& merged) {
   std::error_code error;
   const std::string text = fs::is_regular_file(path, error) ? read_file(path).value_or("") : "";
-  Merged earlier;
+  MergedResults earlier;
   const bool supersedes = !read_merged(path, text, earlier) && merged.includes(earlier);
   return write_file(path, to_text(merged),
                     supersedes ? Backup::never : Backup::unless_reproducible);
 }
 
-std::string to_text(const Merged& merged) {
+std::string to_text(const MergedResults& merged) {
   std::string text = fmt::format(R"x({{"schema":"{}"}})x", kMergedSchema) + "\n";
   for (const auto& [key, counters] : merged.counters()) {
     text += record_line("ledger", counters_line(counters.names), counters.of);

@@ -86,7 +86,7 @@ std::string scenario_text(const ShardIdentity& identity) {
   return escape_html(identity.scenario + mode);
 }
 
-std::string heading(const CampaignSum& all) {
+std::string heading(const CampaignTotals& all) {
   const ShardTotals& total = all.totals;
   std::string html = "<h1>snowflk campaign: ";
   if (total.failed > 0) {
@@ -114,22 +114,22 @@ std::string heading(const CampaignSum& all) {
   return html + "</dl>\n";
 }
 
-std::string example(const KeptFailure& kept) {
+std::string example(const SampleFailure& kept) {
   const CampaignFailure& failure = kept.failure;
   std::string html =
       fmt::format("<p>seed {} of shard {}, after {} events and {} of virtual time: {}</p>\n",
                   failure.seed, print(kept.of.identity.shard), failure.events,
                   seconds_text(failure.virtual_ns), escape_html(failure.sentence));
   html += command(failure.repro);
-  if (!failure.file.empty()) html += command("snowflk sim replay " + shell_word(failure.file));
+  if (!failure.file.empty()) html += command("snowflk sim replay " + shell_quote(failure.file));
   return html;
 }
 
-std::string failures(const Merged& merged) {
+std::string failures(const MergedResults& merged) {
   if (merged.kept().empty()) return {};
   std::string html = "<h2>Failures, by kind</h2>\n";
   for (const auto& [kind, kept] : merged.kept()) {
-    const KindCount count = merged.count(kind);
+    const FailureKindCount count = merged.count(kind);
     const ShardIdentity& of = kept.front().of.identity;
     html += fmt::format("<section class=\"kind\">\n<h3 class=\"bad\">{}</h3>\n<dl>",
                         escape_html(kind.signature));
@@ -138,14 +138,14 @@ std::string failures(const Merged& merged) {
     html += fmt::format("<dt>scenario</dt><dd>{} ({:016x})</dd>\n", scenario_text(of),
                         kind.scenario_hash);
     html += fmt::format("<dt>build</dt><dd>{}</dd></dl>\n", escape_html(kind.build));
-    for (const KeptFailure& each : kept) html += example(each);
+    for (const SampleFailure& each : kept) html += example(each);
     html += "</section>\n";
   }
   return html;
 }
 
 /// A table cell with a count and the first few seeds.
-std::string weak_cell(const CampaignSum& sum, u64 count, const std::vector<u64>& first) {
+std::string seed_list_cell(const CampaignTotals& sum, u64 count, const std::vector<u64>& first) {
   if (sum.identity.format < kCampaignFormat) return "unknown";
   if (count == 0) return "0";
   return fmt::format("{}<br>{} {}{}", count, first.size() == 1 ? "seed" : "seeds",
@@ -153,9 +153,9 @@ std::string weak_cell(const CampaignSum& sum, u64 count, const std::vector<u64>&
 }
 
 /// The counters that are zero, for each campaign with fault coverage.
-std::string never_hit(const std::vector<CampaignSum>& campaigns) {
+std::string never_hit(const std::vector<CampaignTotals>& campaigns) {
   std::string html;
-  for (const CampaignSum& sum : campaigns) {
+  for (const CampaignTotals& sum : campaigns) {
     if (sum.totals.ledger.empty()) continue;
     html +=
         fmt::format("<h3>{}, build {}: {} of {} were hit, {} never</h3>\n",
@@ -172,14 +172,14 @@ std::string never_hit(const std::vector<CampaignSum>& campaigns) {
   return "<h2>Fault coverage: faults by phase, and coverage point outcomes</h2>\n" + html;
 }
 
-std::string campaign_table(const std::vector<CampaignSum>& campaigns) {
+std::string campaign_table(const std::vector<CampaignTotals>& campaigns) {
   std::string html =
       "<h2>Campaigns</h2>\n<table><thead><tr><th>campaign</th><th>build</th><th>scenario</th>"
       "<th>seeds</th><th class=\"n\">shards done</th><th class=\"n\">passed</th>"
       "<th class=\"n\">excused</th><th class=\"n\">undecided</th>"
       "<th class=\"n\">failed</th><th class=\"n\">not run</th><th class=\"n\">seeds/s</th></tr>"
       "</thead><tbody>\n";
-  for (const CampaignSum& sum : campaigns) {
+  for (const CampaignTotals& sum : campaigns) {
     const ShardIdentity& identity = sum.identity;
     html += fmt::format("<tr><td>{}</td><td>{}</td><td>{}</td><td>{}..{}</td>",
                         escape_html(identity.campaign), escape_html(identity.build),
@@ -192,14 +192,14 @@ std::string campaign_table(const std::vector<CampaignSum>& campaigns) {
     html += fmt::format(
         "</td><td class=\"n\">{}</td><td class=\"n\">{}</td><td class=\"n\">{}</td>"
         "<td class=\"n\">{}</td><td class=\"n\">{}</td><td class=\"n\">{}</td></tr>\n",
-        sum.totals.passed, weak_cell(sum, sum.totals.excused, sum.weak.excused),
-        weak_cell(sum, sum.totals.undecided, sum.weak.undecided), sum.totals.failed, sum.not_run,
-        per_second(sum.totals.ran, sum.totals.wall_ns));
+        sum.totals.passed, seed_list_cell(sum, sum.totals.excused, sum.partly_checked.excused),
+        seed_list_cell(sum, sum.totals.undecided, sum.partly_checked.undecided), sum.totals.failed,
+        sum.not_run, per_second(sum.totals.ran, sum.totals.wall_ns));
   }
   return html + "</tbody></table>\n";
 }
 
-std::string shard_table(const Merged& merged) {
+std::string shard_table(const MergedResults& merged) {
   std::string html =
       "<h2>Shards</h2>\n<details><summary>Each with its seeds</summary>\n<table><thead><tr>"
       "<th>campaign</th><th>shard</th><th>seeds</th><th class=\"n\">run</th>"
@@ -211,16 +211,16 @@ std::string shard_table(const Merged& merged) {
         "<tr><td>{}</td><td>{}</td><td>{}..{}</td><td class=\"n\">{}</td><td class=\"n\">{}</td>"
         "<td class=\"n\">{}</td><td><code>{}</code></td></tr>\n",
         escape_html(identity.campaign), print(identity.shard), seeds.first, seeds.last,
-        shard.so_far.ran, shard.so_far.failed, seconds_text(shard.so_far.wall_ns),
-        sim::trace_file::print(shard.so_far.digests));
+        shard.cumulative.ran, shard.cumulative.failed, seconds_text(shard.cumulative.wall_ns),
+        sim::trace_file::print(shard.cumulative.digests));
   }
   return html + "</tbody></table></details>\n";
 }
 
 }  // namespace
 
-std::string html_report(const Merged& merged) {
-  const std::vector<CampaignSum> campaigns = merged.campaigns();
+std::string html_report(const MergedResults& merged) {
+  const std::vector<CampaignTotals> campaigns = merged.campaigns();
   std::string html{kHead};
   html += heading(total_of(campaigns));
   html += failures(merged);

@@ -7,6 +7,6 @@
 
 namespace snowflk::host {
 
-std::string html_report(const Merged& merged);
+std::string html_report(const MergedResults& merged);
 
 }  // namespace snowflk::host

@@ -20,10 +20,10 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* kStateName = "state.json";
-constexpr std::string_view kNotOurs = "this file does not hold the results of a campaign";
+constexpr std::string_view kNotResultsFile = "this file does not hold the results of a campaign";
 
 /// Whether a torn first line could be the start of a campaign header.
-bool may_begin_ours(std::string_view torn) {
+bool is_header_prefix(std::string_view torn) {
   for (u32 format = 1; format <= kCampaignFormat; ++format) {
     const std::string head =
         fmt::format(R"x({{"schema":"{}","campaign":")x", campaign_schema(format));
@@ -43,14 +43,15 @@ bool are_new_seeds(const std::vector<u64>& seeds, u64 first, u64 before, u64 now
 }
 
 /// Checks the line's seed lists against its totals. Returns an error message, or empty.
-std::string_view contradiction_of_weak(const ShardTotals& before, const ProgressLine& line,
-                                       u64 first) {
-  const ShardTotals& now = line.so_far;
-  if (now.excused - before.excused != line.weak.excused.size() ||
-      now.undecided - before.undecided != line.weak.undecided.size()) {
+std::string_view validate_seed_lists(const ShardTotals& before, const ProgressLine& line,
+                                     u64 first) {
+  const ShardTotals& now = line.cumulative;
+  if (now.excused - before.excused != line.partly_checked.excused.size() ||
+      now.undecided - before.undecided != line.partly_checked.undecided.size()) {
     return "the excused or undecided count does not match its seed list";
   }
-  for (const std::vector<u64>* seeds : {&line.weak.excused, &line.weak.undecided}) {
+  for (const std::vector<u64>* seeds :
+       {&line.partly_checked.excused, &line.partly_checked.undecided}) {
     if (!are_new_seeds(*seeds, first, before.ran, now.ran)) {
       return "excused or undecided seeds that were not run here";
     }
@@ -61,7 +62,7 @@ std::string_view contradiction_of_weak(const ShardTotals& before, const Progress
   return {};
 }
 
-bool is_less(const ShardTotals& now, const ShardTotals& before) {
+bool has_decreasing_count(const ShardTotals& now, const ShardTotals& before) {
   if (now.ran < before.ran || now.failed < before.failed || now.events < before.events) return true;
   if (now.excused < before.excused || now.undecided < before.undecided) return true;
   for (std::size_t counter = 0; counter < before.ledger.size(); ++counter) {
@@ -71,11 +72,13 @@ bool is_less(const ShardTotals& now, const ShardTotals& before) {
 }
 
 /// Why `line` cannot come after the totals `before`; empty if it can.
-std::string_view contradiction(const ShardTotals& before, const ProgressLine& line,
-                               const sim::SeedRange& seeds) {
-  const ShardTotals& now = line.so_far;
+std::string_view validate_progress(const ShardTotals& before, const ProgressLine& line,
+                                   const sim::SeedRange& seeds) {
+  const ShardTotals& now = line.cumulative;
   if (now.ran > size_of(seeds)) return "more seeds than the shard has";
-  if (is_less(now, before)) return "its counts are lower than those of the line before it";
+  if (has_decreasing_count(now, before)) {
+    return "its counts are lower than those of the line before it";
+  }
   const u64 failed = now.failed - before.failed;
   if (failed != (line.failure ? 1 : 0)) {
     return "the failure count does not match the failure records";
@@ -83,7 +86,7 @@ std::string_view contradiction(const ShardTotals& before, const ProgressLine& li
   if (line.failure && line.failure->seed - seeds.first != now.ran - 1) {
     return "the failure's seed is not the last seed run";
   }
-  return contradiction_of_weak(before, line, seeds.first);
+  return validate_seed_lists(before, line, seeds.first);
 }
 
 /// Adds a non-header line to `file`. Returns an error message, or empty.
@@ -96,11 +99,11 @@ std::string_view add_results_line(ShardFile& file, std::string_view line) {
   }
   auto progress = parse_progress(line, identity);
   if (!progress) return "invalid line in campaign results";
-  const auto why = contradiction(file.so_far, *progress, seeds_of(identity));
+  const auto why = validate_progress(file.cumulative, *progress, seeds_of(identity));
   if (!why.empty()) return why;
   if (progress->failure) file.failures.push_back(*std::move(progress->failure));
-  file.weak.append(progress->weak);
-  file.so_far = std::move(progress->so_far);
+  file.partly_checked.append(progress->partly_checked);
+  file.cumulative = std::move(progress->cumulative);
   return {};
 }
 
@@ -133,17 +136,17 @@ std::string difference(const ShardIdentity& has, const ShardIdentity& wanted) {
 
 }  // namespace
 
-std::expected<std::optional<ShardFile>, FileProblem> parse_results(const std::string& path,
-                                                                   std::string_view text) {
-  const std::size_t whole_bytes = text.rfind('\n') + 1;  // A kill may have cut the last line short.
-  if (whole_bytes == 0 && may_begin_ours(text)) return std::nullopt;
-  std::string_view rest = text.substr(0, whole_bytes);
-  const auto begin = parse_begin(take_line(rest));
-  if (!begin) return std::unexpected(line_problem(path, 1, kNotOurs));
-  ShardFile file{.begin = *begin, .whole_bytes = whole_bytes};
+std::expected<std::optional<ShardFile>, FileError> parse_results(const std::string& path,
+                                                                 std::string_view text) {
+  const std::size_t valid_bytes = text.rfind('\n') + 1;  // A kill may have cut the last line short.
+  if (valid_bytes == 0 && is_header_prefix(text)) return std::nullopt;
+  std::string_view rest = text.substr(0, valid_bytes);
+  const auto begin = parse_shard_header(take_line(rest));
+  if (!begin) return std::unexpected(make_line_error(path, 1, kNotResultsFile));
+  ShardFile file{.begin = *begin, .valid_bytes = valid_bytes};
   for (u64 number = 2; !rest.empty(); ++number) {
     const auto why = add_results_line(file, take_line(rest));
-    if (!why.empty()) return std::unexpected(line_problem(path, number, why));
+    if (!why.empty()) return std::unexpected(make_line_error(path, number, why));
   }
   return file;
 }
@@ -153,10 +156,12 @@ std::optional<ProgressLine> read_state(const std::string& directory, const Shard
   if (!text) return std::nullopt;
   std::string_view rest = *text;
   const ShardIdentity& identity = file.begin.identity;
-  if (take_line(rest) != begin_line(identity, file.begin.begun_s)) return std::nullopt;
+  if (take_line(rest) != shard_header_line(identity, file.begin.started_unix_s)) {
+    return std::nullopt;
+  }
   auto state = parse_progress(rest, identity);
-  if (!state || state->failure || state->so_far.ran <= file.so_far.ran) return std::nullopt;
-  if (!contradiction(file.so_far, *state, seeds_of(identity)).empty()) return std::nullopt;
+  if (!state || state->failure || state->cumulative.ran <= file.cumulative.ran) return std::nullopt;
+  if (!validate_progress(file.cumulative, *state, seeds_of(identity)).empty()) return std::nullopt;
   return state;
 }
 
@@ -165,10 +170,10 @@ ShardResults::~ShardResults() {
   if (lock_ >= 0) ::close(lock_);
 }
 
-std::optional<FileProblem> ShardResults::prepare_directory() {
+std::optional<FileError> ShardResults::prepare_directory() {
   std::error_code error;
   fs::create_directories(directory_, error);
-  if (error) return io_problem(directory_, error.value());
+  if (error) return make_io_error(directory_, error.value());
   if (auto failed = take_lock()) return failed;
   for (const auto& entry : fs::directory_iterator{directory_, error}) {
     if (entry.path().filename().string().find(kTemporaryInfix) == std::string::npos) continue;
@@ -180,23 +185,23 @@ std::optional<FileProblem> ShardResults::prepare_directory() {
 
 /// Uses an fcntl lock, which workers do not inherit, so it is always released when this process
 /// exits.
-std::optional<FileProblem> ShardResults::take_lock() {
+std::optional<FileError> ShardResults::take_lock() {
   const std::string path = directory_ + "/lock";
   lock_ = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
-  if (lock_ < 0) return io_problem(path, errno);
+  if (lock_ < 0) return make_io_error(path, errno);
   struct flock whole = {};
   whole.l_type = F_WRLCK;
   whole.l_whence = SEEK_SET;
   if (::fcntl(lock_, F_SETLK, &whole) == 0) return std::nullopt;
   if (errno == EACCES || errno == EAGAIN) {
-    return FileProblem{Exit::environment, directory_ + ": another process works on this shard"};
+    return FileError{Exit::environment, directory_ + ": another process works on this shard"};
   }
-  return io_problem(path, errno);
+  return make_io_error(path, errno);
 }
 
-std::optional<FileProblem> ShardResults::open(const ShardIdentity& identity,
-                                              const std::vector<std::string>& counters,
-                                              u64 begun_s) {
+std::optional<FileError> ShardResults::open(const ShardIdentity& identity,
+                                            const std::vector<std::string>& counters,
+                                            u64 started_unix_s) {
   SNOWFLK_ASSERT(identity.ledger == counters.size());
   if (auto failed = prepare_directory()) return failed;
   const std::string path = this->path();
@@ -210,60 +215,63 @@ std::optional<FileProblem> ShardResults::open(const ShardIdentity& identity,
     before = *std::move(parsed);
   }
   if (before && before->begin.identity != identity) {
-    return FileProblem{Exit::usage,
-                       fmt::format("{}: {}", path, difference(before->begin.identity, identity))};
+    return FileError{Exit::usage,
+                     fmt::format("{}: {}", path, difference(before->begin.identity, identity))};
   }
   if (before && !before->counters.empty() && before->counters != counters) {
-    return FileProblem{Exit::usage,
-                       path + ": its fault coverage counters differ from this build's"};
+    return FileError{Exit::usage, path + ": its fault coverage counters differ from this build's"};
   }
   results_ = ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
-  if (results_ < 0) return io_problem(path, errno);
-  const u64 whole_bytes = before ? before->whole_bytes : 0;
-  if (::ftruncate(results_, static_cast<off_t>(whole_bytes)) != 0) return io_problem(path, errno);
-  begin_line_ = begin_line(identity, before ? before->begin.begun_s : begun_s);
+  if (results_ < 0) return make_io_error(path, errno);
+  const u64 valid_bytes = before ? before->valid_bytes : 0;
+  if (::ftruncate(results_, static_cast<off_t>(valid_bytes)) != 0) {
+    return make_io_error(path, errno);
+  }
+  header_line_ =
+      shard_header_line(identity, before ? before->begin.started_unix_s : started_unix_s);
   if (!before) {
-    if (auto failed = append(begin_line_)) return failed;
+    if (auto failed = append(header_line_)) return failed;
   }
   if (!counters.empty() && (!before || before->counters.empty())) {
     return append(counters_line(counters));
   }
   if (!before) return std::nullopt;
   if (auto state = read_state(directory_, *before)) {
-    before->so_far = std::move(state->so_far);
-    weak_ = std::move(state->weak);
+    before->cumulative = std::move(state->cumulative);
+    partly_checked_ = std::move(state->partly_checked);
   }
-  so_far_ = std::move(before->so_far);
+  cumulative_ = std::move(before->cumulative);
   for (const CampaignFailure& failure : before->failures) {
     if (!failure.file.empty()) traces_[failure.signature] += 1;
   }
   return std::nullopt;
 }
 
-std::optional<FileProblem> ShardResults::append(const std::string& line) const {
+std::optional<FileError> ShardResults::append(const std::string& line) const {
   const int error = write_all(results_, line + "\n");
-  if (error != 0) return io_problem(path(), error);
-  if (::fdatasync(results_) != 0) return io_problem(path(), errno);
+  if (error != 0) return make_io_error(path(), error);
+  if (::fdatasync(results_) != 0) return make_io_error(path(), errno);
   return std::nullopt;
 }
 
-std::optional<FileProblem> ShardResults::add(const ShardTotals& so_far,
-                                             const std::optional<CampaignFailure>& failure) {
-  SNOWFLK_ASSERT(so_far.ran == so_far_.ran + 1);
-  SNOWFLK_ASSERT(so_far.ran <= size_of(seeds_));
-  const u64 seed = seeds_.first + so_far_.ran;
-  if (so_far.excused > so_far_.excused) weak_.excused.push_back(seed);
-  if (so_far.undecided > so_far_.undecided) weak_.undecided.push_back(seed);
-  so_far_ = so_far;
-  const bool is_checkpoint = so_far.ran % kCheckpointEvery == 0 || so_far.ran == size_of(seeds_);
+std::optional<FileError> ShardResults::add(const ShardTotals& cumulative,
+                                           const std::optional<CampaignFailure>& failure) {
+  SNOWFLK_ASSERT(cumulative.ran == cumulative_.ran + 1);
+  SNOWFLK_ASSERT(cumulative.ran <= size_of(seeds_));
+  const u64 seed = seeds_.first + cumulative_.ran;
+  if (cumulative.excused > cumulative_.excused) partly_checked_.excused.push_back(seed);
+  if (cumulative.undecided > cumulative_.undecided) partly_checked_.undecided.push_back(seed);
+  cumulative_ = cumulative;
+  const bool is_checkpoint =
+      cumulative.ran % kCheckpointEvery == 0 || cumulative.ran == size_of(seeds_);
   if (!failure && !is_checkpoint) return std::nullopt;
-  return append(progress_line({failure, so_far, std::exchange(weak_, {})}));
+  return append(progress_line({failure, cumulative, std::exchange(partly_checked_, {})}));
 }
 
-std::optional<FileProblem> ShardResults::save_state() {
-  const ProgressLine state{.so_far = so_far_, .weak = weak_};
-  return write_file(directory_ + "/" + kStateName, begin_line_ + "\n" + progress_line(state) + "\n",
-                    Backup::never);
+std::optional<FileError> ShardResults::save_state() {
+  const ProgressLine state{.cumulative = cumulative_, .partly_checked = partly_checked_};
+  return write_file(directory_ + "/" + kStateName,
+                    header_line_ + "\n" + progress_line(state) + "\n", Backup::never);
 }
 
 }  // namespace snowflk::host

@@ -29,17 +29,17 @@ inline constexpr const char* kResultsName = "results.ndjson";
 
 /// A parsed results file.
 struct ShardFile {
-  BeginLine begin;
+  ShardHeader begin;
   std::vector<std::string> counters = {};  // the names of the fault coverage counters
-  ShardTotals so_far = {};
-  WeakPasses weak = {};
+  ShardTotals cumulative = {};
+  PartlyCheckedSeeds partly_checked = {};
   std::vector<CampaignFailure> failures = {};  // in the order of seeds
-  u64 whole_bytes = 0;                         // up to the end of the last whole line
+  u64 valid_bytes = 0;                         // up to the end of the last whole line
 };
 /// Parses `text`, the contents of `path`. Returns nullopt if the header is incomplete. A corrupt or
 /// inconsistent line is reported with its line number.
-std::expected<std::optional<ShardFile>, FileProblem> parse_results(const std::string& path,
-                                                                   std::string_view text);
+std::expected<std::optional<ShardFile>, FileError> parse_results(const std::string& path,
+                                                                 std::string_view text);
 
 /// Reads state.json in `directory`. Returns nullopt if it is missing, invalid, or not newer than
 /// the results in `file`.
@@ -53,7 +53,7 @@ class ShardResults {
   ShardResults& operator=(const ShardResults&) = delete;
   ~ShardResults();
 
-  [[nodiscard]] const ShardTotals& so_far() const { return so_far_; }
+  [[nodiscard]] const ShardTotals& cumulative() const { return cumulative_; }
   [[nodiscard]] std::string path() const { return directory_ + "/" + kResultsName; }
   /// How many traces earlier processes have written, by the signature of their failure.
   [[nodiscard]] const std::map<std::string, u64>& traces() const { return traces_; }
@@ -62,27 +62,27 @@ class ShardResults {
 
   /// Creates the directory, or resumes what is there. Rejects the results of another shard or
   /// campaign. REQUIRES: identity.ledger == counters.size().
-  [[nodiscard]] std::optional<FileProblem> open(const ShardIdentity& identity,
-                                                const std::vector<std::string>& counters,
-                                                u64 begun_s);
+  [[nodiscard]] std::optional<FileError> open(const ShardIdentity& identity,
+                                              const std::vector<std::string>& counters,
+                                              u64 started_unix_s);
   /// Records the totals after the next seed, and its failure if it has failed.
-  [[nodiscard]] std::optional<FileProblem> add(const ShardTotals& so_far,
-                                               const std::optional<CampaignFailure>& failure);
+  [[nodiscard]] std::optional<FileError> add(const ShardTotals& cumulative,
+                                             const std::optional<CampaignFailure>& failure);
   /// Writes state.json when the process stops before the shard is complete.
-  [[nodiscard]] std::optional<FileProblem> save_state();
+  [[nodiscard]] std::optional<FileError> save_state();
 
  private:
-  std::optional<FileProblem> take_lock();
-  std::optional<FileProblem> prepare_directory();
-  std::optional<FileProblem> append(const std::string& line) const;
+  std::optional<FileError> take_lock();
+  std::optional<FileError> prepare_directory();
+  std::optional<FileError> append(const std::string& line) const;
 
   std::string directory_;
   int lock_ = -1;
   int results_ = -1;
-  std::string begin_line_;
+  std::string header_line_;
   sim::SeedRange seeds_;
-  ShardTotals so_far_;
-  WeakPasses weak_;  // since the last line
+  ShardTotals cumulative_;
+  PartlyCheckedSeeds partly_checked_;  // since the last line
   std::map<std::string, u64> traces_;
 };
 

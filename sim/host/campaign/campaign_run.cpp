@@ -12,7 +12,7 @@
 namespace snowflk::host {
 namespace {
 
-void add_run(ShardTotals& totals, const Finished& run, const ShardIdentity& identity) {
+void add_run(ShardTotals& totals, const CompletedRun& run, const ShardIdentity& identity) {
   totals.ran += 1;
   (exit_of(run) == Exit::pass ? totals.passed : totals.failed) += 1;
   totals.twice += run.twice ? 1 : 0;
@@ -20,14 +20,14 @@ void add_run(ShardTotals& totals, const Finished& run, const ShardIdentity& iden
   totals.evidence.add(run.result.evidence);
   totals.digests.add(run.result.digest.high);
   totals.digests.add(run.result.digest.low);
-  totals.excused += is_excused(run) ? 1U : 0U;
+  totals.excused += is_convergence_exempt(run) ? 1U : 0U;
   totals.undecided += is_undecided(run) ? 1U : 0U;
   totals.ledger.resize(identity.ledger);  // A run that crashed has counted nothing.
-  if (run.ledger) add_row(totals.ledger, sim::scenario::ledger_row(*run.ledger));
+  if (run.ledger) add_coverage_counts(totals.ledger, sim::scenario::ledger_row(*run.ledger));
 }
 
 /// Saves the trace of a failed run, prints the failure, and returns its record.
-CampaignFailure report_failure(const Loaded& loaded, Finished& run, ShardTotals totals,
+CampaignFailure report_failure(const LoadedScenario& loaded, CompletedRun& run, ShardTotals totals,
                                SearchDriver& driver) {
   driver.save_trace(loaded, run);
   log_if_failed(loaded, run);
@@ -39,7 +39,7 @@ CampaignFailure report_failure(const Loaded& loaded, Finished& run, ShardTotals 
                           .events = run.result.events,
                           .virtual_ns = static_cast<u64>(run.result.end.value),
                           .digest = sim::trace_file::print(run.result.digest),
-                          .repro = repeat_command(loaded, run),
+                          .repro = repro_command(loaded, run),
                           .file = std::filesystem::path{run.failure_file}.filename()};
   driver.clear_status();
   totals.ledger.clear();  // Too long to print; the results file has it.
@@ -50,17 +50,19 @@ CampaignFailure report_failure(const Loaded& loaded, Finished& run, ShardTotals 
 
 Exit finish_shard(const ShardIdentity& identity, const ShardResults& results,
                   SearchDriver& driver) {
-  const ShardTotals& so_far = results.so_far();
+  const ShardTotals& cumulative = results.cumulative();
   const u64 not_run = driver.summary().not_run;
-  const u64 never = so_far.ran == 0 ? identity.ledger : zeros_of(so_far.ledger);
-  const u64 wall_ms = so_far.wall_ns / 1'000'000;
+  const u64 never = cumulative.ran == 0 ? identity.ledger : count_unhit(cumulative.ledger);
+  const u64 wall_ms = cumulative.wall_ns / 1'000'000;
   Summary line;
   line.add("campaign", identity.campaign).add("shard", print(identity.shard));
-  line.add("seeds", so_far.ran).add("passed", so_far.passed).add("failed", so_far.failed);
-  line.add("twice", so_far.twice).add("events", so_far.events);
-  line.text("seeds_per_s", wall_ms == 0 ? 0 : so_far.ran * 1000 / wall_ms);
-  line.json().member("wall_ns", so_far.wall_ns);
-  line.add_count("excused", so_far.excused).add_count("undecided", so_far.undecided);
+  line.add("seeds", cumulative.ran)
+      .add("passed", cumulative.passed)
+      .add("failed", cumulative.failed);
+  line.add("twice", cumulative.twice).add("events", cumulative.events);
+  line.text("seeds_per_s", wall_ms == 0 ? 0 : cumulative.ran * 1000 / wall_ms);
+  line.json().member("wall_ns", cumulative.wall_ns);
+  line.add_count("excused", cumulative.excused).add_count("undecided", cumulative.undecided);
   line.json().member("not_run", not_run);
   if (identity.ledger > 0) line.add("ways", identity.ledger).add("never", never);
   if (not_run > 0) line.text("not_run", not_run);
@@ -82,7 +84,7 @@ std::string campaign_name(const ShardIdentity& identity) {
                      hash >> 32);
 }
 
-Exit run_shard(const Loaded& loaded, const ShardIdentity& identity, const std::string& out,
+Exit run_shard(const LoadedScenario& loaded, const ShardIdentity& identity, const std::string& out,
                SearchOptions options) {
   options.shard = identity.shard;
   options.failures =
@@ -90,15 +92,15 @@ Exit run_shard(const Loaded& loaded, const ShardIdentity& identity, const std::s
       fmt::format("shard-{:05}-of-{:05}", identity.shard.index, identity.shard.count);
   SearchDriver driver{kCampaignPolicy, options};
   const auto counters =
-      identity.ledger == 0 ? std::vector<std::string>{} : sim::scenario::ledger_ways();
+      identity.ledger == 0 ? std::vector<std::string>{} : sim::scenario::coverage_case_names();
   ShardResults results{options.failures};
   auto problem = results.open(identity, counters, static_cast<u64>(std::time(nullptr)));
-  if (problem) return refuse(*problem);
+  if (problem) return fail_with(*problem);
 
-  ShardTotals totals = results.so_far();
+  ShardTotals totals = results.cumulative();
   // Depends on the kind of node: the fingerprint of a command cannot cover all that it loads.
   if (totals.ran > 0 && !loaded.target.node_arguments.empty()) {
-    complain(
+    print_error(
         fmt::format("reusing the results of {} seeds, because no change of the node's files was "
                     "found; a new --name runs them again",
                     totals.ran));
@@ -112,7 +114,7 @@ Exit run_shard(const Loaded& loaded, const ShardIdentity& identity, const std::s
                  .failed = totals.failed,
                  .evidence = totals.evidence,
                  .traces = results.traces()});
-  const auto take = [&, earlier_ns = totals.wall_ns](Finished& run) {
+  const auto take = [&, earlier_ns = totals.wall_ns](CompletedRun& run) {
     add_run(totals, run, identity);
     totals.wall_ns = earlier_ns + static_cast<u64>(driver.elapsed().count());
     std::optional<CampaignFailure> failure;
@@ -120,11 +122,11 @@ Exit run_shard(const Loaded& loaded, const ShardIdentity& identity, const std::s
     problem = results.add(totals, failure);
     return !problem;
   };
-  driver.run_seeds(identity.seeds, identity.twice_ppm, seed_runner(loaded, !counters.empty()),
+  driver.run_seeds(identity.seeds, identity.rerun_ppm, seed_runner(loaded, !counters.empty()),
                    take);
   if (driver.failed_to_start()) return Exit::environment;
   if (!problem && driver.summary().not_run > 0) problem = results.save_state();
-  return problem ? refuse(*problem) : finish_shard(identity, results, driver);
+  return problem ? fail_with(*problem) : finish_shard(identity, results, driver);
 }
 
 }  // namespace snowflk::host

@@ -14,7 +14,7 @@ namespace snowflk::host {
 std::string campaign_name(const ShardIdentity& identity);
 
 /// Prints each failure when it is found, and a summary. `out` is the directory of all campaigns.
-Exit run_shard(const Loaded& loaded, const ShardIdentity& identity, const std::string& out,
+Exit run_shard(const LoadedScenario& loaded, const ShardIdentity& identity, const std::string& out,
                SearchOptions options);
 
 }  // namespace snowflk::host

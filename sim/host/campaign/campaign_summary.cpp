@@ -9,12 +9,12 @@
 namespace snowflk::host {
 namespace {
 
-using Sums = std::vector<CampaignSum>;
+using Sums = std::vector<CampaignTotals>;
 
-std::string failures_of(const Merged& merged) {
+std::string format_failure_kinds(const MergedResults& merged) {
   std::string lines;
   for (const auto& [kind, kept] : merged.kept()) {
-    const KindCount count = merged.count(kind);
+    const FailureKindCount count = merged.count(kind);
     const CampaignFailure& first = kept.front().failure;
     log_failure({kind.signature, first.property, first.sentence + '\n' + first.repro});
     lines += fmt::format("failures={} first={} last={} kind={} build={} scenario={}: {}\n",
@@ -25,7 +25,7 @@ std::string failures_of(const Merged& merged) {
 }
 
 /// Whether the two differ only in their build. A shard that one lacks may be in the other.
-bool is_of_other_build(const ShardIdentity& a, const ShardIdentity& b) {
+bool differs_only_in_build(const ShardIdentity& a, const ShardIdentity& b) {
   ShardIdentity other = b;
   other.build = a.build;
   other.ledger = a.ledger;  // another build may have other counters
@@ -34,7 +34,7 @@ bool is_of_other_build(const ShardIdentity& a, const ShardIdentity& b) {
 }
 
 /// Lists the missing shards, noting those that exist for another build.
-std::string missing_of(const Merged& merged, const CampaignSum& sum) {
+std::string format_missing_shards(const MergedResults& merged, const CampaignTotals& sum) {
   std::string list;
   for (const u64 index : sum.missing) {
     list += fmt::format("{}{}", list.empty() ? "" : ", ", index);
@@ -42,7 +42,7 @@ std::string missing_of(const Merged& merged, const CampaignSum& sum) {
       ShardIdentity whole = shard.begin.identity;
       if (whole.shard.index != index) continue;
       whole.shard.index = 0;
-      if (is_of_other_build(sum.identity, whole)) {
+      if (differs_only_in_build(sum.identity, whole)) {
         list += fmt::format(" (found for build {})", whole.build);
       }
     }
@@ -52,7 +52,7 @@ std::string missing_of(const Merged& merged, const CampaignSum& sum) {
 }
 
 /// " excused=3 undecided=1", without the counts that are 0.
-std::string weak_of(const ShardTotals& totals) {
+std::string format_partly_checked(const ShardTotals& totals) {
   std::string words;
   if (totals.excused > 0) words += fmt::format(" excused={}", totals.excused);
   if (totals.undecided > 0) words += fmt::format(" undecided={}", totals.undecided);
@@ -60,7 +60,7 @@ std::string weak_of(const ShardTotals& totals) {
 }
 
 /// A line about the fault coverage, and one if the files are of format 1.
-std::string notes_of(const CampaignSum& sum) {
+std::string format_campaign_notes(const CampaignTotals& sum) {
   std::string lines;
   if (!sum.totals.ledger.empty()) {
     lines +=
@@ -76,25 +76,26 @@ std::string notes_of(const CampaignSum& sum) {
   return lines;
 }
 
-std::string campaign_of(const Merged& merged, const CampaignSum& sum) {
+std::string format_campaign(const MergedResults& merged, const CampaignTotals& sum) {
   const ShardIdentity& of = sum.identity;
   std::string lines = fmt::format(
       "campaign={} build={} scenario={} mode={} seeds={}..{} shards={} done={} passed={} failed={} "
       "not_run={}{}\n",
       of.campaign, of.build, of.scenario, of.mode, of.seeds.first, of.seeds.last, of.shard.count,
-      sum.shards_done, sum.totals.passed, sum.totals.failed, sum.not_run, weak_of(sum.totals));
+      sum.shards_done, sum.totals.passed, sum.totals.failed, sum.not_run,
+      format_partly_checked(sum.totals));
   if (const u64 missing = of.shard.count - sum.shards; missing > 0) {
     lines += fmt::format("  no results of {} of {} shards: {}\n", missing, of.shard.count,
-                         missing_of(merged, sum));
+                         format_missing_shards(merged, sum));
   }
-  for (const UndoneShard& shard : sum.undone) {
+  for (const IncompleteShard& shard : sum.incomplete) {
     lines += fmt::format("  shard {} is not done: {} of {} seeds\n", shard.index, shard.ran,
                          shard.seeds);
   }
   return lines;
 }
 
-bool run_the_same(const ShardIdentity& a, const ShardIdentity& b) {
+bool have_overlapping_runs(const ShardIdentity& a, const ShardIdentity& b) {
   return a.scenario_hash == b.scenario_hash && a.mode == b.mode && a.generator == b.generator &&
          std::max(a.seeds.first, b.seeds.first) <= std::min(a.seeds.last, b.seeds.last);
 }
@@ -107,7 +108,7 @@ std::string warnings_of(const Sums& sums) {
   for (std::size_t at = 0; at < sums.size(); ++at) {
     builds.insert(sums[at].identity.build);
     for (std::size_t other = 0; other < at; ++other) {
-      twice = twice || run_the_same(sums[at].identity, sums[other].identity);
+      twice = twice || have_overlapping_runs(sums[at].identity, sums[other].identity);
     }
   }
   std::string line = fmt::format("these are {} campaigns", sums.size());
@@ -118,35 +119,35 @@ std::string warnings_of(const Sums& sums) {
 
 }  // namespace
 
-std::string summary_of(const Merged& merged) {
+std::string summary_of(const MergedResults& merged) {
   const Sums sums = merged.campaigns();
-  std::string text = failures_of(merged);
-  const CampaignSum all = total_of(sums);
-  for (const CampaignSum& sum : sums) {
-    if (sums.size() > 1 || sum.not_run > 0) text += campaign_of(merged, sum);
-    text += notes_of(sum);
+  std::string text = format_failure_kinds(merged);
+  const CampaignTotals all = total_of(sums);
+  for (const CampaignTotals& sum : sums) {
+    if (sums.size() > 1 || sum.not_run > 0) text += format_campaign(merged, sum);
+    text += format_campaign_notes(sum);
   }
   Summary line;
   line.words(fmt::format(" shards={} done={} seeds={} passed={} failed={} kinds={} not_run={}{}",
                          all.shards, all.shards_done, all.totals.ran, all.totals.passed,
                          all.totals.failed, merged.kept().size(), all.not_run,
-                         weak_of(all.totals)));
+                         format_partly_checked(all.totals)));
   add_evidence(all.totals.evidence, line);
   log_summary(line.line(false));
   return text + warnings_of(sums) + line.line(false) + '\n';
 }
 
-Exit exit_of(const Merged& merged) {
+Exit exit_of(const MergedResults& merged) {
   const Sums sums = merged.campaigns();
-  const auto fails = [](const CampaignSum& sum) {
+  const auto fails = [](const CampaignTotals& sum) {
     return sum.totals.failed > 0 || !assess(sum.totals.evidence).inconclusive.empty();
   };
   if (std::ranges::any_of(sums, fails)) return Exit::found;
   return total_of(sums).not_run == 0 ? Exit::pass : Exit::unfinished;
 }
 
-Exit print_summary(const Merged& merged) {
-  for (const CampaignSum& sum : merged.campaigns()) {
+Exit print_summary(const MergedResults& merged) {
+  for (const CampaignTotals& sum : merged.campaigns()) {
     if (sum.totals.failed == 0) report_assessment(assess(sum.totals.evidence));
   }
   return print_result(summary_of(merged), exit_of(merged));

@@ -5,8 +5,8 @@
 
 #include "sim/host/base/output.hpp"
 #include "sim/host/explore/strategies.hpp"
-#include "sim/host/shrink/watched_effort.hpp"
-#include "sim/search/trial.hpp"
+#include "sim/host/shrink/interactive_search_context.hpp"
+#include "sim/search/attempt.hpp"
 
 namespace snowflk::host {
 namespace {
@@ -30,37 +30,38 @@ constexpr std::array kCrashCounts{CrashCount{"points", &CrashCounts::points},
                                   CrashCount{"sampled", &CrashCounts::sampled},
                                   CrashCount{"drawn", &CrashCounts::drawn}};
 
-class ByCrashPoints final : public Strategy {
+class CrashPointStrategy final : public Strategy {
  public:
-  explicit ByCrashPoints(const CrashLimits& limits)
-      : Strategy({.name = "crash-points", .found_as = "crash", .endless = false}),
+  explicit CrashPointStrategy(const CrashLimits& limits)
+      : Strategy({.name = "crash-points", .file_suffix = "crash", .endless = false}),
         limits_(limits) {}
 
-  void identity(SavedFields& members) override {
+  void identity(CheckpointFields& members) override {
     members.number("choices_max", limits_.choices_max, 0, kCrashChoicesMax);
     members.number("samples", limits_.samples, 2, kCrashSamplesMax);
   }
-  void progress(SavedFields& members) override {
+  void progress(CheckpointFields& members) override {
     for (const auto& [name, value] : kCrashCounts) members.count(name, counts_.*value);
   }
 
-  std::optional<Exit> prepare(const Explored& explored) override {
+  std::optional<Exit> prepare(const ExploreState& explored) override {
     const sim::scenario::Scenario& scenario = explored.loaded.scenario;
-    WatchedEffort effort{explored.loaded.target, 1};
-    const auto itself = sim::search::try_out(scenario, explored.seed, effort).failure;
-    if (itself.none()) {
+    InteractiveSearchContext effort{explored.loaded.target, 1};
+    const auto baseline_failure =
+        sim::search::run_candidate(scenario, explored.seed, effort).failure;
+    if (baseline_failure.none()) {
       points_ = sim::search::crash_points_of(
           scenario, sim::scenario::run_options(scenario, explored.seed), effort);
     }
     effort.clear();
     if (effort.stopped()) {
-      complain("stopped: by a signal, before the first crash");
+      print_error("stopped: by a signal, before the first crash");
       return Exit::unfinished;
     }
-    if (!itself.none()) {
-      complain(
-          fmt::format("{} fails without any crash: {}", explored.loaded.name, itself.sentence));
-      return exit_of(itself);
+    if (!baseline_failure.none()) {
+      print_error(fmt::format("{} fails without any crash: {}", explored.loaded.name,
+                              baseline_failure.sentence));
+      return exit_of(baseline_failure);
     }
     return std::nullopt;
   }
@@ -69,14 +70,14 @@ class ByCrashPoints final : public Strategy {
   }
   [[nodiscard]] u64 runs_per_item() const override { return kPointsPerItem; }
 
-  [[nodiscard]] ItemResult try_item(const Explored& explored, u64 item,
-                                    const AboutTo& about_to) const override {
+  [[nodiscard]] ItemResult try_item(const ExploreState& explored, u64 item,
+                                    const BeforeRunCallback& before_run) const override {
     const sim::scenario::Scenario& scenario = explored.loaded.scenario;
     const u64 first = item * kPointsPerItem;
     const auto points =
         std::span{points_}.subspan(first, std::min(kPointsPerItem, points_.size() - first));
     const auto notify = [&](const CrashPoint& point) {
-      if (about_to) about_to(write(point));
+      if (before_run) before_run(write(point));
     };
     const auto trial = try_crash_points(
         scenario, sim::scenario::run_options(scenario, explored.seed), points, limits_, notify);
@@ -91,13 +92,13 @@ class ByCrashPoints final : public Strategy {
     for (const auto& [name, value] : kCrashCounts) counts_.*value += *next++;
   }
 
-  [[nodiscard]] std::string headline(const Explored& explored) const override {
+  [[nodiscard]] std::string headline(const ExploreState& explored) const override {
     return fmt::format(
         "explored {}, seed {}: a crash of the process and of the machine at each effect, with all "
         "subsets of up to {} unsynced sectors, or {} subsets of more",
         explored.loaded.name, explored.seed, limits_.choices_max, limits_.samples);
   }
-  void summarize(const Explored&, const ExploreEnd& end, Summary& line) const override {
+  void summarize(const ExploreState&, const ExploreOutcome& end, Summary& line) const override {
     for (const auto& [name, value] : kCrashCounts) {
       line.add(name, counts_.*value);
       if (name == "points") line.text("of", points_.size());
@@ -116,7 +117,7 @@ class ByCrashPoints final : public Strategy {
 }  // namespace
 
 std::unique_ptr<Strategy> explore_by_crash_points(const CrashLimits& limits) {
-  return std::make_unique<ByCrashPoints>(limits);
+  return std::make_unique<CrashPointStrategy>(limits);
 }
 
 }  // namespace snowflk::host

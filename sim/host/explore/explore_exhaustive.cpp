@@ -37,7 +37,7 @@ using Clock = std::chrono::steady_clock;
 /// A running search is saved for the first time after kSaveEvery. Saving it takes at most
 /// 1/kSearchSaveShare of the time.
 constexpr std::chrono::seconds kSaveEvery{1};
-constexpr int kSearchSaveShare = 25;
+constexpr int kSearchToCheckpointRatio = 25;
 
 std::optional<u64> parse_bytes(std::string_view text) {
   u64 number = 0;
@@ -54,8 +54,8 @@ std::optional<u64> parse_bytes(std::string_view text) {
 std::expected<Search, Exit> begin(const ExhaustiveArguments& arguments,
                                   const SearchArguments& common) {
   if (common.resume.empty()) {
-    if (const auto why = why_not(arguments.bounds)) {
-      return std::unexpected(refuse("bounds: " + *why));
+    if (const auto why = validate_bounds(arguments.bounds)) {
+      return std::unexpected(fail_with("bounds: " + *why));
     }
     return Search{arguments.bounds};
   }
@@ -72,18 +72,18 @@ std::expected<Search, Exit> begin(const ExhaustiveArguments& arguments,
 /// Writes a new file beside `path`, and replaces `path` only when the new file is complete.
 bool checkpoint(const SearchProgress& progress, const std::string& path) {
   // The name is fixed, so that killed searches do not pile up large files.
-  const std::string beside = fmt::format("{}{}search", path, kTemporaryInfix);
-  std::ofstream file{beside, std::ios::binary};
+  const std::string temporary_path = fmt::format("{}{}search", path, kTemporaryInfix);
+  std::ofstream file{temporary_path, std::ios::binary};
   const bool saved = sim::exhaustive::save(progress, build_id(), [&](Bytes bytes) {
     return static_cast<bool>(file.write(reinterpret_cast<const char*>(bytes.data()),
                                         static_cast<std::streamsize>(bytes.size())));
   });
   file.close();
   std::error_code error;
-  if (saved && file) std::filesystem::rename(beside, path, error);
+  if (saved && file) std::filesystem::rename(temporary_path, path, error);
   if (saved && file && !error) return true;
-  complain(fmt::format("{}: cannot write the checkpoint", path));
-  std::filesystem::remove(beside, error);
+  print_error(fmt::format("{}: cannot write the checkpoint", path));
+  std::filesystem::remove(temporary_path, error);
   return false;
 }
 
@@ -110,29 +110,30 @@ bool may_save(const Bounds& bounds, const std::string& path) {
   std::error_code error;
   if (path == "none" || !std::filesystem::exists(path, error)) return true;
   const std::vector<std::byte> identity = identity_of(bounds);
-  std::vector<std::byte> there(identity.size());
+  std::vector<std::byte> existing(identity.size());
   std::ifstream file{path, std::ios::binary};
-  file.read(reinterpret_cast<char*>(there.data()), static_cast<std::streamsize>(there.size()));
-  report_occupied(path, file && there == identity);
+  file.read(reinterpret_cast<char*>(existing.data()),
+            static_cast<std::streamsize>(existing.size()));
+  report_occupied(path, file && existing == identity);
   return false;
 }
 
 // ---- Output ---------------------------------------------------------------------------------
 
-class Watch {
+class ExhaustiveMonitor {
  public:
   bool operator()(const SearchProgress& progress) {
-    if (wanted_ && Clock::now() - shown_ > std::chrono::milliseconds(200)) {
+    if (shows_progress_ && Clock::now() - shown_ > std::chrono::milliseconds(200)) {
       shown_ = Clock::now();
       show_status(fmt::format("depth {}: {} states, {} left to explore, {} a second ",
                               progress.depth, progress.states(),
                               progress.layer.count() + progress.next.count(), rate(progress)));
     }
     save_if_due(progress);
-    return !StopSignals::asked() && !is_spent();
+    return !StopSignals::asked() && !is_budget_spent();
   }
   /// Whether the budget is spent, if there is one.
-  [[nodiscard]] bool is_spent() const {
+  [[nodiscard]] bool is_budget_spent() const {
     return budget_ && std::chrono::nanoseconds{cpu_time_ns()} >= *budget_;
   }
   /// Prints the cost on standard error, because standard output is the same on every machine.
@@ -153,7 +154,7 @@ class Watch {
     return spent == 0 ? 0 : (progress.states() - resumed_) * 1'000'000 / spent;
   }
   /// `resumed` is the number of states loaded from a checkpoint.
-  Watch(u64 resumed, Budget budget, const std::string& save)
+  ExhaustiveMonitor(u64 resumed, Budget budget, const std::string& save)
       : resumed_(resumed), budget_(budget), save_(save) {}
 
  private:
@@ -164,13 +165,14 @@ class Watch {
     if (save_ == "none" || begun < next_save_) return;
     if (!checkpoint(progress, save_)) save_ = "none";
     const Clock::time_point ended = Clock::now();
-    next_save_ = ended + std::max<Clock::duration>(kSaveEvery, kSearchSaveShare * (ended - begun));
+    next_save_ =
+        ended + std::max<Clock::duration>(kSaveEvery, kSearchToCheckpointRatio * (ended - begun));
   }
 
   u64 resumed_;
   Budget budget_;
   std::string save_;
-  bool wanted_ = stderr_is_terminal();
+  bool shows_progress_ = stderr_is_terminal();
   Clock::time_point begun_ = Clock::now();
   Clock::time_point shown_ = begun_;
   Clock::time_point next_save_ = begun_ + kSaveEvery;
@@ -179,9 +181,9 @@ class Watch {
 std::string why_stopped(Outcome outcome, const ExhaustiveArguments& arguments,
                         const SearchArguments& common) {
   switch (outcome) {
-    case Outcome::states_spent:
+    case Outcome::state_limit_reached:
       return fmt::format("stopped: the budget of {} states is spent", arguments.states_max);
-    case Outcome::memory_spent:
+    case Outcome::memory_limit_reached:
       return fmt::format("stopped: the search has used the {} that --memory allows",
                          arguments.memory);
     case Outcome::stopped:
@@ -204,21 +206,21 @@ Exit exit_of_search(Outcome outcome, const Replay& replay) {
   return replay.property == "assertion" ? Exit::assertion : Exit::safety;
 }
 
-struct Report {
+struct ExhaustiveResult {
   Outcome outcome = Outcome::complete;
   Replay replay;
-  std::string scenario;  // the file; empty: none
-  std::string verdict;   // how the scenario ended when it was run here
-  std::string kept;      // the checkpoint file; empty: none
+  std::string scenario;         // the file; empty: none
+  std::string verdict;          // how the scenario ended when it was run here
+  std::string checkpoint_path;  // the checkpoint file; empty: none
 };
 
 /// Writes the counterexample as a scenario, and runs it to confirm the violation.
 void write_scenario(const Target& target, const Bounds& bounds,
-                    const ExhaustiveArguments& arguments, Report& report) {
+                    const ExhaustiveArguments& arguments, ExhaustiveResult& report) {
   if (arguments.scenario == "none") return;
   const auto text = scenario_of(bounds, report.replay);
   if (!text) {
-    complain("no scenario was written: " + text.error());
+    print_error("no scenario was written: " + text.error());
     return;
   }
   if (!save_file(arguments.scenario, *text)) return;
@@ -230,14 +232,14 @@ void write_scenario(const Target& target, const Bounds& bounds,
   }
 }
 
-void print_text(const Search& search, const Report& report, const ExhaustiveArguments& arguments,
-                const SearchArguments& common, Output& out) {
+void print_text(const Search& search, const ExhaustiveResult& report,
+                const ExhaustiveArguments& arguments, const SearchArguments& common, Output& out) {
   out.line("explored " + print(search.progress().bounds));
   if (report.outcome == Outcome::broken) {
     out.line(fmt::format("{}: {}", report.replay.property, report.replay.sentence));
     out.line(fmt::format("the shortest path to it has {} steps:", report.replay.steps.size()));
     for (std::size_t at = 0; at < report.replay.steps.size(); ++at) {
-      out.line(fmt::format("{:4}  {}", at + 1, telling(report.replay.steps[at])));
+      out.line(fmt::format("{:4}  {}", at + 1, describe_step(report.replay.steps[at])));
     }
   }
   if (!report.scenario.empty()) {
@@ -247,13 +249,15 @@ void print_text(const Search& search, const Report& report, const ExhaustiveArgu
   if (const std::string why = why_stopped(report.outcome, arguments, common); !why.empty()) {
     out.line(why);
   }
-  if (!report.kept.empty()) out.write(resume_line({}, "exhaustive", report.kept));
+  if (!report.checkpoint_path.empty()) {
+    out.write(resume_line({}, "exhaustive", report.checkpoint_path));
+  }
 }
 
-std::string summary_line(const SearchProgress& progress, const Report& report, const Watch& watch,
-                         bool as_json) {
+std::string summary_line(const SearchProgress& progress, const ExhaustiveResult& report,
+                         const ExhaustiveMonitor& watch, bool as_json) {
   std::vector<std::string> steps;
-  for (const ReplayStep& step : report.replay.steps) steps.push_back(telling(step));
+  for (const ReplayStep& step : report.replay.steps) steps.push_back(describe_step(step));
   Summary line;
   trace::JsonWriter& json = line.json().member("bounds", print(progress.bounds));
   line.add("states", progress.states()).add("transitions", progress.transitions);
@@ -262,7 +266,9 @@ std::string summary_line(const SearchProgress& progress, const Report& report, c
   json.member("property", report.replay.property);
   json.key("sentence").raw(dump_json(report.replay.sentence)).key("steps").raw(dump_json(steps));
   json.key("scenario").raw(dump_json(report.scenario)).member("scenario_verdict", report.verdict);
-  json.key("resume").raw(dump_json(report.kept)).member("states_per_s", watch.rate(progress));
+  json.key("resume")
+      .raw(dump_json(report.checkpoint_path))
+      .member("states_per_s", watch.rate(progress));
   json.member("bytes", progress.bytes()).member("wall_ns", watch.nanoseconds_spent());
   return line.line(as_json);
 }
@@ -270,7 +276,7 @@ std::string summary_line(const SearchProgress& progress, const Report& report, c
 Exit without_symmetry(const Target& target, ExhaustiveArguments arguments, SearchArguments common,
                       const Bounds& bounds) {
   SNOWFLK_ASSERT(bounds.symmetry);  // Without symmetry reduction, every path can be replayed.
-  complain(
+  print_error(
       "a violation appears only after renaming nodes, so this core does not treat all nodes alike; "
       "the search is repeated with --no-symmetry");
   arguments.bounds = bounds;
@@ -287,19 +293,22 @@ Exit explore_exhaustive(const Target& target, const ExhaustiveArguments& argumen
   const StopSignals signals;
   const auto memory = parse_bytes(arguments.memory);
   if (!memory) {
-    return refuse(fmt::format("--memory: expected a size such as 4GiB or 512MiB, found \"{}\"",
-                              arguments.memory));
+    return fail_with(fmt::format("--memory: expected a size such as 4GiB or 512MiB, found \"{}\"",
+                                 arguments.memory));
   }
   const auto budget = parse_budget(common.budget, "60s");
   if (!budget) return budget.error();
   auto search = begin(arguments, common);
   if (!search) return search.error();
-  if (!common.saves_back() && !may_save(search->progress().bounds, common.save)) return Exit::usage;
+  if (!common.saves_to_resume_file() && !may_save(search->progress().bounds, common.save)) {
+    return Exit::usage;
+  }
 
   Limits limits{.memory_bytes = *memory};
   if (arguments.states_max > 0) limits.states = arguments.states_max;
-  Watch watch{common.resume.empty() ? 0 : search->progress().states(), *budget, common.save};
-  Report report;
+  ExhaustiveMonitor watch{common.resume.empty() ? 0 : search->progress().states(), *budget,
+                          common.save};
+  ExhaustiveResult report;
   report.outcome = search->run(limits, worker_threads(common.jobs), std::ref(watch));
   if (report.outcome == Outcome::broken) {
     auto path = replay(search->progress().bounds, search->finding());
@@ -307,12 +316,12 @@ Exit explore_exhaustive(const Target& target, const ExhaustiveArguments& argumen
     report.replay = std::move(*path);
     write_scenario(target, search->progress().bounds, arguments, report);
   }
-  const bool stopped = report.outcome == Outcome::states_spent ||
-                       report.outcome == Outcome::memory_spent ||
+  const bool stopped = report.outcome == Outcome::state_limit_reached ||
+                       report.outcome == Outcome::memory_limit_reached ||
                        report.outcome == Outcome::stopped;
   if (!stopped) remove_saved_search(common.save);
   if (stopped && common.save != "none" && checkpoint(search->progress(), common.save)) {
-    report.kept = common.save;
+    report.checkpoint_path = common.save;
   }
   watch.print_cost(search->progress());
   Output out;

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "sim/host/explore/explore_search.hpp"
+#include "sim/host/explore/explore_checkpoint.hpp"
 #include "sim/search/exhaustive/bounds.hpp"
 
 namespace snowflk::host {

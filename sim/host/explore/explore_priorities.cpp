@@ -14,35 +14,35 @@ namespace {
 /// them.
 constexpr std::array kWindows{milliseconds(20), milliseconds(200), seconds(1), seconds(5)};
 
-class ByPriorities final : public Strategy {
+class PriorityStrategy final : public Strategy {
  public:
-  explicit ByPriorities(const PriorityArguments& arguments)
-      : Strategy({.name = "priorities", .found_as = "priorities", .endless = true}),
+  explicit PriorityStrategy(const PriorityArguments& arguments)
+      : Strategy({.name = "priorities", .file_suffix = "priorities", .endless = true}),
         arguments_(arguments) {}
 
-  void identity(SavedFields& members) override {
+  void identity(CheckpointFields& members) override {
     members.number("depth", arguments_.depth, 1, sim::kPriorityDepthMax);
     members.number("steps", arguments_.steps, 1, kPriorityStepsMax);
     members.text("window", arguments_.window);
   }
-  void progress(SavedFields& members) override {
+  void progress(CheckpointFields& members) override {
     members.count("events", events_);
     members.number("nodes", nodes_, 0, sim::kNodesMax);
   }
 
-  std::optional<Exit> prepare(const Explored&) override {
+  std::optional<Exit> prepare(const ExploreState&) override {
     if (arguments_.window.empty()) return std::nullopt;
     window_ = sim::scenario::parse_duration(arguments_.window);
     if (window_) return std::nullopt;
-    return refuse(fmt::format("--window: expected a duration such as 200ms, found \"{}\"",
-                              arguments_.window));
+    return fail_with(fmt::format("--window: expected a duration such as 200ms, found \"{}\"",
+                                 arguments_.window));
   }
 
-  [[nodiscard]] ItemResult try_item(const Explored& explored, u64 seed,
-                                    const AboutTo& about_to) const override {
+  [[nodiscard]] ItemResult try_item(const ExploreState& explored, u64 seed,
+                                    const BeforeRunCallback& before_run) const override {
     sim::scenario::Scenario scenario = explored.loaded.scenario;
     scenario.deviations.priorities = options_of(seed);
-    if (about_to) about_to(sim::scenario::write(options_of(seed)));
+    if (before_run) before_run(sim::scenario::write(options_of(seed)));
     const auto options = sim::scenario::run_options(scenario, seed);
     const auto result = sim::scenario::run_in(scenario, options, nullptr);
     return {.found = result.violation ? sim::scenario::write(options_of(seed)) : "",
@@ -55,7 +55,7 @@ class ByPriorities final : public Strategy {
     nodes_ = std::max(nodes_, static_cast<u32>(result.counts[1]));
   }
 
-  [[nodiscard]] std::string headline(const Explored& explored) const override {
+  [[nodiscard]] std::string headline(const ExploreState& explored) const override {
     return fmt::format(
         "explored {} from seed {} on, with random priorities of up to {} lanes, which change at {} "
         "of the first {} steps\n"
@@ -65,7 +65,8 @@ class ByPriorities final : public Strategy {
         arguments_.window.empty() ? "drawn for each seed" : arguments_.window, arguments_.depth,
         lanes(), arguments_.steps, arguments_.depth - 1, probability());
   }
-  void summarize(const Explored& explored, const ExploreEnd& end, Summary& line) const override {
+  void summarize(const ExploreState& explored, const ExploreOutcome& end,
+                 Summary& line) const override {
     line.add("runs", explored.next - explored.seed).add("failed", end.found ? 1 : 0);
     line.add("events", events_).text("d", arguments_.depth).text("k", arguments_.steps);
     line.text("n", lanes()).text("p", fmt::format("{:.2g}", probability()));
@@ -99,7 +100,7 @@ class ByPriorities final : public Strategy {
 }  // namespace
 
 std::unique_ptr<Strategy> explore_by_priorities(const PriorityArguments& arguments) {
-  return std::make_unique<ByPriorities>(arguments);
+  return std::make_unique<PriorityStrategy>(arguments);
 }
 
 }  // namespace snowflk::host

@@ -20,7 +20,7 @@
 #include "sim/host/search/time_scale.hpp"
 #include "sim/journal/pack.hpp"
 #include "sim/scenario/syntax/plain_json.hpp"
-#include "sim/search/trial.hpp"
+#include "sim/search/attempt.hpp"
 
 namespace snowflk::host {
 
@@ -39,7 +39,7 @@ constexpr u64 kItemsMax = INT64_MAX;
 /// A search that is killed loses at most this much CPU time.
 constexpr u64 kSaveEveryNs = 1'000'000'000;
 
-OrExit<Loaded> load_explored(const Target& target, const RunsArguments& runs) {
+OrExit<LoadedScenario> load_explored(const Target& target, const SamplingArguments& runs) {
   const std::string& scenario = runs.scenario;
   if (!scenario.empty() && scenario != "swarm") {
     return with_scope(load_scenario(target, scenario), runs.scope);
@@ -53,7 +53,7 @@ OrExit<Loaded> load_explored(const Target& target, const RunsArguments& runs) {
 
 // ---- What was found -------------------------------------------------------------------------
 
-struct FoundRun {
+struct FoundFailure {
   std::string file;  // empty: none was wanted, or an error has been printed
   sim::search::Failure failure;
   std::string how;  // "seed 7 of short, with "forks": [...]"
@@ -62,8 +62,10 @@ struct FoundRun {
 
 /// Writes the scenario with `seed` and the extra JSON `members`, and reruns it. Prints an error and
 /// returns nullopt if the failure does not reproduce.
-std::optional<FoundRun> write_found(const Loaded& loaded, u64 seed, const std::string& members,
-                                    std::string_view found_as, const SearchDriver& driver) {
+std::optional<FoundFailure> save_failing_scenario(const LoadedScenario& loaded, u64 seed,
+                                                  const std::string& members,
+                                                  std::string_view file_suffix,
+                                                  const SearchDriver& driver) {
   Json file = Json::parse(sim::scenario::plain_json(loaded.text).value(), nullptr, false);
   const Json more = Json::parse("{" + members + "}", nullptr, false);
   SNOWFLK_ASSERT(file.is_object());
@@ -73,20 +75,20 @@ std::optional<FoundRun> write_found(const Loaded& loaded, u64 seed, const std::s
   if (loaded.scenario.swarm) file["generator"] = loaded.scenario.generator;
   file.update(more);
   const std::string text = file.dump(2) + "\n";
-  const std::string name = fmt::format("{}.{}.json", file_name_of(loaded, seed), found_as);
+  const std::string name = fmt::format("{}.{}.json", file_name_of(loaded, seed), file_suffix);
   const std::string path = driver.saves_failures() ? driver.failure_path(name) : name;
   const auto again = with_scope(load_text(loaded.target, path, text), {});
   if (!again) return std::nullopt;
   const auto saved =
       driver.saves_failures() ? driver.save_failure(name, again->text) : std::string{};
-  if (!saved) complain(saved.error().message);
-  FoundRun found{.file = saved.value_or(""),
-                 .failure = sim::search::try_out(again->scenario, seed).failure,
-                 .how = fmt::format("seed {} of {}, with {}", seed, loaded.name, members),
-                 .page = {}};
+  if (!saved) print_error(saved.error().message);
+  FoundFailure found{.file = saved.value_or(""),
+                     .failure = sim::search::run_candidate(again->scenario, seed).failure,
+                     .how = fmt::format("seed {} of {}, with {}", seed, loaded.name, members),
+                     .page = {}};
   if (!found.failure.none()) {
     const std::string page = std::filesystem::path{path}.replace_extension(".html").string();
-    Finished run;
+    CompletedRun run;
     run.result.seed = seed;
     run.result.violation = {found.failure.property, found.failure.kind, found.failure.sentence};
     if (!found.file.empty() && write_html_report(*again, seed, page, run)) found.page = page;
@@ -101,11 +103,12 @@ std::optional<FoundRun> write_found(const Loaded& loaded, u64 seed, const std::s
     found.failure = {copied->property, copied->kind, copied->sentence + '\n' + copied->details};
     return found;
   }
-  complain(fmt::format("{}: the run failed, but the scenario made from it passes", path));
+  print_error(fmt::format("{}: the run failed, but the scenario made from it passes", path));
   return std::nullopt;
 }
 
-std::string lines_of_found(const Target& target, const FoundRun& found, bool wants_file) {
+std::string describe_found_failure(const Target& target, const FoundFailure& found,
+                                   bool wants_file) {
   const std::string what =
       fmt::format("{} does not hold: {}\n", found.failure.property, found.failure.sentence);
   if (!wants_file) return what + fmt::format("found in {}\n", found.how);
@@ -114,7 +117,7 @@ std::string lines_of_found(const Target& target, const FoundRun& found, bool wan
   }
   return what +
          fmt::format("written as a scenario: {}\nto repeat it: {}\n", found.file,
-                     sim_command_line(target, "run " + shell_word(found.file))) +
+                     sim_command_line(target, "run " + shell_quote(found.file))) +
          shrink_line(target, found.failure.property, found.file) +
          (found.page.empty() ? "" : fmt::format("to look at it: open {}\n", found.page));
 }
@@ -123,7 +126,7 @@ std::string lines_of_found(const Target& target, const FoundRun& found, bool wan
 
 class Exploration {
  public:
-  Exploration(const Target& target, Strategy& strategy, const RunsArguments& runs,
+  Exploration(const Target& target, Strategy& strategy, const SamplingArguments& runs,
               const SearchArguments& search, Budget budget)
       : target_(&target),
         strategy_(&strategy),
@@ -136,20 +139,22 @@ class Exploration {
   Exit run() {
     const auto begun = search_->resume.empty() ? begin() : resume();
     if (!begun) return begun.error();
-    if (!search_->saves_back() && !may_save_at(search_->save, identity())) return Exit::usage;
+    if (!search_->saves_to_resume_file() && !may_save_at(search_->save, identity())) {
+      return Exit::usage;
+    }
     if (const auto refused = strategy_->prepare(explored_)) return *refused;
     if (explored_.next > items()) {  // The checkpoint is corrupt.
-      return refuse(fmt::format("{}: $.next: expected a whole number from 0 to {}", search_->resume,
-                                items()));
+      return fail_with(fmt::format("{}: $.next: expected a whole number from 0 to {}",
+                                   search_->resume, items()));
     }
     driver_.resume({.passed = items_tried(), .evidence = earlier_evidence_});
-    try_items(end_of_call());
+    try_items(run_budget_end());
     if (driver_.failed_to_start()) return Exit::environment;
-    std::optional<FoundRun> found;
-    if (!members_of_found_.empty()) {
+    std::optional<FoundFailure> found;
+    if (!failing_run_json_.empty()) {
       const u64 seed = is_endless() ? explored_.next - 1 : explored_.seed;
-      found = write_found(explored_.loaded, seed, members_of_found_, strategy_->traits().found_as,
-                          driver_);
+      found = save_failing_scenario(explored_.loaded, seed, failing_run_json_,
+                                    strategy_->traits().file_suffix, driver_);
       if (!found) return Exit::nondeterminism;
       driver_.record(exit_of(found->failure));
       log_failure(
@@ -184,14 +189,14 @@ class Exploration {
   OrExit<void> resume() {
     const auto state = load_saved_search(*target_, search_->resume, strategy_->traits().name);
     if (!state) return std::unexpected(state.error());
-    SavedFields members{search_->resume, *state};
+    CheckpointFields members{search_->resume, *state};
     list_identity(members);
     list_progress(members);
     std::string name;
     std::string text;
     members.text("scenario", name);
     members.text("scenario_text", text);
-    if (!members.fault().empty()) return std::unexpected(refuse(members.fault()));
+    if (!members.first_error().empty()) return std::unexpected(fail_with(members.first_error()));
     if (!read_evidence(parse_json_line(state->value("evidence", Json{}).dump()),
                        earlier_evidence_)) {
       return usage_error("{}: $.evidence: expected the counts of a search", search_->resume);
@@ -202,24 +207,24 @@ class Exploration {
     return {};
   }
 
-  void list_identity(SavedFields& members) {
+  void list_identity(CheckpointFields& members) {
     strategy_->identity(members);
     members.number("seed", explored_.seed, 0, is_endless() ? kFirstSeedMax : UINT64_MAX);
   }
-  void list_progress(SavedFields& members) {
+  void list_progress(CheckpointFields& members) {
     members.number("next", explored_.next, is_endless() ? explored_.seed : 0, kItemsMax);
     members.count("cpu_ns", cpu_ns_);
     strategy_->progress(members);
   }
   Json identity() {
     Json identity = identity_of_search(strategy_->traits().name, explored_.loaded);
-    SavedFields members{identity};
+    CheckpointFields members{identity};
     list_identity(members);
     return identity;
   }
   bool checkpoint() {
     Json state = identity();
-    SavedFields members{state};
+    CheckpointFields members{state};
     list_progress(members);
     Summary evidence;
     write_evidence(driver_.summary().evidence, evidence.json());
@@ -230,7 +235,7 @@ class Exploration {
   // ---- Trying items ----
 
   /// The item after the last that --budget-runs allows.
-  [[nodiscard]] u64 end_of_call() const {
+  [[nodiscard]] u64 run_budget_end() const {
     const u64 left = items() - explored_.next;
     if (runs_->runs_max == 0) return items();
     const u64 each = strategy_->runs_per_item();
@@ -264,12 +269,12 @@ class Exploration {
       const auto item = unpack<ItemResult>(result.text);
       strategy_->count(item);
       driver_.record(item.evidence);
-      members_of_found_ = item.found;
+      failing_run_json_ = item.found;
     } else {
-      members_of_found_ = members_of_last_run(result.seed);
+      failing_run_json_ = find_crashing_run_json(result.seed);
     }
     explored_.next = result.seed + 1;
-    if (!members_of_found_.empty()) return false;
+    if (!failing_run_json_.empty()) return false;
     driver_.record(Exit::pass);
     if (search_->save != "none" && driver_.summary().cpu_ns - saved_at_ >= kSaveEveryNs) {
       saved_at_ = driver_.summary().cpu_ns;
@@ -279,36 +284,36 @@ class Exploration {
   }
 
   /// Reruns a crashed item, and returns the scenario members of the run that crashed.
-  [[nodiscard]] std::string members_of_last_run(u64 item) const {
+  [[nodiscard]] std::string find_crashing_run_json(u64 item) const {
     using Text = std::array<char, 65'536>;
     const auto shared = std::static_pointer_cast<Text>(sim::shared_memory(sizeof(Text)));
     Text& text = *shared;
-    const auto about_to = [&](const std::string& members) {
+    const auto before_run = [&](const std::string& members) {
       text[members.copy(text.data(), text.size() - 1)] = '\0';
     };
-    sim::run_isolated([&] { return strategy_->try_item(explored_, item, about_to).found; });
+    sim::run_isolated([&] { return strategy_->try_item(explored_, item, before_run).found; });
     return text.data();
   }
 
   // ---- Reporting ----
 
-  Exit report(const std::optional<FoundRun>& found) {
-    const ExploreEnd end{.cpu_ns = cpu_ns_,
-                         .complete = !found && explored_.next == items(),
-                         .found = found.has_value()};
+  Exit report(const std::optional<FoundFailure>& found) {
+    const ExploreOutcome end{.cpu_ns = cpu_ns_,
+                             .complete = !found && explored_.next == items(),
+                             .found = found.has_value()};
     std::string kept;
     const bool is_reported = found && (!found->file.empty() || !driver_.saves_failures());
     if (end.complete || is_reported) remove_saved_search(search_->save);
     if (!end.complete && !found && search_->save != "none" && checkpoint()) kept = search_->save;
     std::string text = strategy_->headline(explored_) + '\n';
-    if (found) text += lines_of_found(*target_, *found, driver_.saves_failures());
+    if (found) text += describe_found_failure(*target_, *found, driver_.saves_failures());
     if (driver_.interrupted() && !end.complete) text += "stopped: by a signal\n";
     if (!kept.empty()) text += resume_line(*target_, strategy_->traits().name, kept);
     driver_.print_text(text);
 
     Summary line;
     strategy_->summarize(explored_, end, line);
-    const FoundRun run = found.value_or(FoundRun{});
+    const FoundFailure run = found.value_or(FoundFailure{});
     line.json().key("property").raw(dump_json(run.failure.property));
     line.json().key("sentence").raw(dump_json(run.failure.sentence));
     line.json().key("scenario").raw(dump_json(run.file)).key("resume").raw(dump_json(kept));
@@ -317,11 +322,11 @@ class Exploration {
 
   const Target* target_;
   Strategy* strategy_;
-  const RunsArguments* runs_;
+  const SamplingArguments* runs_;
   const SearchArguments* search_;
-  Explored explored_;
+  ExploreState explored_;
   Evidence earlier_evidence_;  // of a resumed search
-  std::string members_of_found_;
+  std::string failing_run_json_;
   u64 cpu_ns_ = 0;    // including earlier processes
   u64 saved_at_ = 0;  // the driver's CPU time when the search was last saved
   SearchDriver driver_;
@@ -336,10 +341,10 @@ Exit exit_of(const sim::search::Failure& failure) {
   return static_cast<Exit>(failure.kind);
 }
 
-Exit explore_runs(const Target& target, Strategy& strategy, const RunsArguments& runs,
+Exit explore_runs(const Target& target, Strategy& strategy, const SamplingArguments& runs,
                   const SearchArguments& search) {
   if (strategy.traits().endless && runs.runs_max == 0 && search.budget.empty()) {
-    return refuse(
+    return fail_with(
         fmt::format("--{}: this search never ends by itself: add --budget-runs N or --budget 60s",
                     strategy.traits().name));
   }

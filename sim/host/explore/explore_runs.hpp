@@ -12,15 +12,15 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "sim/host/base/summary.hpp"
-#include "sim/host/explore/explore_search.hpp"
+#include "sim/host/explore/explore_checkpoint.hpp"
 #include "sim/host/run/load_scenario.hpp"
 #include "sim/host/run/verdict.hpp"
-#include "sim/search/trial.hpp"
+#include "sim/search/attempt.hpp"
 
 namespace snowflk::host {
 
 /// Command-line options shared by the sampling strategies.
-struct RunsArguments {
+struct SamplingArguments {
   std::string scenario;     // a file, or "swarm"; empty: short random worlds
   std::string seed;         // empty: the default seed
   std::string found = ".";  // the directory for failing scenarios
@@ -29,14 +29,14 @@ struct RunsArguments {
 };
 
 /// The scenario being explored, and the search's position.
-struct Explored {
-  Loaded loaded;
+struct ExploreState {
+  LoadedScenario loaded;
   u64 seed = 1;  // the seed, or the first of them
   u64 next = 0;  // the first item that has not been tried
 };
 
 /// The outcome of a search.
-struct ExploreEnd {
+struct ExploreOutcome {
   u64 cpu_ns = 0;         // summed over all resumptions
   bool complete = false;  // every item was tried
   bool found = false;     // a run failed
@@ -59,15 +59,15 @@ struct ItemResult {
 
 /// Receives the members of a scenario file (such as "\"forks\": [...]") that describe the run which
 /// is about to begin.
-using AboutTo = std::function<void(const std::string& members)>;
+using BeforeRunCallback = std::function<void(const std::string& members)>;
 
 /// A way to choose runs. Items are numbered. An endless strategy has an item for each seed, with
 /// the seed as its number; any other has a fixed number of items, from 0 on, all of one seed.
 class Strategy {
  public:
   struct Traits {
-    std::string_view name;      // of its option, without the dashes
-    std::string_view found_as;  // the suffix of its scenario file names
+    std::string_view name;         // of its option, without the dashes
+    std::string_view file_suffix;  // the suffix of its scenario file names
     bool endless;
   };
 
@@ -78,30 +78,31 @@ class Strategy {
   [[nodiscard]] const Traits& traits() const { return traits_; }
 
   /// Saves or loads the parameters that identify this search.
-  virtual void identity(SavedFields& members) = 0;
+  virtual void identity(CheckpointFields& members) = 0;
   /// Saves or loads the progress counters.
-  virtual void progress(SavedFields& members) = 0;
+  virtual void progress(CheckpointFields& members) = 0;
 
   /// Before the first item. Returns an exit code, after printing why, if these runs cannot be
   /// explored.
-  virtual std::optional<Exit> prepare(const Explored& explored) = 0;
+  virtual std::optional<Exit> prepare(const ExploreState& explored) = 0;
   /// How many items there are. Not called for an endless strategy.
   [[nodiscard]] virtual u64 items() const { return 0; }
   /// How many runs an item counts as in --budget-runs.
   [[nodiscard]] virtual u64 runs_per_item() const { return 1; }
   /// Starts a batch at item `next`, and returns its exclusive end. count() has seen all earlier
   /// items.
-  virtual u64 begin_batch(const Explored& /*explored*/) { return UINT64_MAX; }
+  virtual u64 begin_batch(const ExploreState& /*explored*/) { return UINT64_MAX; }
 
   /// Tries an item, in a worker process. What it returns goes to count().
-  [[nodiscard]] virtual ItemResult try_item(const Explored& explored, u64 item,
-                                            const AboutTo& about_to) const = 0;
+  [[nodiscard]] virtual ItemResult try_item(const ExploreState& explored, u64 item,
+                                            const BeforeRunCallback& before_run) const = 0;
   /// Adds up what an item returned, in the order of items.
   virtual void count(const ItemResult& result) = 0;
 
   // What is printed at the end.
-  [[nodiscard]] virtual std::string headline(const Explored& explored) const = 0;
-  virtual void summarize(const Explored& explored, const ExploreEnd& end, Summary& line) const = 0;
+  [[nodiscard]] virtual std::string headline(const ExploreState& explored) const = 0;
+  virtual void summarize(const ExploreState& explored, const ExploreOutcome& end,
+                         Summary& line) const = 0;
 
  private:
   Traits traits_;
@@ -111,7 +112,7 @@ class Strategy {
 Exit exit_of(const sim::search::Failure& failure);
 
 /// Explores until a run fails, every item has been tried, the budget is spent or a signal comes.
-Exit explore_runs(const Target& target, Strategy& strategy, const RunsArguments& runs,
+Exit explore_runs(const Target& target, Strategy& strategy, const SamplingArguments& runs,
                   const SearchArguments& search);
 
 }  // namespace snowflk::host

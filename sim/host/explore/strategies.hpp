@@ -28,7 +28,7 @@ inline constexpr u32 kCrashSamplesMax = 1'000'000;
 /// --crash-points: one run, and every way to crash at each of its effects.
 std::unique_ptr<Strategy> explore_by_crash_points(const sim::search::CrashLimits& limits);
 
-inline constexpr u32 kForksOfSeedMax = 100'000;
+inline constexpr u32 kForksPerSeedMax = 100'000;
 
 /// --forks: many seeds, each forked with new random choices at rarely seen states.
 std::unique_ptr<Strategy> explore_by_forks(const sim::search::ForkLimits& limits);

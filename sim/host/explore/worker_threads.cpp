@@ -7,14 +7,14 @@
 #include <fmt/format.h>
 
 #include "core/base/assert.hpp"
-#include "sim/host/base/escape.hpp"
+#include "sim/host/base/abortable_call.hpp"
 
 namespace snowflk::host {
 
 namespace {
 
 struct RunningPiece {
-  Escape escape;
+  AbortableCall escape;
   std::string assertion;
 };
 

@@ -11,7 +11,7 @@
 namespace snowflk::host {
 namespace {
 
-constexpr std::string_view kCorpusHead = "snowflk corpus 1";
+constexpr std::string_view kCorpusHeader = "snowflk corpus 1";
 
 std::string_view take_corpus_line(std::string_view& rest) {
   const std::string_view line = take_line(rest);
@@ -21,30 +21,30 @@ std::string_view take_corpus_line(std::string_view& rest) {
 }  // namespace
 
 std::string corpus_text(const Corpus& corpus) {
-  std::string text = std::string{kCorpusHead} + '\n';
+  std::string text = std::string{kCorpusHeader} + '\n';
   for (const sim::hunt::Recipe& recipe : corpus) text += print(recipe) + '\n';
   return text;
 }
 
-std::optional<FileProblem> parse_corpus(const std::string& name, std::string_view text,
-                                        Corpus& corpus) {
+std::optional<FileError> parse_corpus(const std::string& name, std::string_view text,
+                                      Corpus& corpus) {
   if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
-  if (!text.empty() && take_corpus_line(text) != kCorpusHead) {
-    return line_problem(
+  if (!text.empty() && take_corpus_line(text) != kCorpusHeader) {
+    return make_line_error(
         name, 1,
-        fmt::format("a corpus is UTF-8 text, and begins with the line \"{}\"", kCorpusHead));
+        fmt::format("a corpus is UTF-8 text, and begins with the line \"{}\"", kCorpusHeader));
   }
   for (u64 number = 2; !text.empty(); ++number) {
     const std::string_view line = take_corpus_line(text);
-    if (line.empty() || line.starts_with('#') || line == kCorpusHead) continue;
+    if (line.empty() || line.starts_with('#') || line == kCorpusHeader) continue;
     const auto recipe = sim::hunt::parse_recipe(line);
-    if (!recipe) return line_problem(name, number, "invalid corpus entry; remove it");
+    if (!recipe) return make_line_error(name, number, "invalid corpus entry; remove it");
     corpus.push_back(*recipe);
   }
   return std::nullopt;
 }
 
-std::optional<FileProblem> read_corpora(const std::string& directory, Corpus& corpus) {
+std::optional<FileError> read_corpora(const std::string& directory, Corpus& corpus) {
   namespace fs = std::filesystem;
   std::error_code error;
   std::set<std::string> paths;
@@ -54,7 +54,7 @@ std::optional<FileProblem> read_corpora(const std::string& directory, Corpus& co
     if (at->path().filename().string().starts_with('.')) continue;  // Editors leave such files.
     if (at->path().extension() == ".corpus") paths.insert(at->path().string());
   }
-  if (error) return FileProblem{.message = fmt::format("{}: {}", directory, error.message())};
+  if (error) return FileError{.message = fmt::format("{}: {}", directory, error.message())};
   for (const std::string& path : paths) {
     const auto text = read_file(path);
     // A running hunt has just replaced its checkpoint.

@@ -19,11 +19,11 @@ std::string_view shipped_corpus();
 
 std::string corpus_text(const Corpus& corpus);
 /// Appends the entries in `text` to `corpus`. `name` is used in error messages.
-std::optional<FileProblem> parse_corpus(const std::string& name, std::string_view text,
-                                        Corpus& corpus);
+std::optional<FileError> parse_corpus(const std::string& name, std::string_view text,
+                                      Corpus& corpus);
 /// Appends the entries of all *.corpus files, in name order. Creates the directory if it is
 /// missing.
-std::optional<FileProblem> read_corpora(const std::string& directory, Corpus& corpus);
+std::optional<FileError> read_corpora(const std::string& directory, Corpus& corpus);
 
 /// Writes one hunt's new corpus entries. The file is named by its content hash, so concurrent hunts
 /// can share a directory.

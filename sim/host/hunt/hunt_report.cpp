@@ -8,8 +8,8 @@
 #include "sim/host/base/output.hpp"
 #include "sim/host/run/run_report.hpp"
 #include "sim/host/run/scope.hpp"
+#include "sim/host/shrink/interactive_search_context.hpp"
 #include "sim/host/shrink/shrink_run.hpp"
-#include "sim/host/shrink/watched_effort.hpp"
 #include "sim/search/shrink_script.hpp"
 
 namespace snowflk::host {
@@ -26,18 +26,18 @@ struct FailureFiles {
 
 void shrink_failure(const Target& target, const std::string& stem, u32 jobs, FailureFiles& files) {
   constexpr u64 kShrinkRuns = 20'000;
-  const auto failed = load_failed_run(target, files.scenario, "");
+  const auto failed = load_run(target, files.scenario, "");
   if (!failed || StopSignals::asked()) return;
-  WatchedEffort effort{target, jobs};
+  InteractiveSearchContext effort{target, jobs};
   const auto failure = sim::search::first_failure(failed->loaded.scenario, failed->seed, effort);
   if (effort.stopped()) return;
   if (failure.none()) {
-    return complain(files.scenario + " passes when rerun, so it is not deterministic");
+    return print_error(files.scenario + " passes when rerun, so it is not deterministic");
   }
   ShrunkFile file{stem + ".min.json", failure, *failed};
   const auto minimal = shrink_into(file, *failed, failure, kShrinkRuns, effort);
   effort.clear();
-  if (!minimal) return complain(minimal.error().message);
+  if (!minimal) return print_error(minimal.error().message);
   if (file.last()) files.shrunk = file.path();
   if (StopSignals::asked()) return;  // Writing the report has no time limit.
   if (write_shrunk_report(stem + ".html", *failed, file, failure, *minimal, effort)) {
@@ -46,7 +46,7 @@ void shrink_failure(const Target& target, const std::string& stem, u32 jobs, Fai
 }
 
 /// The scenario is printed before it is shrunk, because that may take minutes.
-FailureFiles save_failure_group(const Target& target, const sim::hunt::Subject& subject,
+FailureFiles save_failure_group(const Target& target, const sim::hunt::HuntTarget& subject,
                                 const FailureGroup& group, bool shrinks, SearchDriver& driver) {
   const auto print_line = [&](const std::string& line) { driver.print_text(line + '\n'); };
   print_line(fmt::format("run {}{}: {} does not hold: {}", group.run,
@@ -58,26 +58,27 @@ FailureFiles save_failure_group(const Target& target, const sim::hunt::Subject& 
   const std::string stem = stem_of(group);
   const auto saved = driver.save_failure(stem + ".json", scenario_text(subject, group.first));
   if (!saved) {
-    complain(saved.error().message);
+    print_error(saved.error().message);
     return files;
   }
   files.scenario = *saved;
   const std::string twice = fmt::format(" --seeds {0}..{0} --twice 100%", group.first.seed);
   print_line(fmt::format("to repeat it: {}{}",
-                         sim_command_line(target, "run " + shell_word(files.scenario)),
+                         sim_command_line(target, "run " + shell_quote(files.scenario)),
                          exit_of_violation(group.violation) == Exit::nondeterminism ? twice : ""));
   // Do not shrink hangs (every attempt would time out) or nondeterminism (attempts are unreliable).
-  const bool resists = group.violation.rule == sim::kHangs ||
-                       group.violation.rule.contains("of processor time") ||
-                       group.violation.kind == sim::ViolationKind::nondeterminism;
-  if (shrinks && !resists) {
+  const bool is_unshrinkable = group.violation.rule == sim::kHangs ||
+                               group.violation.rule.contains("of processor time") ||
+                               group.violation.kind == sim::ViolationKind::nondeterminism;
+  if (shrinks && !is_unshrinkable) {
     shrink_failure(target, driver.failure_path(stem), driver.options().jobs, files);
   }
   if (!files.shrunk.empty()) {
     print_line("the smallest scenario with the same failure: " + files.shrunk);
-    print_line("to read its story: " + sim_command_line(target, "run " + shell_word(files.shrunk)));
+    print_line("to read its story: " +
+               sim_command_line(target, "run " + shell_quote(files.shrunk)));
   }
-  if (!files.page.empty()) print_line("to look at it: open " + shell_word(files.page));
+  if (!files.page.empty()) print_line("to look at it: open " + shell_quote(files.page));
   return files;
 }
 
@@ -102,7 +103,7 @@ void write_hunt_counts(const Target& target, const sim::hunt::Tally& tally,
 
 }  // namespace
 
-Exit report_hunt(const Target& target, const sim::hunt::Subject& subject, SearchDriver& driver,
+Exit report_hunt(const Target& target, const sim::hunt::HuntTarget& subject, SearchDriver& driver,
                  const sim::hunt::Tally& tally, bool shrinks) {
   Summary line;
   trace::JsonWriter& json = line.json();
@@ -131,9 +132,9 @@ Exit report_hunt(const Target& target, const sim::hunt::Subject& subject, Search
   line.text("states", tally.all_states()).text("kept", tally.kept.size());
   const Exit exit = driver.finish(line.words(scope_summary(subject.scope)), false);
   if (driver.interrupted()) {
-    complain(failed == 0
-                 ? "a signal has stopped the hunt"
-                 : "a signal has stopped the hunt; use sim shrink to minimize its failures");
+    print_error(failed == 0
+                    ? "a signal has stopped the hunt"
+                    : "a signal has stopped the hunt; use sim shrink to minimize its failures");
   }
   return exit;
 }

@@ -8,7 +8,7 @@
 namespace snowflk::host {
 
 /// Returns the exit code of the hunt.
-Exit report_hunt(const Target& target, const sim::hunt::Subject& subject, SearchDriver& driver,
+Exit report_hunt(const Target& target, const sim::hunt::HuntTarget& subject, SearchDriver& driver,
                  const sim::hunt::Tally& tally, bool shrinks);
 
 }  // namespace snowflk::host

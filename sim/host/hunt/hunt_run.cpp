@@ -14,23 +14,25 @@ namespace {
 
 constexpr std::chrono::seconds kCorpusSaveInterval{3};
 
-sim::hunt::Report report_of(const sim::SeedResult& result) {
-  if (result.status == sim::RunStatus::finished) return unpack<sim::hunt::Report>(result.text);
-  sim::hunt::Report report;
+sim::hunt::CoverageReport report_of(const sim::SeedResult& result) {
+  if (result.status == sim::RunStatus::finished) {
+    return unpack<sim::hunt::CoverageReport>(result.text);
+  }
+  sim::hunt::CoverageReport report;
   report.violation = {.property = "assertion", .sentence = result.text, .rule = result.text};
   return report;
 }
 
-sim::hunt::Executor executor_of(SearchDriver& driver, const sim::hunt::Subject& subject,
+sim::hunt::Executor executor_of(SearchDriver& driver, const sim::hunt::HuntTarget& subject,
                                 bool with_digests, const SearchDriver::Status& status) {
   const auto run = [=, &driver](std::span<const sim::hunt::Recipe> recipes,
-                                sim::hunt::Reached& reached,
+                                sim::hunt::CoverageMap& reached,
                                 const sim::hunt::Executor::Take& take) {
     const auto work = [&](u64 at) {
-      return pack(scout(subject, recipes[at], reached, with_digests));
+      return pack(run_with_coverage(subject, recipes[at], reached, with_digests));
     };
     const auto emit = [&](const sim::SeedResult& result) {
-      sim::hunt::Report report = report_of(result);
+      sim::hunt::CoverageReport report = report_of(result);
       driver.record(report.violation ? exit_of_violation(*report.violation) : Exit::pass);
       driver.record(report.evidence);
       return take(result.seed, report);
@@ -40,16 +42,16 @@ sim::hunt::Executor executor_of(SearchDriver& driver, const sim::hunt::Subject& 
   return {.subject = subject, .run = run};
 }
 
-void announce_failure(const sim::hunt::Subject& subject, const sim::hunt::FailureGroup& group,
+void announce_failure(const sim::hunt::HuntTarget& subject, const sim::hunt::FailureGroup& group,
                       SearchDriver& driver) {
   driver.clear_status();
   if (driver.saves_failures()) {
     const auto saved =
         driver.save_failure(stem_of(group) + ".json", scenario_text(subject, group.first));
-    if (!saved) complain(saved.error().message);
+    if (!saved) print_error(saved.error().message);
   }
-  complain(fmt::format("run {} breaks {}; its corpus entry is: {}", group.run,
-                       group.violation.property, print(group.first)));
+  print_error(fmt::format("run {} breaks {}; its corpus entry is: {}", group.run,
+                          group.violation.property, print(group.first)));
 }
 
 }  // namespace
@@ -59,7 +61,7 @@ std::string stem_of(const sim::hunt::FailureGroup& group) {
   return fmt::format("snowflk-hunt-{:08x}", static_cast<u32>(hash));
 }
 
-sim::hunt::Tally run_hunt(SearchDriver& driver, const sim::hunt::Subject& subject,
+sim::hunt::Tally run_hunt(SearchDriver& driver, const sim::hunt::HuntTarget& subject,
                           sim::hunt::HuntOptions options, CorpusWriter& corpus) {
   options.seed = driver.shard_seed(options.seed);
   const Budget budget = driver.options().budget;
@@ -88,16 +90,16 @@ sim::hunt::Tally run_hunt(SearchDriver& driver, const sim::hunt::Subject& subjec
   return tally;
 }
 
-Exit distil_into(const std::string& file, const sim::hunt::Subject& subject, const Corpus& worlds,
-                 u32 jobs) {
+Exit write_minimized_corpus(const std::string& file, const sim::hunt::HuntTarget& subject,
+                            const Corpus& worlds, u32 jobs) {
   if (worlds.empty()) {
-    return refuse("--distil: there is no world for these nodes; run a hunt with --corpus first");
+    return fail_with("--distil: there is no world for these nodes; run a hunt with --corpus first");
   }
   if (!can_write_in(std::filesystem::absolute(file).parent_path())) return Exit::environment;
   Corpus replaced;
   if (std::error_code error; std::filesystem::is_regular_file(file, error) &&
                              parse_corpus(file, read_file(file).value_or("unreadable"), replaced)) {
-    return refuse(fmt::format("--distil: {} is not a corpus, so it is not overwritten", file));
+    return fail_with(fmt::format("--distil: {} is not a corpus, so it is not overwritten", file));
   }
   SearchDriver driver{kDistilPolicy, {.jobs = jobs}};
   const auto status = [&] {
@@ -107,7 +109,7 @@ Exit distil_into(const std::string& file, const sim::hunt::Subject& subject, con
   const auto made = distil(executor_of(driver, subject, false, status), worlds);
   driver.clear_status();
   if (!made) {
-    complain("not all worlds were run, so no corpus was written");
+    print_error("not all worlds were run, so no corpus was written");
     return driver.interrupted() ? Exit::unfinished : Exit::environment;
   }
   Summary line;
@@ -119,7 +121,7 @@ Exit distil_into(const std::string& file, const sim::hunt::Subject& subject, con
   const std::string text = corpus_text(made->corpus) + "# " + line.line(false) + '\n';
   if (!save_file(file, text)) return Exit::environment;
   if (!made->failures.empty()) {
-    complain(
+    print_error(
         fmt::format("{} of the worlds failed and were kept; a hunt with this --corpus shows how",
                     made->failures.size()));
   }

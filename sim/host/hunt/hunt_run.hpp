@@ -9,15 +9,15 @@ namespace snowflk::host {
 
 /// Hunts until the driver stops, or the options allow no further run. Saves the scenario of each
 /// new failure at once, and the corpus periodically, so that even SIGKILL loses little.
-sim::hunt::Tally run_hunt(SearchDriver& driver, const sim::hunt::Subject& subject,
+sim::hunt::Tally run_hunt(SearchDriver& driver, const sim::hunt::HuntTarget& subject,
                           sim::hunt::HuntOptions options, CorpusWriter& corpus);
 
 /// The base name of a failure's files, from a hash of its world and its message.
 std::string stem_of(const sim::hunt::FailureGroup& group);
 
 /// Minimizes the corpus `worlds` by coverage, writes the result to `file`, and prints a summary.
-Exit distil_into(const std::string& file, const sim::hunt::Subject& subject, const Corpus& worlds,
-                 u32 jobs);
+Exit write_minimized_corpus(const std::string& file, const sim::hunt::HuntTarget& subject,
+                            const Corpus& worlds, u32 jobs);
 
 Exit exit_of_violation(const sim::Violation& violation);
 

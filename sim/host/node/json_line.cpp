@@ -15,41 +15,43 @@ namespace {
 
 constexpr std::size_t kShownBytes = 100;
 
-[[noreturn]] void refuse_line(std::string_view line, const sim::ExactJsonError& error) {
+[[noreturn]] void throw_invalid_json(std::string_view line, const sim::ExactJsonError& error) {
   using Kind = sim::ExactJsonError::Kind;
   const std::string shown = sim::printable(line, kShownBytes);
   const std::string token = sim::printable(error.token, kShownBytes);
   switch (error.kind) {
     case Kind::syntax: break;
     case Kind::too_deep:
-      throw WrongLine{fmt::format("writes JSON with more than {} levels", sim::kJsonDepthMax)};
+      throw NodeProtocolError{
+          fmt::format("writes JSON with more than {} levels", sim::kJsonDepthMax)};
     case Kind::number_too_large:
-      throw WrongLine{
+      throw NodeProtocolError{
           fmt::format("writes the number {}, which is too large (use a string)", token)};
     case Kind::conflicting_key:
-      throw WrongLine{
+      throw NodeProtocolError{
           fmt::format(R"(writes two different values for the key "{}" in `{}`)", token, shown)};
   }
-  throw WrongLine{fmt::format(
+  throw NodeProtocolError{fmt::format(
       "prints `{}`, which is not a JSON object (other text belongs on standard error)", shown)};
 }
 
 }  // namespace
 
-void refuse_value(const Json& value, std::string_view name, std::string_view wanted) {
-  throw WrongLine{fmt::format("writes {} as {}, which must be {}",
-                              sim::printable(sim::dump_exact_json(value), kShownBytes), name,
-                              wanted)};
+void throw_invalid_value(const Json& value, std::string_view name, std::string_view wanted) {
+  throw NodeProtocolError{fmt::format("writes {} as {}, which must be {}",
+                                      sim::printable(sim::dump_exact_json(value), kShownBytes),
+                                      name, wanted)};
 }
 
-Json object_in(std::string_view line) {
+Json parse_json_object(std::string_view line) {
   const std::size_t end = line.find('\n');
   auto object = sim::parse_exact_json(line.substr(0, end));
-  if (!object) refuse_line(line.substr(0, end), object.error());
-  if (!object->is_object()) refuse_line(line.substr(0, end), {});
+  if (!object) throw_invalid_json(line.substr(0, end), object.error());
+  if (!object->is_object()) throw_invalid_json(line.substr(0, end), {});
   if (end != std::string_view::npos) {
-    throw WrongLine{fmt::format("prints `{}` as a second line{}",
-                                sim::printable(line.substr(end + 1), kShownBytes), kOneLineEach)};
+    throw NodeProtocolError{fmt::format("prints `{}` as a second line{}",
+                                        sim::printable(line.substr(end + 1), kShownBytes),
+                                        kOneLinePerInputHint)};
   }
   return std::move(*object);
 }
@@ -57,50 +59,50 @@ Json object_in(std::string_view line) {
 void allow_keys(const Json& object, std::initializer_list<std::string_view> keys) {
   for (auto member = object.begin(); member != object.end(); ++member) {
     if (std::ranges::count(keys, member.key()) != 0) continue;
-    refuse_value(member.key(), "a key", fmt::format("one of {}", fmt::join(keys, ", ")));
+    throw_invalid_value(member.key(), "a key", fmt::format("one of {}", fmt::join(keys, ", ")));
   }
 }
 
-const Json& member_of(const Json& object, std::string_view key) {
+const Json& expect_member(const Json& object, std::string_view key) {
   const auto found = object.find(key);
   if (found != object.end()) return *found;
-  throw WrongLine{fmt::format("writes {} without \"{}\"",
-                              sim::printable(sim::dump_exact_json(object), kShownBytes), key)};
+  throw NodeProtocolError{fmt::format(
+      "writes {} without \"{}\"", sim::printable(sim::dump_exact_json(object), kShownBytes), key)};
 }
 
-u64 number_in(const Json& value, std::string_view name, u64 most) {
+u64 expect_number(const Json& value, std::string_view name, u64 most) {
   if (value.is_number_unsigned() && value.get<u64>() <= most) return value.get<u64>();
-  refuse_value(value, name, fmt::format("an integer from 0 to {}", most));
+  throw_invalid_value(value, name, fmt::format("an integer from 0 to {}", most));
 }
 
-u32 node_in(const Json& value, std::string_view name) {
-  return static_cast<u32>(number_in(value, name, sim::kNodesMax));
+u32 expect_node_id(const Json& value, std::string_view name) {
+  return static_cast<u32>(expect_number(value, name, sim::kNodesMax));
 }
 
 bool is_call(const Json& call, std::string_view name, std::string_view arguments) {
-  if (!call.is_array() || call.empty()) refuse_value(call, "a call", "[NAME, ...]");
-  if (text_in(call[0], "the name of a call") != name) return false;
+  if (!call.is_array() || call.empty()) throw_invalid_value(call, "a call", "[NAME, ...]");
+  if (expect_string(call[0], "the name of a call") != name) return false;
   if (std::cmp_equal(call.size(), std::ranges::count(arguments, ',') + 2)) return true;
-  refuse_value(call, "a call", fmt::format(R"(["{}", {}])", name, arguments));
+  throw_invalid_value(call, "a call", fmt::format(R"(["{}", {}])", name, arguments));
 }
 
-const std::string& text_in(const Json& value, std::string_view name) {
-  if (!value.is_string()) refuse_value(value, name, "a string");
+const std::string& expect_string(const Json& value, std::string_view name) {
+  if (!value.is_string()) throw_invalid_value(value, name, "a string");
   return value.get_ref<const std::string&>();
 }
 
-const Json& list_in(const Json& value, std::string_view name) {
-  if (!value.is_array() && !value.is_null()) refuse_value(value, name, "a list");
+const Json& expect_list(const Json& value, std::string_view name) {
+  if (!value.is_array() && !value.is_null()) throw_invalid_value(value, name, "a list");
   return value;
 }
 
-bool truth_in(const Json& value, std::string_view name) {
-  if (!value.is_boolean()) refuse_value(value, name, "true or false");
+bool expect_bool(const Json& value, std::string_view name) {
+  if (!value.is_boolean()) throw_invalid_value(value, name, "true or false");
   return value.get<bool>();
 }
 
-std::chrono::nanoseconds span_in(const Json& value, std::string_view name) {
-  return std::chrono::microseconds{1} * static_cast<i64>(number_in(value, name));
+std::chrono::nanoseconds expect_duration(const Json& value, std::string_view name) {
+  return std::chrono::microseconds{1} * static_cast<i64>(expect_number(value, name));
 }
 
 }  // namespace snowflk::host::program

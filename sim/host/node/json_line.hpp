@@ -1,4 +1,5 @@
-// Validates the JSON output of a --node program. All functions throw `WrongLine` on invalid input.
+// Validates the JSON output of a --node program. All functions throw `NodeProtocolError` on invalid
+// input.
 #pragma once
 
 #include <initializer_list>
@@ -16,30 +17,32 @@ namespace snowflk::host::program {
 using Json = nlohmann::json;
 
 /// A protocol error. The message completes a sentence that starts with "the program".
-struct WrongLine : std::runtime_error {
+struct NodeProtocolError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-inline constexpr const char* kOneLineEach = " (each input gets one line, and stop gets none)";
+inline constexpr const char* kOneLinePerInputHint =
+    " (each input gets one line, and stop gets none)";
 
 /// Throws an error that says that `value`, described as `name`, must be `wanted`.
-[[noreturn]] void refuse_value(const Json& value, std::string_view name, std::string_view wanted);
+[[noreturn]] void throw_invalid_value(const Json& value, std::string_view name,
+                                      std::string_view wanted);
 
 /// Parses one JSON object. Use sim::dump_exact_json() to print its values without loss.
-Json object_in(std::string_view line);
+Json parse_json_object(std::string_view line);
 void allow_keys(const Json& object, std::initializer_list<std::string_view> keys);
-const Json& member_of(const Json& object, std::string_view key);
-u64 number_in(const Json& value, std::string_view name, u64 most = (u64{1} << 53) - 1);
-u32 node_in(const Json& value, std::string_view name);
-bool truth_in(const Json& value, std::string_view name);
+const Json& expect_member(const Json& object, std::string_view key);
+u64 expect_number(const Json& value, std::string_view name, u64 most = (u64{1} << 53) - 1);
+u32 expect_node_id(const Json& value, std::string_view name);
+bool expect_bool(const Json& value, std::string_view name);
 /// Reads a number of microseconds.
-std::chrono::nanoseconds span_in(const Json& value, std::string_view name);
+std::chrono::nanoseconds expect_duration(const Json& value, std::string_view name);
 /// Whether `call`, which must be [NAME, ...], has this name. If so, it must have as many arguments
 /// as the comma-separated list `arguments` names.
 bool is_call(const Json& call, std::string_view name, std::string_view arguments);
-const std::string& text_in(const Json& value, std::string_view name);
+const std::string& expect_string(const Json& value, std::string_view name);
 /// Accepts null as an empty list, because Go encodes a nil slice that way.
-const Json& list_in(const Json& value, std::string_view name);
-const Json& list_in(Json&& value, std::string_view name) = delete;
+const Json& expect_list(const Json& value, std::string_view name);
+const Json& expect_list(Json&& value, std::string_view name) = delete;
 
 }  // namespace snowflk::host::program

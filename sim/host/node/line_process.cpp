@@ -102,14 +102,14 @@ LineProcess::LineProcess(const std::string& command) : parent_(::getpid()) {
   const int error = errno;
   ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
   for (int file : {in[0], out[1], errors[1]}) close_once(file);
-  to_ = in[1];
-  from_ = out[0];
-  errors_ = errors[0];
+  stdin_fd_ = in[1];
+  stdout_fd_ = out[0];
+  stderr_fd_ = errors[0];
   if (supervisor_ < 0) {
     end();
     throw std::system_error{error, std::generic_category(), "no process can be started"};
   }
-  for (const int file : {to_, from_, errors_}) ::fcntl(file, F_SETFL, O_NONBLOCK);
+  for (const int file : {stdin_fd_, stdout_fd_, stderr_fd_}) ::fcntl(file, F_SETFL, O_NONBLOCK);
 }
 
 bool LineProcess::is_usable() const { return supervisor_ > 0 && ::getpid() == parent_; }
@@ -122,34 +122,34 @@ int LineProcess::end() {
     }
   }
   supervisor_ = -1;
-  for (int* file : {&to_, &from_, &errors_}) close_once(*file);
+  for (int* file : {&stdin_fd_, &stdout_fd_, &stderr_fd_}) close_once(*file);
   return code_of(status);
 }
 
 void LineProcess::send_input() {
   if (input_.empty()) return;
-  const ssize_t written = ::write(to_, input_.data() + sent_, input_.size() - sent_);
+  const ssize_t written = ::write(stdin_fd_, input_.data() + sent_, input_.size() - sent_);
   if (written > 0) sent_ += static_cast<std::size_t>(written);
   if (sent_ < input_.size() && (written >= 0 || errno != EPIPE)) return;
   input_.clear();
   sent_ = 0;
 }
 
-void LineProcess::take_printed() {
-  while (errors_ >= 0 && printed_bytes_ <= kLineBytesMax) {
-    const ssize_t got = read_into(errors_, printed_);
-    if (got == 0) close_once(errors_);
+void LineProcess::drain_stderr() {
+  while (stderr_fd_ >= 0 && stderr_bytes_ <= kLineBytesMax) {
+    const ssize_t got = read_into(stderr_fd_, stderr_tail_);
+    if (got == 0) close_once(stderr_fd_);
     if (got <= 0) return;
-    printed_bytes_ += static_cast<std::size_t>(got);
-    if (printed_bytes_ > kPrintedBytesMax) {
-      printed_.replace(0, printed_.size() - kPrintedBytesMax, "...");
+    stderr_bytes_ += static_cast<std::size_t>(got);
+    if (stderr_bytes_ > kStderrBytesMax) {
+      stderr_tail_.replace(0, stderr_tail_.size() - kStderrBytesMax, "...");
     }
   }
 }
 
 void LineProcess::fail(sim::Violation violation) {
   end();
-  throw sim::NodeFailure{std::move(violation), printed_};
+  throw sim::NodeFailure{std::move(violation), stderr_tail_};
 }
 
 /// A process closes its files a moment before its exit code is known.
@@ -159,7 +159,7 @@ std::string LineProcess::describe_exit() {
   for (int ms = 0; ms < kExitWaitMs && ended.si_pid == 0; ++ms) {
     ::poll(nullptr, 0, 1);
     ::waitid(P_PID, static_cast<id_t>(supervisor_), &ended, WEXITED | WNOHANG | WNOWAIT);
-    take_printed();
+    drain_stderr();
   }
   if (ended.si_pid == 0) return "has closed its standard output";
   const int code = end();
@@ -173,28 +173,30 @@ std::string LineProcess::describe_exit() {
 std::string_view LineProcess::exchange(Duration timeout) {
   using Clock = std::chrono::steady_clock;
   output_.clear();
-  printed_.clear();
-  printed_bytes_ = 0;
-  Clock::time_point looked = Clock::now();
+  stderr_tail_.clear();
+  stderr_bytes_ = 0;
+  Clock::time_point last_poll = Clock::now();
   for (Duration left = timeout; left > Duration{0};) {
     send_input();
     // poll(2) checks in array order, so it sees all stderr output that preceded the reply.
-    pollfd files[]{{from_, POLLIN, 0}, {errors_, POLLIN, 0}, {to_, POLLOUT, 0}};
+    pollfd files[]{{stdout_fd_, POLLIN, 0}, {stderr_fd_, POLLIN, 0}, {stdin_fd_, POLLOUT, 0}};
     ::poll(files, input_.empty() ? 2 : 3, kSliceMs);
-    if (files[1].revents != 0) take_printed();
+    if (files[1].revents != 0) drain_stderr();
     const std::size_t known = output_.size();
-    if (files[0].revents != 0 && read_into(from_, output_) == 0) fail(sim::fatal(describe_exit()));
-    if (std::max(output_.size(), printed_bytes_) > kLineBytesMax) {
-      fail(sim::against_interface(
+    if (files[0].revents != 0 && read_into(stdout_fd_, output_) == 0) {
+      fail(sim::fatal(describe_exit()));
+    }
+    if (std::max(output_.size(), stderr_bytes_) > kLineBytesMax) {
+      fail(sim::interface_violation(
           fmt::format("writes more than {} MiB to standard {}", kLineBytesMax >> 20,
-                      printed_bytes_ > kLineBytesMax ? "error" : "output")));
+                      stderr_bytes_ > kLineBytesMax ? "error" : "output")));
     }
     if (output_.find('\n', known) != std::string::npos) {
       if (output_.ends_with('\n')) output_.pop_back();
       return output_;
     }
-    const Clock::time_point before = std::exchange(looked, Clock::now());
-    left = left - std::min(Duration{(looked - before) / std::chrono::nanoseconds{1}},
+    const Clock::time_point before = std::exchange(last_poll, Clock::now());
+    left = left - std::min(Duration{(last_poll - before) / std::chrono::nanoseconds{1}},
                            milliseconds(kSliceMs));
   }
   sim::Violation hang =

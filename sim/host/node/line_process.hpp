@@ -14,7 +14,7 @@ namespace snowflk::host::program {
 
 inline constexpr std::size_t kLineBytesMax = 16 << 20;
 /// How much of the tail of the child's standard error is kept per exchange.
-inline constexpr std::size_t kPrintedBytesMax = 8 << 10;
+inline constexpr std::size_t kStderrBytesMax = 8 << 10;
 
 class LineProcess {
  public:
@@ -32,26 +32,26 @@ class LineProcess {
   /// result is valid until the next call. On error, kills the child and throws NodeFailure.
   std::string_view exchange(Duration timeout);
   /// The child's standard error during the last exchange().
-  [[nodiscard]] const std::string& printed() const { return printed_; }
+  [[nodiscard]] const std::string& printed() const { return stderr_tail_; }
   /// Kills the child's process group. Returns the exit code, or 128 plus the signal number.
   int end();
 
  private:
   void send_input();
-  void take_printed();
+  void drain_stderr();
   [[noreturn]] void fail(sim::Violation violation);
   std::string describe_exit();
 
   pid_t parent_;
   pid_t supervisor_ = -1;
-  int to_ = -1;
-  int from_ = -1;
-  int errors_ = -1;
+  int stdin_fd_ = -1;
+  int stdout_fd_ = -1;
+  int stderr_fd_ = -1;
   std::string input_;
   std::size_t sent_ = 0;
   std::string output_;
-  std::string printed_;
-  std::size_t printed_bytes_ = 0;
+  std::string stderr_tail_;
+  std::size_t stderr_bytes_ = 0;
 };
 
 }  // namespace snowflk::host::program

@@ -5,8 +5,8 @@
 #include "sim/base/text/exact_json.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
+#include "sim/host/node/fault_model.hpp"
 #include "sim/host/node/store_program.hpp"
-#include "sim/host/node/survives.hpp"
 #include "sim/host/run/run_report.hpp"
 
 namespace snowflk::host::program {
@@ -27,7 +27,7 @@ std::string canonical_greeting(Json greeting) {
 
 }  // namespace
 
-std::optional<NodeProgram>& the_program() {
+std::optional<NodeProgram>& node_program_instance() {
   static std::optional<NodeProgram> only;
   return only;
 }
@@ -37,36 +37,37 @@ std::shared_ptr<NodeProcess> NodeProgram::process() {
   if (isolated_starts_ != 0) isolated_starts_ -= 1;
   if (shares && shared_ && shared_->lines.is_usable()) return shared_;
   const std::string move =
-      options_.directory.empty() ? "" : "cd " + shell_word(options_.directory) + " && ";
+      options_.directory.empty() ? "" : "cd " + shell_quote(options_.directory) + " && ";
   auto started = std::make_shared<NodeProcess>(move + options_.command);
-  exchange(started->lines, [&](const Json& greeting) { take_greeting(greeting); });
+  exchange(started->lines, [&](const Json& greeting) { parse_greeting(greeting); });
   if (shares) shared_ = started;
   return started;
 }
 
 // Checks the version and the kind first, because they determine which keys are valid.
-void NodeProgram::take_greeting(const Json& greeting) {
+void NodeProgram::parse_greeting(const Json& greeting) {
   if (!greeting_.empty()) {
     if (canonical_greeting(greeting) == greeting_) return;
-    refuse_value(greeting, "its greeting", "the same in every process");
+    throw_invalid_value(greeting, "its greeting", "the same in every process");
   }
-  if (const Json& version = member_of(greeting, "protocol"); version != kProtocolVersion) {
-    refuse_value(version, "\"protocol\"", fmt::format("{} for this snowflk", kProtocolVersion));
+  if (const Json& version = expect_member(greeting, "protocol"); version != kProtocolVersion) {
+    throw_invalid_value(version, "\"protocol\"",
+                        fmt::format("{} for this snowflk", kProtocolVersion));
   }
   if (const Json kind = greeting.value("kind", Json("raft")); kind == "store") {
-    store_ = store_in(greeting);
+    store_ = parse_store_greeting(greeting);
   } else if (kind == "raft") {
     allow_keys(greeting, {"protocol", "kind", "messages", "survives"});
     const Json fault_model = greeting.value("survives", Json{});
     if (!fault_model.is_null() && fault_model != Json::object()) {
-      survives_ = survives_in(fault_model);
+      survives_ = parse_fault_model(fault_model);
     }
   } else {
-    refuse_value(kind, "\"kind\"", R"("raft" or "store")");
+    throw_invalid_value(kind, "\"kind\"", R"("raft" or "store")");
   }
   std::vector<std::string> names;
-  for (const Json& name : list_in(member_of(greeting, "messages"), "\"messages\"")) {
-    names.push_back(text_in(name, "the name of a message"));
+  for (const Json& name : expect_list(expect_member(greeting, "messages"), "\"messages\"")) {
+    names.push_back(expect_string(name, "the name of a message"));
   }
   std::ranges::sort(names);  // The program's order may vary.
   messages_ = std::move(names);
@@ -78,14 +79,14 @@ void NodeProgram::exchange(LineProcess& process,
   constexpr std::size_t kErrorBytesMax = 300;
   const auto line = process.exchange(options_.timeout);
   try {
-    const Json answer = object_in(line);
+    const Json answer = parse_json_object(line);
     const auto error = answer.find("error");
     if (error == answer.end()) return take(answer);
-    const std::string text = sim::printable(text_in(*error, "\"error\""), kErrorBytesMax);
+    const std::string text = sim::printable(expect_string(*error, "\"error\""), kErrorBytesMax);
     throw sim::NodeFailure{sim::fatal("fails with `" + text + '`'), process.printed()};
-  } catch (const WrongLine& wrong) {
+  } catch (const NodeProtocolError& wrong) {
     process.end();  // Requests and replies may be out of step now.
-    throw sim::NodeFailure{sim::against_interface(wrong.what()), process.printed()};
+    throw sim::NodeFailure{sim::interface_violation(wrong.what()), process.printed()};
   }
 }
 
@@ -98,7 +99,8 @@ ProgramNode::~ProgramNode() {
   process_->lines.input() += R"({"node":)" + std::to_string(number_) + ",\"type\":\"stop\"}\n";
 }
 
-void ProgramNode::ask(std::string_view members, const std::function<void(const Json&)>& take) {
+void ProgramNode::send_request(std::string_view members,
+                               const std::function<void(const Json&)>& take) {
   const u64 step = ++process_->steps;
   process_->lines.input() +=
       fmt::format("{{\"step\":{},\"node\":{},{}}}\n", step, number_, members);
@@ -106,7 +108,8 @@ void ProgramNode::ask(std::string_view members, const std::function<void(const J
     if (const auto echo = answer.find("step"); echo != answer.end() && *echo == step) {
       return take(answer);
     }
-    throw WrongLine{std::string{"writes a line without the \"step\" of its input"} + kOneLineEach};
+    throw NodeProtocolError{std::string{"writes a line without the \"step\" of its input"} +
+                            kOneLinePerInputHint};
   });
 }
 

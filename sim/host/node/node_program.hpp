@@ -31,7 +31,8 @@ class NodeProgram {
   void renew() { shared_.reset(); }
   /// The next `count` starts each get their own process.
   void isolate_starts(u32 count) { isolated_starts_ = count; }
-  /// Sends the input of `process`, and gives the answer to `take`, which may throw WrongLine.
+  /// Sends the input of `process`, and gives the answer to `take`, which may throw
+  /// NodeProtocolError.
   void exchange(LineProcess& process, const std::function<void(const Json&)>& take) const;
   /// The message types declared in the greeting. REQUIRES: process() has returned.
   [[nodiscard]] const std::vector<std::string>& messages() const { return messages_; }
@@ -43,7 +44,7 @@ class NodeProgram {
   }
 
  private:
-  void take_greeting(const Json& greeting);
+  void parse_greeting(const Json& greeting);
 
   ProgramOptions options_;
   std::string greeting_;  // of the first process, in canonical form
@@ -55,7 +56,7 @@ class NodeProgram {
 };
 
 /// The process-wide instance for the `--node` command.
-std::optional<NodeProgram>& the_program();
+std::optional<NodeProgram>& node_program_instance();
 
 /// One node in a process, from its start to its crash.
 class ProgramNode {
@@ -70,7 +71,7 @@ class ProgramNode {
   [[nodiscard]] bool is_lost() const { return !process_->lines.is_usable(); }
   /// Sends one input and passes the reply to `take`. `members` are its JSON fields other than
   /// "step" and "node". REQUIRES: !is_lost().
-  void ask(std::string_view members, const std::function<void(const Json&)>& take);
+  void send_request(std::string_view members, const std::function<void(const Json&)>& take);
   /// The program's standard error during the last call.
   [[nodiscard]] const std::string& printed() const { return process_->lines.printed(); }
 

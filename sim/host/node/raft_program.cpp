@@ -47,8 +47,8 @@ std::string text_of_command(std::string_view command) {
   return call ? escaped(call->key) + '=' + escaped(call->value.value_or("")) : "";
 }
 
-std::string command_in(const Json& value) {
-  const std::string_view text = text_in(value, "a command");
+std::string parse_log_command(const Json& value) {
+  const std::string_view text = expect_string(value, "a command");
   if (text.empty()) return {};
   const std::size_t sign = text.find('=');
   const std::string key = unescaped(text.substr(0, sign));
@@ -56,66 +56,70 @@ std::string command_in(const Json& value) {
   std::vector<std::byte> command;
   if (!kv::encode_command(std::array<std::string_view, 3>{"SET", key, written}, command) ||
       text_of_command(as_text(command)) != text) {
-    refuse_value(value, "a command", "that of a proposal, or \"\" for a no-op");
+    throw_invalid_value(value, "a command", "that of a proposal, or \"\" for a no-op");
   }
   return std::string{as_text(command)};
 }
 
 // ---- Answers ------------------------------------------------------------------------------------
 
-std::vector<Entry> entries_in(const Json& list) {
+std::vector<Entry> parse_log_entries(const Json& list) {
   std::vector<Entry> entries;
-  for (const Json& entry : list_in(list, "entries")) {
-    if (!entry.is_array() || entry.size() != 2) refuse_value(entry, "an entry", "[TERM, COMMAND]");
-    entries.push_back({number_in(entry[0], "the term of an entry"), command_in(entry[1])});
+  for (const Json& entry : expect_list(list, "entries")) {
+    if (!entry.is_array() || entry.size() != 2) {
+      throw_invalid_value(entry, "an entry", "[TERM, COMMAND]");
+    }
+    entries.push_back(
+        {expect_number(entry[0], "the term of an entry"), parse_log_command(entry[1])});
   }
   return entries;
 }
 
-protocol::Role role_in(const Json& value) {
-  const std::string& name = text_in(value, "\"role\"");
+protocol::Role parse_raft_role(const Json& value) {
+  const std::string& name = expect_string(value, "\"role\"");
   if (name == "follower") return protocol::Role::follower;
   if (name == "pre_candidate") return protocol::Role::pre_candidate;
   if (name == "candidate") return protocol::Role::candidate;
   if (name == "leader") return protocol::Role::leader;
-  refuse_value(value, "\"role\"", "follower, pre_candidate, candidate or leader");
+  throw_invalid_value(value, "\"role\"", "follower, pre_candidate, candidate or leader");
 }
 
 void perform(const Json& call, Host& host) {
   if (is_call(call, "send", "TO, NAME, BODY")) {
-    const u32 to = node_in(call[1], "the receiver");
-    host.send(to, text_in(call[2], "the name of a message"), sim::dump_exact_json(call[3]));
+    const u32 to = expect_node_id(call[1], "the receiver");
+    host.send(to, expect_string(call[2], "the name of a message"), sim::dump_exact_json(call[3]));
   } else if (is_call(call, "wake_at", "TIME")) {
     if (call[1].is_null()) return host.wake_at(protocol::Time::max());
-    host.wake_at(Microseconds{number_in(call[1], "a time")});
+    host.wake_at(Microseconds{expect_number(call[1], "a time")});
   } else if (is_call(call, "store_vote", "TERM, VOTE") ||
              is_call(call, "write_vote", "TERM, VOTE")) {
-    const u64 term = number_in(call[1], "a term");
-    const u32 vote = node_in(call[2], "a vote");
+    const u64 term = expect_number(call[1], "a term");
+    const u32 vote = expect_node_id(call[2], "a vote");
     if (call[0] == "store_vote") return host.store_vote(term, vote);
     static_cast<void>(host.write_vote(term, vote));
   } else if (is_call(call, "store_entries", "FIRST, ENTRIES") ||
              is_call(call, "write_entries", "FIRST, ENTRIES")) {
-    const u64 first = number_in(call[1], "an index");
-    const std::vector<Entry> entries = entries_in(call[2]);
+    const u64 first = expect_number(call[1], "an index");
+    const std::vector<Entry> entries = parse_log_entries(call[2]);
     if (call[0] == "store_entries") return host.store_entries(first, entries);
     static_cast<void>(host.write_entries(first, entries));
   } else {
-    refuse_value(call[0], "the name of a call",
-                 "send, wake_at, store_vote, store_entries, write_vote or write_entries");
+    throw_invalid_value(call[0], "the name of a call",
+                        "send, wake_at, store_vote, store_entries, write_vote or write_entries");
   }
 }
 
 class ProgramServer final : public AnyServer {
  public:
   ProgramServer(Host& host, const protocol::Stored& stored)
-      : node_(the_program().value()), log_(stored.log) {
+      : node_(node_program_instance().value()), log_(stored.log) {
     std::string log;
     for (const auto& [term, command] : log_) {
       log += fmt::format(R"({}[{},"{}"])", log.empty() ? "" : ",", term, text_of_command(command));
     }
     const protocol::Settings& settings = host.settings();
-    ask(host, "start",
+    send_request(
+        host, "start",
         fmt::format(R"(,"id":{},"nodes":{},"election_min":{},"election_max":{},"heartbeat":{},)"
                     R"("term":{},"vote":{},"log":[{}])",
                     settings.id, settings.nodes, settings.election_timeout_min / Microseconds{1},
@@ -124,14 +128,15 @@ class ProgramServer final : public AnyServer {
   }
 
   void on_message(Host& host, u32 from, std::string_view name, std::string_view bytes) override {
-    ask(host, "message", fmt::format(R"(,"from":{},"name":"{}","body":{})", from, name, bytes));
+    send_request(host, "message",
+                 fmt::format(R"(,"from":{},"name":"{}","body":{})", from, name, bytes));
   }
-  void on_timeout(Host& host) override { ask(host, "timeout", ""); }
+  void on_timeout(Host& host) override { send_request(host, "timeout", ""); }
   void on_proposal(Host& host, std::string_view command) override {
-    ask(host, "proposal", fmt::format(R"(,"command":"{}")", text_of_command(command)));
+    send_request(host, "proposal", fmt::format(R"(,"command":"{}")", text_of_command(command)));
   }
   bool on_written(Host& host, u64 number) override {
-    ask(host, "written", fmt::format(R"(,"number":{})", number));
+    send_request(host, "written", fmt::format(R"(,"number":{})", number));
     return true;
   }
   [[nodiscard]] protocol::Status status() const override { return status_; }
@@ -145,10 +150,11 @@ class ProgramServer final : public AnyServer {
   }
 
  private:
-  void ask(Host& host, std::string_view type, std::string_view members) {
-    node_.ask(fmt::format(R"("type":"{}","now":{},"random":{}{})", type,
-                          host.now() / Microseconds{1}, host.random(u64{1} << 53), members),
-              [&](const Json& answer) { take(answer, host); });
+  void send_request(Host& host, std::string_view type, std::string_view members) {
+    node_.send_request(
+        fmt::format(R"("type":"{}","now":{},"random":{}{})", type, host.now() / Microseconds{1},
+                    host.random(u64{1} << 53), members),
+        [&](const Json& answer) { take(answer, host); });
   }
 
   void take(const Json& answer, Host& host) {
@@ -156,26 +162,28 @@ class ProgramServer final : public AnyServer {
                {"step", "do", "role", "term", "vote", "commit", "leader", "log", "progress"});
     read_progress(answer.value("progress", Json{}), host.settings().nodes);
     if (const auto change = answer.find("log"); change != answer.end()) change_log(*change);
-    status_ = {.role = role_in(member_of(answer, "role")),
-               .term = number_in(member_of(answer, "term"), "\"term\""),
-               .vote = node_in(member_of(answer, "vote"), "\"vote\""),
-               .last_index = log_.size(),
-               .commit_index = number_in(member_of(answer, "commit"), "\"commit\""),
-               .leader = answer.contains("leader") ? node_in(answer["leader"], "\"leader\"") : 0};
-    for (const Json& call : list_in(member_of(answer, "do"), "\"do\"")) perform(call, host);
+    status_ = {
+        .role = parse_raft_role(expect_member(answer, "role")),
+        .term = expect_number(expect_member(answer, "term"), "\"term\""),
+        .vote = expect_node_id(expect_member(answer, "vote"), "\"vote\""),
+        .last_index = log_.size(),
+        .commit_index = expect_number(expect_member(answer, "commit"), "\"commit\""),
+        .leader = answer.contains("leader") ? expect_node_id(answer["leader"], "\"leader\"") : 0};
+    for (const Json& call : expect_list(expect_member(answer, "do"), "\"do\"")) perform(call, host);
   }
 
   void read_progress(const Json& rows, u32 nodes) {
     progress_.clear();
-    for (const Json& row : list_in(rows, "\"progress\"")) {
+    for (const Json& row : expect_list(rows, "\"progress\"")) {
       if (!row.is_array() || row.size() != 3 || row[0] == 0) {
-        refuse_value(row, "an item of \"progress\"", "[FOLLOWER, NEXT, MATCH], with ids from 1");
+        throw_invalid_value(row, "an item of \"progress\"",
+                            "[FOLLOWER, NEXT, MATCH], with ids from 1");
       }
-      const u64 follower = number_in(row[0], "a follower", nodes);
-      const protocol::Progress indexes{number_in(row[1], "a next index"),
-                                       number_in(row[2], "a match index")};
+      const u64 follower = expect_number(row[0], "a follower", nodes);
+      const protocol::Progress indexes{expect_number(row[1], "a next index"),
+                                       expect_number(row[2], "a match index")};
       if (!progress_.emplace(follower, indexes).second) {
-        refuse_value(rows, "\"progress\"", "a list with one item for each follower");
+        throw_invalid_value(rows, "\"progress\"", "a list with one item for each follower");
       }
     }
   }
@@ -183,10 +191,10 @@ class ProgramServer final : public AnyServer {
   void change_log(const Json& change) {
     if (change.is_null()) return;
     if (!change.is_array() || change.size() != 2 || change[0] == 0) {
-      refuse_value(change, "\"log\"", "[FIRST, ENTRIES], with indexes that begin at 1");
+      throw_invalid_value(change, "\"log\"", "[FIRST, ENTRIES], with indexes that begin at 1");
     }
-    log_.resize(number_in(change[0], "the first index of \"log\"", log_.size() + 1) - 1);
-    std::ranges::move(entries_in(change[1]), std::back_inserter(log_));
+    log_.resize(expect_number(change[0], "the first index of \"log\"", log_.size() + 1) - 1);
+    std::ranges::move(parse_log_entries(change[1]), std::back_inserter(log_));
   }
 
   ProgramNode node_;

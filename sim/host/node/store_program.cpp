@@ -7,8 +7,8 @@
 
 #include "sim/base/options.hpp"
 #include "sim/base/text/exact_json.hpp"
+#include "sim/host/node/fault_model.hpp"
 #include "sim/host/node/node_program.hpp"
-#include "sim/host/node/survives.hpp"
 
 namespace snowflk::host::program {
 namespace {
@@ -16,15 +16,17 @@ namespace {
 constexpr std::chrono::microseconds kTimeUnit{1};
 constexpr std::array kOperationNames{"read", "write", "cas"};
 
-stores::Result result_in(const Json& value) {
+stores::Result parse_store_result(const Json& value) {
   if (value.is_null()) return {};
   if (value.is_boolean()) return value.get<bool>();
-  if (!value.is_string()) refuse_value(value, "a result", "a string, null, true or false");
+  if (!value.is_string()) throw_invalid_value(value, "a result", "a string, null, true or false");
   return value.get<std::string>();
 }
 
-stores::Fields shown_in(const Json& object) {
-  if (!object.is_object() && !object.is_null()) refuse_value(object, "the fields", "an object");
+stores::Fields parse_display_fields(const Json& object) {
+  if (!object.is_object() && !object.is_null()) {
+    throw_invalid_value(object, "the fields", "an object");
+  }
   stores::Fields fields;
   for (auto field = object.begin(); field != object.end(); ++field) {
     fields.emplace_back(
@@ -36,29 +38,34 @@ stores::Fields shown_in(const Json& object) {
 void perform_for_store(const Json& call, stores::Host& host) {
   const auto is = std::bind_front(is_call, std::cref(call));
   const auto name = [&] {
-    return text_in(call[1], "the first argument of " + call[0].get<std::string>());
+    return expect_string(call[1], "the first argument of " + call[0].get<std::string>());
   };
-  const auto request = [&] { return number_in(call[1], "the id of a request"); };
+  const auto request = [&] { return expect_number(call[1], "the id of a request"); };
   if (is("send", "TO, NAME, BODY")) {
-    return host.send(node_in(call[1], "the receiver"), text_in(call[2], "the name of a message"),
+    return host.send(expect_node_id(call[1], "the receiver"),
+                     expect_string(call[2], "the name of a message"),
                      sim::dump_exact_json(call[3]));
   }
-  if (is("set_timer", "NAME, AFTER")) return host.set_timer(name(), span_in(call[2], "a time"));
+  if (is("set_timer", "NAME, AFTER")) {
+    return host.set_timer(name(), expect_duration(call[2], "a time"));
+  }
   if (is("cancel_timer", "NAME")) return host.cancel_timer(name());
   if (is("write", "NAME, VALUE")) {
     return static_cast<void>(host.write(name(), sim::dump_exact_json(call[2])));
   }
   if (is("remove", "NAME")) return static_cast<void>(host.remove(name()));
-  if (is("reply", "ID, RESULT")) return host.reply(request(), result_in(call[2]));
-  if (is("not_done", "ID, NODE")) return host.not_done(request(), node_in(call[2], "a node"));
+  if (is("reply", "ID, RESULT")) return host.reply(request(), parse_store_result(call[2]));
+  if (is("not_done", "ID, NODE")) {
+    return host.not_done(request(), expect_node_id(call[2], "a node"));
+  }
   if (is("agree", "NAME, VALUE")) return host.agree(name(), sim::dump_exact_json(call[2]));
   if (is("fail", "TEXT")) return host.fail(name());
   if (is("reached", "NAME")) return host.reached(name());
-  if (is("show", "LABEL, FIELDS")) return host.show(name(), shown_in(call[2]));
-  if (is("recovering", "BOOLEAN")) return host.recovering(truth_in(call[1], "recovering"));
-  refuse_value(call[0], "the name of a call",
-               "send, set_timer, cancel_timer, write, remove, reply, not_done, agree, fail, "
-               "reached, show or recovering");
+  if (is("show", "LABEL, FIELDS")) return host.show(name(), parse_display_fields(call[2]));
+  if (is("recovering", "BOOLEAN")) return host.recovering(expect_bool(call[1], "recovering"));
+  throw_invalid_value(call[0], "the name of a call",
+                      "send, set_timer, cancel_timer, write, remove, reply, not_done, agree, fail, "
+                      "reached, show or recovering");
 }
 
 /// Tolerates invalid UTF-8, because the shrinker may truncate a string in mid-character.
@@ -68,19 +75,21 @@ std::string json_string(std::string_view text) {
 
 class ProgramStoreNode final : public AnyStoreNode {
  public:
-  ProgramStoreNode(stores::Host& host, const stores::Start& start) : node_(the_program().value()) {
+  ProgramStoreNode(stores::Host& host, const stores::Start& start)
+      : node_(node_program_instance().value()) {
     std::string stored;
     for (const auto& [name, value] : start.stored) {
       stored += fmt::format("{}{}:{}", stored.empty() ? "" : ",", json_string(name), value);
     }
-    ask(host, "start",
-        fmt::format(R"("id":{},"nodes":{},"restarted":{},"stored":{{{}}})", start.id, start.nodes,
-                    start.restarted, stored));
+    send_request(host, "start",
+                 fmt::format(R"("id":{},"nodes":{},"restarted":{},"stored":{{{}}})", start.id,
+                             start.nodes, start.restarted, stored));
   }
 
   void on_message(stores::Host& host, u32 from, std::string_view name,
                   std::string_view bytes) override {
-    ask(host, "message", fmt::format(R"("from":{},"name":"{}","body":{})", from, name, bytes));
+    send_request(host, "message",
+                 fmt::format(R"("from":{},"name":"{}","body":{})", from, name, bytes));
   }
   void on_request(stores::Host& host, const stores::Request& request) override {
     std::string members = fmt::format(
@@ -92,27 +101,28 @@ class ProgramStoreNode final : public AnyStoreNode {
     if (request.operation == stores::Operation::cas) {
       members += R"(,"expected":)" + json_string(request.expected);
     }
-    ask(host, "request", members + '}');
+    send_request(host, "request", members + '}');
   }
   void on_timer(stores::Host& host, std::string_view name) override {
-    ask(host, "timer", R"("name":)" + json_string(name));
+    send_request(host, "timer", R"("name":)" + json_string(name));
   }
   void on_written(stores::Host& host, u64 number) override {
-    ask(host, "written", fmt::format(R"("number":{})", number));
+    send_request(host, "written", fmt::format(R"("number":{})", number));
   }
   [[nodiscard]] std::string_view printed() const override { return node_.printed(); }
   [[nodiscard]] bool is_lost() const override { return node_.is_lost(); }
 
  private:
-  void ask(stores::Host& host, std::string_view type, std::string_view members) {
-    node_.ask(fmt::format(R"("type":"{}","now":{},"random":{},{})", type, host.now() / kTimeUnit,
-                          host.random(u64{1} << 53), members),
-              [&](const Json& answer) {
-                allow_keys(answer, {"step", "do"});
-                for (const Json& call : list_in(member_of(answer, "do"), "\"do\"")) {
-                  perform_for_store(call, host);
-                }
-              });
+  void send_request(stores::Host& host, std::string_view type, std::string_view members) {
+    node_.send_request(
+        fmt::format(R"("type":"{}","now":{},"random":{},{})", type, host.now() / kTimeUnit,
+                    host.random(u64{1} << 53), members),
+        [&](const Json& answer) {
+          allow_keys(answer, {"step", "do"});
+          for (const Json& call : expect_list(expect_member(answer, "do"), "\"do\"")) {
+            perform_for_store(call, host);
+          }
+        });
   }
 
   ProgramNode node_;
@@ -124,24 +134,25 @@ std::unique_ptr<AnyStoreNode> start_store_node(stores::Host& host, const stores:
 
 }  // namespace
 
-AnyStore store_in(const Json& greeting) {
+AnyStore parse_store_greeting(const Json& greeting) {
   allow_keys(greeting, {"protocol", "kind", "messages", "operations", "survives", "states"});
   AnyStore store{.start = start_store_node};
-  const Json& operations = member_of(greeting, "operations");
+  const Json& operations = expect_member(greeting, "operations");
   std::set<std::string> names;
-  for (const Json& name : list_in(operations, "\"operations\"")) {
-    names.insert(text_in(name, "an operation"));
+  for (const Json& name : expect_list(operations, "\"operations\"")) {
+    names.insert(expect_string(name, "an operation"));
   }
   store.has_cas = names.erase("cas") != 0;
   if (names != std::set<std::string>{"read", "write"}) {
-    refuse_value(operations, "\"operations\"", R"(["read", "write"] or ["read", "write", "cas"])");
+    throw_invalid_value(operations, "\"operations\"",
+                        R"(["read", "write"] or ["read", "write", "cas"])");
   }
   if (const Json fault_model = greeting.value("survives", Json{}); !fault_model.is_null()) {
-    store.survives = survives_in(fault_model);
+    store.survives = parse_fault_model(fault_model);
   }
   const Json states = greeting.value("states", Json{});
-  for (const Json& name : list_in(states, "\"states\"")) {
-    store.states.push_back(text_in(name, "the name of a state"));
+  for (const Json& name : expect_list(states, "\"states\"")) {
+    store.states.push_back(expect_string(name, "the name of a state"));
   }
   return store;
 }

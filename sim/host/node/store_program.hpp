@@ -7,6 +7,6 @@
 namespace snowflk::host::program {
 
 /// Throws WrongLine.
-AnyStore store_in(const Json& greeting);
+AnyStore parse_store_greeting(const Json& greeting);
 
 }  // namespace snowflk::host::program

@@ -19,7 +19,7 @@ namespace program {
 namespace {
 
 /// Formats a message body for display. Scalars come first, because long text is truncated.
-std::string fields_of(std::string_view /*name*/, std::string_view bytes) {
+std::string describe_message_body(std::string_view /*name*/, std::string_view bytes) {
   const Json body = sim::parse_exact_json(bytes).value_or(Json{});
   if (!body.is_object()) return std::string{bytes};
   std::string text;
@@ -33,29 +33,29 @@ std::string fields_of(std::string_view /*name*/, std::string_view bytes) {
   return text;
 }
 
-void renew_process() { the_program()->renew(); }
+void renew_process() { node_program_instance()->renew(); }
 
 /// Starting a process can cost as much as a whole run, and the first restarts show global state.
 void isolate_nodes(bool enabled) {
   constexpr u32 kIsolatedStarts = 12;
-  the_program()->isolate_starts(enabled ? kIsolatedStarts : 0);
+  node_program_instance()->isolate_starts(enabled ? kIsolatedStarts : 0);
 }
 
 OrExit<AnyProtocol> open_program(const ProgramOptions& options) {
-  NodeProgram& program = the_program().emplace(options);
+  NodeProgram& program = node_program_instance().emplace(options);
   std::at_quick_exit(renew_process);  // Reaps the program when a worker exits.
   try {
     program.process();
   } catch (const sim::NodeFailure& failure) {
-    complain(fmt::format("--node: `{}` gives no valid greeting: it {}",
-                         sim::printable(options.command), failure.violation.sentence));
+    print_error(fmt::format("--node: `{}` gives no valid greeting: it {}",
+                            sim::printable(options.command), failure.violation.sentence));
     fmt::print(stderr, "{}", sim::last_errors(failure.printed));
     return std::unexpected(Exit::usage);
   }
   return AnyProtocol{.name = "the program",
                      .messages = program.messages(),
                      .start = start_raft,
-                     .describe = fields_of,
+                     .describe = describe_message_body,
                      .command = options.command,
                      .renew = renew_process,
                      .store = program.store(),
@@ -68,8 +68,8 @@ OrExit<AnyProtocol> open_program(const ProgramOptions& options) {
 
 Exit run_with_program(const Target& target, ProgramOptions& arguments, const Action& action) {
   // Depends on the kind of node: --node would silently replace the user's compiled-in code.
-  if (!target.provides(Needs::store)) {
-    return refuse(
+  if (!target.provides(RequiredTarget::store)) {
+    return fail_with(
         fmt::format("--node: this program tests {}, so use snowflk itself", target.name()));
   }
   std::vector<std::string> words{"--node", arguments.command};
@@ -77,13 +77,13 @@ Exit run_with_program(const Target& target, ProgramOptions& arguments, const Act
   if (!arguments.timeout_text.empty()) {
     arguments.timeout = sim::scenario::parse_duration(arguments.timeout_text).value_or(Duration{0});
     if (arguments.timeout <= Duration{0}) {
-      return refuse("--node-timeout: expected a duration above 0, such as 30s");
+      return fail_with("--node-timeout: expected a duration above 0, such as 30s");
     }
     words.insert(words.end(), {"--node-timeout", arguments.timeout_text});
   }
   const auto raft = program::open_program(arguments);
   if (!raft) return raft.error();
-  if (const auto wrong = sim::invalid(*raft)) return refuse("--node: " + *wrong);
+  if (const auto wrong = sim::invalid(*raft)) return fail_with("--node: " + *wrong);
   const UserCode code{*raft, std::move(words)};
   return action(code.target());
 }

@@ -16,7 +16,7 @@ namespace {
 /// Whether the scenario needs the key-value store although it parses for any state machine.
 bool needs_keys(const sim::scenario::Scenario& scenario) {
   using sim::scenario::Subject;
-  const auto of_values = [](const sim::scenario::Claim& expectation) {
+  const auto of_values = [](const sim::scenario::ScenarioExpectation& expectation) {
     return expectation.subject == Subject::value || expectation.subject == Subject::value_at;
   };
   const auto* workload = scenario.file.find("workload");
@@ -35,11 +35,11 @@ bool can_run(const Target& target, const EmbeddedFile& bundled) {
   return scenario && !needs_keys(*scenario);
 }
 
-std::expected<std::string, FileProblem> read_file_or_bundled(const Target& target,
-                                                             const std::string& name) {
+std::expected<std::string, FileError> read_file_or_bundled(const Target& target,
+                                                           const std::string& name) {
   auto text = read_file(name);
   // Depends on the kind of node: the bundled scenarios expect the messages of our own Raft.
-  if (text || !target.provides(Needs::our_raft)) return text;
+  if (text || !target.provides(RequiredTarget::our_raft)) return text;
   std::error_code ignored;
   const std::filesystem::path path{name};
   const bool is_missing = status(path, ignored).type() == std::filesystem::file_type::not_found;

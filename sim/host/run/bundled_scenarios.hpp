@@ -17,7 +17,7 @@ std::span<const EmbeddedFile> bundled_scenarios();
 bool can_run(const Target& target, const EmbeddedFile& bundled);
 
 /// Reads the file `name`. If there is none, returns the bundled scenario of that name.
-std::expected<std::string, FileProblem> read_file_or_bundled(const Target& target,
-                                                             const std::string& name);
+std::expected<std::string, FileError> read_file_or_bundled(const Target& target,
+                                                           const std::string& name);
 
 }  // namespace snowflk::host

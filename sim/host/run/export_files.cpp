@@ -21,7 +21,7 @@ std::string actor_name(NodeId node) {
 class ChromeFile final : public RunFile {
  public:
   using RunFile::RunFile;
-  void begin(const Loaded& loaded, u64 seed) override {
+  void begin(const LoadedScenario& loaded, u64 seed) override {
     buffer() += "[\n";
     for (u32 id = 0; id <= sim::scenario::run_options(loaded.scenario, seed).nodes; ++id) {
       trace::JsonWriter json{buffer()};
@@ -55,7 +55,7 @@ class ChromeFile final : public RunFile {
     buffer() += ",\n";
     drain();
   }
-  void finish(const Finished& run) override {
+  void finish(const CompletedRun& run) override {
     trace::JsonWriter json{buffer()};
     json.begin_object().member("name", verdict_line(run)).member("ph", "i").member("s", "g");
     json.member("ts", static_cast<u64>(run.result.end.value) / 1000).member("pid", 0).end_object();
@@ -84,7 +84,7 @@ class ChromeFile final : public RunFile {
 class ShivizFile final : public RunFile {
  public:
   using RunFile::RunFile;
-  void begin(const Loaded&, u64) override {
+  void begin(const LoadedScenario&, u64) override {
     buffer() += "(?<event>.*)\\n(?<host>\\S+) (?<clock>{.*})\n\n";
   }
   void event(const sim::World& world, const sim::StepRecord& record) override {
@@ -121,7 +121,7 @@ class ShivizFile final : public RunFile {
 class MermaidFile final : public RunFile {
  public:
   using RunFile::RunFile;
-  void begin(const Loaded& loaded, u64 seed) override {
+  void begin(const LoadedScenario& loaded, u64 seed) override {
     buffer() += "sequenceDiagram\n";
     for (u32 id = 1; id <= sim::scenario::run_options(loaded.scenario, seed).nodes; ++id) {
       buffer() += fmt::format("  participant n{}\n", id);

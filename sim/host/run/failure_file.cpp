@@ -20,7 +20,7 @@
 
 namespace snowflk::host {
 
-std::string file_name_of(const Loaded& loaded, u64 seed) {
+std::string file_name_of(const LoadedScenario& loaded, u64 seed) {
   std::string stem = std::filesystem::path{loaded.name}.stem().string();
   const std::string of_seed = fmt::format("-seed{}", seed);
   if (!stem.starts_with("snowflk-")) return fmt::format("snowflk-{}{}", stem, of_seed);
@@ -33,9 +33,9 @@ std::string file_name_of(const Loaded& loaded, u64 seed) {
 namespace {
 
 /// Stops a run after a given number of events.
-class EndsAfter final : public sim::scenario::Watcher {
+class EventLimit final : public sim::scenario::Watcher {
  public:
-  explicit EndsAfter(u64 events) : left_(events) {}
+  explicit EventLimit(u64 events) : left_(events) {}
   void event(const sim::World&, const sim::StepRecord&) override { left_ -= left_ > 0 ? 1 : 0; }
   [[nodiscard]] bool goes_on() const override { return left_ > 0; }
 
@@ -44,7 +44,7 @@ class EndsAfter final : public sim::scenario::Watcher {
 };
 
 /// How many events a trace has.
-u64 events_in(const std::string& trace) {
+u64 count_trace_events(const std::string& trace) {
   std::ifstream file{trace, std::ios::binary};
   const auto lines = std::count(std::istreambuf_iterator<char>{file}, {}, '\n');
   return lines > 1 ? static_cast<u64>(lines) - 1 : 1;  // Excludes the header line.
@@ -52,24 +52,24 @@ u64 events_in(const std::string& trace) {
 
 /// Runs `seed` in a worker, into the file that `open` creates there. The text of a finished result
 /// is the packed run, or empty if the file could not be written.
-std::optional<sim::SeedResult> rerun_into(const Loaded& loaded, u64 seed,
+std::optional<sim::SeedResult> rerun_into(const LoadedScenario& loaded, u64 seed,
                                           const std::function<std::unique_ptr<RunFile>()>& open,
-                                          sim::scenario::Watcher* also = nullptr) {
+                                          sim::scenario::Watcher* extra_watcher = nullptr) {
   const auto work = [&] {
     RunFiles files;
     files.push_back(open());
-    Finished again;
-    return run_into_files(loaded, seed, files, also, again) ? pack(again) : std::string{};
+    CompletedRun again;
+    return run_into_files(loaded, seed, files, extra_watcher, again) ? pack(again) : std::string{};
   };
-  return sim::run_isolated(work, [] { return !StopSignals::time_is_up(); });
+  return sim::run_isolated(work, [] { return !StopSignals::grace_period_expired(); });
 }
 
 /// Renames a complete temporary file to `path`, or removes an incomplete one. Returns true if
 /// renamed.
 bool publish(const std::string& temporary, const std::string& path, bool whole) {
-  std::error_code error{whole ? move_aside(path) : 0, std::generic_category()};
+  std::error_code error{whole ? move_to_backup(path) : 0, std::generic_category()};
   if (whole && !error) std::filesystem::rename(temporary, path, error);
-  if (error) complain(fmt::format("{}: cannot be written: {}", path, error.message()));
+  if (error) print_error(fmt::format("{}: cannot be written: {}", path, error.message()));
   if (whole && !error) return true;
   std::remove(temporary.c_str());
   return false;
@@ -77,11 +77,11 @@ bool publish(const std::string& temporary, const std::string& path, bool whole) 
 
 }  // namespace
 
-bool write_html_report(const Loaded& loaded, u64 seed, const std::string& path,
-                       const Finished& run) {
+bool write_html_report(const LoadedScenario& loaded, u64 seed, const std::string& path,
+                       const CompletedRun& run) {
   // Stop just before the event that crashes.
-  std::optional<EndsAfter> end;
-  if (!run.crash.empty()) end.emplace(events_in(run.failure_file));
+  std::optional<EventLimit> end;
+  if (!run.crash.empty()) end.emplace(count_trace_events(run.failure_file));
   // The rerun lacks the user's property, so stop at the event where it failed.
   if (!end && !loaded.scenario.checked) end.emplace(run.result.events);
   const auto open = [&] { return page_file(path, &run); };
@@ -89,15 +89,16 @@ bool write_html_report(const Loaded& loaded, u64 seed, const std::string& path,
   return done && done->status == sim::RunStatus::finished && !done->text.empty();
 }
 
-bool write_failure_trace(const Loaded& loaded, const std::string& path, Finished& run) {
+bool write_failure_trace(const LoadedScenario& loaded, const std::string& path, CompletedRun& run) {
   const u64 seed = run.result.seed;
   const bool crashed = !run.crash.empty();
   const std::string temporary = temporary_name(path);
   const auto open = [&] { return trace_file(temporary, crashed ? Flush::each : Flush::when_full); };
   const auto done = rerun_into(loaded, seed, open);
   const bool finished = done && done->status == sim::RunStatus::finished;
-  const auto again =
-      finished && !done->text.empty() ? std::optional{unpack<Finished>(done->text)} : std::nullopt;
+  const auto again = finished && !done->text.empty()
+                         ? std::optional{unpack<CompletedRun>(done->text)}
+                         : std::nullopt;
   // The rerun recovered from the crash in user code, so its result has more detail.
   if (crashed && again && exit_of(*again) == Exit::assertion) {
     run.result = again->result;
@@ -110,7 +111,7 @@ bool write_failure_trace(const Loaded& loaded, const std::string& path, Finished
   if (write_html_report(loaded, seed, page, run)) run.page = page;
   if (again && again->result.digest != run.result.digest &&
       property_of(run) != sim::scenario::kDigestsDiffer) {
-    run.difference = sim::scenario::two_digests(run.result, again->result.digest);
+    run.difference = sim::scenario::digest_mismatch(run.result, again->result.digest);
   }
   return true;
 }

@@ -23,18 +23,18 @@ inline u64 size_of(const sim::SeedRange& seeds) { return seeds.last - seeds.firs
 OrExit<u64> seed_option(const std::string& text, u64 fallback);
 
 /// A scenario, with the file that it came from.
-struct Loaded {
+struct LoadedScenario {
   std::string name;  // the path as it was given
   std::string text;  // the bytes of the file
   sim::scenario::Scenario scenario;
   Target target;
 };
 
-OrExit<Loaded> load_scenario(const Target& target, const std::string& file);
+OrExit<LoadedScenario> load_scenario(const Target& target, const std::string& file);
 /// Loads `text` as if it were the file `name`.
-OrExit<Loaded> load_text(const Target& target, const std::string& name, std::string text);
+OrExit<LoadedScenario> load_text(const Target& target, const std::string& name, std::string text);
 /// The built-in scenario of `sim swarm`. REQUIRES: sim::draws(generator, mode).
-Loaded swarm_scenario(const Target& target, sim::Mode mode, u32 generator);
+LoadedScenario swarm_scenario(const Target& target, sim::Mode mode, u32 generator);
 
 /// Sets or adds an integer member of a scenario file.
 void set_number(sim::scenario::Value& file, const std::string& key, u64 number);

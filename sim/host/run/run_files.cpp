@@ -22,12 +22,12 @@ constexpr std::size_t kDrainBytes = 256UL << 10;
 class FramedFile : public RunFile {
  public:
   FramedFile(const std::string& path, std::string_view schema) : RunFile(path), schema_(schema) {}
-  void begin(const Loaded& loaded, u64 seed) override {
+  void begin(const LoadedScenario& loaded, u64 seed) override {
     sim::trace_file::append_header(buffer(), identity_of(loaded, seed),
                                    sim::scenario::run_options(loaded.scenario, seed), schema_);
   }
-  void finish(const Finished& run) override {
-    sim::trace_file::append_ending(buffer(), ending_of(run));
+  void finish(const CompletedRun& run) override {
+    sim::trace_file::append_footer(buffer(), ending_of(run));
   }
 
  private:
@@ -68,7 +68,7 @@ class ChainFile final : public FramedFile {
 class TlaFile final : public RunFile {
  public:
   using RunFile::RunFile;
-  void begin(const Loaded& loaded, u64 seed) override {
+  void begin(const LoadedScenario& loaded, u64 seed) override {
     writer_.emplace(buffer(), identity_of(loaded, seed),
                     sim::scenario::run_options(loaded.scenario, seed).nodes);
   }
@@ -87,7 +87,7 @@ class HistoryFile final : public RunFile {
   explicit HistoryFile(const std::string& path) : RunFile(path, Writing::atomic) {}
   void ended(const sim::World& world) override {
     // Only the NDJSON format can express every command.
-    buffer() += *sim::write_history(world.history(), sim::HistoryForm::ndjson);
+    buffer() += *sim::write_history(world.history(), sim::HistoryFormat::ndjson);
   }
 };
 
@@ -101,8 +101,8 @@ class Watchers final : public sim::scenario::Watcher {
   void say(const sim::World& world, std::string_view text) override {
     for (Watcher* each : all_) each->say(world, text);
   }
-  void failed_in_trial(const sim::World* copy) override {
-    for (Watcher* each : all_) each->failed_in_trial(copy);
+  void failed_in_probe(const sim::World* copy) override {
+    for (Watcher* each : all_) each->failed_in_probe(copy);
   }
   void touched(const sim::World& world) override {
     for (Watcher* each : all_) each->touched(world);
@@ -121,7 +121,8 @@ class Watchers final : public sim::scenario::Watcher {
 }  // namespace
 
 RunFile::RunFile(const std::string& path, Writing writing)
-    : path_(path), error_(writing == Writing::atomic ? check_writable(path) : move_aside(path)) {
+    : path_(path),
+      error_(writing == Writing::atomic ? check_writable(path) : move_to_backup(path)) {
   if (failed() || writing == Writing::atomic) return;
   descriptor_ = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
   if (descriptor_ < 0) error_ = errno;
@@ -146,7 +147,7 @@ bool RunFile::close() {
   } else if (!failed()) {
     error_ = replace_file(path_, buffer_);
   }
-  if (failed()) complain(io_problem(path_, error_).message);
+  if (failed()) print_error(make_io_error(path_, error_).message);
   return !failed();
 }
 
@@ -167,16 +168,16 @@ std::unique_ptr<RunFile> history_file(const std::string& path) {
   return std::make_unique<HistoryFile>(path);
 }
 
-bool run_into_files(const Loaded& loaded, u64 seed, const RunFiles& files,
-                    sim::scenario::Watcher* also, Finished& run) {
+bool run_into_files(const LoadedScenario& loaded, u64 seed, const RunFiles& files,
+                    sim::scenario::Watcher* extra_watcher, CompletedRun& run) {
   Watchers watchers;
-  if (also != nullptr) watchers.add(also);
+  if (extra_watcher != nullptr) watchers.add(extra_watcher);
   for (const auto& file : files) {
     if (file->failed()) return file->close();
     file->begin(loaded, seed);
     watchers.add(file.get());
   }
-  run = run_shown(loaded, seed, &watchers);
+  run = run_with_crash_guard(loaded, seed, &watchers);
   bool written = true;
   for (const auto& file : files) {
     file->finish(run);

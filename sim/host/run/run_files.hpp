@@ -26,9 +26,9 @@ class RunFile : public sim::scenario::Watcher {
   ~RunFile() override;
 
   /// Before the first event of this run.
-  virtual void begin(const Loaded& /*loaded*/, u64 /*seed*/) {}
+  virtual void begin(const LoadedScenario& /*loaded*/, u64 /*seed*/) {}
   /// After the run, with its verdict.
-  virtual void finish(const Finished& /*run*/) {}
+  virtual void finish(const CompletedRun& /*run*/) {}
 
   /// Writes what is left in the buffer. Returns false, after printing why, if any write failed.
   bool close();
@@ -61,7 +61,7 @@ std::unique_ptr<RunFile> chain_file(const std::string& path,
 std::unique_ptr<RunFile> tla_file(const std::string& path);
 /// An HTML report (tools/viewer). `outcome`, if given, overrides the verdict shown. `lesson` is for
 /// the gallery: a JSON object with the title and links.
-std::unique_ptr<RunFile> page_file(const std::string& path, const Finished* outcome = nullptr,
+std::unique_ptr<RunFile> page_file(const std::string& path, const CompletedRun* outcome = nullptr,
                                    std::string lesson = {});
 /// The client history, for `sim check`.
 std::unique_ptr<RunFile> history_file(const std::string& path);
@@ -73,9 +73,9 @@ std::unique_ptr<RunFile> mermaid_file(const std::string& path);
 
 using RunFiles = std::vector<std::unique_ptr<RunFile>>;
 
-/// Runs `seed` with `files` and the optional `also` as observers. Prints an error and returns false
-/// if a file could not be written. If one could not be created, nothing is run.
-bool run_into_files(const Loaded& loaded, u64 seed, const RunFiles& files,
-                    sim::scenario::Watcher* also, Finished& run);
+/// Runs `seed` with `files` and the optional `extra_watcher` as observers. Prints an error and
+/// returns false if a file could not be written. If one could not be created, nothing is run.
+bool run_into_files(const LoadedScenario& loaded, u64 seed, const RunFiles& files,
+                    sim::scenario::Watcher* extra_watcher, CompletedRun& run);
 
 }  // namespace snowflk::host

@@ -25,7 +25,7 @@ std::string virtual_seconds(sim::VirtualTime end) {
 }
 
 /// Writes the world's options, and the number of injected faults per class.
-void write_faults(const Loaded& loaded, const Finished& run, trace::JsonWriter& json) {
+void write_faults(const LoadedScenario& loaded, const CompletedRun& run, trace::JsonWriter& json) {
   const sim::WorldOptions options = sim::scenario::run_options(loaded.scenario, run.result.seed);
   json.key("faults").begin_object();
   json.member("nodes", options.nodes).member("chaos_ns", options.chaos.value);
@@ -43,7 +43,7 @@ void write_faults(const Loaded& loaded, const Finished& run, trace::JsonWriter& 
   json.end_object();
 }
 
-std::string notes_of(const Loaded& loaded, const Finished& run) {
+std::string notes_of(const LoadedScenario& loaded, const CompletedRun& run) {
   const auto& violation = run.difference ? run.difference : run.result.violation;
   return violation ? loaded.target.system().notes_on(*violation) : "";
 }
@@ -52,11 +52,11 @@ std::string notes_of(const Loaded& loaded, const Finished& run) {
 std::string pinning_options(const sim::scenario::Scenario& scenario) {
   const std::string generator =
       scenario.swarm ? fmt::format(" --generator {}", scenario.generator) : "";
-  return generator + scope_words(scenario.scope);
+  return generator + scope_flags(scenario.scope);
 }
 
 /// Adds a 0 for each declared state that was never reached.
-sim::StateCounts with_declared(const Target& target, sim::StateCounts reached) {
+sim::StateCounts with_unreached_states(const Target& target, sim::StateCounts reached) {
   if (const auto* states = target.system().declared_states(target.user_code)) {
     for (const std::string& name : *states) reached.try_emplace(name, 0);
   }
@@ -65,7 +65,7 @@ sim::StateCounts with_declared(const Target& target, sim::StateCounts reached) {
 
 }  // namespace
 
-std::string shell_word(std::string_view word) {
+std::string shell_quote(std::string_view word) {
   const auto plain = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
            std::string_view{"/._-+=:,@"}.find(c) != std::string_view::npos;
@@ -78,68 +78,68 @@ std::string shell_word(std::string_view word) {
 
 std::string sim_command_line(const Target& target, std::string_view words) {
   std::string line = fmt::format("{} sim {}", program_name(), words);
-  for (const std::string& word : target.node_arguments) line += ' ' + shell_word(word);
+  for (const std::string& word : target.node_arguments) line += ' ' + shell_quote(word);
   return line;
 }
 
 void write_reached(const Target& target, const sim::StateCounts& reached, trace::JsonWriter& json) {
   if (target.system().declared_states(target.user_code) == nullptr) return;
   json.key("reached").begin_array();
-  for (const auto& [name, count] : with_declared(target, reached)) {
+  for (const auto& [name, count] : with_unreached_states(target, reached)) {
     json.begin_object().member("name", name).member("count", count).end_object();
   }
   json.end_array();
 }
 
 std::string reached_lines(const Target& target, const sim::StateCounts& reached) {
-  std::string came;
+  std::string reached_text;
   std::string never;
-  for (const auto& [name, count] : with_declared(target, reached)) {
+  for (const auto& [name, count] : with_unreached_states(target, reached)) {
     if (count == 0) never += (never.empty() ? "never reached: " : ", ") + sim::printable(name);
     if (count != 0) {
-      came +=
-          fmt::format("{}{} ({})", came.empty() ? "reached: " : ", ", sim::printable(name), count);
+      reached_text += fmt::format("{}{} ({})", reached_text.empty() ? "reached: " : ", ",
+                                  sim::printable(name), count);
     }
   }
-  return came + (came.empty() ? "" : "\n") + never + (never.empty() ? "" : "\n");
+  return reached_text + (reached_text.empty() ? "" : "\n") + never + (never.empty() ? "" : "\n");
 }
 
-std::string_view verdict_of(const Finished& run) {
+std::string_view verdict_of(const CompletedRun& run) {
   if (!run.crash.empty()) return "assertion";
   if (run.difference) return "nondeterminism";
   return run.result.violation ? name_of(run.result.violation->kind) : "pass";
 }
 
-Exit exit_of(const Finished& run) {
+Exit exit_of(const CompletedRun& run) {
   if (!run.crash.empty()) return Exit::assertion;
   if (run.difference) return Exit::nondeterminism;
   return run.result.violation ? static_cast<Exit>(run.result.violation->kind) : Exit::pass;
 }
 
-std::string property_of(const Finished& run) {
+std::string property_of(const CompletedRun& run) {
   if (!run.crash.empty()) return "assertion";
   if (run.difference) return run.difference->property;
   return run.result.violation ? run.result.violation->property : std::string{};
 }
 
-std::string signature_of(const Finished& run) {
+std::string signature_of(const CompletedRun& run) {
   std::string signature = fmt::format("{}/{}", verdict_of(run), property_of(run));
   const auto& violation = run.result.violation;
   if (violation && !violation->rule.empty()) signature += "/" + violation->rule;
   return run.crash.empty() ? signature : fmt::format("{}: {}", signature, run.crash);
 }
 
-bool hangs(const Finished& run) {
+bool hangs(const CompletedRun& run) {
   return run.result.violation && run.result.violation->rule == sim::kHangs;
 }
 
-sim::Outcomes outcomes_of(const Loaded& loaded, const Finished& run) {
+sim::Outcomes outcomes_of(const LoadedScenario& loaded, const CompletedRun& run) {
   return sim::outcomes_of(run.result.judged,
                           sim::scenario::run_options(loaded.scenario, run.result.seed),
                           property_of(run));
 }
 
-std::string sentence_of(const Finished& run) {
+std::string sentence_of(const CompletedRun& run) {
   if (!run.crash.empty()) return run.crash;
   if (run.difference) {
     const bool lacks_causes =
@@ -149,7 +149,7 @@ std::string sentence_of(const Finished& run) {
   return run.result.violation ? run.result.violation->sentence : std::string{};
 }
 
-std::string repeat_command(const Loaded& loaded, u64 seed) {
+std::string repro_command(const LoadedScenario& loaded, u64 seed) {
   if (loaded.name == "swarm") {
     std::string command = fmt::format("swarm --seeds {0}..{0}", seed);
     const sim::scenario::Scenario& scenario = loaded.scenario;
@@ -158,18 +158,18 @@ std::string repeat_command(const Loaded& loaded, u64 seed) {
     }
     return sim_command_line(loaded.target, command + pinning_options(scenario));
   }
-  return sim_command_line(loaded.target, fmt::format("run {} --seed {}{}", shell_word(loaded.name),
+  return sim_command_line(loaded.target, fmt::format("run {} --seed {}{}", shell_quote(loaded.name),
                                                      seed, pinning_options(loaded.scenario)));
 }
 
-std::string repeat_command(const Loaded& loaded, const Finished& run) {
+std::string repro_command(const LoadedScenario& loaded, const CompletedRun& run) {
   if (!run.repeated_by.empty()) return run.repeated_by;
   const u64 seed = run.result.seed;
-  std::string command = repeat_command(loaded, seed);
+  std::string command = repro_command(loaded, seed);
   if (!run.difference) return command;
   if (loaded.name != "swarm") {
     command = sim_command_line(
-        loaded.target, fmt::format("run {0} --seeds {1}..{1}{2}", shell_word(loaded.name), seed,
+        loaded.target, fmt::format("run {0} --seeds {1}..{1}{2}", shell_quote(loaded.name), seed,
                                    pinning_options(loaded.scenario)));
   }
   return command + " --twice 100%";
@@ -177,10 +177,10 @@ std::string repeat_command(const Loaded& loaded, const Finished& run) {
 
 std::string shrink_line(const Target& target, std::string_view property, std::string_view file) {
   if (property == "expectation") return {};
-  return fmt::format("to shrink it: {}\n", sim_command_line(target, "shrink " + shell_word(file)));
+  return fmt::format("to shrink it: {}\n", sim_command_line(target, "shrink " + shell_quote(file)));
 }
 
-std::string verdict_line(const Finished& run) {
+std::string verdict_line(const CompletedRun& run) {
   std::string line = fmt::format("verdict={} seed={}", verdict_of(run), run.result.seed);
   if (const std::string property = property_of(run); !property.empty()) {
     line += fmt::format(" property={}", property);
@@ -194,30 +194,31 @@ std::string verdict_line(const Finished& run) {
                             sim::trace_file::print(run.result.digest));
 }
 
-std::string faults_line(const Loaded& loaded, const Finished& run) {
-  return fmt::format(
-      "faults seed={}: mode={} {}; came: {}", run.result.seed, name_of(loaded.scenario.mode),
-      sim::scenario::phrase_drawn(sim::scenario::run_options(loaded.scenario, run.result.seed)),
-      sim::scenario::phrase_fired(run.result.faults));
+std::string faults_line(const LoadedScenario& loaded, const CompletedRun& run) {
+  return fmt::format("faults seed={}: mode={} {}; came: {}", run.result.seed,
+                     name_of(loaded.scenario.mode),
+                     sim::scenario::format_generated_options(
+                         sim::scenario::run_options(loaded.scenario, run.result.seed)),
+                     sim::scenario::format_fault_counts(run.result.faults));
 }
 
 namespace {
 
 /// The `sim bisect` command for this seed. Empty if bisection is unreliable for the target, or if a
 /// random world left no trace file.
-std::string bisect_command(const Loaded& loaded, const Finished& run) {
+std::string bisect_command(const LoadedScenario& loaded, const CompletedRun& run) {
   if (!loaded.target.system().bisect_caveat().empty()) return {};
   if (!run.failure_file.empty()) {
-    return fmt::format("{} sim bisect {}", program_name(), shell_word(run.failure_file));
+    return fmt::format("{} sim bisect {}", program_name(), shell_quote(run.failure_file));
   }
   if (loaded.name == "swarm") return {};
-  return fmt::format("{} sim bisect {} --seed {}", program_name(), shell_word(loaded.name),
+  return fmt::format("{} sim bisect {} --seed {}", program_name(), shell_quote(loaded.name),
                      run.result.seed);
 }
 
 }  // namespace
 
-std::string failure_lines(const Loaded& loaded, const Finished& run) {
+std::string failure_lines(const LoadedScenario& loaded, const CompletedRun& run) {
   if (exit_of(run) == Exit::pass) return {};
   if (exit_of(run) == Exit::usage) {
     return fmt::format("{}: {} (seed {})\n", loaded.name, sentence_of(run), run.result.seed);
@@ -225,24 +226,24 @@ std::string failure_lines(const Loaded& loaded, const Finished& run) {
   std::string lines = fmt::format("{} does not hold: {}\n{}", property_of(run), sentence_of(run),
                                   notes_of(loaded, run));
   if (!run.failure_file.empty()) {
-    const std::string file = shell_word(run.failure_file);
+    const std::string file = shell_quote(run.failure_file);
     lines += fmt::format("its trace: {} ({})\n", run.failure_file,
                          sim_command_line(loaded.target, "replay " + file));
     if (!hangs(run)) lines += shrink_line(loaded.target, property_of(run), run.failure_file);
   }
-  if (!run.page.empty()) lines += fmt::format("to look at it: open {}\n", shell_word(run.page));
+  if (!run.page.empty()) lines += fmt::format("to look at it: open {}\n", shell_quote(run.page));
   if (const std::string command = bisect_command(loaded, run);
       property_of(run) == sim::scenario::kDigestsDiffer && !command.empty()) {
     lines += fmt::format("the first event and field that differ: {}\n", command);
   }
-  return lines + fmt::format("to repeat it: {}\n", repeat_command(loaded, run));
+  return lines + fmt::format("to repeat it: {}\n", repro_command(loaded, run));
 }
 
-std::string result_lines(const Loaded& loaded, const Finished& run, bool json) {
+std::string result_lines(const LoadedScenario& loaded, const CompletedRun& run, bool json) {
   return (json ? json_object(loaded, run) : failure_lines(loaded, run) + verdict_line(run)) + '\n';
 }
 
-std::string json_object(const Loaded& loaded, const Finished& run) {
+std::string json_object(const LoadedScenario& loaded, const CompletedRun& run) {
   std::string out;
   trace::JsonWriter json{out};
   json.begin_object()
@@ -264,9 +265,9 @@ std::string json_object(const Loaded& loaded, const Finished& run) {
       .member("mode", loaded.scenario.swarm ? name_of(loaded.scenario.mode) : "scenario")
       .member("failure_file", run.failure_file)
       .member("page", run.page)
-      .member("repro", repeat_command(loaded, run));
+      .member("repro", repro_command(loaded, run));
   // Depends on the kind of node: the released format has these keys only for a user's nodes.
-  if (!loaded.target.provides(Needs::our_raft)) {
+  if (!loaded.target.provides(RequiredTarget::our_raft)) {
     json.member("notes", notes_of(loaded, run)).member("waived", run.result.waived);
   }
   write_reached(loaded.target, run.result.reached, json);
@@ -282,7 +283,7 @@ std::string json_object(const Loaded& loaded, const Finished& run) {
   return out;
 }
 
-sim::trace_file::Identity identity_of(const Loaded& loaded, u64 seed) {
+sim::trace_file::Identity identity_of(const LoadedScenario& loaded, u64 seed) {
   return sim::trace_file::Identity{.build = program_id(loaded.target),
                                    .generator = loaded.scenario.generator,
                                    .scenario = loaded.name,
@@ -291,21 +292,22 @@ sim::trace_file::Identity identity_of(const Loaded& loaded, u64 seed) {
                                    .seed = seed};
 }
 
-sim::trace_file::Ending ending_of(const Finished& run) {
-  return sim::trace_file::Ending{.verdict = std::string{verdict_of(run)},
-                                 .property = property_of(run),
-                                 .sentence = sentence_of(run),
-                                 .events = run.result.events,
-                                 .digest = sim::trace_file::print(run.result.digest)};
+sim::trace_file::TraceFooter ending_of(const CompletedRun& run) {
+  return sim::trace_file::TraceFooter{.verdict = std::string{verdict_of(run)},
+                                      .property = property_of(run),
+                                      .sentence = sentence_of(run),
+                                      .events = run.result.events,
+                                      .digest = sim::trace_file::print(run.result.digest)};
 }
 
-void log_if_failed(const Loaded& loaded, const Finished& run) {
+void log_if_failed(const LoadedScenario& loaded, const CompletedRun& run) {
   if (exit_of(run) == Exit::pass) return;
   log_failure(
       {fmt::format("seed {}", run.result.seed), property_of(run), failure_lines(loaded, run)});
 }
 
-Exit conclude(const Loaded& loaded, const Finished& run, bool json, Output& out) {
+Exit report_single_run(const LoadedScenario& loaded, const CompletedRun& run, bool json,
+                       Output& out) {
   out.flush();
   log_if_failed(loaded, run);
   const Exit exit =

@@ -16,65 +16,66 @@
 
 namespace snowflk::host {
 
-struct Finished {
+struct CompletedRun {
   sim::scenario::RunResult result;
   u64 wall_ns = 0;
-  bool twice = false;                                 // the seed was run twice
-  std::optional<sim::Violation> difference;           // between the two runs
-  std::string usual_causes;                           // a hint on common causes of nondeterminism
-  std::string crash;                                  // the assertion or signal that ended the run
-  std::optional<sim::scenario::LedgerCounts> ledger;  // fault coverage, with --ledger
-  std::string failure_file;                           // the trace of a failure, if one was written
-  std::string page;                                   // the path of its HTML report
-  std::string repeated_by;  // overrides the reproduction command unless empty
+  bool twice = false;                        // the seed was run twice
+  std::optional<sim::Violation> difference;  // between the two runs
+  std::string usual_causes;                  // a hint on common causes of nondeterminism
+  std::string crash;                         // the assertion or signal that ended the run
+  std::optional<sim::scenario::FaultCoverageCounts> ledger;  // fault coverage, with --ledger
+  std::string failure_file;  // the trace of a failure, if one was written
+  std::string page;          // the path of its HTML report
+  std::string repeated_by;   // overrides the reproduction command unless empty
   SNOWFLK_STATE(result, wall_ns, twice, difference, usual_causes, crash, ledger, failure_file, page,
                 repeated_by);
 };
 
 /// "pass", "mistake", "safety", "liveness", "linearizability", "nondeterminism" or "assertion".
-std::string_view verdict_of(const Finished& run);
-Exit exit_of(const Finished& run);
+std::string_view verdict_of(const CompletedRun& run);
+Exit exit_of(const CompletedRun& run);
 /// The name of the property that does not hold; empty on a pass.
-std::string property_of(const Finished& run);
-std::string sentence_of(const Finished& run);
+std::string property_of(const CompletedRun& run);
+std::string sentence_of(const CompletedRun& run);
 /// Equal for failures of one kind: the same property and rule, or the same assertion.
-std::string signature_of(const Finished& run);
+std::string signature_of(const CompletedRun& run);
 /// Whether a call of the user's code did not return.
-bool hangs(const Finished& run);
-sim::Outcomes outcomes_of(const Loaded& loaded, const Finished& run);
+bool hangs(const CompletedRun& run);
+sim::Outcomes outcomes_of(const LoadedScenario& loaded, const CompletedRun& run);
 
 /// Quotes `word` for the shell if necessary.
-std::string shell_word(std::string_view word);
+std::string shell_quote(std::string_view word);
 /// "snowflk sim run FILE", with --node if a program is under test. `words` are quoted already.
 std::string sim_command_line(const Target& target, std::string_view words);
 /// The command that repeats a run: "snowflk sim run FILE --seed 7".
-std::string repeat_command(const Loaded& loaded, u64 seed);
+std::string repro_command(const LoadedScenario& loaded, u64 seed);
 /// The reproduction command of a failed run. Adds --twice 100% for nondeterminism.
-std::string repeat_command(const Loaded& loaded, const Finished& run);
+std::string repro_command(const LoadedScenario& loaded, const CompletedRun& run);
 /// The line that says how to shrink the failure in `file`. Empty if a scenario's expectation
 /// failed.
 std::string shrink_line(const Target& target, std::string_view property, std::string_view file);
 /// "verdict=pass seed=7 events=61234 virtual_s=60.0 digest=..."
-std::string verdict_line(const Finished& run);
+std::string verdict_line(const CompletedRun& run);
 /// The random faults of a run: "faults seed=7: nodes=5 loss=1.20% ...; came: loss=12 ...".
-std::string faults_line(const Loaded& loaded, const Finished& run);
+std::string faults_line(const LoadedScenario& loaded, const CompletedRun& run);
 /// The newline-terminated lines that describe a failure, printed before the verdict line.
-std::string failure_lines(const Loaded& loaded, const Finished& run);
+std::string failure_lines(const LoadedScenario& loaded, const CompletedRun& run);
 /// failure_lines() and the verdict line, or the JSON object, with a final line break.
-std::string result_lines(const Loaded& loaded, const Finished& run, bool json);
-std::string json_object(const Loaded& loaded, const Finished& run);
+std::string result_lines(const LoadedScenario& loaded, const CompletedRun& run, bool json);
+std::string json_object(const LoadedScenario& loaded, const CompletedRun& run);
 
-sim::trace_file::Identity identity_of(const Loaded& loaded, u64 seed);
-sim::trace_file::Ending ending_of(const Finished& run);
+sim::trace_file::Identity identity_of(const LoadedScenario& loaded, u64 seed);
+sim::trace_file::TraceFooter ending_of(const CompletedRun& run);
 
 /// Reports how often a user's store hit each of its coverage points, including those never hit.
 void write_reached(const Target& target, const sim::StateCounts& reached, trace::JsonWriter& json);
 std::string reached_lines(const Target& target, const sim::StateCounts& reached);
 
 /// Adds the run to the command's log if it has failed.
-void log_if_failed(const Loaded& loaded, const Finished& run);
+void log_if_failed(const LoadedScenario& loaded, const CompletedRun& run);
 /// Finishes a single-run command: prints what was tested and the verdict, and returns the exit
 /// code.
-Exit conclude(const Loaded& loaded, const Finished& run, bool json, Output& out);
+Exit report_single_run(const LoadedScenario& loaded, const CompletedRun& run, bool json,
+                       Output& out);
 
 }  // namespace snowflk::host

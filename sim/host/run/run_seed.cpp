@@ -3,18 +3,18 @@
 #include <chrono>
 
 #include "sim/base/user/node_failure.hpp"
+#include "sim/host/base/crash_guard.hpp"
 #include "sim/host/base/current_run.hpp"
-#include "sim/host/base/fatal_call.hpp"
 #include "sim/host/base/user_code.hpp"
 
 namespace snowflk::host {
 
-Finished run_timed(const Loaded& loaded, u64 seed, sim::scenario::Watcher* watcher,
-                   const sim::scenario::RunManner& manner) {
-  const CurrentRun current{repeat_command(loaded, seed)};
-  time_user_code();
+CompletedRun run_timed(const LoadedScenario& loaded, u64 seed, sim::scenario::Watcher* watcher,
+                       const sim::scenario::RunSettings& manner) {
+  const CurrentReproCommand current{repro_command(loaded, seed)};
+  start_user_code_watchdog();
   const auto begin = std::chrono::steady_clock::now();
-  Finished finished;
+  CompletedRun finished;
   finished.result = sim::scenario::run(loaded.scenario, seed, watcher, manner);
   finished.wall_ns =
       static_cast<u64>((std::chrono::steady_clock::now() - begin) / std::chrono::nanoseconds{1});
@@ -22,26 +22,27 @@ Finished run_timed(const Loaded& loaded, u64 seed, sim::scenario::Watcher* watch
   return finished;
 }
 
-Finished run_shown(const Loaded& loaded, u64 seed, sim::scenario::Watcher* watcher) {
-  const FatalCall survives;
+CompletedRun run_with_crash_guard(const LoadedScenario& loaded, u64 seed,
+                                  sim::scenario::Watcher* watcher) {
+  const CrashGuard crash_guard;
   return run_timed(loaded, seed, watcher);
 }
 
-RunSeed seed_runner(const Loaded& loaded, bool with_fault_coverage) {
-  return [&loaded, with_fault_coverage](u64 seed, const sim::scenario::RunManner& manner) {
+RunSeed seed_runner(const LoadedScenario& loaded, bool with_fault_coverage) {
+  return [&loaded, with_fault_coverage](u64 seed, const sim::scenario::RunSettings& manner) {
     if (!with_fault_coverage) return run_timed(loaded, seed, nullptr, manner);
     sim::scenario::Ledger ledger;
-    Finished run = run_timed(loaded, seed, &ledger, manner);
+    CompletedRun run = run_timed(loaded, seed, &ledger, manner);
     run.ledger = ledger.counts();
     return run;
   };
 }
 
-bool is_excused(const Finished& run) {
+bool is_convergence_exempt(const CompletedRun& run) {
   return exit_of(run) == Exit::pass && !run.result.excuse.empty();
 }
 
-bool is_undecided(const Finished& run) {
+bool is_undecided(const CompletedRun& run) {
   return exit_of(run) == Exit::pass && run.result.search_was_cut;
 }
 

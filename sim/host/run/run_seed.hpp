@@ -8,21 +8,22 @@
 namespace snowflk::host {
 
 /// Runs one seed. Two calls for the same seed must have the same result, or the seed fails.
-using RunSeed = std::function<Finished(u64 seed, const sim::scenario::RunManner& manner)>;
+using RunSeed = std::function<CompletedRun(u64 seed, const sim::scenario::RunSettings& manner)>;
 
 /// Whether the run passed with an exemption from the convergence check, because the injected faults
 /// provably made recovery impossible.
-bool is_excused(const Finished& run);
+bool is_convergence_exempt(const CompletedRun& run);
 /// Whether the run passed although the linearizability search hit its limit, so that the client
 /// history was checked only against the log.
-bool is_undecided(const Finished& run);
+bool is_undecided(const CompletedRun& run);
 
 /// Runs one seed in this process and measures the time.
-Finished run_timed(const Loaded& loaded, u64 seed, sim::scenario::Watcher* watcher,
-                   const sim::scenario::RunManner& manner = {});
+CompletedRun run_timed(const LoadedScenario& loaded, u64 seed, sim::scenario::Watcher* watcher,
+                       const sim::scenario::RunSettings& manner = {});
 /// Like run_timed(), but recovers from a crash in user code. Only for single-run commands.
-Finished run_shown(const Loaded& loaded, u64 seed, sim::scenario::Watcher* watcher);
+CompletedRun run_with_crash_guard(const LoadedScenario& loaded, u64 seed,
+                                  sim::scenario::Watcher* watcher);
 /// Runs seeds with run_timed(), optionally counting fault coverage. It borrows `loaded`.
-RunSeed seed_runner(const Loaded& loaded, bool with_fault_coverage);
+RunSeed seed_runner(const LoadedScenario& loaded, bool with_fault_coverage);
 
 }  // namespace snowflk::host

@@ -25,18 +25,18 @@ std::string scope_text(const sim::Scope& scope, const char* nodes, const char* s
 }
 
 /// Appends JSON `members`, each with a leading comma, to the scenario and reloads it.
-OrExit<Loaded> with_members(const Loaded& loaded, const std::string& members) {
+OrExit<LoadedScenario> with_members(const LoadedScenario& loaded, const std::string& members) {
   std::string text = sim::scenario::plain_json(loaded.text).value();  // Preserves line numbers.
   return load_text(loaded.target, loaded.name, text.insert(text.rfind('}'), members));
 }
 
 }  // namespace
 
-OrExit<Loaded> with_scope(OrExit<Loaded> loaded, const sim::Scope& scope) {
+OrExit<LoadedScenario> with_scope(OrExit<LoadedScenario> loaded, const sim::Scope& scope) {
   if (!loaded) return loaded;
   const sim::scenario::Scenario& scenario = loaded->scenario;
   const std::string why = scenario.system().unsupported_scope(scope);
-  if (!why.empty()) return std::unexpected(refuse(why));
+  if (!why.empty()) return std::unexpected(fail_with(why));
   if ((!scenario.swarm || scenario.file.find("nodes") != nullptr) &&
       !scope.has_size(scenario.nodes)) {
     return usage_error("--nodes: {} has {} nodes", loaded->name, scenario.nodes);
@@ -54,7 +54,7 @@ OrExit<Loaded> with_scope(OrExit<Loaded> loaded, const sim::Scope& scope) {
   return added.empty() ? loaded : with_members(*loaded, added);
 }
 
-OrExit<Loaded> with_generator(OrExit<Loaded> loaded, u32 generator) {
+OrExit<LoadedScenario> with_generator(OrExit<LoadedScenario> loaded, u32 generator) {
   if (!loaded || generator == 0 || generator == loaded->scenario.generator) return loaded;
   if (loaded->scenario.file.find("generator") != nullptr) {
     return usage_error(R"({} has "generator": {}, so change it there)", loaded->name,
@@ -63,7 +63,7 @@ OrExit<Loaded> with_generator(OrExit<Loaded> loaded, u32 generator) {
   return with_members(*loaded, fmt::format(R"(, "generator": {})", generator));
 }
 
-std::string scope_words(const sim::Scope& scope) {
+std::string scope_flags(const sim::Scope& scope) {
   return scope_text(scope, " --nodes ", " --stage ", " --waive ", " --time-scale ");
 }
 

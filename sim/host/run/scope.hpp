@@ -7,14 +7,14 @@
 namespace snowflk::host {
 
 /// Adds `scope` and the name of the program under test to the scenario, or prints an error.
-OrExit<Loaded> with_scope(OrExit<Loaded> loaded, const sim::Scope& scope);
+OrExit<LoadedScenario> with_scope(OrExit<LoadedScenario> loaded, const sim::Scope& scope);
 
 /// Formats `scope` as command-line options, each with a leading space.
-std::string scope_words(const sim::Scope& scope);
+std::string scope_flags(const sim::Scope& scope);
 /// Formats `scope` for the summary line: " stage=crashes waived=vote_once".
 std::string scope_summary(const sim::Scope& scope);
 
 /// Sets the scenario's generator version unless `generator` is 0, or prints an error.
-OrExit<Loaded> with_generator(OrExit<Loaded> loaded, u32 generator);
+OrExit<LoadedScenario> with_generator(OrExit<LoadedScenario> loaded, u32 generator);
 
 }  // namespace snowflk::host

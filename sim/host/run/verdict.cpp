@@ -9,10 +9,10 @@ namespace snowflk::host {
 namespace {
 
 // Minimum sample sizes for warnings. Smaller samples are often skewed by chance.
-constexpr u64 kRunsForShares = 20;
+constexpr u64 kMinRunsForRatios = 20;
 constexpr u64 kRandomRunsForNone = 5;
-constexpr u64 kOperationsForShares = 100;
-constexpr u64 kOperationsForNone = 10;
+constexpr u64 kMinOperationsForRatios = 100;
+constexpr u64 kMinOperationsForNoReplyWarning = 10;
 
 /// Below 10 %. Correct systems are far above that in every ratio checked here.
 bool is_small_share(u64 part, u64 whole) { return part * 10 < whole; }
@@ -26,14 +26,14 @@ void assess_answers(const Evidence& evidence, std::vector<std::string>& warnings
                     counts.answered_in_faults, counts.sent_in_faults, kind));
   };
   const auto all = evidence.all_operations();
-  if (all.sent_in_faults >= kOperationsForNone && all.answered_in_faults == 0) {
+  if (all.sent_in_faults >= kMinOperationsForNoReplyWarning && all.answered_in_faults == 0) {
     return add("operations", all);
   }
   for (const auto& [kind, counts] : evidence.operations) {
-    const bool is_rare = evidence.runs >= kRunsForShares &&
+    const bool is_rare = evidence.runs >= kMinRunsForRatios &&
                          is_small_share(counts.answered_in_faults, counts.sent_in_faults);
     const bool is_main_kind = !is_small_share(counts.sent_in_faults, all.sent_in_faults);
-    if (counts.sent_in_faults >= kOperationsForShares && is_main_kind &&
+    if (counts.sent_in_faults >= kMinOperationsForRatios && is_main_kind &&
         (is_rare || counts.answered_in_faults == 0)) {
       add(kind + " operations", counts);
     }
@@ -41,14 +41,14 @@ void assess_answers(const Evidence& evidence, std::vector<std::string>& warnings
 }
 
 void assess_faults(const Evidence& evidence, std::vector<std::string>& warnings) {
-  if (evidence.crash_planned_runs >= kRunsForShares &&
+  if (evidence.crash_planned_runs >= kMinRunsForRatios &&
       is_small_share(evidence.crash_runs, evidence.crash_planned_runs)) {
     warnings.push_back(fmt::format(
         "a node crashed in only {} of the {} runs with random crashes. Make crashes more frequent, "
         "or check for nodes that stay \"recovering\": they count as down",
         evidence.crash_runs, evidence.crash_planned_runs));
   }
-  if (evidence.random_runs < kRunsForShares) return;
+  if (evidence.random_runs < kMinRunsForRatios) return;
   const auto occurred = [&](const char* kind) { return evidence.faults.contains(kind); };
   if (std::ranges::none_of(std::array{"process_crash", "machine_crash", "partition", "pause"},
                            occurred)) {
@@ -69,7 +69,7 @@ void assess_checks(const Evidence& evidence, std::vector<std::string>& warnings)
                     "\"not done\" if need be, or use fewer clients",
                     evidence.unchecked_runs, evidence.runs));
   }
-  if (evidence.runs < kRunsForShares) return;
+  if (evidence.runs < kMinRunsForRatios) return;
   if (evidence.waived_runs * 2 > evidence.runs) {
     warnings.push_back(
         fmt::format("{} of {} runs passed only because of a waiver; remove it to see why",

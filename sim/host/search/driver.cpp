@@ -23,14 +23,14 @@ constexpr u64 kMillion = 1'000'000;
 
 /// Whether a seed that runs twice is also checked for global state. That starts many processes, so
 /// by default only the first seeds and a fifth of the later ones are.
-bool is_isolated(u64 seed, u32 twice_ppm) {
+bool is_isolated(u64 seed, u32 rerun_ppm) {
   constexpr u64 kFirstSeeds = 100;
-  return twice_ppm != kTwicePpm || seed < kFirstSeeds || is_run_twice(seed, twice_ppm / 5);
+  return rerun_ppm != kDefaultRerunPpm || seed < kFirstSeeds || is_run_twice(seed, rerun_ppm / 5);
 }
 
-Finished finished_of(const sim::SeedResult& result) {
-  if (result.status == sim::RunStatus::finished) return unpack<Finished>(result.text);
-  Finished run;
+CompletedRun finished_of(const sim::SeedResult& result) {
+  if (result.status == sim::RunStatus::finished) return unpack<CompletedRun>(result.text);
+  CompletedRun run;
   run.result.seed = result.seed;
   run.crash = result.text;
   return run;
@@ -51,9 +51,9 @@ u64 cpu_time_ns() {
   return static_cast<u64>(now.tv_sec) * 1'000'000'000 + static_cast<u64>(now.tv_nsec);
 }
 
-bool is_run_twice(u64 seed, u32 twice_ppm) {
-  SNOWFLK_ASSERT(twice_ppm <= kMillion);
-  return (seed % kMillion) * twice_ppm % kMillion + twice_ppm >= kMillion;
+bool is_run_twice(u64 seed, u32 rerun_ppm) {
+  SNOWFLK_ASSERT(rerun_ppm <= kMillion);
+  return (seed % kMillion) * rerun_ppm % kMillion + rerun_ppm >= kMillion;
 }
 
 SearchDriver::SearchDriver(const SearchPolicy& policy, const SearchOptions& options)
@@ -66,7 +66,7 @@ bool SearchDriver::run_batch(sim::SeedRange items, const std::function<std::stri
                              const Status& status) {
   if (!begun_) begun_ = std::chrono::steady_clock::now();
   const auto timed_work = [&](u64 item) {
-    if (policy_.times_user_code) time_user_code();
+    if (policy_.times_user_code) start_user_code_watchdog();
     if (!policy_.cpu_budget) return work(item);
     const u64 before = cpu_time_ns();
     const std::string result = work(item);
@@ -89,12 +89,12 @@ bool SearchDriver::run_batch(sim::SeedRange items, const std::function<std::stri
   const u64 jobs = std::clamp<u64>(options_.jobs, 1, size_of(items));
   if (sim::run_seeds(items, static_cast<u32>(jobs), timed_work, emit, poll)) return more;
   failed_to_start_ = true;
-  if (policy_.interactive) complain("no worker process could be started");
+  if (policy_.interactive) print_error("no worker process could be started");
   return false;
 }
 
-void SearchDriver::run_seeds(sim::SeedRange seeds, u32 twice_ppm, const RunSeed& run_seed,
-                             const std::function<bool(Finished&)>& take) {
+void SearchDriver::run_seeds(sim::SeedRange seeds, u32 rerun_ppm, const RunSeed& run_seed,
+                             const std::function<bool(CompletedRun&)>& take) {
   seeds = seeds_of(seeds, options_.shard).value();
   summary_.not_run = size_of(seeds) - summary_.runs();
   seeds.first += summary_.runs();
@@ -104,20 +104,20 @@ void SearchDriver::run_seeds(sim::SeedRange seeds, u32 twice_ppm, const RunSeed&
   if (summary_.not_run == 0 || has_enough_failures()) return;
 
   const auto work = [&](u64 seed) {
-    if (!is_run_twice(seed, twice_ppm)) return pack(run_seed(seed, {}));
-    Finished run = run_seed(seed, sim::scenario::kFirstOfTwo);
-    const Finished again = run_seed(seed, sim::scenario::kSecondOfTwo);
+    if (!is_run_twice(seed, rerun_ppm)) return pack(run_seed(seed, {}));
+    CompletedRun run = run_seed(seed, sim::scenario::kFirstOfTwo);
+    const CompletedRun again = run_seed(seed, sim::scenario::kSecondOfTwo);
     run.difference = sim::scenario::difference_of(run.result, again.result);
     if (exit_of(run) == Exit::pass && run.result.isolation != sim::Isolation::none &&
-        is_isolated(seed, twice_ppm)) {
+        is_isolated(seed, rerun_ppm)) {
       run.difference =
           check_global_state(run.result, run_seed(seed, sim::scenario::kIsolated).result);
     }
     return pack(run);
   };
   const auto emit = [&](const sim::SeedResult& result) {
-    Finished run = finished_of(result);
-    run.twice = is_run_twice(run.result.seed, twice_ppm);
+    CompletedRun run = finished_of(result);
+    run.twice = is_run_twice(run.result.seed, rerun_ppm);
     const bool more = take(run);
     record(run);
     // After a hang, every further seed may take as long.
@@ -127,7 +127,7 @@ void SearchDriver::run_seeds(sim::SeedRange seeds, u32 twice_ppm, const RunSeed&
     return progress_bar(summary_.runs(), resumed + size_of(seeds)) +
            progress_text({.seeds = resumed + size_of(seeds),
                           .done = summary_.runs(),
-                          .done_here = summary_.runs() - resumed,
+                          .done_by_this_process = summary_.runs() - resumed,
                           .failed = summary_.failed,
                           .elapsed = std::chrono::floor<std::chrono::milliseconds>(elapsed())});
   };
@@ -140,7 +140,7 @@ void SearchDriver::record(Exit verdict) {
   if (summary_.first_failure == Exit::pass) summary_.first_failure = verdict;
 }
 
-void SearchDriver::record(const Finished& run) {
+void SearchDriver::record(const CompletedRun& run) {
   record(exit_of(run));
   summary_.not_run -= 1;
   summary_.events += run.result.events;
@@ -154,14 +154,14 @@ std::string SearchDriver::failure_path(const std::string& name) const {
   return policy_.normalizes_paths ? path.lexically_normal() : path;
 }
 
-std::expected<std::string, FileProblem> SearchDriver::save_failure(const std::string& name,
-                                                                   std::string_view text) const {
+std::expected<std::string, FileError> SearchDriver::save_failure(const std::string& name,
+                                                                 std::string_view text) const {
   std::string path = failure_path(name);
   if (const auto problem = write_file(path, text)) return std::unexpected(*problem);
   return path;
 }
 
-void SearchDriver::save_trace(const Loaded& loaded, Finished& run) {
+void SearchDriver::save_trace(const LoadedScenario& loaded, CompletedRun& run) {
   if (!saves_failures() || exit_of(run) == Exit::pass || exit_of(run) == Exit::usage) return;
   const u64 earlier = policy_.traces_by_kind ? summary_.traces[signature_of(run)] : summary_.failed;
   if (earlier >= policy_.traces_max || (!policy_.traces_crashes && !run.crash.empty())) return;
@@ -213,7 +213,7 @@ Exit SearchDriver::exit_code(bool complete, bool inconclusive) const {
   return complete || (policy_.endless && !interrupted()) ? Exit::pass : Exit::unfinished;
 }
 
-std::optional<Finished> run_in_worker(const Loaded& loaded, u64 seed) {
+std::optional<CompletedRun> run_in_worker(const LoadedScenario& loaded, u64 seed) {
   const auto result = sim::run_isolated([&] { return pack(run_timed(loaded, seed, nullptr)); });
   if (!result) return std::nullopt;
   return finished_of({seed, result->status, result->text});

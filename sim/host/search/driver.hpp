@@ -58,11 +58,11 @@ struct SearchSummary {
 };
 
 /// The default share of seeds that run twice, in millionths.
-inline constexpr u32 kTwicePpm = 50'000;
+inline constexpr u32 kDefaultRerunPpm = 50'000;
 
-/// Whether `seed` is run twice to check determinism. Selects exactly `twice_ppm` of any million
-/// consecutive seeds, evenly spaced. REQUIRES: twice_ppm <= 1'000'000.
-bool is_run_twice(u64 seed, u32 twice_ppm);
+/// Whether `seed` is run twice to check determinism. Selects exactly `rerun_ppm` of any million
+/// consecutive seeds, evenly spaced. REQUIRES: rerun_ppm <= 1'000'000.
+bool is_run_twice(u64 seed, u32 rerun_ppm);
 
 class SearchDriver {
  public:
@@ -92,17 +92,17 @@ class SearchDriver {
   ///
   /// Some seeds run twice. The second run periodically continues from a copy of its world, and must
   /// end with the same digest and state as the first.
-  void run_seeds(sim::SeedRange seeds, u32 twice_ppm, const RunSeed& run_seed,
-                 const std::function<bool(Finished&)>& take);
+  void run_seeds(sim::SeedRange seeds, u32 rerun_ppm, const RunSeed& run_seed,
+                 const std::function<bool(CompletedRun&)>& take);
 
   [[nodiscard]] bool saves_failures() const { return options_.failures != "none"; }
   /// Creates the directory for failure files, and returns the path of `name` in it.
   [[nodiscard]] std::string failure_path(const std::string& name) const;
   /// Writes a failure file, and returns its path.
-  [[nodiscard]] std::expected<std::string, FileProblem> save_failure(const std::string& name,
-                                                                     std::string_view text) const;
+  [[nodiscard]] std::expected<std::string, FileError> save_failure(const std::string& name,
+                                                                   std::string_view text) const;
   /// Writes the trace and the HTML report of a failed run, if the policy asks for them.
-  void save_trace(const Loaded& loaded, Finished& run);
+  void save_trace(const LoadedScenario& loaded, CompletedRun& run);
 
   Output& out() { return out_; }
   /// Prints `text` at once, unless the output is JSON.
@@ -124,7 +124,7 @@ class SearchDriver {
  private:
   [[nodiscard]] Exit exit_code(bool complete, bool inconclusive) const;
   [[nodiscard]] bool is_budget_spent() const;
-  void record(const Finished& run);
+  void record(const CompletedRun& run);
 
   SearchPolicy policy_;
   SearchOptions options_;
@@ -138,6 +138,6 @@ class SearchDriver {
 
 /// Runs one seed in a worker, so that a crash becomes a result. Returns nullopt if no worker
 /// starts.
-std::optional<Finished> run_in_worker(const Loaded& loaded, u64 seed);
+std::optional<CompletedRun> run_in_worker(const LoadedScenario& loaded, u64 seed);
 
 }  // namespace snowflk::host

@@ -9,8 +9,8 @@ std::string progress_text(const ProgressState& state) {
       fmt::format("{} of {} seeds, {} failed", state.done, state.seeds, state.failed);
   const auto elapsed_ms = static_cast<u64>(state.elapsed.count());
   if (elapsed_ms == 0) return text;
-  if (state.done_here == 0) return text + ", " + time_text(state.elapsed);
-  const u64 rate_tenths = state.done_here * 10'000 / elapsed_ms;
+  if (state.done_by_this_process == 0) return text + ", " + time_text(state.elapsed);
+  const u64 rate_tenths = state.done_by_this_process * 10'000 / elapsed_ms;
   text += rate_tenths < 100 ? fmt::format(", {}.{}/s", rate_tenths / 10, rate_tenths % 10)
                             : fmt::format(", {}/s", rate_tenths / 10);
   if (rate_tenths == 0) return text;

@@ -18,7 +18,7 @@ constexpr u64 per_second(u64 count, u64 nanoseconds) {
 struct ProgressState {
   u64 seeds = 0;
   u64 done = 0;
-  u64 done_here = 0;  // seeds run by this process, from which the rate is computed
+  u64 done_by_this_process = 0;  // seeds run by this process, from which the rate is computed
   u64 failed = 0;
   std::chrono::milliseconds elapsed{0};  // since this process began
 };

@@ -179,7 +179,7 @@ const char* environment(const char* name) {
   return std::getenv(name);
 }
 
-OrExit<Shard> wanted_shard(const std::string& shard, const std::string& shards, bool has_seeds) {
+OrExit<Shard> resolve_shard(const std::string& shard, const std::string& shards, bool has_seeds) {
   ShardRequest request{.shard = shard, .shards = {}, .has_seeds = has_seeds};
   if (!shards.empty()) {
     const auto count = parse_seed(shards);
@@ -187,7 +187,7 @@ OrExit<Shard> wanted_shard(const std::string& shard, const std::string& shards, 
     request.shards = *count;
   }
   const auto found = find_shard(request, environment);
-  if (!found) return std::unexpected(refuse(found.error()));
+  if (!found) return std::unexpected(fail_with(found.error()));
   return *found;
 }
 

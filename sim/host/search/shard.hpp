@@ -41,7 +41,7 @@ std::expected<Shard, std::string> find_shard(const ShardRequest& request,
 /// Looks up a variable in the real process environment.
 const char* environment(const char* name);
 /// find_shard() for this process and its options --shard and --shards. Prints the problem.
-OrExit<Shard> wanted_shard(const std::string& shard, const std::string& shards, bool has_seeds);
+OrExit<Shard> resolve_shard(const std::string& shard, const std::string& shards, bool has_seeds);
 
 /// The GNU parallel job number, from 1. Returns nullopt outside GNU parallel, or if --shard,
 /// --shards or SNOWFLK_SHARD is given.

@@ -13,7 +13,7 @@ sim::Scope with_time_scale(const Target& target, sim::Scope scope, Budget budget
   if (scope.time_scale != Duration{0} || !system.program(target.user_code)) return scope;
   const auto measure = [&] {
     sim::discard_stderr();
-    time_user_code();
+    start_user_code_watchdog();
     return pack(system.measure_time_scale(target.user_code, scope));
   };
   const auto start = std::chrono::steady_clock::now();
@@ -29,7 +29,7 @@ sim::Scope with_time_scale(const Target& target, sim::Scope scope, Budget budget
   const auto measured = unpack<sim::MeasuredTimeScale>(result->text);
   scope.time_scale = measured.scale;
   if (scope.is_scaled()) {
-    complain(fmt::format(
+    print_error(fmt::format(
         "the nodes have timeouts of about {}, so runs last {} times as long as usual (see "
         "--time-scale)",
         snowflk::print(scope.time_scale), scope.time_scale.value / sim::kDefaultTimeScale.value));
@@ -43,7 +43,8 @@ sim::Scope with_time_scale(const Target& target, sim::Scope scope, Budget budget
   return scope;
 }
 
-OrExit<Loaded> fitted_swarm(OrExit<Loaded> swarm, const sim::Scope& scope, Budget budget) {
+OrExit<LoadedScenario> with_scope_and_time_scale(OrExit<LoadedScenario> swarm,
+                                                 const sim::Scope& scope, Budget budget) {
   if (!swarm || swarm->scenario.generator < sim::kFirstScaledGenerator) {
     return with_scope(std::move(swarm), scope);
   }

@@ -11,6 +11,7 @@ sim::Scope with_time_scale(const Target& target, sim::Scope scope, Budget budget
 
 /// with_scope() and with_time_scale() for the built-in scenario of a search. A user's file gets no
 /// measured scale, so that it keeps its meaning.
-OrExit<Loaded> fitted_swarm(OrExit<Loaded> swarm, const sim::Scope& scope, Budget budget);
+OrExit<LoadedScenario> with_scope_and_time_scale(OrExit<LoadedScenario> swarm,
+                                                 const sim::Scope& scope, Budget budget);
 
 }  // namespace snowflk::host

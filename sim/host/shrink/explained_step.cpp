@@ -18,10 +18,10 @@ bool is_script_error(const Failure& failure) {
 std::string_view outcome_without(const Failure& without, const Failure& failure) {
   if (without.none()) return "passes";
   if (is_script_error(without)) return "cannot go on";
-  return without.is_like(failure) ? "fails alike" : "fails otherwise";
+  return without.is_same_failure(failure) ? "fails alike" : "fails otherwise";
 }
 
-std::string step_text(const Loaded& loaded, std::size_t at) {
+std::string step_text(const LoadedScenario& loaded, std::size_t at) {
   sim::scenario::Step step = loaded.scenario.script[at];
   step.note.clear();
   if (step.claims().empty()) return sim::scenario::write_step(step);
@@ -32,7 +32,7 @@ std::string step_text(const Loaded& loaded, std::size_t at) {
   return own.dump();
 }
 
-std::string beginning_of(const std::string& text) {
+std::string truncate_step_text(const std::string& text) {
   constexpr std::size_t kShown = 160;
   if (text.size() <= kShown) return text;
   std::size_t end = kShown;

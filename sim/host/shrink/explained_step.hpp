@@ -15,8 +15,8 @@ bool is_script_error(const sim::search::Failure& failure);
 std::string_view outcome_without(const sim::search::Failure& without,
                                  const sim::search::Failure& failure);
 /// The step as JSON, without its note. Steps with conditions are copied from the file's text.
-std::string step_text(const Loaded& loaded, std::size_t at);
+std::string step_text(const LoadedScenario& loaded, std::size_t at);
 /// The beginning of a long step, which may hold a value of many kilobytes.
-std::string beginning_of(const std::string& text);
+std::string truncate_step_text(const std::string& text);
 
 }  // namespace snowflk::host

@@ -5,24 +5,24 @@
 #include <expected>
 #include <string>
 
-#include "sim/host/run/failed_run.hpp"
+#include "sim/host/run/loaded_run.hpp"
 #include "sim/host/shrink/shrunk_file.hpp"
 
 namespace snowflk::host {
 
 /// "snowflk-swarm-seed4.min.json"
-std::string shrunk_file_name(const FailedRun& run);
+std::string shrunk_file_name(const LoadedRun& run);
 
 /// Shrinks the run as far as it can, and writes the result to `file`. Returns whether it is
 /// minimal.
-std::expected<bool, FileProblem> shrink_into(ShrunkFile& file, const FailedRun& failed,
-                                             const sim::search::Failure& failure, u64 runs_max,
-                                             sim::search::Effort& effort);
+std::expected<bool, FileError> shrink_into(ShrunkFile& file, const LoadedRun& failed,
+                                           const sim::search::Failure& failure, u64 runs_max,
+                                           sim::search::SearchContext& effort);
 
 /// Writes an HTML report of the scenario, with its needed steps marked, and of the run it was made
 /// from. After a signal the report has one run: the smallest so far.
-bool write_shrunk_report(const std::string& path, const FailedRun& original, const ShrunkFile& file,
+bool write_shrunk_report(const std::string& path, const LoadedRun& original, const ShrunkFile& file,
                          const sim::search::Failure& failure, bool minimal,
-                         sim::search::Effort& effort);
+                         sim::search::SearchContext& effort);
 
 }  // namespace snowflk::host

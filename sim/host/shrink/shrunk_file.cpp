@@ -5,25 +5,25 @@
 #include <fmt/format.h>
 
 #include "sim/scenario/run/twice.hpp"
-#include "sim/search/written.hpp"
+#include "sim/search/scenario_export.hpp"
 
 namespace snowflk::host {
 
-using sim::search::Effort;
-using sim::search::Recording;
+using sim::search::RecordedRun;
+using sim::search::SearchContext;
 
-std::optional<FileProblem> ShrunkFile::write(const Recording& recording, Effort& effort) {
+std::optional<FileError> ShrunkFile::write(const RecordedRun& recording, SearchContext& effort) {
   const auto again = sim::scenario::parse(sim::search::file_of(recording, failure_, origin_),
                                           *target_.service, target_.user_code);
   if (!again) {
-    return FileProblem{Exit::usage, fmt::format("{}: the shrunk scenario cannot be saved: {}",
-                                                origin_, again.error().text)};
+    return FileError{Exit::usage, fmt::format("{}: the shrunk scenario cannot be saved: {}",
+                                              origin_, again.error().text)};
   }
   effort.twice = sim::scenario::needs_two_runs(failure_.property);
-  const auto trial = sim::search::try_out(*again, again->seed, effort);
+  const auto trial = sim::search::run_candidate(*again, again->seed, effort);
   if (effort.stopped()) return std::nullopt;
-  if (!trial.failure.is_like(failure_)) {
-    return FileProblem{
+  if (!trial.failure.is_same_failure(failure_)) {
+    return FileError{
         Exit::usage,
         fmt::format(
             "{}: the shrunk scenario has a different outcome when it is read from a file: {}",
@@ -36,22 +36,22 @@ std::optional<FileProblem> ShrunkFile::write(const Recording& recording, Effort&
   return std::nullopt;
 }
 
-void ShrunkFile::checkpoint(const Recording& recording, const Effort& search) {
-  constexpr int kSaveShare = 20;  // Checkpoints take at most 1/20 of the time.
+void ShrunkFile::checkpoint(const RecordedRun& recording, const SearchContext& search) {
+  constexpr int kShrinkToCheckpointRatio = 20;  // Checkpoints take at most 1/20 of the time.
   const Clock::time_point begun = Clock::now();
   if (begun < next_) return;
-  Effort effort;  // separate, so that these runs do not count against the search
+  SearchContext effort;  // separate, so that these runs do not count against the search
   effort.pass = "saving a checkpoint";
-  effort.tests_program = search.tests_program;
+  effort.uses_external_program = search.uses_external_program;
   effort.is_quiet = search.is_quiet;
   effort.runs = search.runs;
   effort.steps = search.steps;
-  effort.may_go_on = search.may_go_on;
-  const Recording written = sim::search::as_written(recording, effort);
+  effort.should_continue = search.should_continue;
+  const RecordedRun written = sim::search::to_file_form(recording, effort);
   // Ignore errors: a later, smaller scenario may succeed, and the final write reports them.
   if (!effort.stopped()) static_cast<void>(write(written, effort));
   const Clock::time_point ended = Clock::now();
-  next_ = ended + std::max<Clock::duration>(kSaveEvery, kSaveShare * (ended - begun));
+  next_ = ended + std::max<Clock::duration>(kSaveEvery, kShrinkToCheckpointRatio * (ended - begun));
 }
 
 }  // namespace snowflk::host

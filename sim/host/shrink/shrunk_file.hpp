@@ -7,29 +7,30 @@
 #include <string>
 
 #include "sim/host/base/files.hpp"
-#include "sim/host/run/failed_run.hpp"
-#include "sim/search/trial.hpp"
+#include "sim/host/run/loaded_run.hpp"
+#include "sim/search/attempt.hpp"
 
 namespace snowflk::host {
 
 class ShrunkFile {
  public:
-  ShrunkFile(std::string path, sim::search::Failure failure, const FailedRun& original)
+  ShrunkFile(std::string path, sim::search::Failure failure, const LoadedRun& original)
       : path_(std::move(path)),
         failure_(std::move(failure)),
         origin_(original.origin()),
         target_(original.loaded.target) {}
 
-  /// Serializes `recording`, which comes from `as_written`, verifies that the text still fails in
+  /// Serializes `recording`, which comes from `to_file_form`, verifies that the text still fails in
   /// the same way, and writes it. Leaves the file unchanged if `effort` is stopped.
-  std::optional<FileProblem> write(const sim::search::Recording& recording,
-                                   sim::search::Effort& effort);
+  std::optional<FileError> write(const sim::search::RecordedRun& recording,
+                                 sim::search::SearchContext& effort);
   /// Converts and writes an intermediate result, at a limited rate. Does not affect the search.
-  void checkpoint(const sim::search::Recording& recording, const sim::search::Effort& search);
+  void checkpoint(const sim::search::RecordedRun& recording,
+                  const sim::search::SearchContext& search);
 
   struct Content {
     sim::scenario::Scenario scenario;
-    sim::search::Trial trial;  // the result of running the file
+    sim::search::AttemptResult trial;  // the result of running the file
   };
   /// The last contents written, if any.
   [[nodiscard]] const std::optional<Content>& last() const { return last_; }

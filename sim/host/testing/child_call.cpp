@@ -64,14 +64,15 @@ SimResult run_in_child(const TestCall& call, const std::function<SimResult(const
   return result;
 }
 
-StderrCapture::StderrCapture() : before_(::dup(STDERR_FILENO)), file_(::memfd_create("stderr", 0)) {
+StderrCapture::StderrCapture()
+    : saved_stderr_(::dup(STDERR_FILENO)), file_(::memfd_create("stderr", 0)) {
   ::fcntl(file_, F_SETFL, O_APPEND);
   ::dup2(file_, STDERR_FILENO);
 }
 
 StderrCapture::~StderrCapture() {
-  ::dup2(before_, STDERR_FILENO);
-  ::close(before_);
+  ::dup2(saved_stderr_, STDERR_FILENO);
+  ::close(saved_stderr_);
   ::close(file_);
 }
 

@@ -27,7 +27,7 @@ class StderrCapture {
   [[nodiscard]] std::string last_lines() const;
 
  private:
-  int before_;
+  int saved_stderr_;
   int file_;
 };
 

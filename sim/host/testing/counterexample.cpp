@@ -18,11 +18,11 @@ std::string counterexample_directory(const char* file, std::uint32_t line) {
 std::string report_counterexample(SimResult result, bool of_key_value_store) {
   std::string commands;
   if (!result.page_file.empty()) {
-    commands += fmt::format("  xdg-open {}\n", host::shell_word(result.page_file));
+    commands += fmt::format("  xdg-open {}\n", host::shell_quote(result.page_file));
   }
   if (of_key_value_store && !result.scenario_file.empty()) {
     commands += "This prints the run. It does not check your property, so it may pass:\n";
-    commands += fmt::format("  snowflk sim run {}\n", host::shell_word(result.scenario_file));
+    commands += fmt::format("  snowflk sim run {}\n", host::shell_quote(result.scenario_file));
   }
   // The commands bypass the framework, because Catch2 wraps long lines. Shrinking keeps the seed,
   // so each smaller failure overwrites the same files.

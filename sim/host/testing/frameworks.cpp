@@ -87,7 +87,7 @@ void fail_run(std::string_view framework, const char* file, int line, const std:
   if (const std::string callback = host::running_callback(); !callback.empty()) {
     text += "\nin " + callback;
   }
-  sim::end_run_of_worker(text);
+  sim::abort_worker_run(text);
   std::abort();
 }
 

@@ -10,50 +10,52 @@
 #include "sim/host/base/user_code.hpp"
 #include "sim/host/run/failure_file.hpp"
 #include "sim/host/search/driver.hpp"
-#include "sim/host/shrink/explained_page.hpp"
+#include "sim/host/shrink/explained_report.hpp"
 #include "sim/host/shrink/shrink_run.hpp"
 #include "sim/host/testing/child_call.hpp"
-#include "sim/host/testing/watched_run.hpp"
+#include "sim/host/testing/property_run.hpp"
 #include "sim/scenario/file/write.hpp"
 
 namespace snowflk::host {
 namespace {
 
 /// Loads the call's scenario, and returns what the loader printed as the error.
-std::expected<FailedRun, std::string> loaded_for(const Target& target, const TestCall& call) {
-  const StderrCapture complaints;
+std::expected<LoadedRun, std::string> load_test_scenario(const Target& target,
+                                                         const TestCall& call) {
+  const StderrCapture captured_errors;
   auto run = call.load(target);
-  if (!run) return std::unexpected{complaints.last_lines()};
+  if (!run) return std::unexpected{captured_errors.last_lines()};
   run->loaded.scenario.checked = call.property == nullptr;
   return *std::move(run);
 }
 
-constexpr u32 kAlwaysTwicePpm = 1'000'000;
+constexpr u32 kAlwaysRerunPpm = 1'000'000;
 
 /// Runs the seeds until one fails, and returns that run.
-std::optional<Finished> first_of(const TestCall& call, const Loaded& loaded, sim::SeedRange seeds,
-                                 u32 twice_ppm, SearchDriver& driver) {
+std::optional<CompletedRun> run_until_failure(const TestCall& call, const LoadedScenario& loaded,
+                                              sim::SeedRange seeds, u32 rerun_ppm,
+                                              SearchDriver& driver) {
   const SimProperty* property = call.property;
-  const auto run_seed = [&](u64 seed, const sim::scenario::RunManner& manner) {
+  const auto run_seed = [&](u64 seed, const sim::scenario::RunSettings& manner) {
     return property == nullptr ? run_timed(loaded, seed, nullptr, manner)
-                               : run_watched(loaded, seed, *property);
+                               : run_with_property(loaded, seed, *property);
   };
-  std::optional<Finished> failed;
-  const auto keep_failure = [&](const Finished& run) {
+  std::optional<CompletedRun> failed;
+  const auto keep_failure = [&](const CompletedRun& run) {
     if (exit_of(run) != Exit::pass) failed = run;
     return !failed;
   };
-  driver.run_seeds(seeds, twice_ppm, run_seed, keep_failure);
+  driver.run_seeds(seeds, rerun_ppm, run_seed, keep_failure);
   if (!failed) return failed;
   if (const SimProperty equivalent = throwing_equivalent(failed->crash)) {
     property = &equivalent;
-    SearchDriver{kLibraryPolicy, driver.options()}.run_seeds(seeds, twice_ppm, run_seed,
+    SearchDriver{kLibraryPolicy, driver.options()}.run_seeds(seeds, rerun_ppm, run_seed,
                                                              keep_failure);
   }
   return failed;
 }
 
-void take_verdict(const Finished& run, SimResult& result) {
+void copy_verdict(const CompletedRun& run, SimResult& result) {
   result.verdict = verdict_of(run);
   result.property = property_of(run);
   result.sentence = sentence_of(run);
@@ -61,21 +63,21 @@ void take_verdict(const Finished& run, SimResult& result) {
 
 /// Reruns a failed world, and appends its standard error to a crash message. Returns nullopt if the
 /// rerun passes.
-std::optional<Finished> rerun_failure(const TestCall& call, const FailedRun& failed,
-                                      SimResult& result) {
+std::optional<CompletedRun> rerun_failure(const TestCall& call, const LoadedRun& failed,
+                                          SimResult& result) {
   const StderrCapture errors;
   SearchDriver driver{kLibraryPolicy};
-  const u32 twice_ppm = result.verdict == "nondeterminism" ? kAlwaysTwicePpm : 0;
-  auto run = first_of(call, failed.loaded, {failed.seed, failed.seed}, twice_ppm, driver);
+  const u32 rerun_ppm = result.verdict == "nondeterminism" ? kAlwaysRerunPpm : 0;
+  auto run = run_until_failure(call, failed.loaded, {failed.seed, failed.seed}, rerun_ppm, driver);
   if (!run) return run;
-  take_verdict(*run, result);
+  copy_verdict(*run, result);
   const std::string words = run->crash.empty() ? "" : errors.last_lines();
-  if (!words.empty()) result.sentence = is_endless(result) ? words : result.sentence + ": " + words;
+  if (!words.empty()) result.sentence = is_hang(result) ? words : result.sentence + ": " + words;
   return run;
 }
 
 /// The text of the scenario, with the seed and the generator of this run in it.
-std::string text_with_seed(const FailedRun& run) {
+std::string text_with_seed(const LoadedRun& run) {
   const sim::scenario::Scenario& scenario = run.loaded.scenario;
   if (!scenario.swarm && scenario.seed == run.seed) return run.loaded.text;
   sim::scenario::Value file = scenario.file;
@@ -85,16 +87,17 @@ std::string text_with_seed(const FailedRun& run) {
 }
 
 /// The error says why there is no smaller scenario.
-std::expected<SimResult, std::string> shrunk_result(const TestCall& call, const FailedRun& failed,
+std::expected<SimResult, std::string> shrunk_result(const TestCall& call, const LoadedRun& failed,
                                                     SimResult result) {
-  sim::search::Effort effort;
+  sim::search::SearchContext effort;
   effort.jobs = call.options.jobs;
-  const auto failure = sim::search::try_out(failed.loaded.scenario, failed.seed, effort).failure;
+  const auto failure =
+      sim::search::run_candidate(failed.loaded.scenario, failed.seed, effort).failure;
   if (failure.none()) return std::unexpected{"a single run of this seed passes"};
   ShrunkFile file{shrunk_file_name(failed), failure, failed};
   const auto minimal = shrink_into(file, failed, failure, call.options.shrink_runs, effort);
   if (!minimal) return std::unexpected{minimal.error().message};
-  const auto small = load_failed_run(failed.loaded.target, file.path(), "");
+  const auto small = load_run(failed.loaded.target, file.path(), "");
   if (!small) return std::unexpected{"its file cannot be read"};
   static_cast<void>(rerun_failure(call, *small, result));
   result.scenario = small->loaded.text;
@@ -107,21 +110,21 @@ std::expected<SimResult, std::string> shrunk_result(const TestCall& call, const 
 
 }  // namespace
 
-bool is_endless(const SimResult& found) {
-  return found.sentence == fmt::format("exit status {}", kEndlessStatus);
+bool is_hang(const SimResult& found) {
+  return found.sentence == fmt::format("exit status {}", kHangExitStatus);
 }
 
 SimResult first_failure(const Target& target, const TestCall& call) {
   CommandLog log;
   const CurrentLog current{&log};
-  const auto run = loaded_for(target, call);
+  const auto run = load_test_scenario(target, call);
   if (!run) return result_of("mistake", run.error());
   SearchDriver driver{kLibraryPolicy, {.jobs = call.options.jobs}};
   // A user's property may be stateful, so it must not see the same run twice.
-  const u32 twice_ppm = call.property == nullptr ? kAlwaysTwicePpm : 0;
-  const auto failed = call.seeds
-                          ? first_of(call, run->loaded, *call.seeds, kTwicePpm, driver)
-                          : first_of(call, run->loaded, {run->seed, run->seed}, twice_ppm, driver);
+  const u32 rerun_ppm = call.property == nullptr ? kAlwaysRerunPpm : 0;
+  const auto failed =
+      call.seeds ? run_until_failure(call, run->loaded, *call.seeds, kDefaultRerunPpm, driver)
+                 : run_until_failure(call, run->loaded, {run->seed, run->seed}, rerun_ppm, driver);
   if (driver.failed_to_start()) return result_of("environment", "no process could be started");
   SimResult result = result_of("pass", "");
   result.worlds = driver.summary().passed;
@@ -142,13 +145,14 @@ SimResult first_failure(const Target& target, const TestCall& call) {
     result.warnings = log.warnings;
   }
   if (!failed) return result;
-  take_verdict(*failed, result);
+  copy_verdict(*failed, result);
   result.seed = failed->result.seed;
   return result;
 }
 
-SimResult explained(const Target& target, const TestCall& call, SimResult found, bool shrinks) {
-  auto failed = loaded_for(target, call);
+SimResult add_counterexample(const Target& target, const TestCall& call, SimResult found,
+                             bool shrinks) {
+  auto failed = load_test_scenario(target, call);
   if (!failed) return result_of("environment", failed.error());
   failed->seed = found.seed;
   // Reports and scenarios embed file names. Relative paths keep them reproducible.
@@ -166,7 +170,7 @@ SimResult explained(const Target& target, const TestCall& call, SimResult found,
     found.remark = "cannot create a temporary directory for shrinking and the HTML report";
   }
   if (run && has_directory) {
-    found.page = html_of_finished(failed->loaded, *run, "page").value_or("");
+    found.page = render_html_report(failed->loaded, *run, "page").value_or("");
   }
   return found;
 }
@@ -174,7 +178,7 @@ SimResult explained(const Target& target, const TestCall& call, SimResult found,
 bool repeat_in_caller(const TestCall& call, const SimResult& found) {
   const SimResult source = run_in_child(call, [&](const Target& target) {
     SimResult result;
-    if (const auto run = loaded_for(target, call)) result.scenario = text_with_seed(*run);
+    if (const auto run = load_test_scenario(target, call)) result.scenario = text_with_seed(*run);
     return result;
   });
   const auto service = call.type == nullptr ? nullptr : typed::make_service(*call.type);
@@ -189,7 +193,7 @@ bool repeat_in_caller(const TestCall& call, const SimResult& found) {
   try {
     for (u64 seed = first; seed < first + found.worlds + (repeats_failure ? 1 : 0); ++seed) {
       if (call.property != nullptr) {
-        repeat_watched(*scenario, seed, *call.property);
+        rerun_with_property(*scenario, seed, *call.property);
       } else {
         static_cast<void>(sim::scenario::run(*scenario, seed, nullptr));
       }

@@ -5,7 +5,7 @@
 #include <functional>
 #include <optional>
 
-#include "sim/host/run/failed_run.hpp"
+#include "sim/host/run/loaded_run.hpp"
 #include "snowflk/testing.hpp"
 
 namespace snowflk::host {
@@ -14,7 +14,7 @@ namespace snowflk::host {
 struct TestCall {
   const AnyType* type = nullptr;                           // null: the key-value store
   const AnyProtocol* raft = nullptr;                       // null: the built-in nodes
-  std::function<OrExit<FailedRun>(const Target&)> load{};  // It prints its errors.
+  std::function<OrExit<LoadedRun>(const Target&)> load{};  // It prints its errors.
   std::optional<sim::SeedRange> seeds{};                   // nullopt: the loaded run's seed
   const SimProperty* property = nullptr;  // If set, it replaces the simulator's checkers.
   SimOptions options;
@@ -24,7 +24,8 @@ SimResult first_failure(const Target& target, const TestCall& call);
 
 /// Adds a scenario, shrunk if `shrinks` is set, and an HTML report to `found`. REQUIRES: `found` is
 /// a failure returned by first_failure().
-SimResult explained(const Target& target, const TestCall& call, SimResult found, bool shrinks);
+SimResult add_counterexample(const Target& target, const TestCall& call, SimResult found,
+                             bool shrinks);
 
 /// Runs the worlds of `found` again in this process, so that a test framework sees their
 /// assertions. It skips one that crashed or hung. Returns false if the scenario cannot be loaded
@@ -32,6 +33,6 @@ SimResult explained(const Target& target, const TestCall& call, SimResult found,
 [[nodiscard]] bool repeat_in_caller(const TestCall& call, const SimResult& found);
 
 /// Whether user code hung. Each rerun would then take seconds.
-bool is_endless(const SimResult& found);
+bool is_hang(const SimResult& found);
 
 }  // namespace snowflk::host

@@ -26,7 +26,7 @@
 namespace snowflk::host {
 namespace {
 
-std::optional<std::string> mistake_in(const TestCall& call) {
+std::optional<std::string> validate_test_call(const TestCall& call) {
   const SimOptions& options = call.options;
   if (real::running_nodes() != 0) return "a snowflk::Node runs in this process: stop it first";
   if (options.seeds.first > options.seeds.last) return "seeds: write the smaller seed first";
@@ -39,27 +39,27 @@ std::optional<std::string> mistake_in(const TestCall& call) {
     return std::string{"time_scale: "} + sim::kValidTimeScales;
   }
   if (call.property != nullptr && !*call.property) return "the property is an empty function";
-  std::string hidden =
+  std::string unsupported_reason =
       sim::system_of(call.raft).unsupported_inspection(sim::Inspection::user_property, call.raft);
-  if (call.property != nullptr && !hidden.empty()) return hidden;
+  if (call.property != nullptr && !unsupported_reason.empty()) return unsupported_reason;
   if (call.raft != nullptr) return sim::invalid(*call.raft);
   return call.type == nullptr ? std::nullopt : typed::invalid(*call.type);
 }
 
 /// Loads `text`, or the swarm scenario if it is empty. The scenario is named after the target, so
 /// that the failure files of different types do not collide.
-OrExit<FailedRun> load_as(const Target& target, const std::string& text) {
+OrExit<LoadedRun> load_for_target(const Target& target, const std::string& text) {
   std::string name{target.kind->scenario_name.empty() ? target.name() : target.kind->scenario_name};
   for (char& c : name) c = std::isalnum(static_cast<unsigned char>(c)) != 0 ? c : '_';
   const auto loaded = load_text(
       target, name,
       text.empty() ? swarm_scenario(target, sim::Mode::swarm, sim::kGeneratorVersion).text : text);
   if (!loaded) return std::unexpected{loaded.error()};
-  return FailedRun{.loaded = *loaded, .seed = loaded->scenario.seed};
+  return LoadedRun{.loaded = *loaded, .seed = loaded->scenario.seed};
 }
 
 /// Generated worlds assume full nodes. This strips the options that a user's Raft does not support.
-std::string world_for(const Target& target, const std::string& text) {
+std::string adapt_world_to_target(const Target& target, const std::string& text) {
   if (sim::scenario::parse(text, *target.service, target.user_code)) return text;
   const auto whole = sim::scenario::parse(text);
   if (!whole || whole->swarm) return text;
@@ -91,11 +91,12 @@ bool has_verdict(const SimResult& result) {
 SimResult with_counterexample(const TestCall& call, SimResult found) {
   const SimOptions& options = call.options;
   const auto explain = [&](bool shrinks) {
-    return run_in_child(
-        call, [&](const Target& target) { return explained(target, call, found, shrinks); });
+    return run_in_child(call, [&](const Target& target) {
+      return add_counterexample(target, call, found, shrinks);
+    });
   };
   // If shrinking or reporting fails, the original verdict is still returned.
-  const bool shrinks = call.property == nullptr && options.shrink_runs > 0 && !is_endless(found);
+  const bool shrinks = call.property == nullptr && options.shrink_runs > 0 && !is_hang(found);
   SimResult result = explain(shrinks);
   if (!has_verdict(result) && shrinks) {
     found.remark = "it is not shrunk: " + result.sentence;
@@ -111,7 +112,7 @@ SimResult with_counterexample(const TestCall& call, SimResult found) {
 }
 
 SimResult execute(const TestCall& call) {
-  if (auto mistake = mistake_in(call)) return result_of("mistake", *std::move(mistake));
+  if (auto mistake = validate_test_call(call)) return result_of("mistake", *std::move(mistake));
   const SimResult found =
       run_in_child(call, [&](const Target& target) { return first_failure(target, call); });
   SimResult result = found || !has_verdict(found) ? found : with_counterexample(call, found);
@@ -127,21 +128,21 @@ SimResult execute(const TestCall& call) {
 
 SimResult simulate_seeds(TestCall call) {
   const SimOptions& options = call.options;
-  call.load = [&](const Target& target) -> OrExit<FailedRun> {
-    auto run = load_as(target, options.scenario);
+  call.load = [&](const Target& target) -> OrExit<LoadedRun> {
+    auto run = load_for_target(target, options.scenario);
     if (!run) return run;
     const sim::Scope scope{.time_scale = milliseconds(options.time_scale.count())};
-    const auto loaded = options.scenario.empty() ? fitted_swarm(run->loaded, scope, {})
+    const auto loaded = options.scenario.empty() ? with_scope_and_time_scale(run->loaded, scope, {})
                                                  : with_scope(run->loaded, scope);
     if (!loaded) return std::unexpected{loaded.error()};
-    return FailedRun{.loaded = *loaded, .seed = run->seed};
+    return LoadedRun{.loaded = *loaded, .seed = run->seed};
   };
   call.seeds = {.first = options.seeds.first, .last = options.seeds.last};
   return execute(call);
 }
 
 SimResult replay_file(TestCall call, const std::string& file) {
-  call.load = [&](const Target& target) { return load_failed_run(target, file, ""); };
+  call.load = [&](const Target& target) { return load_run(target, file, ""); };
   return execute(call);
 }
 
@@ -160,7 +161,9 @@ SimResult replay(const AnyType& type, const std::string& file, const SimOptions&
 
 SimResult watch(const AnyType* type, const SimWorld& world, const SimProperty& property,
                 const SimOptions& options) {
-  const auto load = [&](const auto& target) { return host::load_as(target, world.scenario); };
+  const auto load = [&](const auto& target) {
+    return host::load_for_target(target, world.scenario);
+  };
   return host::execute({.type = type, .load = load, .property = &property, .options = options});
 }
 
@@ -175,7 +178,7 @@ SimResult replay(const AnyProtocol& raft, const std::string& file, const SimOpti
 SimResult watch(const AnyProtocol& raft, const SimWorld& world, const SimProperty& property,
                 const SimOptions& options) {
   const auto load = [&](const auto& target) {
-    return host::load_as(target, host::world_for(target, world.scenario));
+    return host::load_for_target(target, host::adapt_world_to_target(target, world.scenario));
   };
   return host::execute({.raft = &raft, .load = load, .property = &property, .options = options});
 }

@@ -20,7 +20,7 @@
 
 #include <fcntl.h>
 #include "core/base/assert.hpp"
-#include "sim/base/user/step_marks.hpp"
+#include "sim/base/user/step_progress.hpp"
 #include "sim/base/workers.hpp"
 #include "sim/host/workers/child_process.hpp"
 #include "snowflk/frameworks/hooks.hpp"
@@ -29,7 +29,7 @@ namespace snowflk::sim {
 namespace {
 
 /// The poll(2) timeout. It bounds the delay in noticing a signal that arrives just before the call.
-constexpr int kAskAgainMs = 200;
+constexpr int kStopPollIntervalMs = 200;
 
 struct Header {
   u64 seed = 0;
@@ -90,19 +90,19 @@ void on_assertion(const AssertInfo& info) {
 }
 
 /// Watchdog handler: fails the run if the same node step was already running at the previous tick.
-void on_time_spent(int) {
+void on_step_watchdog_tick(int) {
   static u64 before = 0;
-  const u64 marks = step_marks();
+  const u64 marks = step_progress_counter();
   if (marks % 2 == 0 || std::exchange(before, marks) != marks) return;
   exit_with_assertion("a node's step must terminate (sim/host/workers/runner.cpp)");
 }
 
 /// Starts a watchdog, so that an infinite loop in a node fails one run instead of hanging the
 /// search.
-void watch_steps() {
+void start_step_watchdog() {
   // Longer than the 10-second watchdog for user code, which gives a better message.
   constexpr timeval kStepSecondsMax{.tv_sec = 15, .tv_usec = 0};
-  std::signal(SIGPROF, on_time_spent);
+  std::signal(SIGPROF, on_step_watchdog_tick);
   const itimerval every{.it_interval = kStepSecondsMax, .it_value = kStepSecondsMax};
   ::setitimer(ITIMER_PROF, &every, nullptr);
 }
@@ -132,7 +132,7 @@ void do_work(const std::function<std::string(u64)>& work, u64 seed) {
   u64& seed = assignment().seed;
   assignment().results = results;
   set_assert_handler(on_assertion);
-  watch_steps();
+  start_step_watchdog();
   keep_freed_memory();
   while (read_all(seeds, &seed, sizeof seed)) do_work(work, seed);
   std::quick_exit(0);
@@ -158,7 +158,7 @@ std::string describe_end(int status) {
 /// SIGKILL comes from outside, so the seed is retried. Repeated kills are blamed on the seed, which
 /// may for instance run out of memory.
 bool was_killed(int status) { return WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL; }
-constexpr u32 kKillsForgiven = 2;
+constexpr u32 kRetriesAfterKill = 2;
 
 class Pool {
  public:
@@ -184,7 +184,7 @@ class Pool {
     while (emitted <= range_.last) {
       if (keep_waiting && !keep_waiting()) return true;
       for (Worker& worker : workers_) give_seed(worker, emitted);
-      if (!wait_for_results(keep_waiting ? kAskAgainMs : -1)) return false;
+      if (!wait_for_results(keep_waiting ? kStopPollIntervalMs : -1)) return false;
       while (const auto done = done_.extract(emitted)) {
         if (!emit(done.mapped()) || emitted == range_.last) return true;
         emitted += 1;
@@ -280,7 +280,7 @@ class Pool {
       const int status = stop(worker);
       if (result.status == RunStatus::crashed) result.text = describe_end(status);
       is_alive = spawn(worker);
-      if (is_alive && was_killed(status) && kills_[result.seed]++ < kKillsForgiven) {
+      if (is_alive && was_killed(status) && kills_[result.seed]++ < kRetriesAfterKill) {
         assign(worker, result.seed);
         return true;
       }
@@ -322,7 +322,7 @@ void discard_stderr() {
   if (sink >= 0) ::dup2(sink, STDERR_FILENO);
 }
 
-void end_run_of_worker(std::string_view text) {
+void abort_worker_run(std::string_view text) {
   if (assignment().results >= 0) exit_with_assertion(text);
 }
 

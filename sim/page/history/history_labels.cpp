@@ -16,7 +16,7 @@ constexpr std::size_t kLabelItems = 13;  // maximum words per command, or values
 
 /// Joins the first kLabelItems items and counts the rest. `item(at)` formats one item.
 template <class Item>
-std::string listed(std::size_t count, std::string_view between, Item item) {
+std::string join_limited(std::size_t count, std::string_view between, Item item) {
   std::string text;
   for (std::size_t at = 0; at < std::min(count, kLabelItems); ++at) {
     if (at > 0) text += between;
@@ -61,7 +61,7 @@ std::string item_label(std::string_view reply) {
 }
 
 /// Formats `reply` in enough detail to distinguish it from `other`, which has the same label.
-std::string spelled_out(std::string_view reply, std::string_view other) {
+std::string distinguishing_label(std::string_view reply, std::string_view other) {
   constexpr std::size_t kBefore = 8;
   const auto value = value_in(reply);
   if (!value) {
@@ -90,14 +90,15 @@ std::string word_label(std::string_view word) {
 }
 
 std::string command_label(Words words) {
-  return listed(words.size(), " ", [&](std::size_t at) { return word_label(words[at]); });
+  return join_limited(words.size(), " ", [&](std::size_t at) { return word_label(words[at]); });
 }
 
 std::string reply_label(std::string_view reply) {
   if (reply.empty()) return {};
   if (!reply.starts_with('*')) return item_label(reply);
   const auto items = items_in(reply);
-  return "[" + listed(items.size(), ", ", [&](std::size_t at) { return item_label(items[at]); }) +
+  return "[" +
+         join_limited(items.size(), ", ", [&](std::size_t at) { return item_label(items[at]); }) +
          "]";
 }
 
@@ -107,7 +108,7 @@ std::string values_label(const Command& command, const Model& model, bool with_n
     const bool is_new = keys.size() > kLabelItems || std::ranges::count(keys, command.key(at)) == 0;
     if (is_new) keys.push_back(command.key(at));
   }
-  return listed(keys.size(), ", ", [&](std::size_t at) {
+  return join_limited(keys.size(), ", ", [&](std::size_t at) {
     const auto found = model.map().find(keys[at]);
     const std::string value = found == model.map().end() ? "nil" : word_label(found->second);
     return with_names ? word_label(keys[at]) + "=" + value : value;
@@ -127,10 +128,10 @@ std::string mismatch_label(const Command& command, std::string_view expected,
       got = *other;
     }
   }
-  const bool alike = reply_label(expected) == reply_label(got);
+  const bool same_label = reply_label(expected) == reply_label(got);
   return fmt::format("expected {0}{1}, got {0}{2}", key,
-                     alike ? spelled_out(expected, got) : reply_label(expected),
-                     alike ? spelled_out(got, expected) : reply_label(got));
+                     same_label ? distinguishing_label(expected, got) : reply_label(expected),
+                     same_label ? distinguishing_label(got, expected) : reply_label(got));
 }
 
 }  // namespace snowflk::sim::page

@@ -47,8 +47,8 @@ std::vector<ShownKey> keys_to_show(std::span<const KeyOrder> keys,
   std::vector<ShownKey> shown;
   for (const KeyOrder& key : keys) shown.push_back({.key = &key});
   const auto rank = [&](const ShownKey& each) {
-    if (each.key->judgement == Judgement::linearizable) return 3;
-    if (each.key->judgement == Judgement::undecided) return 2;
+    if (each.key->judgement == Linearizability::linearizable) return 3;
+    if (each.key->judgement == Linearizability::undecided) return 2;
     return !named.empty() && std::ranges::binary_search(each.key->operations, named[0]) ? 0 : 1;
   };
   std::ranges::sort(shown, {}, [&](const ShownKey& each) {
@@ -62,17 +62,17 @@ std::vector<ShownKey> keys_to_show(std::span<const KeyOrder> keys,
 void complete_keys(const History& history, std::vector<ShownKey>& shown) {
   CommandReader command_of{history};
   std::map<std::string_view, ShownKey*> by_name;
-  std::vector<bool> is_judged(history.operations().size());
+  std::vector<bool> is_checked(history.operations().size());
   for (ShownKey& each : shown) {
     for (const OperationId id : each.key->operations) {
-      is_judged[id.value] = true;
+      is_checked[id.value] = true;
       const Command command = command_of(id);
       for (std::size_t at = 0; at < command.key_count(); ++at) each.names.insert(command.key(at));
     }
     for (const std::string_view name : each.names) by_name[name] = &each;
   }
-  for (OperationId id; id.value < is_judged.size(); ++id.value) {
-    if (is_judged[id.value]) continue;
+  for (OperationId id; id.value < is_checked.size(); ++id.value) {
+    if (is_checked[id.value]) continue;
     const auto command = command_of.parse(id);
     for (std::size_t at = 0; command && at < command->key_count(); ++at) {
       const auto found = by_name.find(command->key(at));
@@ -121,7 +121,11 @@ class KeyWriter {
  public:
   KeyWriter(const History& history, const ShownKey& shown, std::span<const OperationId> named,
             trace::JsonWriter& json)
-      : history_(history), shown_(shown), named_(named), json_(json), command_of_(history) {}
+      : history_(history),
+        shown_(shown),
+        counterexample_(named),
+        json_(json),
+        command_of_(history) {}
 
   void write(std::size_t rows_max) {
     const KeyOrder& key = *shown_.key;
@@ -139,19 +143,20 @@ class KeyWriter {
     const std::size_t focus = key.stuck ? static_cast<std::size_t>(stuck - rows.begin()) : 0;
     const std::size_t end = std::min(rows.size(), std::max(focus + rows_max / 4, rows_max));
     for (std::size_t at = 0; at < rows.size(); ++at) {
-      const bool is_named = std::ranges::binary_search(named_, rows[at].id);
-      const bool is_shown = (at < end && at + rows_max >= end) || (is_named && ++far_ <= kFarMax);
+      const bool in_counterexample = std::ranges::binary_search(counterexample_, rows[at].id);
+      const bool is_shown = (at < end && at + rows_max >= end) ||
+                            (in_counterexample && ++outside_window_ <= kOutsideWindowMax);
       if (rows[at].step != 0) model_.apply(command_of_(rows[at].id));
-      if (is_shown) write_row(rows[at], at, is_named);
+      if (is_shown) write_row(rows[at], at, in_counterexample);
     }
     json_.end_array().end_object();
   }
 
  private:
   // limit on reported operations that are shown outside the row window
-  static constexpr std::size_t kFarMax = 100;
+  static constexpr std::size_t kOutsideWindowMax = 100;
 
-  void write_row(const OrderRow& row, std::size_t place, bool is_named) {
+  void write_row(const OrderRow& row, std::size_t place, bool in_counterexample) {
     const Operation& operation = history_.operation(row.id);
     const Command command = command_of_(row.id);
     const std::string_view reply = history_.reply(operation);
@@ -165,7 +170,7 @@ class KeyWriter {
       json_.member("to", instant_text(operation.returned_at));
     }
     if (operation.outcome == Outcome::failed) json_.member("failed", true);
-    if (is_named) json_.member("named", true);
+    if (in_counterexample) json_.member("named", true);
     if (row.step != 0) {
       json_.member("step", row.step).member("after", row.after);
       json_.member("value", values_label(command, model_, shown_.names.size() > 1));
@@ -183,11 +188,11 @@ class KeyWriter {
 
   const History& history_;
   const ShownKey& shown_;
-  std::span<const OperationId> named_;
+  std::span<const OperationId> counterexample_;
   trace::JsonWriter& json_;
   CommandReader command_of_;
   Model model_;
-  std::size_t far_ = 0;
+  std::size_t outside_window_ = 0;
 };
 
 }  // namespace

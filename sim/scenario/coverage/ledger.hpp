@@ -10,14 +10,14 @@
 #include <utility>
 #include <vector>
 
-#include "sim/scenario/coverage/marks.hpp"
+#include "sim/scenario/coverage/coverage_points.hpp"
 #include "sim/scenario/run/run.hpp"
 
 namespace snowflk::sim::scenario {
 
 /// What a node is doing when a fault hits it. Several phases can apply at once. A cluster-wide
 /// fault counts for the phases of all nodes.
-enum class LedgerPhase : u8 {
+enum class ProtocolPhase : u8 {
   election,     // campaigning, or the cluster has no leader
   replication,  // leading, with uncommitted entries
   commit,       // its commit index is lower than the leader's
@@ -32,29 +32,29 @@ enum class LedgerPhase : u8 {
   repair,       // repairing corruption
   rest,         // idle
 };
-inline constexpr std::size_t kLedgerPhases = static_cast<std::size_t>(LedgerPhase::rest) + 1;
-SNOWFLK_NAMES(LedgerPhase, election, replication, commit, apply, durability, rotation, recovery,
+inline constexpr std::size_t kLedgerPhases = static_cast<std::size_t>(ProtocolPhase::rest) + 1;
+SNOWFLK_NAMES(ProtocolPhase, election, replication, commit, apply, durability, rotation, recovery,
               reads, snapshot, merge, install, repair, rest);
 
 /// Hit counts by fault class (in FiredFaults order) and phase, and coverage point outcomes.
-struct LedgerCounts {
+struct FaultCoverageCounts {
   std::array<std::array<u64, kLedgerPhases>, kFiredCount> pairs{};
-  MarkWays marks = MarkWays(all_marks().size());
-  void add(const LedgerCounts& other);
+  PointOutcomes marks = PointOutcomes(all_marks().size());
+  void add(const FaultCoverageCounts& other);
   SNOWFLK_STATE(pairs, marks);
 };
 
 class Ledger final : public Watcher {
  public:
   void event(const World& world, const StepRecord& record) override;
-  [[nodiscard]] LedgerCounts counts() const { return {counts_.pairs, marks_.ways()}; }
+  [[nodiscard]] FaultCoverageCounts counts() const { return {counts_.pairs, marks_.ways()}; }
 
  private:
-  void add(const FiredFaults& came, NodeId hit);
+  void add(const FiredFaults& new_faults, NodeId hit);
   void note_reads(const World& world, const StepRecord& record);
 
-  LedgerCounts counts_;
-  MarkNotes marks_;
+  FaultCoverageCounts counts_;
+  CoveragePointRecorder marks_;
   FiredFaults counted_{};                           // fault counters as of the previous event
   std::vector<std::bitset<kLedgerPhases>> before_;  // by node: its phases after its last event
   std::vector<bool> reading_;                       // per client: whether a read is pending
@@ -62,14 +62,14 @@ class Ledger final : public Watcher {
 
 /// The coverage gaps: reachable fault and phase pairs that never occurred ("wipe x reads"), and
 /// coverage points that were never true or never false.
-std::vector<std::string> never_hit(const LedgerCounts& counts);
+std::vector<std::string> never_hit(const FaultCoverageCounts& counts);
 /// The number of fault and phase pairs that never_hit() expects.
 std::size_t expected_pairs();
-/// `ledger_ways` lists every case that never_hit() can return, and `ledger_row` their hit counts in
-/// the same order. A coverage point outcome counts at most once.
-std::vector<std::string> ledger_ways();
-std::vector<u64> ledger_row(const LedgerCounts& counts);
+/// `coverage_case_names` lists every case that never_hit() can return, and `ledger_row` their hit
+/// counts in the same order. A coverage point outcome counts at most once.
+std::vector<std::string> coverage_case_names();
+std::vector<u64> ledger_row(const FaultCoverageCounts& counts);
 /// Formats the counts as a JSON line with the keys "seeds", "pairs", "marks" and "never".
-std::string ledger_json(const LedgerCounts& counts, u64 seeds);
+std::string ledger_json(const FaultCoverageCounts& counts, u64 seeds);
 
 }  // namespace snowflk::sim::scenario

@@ -21,8 +21,8 @@ bool needs_newer_release(const Step& step, const machine::Type& type) {
   std::vector<std::byte> command;
   if (!kv::service_of(&type).encode(words, command)) return false;
   const machine::Replica replica{type, {.cache_bytes = 0}};
-  return replica.judge(command, wire::kFrameMinor).since > kOldestMinor &&
-         replica.machine().older_form(command, kOldestMinor).empty();
+  return replica.classify(command, wire::kFrameMinor).since > kOldestProtocolVersion &&
+         replica.machine().downgrade_command(command, kOldestProtocolVersion).empty();
 }
 
 /// Returns the group and key of an option that needs a newer release, or empty strings.
@@ -38,9 +38,9 @@ std::pair<std::string, std::string> newer_option(const WorldOptions& options) {
 
 }  // namespace
 
-NodeTimes node_defaults(u32 form) {
-  SNOWFLK_ASSERT(form >= 1 && form <= kNewestForm);
-  NodeTimes node;
+NodeSettings node_defaults(u32 form) {
+  SNOWFLK_ASSERT(form >= 1 && form <= kNewestScenarioFormat);
+  NodeSettings node;
   pin_bounds(node);
   if (form == 1) return node;
   // The server defaults of snowflk 0.2, frozen here so that existing scenarios keep their meaning.
@@ -62,9 +62,9 @@ std::string_view named_release(const Scenario& scenario) {
   return release->text == "current" ? kCurrentRelease : std::string_view{release->text};
 }
 
-NodeTimes node_defaults(const Scenario& scenario) {
+NodeSettings node_defaults(const Scenario& scenario) {
   if (named_release(scenario).empty()) return node_defaults(form_of(scenario));
-  NodeTimes node = node_defaults(kNewestForm);
+  NodeSettings node = node_defaults(kNewestScenarioFormat);
   use_features_of(named_release(scenario), node);
   if (named_release(scenario) != "0.2") node.lease_drift_ppm = 110'000;
   return node;
@@ -95,17 +95,17 @@ bool is_old_by_default(const Scenario& scenario) {
   const Value& file = scenario.file;
   return file.find("form") == nullptr && file.find("node", "minor") == nullptr &&
          file.find("node", "release") == nullptr &&
-         quiet_options(scenario).node.minor == kOldestMinor;
+         quiet_options(scenario).node.minor == kOldestProtocolVersion;
 }
 
-std::string advice_on_form() {
-  return R"(without "release": "current", the nodes run )" + release_text(kOldestMinor);
+std::string release_key_hint() {
+  return R"(without "release": "current", the nodes run )" + release_text(kOldestProtocolVersion);
 }
 
 std::optional<ParseError> needs_newer_form(const Scenario& scenario) {
   if (scenario.swarm || scenario.recorded || !scenario.versions.empty()) return std::nullopt;
   if (!is_old_by_default(scenario)) return std::nullopt;
-  const std::string text = "this needs a newer release: " + advice_on_form();
+  const std::string text = "this needs a newer release: " + release_key_hint();
   for (const Step& step : scenario.script) {
     if (step.verb == Verb::upgrade) return std::nullopt;
     if (!needs_newer_release(step, *scenario.type)) continue;

@@ -9,16 +9,16 @@
 
 namespace snowflk::sim::scenario {
 
-inline constexpr u32 kNewestForm = 2;
+inline constexpr u32 kNewestScenarioFormat = 2;
 
-/// REQUIRES: 1 <= form <= kNewestForm.
-NodeTimes node_defaults(u32 form);
+/// REQUIRES: 1 <= form <= kNewestScenarioFormat.
+NodeSettings node_defaults(u32 form);
 ClockOptions clock_defaults(u32 form);
 
 /// The top-level "release", with "current" resolved; empty if the file has none.
 std::string_view named_release(const Scenario& scenario);
 /// The server defaults of the named release, or else those of the file's format version.
-NodeTimes node_defaults(const Scenario& scenario);
+NodeSettings node_defaults(const Scenario& scenario);
 /// Replaces the release "current" in the text of `scenario` by its number, so that the files that a
 /// run saves mean the same to later builds.
 std::string with_pinned_release(std::string_view text, const Scenario& scenario);
@@ -26,7 +26,7 @@ std::string with_pinned_release(std::string_view text, const Scenario& scenario)
 /// Whether the nodes default to an old release because the file sets neither "form" nor "release".
 bool is_old_by_default(const Scenario& scenario);
 /// The hint to print when `is_old_by_default` holds.
-std::string advice_on_form();
+std::string release_key_hint();
 
 /// Finds the first feature that a file uses but its default, old release lacks. The file is still
 /// valid: the nodes reject or ignore the feature.

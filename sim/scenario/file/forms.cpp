@@ -29,7 +29,7 @@ constexpr ValueShape shape_of(std::string_view field) {
   if (field == "keys") return integer_shape(1, 100'000);
   if (field == "pipeline") return integer_shape(1, 1000);
   if (field == "long_value_bytes") return integer_shape(0, 1'000'000);
-  if (field == "upgrade_ahead_max") return integer_shape(1, kVersionsAway);
+  if (field == "upgrade_ahead_max") return integer_shape(1, kVersionOffsetMax);
   if (field == "value_bytes") return integer_shape(0, 60'000);
   for (const BoundRow& row : kBoundRows) {
     if (field != row.field.name) continue;
@@ -37,7 +37,7 @@ constexpr ValueShape shape_of(std::string_view field) {
   }
   if constexpr (std::is_same_v<Member, Duration>) return kDuration;
   if constexpr (std::is_same_v<Member, bool>) return kBoolean;
-  if (field.ends_with("_ppm")) return kShare;
+  if (field.ends_with("_ppm")) return kFractionShape;
   return kNumber;
 }
 
@@ -55,8 +55,8 @@ std::string print_default(std::string_view field, const Member& member) {
 }
 
 template <class Options>
-Form options_form(const Options& defaults) {
-  Form form{.name = Options::kName, .keys = {}};
+ObjectSchema options_form(const Options& defaults) {
+  ObjectSchema form{.name = Options::kName, .keys = {}};
   const auto add = [&]<class Member>(const Field<Options, Member>& field) {
     form.keys.push_back(Key{.name = key_of_field(field.name),
                             .shape = shape_of<Member>(field.name),
@@ -67,13 +67,14 @@ Form options_form(const Options& defaults) {
   return form;
 }
 
-Form options_form(const NodeTimes& defaults) {
-  Form form = options_form<NodeTimes>(defaults);
-  form.keys.insert(form.keys.begin(),
-                   Key{.name = "release",
-                       .shape = word_shape(kReleases),
-                       .means = "The release of snowflk that the nodes run",
-                       .otherwise = std::string{kReleases[defaults.minor - kOldestMinor]}});
+ObjectSchema options_form(const NodeSettings& defaults) {
+  ObjectSchema form = options_form<NodeSettings>(defaults);
+  form.keys.insert(
+      form.keys.begin(),
+      Key{.name = "release",
+          .shape = word_shape(kReleases),
+          .means = "The release of snowflk that the nodes run",
+          .otherwise = std::string{kReleases[defaults.minor - kOldestProtocolVersion]}});
   return form;
 }
 
@@ -81,9 +82,9 @@ Form options_form(const NodeTimes& defaults) {
 /// REQUIRES: all calls for one group pass the same defaults.
 template <class Options>
 ValueShape options_shape(const Options& defaults = {}, const Options& in_form_1 = {}) {
-  static const Form kForm = [&] {
-    Form form = options_form(defaults);
-    const Form first = options_form(in_form_1);
+  static const ObjectSchema kForm = [&] {
+    ObjectSchema form = options_form(defaults);
+    const ObjectSchema first = options_form(in_form_1);
     for (Key& key : form.keys) {
       const std::string& older = first.find(key.name)->otherwise;
       if (older != key.otherwise) key.otherwise += fmt::format(" (form 1: {})", older);
@@ -93,8 +94,8 @@ ValueShape options_shape(const Options& defaults = {}, const Options& in_form_1 
   return form_shape(kForm);
 }
 
-const Form& start_form() {
-  static const Form kForm{
+const ObjectSchema& start_form() {
+  static const ObjectSchema kForm{
       .name = "a starting state",
       .keys = {
           {"term", kNumber, "The current term; the term of the last entry by default"},
@@ -114,14 +115,14 @@ const Form& start_form() {
   return kForm;
 }
 
-const Form& crash_point_form() {
-  static const Form kForm{
+const ObjectSchema& crash_point_form() {
+  static const ObjectSchema kForm{
       .name = "a crash point",
       .keys = {
           {"event", kTerm, "The number of the event that has the effect", true},
           {"node", integer_shape(1, 9), "The node that has the effect", true},
-          {"at", word_shape(moment_words()), "The node crashes right before or after this effect",
-           true},
+          {"at", word_shape(crash_trigger_words()),
+           "The node crashes right before or after this effect", true},
           {"nth", kTerm, "Which effect of this kind in the event: 1 is the first; 1 by default"},
           {"keep", kDigits,
            "Cuts the power and selects the unsynced data that survives, as in a \"power_cut\" "
@@ -129,9 +130,9 @@ const Form& crash_point_form() {
   return kForm;
 }
 
-const Form& fork_form() {
+const ObjectSchema& fork_form() {
   constexpr ValueShape kNumber{.kind = Kind::integer, .low = 0, .high = UINT32_MAX};
-  static const Form kForm{
+  static const ObjectSchema kForm{
       .name = "a fork",
       .keys = {{"event", kNumber, "The fork comes after this many events", true},
                {"seed", kNumber, "The new random seed", true},
@@ -140,8 +141,8 @@ const Form& fork_form() {
   return kForm;
 }
 
-const Form& priorities_form() {
-  static const Form kForm{
+const ObjectSchema& priorities_form() {
+  static const ObjectSchema kForm{
       .name = "priorities",
       .keys = {
           {"depth", integer_shape(1, kPriorityDepthMax),
@@ -183,15 +184,15 @@ std::vector<Key> with_scope_keys(std::vector<Key> keys) {
 
 }  // namespace
 
-const Form& scenario_form() {
+const ObjectSchema& scenario_form() {
   static const ValueShape kStartShape = form_shape(start_form());
   static const ValueShape kStepShape = form_shape(step_form());
   static const ValueShape kForkShape = form_shape(fork_form());
-  static const Form kForm{
+  static const ObjectSchema kForm{
       .name = "a scenario",
       .keys = with_scope_keys({
           {"$schema", kText, "The path of docs/scenario.schema.json, for editors"},
-          {"form", integer_shape(1, i64{kNewestForm}),
+          {"form", integer_shape(1, i64{kNewestScenarioFormat}),
            "The format version. Write 2 for the server defaults of snowflk 0.2. In form 1, the "
            "nodes run snowflk 0.1 without snapshots or repair; 1 by default"},
           {"story", kText, "What happens, in a sentence or two", true},
@@ -224,13 +225,13 @@ const Form& scenario_form() {
            snowflk::print(WorldOptions{}.converge_within)},
           {"network", options_shape<NetworkOptions>(), "Delays and faults of the network"},
           {"disk", options_shape<DiskOptions>(), "Disk latencies and faults"},
-          {"clock", options_shape(clock_defaults(kNewestForm), clock_defaults(1)),
+          {"clock", options_shape(clock_defaults(kNewestScenarioFormat), clock_defaults(1)),
            "Clock drift and offset"},
           {"faults", options_shape<FaultOptions>(),
            "Random faults: mean intervals, where 0s means never"},
           {"workload", options_shape<WorkloadOptions>(),
            "The random client workload; there are no clients by default"},
-          {"node", options_shape(node_defaults(kNewestForm), node_defaults(1)),
+          {"node", options_shape(node_defaults(kNewestScenarioFormat), node_defaults(1)),
            "The options of the nodes"},
           {"start", ValueShape{.kind = Kind::by_node, .element = &kStartShape},
            "The terms, votes and logs with which these nodes start; the others start empty"},
@@ -255,9 +256,9 @@ const Form& scenario_form() {
   return kForm;
 }
 
-const Form& step_form() {
-  static const Form kForm = [] {
-    Form form{.name = "a step", .keys = {}};
+const ObjectSchema& step_form() {
+  static const ObjectSchema kForm = [] {
+    ObjectSchema form{.name = "a step", .keys = {}};
     const auto add = [&](const StepKey& key) {
       if (form.find(key.name) != nullptr) return;
       form.keys.push_back(Key{.name = key.name, .shape = key.shape, .means = key.means});
@@ -265,8 +266,8 @@ const Form& step_form() {
     for (const StepKey& key : keys_of_every_step()) add(key);
     for (const VerbRow& row : verb_rows()) {
       add(row.key);
-      for (const std::string_view name : row.needs) add(key_beside_verb(name));
-      for (const std::string_view name : row.may_have) add(key_beside_verb(name));
+      for (const std::string_view name : row.needs) add(argument_key(name));
+      for (const std::string_view name : row.may_have) add(argument_key(name));
     }
     return form;
   }();

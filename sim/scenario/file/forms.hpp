@@ -7,9 +7,9 @@
 
 namespace snowflk::sim::scenario {
 
-const Form& scenario_form();
+const ObjectSchema& scenario_form();
 /// The schema of a script step, derived from verb_rows().
-const Form& step_form();
+const ObjectSchema& step_form();
 
 /// The key of an option's field in a scenario: "loss" for "loss_ppm", "delay_min" for
 /// "delay_min_ns".

@@ -45,22 +45,22 @@ void apply_duration(const Value& file, std::string_view key, Duration& member) {
   if (const Value* value = file.find(key)) member = *parse_duration(value->text);
 }
 
-bool said(const Value& file, std::string_view group, std::string_view key) {
+bool file_sets(const Value& file, std::string_view group, std::string_view key) {
   return file.find(group, key) != nullptr;
 }
 
-void apply_release(const Value& file, NodeTimes& node) {
-  if (!said(file, "node", "release")) return;
+void apply_release(const Value& file, NodeSettings& node) {
+  if (!file_sets(file, "node", "release")) return;
   const std::string_view name = file.find("node", "release")->text;
-  node.minor =
-      kOldestMinor + static_cast<u32>(std::ranges::find(kReleases, name) - kReleases.begin());
+  node.minor = kOldestProtocolVersion +
+               static_cast<u32>(std::ranges::find(kReleases, name) - kReleases.begin());
 }
 
 /// Whether the scenario may name nodes. The parser checked these names against scenario.nodes, so
 /// the cluster must have at least so many.
 bool names_nodes(const Scenario& scenario) {
   return !scenario.script.empty() || !scenario.start.empty() || !scenario.versions.empty() ||
-         std::ranges::any_of(scenario.expect, [](const Claim& claim) {
+         std::ranges::any_of(scenario.expect, [](const ScenarioExpectation& claim) {
            return claim.node.number != 0 || claim.other.number != 0;
          });
 }
@@ -71,22 +71,22 @@ void fit_minorities(const Value& file, WorldOptions& options) {
   // Only one kind of generated single-node world enables corruption, and does so deliberately.
   const bool drawn_alone =
       options.nodes == 1 && file.find("nodes") == nullptr && options.node.minor >= 5;
-  if (!said(file, "faults", "rot_nodes_max") && !drawn_alone) {
+  if (!file_sets(file, "faults", "rot_nodes_max") && !drawn_alone) {
     most = std::min(most, options.safety_only ? options.nodes : minority);
   }
   if (file.find("nodes") == nullptr) most = std::min(most, options.nodes);
-  if (!said(file, "disk", "weak_nodes")) {
+  if (!file_sets(file, "disk", "weak_nodes")) {
     options.disk.weak_nodes = std::min(options.disk.weak_nodes, options.nodes);
   }
-  if (!said(file, "faults", "left_out_max")) {
+  if (!file_sets(file, "faults", "left_out_max")) {
     options.faults.left_out_max = std::min(options.faults.left_out_max, minority);
   }
 }
 
-void fit_times(const Value& file, NodeTimes& node) {
-  const bool min = said(file, "node", "election_timeout_min");
-  const bool max = said(file, "node", "election_timeout_max");
-  const bool heartbeat = said(file, "node", "heartbeat_interval");
+void fit_times(const Value& file, NodeSettings& node) {
+  const bool min = file_sets(file, "node", "election_timeout_min");
+  const bool max = file_sets(file, "node", "election_timeout_max");
+  const bool heartbeat = file_sets(file, "node", "heartbeat_interval");
   Duration& least = node.election_timeout_min;
   Duration& most = node.election_timeout_max;
   if (!min && max) least = std::min(least, most);
@@ -98,9 +98,9 @@ void fit_times(const Value& file, NodeTimes& node) {
   if (!heartbeat && node.heartbeat_interval >= least) node.heartbeat_interval = least / 3;
 }
 
-void fit_sizes(const Value& file, NodeTimes& node) {
-  const bool segment = said(file, "node", "segment_bytes");
-  const bool batch = said(file, "node", "batch_bytes_max");
+void fit_sizes(const Value& file, NodeSettings& node) {
+  const bool segment = file_sets(file, "node", "segment_bytes");
+  const bool batch = file_sets(file, "node", "batch_bytes_max");
   if (!batch) node.batch_bytes_max = std::min(node.batch_bytes_max, node.segment_bytes / 4);
   constexpr u64 kBlocks = 4096;
   const u64 room = (node.batch_bytes_max * 4 + kBlocks - 1) / kBlocks * kBlocks;
@@ -116,21 +116,21 @@ void fit_members(const Scenario& scenario, WorldOptions& options) {
   const Value& file = scenario.file;
   const bool is_fixed = file.find("nodes") != nullptr || names_nodes(scenario) ||
                         options.node.minor < raft::kWholeRaftSince;
-  if (!is_fixed || said(file, "node", "founders")) return;
+  if (!is_fixed || file_sets(file, "node", "founders")) return;
   options.node.founders = 0;
-  if (!said(file, "faults", "change_every")) options.faults.change_every = Duration{0};
+  if (!file_sets(file, "faults", "change_every")) options.faults.change_every = Duration{0};
 }
 
 /// Adjusts generated options that conflict with those set in the file.
-void fit_draw(const Scenario& scenario, WorldOptions& options) {
+void reconcile_generated_options(const Scenario& scenario, WorldOptions& options) {
   // If the file adds its own faults, the cluster may be unable to detect a disk rollback.
   const bool disturbs = has_any(scenario.file, {"network", "disk", "faults", "script"});
-  if (disturbs && !said(scenario.file, "faults", "roll_back_every")) {
+  if (disturbs && !file_sets(scenario.file, "faults", "roll_back_every")) {
     options.faults.roll_back_every = Duration{0};
   }
   // Resolving a divergence needs a majority of correct replicas, which permanent faults may
   // prevent.
-  if (options.faults.left_out_max != 0 && !said(scenario.file, "faults", "diverge_every")) {
+  if (options.faults.left_out_max != 0 && !file_sets(scenario.file, "faults", "diverge_every")) {
     options.faults.diverge_every = Duration{0};
   }
   fit_members(scenario, options);
@@ -151,30 +151,31 @@ bool has_chaos(const Value& file) {
 WorldOptions quiet_options(const Scenario& scenario) {
   WorldOptions options;
   options.node = node_defaults(scenario);
-  options.clock = clock_defaults(named_release(scenario).empty() ? form_of(scenario) : kNewestForm);
+  options.clock =
+      clock_defaults(named_release(scenario).empty() ? form_of(scenario) : kNewestScenarioFormat);
   const bool lasts = scenario.script.empty() && has_chaos(scenario.file);
   options.chaos = lasts ? kChaosDefault : Duration{0};
   if (scenario.file.find("workload") == nullptr) {
     options.workload.clients = 0;
     options.workload.operations = 0;
   }
-  if (scenario.comes_to_rest()) {
+  if (scenario.quiesces_after_steps()) {
     options.network.delay_min = options.network.delay_mean = Duration{0};
     options.disk.read_mean = options.disk.write_mean = options.disk.sync_mean = Duration{0};
   }
   if (scenario.type->newest_version() > 1) {
     options.node.minor = std::max<u32>(options.node.minor, wire::TypeVersion::kSince);
   }
-  options.disk.waiting_is_under_way = scenario.under_way;
+  options.disk.queued_counts_as_in_flight = scenario.under_way;
   return options;
 }
 
 WorldOptions drawn_options(const Scenario& scenario, u64 seed) {
   WorldOptions options = swarm_options(seed, scenario.generator, scenario.mode, *scenario.type);
-  scenario.system().adapt_drawn(options, scenario.user_code);
+  scenario.system().adapt_generated(options, scenario.user_code);
   swarm::limit_to(scenario.scope, options);
   if (!named_release(scenario).empty()) {  // The seed still chooses the features and settings.
-    const NodeTimes released = node_defaults(scenario);
+    const NodeSettings released = node_defaults(scenario);
     options.node.minor = released.minor;
     options.node.records_log_end = released.records_log_end;
     options.versions.clear();
@@ -210,7 +211,7 @@ WorldOptions options_of(const Scenario& scenario, WorldOptions base) {
   apply(file, base.workload);
   apply(file, base.node);
   apply_release(file, base.node);
-  if (scenario.swarm) fit_draw(scenario, base);
+  if (scenario.swarm) reconcile_generated_options(scenario, base);
   return base;
 }
 

@@ -27,10 +27,11 @@ constexpr u64 kHashKey = 0x7363656e6172696fULL;
 std::optional<ParseError> check_head(const Value& file, Names& names) {
   if (file.kind != ValueKind::object) return check(file, scenario_form(), "$", names);
   // Check the format version first: a newer one may have keys that this build does not know.
-  if (const Value* form = file.find("form"); form != nullptr && form->integer > kNewestForm) {
+  if (const Value* form = file.find("form");
+      form != nullptr && form->integer > kNewestScenarioFormat) {
     return error_at_key(file, "form",
                         fmt::format("form {} needs a newer snowflk: this one reads forms 1 to {}",
-                                    form->integer, kNewestForm));
+                                    form->integer, kNewestScenarioFormat));
   }
   const Value* nodes = file.find("nodes");
   const bool counted = nodes != nullptr && nodes->kind == ValueKind::integer &&
@@ -84,14 +85,18 @@ std::optional<ParseError> unsupported_part(const Scenario& scenario) {
   for (const Step& step : scenario.compacted) keep(step, system.unsupported_key("snapshot"));
   for (const Step& step : scenario.script) {
     keep(step, system.unsupported_step(step, scenario.user_code));
-    for (const Claim& claim : step.claims()) keep(claim, system.unsupported_claim(claim));
+    for (const ScenarioExpectation& claim : step.claims()) {
+      keep(claim, system.unsupported_expectation(claim));
+    }
   }
-  for (const Claim& claim : scenario.expect) keep(claim, system.unsupported_claim(claim));
+  for (const ScenarioExpectation& claim : scenario.expect) {
+    keep(claim, system.unsupported_expectation(claim));
+  }
   return first;
 }
 
 /// Checks that "swarm", "mode" and "generator" fit together.
-std::optional<ParseError> wrong_draw(const Value& file, const Scenario& scenario) {
+std::optional<ParseError> validate_generator(const Value& file, const Scenario& scenario) {
   const std::optional<Mode> fixed = scenario.system().fixed_mode();
   if (fixed && scenario.mode != *fixed) {
     return error_at_key(file, "mode",
@@ -108,7 +113,7 @@ std::optional<ParseError> wrong_draw(const Value& file, const Scenario& scenario
                                   name_of(scenario.mode)));
 }
 
-std::optional<ParseError> wrong_release(const Value& file) {
+std::optional<ParseError> validate_release(const Value& file) {
   const Value* minor = file.find("node", "minor");
   if (minor == nullptr || file.find("node", "release") == nullptr) return std::nullopt;
   return ParseError{
@@ -142,10 +147,11 @@ std::optional<ParseError> add_expect(const Value& file, const Names& names, Scen
 
 // Finds the line that caused the validation error `why`, by validating each initial log and each
 // option group on its own.
-ParseError wrong_together(const Scenario& scenario, const WorldOptions& options, std::string why) {
+ParseError locate_option_error(const Scenario& scenario, const WorldOptions& options,
+                               std::string why) {
   WorldOptions newer = options;
-  newer.node.minor = node_defaults(kNewestForm).minor;
-  if (is_old_by_default(scenario) && !invalid(newer)) why += ": " + advice_on_form();
+  newer.node.minor = node_defaults(kNewestScenarioFormat).minor;
+  if (is_old_by_default(scenario) && !invalid(newer)) why += ": " + release_key_hint();
   const Value& file = scenario.file;
   const Value* start = file.find("start");
   for (std::size_t at = 0; start != nullptr && at < start->items.size(); ++at) {
@@ -156,7 +162,7 @@ ParseError wrong_together(const Scenario& scenario, const WorldOptions& options,
                       .text = std::move(why)};
   }
   if (start != nullptr && contradiction_at_start(options)) return error_at_key(file, "start", why);
-  const auto wrong_alone = [&](auto group) {
+  const auto is_group_invalid = [&](auto group) {
     WorldOptions alone;
     alone.nodes = options.nodes;
     alone.system = options.system;
@@ -164,18 +170,20 @@ ParseError wrong_together(const Scenario& scenario, const WorldOptions& options,
     alone.*group = options.*group;
     return invalid(alone).has_value();
   };
-  for (const auto& [name, wrong] : {std::pair{"network", wrong_alone(&WorldOptions::network)},
-                                    std::pair{"disk", wrong_alone(&WorldOptions::disk)},
-                                    std::pair{"clock", wrong_alone(&WorldOptions::clock)},
-                                    std::pair{"faults", wrong_alone(&WorldOptions::faults)},
-                                    std::pair{"workload", wrong_alone(&WorldOptions::workload)},
-                                    std::pair{"node", wrong_alone(&WorldOptions::node)}}) {
+  for (const auto& [name, wrong] :
+       {std::pair{"network", is_group_invalid(&WorldOptions::network)},
+        std::pair{"disk", is_group_invalid(&WorldOptions::disk)},
+        std::pair{"clock", is_group_invalid(&WorldOptions::clock)},
+        std::pair{"faults", is_group_invalid(&WorldOptions::faults)},
+        std::pair{"workload", is_group_invalid(&WorldOptions::workload)},
+        std::pair{"node", is_group_invalid(&WorldOptions::node)}}) {
     if (wrong && file.find(name) != nullptr) return error_at_key(file, name, std::move(why));
   }
   return ParseError{.line = file.line, .path = "$", .text = std::move(why)};
 }
 
-std::optional<ParseError> wrong_compaction(const Scenario& scenario, const WorldOptions& options) {
+std::optional<ParseError> validate_compaction(const Scenario& scenario,
+                                              const WorldOptions& options) {
   if (options.node.compacts_on_request) return std::nullopt;
   for (const auto* steps : {&scenario.compacted, &scenario.script}) {
     for (const Step& step : *steps) {
@@ -207,8 +215,8 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   add_head(*file, scenario);
   if (auto wrong = add_scope(*file, scenario)) return std::unexpected(*wrong);
   if (auto wrong = add_start(*file, scenario)) return std::unexpected(*wrong);
-  if (auto wrong = wrong_draw(*file, scenario)) return std::unexpected(*wrong);
-  if (auto wrong = wrong_release(*file)) return std::unexpected(*wrong);
+  if (auto wrong = validate_generator(*file, scenario)) return std::unexpected(*wrong);
+  if (auto wrong = validate_release(*file)) return std::unexpected(*wrong);
   if (!scenario.property.empty() && !scenario.verdict) {
     return std::unexpected(error_at_key(
         *file, "property", "\"property\" needs \"verdict\": a run that passes breaks no property"));
@@ -223,10 +231,10 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   scenario.hash = hash64(as_bytes(bytes), kHashKey);
   const WorldOptions options = options_of(scenario, quiet_options(scenario));
   if (auto why = invalid(options)) {
-    return std::unexpected(wrong_together(scenario, options, *std::move(why)));
+    return std::unexpected(locate_option_error(scenario, options, *std::move(why)));
   }
-  if (auto wrong = wrong_compaction(scenario, options)) return std::unexpected(*wrong);
-  if (auto wrong = loses_committed_entry(scenario, founders_of(options))) {
+  if (auto wrong = validate_compaction(scenario, options)) return std::unexpected(*wrong);
+  if (auto wrong = loses_committed_entry(scenario, initial_member_count(options))) {
     return std::unexpected(*wrong);
   }
   return scenario;

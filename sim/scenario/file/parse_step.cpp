@@ -48,7 +48,7 @@ void read_values(const Value& value, std::span<const StepKey> keys, Step& step) 
 }
 
 /// Checks the constraints that the step schema cannot express.
-std::optional<ParseError> wrong_use(const StepText& text) {
+std::optional<ParseError> validate_use(const StepText& text) {
   const std::string as = text_member(text.value, "as");
   if (parse_node_number(as) || as == kAllNodes || as == kAnyNode) {
     return text.error("as", fmt::format("\"{}\" cannot be a name", as));
@@ -72,8 +72,8 @@ std::expected<Step, ParseError> parse_step(const Value& value, const std::string
   if (auto wrong = find_verb(value, step)) return std::unexpected(*wrong);
   if (step.verb != Verb::none) read_values(value, {&row_of(step.verb).key, 1}, step);
   read_values(value, keys_of_every_step(), step);
-  read_values(value, keys_beside_verbs(), step);
-  if (auto wrong = wrong_use({.value = value, .step = step, .names = names})) {
+  read_values(value, argument_keys(), step);
+  if (auto wrong = validate_use({.value = value, .step = step, .names = names})) {
     return std::unexpected(*wrong);
   }
   const std::string name = text_member(value, "as");

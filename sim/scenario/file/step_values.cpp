@@ -87,7 +87,7 @@ void read_value(const StepKey& key, const Value& value, Step& step) {
                  [&](std::vector<LinkRef>*) {
                    for (const Value* item : items_of(&value)) add_link(*item, step);
                  },
-                 [&](std::vector<Claim>* claims) {
+                 [&](std::vector<ScenarioExpectation>* claims) {
                    if (value.kind == ValueKind::text) {
                      step.args<ConditionArgs>().keyword = value.text;
                    } else {
@@ -111,7 +111,7 @@ std::string write_value(const StepKey& key, Step& step) {
                                                                       : nodes_text(step, *nodes);
                  },
                  [&](std::vector<LinkRef>*) { return links_text(step); },
-                 [&](std::vector<Claim>*) {
+                 [&](std::vector<ScenarioExpectation>*) {
                    const std::string& keyword = step.args<ConditionArgs>().keyword;
                    return keyword.empty() ? std::string{"{}"} : json_text(keyword);
                  }},

@@ -45,7 +45,7 @@ std::string value_text(std::string_view field, const Member& member) {
   } else if constexpr (std::is_same_v<Member, bool>) {
     return member ? "true" : "false";
   } else {
-    if (field == "minor") return json_text(kReleases[member - kOldestMinor]);
+    if (field == "minor") return json_text(kReleases[member - kOldestProtocolVersion]);
     if (field.ends_with("_ppm")) return json_text(fmt::format("{}/1000000", member));
     return fmt::format("{}", member);
   }
@@ -165,9 +165,9 @@ std::string write_step(Step step) {
   const VerbRow& row = row_of(step.verb);
   members.add(row.key.name, write_value(row.key, step));
   for (const std::string_view name : row.needs) {
-    members.add(name, write_value(key_beside_verb(name), step));
+    members.add(name, write_value(argument_key(name), step));
   }
-  for (const std::string_view name : row.may_have) add_if_set(key_beside_verb(name));
+  for (const std::string_view name : row.may_have) add_if_set(argument_key(name));
   return members.object();
 }
 

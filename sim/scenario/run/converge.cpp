@@ -29,7 +29,7 @@ void release_holds(RunState& run) {
 }
 
 bool leave_out_drawn(RunState& run) {
-  for (const LeftOut& left_out : run.world.system().draw_left_out(run.change())) {
+  for (const FaultyNode& left_out : run.world.system().choose_permanent_faults(run.change())) {
     run.controls().leave_out(left_out.node, left_out.fault);
   }
   return run.settle();
@@ -48,7 +48,8 @@ bool converge(RunState& run) {
   run.change().heal();
   run.change().limit_operations(kOperationsAfterHealing * run.world.options().workload.clients);
   // Cap the think time, so that every client can finish before the deadline.
-  run.change().hurry_clients(run.world.options().converge_within / (8 * kOperationsAfterHealing));
+  run.change().cap_client_think_time(run.world.options().converge_within /
+                                     (8 * kOperationsAfterHealing));
   const VirtualTime limit = run.world.now() + run.world.options().converge_within;
   if (!run.settle()) return false;  // Restarts the nodes that read corrupt data.
   return run.world.system().converges(run, limit);

@@ -91,8 +91,8 @@ Evidence evidence_of(RunState& run, const std::string& missed) {
   const auto count = [](bool holds) -> u64 { return holds ? 1 : 0; };
   const bool plans_crashes =
       options.faults.process_crash_every + options.faults.machine_crash_every != Duration{0};
-  const u64 crashes = run.fired[fired_place(FaultClass::process_crash)] +
-                      run.fired[fired_place(FaultClass::machine_crash)];
+  const u64 crashes = run.fired[fault_counter_index(FaultClass::process_crash)] +
+                      run.fired[fault_counter_index(FaultClass::machine_crash)];
   const bool has_clients = options.workload.clients != 0 && options.workload.operations != 0;
   const auto skip_reason = run.checks->checked().skip_reason_at(Property{"linearizability"}.index);
   Evidence evidence{.runs = 1,

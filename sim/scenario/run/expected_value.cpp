@@ -64,9 +64,9 @@ Value as_struct(const Value& list) {
 }
 
 /// Recursively compares a reply from a user-defined state machine with `expected`.
-bool is_answer_of(const Value& expected, const Value& found) {
-  if (found.kind == ValueKind::text) return is_word_of(expected, found.text);
-  if (has_items(found)) return items_fit(expected, found, is_answer_of);
+bool typed_reply_matches(const Value& expected, const Value& found) {
+  if (found.kind == ValueKind::text) return encoded_field_matches(expected, found.text);
+  if (has_items(found)) return items_fit(expected, found, typed_reply_matches);
   if (expected.kind == ValueKind::boolean && found.kind == ValueKind::integer) {
     return found.integer == (expected.boolean ? 1 : 0);
   }
@@ -75,13 +75,14 @@ bool is_answer_of(const Value& expected, const Value& found) {
 
 }  // namespace
 
-bool is_word_of(const Value& expected, std::string_view word) {
+bool encoded_field_matches(const Value& expected, std::string_view word) {
   if (!has_items(expected)) return plain_text(expected).value_or("null") == word;
   const auto found = parse_json(word);
   return found && is_equal(expected, *found);
 }
 
-std::optional<std::string> other_reply(const Value& expected, std::string_view resp, bool of_type) {
+std::optional<std::string> reply_mismatch(const Value& expected, std::string_view resp,
+                                          bool of_type) {
   wire::ReplyParser parser;
   if (parser.parse(as_bytes(resp)) != wire::ReplyParser::Status::reply) {
     return "with a list that is too long to be compared";
@@ -94,7 +95,9 @@ std::optional<std::string> other_reply(const Value& expected, std::string_view r
   }
   // At the top level, null matches only a nil reply, not the string "null".
   const bool has_words = of_type && expected.kind != ValueKind::null;
-  if (has_words ? is_answer_of(expected, found) : is_equal(expected, found)) return std::nullopt;
+  if (has_words ? typed_reply_matches(expected, found) : is_equal(expected, found)) {
+    return std::nullopt;
+  }
   return print(found);
 }
 

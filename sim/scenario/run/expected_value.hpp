@@ -14,10 +14,11 @@ namespace snowflk::sim::scenario {
 
 /// Returns nullopt if the RESP2 reply `resp` matches, or else the reply in scenario syntax.
 /// `of_type` is true for a user-defined state machine, whose strings may hold JSON.
-std::optional<std::string> other_reply(const Value& expected, std::string_view resp, bool of_type);
+std::optional<std::string> reply_mismatch(const Value& expected, std::string_view resp,
+                                          bool of_type);
 
 /// Whether a field's text encoding (snowflk/text.hpp) matches `expected`.
-bool is_word_of(const Value& expected, std::string_view word);
+bool encoded_field_matches(const Value& expected, std::string_view word);
 
 /// Formats a value for an error message: "\"5\"", "nil", "[1, 2]".
 std::string print(const Value& value);

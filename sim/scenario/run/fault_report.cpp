@@ -34,7 +34,7 @@ void add(const Options& options, std::vector<DrawnFault>& faults) {
   const auto look_at = [&]<class Member>(const Field<Options, Member>& field) {
     if constexpr (!std::is_same_v<Member, bool>) {
       const Member& member = options.*field.member;
-      if (!brings_faults<Member>(field.name) || member == defaults.*field.member) return;
+      if (!enables_faults<Member>(field.name) || member == defaults.*field.member) return;
       faults.push_back({std::string{fault_name(field.name)}, strength(field.name, member)});
     }
   };
@@ -51,48 +51,50 @@ constexpr bool is_counted_by_events(FaultClass kind) {
 
 }  // namespace
 
-void count_fault(const Happening& what, FiredFaults& fired) {
+void count_fault(const EventPayload& what, FiredFaults& fired) {
   using enum FaultClass;
-  const auto count = [&](FaultClass kind) { fired[fired_place(kind)] += 1; };
+  const auto count = [&](FaultClass kind) { fired[fault_counter_index(kind)] += 1; };
   std::visit(
-      Overloaded{
-          [&](const NodeCrashed& e) {
-            count(e.kind == CrashKind::process ? process_crash : machine_crash);
-          },
-          [&](const ClusterSplit&) { count(partition); }, [&](const DiskRotted&) { count(rot); },
-          [&](const DiskBlemished& e) {
-            if (e.kind == SectorFaultKind::bad_sector) count(bad_sector);
-          },
-          [&](const FileLost&) { count(lost_file); }, [&](const NodeUpgraded&) { count(upgrade); },
-          [&](const RangeDamaged&) { count(damaged_range); },
-          [&](const NodeLeftOut&) { fired[fired_place("left_out")] += 1; }, [](const auto&) {}},
+      Overloaded{[&](const NodeCrashed& e) {
+                   count(e.kind == CrashKind::process ? process_crash : machine_crash);
+                 },
+                 [&](const ClusterSplit&) { count(partition); },
+                 [&](const DiskBitFlipped&) { count(rot); },
+                 [&](const SectorFaultInjected& e) {
+                   if (e.kind == SectorFaultKind::bad_sector) count(bad_sector);
+                 },
+                 [&](const FileLost&) { count(lost_file); },
+                 [&](const NodeUpgraded&) { count(upgrade); },
+                 [&](const RangeDamaged&) { count(damaged_range); },
+                 [&](const NodeFailedPermanently&) { fired[fault_counter_index("left_out")] += 1; },
+                 [](const auto&) {}},
       what);
 }
 
 void add_counters(const World& world, FiredFaults& fired) {
   const NetworkCounters& network = world.links().network().counters();
-  fired[fired_place("loss")] += network.lost;
-  fired[fired_place("duplicate")] += network.duplicated;
-  fired[fired_place("flip")] += network.damaged;
-  fired[fired_place("queue")] += network.queue_drops;
-  fired[fired_place("straggler")] += network.stragglers;
-  fired[fired_place("late_answer")] += network.late_answers;
-  fired[fired_place("impossible")] += network.impossible;
+  fired[fault_counter_index("loss")] += network.lost;
+  fired[fault_counter_index("duplicate")] += network.duplicated;
+  fired[fault_counter_index("flip")] += network.damaged;
+  fired[fault_counter_index("queue")] += network.queue_drops;
+  fired[fault_counter_index("straggler")] += network.stragglers;
+  fired[fault_counter_index("late_answer")] += network.late_answers;
+  fired[fault_counter_index("impossible")] += network.impossible;
   for (u32 id = 1; id <= world.size(); ++id) {
     const DiskCounters& disk = world.host(NodeId{id}).disk.counters();
-    fired[fired_place("write_error")] += disk.write_errors;
-    fired[fired_place("sync_error")] += disk.sync_errors;
-    fired[fired_place("read_error")] += disk.read_errors;
-    fired[fired_place("short_write")] += disk.short_writes;
-    fired[fired_place("short_read")] += disk.short_reads;
-    fired[fired_place("writeback")] += disk.writebacks;
-    fired[fired_place("no_space")] += disk.no_space;
-    fired[fired_place("garbage")] += disk.garbage;
-    fired[fired_place("lying_sync")] += disk.lies;
+    fired[fault_counter_index("write_error")] += disk.write_errors;
+    fired[fault_counter_index("sync_error")] += disk.sync_errors;
+    fired[fault_counter_index("read_error")] += disk.read_errors;
+    fired[fault_counter_index("short_write")] += disk.short_writes;
+    fired[fault_counter_index("short_read")] += disk.short_reads;
+    fired[fault_counter_index("writeback")] += disk.writebacks;
+    fired[fault_counter_index("no_space")] += disk.no_space;
+    fired[fault_counter_index("garbage")] += disk.garbage;
+    fired[fault_counter_index("lying_sync")] += disk.lies;
   }
   for (const FaultRow& row : kFaultRows) {
     if (is_counted_by_events(row.kind)) continue;
-    fired[fired_place(row.kind)] += world.faults().counted(row.kind);
+    fired[fault_counter_index(row.kind)] += world.faults().counted(row.kind);
   }
 }
 
@@ -101,24 +103,24 @@ std::vector<DrawnFault> drawn_faults(const WorldOptions& options) {
   add(options.network, faults);
   add(options.disk, faults);
   add(options.faults, faults);
-  const auto add_share = [&](const char* name, u32 ppm) {
+  const auto add_probability = [&](const char* name, u32 ppm) {
     if (ppm != 0) faults.push_back({name, percent(ppm)});
   };
-  add_share("empty", options.workload.empty_ppm);
-  add_share("loyal", options.workload.loyal_ppm);
+  add_probability("empty", options.workload.empty_ppm);
+  add_probability("loyal", options.workload.loyal_ppm);
   for (const BoundRow& row : kBoundRows) {
     const u64 bound = options.node.*row.field.member;
-    if (bound == kUsualBounds.*row.field.member) continue;
+    if (bound == kDefaultNodeLimits.*row.field.member) continue;
     faults.push_back({std::string{fault_name(row.field.name)}, fmt::format("{}", bound)});
   }
-  add_share("drift", options.clock.drift_ppm_max);
+  add_probability("drift", options.clock.drift_ppm_max);
   if (options.clock.wall_offset_max != Duration{0}) {
     faults.push_back({"wall_offset", rounded(options.clock.wall_offset_max)});
   }
   return faults;
 }
 
-std::string phrase_drawn(const WorldOptions& options) {
+std::string format_generated_options(const WorldOptions& options) {
   const auto& [network, disk, workload, node] =
       std::tie(options.network, options.disk, options.workload, options.node);
   const auto& faults = options.faults;
@@ -163,7 +165,7 @@ void add_fired(const FiredFaults& run, FiredFaults& sum) {
   for (std::size_t at = 0; at < kFiredCount; ++at) sum[at] += run[at];
 }
 
-std::string phrase_fired(const FiredFaults& fired) {
+std::string format_fault_counts(const FiredFaults& fired) {
   std::string text;
   for (std::size_t at = 0; at < kFiredCount; ++at) {
     if (fired[at] != 0) text += fmt::format(" {}={}", fired_name(at), fired[at]);

@@ -19,10 +19,10 @@ inline constexpr std::array<std::string_view, 17> kOtherFaults{
     "write_error", "sync_error", "read_error", "short_write", "short_read", "writeback",
     "no_space",    "garbage",    "lying_sync", "left_out",    "impossible"};
 inline constexpr std::size_t kFiredCount = kOtherFaults.size() + kFaultClassCount;
-consteval std::size_t fired_place(std::string_view other) {
+consteval std::size_t fault_counter_index(std::string_view other) {
   return static_cast<std::size_t>(std::ranges::find(kOtherFaults, other) - kOtherFaults.begin());
 }
-constexpr std::size_t fired_place(FaultClass kind) {
+constexpr std::size_t fault_counter_index(FaultClass kind) {
   return kOtherFaults.size() + static_cast<std::size_t>(kind);
 }
 constexpr std::string_view fired_name(std::size_t place) {
@@ -30,18 +30,18 @@ constexpr std::string_view fired_name(std::size_t place) {
   return name_of(static_cast<FaultClass>(place - kOtherFaults.size()));
 }
 
-/// Occurrences of each kind of fault, whether random or scripted. Indexed by `fired_place`.
+/// Occurrences of each kind of fault, whether random or scripted. Indexed by `fault_counter_index`.
 using FiredFaults = std::array<u64, kFiredCount>;
 
 /// Counts the event if it is a fault with several possible causes, such as a crash.
-void count_fault(const Happening& what, FiredFaults& fired);
+void count_fault(const EventPayload& what, FiredFaults& fired);
 /// Adds the cumulative network, disk and fault class counters. Call at most once per `fired`.
 void add_counters(const World& world, FiredFaults& fired);
 
 /// Whether an option enables faults: true for probabilities, intervals and limits, but not for
 /// fault durations or for rot_nodes_max, which several classes share.
 template <class Member>
-constexpr bool brings_faults(std::string_view field) {
+constexpr bool enables_faults(std::string_view field) {
   if constexpr (std::is_same_v<Member, Duration>) return field.ends_with("_every_ns");
   return !std::is_same_v<Member, bool> && field != "rot_nodes_max";
 }
@@ -61,10 +61,10 @@ struct DrawnFault {
 std::vector<DrawnFault> drawn_faults(const WorldOptions& options);
 
 /// Formats the generated options: "nodes=5 chaos=8.2s delay=1ms+2ms ... loss=12.3%".
-std::string phrase_drawn(const WorldOptions& options);
+std::string format_generated_options(const WorldOptions& options);
 /// Adds the counts of one run to those of others.
 void add_fired(const FiredFaults& run, FiredFaults& sum);
 /// Formats the non-zero counts: "loss=120 process_crash=3".
-std::string phrase_fired(const FiredFaults& fired);
+std::string format_fault_counts(const FiredFaults& fired);
 
 }  // namespace snowflk::sim::scenario

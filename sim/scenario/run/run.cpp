@@ -19,7 +19,7 @@ bool finish_chaos(RunState& run) {
 }
 
 /// A scenario with a "verdict" is a negative test: it passes only if that violation occurs.
-void judge_verdict(RunState& run) {
+void check_expected_verdict(RunState& run) {
   const Scenario& scenario = *run.scenario;
   if (!scenario.verdict) return;
   if (run.violation && run.violation->kind == ViolationKind::mistake) return;
@@ -41,32 +41,34 @@ void judge_verdict(RunState& run) {
 }
 
 /// With checkers disabled, heals the cluster and runs for a fixed time.
-bool calm_down(RunState& run) {
+bool heal_and_run(RunState& run) {
   constexpr Duration kCalm = seconds(2);
   run.change().heal();
   return run.run_for(kCalm);
 }
 
 /// Runs the phases after the script. Returns false on a violation.
-bool do_rest(RunState& run) {
+bool run_after_script(RunState& run) {
   if (run.watcher != nullptr && !run.scenario->script.empty()) {
-    say_logs(run, run.world.nodes());
+    print_logs(run, run.world.nodes());
   }
   if (!finish_chaos(run)) return false;
-  if (!run.scenario->checked) return !run.scenario->heal || calm_down(run);
-  const bool as_told = !run.chaos_is_over;
-  if (as_told && !all_orders_came(run)) return false;
+  if (!run.scenario->checked) return !run.scenario->heal || heal_and_run(run);
+  const bool script_completed = !run.crash_point_reached;
+  if (script_completed && !check_deferred_faults_fired(run)) return false;
   if (!run.scenario->script.empty()) run.checks->probe_nodes(run.world);
   run.checks->look(run.world);
   if (run.adopt_finding() || !run.world.system().probe_under_faults(run)) return false;
-  if ((run.scenario->heal || !as_told) && !converge(run) && !run.apply_waiver()) return false;
-  return !as_told || check_claims(run, run.scenario->expect);
+  if ((run.scenario->heal || !script_completed) && !converge(run) && !run.apply_waiver()) {
+    return false;
+  }
+  return !script_completed || check_expectations(run, run.scenario->expect);
 }
 
 }  // namespace
 
-bool check_claims(RunState& run, std::span<const Claim> claims) {
-  for (const Claim& claim : claims) {
+bool check_expectations(RunState& run, std::span<const ScenarioExpectation> claims) {
+  for (const ScenarioExpectation& claim : claims) {
     const auto why = broken(claim, run.world, run.tally, run.bindings);
     if (!why) continue;
     run.fail(ViolationKind::safety, "expectation",
@@ -82,25 +84,25 @@ bool RunState::advance(VirtualTime limit) {
     world_ = World{world_};
   }
   const auto record = next(limit, false);
-  return record && take_in(*record);
+  return record && process_record(*record);
 }
 
 bool RunState::settle() {
   while (const auto record = next(world.now(), true)) {
-    if (!take_in(*record)) return false;
+    if (!process_record(*record)) return false;
   }
   return !violation;
 }
 
 std::optional<StepRecord> RunState::next(VirtualTime limit, bool ordered) {
-  if (chaos_is_over && !world.healed()) return std::nullopt;
+  if (crash_point_reached && !world.healed()) return std::nullopt;
   take_deviations();
   if (explorer != nullptr && !explorer->before_event(*this, limit, ordered)) {
     fail(ViolationKind::mistake, std::string{kStopped}, "the explorer ended the run");
     return std::nullopt;
   }
   if (std::exchange(touched_, false) && watcher != nullptr) watcher->touched(world);
-  return ordered ? world_.step_ordered() : world_.step(limit);
+  return ordered ? world_.step_scripted() : world_.step(limit);
 }
 
 void RunState::take_deviations() {
@@ -113,7 +115,7 @@ void RunState::take_deviations() {
     // A targeted fault can be of any class, so inject one only if all classes are enabled.
     if (world.options().scope.stage == Stage::everything && fork.fault_at != 0 &&
         fork.fault_at <= world.size()) {
-      order_aimed_fault(change(), NodeId{fork.fault_at}, {});
+      schedule_targeted_fault(change(), NodeId{fork.fault_at}, {});
     }
     forks_done += 1;
   }
@@ -126,15 +128,15 @@ void RunState::take_deviations() {
 
 // Checks whether the crash point fired, and disarms its trap, which applies to a single event.
 void RunState::look_for_crash(const StepRecord& record) {
-  if (world.lives().has_sprung()) return;
+  if (world.supervisor().crash_is_triggered()) return;
   if (std::holds_alternative<NodeCrashed>(record.what)) {
-    chaos_is_over = !world.lives().traps().is_laid(*crash_trap);
+    crash_point_reached = !world.supervisor().traps().is_armed(*crash_trap);
   }
-  controls().take_away(*crash_trap);
+  controls().remove_trigger(*crash_trap);
   crash_trap.reset();
 }
 
-bool RunState::take_in(const StepRecord& record) {
+bool RunState::process_record(const StepRecord& record) {
   if (crash_trap) look_for_crash(record);
   tally.observe(record);
   checks->observe_faults(world, record);
@@ -181,7 +183,7 @@ bool RunState::take_probe_result(Finding finding) {
   if (!violation || watcher == nullptr) return !violation;
   say("a probe on a copy of this cluster fails; its events are not shown");
   const Checks::FailedCopy& copy = checks->failed_copy();
-  watcher->failed_in_trial(violation->sentence.contains(copy.sentence) ? copy.world.get()
+  watcher->failed_in_probe(violation->sentence.contains(copy.sentence) ? copy.world.get()
                                                                        : nullptr);
   return false;
 }
@@ -189,7 +191,7 @@ bool RunState::take_probe_result(Finding finding) {
 bool RunState::mistake(const Step& step, std::string_view why) {
   if (scenario->recorded || step.optional) {
     say(fmt::format("skipped: {}", why));
-    passed_over = true;
+    step_skipped = true;
     return true;
   }
   fail(ViolationKind::mistake, "script",
@@ -200,7 +202,7 @@ bool RunState::mistake(const Step& step, std::string_view why) {
 bool RunState::has_no_effect(const Step& step, std::string_view why) {
   if (form_of(*scenario) > 1) return mistake(step, why);
   say(why);
-  passed_over = true;
+  step_skipped = true;
   return true;
 }
 
@@ -211,7 +213,7 @@ WorldOptions run_options(const Scenario& scenario, u64 seed) {
   return options;
 }
 
-RunResult run(const Scenario& scenario, u64 seed, Watcher* watcher, const RunManner& manner) {
+RunResult run(const Scenario& scenario, u64 seed, Watcher* watcher, const RunSettings& manner) {
   return run_in(scenario, run_options(scenario, seed), watcher, nullptr, manner);
 }
 
@@ -223,7 +225,7 @@ std::string missed_deviation(const RunState& run) {
   const Deviations& deviations = run.scenario->deviations;
   const u64 events = run.world.counters().events;
   if (run.violation || run.scenario->verdict) return {};
-  if (deviations.crash_point && !run.chaos_is_over) {
+  if (deviations.crash_point && !run.crash_point_reached) {
     const CrashPoint& point = *deviations.crash_point;
     if (events < point.event) {
       return fmt::format("its crash_point is at event {}, but the run has only {}", point.event,
@@ -242,7 +244,7 @@ std::string missed_deviation(const RunState& run) {
 
 // Return values are ignored here, because any failure is also recorded in run.violation.
 void finish(RunState& run) {
-  if (!run.violation) static_cast<void>(do_rest(run));
+  if (!run.violation) static_cast<void>(run_after_script(run));
   run.apply_waiver();
   if (!run.violation && run.scenario->checked) {
     run.checks->finish(run.world, run.manner.searches_history);
@@ -251,16 +253,16 @@ void finish(RunState& run) {
   if (const std::string note = run.checks->exceeded_limit(); !note.empty()) {
     run.exceeds_model = true;
     // `sim explore` ignores the declared fault model, so discard violations found outside it.
-    if (run.chaos_is_over || run.scenario->deviations.priorities) run.violation.reset();
+    if (run.crash_point_reached || run.scenario->deviations.priorities) run.violation.reset();
     run.violation ? static_cast<void>(run.violation->details += note + '\n') : run.say(note);
   }
   if (run.watcher != nullptr) run.watcher->ended(run.world);
   add_counters(run.world, run.fired);
-  if (!run.chaos_is_over && run.scenario->checked) judge_verdict(run);
+  if (!run.crash_point_reached && run.scenario->checked) check_expected_verdict(run);
 }
 
 RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher* watcher,
-                 Explorer* explorer, const RunManner& manner) {
+                 Explorer* explorer, const RunSettings& manner) {
   RunState run{scenario, options, watcher};
   run.explorer = explorer;
   run.manner = manner;

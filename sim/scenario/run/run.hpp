@@ -30,7 +30,7 @@ class Watcher : public Polymorphic {
   /// Between two such calls only the world's own steps changed it.
   virtual void touched(const World&) {}
   /// A probe on a copy of the world failed. `copy` is that world, or null if it is unavailable.
-  virtual void failed_in_trial(const World* /*copy*/) {}
+  virtual void failed_in_probe(const World* /*copy*/) {}
   /// Called after the last event.
   virtual void ended(const World&) {}
   /// Polled after every event. Returning false stops the run with kStopped.
@@ -92,7 +92,7 @@ struct RunResult {
   StateCounts reached;                         // coverage points hit by a user's store
   std::vector<UserCall> calls;                 // calls into the user's code, if `with_state`
   Evidence evidence;
-  Isolation isolation = Isolation::none;  // what RunManner::isolates_nodes does to this run
+  Isolation isolation = Isolation::none;  // what RunSettings::isolates_nodes does to this run
   SNOWFLK_STATE(seed, violation, excuse, missed, search_was_cut, judged, events, end, digest, state,
                 faults, answers, steps_done, exceeds_model, steps_passed_over, steps_began, picked,
                 waived, reached, SNOWFLK_NOT_STATE(calls), evidence, isolation);
@@ -105,7 +105,7 @@ WorldOptions run_options(const Scenario& scenario, u64 seed);
 inline constexpr u64 kEventsPerCopy = 499;
 
 /// Execution settings. They must not affect the simulated events.
-struct RunManner {
+struct RunSettings {
   u64 copied_every = 0;          // replace the world with a copy every N events; 0: never
   bool with_state = false;       // the result has a digest of the state at the end
   bool searches_history = true;  // false: check the history only against the log (faster)
@@ -116,9 +116,9 @@ struct RunManner {
 };
 
 /// Runs `scenario` with `seed`. `watcher` may be null.
-RunResult run(const Scenario& scenario, u64 seed, Watcher* watcher, const RunManner& manner = {});
+RunResult run(const Scenario& scenario, u64 seed, Watcher* watcher, const RunSettings& manner = {});
 /// The same, with `options` in place of the scenario's own.
 RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher* watcher,
-                 Explorer* explorer = nullptr, const RunManner& manner = {});
+                 Explorer* explorer = nullptr, const RunSettings& manner = {});
 
 }  // namespace snowflk::sim::scenario

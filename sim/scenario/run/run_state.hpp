@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sim/check/checks.hpp"
-#include "sim/scenario/run/claims.hpp"
+#include "sim/scenario/run/expectations.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/world/script/script_controls.hpp"
 
@@ -27,7 +27,7 @@ struct RunParts {
   u64 scripted_faults = 0;            // faults of the script that `fired` does not count
   u64 history_at_healing = kNoEvent;  // History::events() when the faults stopped
   Bindings bindings;
-  RunManner manner;
+  RunSettings manner;
   Term named;  // the latest term whose leader was named with "as"
   std::optional<Violation> violation;
   std::string excuse;  // why convergence was provably impossible
@@ -36,12 +36,12 @@ struct RunParts {
   struct Order {
     const Step* step = nullptr;
     NodeId node;
-    std::optional<Trap> trap;  // if unset, the next disk operation of kind `fails` fails
+    std::optional<CrashTrigger> trap;  // if unset, the next disk operation of kind `fails` fails
     DiskActionKind fails = DiskActionKind::sync;
   };
   std::vector<Order> orders;
   std::size_t steps_done = 0;   // script steps so far, including the current one
-  bool passed_over = false;     // the current step found nothing to act on
+  bool step_skipped = false;    // the current step found nothing to act on
   bool has_had_chaos = false;   // a "chaos" step has run
   bool exceeds_model = false;   // the run went outside the fault model
   std::vector<UserCall> calls;  // calls into the user's code
@@ -54,8 +54,8 @@ struct RunParts {
 
   // Progress through the forks and the crash point:
   std::size_t forks_done = 0;
-  std::optional<Trap> crash_trap;  // set for the next event
-  bool chaos_is_over = false;      // the crash point was reached; now the cluster must converge
+  std::optional<CrashTrigger> crash_trap;  // set for the next event
+  bool crash_point_reached = false;  // the crash point was reached; now the cluster must converge
 
   RunParts(const Scenario& of, const WorldOptions& options, Watcher* by)
       : scenario(&of), watcher(by), checks(options.system->make_checks(options)) {
@@ -88,9 +88,9 @@ struct RunState : RunParts {
   /// The interface through which a script modifies the world.
   ScriptControls controls() { return ScriptControls{change()}; }
   /// Arms a crash at an effect of the next event. The crash ends the fault phase.
-  void arm(const Trap& trap) {
+  void arm(const CrashTrigger& trap) {
     crash_trap = trap;
-    controls().arm_trap(trap);
+    controls().arm_crash_trigger(trap);
   }
   /// Runs the next event if it is due by `limit`. Returns false if none is due, or on a violation.
   bool advance(VirtualTime limit);
@@ -103,7 +103,7 @@ struct RunState : RunParts {
   template <class Done>
   bool run_until(VirtualTime limit, Duration pace, Done done) {
     while (!done()) {
-      if (chaos_is_over) return true;
+      if (crash_point_reached) return true;
       if (advance(std::min(limit, world.now() + pace))) continue;
       if (violation) return false;
       if (world.now() >= limit) return done();
@@ -133,7 +133,7 @@ struct RunState : RunParts {
   std::optional<StepRecord> next(VirtualTime limit, bool ordered);
   void take_deviations();
   void look_for_crash(const StepRecord& record);
-  bool take_in(const StepRecord& record);
+  bool process_record(const StepRecord& record);
 };
 
 /// Runs everything after the script: remaining faults, healing and final expectations.
@@ -147,15 +147,15 @@ bool do_step(RunState& run, const Step& step);
 /// Schedules the event kinds in `words` manually from now on, and all others automatically.
 void take_over(RunState& run, const std::vector<std::string>& words);
 /// Reports the logs of `nodes` to the watcher, one line per distinct log.
-void say_logs(RunState& run, std::span<const NodeId> nodes);
+void print_logs(RunState& run, std::span<const NodeId> nodes);
 /// Runs the automatically scheduled events that are due. Returns false on a violation.
-bool come_to_rest(RunState& run);
+bool run_until_quiescent(RunState& run);
 /// Checks the expectations now. Returns false on a violation.
-bool check_claims(RunState& run, std::span<const Claim> claims);
+bool check_expectations(RunState& run, std::span<const ScenarioExpectation> claims);
 /// Whether all proposals of the script have their answers.
 bool all_answered(const RunState& run);
 /// Fails the run and returns false if a deferred crash or disk failure never fired.
-bool all_orders_came(RunState& run);
+bool check_deferred_faults_fired(RunState& run);
 
 /// Stops the faults and waits for the cluster to converge. Returns false on a violation.
 bool converge(RunState& run);

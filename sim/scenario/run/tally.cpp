@@ -12,10 +12,10 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-constexpr std::size_t kOfNode = std::variant_size_v<node::NodeEvent>;
+constexpr std::size_t kNodeCommand = std::variant_size_v<node::NodeEvent>;
 constexpr std::size_t kOfRaft = std::variant_size_v<raft::Event>;
 
-constexpr std::size_t kOfNodes = kOfNode + kOfRaft + std::variant_size_v<bitcask::Event>;
+constexpr std::size_t kOfNodes = kNodeCommand + kOfRaft + std::variant_size_v<bitcask::Event>;
 
 constexpr std::size_t kCountsPerWord = kNodesMax + 1;
 
@@ -23,17 +23,17 @@ constexpr std::size_t kCountsPerWord = kNodesMax + 1;
 std::size_t place(const node::Event& event) {
   return std::visit(
       Overloaded{[](const node::NodeEvent& e) { return e.index(); },
-                 [](const raft::Event& e) { return kOfNode + e.index(); },
-                 [](const bitcask::Event& e) { return kOfNode + kOfRaft + e.index(); }},
+                 [](const raft::Event& e) { return kNodeCommand + e.index(); },
+                 [](const bitcask::Event& e) { return kNodeCommand + kOfRaft + e.index(); }},
       event);
 }
 
-/// Classifies a frame between different versions, as an index into `kForeignWords`. Returns nullopt
-/// for other events, and for a frame that was rejected for an unrelated reason.
-std::optional<std::size_t> foreign_place(const StepRecord& record) {
+/// Classifies a frame between different versions, as an index into `kCrossVersionEvents`. Returns
+/// nullopt for other events, and for a frame that was rejected for an unrelated reason.
+std::optional<std::size_t> cross_version_index(const StepRecord& record) {
   const auto* frame = std::get_if<FrameDelivered>(&record.what);
   if (frame == nullptr || (frame->ahead == 0 && !frame->foreign)) return std::nullopt;
-  const auto fault = frame_refusal(record.effects->events);
+  const auto fault = frame_rejection(record.effects->events);
   if (fault == wire::FrameFault::kind) return 2;
   if (fault == wire::FrameFault::version) return 3;
   if (fault) return std::nullopt;
@@ -48,7 +48,7 @@ void Tally::observe(const StepRecord& record) {
   const auto add = [&](std::size_t word) {
     counts_[word * kCountsPerWord + record.node.value] += 1;
   };
-  if (const auto of_versions = foreign_place(record)) add(kOfNodes + *of_versions);
+  if (const auto of_versions = cross_version_index(record)) add(kOfNodes + *of_versions);
   for (const node::Event& event : record.effects->events) {
     add(place(event));
     if (const auto* won = event_if<raft::BecameLeader>(event)) {
@@ -66,15 +66,15 @@ u64 Tally::count(std::string_view word, NodeId node) const {
   return node.nobody() ? std::reduce(by_node.begin(), by_node.end()) : by_node[node.value];
 }
 
-u64 Tally::stood(NodeId node) const {
+u64 Tally::elections_started(NodeId node) const {
   return count(raft::PreVoteStarted::kName, node) + count(raft::ElectionStarted::kName, node);
 }
 
-Tally::Crowd Tally::largest_crowd() const {
-  Crowd largest;
+Tally::TermLeaders Tally::term_with_most_leaders() const {
+  TermLeaders largest;
   for (const auto& [term, nodes] : leaders_) {
     const auto leaders = static_cast<u64>(std::popcount(nodes));
-    if (leaders > largest.leaders) largest = Crowd{.leaders = leaders, .term = Term{term}};
+    if (leaders > largest.leaders) largest = TermLeaders{.leaders = leaders, .term = Term{term}};
   }
   return largest;
 }

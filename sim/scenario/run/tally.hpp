@@ -17,13 +17,13 @@ class Tally {
   /// Counts the events named `word` (see event_words()) at `node`, or by default at all nodes.
   [[nodiscard]] u64 count(std::string_view word, NodeId node = {}) const;
   /// How often `node` began to ask for pre-votes or for votes.
-  [[nodiscard]] u64 stood(NodeId node) const;
+  [[nodiscard]] u64 elections_started(NodeId node) const;
   /// The most leaders that one term had, and that term.
-  struct Crowd {
+  struct TermLeaders {
     u64 leaders = 0;
     Term term;
   };
-  [[nodiscard]] Crowd largest_crowd() const;
+  [[nodiscard]] TermLeaders term_with_most_leaders() const;
 
  private:
   std::vector<u64> counts_;     // by the order of event_words(), and then by node id

@@ -6,7 +6,7 @@
 
 namespace snowflk::sim::scenario {
 
-Violation two_digests(const RunResult& first, const Digest& second) {
+Violation digest_mismatch(const RunResult& first, const Digest& second) {
   return {.property = kDigestsDiffer,
           .sentence = fmt::format("seed {}, run twice, gave two digests: {} and {}", first.seed,
                                   trace_file::print(first.digest), trace_file::print(second))};
@@ -15,11 +15,11 @@ Violation two_digests(const RunResult& first, const Digest& second) {
 std::optional<Violation> difference_of(const RunResult& first, const RunResult& second) {
   if (first.digest != second.digest) {
     const auto [one, other] =
-        std::ranges::mismatch(first.calls, second.calls, &UserCall::has_answer_of);
+        std::ranges::mismatch(first.calls, second.calls, &UserCall::has_same_output);
     if (one == first.calls.end() || other == second.calls.end()) {
-      return two_digests(first, second.digest);
+      return digest_mismatch(first, second.digest);
     }
-    Violation found = two_answers(*one, *other);
+    Violation found = nondeterministic_output(*one, *other);
     found.sentence = fmt::format("in two runs of seed {}, node {} {}", first.seed, one->node.value,
                                  found.sentence);
     return found;

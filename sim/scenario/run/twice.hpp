@@ -8,14 +8,14 @@
 
 namespace snowflk::sim::scenario {
 
-inline constexpr RunManner kFirstOfTwo{.with_state = true};
-inline constexpr RunManner kSecondOfTwo{.copied_every = kEventsPerCopy, .with_state = true};
-inline constexpr RunManner kIsolated{.isolates_nodes = true};
+inline constexpr RunSettings kFirstOfTwo{.with_state = true};
+inline constexpr RunSettings kSecondOfTwo{.copied_every = kEventsPerCopy, .with_state = true};
+inline constexpr RunSettings kIsolated{.isolates_nodes = true};
 
 inline constexpr const char* kDigestsDiffer = "determinism";
 inline constexpr const char* kStatesDiffer = "world_as_value";
 
-Violation two_digests(const RunResult& first, const Digest& second);
+Violation digest_mismatch(const RunResult& first, const Digest& second);
 /// Returns a determinism violation if the runs differ in their events or final state.
 std::optional<Violation> difference_of(const RunResult& first, const RunResult& second);
 /// Compares a passing run with its repetition under kIsolated, and adds a warning if they

@@ -10,8 +10,8 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-Form event_form() {
-  Form form{.name = "a list of events", .keys = {}};
+ObjectSchema event_form() {
+  ObjectSchema form{.name = "a list of events", .keys = {}};
   for (const std::string_view word : event_words()) {
     form.keys.push_back(Key{.name = word, .shape = kNumber, .means = "How often it happened"});
   }
@@ -27,7 +27,7 @@ struct SubjectRow {
 
 std::span<const SubjectRow> subject_rows() {
   using enum Subject;
-  static const Form kEventForm = event_form();
+  static const ObjectSchema kEventForm = event_form();
   static constexpr ValueShape kEvents = form_shape(kEventForm);
   static constexpr ValueShape kEventsOfNode{.kind = Kind::by_node, .element = &kEvents};
   static constexpr auto kRows = std::to_array<SubjectRow>({
@@ -94,7 +94,7 @@ std::span<const SubjectRow> subject_rows() {
   return kRows;
 }
 
-void read_expected(const Value& value, const ValueShape& shape, Claim& claim) {
+void read_expected(const Value& value, const ValueShape& shape, ScenarioExpectation& claim) {
   if (shape.kind == Kind::integer) claim.number = static_cast<u64>(value.integer);
   if (shape.kind == Kind::boolean) claim.number = u64{value.boolean};
   if (shape.kind == Kind::text || shape.kind == Kind::word) claim.text = value.text;
@@ -111,8 +111,8 @@ void read_expected(const Value& value, const ValueShape& shape, Claim& claim) {
 }
 
 /// Adds an expectation for each leaf of `value`. The enclosing keys set its `node` and `word`.
-void add_claims(const Value& value, const ValueShape& shape, Claim claim,
-                std::vector<Claim>& claims) {
+void add_claims(const Value& value, const ValueShape& shape, ScenarioExpectation claim,
+                std::vector<ScenarioExpectation>& claims) {
   claim.line = value.line;
   if (value.kind != ValueKind::object || shape.kind == Kind::scalar || shape.kind == Kind::any) {
     read_expected(value, shape.kind == Kind::of_all ? *shape.element : shape, claim);
@@ -121,7 +121,7 @@ void add_claims(const Value& value, const ValueShape& shape, Claim claim,
   }
   for (std::size_t at = 0; at < value.items.size(); ++at) {
     const std::string& key = value.keys[at];
-    Claim member = claim;
+    ScenarioExpectation member = claim;
     member.path += "." + key;
     if (shape.kind == Kind::by_node || shape.kind == Kind::of_all) {
       member.node = node_ref(key);
@@ -141,9 +141,9 @@ std::string_view name_of(Subject subject) {
   return row->name;
 }
 
-const Form& expectation_form() {
-  static const Form kForm = [] {
-    Form form{.name = "an expectation", .keys = {}};
+const ObjectSchema& expectation_form() {
+  static const ObjectSchema kForm = [] {
+    ObjectSchema form{.name = "an expectation", .keys = {}};
     for (const SubjectRow& row : subject_rows()) {
       form.keys.push_back(Key{.name = row.name, .shape = row.shape, .means = row.description});
     }
@@ -152,12 +152,12 @@ const Form& expectation_form() {
   return kForm;
 }
 
-std::vector<Claim> claims_of(const Value& expectation, const std::string& path) {
-  std::vector<Claim> claims;
+std::vector<ScenarioExpectation> claims_of(const Value& expectation, const std::string& path) {
+  std::vector<ScenarioExpectation> claims;
   for (std::size_t at = 0; at < expectation.items.size(); ++at) {
     const auto row = std::ranges::find(subject_rows(), expectation.keys[at], &SubjectRow::name);
     SNOWFLK_ASSERT(row != subject_rows().end());
-    Claim claim;
+    ScenarioExpectation claim;
     claim.subject = row->subject;
     claim.path = path + "." + expectation.keys[at];
     add_claims(expectation.items[at], row->shape, std::move(claim), claims);

@@ -9,7 +9,7 @@
 
 namespace snowflk::sim::scenario {
 
-struct Form;
+struct ObjectSchema;
 
 /// The kind of an expectation. Each comment names the members that hold the expected value.
 enum class Subject : u8 {
@@ -51,7 +51,7 @@ enum class Subject : u8 {
 std::string_view name_of(Subject subject);
 
 /// One assertion about the cluster.
-struct Claim {
+struct ScenarioExpectation {
   Subject subject = Subject::role;
   NodeRef node;
   NodeRef other;
@@ -67,9 +67,9 @@ struct Claim {
   u32 line = 0;
 };
 
-const Form& expectation_form();
+const ObjectSchema& expectation_form();
 
 /// Parses the expectation object at `path`. REQUIRES: it matches `expectation_form`.
-std::vector<Claim> claims_of(const Value& expectation, const std::string& path);
+std::vector<ScenarioExpectation> claims_of(const Value& expectation, const std::string& path);
 
 }  // namespace snowflk::sim::scenario

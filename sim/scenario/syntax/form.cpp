@@ -52,7 +52,7 @@ Result check_integer(const Value& value, const ValueShape& shape, const std::str
   return unexpected(value, path, fmt::format("an integer from {} to {}", shape.low, shape.high));
 }
 
-Result check_share(const Value& value, const std::string& path) {
+Result check_fraction(const Value& value, const std::string& path) {
   const auto ratio = value.kind == ValueKind::text ? parse_ratio(value.text) : std::nullopt;
   if (!ratio) {
     return unexpected(value, path, "a fraction from 0 to 1 such as \"1/400\", \"0.25\" or \"25%\"");
@@ -80,8 +80,8 @@ Result check_word(const Value& value, const ValueShape& shape, const std::string
 Result check_word_of(std::span<const std::string> messages, const Value& value,
                      const ValueShape& shape, const std::string& path) {
   const bool is_message = shape.words.data() == kMessageWords.data();
-  const bool is_moment = shape.words.data() == moment_words().data();
-  if (messages.empty() || (!is_message && !is_moment)) return check_word(value, shape, path);
+  const bool is_crash_trigger = shape.words.data() == crash_trigger_words().data();
+  if (messages.empty() || (!is_message && !is_crash_trigger)) return check_word(value, shape, path);
   std::vector<std::string> texts{messages.begin(), messages.end()};
   if (is_message) {
     texts.emplace_back("any");
@@ -96,7 +96,7 @@ Result check_word_of(std::span<const std::string> messages, const Value& value,
 }
 
 /// Returns an error message unless `text` is a valid node id or name.
-std::optional<std::string> wrong_node(std::string_view text, const Names& names) {
+std::optional<std::string> validate_node_ref(std::string_view text, const Names& names) {
   if (const auto number = parse_node_number(text)) {
     if (*number >= 1 && *number <= names.nodes) return std::nullopt;
     return fmt::format("there is no node {}: nodes are 1 to {}", *number, names.nodes);
@@ -117,7 +117,7 @@ Result check_node(const Value& value, const ValueShape& shape, const std::string
       value.kind == ValueKind::integer ? fmt::format("{}", value.integer) : value.text;
   if (shape.kind == Kind::voter && text == "0") return std::nullopt;
   if (shape.kind == Kind::member && text == kAllNodes) return std::nullopt;
-  if (const auto why = wrong_node(text, names)) return error_at(value, path, *why);
+  if (const auto why = validate_node_ref(text, names)) return error_at(value, path, *why);
   return std::nullopt;
 }
 
@@ -131,7 +131,7 @@ Result check_link(const Value& value, const std::string& path, const Names& name
   }
   for (const std::string& end : {link->from, link->to}) {
     if (end == kAnyNode) continue;
-    if (const auto why = wrong_node(end, names)) return error_at(value, path, *why);
+    if (const auto why = validate_node_ref(end, names)) return error_at(value, path, *why);
   }
   return std::nullopt;
 }
@@ -147,7 +147,7 @@ Result check_list(const Value& value, const ValueShape& shape, const std::string
   return std::nullopt;
 }
 
-std::optional<std::string> wrong_field(std::string_view key, const kv::Service& service) {
+std::optional<std::string> validate_field(std::string_view key, const kv::Service& service) {
   const AnyType* const type = service.type();
   if (type == nullptr || type->make()->records() != nullptr) {
     return fmt::format("{} has keys, and no fields", service.name());
@@ -159,11 +159,13 @@ std::optional<std::string> wrong_field(std::string_view key, const kv::Service& 
 }
 
 /// Returns an error message unless `key` is valid in an object of `shape`.
-std::optional<std::string> wrong_map_key(std::string_view key, const ValueShape& shape,
-                                         const Names& names) {
-  if (shape.kind == Kind::by_node || shape.kind == Kind::of_all) return wrong_node(key, names);
+std::optional<std::string> validate_map_key(std::string_view key, const ValueShape& shape,
+                                            const Names& names) {
+  if (shape.kind == Kind::by_node || shape.kind == Kind::of_all) {
+    return validate_node_ref(key, names);
+  }
   if (shape.kind == Kind::by_name) return std::nullopt;
-  if (shape.kind == Kind::by_field) return wrong_field(key, kv::service_of(names.type));
+  if (shape.kind == Kind::by_field) return validate_field(key, kv::service_of(names.type));
   if (std::ranges::find(names.of_replies, key) != names.of_replies.end()) return std::nullopt;
   const std::vector<std::string_view> known{names.of_replies.begin(), names.of_replies.end()};
   return fmt::format("no earlier \"propose\" is named \"{}\"{}", key, hint(key, known));
@@ -174,7 +176,7 @@ Result check_map(const Value& value, const ValueShape& shape, const std::string&
   if (auto wrong = check_kind(value, ValueKind::object, path)) return wrong;
   for (std::size_t at = 0; at < value.items.size(); ++at) {
     const std::string item = fmt::format("{}.{}", path, value.keys[at]);
-    if (const auto why = wrong_map_key(value.keys[at], shape, names)) {
+    if (const auto why = validate_map_key(value.keys[at], shape, names)) {
       return error_at(value.items[at], item, *why);
     }
     if (auto wrong = check(value.items[at], *shape.element, item, names)) return wrong;
@@ -196,7 +198,7 @@ Result check_scalar(const Value& value, const std::string& path) {
 
 }  // namespace
 
-const Key* Form::find(std::string_view wanted) const {
+const Key* ObjectSchema::find(std::string_view wanted) const {
   const auto found = std::ranges::find(keys, wanted, &Key::name);
   return found == keys.end() ? nullptr : &*found;
 }
@@ -223,7 +225,7 @@ Result check(const Value& value, const ValueShape& shape, const std::string& pat
     case Kind::duration:
       return require(is_text && parse_duration(value.text), value, path,
                      "a duration such as \"500ms\" or \"1.5s\"");
-    case Kind::share: return check_share(value, path);
+    case Kind::share: return check_fraction(value, path);
     case Kind::word: return check_word_of(names.own_messages, value, shape, path);
     case Kind::scalar: return check_scalar(value, path);
     case Kind::any: return std::nullopt;
@@ -254,7 +256,8 @@ Result check(const Value& value, const ValueShape& shape, const std::string& pat
   return std::nullopt;
 }
 
-Result check(const Value& value, const Form& form, const std::string& path, const Names& names) {
+Result check(const Value& value, const ObjectSchema& form, const std::string& path,
+             const Names& names) {
   if (auto wrong = check_kind(value, ValueKind::object, path)) return wrong;
   std::vector<std::string_view> known;
   known.reserve(form.keys.size());

@@ -43,14 +43,14 @@ enum class Kind : u8 {
   condition,  // one of `words`, or an object with the keys of `form`
 };
 
-struct Form;
+struct ObjectSchema;
 
 struct ValueShape {
   Kind kind = Kind::text;
   i64 low = 0;
   i64 high = 0;
   std::span<const std::string_view> words = {};
-  const Form* form = nullptr;
+  const ObjectSchema* form = nullptr;
   const ValueShape* element = nullptr;
 };
 
@@ -62,7 +62,7 @@ struct Key {
   std::string otherwise = {};  // the default value; empty if none, or given in `means`
 };
 
-struct Form {
+struct ObjectSchema {
   std::string_view name;  // "a step", as in "a step has no such key"
   std::vector<Key> keys;
   [[nodiscard]] const Key* find(std::string_view wanted) const;
@@ -80,8 +80,8 @@ struct Names {
 /// Validates `value`, located at `path`. Returns the first error, or nullopt.
 std::optional<ParseError> check(const Value& value, const ValueShape& shape,
                                 const std::string& path, const Names& names);
-std::optional<ParseError> check(const Value& value, const Form& form, const std::string& path,
-                                const Names& names);
+std::optional<ParseError> check(const Value& value, const ObjectSchema& form,
+                                const std::string& path, const Names& names);
 
 /// Returns a spelling suggestion to append to an error message, or "" if no word is close.
 std::string hint(std::string_view word, std::span<const std::string_view> words);

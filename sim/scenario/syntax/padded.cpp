@@ -45,9 +45,9 @@ std::optional<ParseError> expand_padded(Value& file) {
 }
 
 void put_padded(std::string_view word, std::string& out) {
-  constexpr std::size_t kDotsMany = 32;
+  constexpr std::size_t kPaddingDotsMin = 32;
   const std::string_view start = word.substr(0, word.find_last_not_of('.') + 1);
-  if (word.size() - start.size() < kDotsMany || !is_utf8(start)) {
+  if (word.size() - start.size() < kPaddingDotsMin || !is_utf8(start)) {
     put_json(word, out);
     return;
   }

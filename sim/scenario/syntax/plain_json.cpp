@@ -24,8 +24,8 @@ std::size_t character_size(std::string_view text) {
   return size;
 }
 
-std::optional<ParseError> wrong_encoding(std::string_view file) {
-  if (is_utf16(file)) return ParseError{.path = {}, .text = kUtf16Refusal};
+std::optional<ParseError> validate_encoding(std::string_view file) {
+  if (is_utf16(file)) return ParseError{.path = {}, .text = kUtf16Error};
   u32 line = 1;
   for (std::string_view rest = file; !rest.empty();) {
     const std::size_t size = character_size(rest);
@@ -62,7 +62,7 @@ std::size_t comment_size(std::string_view text) {
 }  // namespace
 
 std::expected<std::string, ParseError> plain_json(std::string_view file) {
-  if (auto wrong = wrong_encoding(file)) return std::unexpected(*std::move(wrong));
+  if (auto wrong = validate_encoding(file)) return std::unexpected(*std::move(wrong));
   std::string text{file};
   char* comma = nullptr;  // the previous token, if it is a comma
   for (std::size_t at = 0; at < text.size(); ++at) {

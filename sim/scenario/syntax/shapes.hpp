@@ -20,7 +20,7 @@ inline constexpr ValueShape kFile{.kind = Kind::file};
 inline constexpr ValueShape kDigits{.kind = Kind::digits};
 inline constexpr ValueShape kBoolean{.kind = Kind::boolean};
 inline constexpr ValueShape kDuration{.kind = Kind::duration};
-inline constexpr ValueShape kShare{.kind = Kind::share};
+inline constexpr ValueShape kFractionShape{.kind = Kind::share};
 inline constexpr ValueShape kScalar{.kind = Kind::scalar};
 inline constexpr ValueShape kNode{.kind = Kind::node};
 inline constexpr ValueShape kVoter{.kind = Kind::voter};
@@ -38,10 +38,10 @@ inline constexpr ValueShape kPlaces{.kind = Kind::some, .element = &kPlace};
 inline constexpr ValueShape kRole{.kind = Kind::word, .words = kRoleWords};
 inline constexpr ValueShape kOutcome{.kind = Kind::word, .words = kOutcomeWords};
 inline constexpr ValueShape kMessage{.kind = Kind::word, .words = kMessageWords};
-inline constexpr ValueShape kByHandWord{.kind = Kind::word, .words = kByHandWords};
+inline constexpr ValueShape kByHandWord{.kind = Kind::word, .words = kManualEventKinds};
 inline constexpr ValueShape kByHand{.kind = Kind::list, .element = &kByHandWord};
 
-inline constexpr ValueShape kVersion = integer_shape(-kVersionsAway, kVersionsAway);
+inline constexpr ValueShape kVersion = integer_shape(-kVersionOffsetMax, kVersionOffsetMax);
 inline constexpr ValueShape kVersionOfNode{.kind = Kind::by_node, .element = &kVersion};
 inline constexpr ValueShape kRoles{.kind = Kind::some, .element = &kRole};
 inline constexpr ValueShape kRolesOfNode{.kind = Kind::by_node, .element = &kRoles};
@@ -66,7 +66,7 @@ constexpr ValueShape word_shape(std::span<const std::string_view> words) {
   return ValueShape{.kind = Kind::word, .words = words};
 }
 
-constexpr ValueShape form_shape(const Form& form) {
+constexpr ValueShape form_shape(const ObjectSchema& form) {
   return ValueShape{.kind = Kind::form, .form = &form};
 }
 

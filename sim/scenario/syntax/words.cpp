@@ -23,13 +23,13 @@ std::span<const std::string_view> event_words() {
     add_names(all, std::type_identity<node::NodeEvent>{});
     add_names(all, std::type_identity<raft::Event>{});
     add_names(all, std::type_identity<bitcask::Event>{});
-    all.insert(all.end(), kForeignWords.begin(), kForeignWords.end());
+    all.insert(all.end(), kCrossVersionEvents.begin(), kCrossVersionEvents.end());
     return all;
   }();
   return kNames;
 }
 
-std::span<const std::string_view> moment_words() {
+std::span<const std::string_view> crash_trigger_words() {
   static const std::vector<std::string> kTexts = [] {
     std::vector<std::string> all;
     for (const std::string_view side : {"before ", "after "}) {

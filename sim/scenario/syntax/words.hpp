@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "core/wire/frame.hpp"
-#include "sim/base/fault_words.hpp"
+#include "sim/base/fault_kinds.hpp"
 
 namespace snowflk::sim::scenario {
 
@@ -27,13 +27,13 @@ inline constexpr auto kMessageWords = [] {
   return words;
 }();
 
-inline constexpr std::array<std::string_view, 5> kByHandWords{"timers", "messages", "disks",
-                                                              "streams", "reads"};
+inline constexpr std::array<std::string_view, 5> kManualEventKinds{"timers", "messages", "disks",
+                                                                   "streams", "reads"};
 
 inline constexpr std::array<std::string_view, 3> kConditionWords{"leader", "answered", "idle"};
 
 /// Effects at which a node may be made to crash: "before sync", "after request_vote_reply".
-std::span<const std::string_view> moment_words();
+std::span<const std::string_view> crash_trigger_words();
 
 inline constexpr std::array<std::string_view, 4> kVerdictWords{"pass", "safety", "liveness",
                                                                "linearizability"};
@@ -51,18 +51,18 @@ inline constexpr std::array<std::string_view, 7> kFailingWords{
 
 inline constexpr std::array<std::string_view, 2> kLaneWords{"log", "background"};
 
-inline constexpr std::array<std::string_view, 3> kUnderWayWords{"none", "log", "background"};
+inline constexpr std::array<std::string_view, 3> kInFlightLaneWords{"none", "log", "background"};
 inline constexpr std::array<std::string_view, 2> kErrorWords{"no_space", "io"};
-/// The names of LastingFault, without `none`.
-inline constexpr std::array<std::string_view, kLastingFaultCount> kLastingWords{
+/// The names of PermanentFault, without `none`.
+inline constexpr std::array<std::string_view, kPermanentFaultCount> kLastingWords{
     "down", "isolated", "deaf", "mute", "frozen", "disk_full", "disk_stalled"};
 
 /// Frames between nodes of different versions, counted like events: a frame was accepted from a
 /// newer or from an older node, or refused for its kind or for its version.
-inline constexpr std::array<std::string_view, 4> kForeignWords{
+inline constexpr std::array<std::string_view, 4> kCrossVersionEvents{
     "newer_frame_taken", "older_frame_taken", "unknown_kind_refused", "version_refused"};
 
-/// The names of all events of a node, and kForeignWords.
+/// The names of all events of a node, and kCrossVersionEvents.
 std::span<const std::string_view> event_words();
 
 }  // namespace snowflk::sim::scenario

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/base/describe.hpp"
-#include "sim/base/frames_seen.hpp"
+#include "sim/base/frame_inspection.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -79,7 +79,7 @@ bool has_traits(Bytes frame, const MessageArgs& wanted) {
          !differs(wanted.entries, found.entries) && !differs(wanted.granted, found.granted);
 }
 
-std::optional<ParseError> wrong_traits(const StepText& text) {
+std::optional<ParseError> validate_traits(const StepText& text) {
   // Depends on the kind of node: a user's message may share its name with one of ours. Its
   // system rejects these keys later, in unsupported_step().
   if (!text.names.own_messages.empty()) return std::nullopt;

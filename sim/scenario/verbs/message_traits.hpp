@@ -13,7 +13,7 @@ namespace snowflk::sim::scenario {
 bool has_traits(Bytes frame, const MessageArgs& wanted);
 
 /// Returns an error if the step filters on a field that its message type lacks.
-std::optional<ParseError> wrong_traits(const StepText& text);
+std::optional<ParseError> validate_traits(const StepText& text);
 
 /// Describes the filters, such as " of term 3 with entries"; empty if there are none.
 std::string phrase_traits(const MessageArgs& wanted);

@@ -55,7 +55,7 @@ void take_over(RunState& run, const std::vector<std::string>& words) {
   }
 }
 
-void say_logs(RunState& run, std::span<const NodeId> nodes) {
+void print_logs(RunState& run, std::span<const NodeId> nodes) {
   std::vector<std::pair<std::string, std::string>> rows;  // a log, and the nodes that have it
   for (const NodeId node : nodes) {
     const auto raft = run.world.raft(node);
@@ -73,15 +73,15 @@ void say_logs(RunState& run, std::span<const NodeId> nodes) {
 
 // Automatically scheduled events (reads, starts, connections, client messages) complete almost
 // instantly here. The limit guards against a node that never becomes idle.
-bool come_to_rest(RunState& run) {
+bool run_until_quiescent(RunState& run) {
   constexpr int kEventsMax = 10'000;
-  constexpr Duration kAtOnce = microseconds(200);  // as long as the largest write takes
+  constexpr Duration kQuiescenceWindow = microseconds(200);  // as long as the largest write takes
   for (int event = 0; event < kEventsMax; ++event) {
     const VirtualTime next = run.world.next_event();
-    if (next - run.world.now() > kAtOnce) return true;
+    if (next - run.world.now() > kQuiescenceWindow) return true;
     static_cast<void>(run.advance(next));
     if (run.violation) return false;
-    if (run.chaos_is_over) return true;
+    if (run.crash_point_reached) return true;
   }
   return true;
 }
@@ -92,13 +92,14 @@ bool all_answered(const RunState& run) {
   });
 }
 
-bool all_orders_came(RunState& run) {
+bool check_deferred_faults_fired(RunState& run) {
   if (run.scenario->recorded) return true;
   for (const RunState::Order& order : run.orders) {
-    const bool waits = order.trap ? run.world.lives().traps().is_laid(*order.trap)
+    const bool waits = order.trap ? run.world.supervisor().traps().is_armed(*order.trap)
                                   : run.world.host(order.node).disk.will_fail(order.fails);
     if (!waits) continue;
-    const std::string why = fmt::format("this never happened: {}", telling(run, *order.step));
+    const std::string why =
+        fmt::format("this never happened: {}", step_story_line(run, *order.step));
     if (!run.mistake(*order.step, why)) return false;
   }
   return true;
@@ -109,34 +110,35 @@ bool begin_script(RunState& run) {
   const Scenario& scenario = *run.scenario;
   if (scenario.deviations.priorities) run.change().prioritize(*scenario.deviations.priorities);
   if (!run.world.system().prepare_script(run)) return false;
-  if (scenario.recorded) run.controls().dismiss_supervisor();
+  if (scenario.recorded) run.controls().disable_auto_restart();
   if (!scenario.script.empty() && !run.run_for(Duration{0})) return false;
-  return !scenario.comes_to_rest() || come_to_rest(run);
+  return !scenario.quiesces_after_steps() || run_until_quiescent(run);
 }
 
 bool do_step(RunState& run, const Step& step) {
   run.steps_done += 1;
-  run.passed_over = false;
+  run.step_skipped = false;
   if (run.scenario->recorded) run.steps_began.push_back(run.world.now());
   if (!wait_for(run, step)) return false;
   if (!step.note.empty()) run.say(step.note);
-  if (const std::string text = telling(run, step); !text.empty()) run.say(text);
-  const std::optional<Digest> before = reach_of(run, step);
+  if (const std::string text = step_story_line(run, step); !text.empty()) run.say(text);
+  const std::optional<Digest> before = step_effect_digest(run, step);
   if (!act(run, step)) return false;
   if (!run.settle()) return false;
-  if (before && !run.passed_over && !run.chaos_is_over && before == reach_of(run, step) &&
+  if (before && !run.step_skipped && !run.crash_point_reached &&
+      before == step_effect_digest(run, step) &&
       !run.has_no_effect(step, fmt::format("\"{}\" changes nothing here", name_of(step.verb)))) {
     return false;
   }
-  if (run.passed_over) run.steps_passed_over.push_back(run.steps_done - 1);
-  if (!run.passed_over && is_uncounted_fault(step.verb)) run.scripted_faults += 1;
-  return !run.scenario->comes_to_rest() || come_to_rest(run);
+  if (run.step_skipped) run.steps_passed_over.push_back(run.steps_done - 1);
+  if (!run.step_skipped && is_uncounted_fault(step.verb)) run.scripted_faults += 1;
+  return !run.scenario->quiesces_after_steps() || run_until_quiescent(run);
 }
 
 bool do_script(RunState& run) {
   if (!begin_script(run)) return false;
   for (const Step& step : run.scenario->script) {
-    if (run.chaos_is_over) return true;
+    if (run.crash_point_reached) return true;
     if (!do_step(run, step)) return false;
   }
   return true;

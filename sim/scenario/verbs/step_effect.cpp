@@ -22,7 +22,7 @@ void add_host(const World& world, const Host& host, Digest& digest) {
 
 }  // namespace
 
-std::optional<Digest> reach_of(const RunState& run, const Step& step) {
+std::optional<Digest> step_effect_digest(const RunState& run, const Step& step) {
   const Scenario& scenario = *run.scenario;
   // With random faults, whether a step has an effect depends on the seed, so skip the check.
   if (scenario.recorded || scenario.swarm || scenario.file.find("faults") != nullptr) return {};
@@ -32,7 +32,7 @@ std::optional<Digest> reach_of(const RunState& run, const Step& step) {
   digest.add(run.world.counters().events);
   digest.add(run.world.links().holds().filters());
   digest.add(run.world.links().holds().messages().size());
-  for (const Host& host : run.world.lives().hosts()) add_host(run.world, host, digest);
+  for (const Host& host : run.world.supervisor().hosts()) add_host(run.world, host, digest);
   return digest;
 }
 

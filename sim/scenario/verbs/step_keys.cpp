@@ -19,7 +19,7 @@ std::span<const StepKey> keys_of_every_step() {
 
 namespace {
 
-constexpr std::array kBesideVerbs{
+constexpr std::array kArgumentKeys{
     StepKey{"as", kText, field<&ConditionArgs::leader_name, &RequestArgs::name>,
             "A name for the leader that was found, or for the proposal; later steps use it"},
     StepKey{"within", kDuration, field<&ConditionArgs::timeout>,
@@ -57,7 +57,7 @@ constexpr std::array kBesideVerbs{
             "This bit of the message is flipped on the way. Bits are counted from 0, and past "
             "the last bit counting starts again at the first"},
     StepKey{
-        "impossible", word_shape(kImpossibleWords), field<&MessageArgs::impossible>,
+        "impossible", word_shape(kForgedMessageNames), field<&MessageArgs::impossible>,
         "Replaces the message with one that no correct node sends; the receiver must reject it"},
     StepKey{"order", word_shape(kOrderWords), field<&HealArgs::order>,
             "The delivery order of messages buffered by \"jam\": as they were sent (kept), "
@@ -69,7 +69,7 @@ constexpr std::array kBesideVerbs{
             "Which unsynced data survives a power cut, one digit each: first for each created, "
             "renamed or removed file, then for each sector and each length of a file. 1: kept, 0: "
             "lost"},
-    StepKey{"under_way", word_shape(kUnderWayWords), field<&CrashArgs::in_flight_lane>,
+    StepKey{"under_way", word_shape(kInFlightLaneWords), field<&CrashArgs::in_flight_lane>,
             "While disk operations are manually scheduled: the crash may partly apply the "
             "operation held in this lane; in both lanes by default"},
     StepKey{"how", word_shape(kLastingWords), field<&LeaveOutArgs::fault>,
@@ -119,20 +119,20 @@ constexpr std::array kBesideVerbs{
 
 }  // namespace
 
-std::span<const StepKey> keys_beside_verbs() {
+std::span<const StepKey> argument_keys() {
   static const std::vector<StepKey> kKeys = [] {
-    std::vector<StepKey> keys{kBesideVerbs.begin(), kBesideVerbs.end()};
-    // Added here because moment_words() is built at run time.
+    std::vector<StepKey> keys{kArgumentKeys.begin(), kArgumentKeys.end()};
+    // Added here because crash_trigger_words() is built at run time.
     keys.push_back(
-        StepKey{"at", word_shape(moment_words()), field<&CrashArgs::trigger>,
+        StepKey{"at", word_shape(crash_trigger_words()), field<&CrashArgs::trigger>,
                 "Defers the crash until right before or after the next effect of this kind"});
     return keys;
   }();
   return kKeys;
 }
 
-const StepKey& key_beside_verb(std::string_view name) {
-  const auto keys = keys_beside_verbs();
+const StepKey& argument_key(std::string_view name) {
+  const auto keys = argument_keys();
   const auto found = std::ranges::find(keys, name, &StepKey::name);
   SNOWFLK_ASSERT(found != keys.end());
   return *found;

@@ -15,9 +15,10 @@
 namespace snowflk::sim::scenario {
 
 /// Points to a member of a step or of its arguments.
-using StepMember = std::variant<std::string*, u64*, i64*, bool*, Duration*, std::optional<u64>*,
-                                std::optional<bool>*, std::vector<std::string>*,
-                                std::vector<NodeRef>*, std::vector<LinkRef>*, std::vector<Claim>*>;
+using StepMember =
+    std::variant<std::string*, u64*, i64*, bool*, Duration*, std::optional<u64>*,
+                 std::optional<bool>*, std::vector<std::string>*, std::vector<NodeRef>*,
+                 std::vector<LinkRef>*, std::vector<ScenarioExpectation>*>;
 
 template <class Owner, class Member, class... Others>
 StepMember member_of(Step& step, Member Owner::* member, Others... others) {
@@ -47,8 +48,8 @@ struct StepKey {
 /// "after" and "note", which any step may have.
 std::span<const StepKey> keys_of_every_step();
 /// The keys that are arguments of verbs.
-std::span<const StepKey> keys_beside_verbs();
-/// REQUIRES: keys_beside_verbs() has one of this name.
-const StepKey& key_beside_verb(std::string_view name);
+std::span<const StepKey> argument_keys();
+/// REQUIRES: argument_keys() has one of this name.
+const StepKey& argument_key(std::string_view name);
 
 }  // namespace snowflk::sim::scenario

@@ -28,8 +28,8 @@ std::string print_target(const RunState& run, const Step& step) {
 
 const std::vector<VerbRow>& verb_rows() {
   static const std::vector<VerbRow> kRows = [] {
-    const auto timely = verbs_of_time();
-    std::vector<VerbRow> rows{timely.begin(), timely.end()};
+    const auto time_verbs = verbs_of_time();
+    std::vector<VerbRow> rows{time_verbs.begin(), time_verbs.end()};
     for (const auto topic :
          {verbs_of_messages(), verbs_of_links(), verbs_of_processes(), verbs_of_directories(),
           verbs_of_nodes(), verbs_of_members(), verbs_of_disks(), verbs_of_pages()}) {
@@ -59,9 +59,9 @@ void Step::set_verb(Verb next) {
   args_ = verb == Verb::none ? std::any{} : row_of(verb).default_args();
 }
 
-std::span<const Claim> Step::claims() const {
+std::span<const ScenarioExpectation> Step::claims() const {
   const auto* condition = args_if<ConditionArgs>();
-  return condition == nullptr ? std::span<const Claim>{} : condition->claims;
+  return condition == nullptr ? std::span<const ScenarioExpectation>{} : condition->claims;
 }
 
 bool Step::is_deferred_crash() const {
@@ -78,7 +78,7 @@ ParseError StepText::error(std::string_view key, std::string text) const {
 
 ParseError StepText::lacks(std::string_view key, std::string_view instead) const {
   const std::string_view verb = name_of(step.verb);
-  std::string means{key_beside_verb(key).means};
+  std::string means{argument_key(key).means};
   means[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(means[0])));
   return error(verb, fmt::format("\"{}\" needs \"{}\" ({}){}", verb, key, means,
                                  instead.empty() ? "" : fmt::format(" or \"{}\"", instead)));
@@ -88,7 +88,7 @@ bool is_fault(const Step& step) {
   return step.verb != Verb::none && row_of(step.verb).is_fault(step);
 }
 
-std::string telling(const RunState& run, const Step& step) {
+std::string step_story_line(const RunState& run, const Step& step) {
   if (step.verb == Verb::none) return {};
   const VerbRow& row = row_of(step.verb);
   if (row.tell != nullptr) return row.tell(run, step);

@@ -105,7 +105,7 @@ const std::vector<VerbRow>& verb_rows();
 const VerbRow& row_of(Verb verb);
 
 /// Returns the story line to print before `step`, or "" for none.
-std::string telling(const RunState& run, const Step& step);
+std::string step_story_line(const RunState& run, const Step& step);
 
 /// The nodes that `step` names, in its order; "all" is every node.
 std::vector<NodeId> nodes_of(const RunState& run, const Step& step);

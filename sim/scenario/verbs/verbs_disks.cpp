@@ -23,7 +23,7 @@ bool do_hold_disk(RunState& run, const Step& step) {
 
 // ---- Finish -----------------------------------------------------------------------------------
 
-std::optional<ParseError> wrong_finish(const StepText& text) {
+std::optional<ParseError> validate_finish(const StepText& text) {
   const auto& wanted = text.step.args<FinishArgs>();
   if (wanted.operation == name_of(DiskActionKind::read)) {
     return text.error("operation", "reads are finished by \"finish_read\"");
@@ -63,13 +63,13 @@ bool do_finish(RunState& run, const Step& step) {
     count += 1;
     if (!step.args<FinishArgs>().all) return true;
     if (!run.settle()) return false;
-    if (run.scenario->comes_to_rest() && !come_to_rest(run)) return false;
+    if (run.scenario->quiesces_after_steps() && !run_until_quiescent(run)) return false;
   }
   return count > 0 || run.mistake(step, fmt::format("no {} of {} waits", operation_of(step),
                                                     print_nodes(run, step)));
 }
 
-std::string tell_finish(const RunState& run, const Step& step) {
+std::string describe_finish_step(const RunState& run, const Step& step) {
   const auto& wanted = step.args<FinishArgs>();
   if (wanted.all) {
     return fmt::format("all that waits on the disk of {} is done{}", print_nodes(run, step),
@@ -79,7 +79,7 @@ std::string tell_finish(const RunState& run, const Step& step) {
                      wanted.error.empty() ? "is done" : fmt::format("fails: {}", wanted.error));
 }
 
-std::optional<ParseError> wrong_finish_read(const StepText& text) {
+std::optional<ParseError> validate_finish_read(const StepText& text) {
   if (text.has("file") || !text.has("byte")) return std::nullopt;
   return text.error("byte", "with \"finish_read\", \"byte\" needs \"file\"");
 }
@@ -96,7 +96,7 @@ bool do_finish_read(RunState& run, const Step& step) {
                   file ? fmt::format(" from byte {} of {}", read.offset, read.file) : ""));
 }
 
-std::string tell_finish_read(const RunState& run, const Step& step) {
+std::string describe_finish_read_step(const RunState& run, const Step& step) {
   const auto& read = step.args<FinishReadArgs>();
   return fmt::format(
       "the oldest waiting read of {} is done{}{}", print_nodes(run, step),
@@ -106,7 +106,7 @@ std::string tell_finish_read(const RunState& run, const Step& step) {
 
 // ---- Fail -------------------------------------------------------------------------------------
 
-std::optional<ParseError> wrong_fail(const StepText& text) {
+std::optional<ParseError> validate_fail(const StepText& text) {
   if (!text.has("file") && text.has("byte")) {
     return text.error("byte", "with \"fail\", \"byte\" needs \"file\"");
   }
@@ -136,7 +136,7 @@ bool do_fail(RunState& run, const Step& step) {
   return true;
 }
 
-std::string tell_fail(const RunState& run, const Step& step) {
+std::string describe_fail_step(const RunState& run, const Step& step) {
   const auto& failure = step.args<FailArgs>();
   return fmt::format(
       "the next {}{} of {} will {}", failure.operation,
@@ -172,23 +172,23 @@ constexpr std::array kVerbsOfDisks{
         Verb::finish, "finish", kNode, do_finish,
         "Completes this node's oldest held disk operation",
         {.may_have = {"operation", "lane", "all", "error"},
-         .wrong = wrong_finish,
+         .wrong = validate_finish,
          .is_fault = [](const Step& step) { return !step.args<FinishArgs>().error.empty(); },
-         .tell = tell_finish}),
+         .tell = describe_finish_step}),
     verb_row<FinishReadArgs>(Verb::finish_read, "finish_read", kNode, do_finish_read,
                              "Completes this node's oldest held read; with \"file\", the "
                              "oldest one that starts at \"byte\"",
                              {.may_have = {"file", "byte", "number"},
-                              .wrong = wrong_finish_read,
-                              .tell = tell_finish_read}),
+                              .wrong = validate_finish_read,
+                              .tell = describe_finish_read_step}),
     verb_row<FailArgs>(Verb::fail, "fail", kNode, do_fail,
                        "The next disk operation of this kind fails; of reads with \"file\", the "
                        "next one that starts at \"byte\"",
                        {.needs = {"operation"},
                         .may_have = {"file", "byte", "bytes"},
-                        .wrong = wrong_fail,
+                        .wrong = validate_fail,
                         .is_fault = always,
-                        .tell = tell_fail}),
+                        .tell = describe_fail_step}),
     verb_row(Verb::fill, "fill", kNodes, do_fill, "The disks of these nodes are full from now on",
              {.is_fault = always, .story = "disk full", .needs_effect = true}),
     verb_row(Verb::free, "free", kNodes, do_fill, "The disks of these nodes have space again",

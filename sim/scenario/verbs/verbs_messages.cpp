@@ -19,7 +19,7 @@ namespace {
 
 constexpr Duration kScriptTimeout = seconds(10);
 
-std::optional<ParseError> wrong_proposal(const StepText& text) {
+std::optional<ParseError> validate_proposal(const StepText& text) {
   const auto& request = text.step.args<RequestArgs>();
   if (request.command.empty()) {
     return text.error("propose", "expected a command such as [\"SET\", \"x\", 1], found nothing");
@@ -48,12 +48,12 @@ bool do_propose(RunState& run, const Step& step) {
   const Operation& asked = history.operation(operation);
   const std::string command = story::phrase_command(history, asked);
   SNOWFLK_ASSERT(asked.outcome == Outcome::pending);  // The parser has checked the words.
-  run.say(fmt::format("client {} sends {}: {}", asked.process % kProcessStep,
+  run.say(fmt::format("client {} sends {}: {}", asked.process % kProcessIdStride,
                       run.bindings.print(to), command));
   return true;
 }
 
-std::optional<ParseError> wrong_give_up(const StepText& text) {
+std::optional<ParseError> validate_give_up(const StepText& text) {
   const auto& request = text.step.args<RequestArgs>();
   if (is_proposal(text.names, request.name)) return std::nullopt;
   return text.error("give_up", fmt::format("no earlier proposal is named \"{}\"", request.name));
@@ -80,7 +80,8 @@ std::vector<MessageFilter> filters_of(const RunState& run, const Step& step) {
 
 /// Finds the recorded message among `numbers`. Prefers the oldest with the same bytes, then the one
 /// with the same sequence number, and finally the newest, because most messages arrive promptly.
-u64 the_recorded(const RunState& run, const MessageArgs& wanted, std::span<const u64> numbers) {
+u64 find_recorded_message(const RunState& run, const MessageArgs& wanted,
+                          std::span<const u64> numbers) {
   const HeldMessage* equal = nullptr;
   std::optional<u64> counted;
   for (const HeldMessage& message : run.world.links().holds().messages()) {
@@ -104,7 +105,7 @@ bool fits_step(const AnyMessage& message, std::string_view kind, const MessageAr
 }
 
 /// The numbers of all held messages that match the step, oldest first.
-std::vector<u64> all_fitting(const RunState& run, const Step& step) {
+std::vector<u64> matching_messages(const RunState& run, const Step& step) {
   const auto& wanted = step.args<MessageArgs>();
   const std::vector<MessageFilter> filters = filters_of(run, step);
   std::vector<u64> numbers;
@@ -115,11 +116,11 @@ std::vector<u64> all_fitting(const RunState& run, const Step& step) {
 }
 
 /// The matching messages that the step selects.
-std::vector<u64> fitting(const RunState& run, const Step& step) {
+std::vector<u64> selected_messages(const RunState& run, const Step& step) {
   const auto& wanted = step.args<MessageArgs>();
-  std::vector<u64> numbers = all_fitting(run, step);
+  std::vector<u64> numbers = matching_messages(run, step);
   if (wanted.all || numbers.empty()) return numbers;
-  if (wanted.frame != 0) return {the_recorded(run, wanted, numbers)};
+  if (wanted.frame != 0) return {find_recorded_message(run, wanted, numbers)};
   if (wanted.newest) return {numbers.back()};
   if (wanted.number > numbers.size()) return {};
   return {numbers[wanted.number - 1]};
@@ -127,7 +128,7 @@ std::vector<u64> fitting(const RunState& run, const Step& step) {
 
 void note_picked(RunState& run, const Step& step, u64 number) {
   if (!run.scenario->recorded || step.args<MessageArgs>().all) return;
-  const std::vector<u64> numbers = all_fitting(run, step);
+  const std::vector<u64> numbers = matching_messages(run, step);
   const auto place = std::ranges::find(numbers, number) - numbers.begin();
   const auto held = run.world.links().holds().messages();
   const auto picked = std::ranges::find(held, number, &HeldMessage::number);
@@ -138,15 +139,15 @@ void note_picked(RunState& run, const Step& step, u64 number) {
                                      .ordinal = picked->ordinal});
 }
 
-std::optional<ParseError> wrong_pick(const StepText& text) {
+std::optional<ParseError> validate_pick(const StepText& text) {
   const auto& wanted = text.step.args<MessageArgs>();
-  if (auto wrong = wrong_traits(text)) return wrong;
+  if (auto wrong = validate_traits(text)) return wrong;
   if (!text.has("number") || !(wanted.all || wanted.newest)) return std::nullopt;
   return text.error("number",
                     "only one of \"number\", \"newest\" and \"all\" can say which message");
 }
 
-std::string tell_message(const RunState&, const Step& step) {
+std::string describe_message_step(const RunState&, const Step& step) {
   const auto& wanted = step.args<MessageArgs>();
   return fmt::format(
              "{} {}{}{}{}{}", name_of(step.verb), wanted.type, phrase_traits(wanted),
@@ -160,9 +161,9 @@ bool corrupts_message(const Step& step) {
   return wanted.flipped_bit || !wanted.impossible.empty();
 }
 
-Spoiling spoiling_of(const MessageArgs& wanted) {
+FrameCorruption spoiling_of(const MessageArgs& wanted) {
   return {.flipped = wanted.flipped_bit,
-          .impossible = enum_named<Impossible>(wanted.impossible).value_or(Impossible::none)};
+          .impossible = enum_named<ForgedMessage>(wanted.impossible).value_or(ForgedMessage::none)};
 }
 
 /// Pipelined commands rely on FIFO connections. So if commands share a client, drop the older
@@ -181,9 +182,9 @@ void lose_overtaken(RunState& run, u64 number) {
 }
 
 bool do_with_messages(RunState& run, const Step& step) {
-  const std::vector<u64> numbers = fitting(run, step);
+  const std::vector<u64> numbers = selected_messages(run, step);
   if (numbers.empty()) {
-    return run.mistake(step, fmt::format("no such message waits: {}", telling(run, step)));
+    return run.mistake(step, fmt::format("no such message waits: {}", step_story_line(run, step)));
   }
   note_picked(run, step, numbers.front());
   for (const u64 number : numbers) {
@@ -213,7 +214,7 @@ bool do_exchange(RunState& run, const Step& step) {
     }
     run.controls().deliver(next->number);
     if (!run.settle()) return false;
-    if (run.scenario->comes_to_rest() && !come_to_rest(run)) return false;
+    if (run.scenario->quiesces_after_steps() && !run_until_quiescent(run)) return false;
   }
   return true;
 }
@@ -231,13 +232,14 @@ bool do_intercept(RunState& run, const Step& step) {
   for (const Pending& pending : run.world.schedule().in_order()) {
     if (pending.kind != EventKind::datagram) continue;
     const Message& message = run.world.links().network().message(pending.argument);
-    if (message.lost || message.damaged || message.impossible != Impossible::none) continue;
+    if (message.lost || message.damaged || message.impossible != ForgedMessage::none) continue;
     if (!fits_step(message, frame_name(message.bytes), wanted, filters)) continue;
     if (++count < wanted.number) continue;
     run.change().links().intercept(pending.argument);
     return true;
   }
-  return run.mistake(step, fmt::format("no such datagram is in flight: {}", telling(run, step)));
+  return run.mistake(step,
+                     fmt::format("no such datagram is in flight: {}", step_story_line(run, step)));
 }
 
 bool do_release(RunState& run, const Step& step) {
@@ -246,19 +248,19 @@ bool do_release(RunState& run, const Step& step) {
   } else {
     for (const MessageFilter& filter : filters_of(run, step)) run.controls().stop_holding(filter);
   }
-  for (const u64 number : all_fitting(run, step)) run.controls().deliver(number);
+  for (const u64 number : matching_messages(run, step)) run.controls().deliver(number);
   return true;
 }
 
 // ---- Streams ----------------------------------------------------------------------------------
 
-bool do_hear_stream(RunState& run, const Step& step) {
+bool do_notify_stream(RunState& run, const Step& step) {
   const bool up = step.verb == Verb::stream_up;
   for (const auto& [peer, node] : links_of(run, step)) {
     if (!run.world.is_up(node)) {
       return run.mistake(step, fmt::format("{} is down", run.bindings.print(node)));
     }
-    if (run.controls().hear_stream(node, peer, up)) continue;
+    if (run.controls().notify_connection(node, peer, up)) continue;
     return run.mistake(
         step, fmt::format("{} cannot be notified that its stream to {} is {}",
                           run.bindings.print(node), run.bindings.print(peer), up ? "up" : "down"));
@@ -271,12 +273,12 @@ constexpr std::array kVerbsOfMessages{
                           "A client sends this command: [\"SET\", \"x\", 1]",
                           {.value = field<&RequestArgs::command>,
                            .may_have = {"to", "as", "client"},
-                           .wrong = wrong_proposal}),
+                           .wrong = validate_proposal}),
     verb_row<RequestArgs>(
         Verb::give_up, "give_up", kText, do_give_up,
         "The client that sent the proposal of this name waits no longer and disconnects",
         {.value = field<&RequestArgs::name>,
-         .wrong = wrong_give_up,
+         .wrong = validate_give_up,
          .tell =
              [](const RunState&, const Step& step) {
                return fmt::format("the client of {} gives up", step.args<RequestArgs>().name);
@@ -286,26 +288,26 @@ constexpr std::array kVerbsOfMessages{
                           {.value = field<&MessageArgs::type>,
                            .may_have = {"link", "newest", "all", "number", "flip", "impossible",
                                         "term", "last_entry", "entries", "granted", "sent_in"},
-                           .wrong = wrong_pick,
+                           .wrong = validate_pick,
                            .is_fault = corrupts_message,
-                           .tell = tell_message}),
+                           .tell = describe_message_step}),
     verb_row<MessageArgs>(Verb::drop, "drop", kMessage, do_with_messages,
                           "The oldest waiting message of this type is lost",
                           {.value = field<&MessageArgs::type>,
                            .may_have = {"link", "newest", "all", "number", "term", "last_entry",
                                         "entries", "granted", "sent_in"},
-                           .wrong = wrong_pick,
+                           .wrong = validate_pick,
                            .is_fault = always,
-                           .tell = tell_message}),
+                           .tell = describe_message_step}),
     verb_row<MessageArgs>(
         Verb::duplicate, "duplicate", kMessage, do_with_messages,
         "The oldest waiting message of this type arrives now, and a copy of it waits",
         {.value = field<&MessageArgs::type>,
          .may_have = {"link", "newest", "all", "number", "flip", "impossible", "term", "last_entry",
                       "entries", "granted", "sent_in"},
-         .wrong = wrong_pick,
+         .wrong = validate_pick,
          .is_fault = always,
-         .tell = tell_message}),
+         .tell = describe_message_step}),
     verb_row(
         Verb::exchange, "exchange", kNodes, do_exchange,
         "Delivers held messages between these nodes, including newly sent ones, until none is left",
@@ -314,26 +316,26 @@ constexpr std::array kVerbsOfMessages{
                           "Holds messages of this type from now on",
                           {.value = field<&MessageArgs::type>,
                            .may_have = {"link"},
-                           .tell = tell_message,
+                           .tell = describe_message_step,
                            .needs_effect = true}),
     verb_row<MessageArgs>(
         Verb::intercept, "intercept", kMessage, do_intercept,
         "Of the datagrams of this type that are in flight, the next to arrive is held",
         {.value = field<&MessageArgs::type>,
          .may_have = {"link", "number", "term", "last_entry", "entries", "granted", "sent_in"},
-         .wrong = wrong_pick,
-         .tell = tell_message}),
+         .wrong = validate_pick,
+         .tell = describe_message_step}),
     verb_row<MessageArgs>(Verb::release, "release", kMessage, do_release,
                           "Stops holding messages of this type, and delivers the held ones",
                           {.value = field<&MessageArgs::type>,
                            .may_have = {"link"},
-                           .tell = tell_message,
+                           .tell = describe_message_step,
                            .needs_effect = true}),
-    verb_row(Verb::stream_up, "stream_up", kLinks, do_hear_stream,
+    verb_row(Verb::stream_up, "stream_up", kLinks, do_notify_stream,
              "Notifies the second node that its stream to the first is up; if there is no stream, "
              "it is opened",
              {.value = field<&Step::links>, .story = "stream up"}),
-    verb_row(Verb::stream_down, "stream_down", kLinks, do_hear_stream,
+    verb_row(Verb::stream_down, "stream_down", kLinks, do_notify_stream,
              "Notifies the second node that its stream to the first is down; if the stream is up, "
              "it breaks",
              {.value = field<&Step::links>, .story = "stream down"}),

@@ -18,7 +18,7 @@ Unsynced unsynced_of(const CrashArgs& crash) {
   return enum_named<Unsynced>(crash.unsynced).value_or(Unsynced::drawn);
 }
 
-u8 under_way_of(const CrashArgs& crash) {
+u8 in_flight_lanes(const CrashArgs& crash) {
   if (crash.in_flight_lane.empty()) return kAllLanes;
   const auto lane = enum_named<bitcask::Lane>(crash.in_flight_lane);
   return lane ? static_cast<u8>(1U << static_cast<unsigned>(*lane)) : u8{0};
@@ -26,7 +26,7 @@ u8 under_way_of(const CrashArgs& crash) {
 
 void crash_now(RunState& run, const CrashArgs& crash, NodeId node, CrashKind kind) {
   if (crash.keep.empty()) {
-    run.controls().crash(node, kind, unsynced_of(crash), false, under_way_of(crash));
+    run.controls().crash(node, kind, unsynced_of(crash), false, in_flight_lanes(crash));
   } else {
     run.controls().power_cut(node, crash.keep);
   }
@@ -35,13 +35,13 @@ void crash_now(RunState& run, const CrashArgs& crash, NodeId node, CrashKind kin
 /// Arms a crash that fires at the step's trigger, such as "before sync".
 void crash_later(RunState& run, const Step& step, NodeId node, CrashKind kind) {
   const auto& crash = step.args<CrashArgs>();
-  const Trap trap{.node = node,
-                  .effect = crash.trigger.substr(crash.trigger.find(' ') + 1),
-                  .before = crash.trigger.starts_with("before"),
-                  .crash = kind,
-                  .unsynced = unsynced_of(crash),
-                  .kept = crash.keep};
-  run.controls().arm_trap(trap);
+  const CrashTrigger trap{.node = node,
+                          .effect = crash.trigger.substr(crash.trigger.find(' ') + 1),
+                          .before = crash.trigger.starts_with("before"),
+                          .crash = kind,
+                          .unsynced = unsynced_of(crash),
+                          .kept = crash.keep};
+  run.controls().arm_crash_trigger(trap);
   run.orders.push_back({.step = &step, .node = node, .trap = trap});
 }
 
@@ -61,7 +61,7 @@ bool do_crash(RunState& run, const Step& step) {
 }
 
 /// "killed now: n2"; or, for "at": "before sync", "will be killed before its next sync: n2".
-std::string tell_crash(const RunState& run, const Step& step) {
+std::string describe_crash_step(const RunState& run, const Step& step) {
   const auto& crash = step.args<CrashArgs>();
   const bool process = step.verb == Verb::crash;
   if (crash.trigger.empty()) {
@@ -80,7 +80,7 @@ bool do_upgrade(RunState& run, const Step& step) {
     return run.mistake(step, "the cluster never ran this version: begin with it in \"versions\"");
   }
   for (const NodeId node : nodes_of(run, step)) {
-    run.controls().upgrade(node, crash.version, under_way_of(crash));
+    run.controls().upgrade(node, crash.version, in_flight_lanes(crash));
   }
   return true;
 }
@@ -88,11 +88,11 @@ bool do_upgrade(RunState& run, const Step& step) {
 // ---- Processes stop, start and pause ------------------------------------------------------------
 
 /// Why the process of `node` cannot be stopped, started, paused or resumed; empty if it can.
-std::string_view hindrance(const World& world, Verb verb, NodeId node) {
-  const LastingFault lasting = world.host(node).lasting;
-  if (verb == Verb::restart && lasting == LastingFault::down) return phrase_of(lasting);
+std::string_view process_state_error(const World& world, Verb verb, NodeId node) {
+  const PermanentFault lasting = world.host(node).lasting;
+  if (verb == Verb::restart && lasting == PermanentFault::down) return phrase_of(lasting);
   if (verb == Verb::restart) return world.is_up(node) ? "is up" : "";
-  if (verb == Verb::resume && lasting == LastingFault::frozen) return phrase_of(lasting);
+  if (verb == Verb::resume && lasting == PermanentFault::frozen) return phrase_of(lasting);
   if (verb == Verb::resume) return world.is_paused(node) ? "" : "is not paused";
   if (!world.is_up(node)) return "is down";
   if (verb == Verb::stop) return "";
@@ -103,7 +103,7 @@ std::string_view hindrance(const World& world, Verb verb, NodeId node) {
 /// "all" skips nodes in the wrong state. Naming such a node explicitly is a script error.
 bool do_process(RunState& run, const Step& step) {
   for (const NodeId node : nodes_of(run, step)) {
-    const std::string_view why = hindrance(run.world, step.verb, node);
+    const std::string_view why = process_state_error(run.world, step.verb, node);
     if (!why.empty() && !step.all_nodes) {
       return run.mistake(step, fmt::format("{} {}", run.bindings.print(node), why));
     }
@@ -124,10 +124,10 @@ bool do_process(RunState& run, const Step& step) {
 
 /// A node can have only one permanent fault.
 bool do_leave_out(RunState& run, const Step& step) {
-  const auto fault = enum_named<LastingFault>(step.args<LeaveOutArgs>().fault);
+  const auto fault = enum_named<PermanentFault>(step.args<LeaveOutArgs>().fault);
   SNOWFLK_ASSERT(fault.has_value());  // The parser rejects other words.
   for (const NodeId node : nodes_of(run, step)) {
-    if (run.world.is_left_out(node)) {
+    if (run.world.has_permanent_fault(node)) {
       return run.mistake(step,
                          fmt::format("{} already has a permanent fault", run.bindings.print(node)));
     }
@@ -137,14 +137,14 @@ bool do_leave_out(RunState& run, const Step& step) {
   return true;
 }
 
-std::string tell_leave_out(const RunState& run, const Step& step) {
+std::string describe_leave_out_step(const RunState& run, const Step& step) {
   return fmt::format("permanent fault, {}: {}", step.args<LeaveOutArgs>().fault,
                      print_nodes(run, step));
 }
 
 // ---- Deadlines and clocks ---------------------------------------------------------------------
 
-std::string tell_campaign(const RunState& run, const Step& step) {
+std::string describe_campaign_step(const RunState& run, const Step& step) {
   if (!run.world.system().reports_election_timeouts()) {
     return "timer fires: " + print_nodes(run, step);
   }
@@ -162,9 +162,10 @@ bool do_campaign(RunState& run, const Step& step) {
     return run.mistake(
         step, fmt::format("{} is {}: it has no election timeout", run.bindings.print(node), role));
   }
-  const u64 before = run.tally.stood(node);
-  const auto tell_outcome = [&] {
-    if (run.tally.stood(node) == before && run.world.system().reports_election_timeouts()) {
+  const u64 before = run.tally.elections_started(node);
+  const auto report_campaign_outcome = [&] {
+    if (run.tally.elections_started(node) == before &&
+        run.world.system().reports_election_timeouts()) {
       run.say(run.bindings.print(node) + " does not start an election");
     }
     return true;
@@ -172,7 +173,7 @@ bool do_campaign(RunState& run, const Step& step) {
   if (!step.args<CampaignArgs>().pre_vote) {
     if (role == "leader") return run.mistake(step, run.bindings.print(node) + " leads already");
     run.controls().give(node, ScriptedInput::campaign);
-    return run.settle() && tell_outcome();
+    return run.settle() && report_campaign_outcome();
   }
   // Other deadlines of the node may come first.
   const bool leads = role == "leader";
@@ -181,13 +182,13 @@ bool do_campaign(RunState& run, const Step& step) {
     return host.node->raft() != nullptr ? host.node->raft()->heartbeat_deadline() : host.deadline;
   };
   const Instant next = heartbeat();
-  for (int at = 0; at < kDeadlinesMax && run.tally.stood(node) == before; ++at) {
+  for (int at = 0; at < kDeadlinesMax && run.tally.elections_started(node) == before; ++at) {
     run.controls().pass_deadline(node);
     if (!run.settle()) return false;
     if (leads != (role_of(run.world, node) == "leader")) return true;
     if (leads && heartbeat() != next) return true;
   }
-  return tell_outcome();
+  return report_campaign_outcome();
 }
 
 bool do_compact(RunState& run, const Step& step) {
@@ -235,7 +236,7 @@ bool do_clock(RunState& run, const Step& step) {
   return true;
 }
 
-std::string tell_clock(const RunState& run, const Step& step) {
+std::string describe_clock_step(const RunState& run, const Step& step) {
   const auto& clock = step.args<ClockArgs>();
   if (step.verb == Verb::drift) {
     return fmt::format("the clock of {} runs {} ppm {}", print_nodes(run, step),
@@ -255,13 +256,13 @@ constexpr std::array kVerbsOfProcesses{
                         "Kills these processes; what is in the page cache survives",
                         {.may_have = {"at", "under_way"},
                          .is_fault = always,
-                         .tell = tell_crash,
+                         .tell = describe_crash_step,
                          .needs_effect = true}),
     verb_row<CrashArgs>(Verb::power_cut, "power_cut", kNodes, do_crash,
                         "Cuts the power of these machines; unsynced data may be lost",
                         {.may_have = {"at", "unsynced", "keep", "under_way"},
                          .is_fault = always,
-                         .tell = tell_crash}),
+                         .tell = describe_crash_step}),
     verb_row(Verb::stop, "stop", kNodes, do_process,
              "Tells these nodes to shut down gracefully, as SIGTERM does: a leader steps down, and "
              "a node "
@@ -281,14 +282,14 @@ constexpr std::array kVerbsOfNodes{
     verb_row<LeaveOutArgs>(Verb::leave_out, "leave_out", kNodes, do_leave_out,
                            "These nodes get a permanent fault: it is never healed, and "
                            "the others must converge without them",
-                           {.needs = {"how"}, .is_fault = always, .tell = tell_leave_out}),
+                           {.needs = {"how"}, .is_fault = always, .tell = describe_leave_out_step}),
     verb_row<CrashArgs>(Verb::upgrade, "upgrade", kNodes, do_upgrade,
                         "Kills these processes; they start again in another version",
                         {.needs = {"version"}, .may_have = {"under_way"}, .is_fault = always}),
     verb_row<CampaignArgs>(Verb::campaign, "campaign", kNode, do_campaign,
                            "The election timeout of this node passes: it starts an election. A "
                            "leader sends heartbeats instead",
-                           {.may_have = {"pre_vote"}, .tell = tell_campaign}),
+                           {.may_have = {"pre_vote"}, .tell = describe_campaign_step}),
     verb_row<CompactArgs>(Verb::compact, "compact", kNodes, do_compact,
                           "These nodes take a snapshot now, and merge every file with dead "
                           "records, as snowflk merge does",
@@ -299,17 +300,17 @@ constexpr std::array kVerbsOfNodes{
     verb_row<ClockArgs>(
         Verb::drift, "drift", kNode, do_clock,
         "The clock of this node runs at another rate from now on",
-        {.needs = {"ppm"}, .is_fault = always, .tell = tell_clock, .needs_effect = true}),
+        {.needs = {"ppm"}, .is_fault = always, .tell = describe_clock_step, .needs_effect = true}),
     verb_row<ClockArgs>(Verb::jump, "jump", kNode, do_clock, "The wall clock of this node jumps",
                         {.needs = {"ms"},
                          .may_have = {"ns"},
                          .is_fault = always,
-                         .tell = tell_clock,
+                         .tell = describe_clock_step,
                          .needs_effect = true}),
     verb_row<ClockArgs>(
         Verb::advance, "advance", kNode, do_clock,
         "Time passes on this node alone: both of its clocks go forward",
-        {.needs = {"by"}, .is_fault = always, .tell = tell_clock, .needs_effect = true}),
+        {.needs = {"by"}, .is_fault = always, .tell = describe_clock_step, .needs_effect = true}),
 };
 
 }  // namespace

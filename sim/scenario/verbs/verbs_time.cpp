@@ -11,8 +11,9 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-std::optional<std::string> first_broken(const RunState& run, const std::vector<Claim>& claims) {
-  for (const Claim& claim : claims) {
+std::optional<std::string> first_failed_expectation(
+    const RunState& run, const std::vector<ScenarioExpectation>& claims) {
+  for (const ScenarioExpectation& claim : claims) {
     if (auto why = broken(claim, run.world, run.tally, run.bindings)) return why;
   }
   return std::nullopt;
@@ -33,14 +34,14 @@ bool is_busy(const Host& host) {
 }
 
 bool is_met(const RunState& run, const ConditionArgs& until) {
-  if (!until.claims.empty()) return !first_broken(run, until.claims);
+  if (!until.claims.empty()) return !first_failed_expectation(run, until.claims);
   if (until.keyword == "leader") return new_leader(run);
   if (until.keyword == "answered") return all_answered(run);
-  return run.world.idle() && std::ranges::none_of(run.world.lives().hosts(), is_busy);
+  return run.world.idle() && std::ranges::none_of(run.world.supervisor().hosts(), is_busy);
 }
 
 std::string awaited(const RunState& run, const ConditionArgs& until) {
-  if (!until.claims.empty()) return first_broken(run, until.claims).value_or("");
+  if (!until.claims.empty()) return first_failed_expectation(run, until.claims).value_or("");
   if (until.keyword == "leader") {
     return fmt::format("no node leads a term later than {}", run.named.value);
   }
@@ -70,22 +71,23 @@ bool do_until(RunState& run, const Step& step) {
   return true;
 }
 
-std::optional<ParseError> wrong_until(const StepText& text) {
+std::optional<ParseError> validate_until(const StepText& text) {
   const auto& until = text.step.args<ConditionArgs>();
   if (until.leader_name.empty() || until.keyword == "leader") return std::nullopt;
   return text.error("as", "\"until\" can have \"as\" only if it waits for \"leader\"");
 }
 
-std::optional<ParseError> wrong_chaos(const StepText& text) {
+std::optional<ParseError> validate_chaos(const StepText& text) {
   const Duration every = text.step.args<IntervalArgs>().interval;
   if (every == Duration{0} || (every >= milliseconds(1) && every <= seconds(3600))) return {};
   return text.error("chaos", "expected 0s, or a duration from 1ms to 1h");
 }
 
 /// The nodes whose logs are named in `claims`.
-std::vector<NodeId> nodes_of_logs(const RunState& run, const std::vector<Claim>& claims) {
+std::vector<NodeId> nodes_of_logs(const RunState& run,
+                                  const std::vector<ScenarioExpectation>& claims) {
   std::vector<NodeId> nodes;
-  for (const Claim& claim : claims) {
+  for (const ScenarioExpectation& claim : claims) {
     if (claim.subject == Subject::log) nodes.push_back(run.bindings.node(claim.node));
   }
   return nodes;
@@ -93,8 +95,8 @@ std::vector<NodeId> nodes_of_logs(const RunState& run, const std::vector<Claim>&
 
 bool do_expect(RunState& run, const Step& step) {
   const auto& expected = step.args<ConditionArgs>();
-  if (!check_claims(run, expected.claims)) return false;
-  if (run.watcher != nullptr) say_logs(run, nodes_of_logs(run, expected.claims));
+  if (!check_expectations(run, expected.claims)) return false;
+  if (run.watcher != nullptr) print_logs(run, nodes_of_logs(run, expected.claims));
   return true;
 }
 
@@ -103,7 +105,7 @@ bool do_run(RunState& run, const Step& step) {
 }
 
 bool do_by_hand(RunState& run, const Step& step) {
-  take_over(run, step.args<ByHandArgs>().kinds);
+  take_over(run, step.args<ManualSchedulingArgs>().kinds);
   return true;
 }
 
@@ -145,14 +147,14 @@ std::span<const VerbRow> verbs_of_time() {
           "(idle), or an expectation holds",
           {.value = field<&ConditionArgs::claims>,
            .may_have = {"as", "within"},
-           .wrong = wrong_until}),
+           .wrong = validate_until}),
       verb_row<ConditionArgs>(Verb::expect, "expect", form_shape(expectation_form()), do_expect,
                               "Checks these expectations now",
                               {.value = field<&ConditionArgs::claims>}),
-      verb_row<ByHandArgs>(
+      verb_row<ManualSchedulingArgs>(
           Verb::by_hand, "by_hand", kByHand, do_by_hand,
           "From now on these event kinds are scheduled manually, and all others automatically",
-          {.value = field<&ByHandArgs::kinds>}),
+          {.value = field<&ManualSchedulingArgs::kinds>}),
       verb_row<RedrawArgs>(Verb::redraw, "redraw", kTerm, do_redraw,
                            "Reseeds the run with this number, as after a fork",
                            {.value = field<&RedrawArgs::seed>, .tell = describe_redraw}),
@@ -161,7 +163,7 @@ std::span<const VerbRow> verbs_of_time() {
           "From now on, random crashes, power cuts, pauses and partitions occur at this mean "
           "interval, and no other random faults do. 0s disables them",
           {.value = field<&IntervalArgs::interval>,
-           .wrong = wrong_chaos,
+           .wrong = validate_chaos,
            .is_fault = is_chaos_on,
            .tell = describe_chaos}),
   };

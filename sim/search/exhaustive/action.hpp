@@ -4,21 +4,21 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/search/exhaustive/small_world.hpp"
+#include "sim/search/exhaustive/model_state.hpp"
 
 namespace snowflk::sim::exhaustive {
 
 enum class ActionKind : u8 {
-  campaign,       // `node` times out; the nodes in the mask `asked` answer its pre-vote
-  heartbeat,      // the leader `node` sends heartbeats
-  propose,        // the leader `node` receives a client command
-  crash_losing,   // `node` crashes and loses what it has not synced
-  crash_keeping,  // `node` crashes, but keeps all that it has written
-  lose,           // `node` is down: the oldest message from `other` is lost
-  deliver,        // `node` receives the oldest message from `other`
-  drop,           // the network drops the oldest message from `other` to `node`
-  duplicate,      // like deliver, but a copy stays on the link
-  overtake,       // like deliver, but takes the message at `position`
+  campaign,                // `node` times out; the nodes in the mask `asked` answer its pre-vote
+  heartbeat,               // the leader `node` sends heartbeats
+  propose,                 // the leader `node` receives a client command
+  crash_losing_unsynced,   // `node` crashes and loses what it has not synced
+  crash_keeping_unsynced,  // `node` crashes, but keeps all that it has written
+  lose,                    // `node` is down: the oldest message from `other` is lost
+  deliver,                 // `node` receives the oldest message from `other`
+  drop,                    // the network drops the oldest message from `other` to `node`
+  duplicate,               // like deliver, but a copy stays on the link
+  overtake,                // like deliver, but takes the message at `position`
   // The leader `node` changes the membership of the nodes in the mask `asked`; see `changed()`.
   change,
 };
@@ -29,13 +29,13 @@ struct Action {
   u8 other = 0;
   u8 asked = 0;
   u8 position = 0;
-  bool dooms = false;       // this action's writes stay unsynced until `node` crashes
-  bool steps_down = false;  // `node` first steps down, having lost its quorum
+  bool stays_unsynced = false;  // this action's writes stay unsynced until `node` crashes
+  bool steps_down = false;      // `node` first steps down, having lost its quorum
 
   /// Encodes the action in 21 bits.
   [[nodiscard]] constexpr u32 packed() const {
     return static_cast<u32>(kind) | u32{node} << 4U | u32{other} << 7U | u32{asked} << 10U |
-           u32{position} << 15U | u32{dooms} << 19U | u32{steps_down} << 20U;
+           u32{position} << 15U | u32{stays_unsynced} << 19U | u32{steps_down} << 20U;
   }
   static constexpr Action unpacked(u32 bits) {
     return Action{.kind = static_cast<ActionKind>(bits & 15U),
@@ -43,7 +43,7 @@ struct Action {
                   .other = static_cast<u8>(bits >> 7U & 7U),
                   .asked = static_cast<u8>(bits >> 10U & 31U),
                   .position = static_cast<u8>(bits >> 15U & 15U),
-                  .dooms = (bits >> 19U & 1U) != 0,
+                  .stays_unsynced = (bits >> 19U & 1U) != 0,
                   .steps_down = (bits >> 20U & 1U) != 0};
   }
   friend bool operator==(const Action&, const Action&) = default;
@@ -52,6 +52,6 @@ static_assert(kNodesMax <= 5);
 static_assert(kLinkMax <= 15);
 
 /// Sets `into` to all actions that are possible in `world`, in a fixed order.
-void actions_of(const SmallWorld& world, const Bounds& bounds, std::vector<Action>& into);
+void actions_of(const ModelState& world, const Bounds& bounds, std::vector<Action>& into);
 
 }  // namespace snowflk::sim::exhaustive

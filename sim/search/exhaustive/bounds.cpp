@@ -26,7 +26,7 @@ std::array<Range, 9> ranges_of(const Bounds& b) {
           Range{"entries_per_message", b.entries_per_message, 1, kEntriesPerMessageMax}};
 }
 
-std::optional<std::string> why_outside(const Range& range) {
+std::optional<std::string> range_error(const Range& range) {
   if (range.value >= range.least && range.value <= range.most) return std::nullopt;
   return fmt::format("{}: expected {} to {}, found {}", range.name, range.least, range.most,
                      range.value);
@@ -34,15 +34,15 @@ std::optional<std::string> why_outside(const Range& range) {
 
 }  // namespace
 
-std::optional<std::string> why_not(const Bounds& bounds) {
+std::optional<std::string> validate_bounds(const Bounds& bounds) {
   for (const Range& range : ranges_of(bounds)) {
-    if (auto why = why_outside(range)) return why;
+    if (auto why = range_error(range)) return why;
   }
-  if (auto why = why_outside({"changes", bounds.changes, 0, kChangesMax})) return why;
-  if (bounds.changes == 0 && (bounds.newcomers != 0 || !bounds.joint_changes)) {
+  if (auto why = range_error({"changes", bounds.changes, 0, kChangesMax})) return why;
+  if (bounds.changes == 0 && (bounds.joining_nodes != 0 || !bounds.joint_changes)) {
     return "changes: must be at least 1 with newcomers (joining nodes) or single-server changes";
   }
-  return why_outside({"newcomers", bounds.newcomers, 0, bounds.nodes - 1U});
+  return range_error({"newcomers", bounds.joining_nodes, 0, bounds.nodes - 1U});
 }
 
 std::string print(const Bounds& bounds) {
@@ -51,8 +51,8 @@ std::string print(const Bounds& bounds) {
     text += fmt::format("{}={} ", range.name, range.value);
   }
   if (bounds.changes > 0) {
-    text += fmt::format("changes={} newcomers={} joint={} ", bounds.changes, u32{bounds.newcomers},
-                        bounds.joint_changes ? "yes" : "no");
+    text += fmt::format("changes={} newcomers={} joint={} ", bounds.changes,
+                        u32{bounds.joining_nodes}, bounds.joint_changes ? "yes" : "no");
   }
   return text + fmt::format("old_messages={} symmetry={}", bounds.old_messages ? "yes" : "no",
                             bounds.symmetry ? "yes" : "no");

@@ -36,13 +36,13 @@ struct Bounds {
   bool old_messages = false;  // also delivers messages of terms older than the receiver's
   bool symmetry = true;       // merge states that differ only by a permutation of node ids
   u32 changes = 0;            // membership changes, in total over all leaders
-  u8 newcomers = 0;           // this many nodes, with the highest ids, start as non-members
+  u8 joining_nodes = 0;       // this many nodes, with the highest ids, start as non-members
   bool joint_changes = true;  // as in raft::Options
   friend bool operator==(const Bounds&, const Bounds&) = default;
 };
 
 /// Returns an error message if the bounds are invalid, else nullopt.
-std::optional<std::string> why_not(const Bounds& bounds);
+std::optional<std::string> validate_bounds(const Bounds& bounds);
 /// Formats the bounds as "nodes=3 terms=2 ...".
 std::string print(const Bounds& bounds);
 

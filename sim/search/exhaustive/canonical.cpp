@@ -11,7 +11,7 @@ namespace {
 using raft::Role;
 
 /// Packs two numbers into one; `low` is below 2^shift.
-constexpr u32 both(u32 low, u32 shift, u32 high) { return low | high << shift; }
+constexpr u32 pack_bits(u32 low, u32 shift, u32 high) { return low | high << shift; }
 
 u64 relation(u8 other, u8 self) {
   if (other == kNobody) return 0;
@@ -19,9 +19,9 @@ u64 relation(u8 other, u8 self) {
 }
 
 /// A hash of the messages on a link, whatever their order.
-u64 traffic(const SmallWorld::Link& link) {
+u64 link_hash(const ModelState::Link& link) {
   u64 sum = 0;
-  for (const SmallMessage& m : link) {
+  for (const ModelMessage& m : link) {
     sum += mix64(static_cast<u64>(m.kind) | u64{m.term} << 8U | u64{m.index} << 16U | 1ULL << 32U);
   }
   return sum;
@@ -29,25 +29,26 @@ u64 traffic(const SmallWorld::Link& link) {
 
 /// Hashes a node's state independently of node ids, so that interchangeable nodes have equal
 /// signatures.
-u64 signature(const SmallWorld& world, u8 nodes, u8 id) {
-  const SmallNode& node = world.nodes[id];
+u64 signature(const ModelState& world, u8 nodes, u8 id) {
+  const ModelNode& node = world.nodes[id];
   u64 sum = 0;
   const auto add = [&](u64 word) { sum = mix64(sum + word + 0x9e3779b97f4a7c15ULL); };
-  add(u64{node.down} | u64{node.crashes} << 8U | u64{node.doomed} << 16U | u64{node.role} << 24U |
-      relation(node.now.vote, id) << 32U | relation(node.leader_of_term, id) << 40U);
+  add(u64{node.down} | u64{node.crashes} << 8U | u64{node.has_unsynced} << 16U |
+      u64{node.role} << 24U | relation(node.now.vote, id) << 32U |
+      relation(node.leader_of_term, id) << 40U);
   add(u64{node.now.term} | u64{node.now.log.size} << 8U | u64{node.commit} << 16U);
   for (const u8 entry : node.now.log) add(entry);
   u64 in = 0;
   u64 out = 0;
   for (u32 other = 0; other < nodes; ++other) {
-    in += traffic(world.links[other][id]);
-    out += traffic(world.links[id][other]);
+    in += link_hash(world.links[other][id]);
+    out += link_hash(world.links[id][other]);
   }
   add(in);
   add(out);
-  if (world.newcomers == 0) return sum;
+  if (world.joining_nodes == 0) return sum;
   // Sort initial members first, so that no permutation swaps one with a joining node.
-  return sum >> 1U | u64{id >= nodes - world.newcomers} << 63U;
+  return sum >> 1U | u64{id >= nodes - world.joining_nodes} << 63U;
 }
 
 using Signatures = std::array<u64, kNodesMax>;
@@ -67,7 +68,7 @@ bool next_order(Order& order, u8 nodes, const Signatures& signatures) {
 
 }  // namespace
 
-void Canonical::encode(const SmallWorld& world) {
+void CanonicalEncoder::encode(const ModelState& world) {
   Order order{};
   Signatures signatures{};
   for (u8 node = 0; node < bounds_.nodes; ++node) {
@@ -86,12 +87,12 @@ void Canonical::encode(const SmallWorld& world) {
   } while (next_order(order, bounds_.nodes, signatures));
 }
 
-void Canonical::encode_in(const SmallWorld& world, const Order& order) {
+void CanonicalEncoder::encode_in(const ModelState& world, const Order& order) {
   order_ = order;
   for (u8 at = 0; at < bounds_.nodes; ++at) places_[order[at]] = at;
   bytes_.clear();
-  put(both(world.entries, 4, world.drops));
-  put(both(world.duplicates, 4, world.overtakes));
+  put(pack_bits(world.entries, 4, world.drops));
+  put(pack_bits(world.duplicates, 4, world.overtakes));
   put(world.heartbeats);
   if (bounds_.changes > 0) put_configurations(world);
   put_log(world.committed);
@@ -103,64 +104,67 @@ void Canonical::encode_in(const SmallWorld& world, const Order& order) {
       if (from == to) continue;
       const auto& link = world.links[order[from]][order[to]];
       put(link.size);
-      for (const SmallMessage& message : link) put_message(message);
+      for (const ModelMessage& message : link) put_message(message);
     }
   }
 }
 
-void Canonical::put_configurations(const SmallWorld& world) {
-  put(both(world.changes, 4, world.configurations.size));
-  for (const SmallConfiguration& each : world.configurations) {
+void CanonicalEncoder::put_configurations(const ModelState& world) {
+  put(pack_bits(world.changes, 4, world.configurations.size));
+  for (const ModelConfiguration& each : world.configurations) {
     for (const u8 part : {each.members, each.voters, each.outgoing}) put_mask(part);
   }
 }
 
-void Canonical::put_mask(u8 nodes) {
+void CanonicalEncoder::put_mask(u8 nodes) {
   u32 places = 0;
-  for (u8 at = 0; at < bounds_.nodes; ++at) places |= both(0, at, u32{nodes} >> order_[at] & 1U);
+  for (u8 at = 0; at < bounds_.nodes; ++at) {
+    places |= pack_bits(0, at, u32{nodes} >> order_[at] & 1U);
+  }
   put(places);
 }
 
-void Canonical::put_node(const SmallWorld& world, u8 id) {
-  const SmallNode& node = world.nodes[id];
-  put(both(both(node.down, 1, node.doomed), 2, both(node.role, 2, node.crashes)));
-  put(both(node.now.term, 5, place(node.now.vote)));
-  put(both(node.commit, 5, place(node.leader_of_term)));
+void CanonicalEncoder::put_node(const ModelState& world, u8 id) {
+  const ModelNode& node = world.nodes[id];
+  put(pack_bits(pack_bits(node.down, 1, node.has_unsynced), 2,
+                pack_bits(node.role, 2, node.crashes)));
+  put(pack_bits(node.now.term, 5, place(node.now.vote)));
+  put(pack_bits(node.commit, 5, place(node.leader_of_term)));
   put_log(node.now.log);
   if (role_of(node) == Role::candidate) put_mask(node.votes);
   if (role_of(node) == Role::leader) {
     for (u8 at = 0; at < bounds_.nodes; ++at) {
-      const Belief& belief = node.beliefs[order_[at]];
-      put(belief.match);
+      const PeerProgress& peer = node.peers[order_[at]];
+      put(peer.match);
       if (order_[at] == id) continue;
-      put(both(both(belief.next, 6, belief.replicates), 7, belief.probe_sent));
-      put(both(belief.commit_sent, 5, belief.inflight.size));
-      for (const u8 last : belief.inflight) put(last);
+      put(pack_bits(pack_bits(peer.next, 6, peer.replicates), 7, peer.probe_sent));
+      put(pack_bits(peer.commit_sent, 5, peer.inflight.size));
+      for (const u8 last : peer.inflight) put(last);
     }
   }
   if (node.crashes == 0) return;  // It cannot crash again, so its disk state is never read.
   put(node.now.commit);
-  if (node.doomed != 0) put_persistent(node.stored);
+  if (node.has_unsynced != 0) put_persistent(node.stored);
 }
 
-void Canonical::put_persistent(const Persistent& held) {
-  put(both(held.term, 5, place(held.vote)));
+void CanonicalEncoder::put_persistent(const Persistent& held) {
+  put(pack_bits(held.term, 5, place(held.vote)));
   put(held.commit);
   put_log(held.log);
 }
 
-void Canonical::put_log(const SmallLog& log) {
+void CanonicalEncoder::put_log(const ModelLog& log) {
   put(log.size);
   for (const u8 entry : log) put(entry);
 }
 
-void Canonical::put_message(const SmallMessage& m) {
-  put(both(both(static_cast<u32>(m.kind), 3, m.yes), 4, m.entries.size));
+void CanonicalEncoder::put_message(const ModelMessage& m) {
+  put(pack_bits(pack_bits(static_cast<u32>(m.kind), 3, m.accepted), 4, m.entries.size));
   put(m.term);
   if (m.kind == MessageKind::request_vote_reply) return;
   put(m.index);
   if (m.kind == MessageKind::append_reply) {
-    if (m.yes != 0) return;
+    if (m.accepted != 0) return;
     put(m.conflict_index);
     return put(m.conflict_term);
   }
@@ -190,8 +194,8 @@ class Reader {
 
 u8 node_at(u32 place) { return place == kEncodedNobody ? kNobody : static_cast<u8>(place); }
 
-SmallLog read_log(Reader& in) {
-  SmallLog log;
+ModelLog read_log(Reader& in) {
+  ModelLog log;
   for (u8 left = in.next(); left > 0; --left) log.push(in.next());
   return log;
 }
@@ -206,17 +210,17 @@ Persistent read_persistent(Reader& in) {
   return held;
 }
 
-SmallMessage read_message(Reader& in) {
-  SmallMessage m;
+ModelMessage read_message(Reader& in) {
+  ModelMessage m;
   const u8 first = in.next();
   m.kind = static_cast<MessageKind>(first & 7U);
-  m.yes = first >> 3U & 1U;
+  m.accepted = first >> 3U & 1U;
   m.entries.size = first >> 4U;
   m.term = in.next();
   if (m.kind == MessageKind::request_vote_reply) return m;
   m.index = in.next();
   if (m.kind == MessageKind::append_reply) {
-    if (m.yes != 0) return m;
+    if (m.accepted != 0) return m;
     m.conflict_index = in.next();
     m.conflict_term = in.next();
     return m;
@@ -228,39 +232,39 @@ SmallMessage read_message(Reader& in) {
   return m;
 }
 
-void read_beliefs(Reader& in, u8 nodes, u8 id, SmallNode& node) {
+void read_peer_progress(Reader& in, u8 nodes, u8 id, ModelNode& node) {
   for (u8 at = 0; at < nodes; ++at) {
-    Belief& belief = node.beliefs[at];
-    belief.match = in.next();
+    PeerProgress& peer = node.peers[at];
+    peer.match = in.next();
     if (at == id) {
-      belief.next = static_cast<u8>(belief.match + 1);
-      belief.replicates = belief.match > 0 ? 1 : 0;
+      peer.next = static_cast<u8>(peer.match + 1);
+      peer.replicates = peer.match > 0 ? 1 : 0;
       continue;
     }
     const u8 next = in.next();
-    belief.next = next & 63U;
-    belief.replicates = next >> 6U & 1U;
-    belief.probe_sent = next >> 7U & 1U;
+    peer.next = next & 63U;
+    peer.replicates = next >> 6U & 1U;
+    peer.probe_sent = next >> 7U & 1U;
     const u8 sent = in.next();
-    belief.commit_sent = sent & 31U;
-    for (u8 left = sent >> 5U; left > 0; --left) belief.inflight.push(in.next());
+    peer.commit_sent = sent & 31U;
+    for (u8 left = sent >> 5U; left > 0; --left) peer.inflight.push(in.next());
   }
 }
 
-void read_configurations(Reader& in, SmallWorld& world) {
+void read_configurations(Reader& in, ModelState& world) {
   const u8 counts = in.next();
   world.changes = counts & 15U;
   for (u8 left = counts >> 4U; left > 0; --left) {
-    SmallConfiguration each;
+    ModelConfiguration each;
     for (u8* part : {&each.members, &each.voters, &each.outgoing}) *part = in.next();
     world.configurations.push(each);
   }
 }
 
-void read_node(Reader& in, u8 nodes, u8 id, SmallNode& node) {
+void read_node(Reader& in, u8 nodes, u8 id, ModelNode& node) {
   const u8 flags = in.next();
   node.down = flags & 1U;
-  node.doomed = flags >> 1U & 1U;
+  node.has_unsynced = flags >> 1U & 1U;
   node.role = flags >> 2U & 3U;
   node.crashes = flags >> 4U;
   const u8 term = in.next();
@@ -273,7 +277,7 @@ void read_node(Reader& in, u8 nodes, u8 id, SmallNode& node) {
   if (role_of(node) == Role::candidate) node.votes = in.next();
   if (role_of(node) == Role::leader) {
     node.leader = id;
-    read_beliefs(in, nodes, id, node);
+    read_peer_progress(in, nodes, id, node);
   }
   if (node.crashes == 0) {
     node.stored = node.now;
@@ -281,14 +285,14 @@ void read_node(Reader& in, u8 nodes, u8 id, SmallNode& node) {
   }
   node.now.commit = in.next();
   node.stored = node.now;
-  if (node.doomed != 0) node.stored = read_persistent(in);
+  if (node.has_unsynced != 0) node.stored = read_persistent(in);
 }
 
 }  // namespace
 
-void Canonical::decode(std::span<const u8> bytes, SmallWorld& world) const {
+void CanonicalEncoder::decode(std::span<const u8> bytes, ModelState& world) const {
   Reader in{bytes};
-  world = SmallWorld{};
+  world = ModelState{};
   const u8 first = in.next();
   world.entries = first & 15U;
   world.drops = first >> 4U;
@@ -296,7 +300,7 @@ void Canonical::decode(std::span<const u8> bytes, SmallWorld& world) const {
   world.duplicates = second & 15U;
   world.overtakes = second >> 4U;
   world.heartbeats = in.next();
-  world.newcomers = bounds_.newcomers;
+  world.joining_nodes = bounds_.joining_nodes;
   if (bounds_.changes > 0) read_configurations(in, world);
   world.committed = read_log(in);
   for (u8 i = 0; i < world.committed.size; ++i) world.committed_in[i] = in.next();

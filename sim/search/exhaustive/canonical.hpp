@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/base/hash.hpp"
-#include "sim/search/exhaustive/small_world.hpp"
+#include "sim/search/exhaustive/model_state.hpp"
 
 namespace snowflk::sim::exhaustive {
 
@@ -16,25 +16,25 @@ using Order = std::array<u8, kNodesMax>;
 /// The encoding of `kNobody` in a 3-bit node field.
 inline constexpr u8 kEncodedNobody = 7;
 
-class Canonical {
+class CanonicalEncoder {
  public:
-  explicit Canonical(const Bounds& bounds) : bounds_(bounds) {}
+  explicit CanonicalEncoder(const Bounds& bounds) : bounds_(bounds) {}
 
   /// Encodes `world` into bytes(), and sets order() to the node permutation that was used.
-  void encode(const SmallWorld& world);
+  void encode(const ModelState& world);
   [[nodiscard]] const std::vector<u8>& bytes() const { return best_; }
   [[nodiscard]] const Order& order() const { return best_order_; }
   /// Decodes `bytes`. Each node's position becomes its id. REQUIRES: `bytes` came from encode().
-  void decode(std::span<const u8> bytes, SmallWorld& world) const;
+  void decode(std::span<const u8> bytes, ModelState& world) const;
 
  private:
-  void encode_in(const SmallWorld& world, const Order& order);
-  void put_configurations(const SmallWorld& world);
+  void encode_in(const ModelState& world, const Order& order);
+  void put_configurations(const ModelState& world);
   void put_mask(u8 nodes);
-  void put_node(const SmallWorld& world, u8 id);
+  void put_node(const ModelState& world, u8 id);
   void put_persistent(const Persistent& held);
-  void put_log(const SmallLog& log);
-  void put_message(const SmallMessage& message);
+  void put_log(const ModelLog& log);
+  void put_message(const ModelMessage& message);
   void put(u32 value) { bytes_.push_back(static_cast<u8>(value)); }
   [[nodiscard]] u8 place(u8 node) const { return node == kNobody ? kEncodedNobody : places_[node]; }
 

@@ -15,7 +15,7 @@ raft::EntryInfo entry_info(u8 entry) {
       .kind = configuration_of_entry(entry) != 0 ? raft::EntryKind::configuration : plain};
 }
 
-raft::Configuration expanded(const SmallConfiguration& configuration) {
+raft::Configuration expanded(const ModelConfiguration& configuration) {
   std::vector<raft::Member> members;
   for (u8 id = 0; id < kNodesMax; ++id) {
     const auto is_in = [&](u32 part) { return (part >> id & 1U) != 0; };
@@ -29,23 +29,23 @@ raft::Configuration expanded(const SmallConfiguration& configuration) {
   return *std::move(made);
 }
 
-SmallMessage small(const raft::Message& message, const SmallLog& log) {
-  SmallMessage out;
+ModelMessage to_model(const raft::Message& message, const ModelLog& log) {
+  ModelMessage out;
   std::visit(Overloaded{
                  [&](const raft::RequestVote& m) {
                    out.kind = MessageKind::request_vote;
-                   out.index = small(m.last_log_index);
-                   out.index_term = small(m.last_log_term);
+                   out.index = to_model(m.last_log_index);
+                   out.index_term = to_model(m.last_log_term);
                  },
                  [&](const raft::RequestVoteReply& m) {
                    out.kind = MessageKind::request_vote_reply;
-                   out.yes = m.vote_granted ? 1 : 0;
+                   out.accepted = m.vote_granted ? 1 : 0;
                  },
                  [&](const raft::AppendEntries& m) {
                    out.kind = MessageKind::append;
-                   out.index = small(m.prev_log_index);
-                   out.index_term = small(m.prev_log_term);
-                   out.commit = small(m.leader_commit);
+                   out.index = to_model(m.prev_log_index);
+                   out.index_term = to_model(m.prev_log_term);
+                   out.commit = to_model(m.leader_commit);
                    SNOWFLK_ASSERT(m.entry_count <= kEntriesPerMessageMax);
                    for (u32 i = 1; i <= m.entry_count; ++i) {
                      out.entries.push(log.at[m.prev_log_index.value + i - 1]);
@@ -53,26 +53,26 @@ SmallMessage small(const raft::Message& message, const SmallLog& log) {
                  },
                  [&](const raft::AppendEntriesReply& m) {
                    out.kind = MessageKind::append_reply;
-                   out.yes = m.success ? 1 : 0;
-                   out.index = small(m.match_index);
-                   out.conflict_index = small(m.conflict_index);
-                   out.conflict_term = small(m.conflict_term);
+                   out.accepted = m.success ? 1 : 0;
+                   out.index = to_model(m.match_index);
+                   out.conflict_index = to_model(m.conflict_index);
+                   out.conflict_term = to_model(m.conflict_term);
                  },
                  [](const auto&) { SNOWFLK_ASSERT(false); },
              },
              message);
-  std::visit([&](const auto& m) { out.term = small(m.term); }, message);
+  std::visit([&](const auto& m) { out.term = to_model(m.term); }, message);
   return out;
 }
 
-raft::Message message_of(const SmallMessage& m) {
+raft::Message message_of(const ModelMessage& m) {
   const Term term{m.term};
   switch (m.kind) {
     case MessageKind::request_vote:
       return raft::RequestVote{
           .term = term, .last_log_index = LogIndex{m.index}, .last_log_term = Term{m.index_term}};
     case MessageKind::request_vote_reply:
-      return raft::RequestVoteReply{.term = term, .vote_granted = m.yes != 0};
+      return raft::RequestVoteReply{.term = term, .vote_granted = m.accepted != 0};
     case MessageKind::append:
       return raft::AppendEntries{.term = term,
                                  .prev_log_index = LogIndex{m.index},
@@ -81,7 +81,7 @@ raft::Message message_of(const SmallMessage& m) {
                                  .entry_count = m.entries.size};
     case MessageKind::append_reply:
       return raft::AppendEntriesReply{.term = term,
-                                      .success = m.yes != 0,
+                                      .success = m.accepted != 0,
                                       .match_index = LogIndex{m.index},
                                       .conflict_index = LogIndex{m.conflict_index},
                                       .conflict_term = Term{m.conflict_term}};
@@ -92,36 +92,36 @@ raft::Message message_of(const SmallMessage& m) {
 
 namespace {
 
-raft::Progress progress_of(const Belief& belief) {
+raft::Progress progress_of(const PeerProgress& peer) {
   raft::Progress progress;
-  progress.next_index = LogIndex{belief.next};
-  progress.match_index = LogIndex{belief.match};
+  progress.next_index = LogIndex{peer.next};
+  progress.match_index = LogIndex{peer.match};
   progress.state =
-      belief.replicates != 0 ? raft::ProgressState::replicate : raft::ProgressState::probe;
-  progress.probe_sent = belief.probe_sent != 0;
-  progress.commit_sent = LogIndex{belief.commit_sent};
-  for (const u8 last : belief.inflight) progress.inflight.add(LogIndex{last}, 0);
+      peer.replicates != 0 ? raft::ProgressState::replicate : raft::ProgressState::probe;
+  progress.probe_sent = peer.probe_sent != 0;
+  progress.commit_sent = LogIndex{peer.commit_sent};
+  for (const u8 last : peer.inflight) progress.inflight.add(LogIndex{last}, 0);
   return progress;
 }
 
-Belief belief_of(const raft::Progress& progress) {
-  Belief belief{.next = small(progress.next_index),
-                .match = small(progress.match_index),
-                .commit_sent = small(progress.commit_sent),
-                .replicates = progress.state == raft::ProgressState::replicate ? u8{1} : u8{0},
-                .probe_sent = progress.probe_sent ? u8{1} : u8{0},
-                .inflight = {}};
+PeerProgress peer_progress_of(const raft::Progress& progress) {
+  PeerProgress peer{.next = to_model(progress.next_index),
+                    .match = to_model(progress.match_index),
+                    .commit_sent = to_model(progress.commit_sent),
+                    .replicates = progress.state == raft::ProgressState::replicate ? u8{1} : u8{0},
+                    .probe_sent = progress.probe_sent ? u8{1} : u8{0},
+                    .inflight = {}};
   for (std::size_t i = 0; i < progress.inflight.count(); ++i) {
-    belief.inflight.push(small(progress.inflight.last_of(i)));
+    peer.inflight.push(to_model(progress.inflight.last_of(i)));
   }
-  return belief;
+  return peer;
 }
 
 /// Returns the 1-based index of `configuration` in `world.configurations`, adding it if it is new.
-u32 number_in(SmallWorld& world, const raft::Configuration& configuration) {
-  SmallConfiguration made;
+u32 number_in(ModelState& world, const raft::Configuration& configuration) {
+  ModelConfiguration made;
   for (const raft::Member& member : configuration.members()) {
-    const u8 id = small(member.id);
+    const u8 id = to_model(member.id);
     SNOWFLK_ASSERT(id < kNodesMax);
     const auto bit = static_cast<u8>(1U << id);
     made.members |= bit;
@@ -135,9 +135,9 @@ u32 number_in(SmallWorld& world, const raft::Configuration& configuration) {
   return place + 1;
 }
 
-SmallLog shrunk_log(const raft::Log& log, SmallWorld& world) {
+ModelLog to_model_log(const raft::Log& log, ModelState& world) {
   SNOWFLK_ASSERT(log.last_index().value <= kLogMax);
-  SmallLog made;
+  ModelLog made;
   for (const raft::EntryInfo& entry : log.entries_from(LogIndex{1})) {
     made.push(
         static_cast<u8>(entry.term.value * 2 + (entry.kind == raft::EntryKind::no_op ? 1 : 0)));
@@ -151,8 +151,8 @@ SmallLog shrunk_log(const raft::Log& log, SmallWorld& world) {
 }  // namespace
 
 // Raft indexes votes and progress by position in the configuration; the model uses node ids.
-void expand(const SmallWorld& world, u8 nodes, u8 id, raft::State& state) {
-  const SmallNode& node = world.nodes[id];
+void expand(const ModelState& world, u8 nodes, u8 id, raft::State& state) {
+  const ModelNode& node = world.nodes[id];
   state.hard_state = {.current_term = Term{node.now.term}, .voted_for = node_id(node.now.vote)};
   state.log = raft::Log{};
   for (const u8 entry : node.now.log) {
@@ -171,25 +171,25 @@ void expand(const SmallWorld& world, u8 nodes, u8 id, raft::State& state) {
   for (u32 i = 0; i < nodes; ++i) {
     if ((members >> i & 1U) == 0) continue;
     if ((node.votes >> i & 1U) != 0) state.votes.add(state.progress.size());
-    state.progress.push_back(leads(node) ? progress_of(node.beliefs[i]) : raft::Progress{});
+    state.progress.push_back(leads(node) ? progress_of(node.peers[i]) : raft::Progress{});
   }
 }
 
-bool shrink(const raft::State& state, u8 nodes, u8 id, SmallWorld& world) {
-  SmallNode& node = world.nodes[id];
-  const Persistent held{.term = small(state.hard_state.current_term),
-                        .vote = small(state.hard_state.voted_for),
-                        .commit = small(state.commit_index),
-                        .log = shrunk_log(state.log, world)};
+bool store_in_model(const raft::State& state, u8 nodes, u8 id, ModelState& world) {
+  ModelNode& node = world.nodes[id];
+  const Persistent held{.term = to_model(state.hard_state.current_term),
+                        .vote = to_model(state.hard_state.voted_for),
+                        .commit = to_model(state.commit_index),
+                        .log = to_model_log(state.log, world)};
   const bool differs = held.term != node.now.term || held.vote != node.now.vote ||
                        held.log.size != node.now.log.size || held.log.at != node.now.log.at;
   if (differs) node.now = held;
-  node.commit = small(state.commit_index);
+  node.commit = to_model(state.commit_index);
   node.role = static_cast<u8>(state.role);
-  node.leader = small(state.leader);
-  node.leader_of_term = small(state.leader_of_term);
+  node.leader = to_model(state.leader);
+  node.leader_of_term = to_model(state.leader_of_term);
   node.votes = 0;
-  node.beliefs = {};
+  node.peers = {};
   const u32 members = configuration_of(world, nodes, id).members;
   std::size_t place = 0;
   for (u32 i = 0; i < nodes; ++i) {
@@ -199,7 +199,7 @@ bool shrink(const raft::State& state, u8 nodes, u8 id, SmallWorld& world) {
     if (!leads(node) && state.votes.contains(place)) {
       node.votes = static_cast<u8>(node.votes | 1U << i);
     }
-    if (leads(node)) node.beliefs[i] = belief_of(state.progress[place]);
+    if (leads(node)) node.peers[i] = peer_progress_of(state.progress[place]);
     place += 1;
   }
   return differs;

@@ -23,14 +23,16 @@ class Fingerprints {
  public:
   static constexpr u32 kShards = 64;
 
-  [[nodiscard]] static u32 shard_of(const Fingerprint& print) {
-    return static_cast<u32>(print.high >> 58U);
+  [[nodiscard]] static u32 shard_of(const Fingerprint& fingerprint) {
+    return static_cast<u32>(fingerprint.high >> 58U);
   }
-  [[nodiscard]] bool contains(const Fingerprint& print) const {
-    return shards_[shard_of(print)].contains(print);
+  [[nodiscard]] bool contains(const Fingerprint& fingerprint) const {
+    return shards_[shard_of(fingerprint)].contains(fingerprint);
   }
   /// Returns whether it was new.
-  bool insert(const Fingerprint& print) { return shards_[shard_of(print)].insert(print); }
+  bool insert(const Fingerprint& fingerprint) {
+    return shards_[shard_of(fingerprint)].insert(fingerprint);
+  }
   [[nodiscard]] u64 bytes() const;
   /// Calls `visit` with every fingerprint, in slot order.
   template <class Visit>
@@ -41,21 +43,21 @@ class Fingerprints {
  private:
   class Shard {
    public:
-    [[nodiscard]] bool contains(const Fingerprint& print) const {
-      return !slots_.empty() && slots_[slot_of(print)] == print;
+    [[nodiscard]] bool contains(const Fingerprint& fingerprint) const {
+      return !slots_.empty() && slots_[slot_of(fingerprint)] == fingerprint;
     }
-    bool insert(const Fingerprint& print);
+    bool insert(const Fingerprint& fingerprint);
     [[nodiscard]] u64 bytes() const { return slots_.capacity() * sizeof(Fingerprint); }
     template <class Visit>
     void for_each(Visit visit) const {
-      for (const Fingerprint& print : slots_) {
-        if (print.low != 0) visit(print);
+      for (const Fingerprint& fingerprint : slots_) {
+        if (fingerprint.low != 0) visit(fingerprint);
       }
     }
 
    private:
     /// Returns the slot that holds the fingerprint, or the free slot where it belongs.
-    [[nodiscard]] std::size_t slot_of(const Fingerprint& print) const;
+    [[nodiscard]] std::size_t slot_of(const Fingerprint& fingerprint) const;
     void grow();
 
     std::vector<Fingerprint> slots_;  // the size is a power of two

@@ -5,7 +5,7 @@
 namespace snowflk::sim::exhaustive {
 
 void Chunk::push(std::span<const u8> state) {
-  SNOWFLK_ASSERT(has_room(state.size()));
+  SNOWFLK_ASSERT(has_capacity(state.size()));
   if (bytes_.empty()) bytes_.reserve(kBytesMax);
   bytes_.push_back(static_cast<u8>(state.size() & 255U));
   bytes_.push_back(static_cast<u8>(state.size() >> 8U));
@@ -29,7 +29,7 @@ bool Chunk::read(std::span<const u8> bytes, Chunk& chunk) {
   for (std::size_t at = 0; at < bytes.size();) {
     if (bytes.size() - at < 2) return false;
     const std::size_t size = bytes[at] | std::size_t{bytes[at + 1]} << 8U;
-    if (bytes.size() - at - 2 < size || !chunk.has_room(size)) return false;
+    if (bytes.size() - at - 2 < size || !chunk.has_capacity(size)) return false;
     chunk.push(bytes.subspan(at + 2, size));
     at += 2 + size;
   }
@@ -37,7 +37,7 @@ bool Chunk::read(std::span<const u8> bytes, Chunk& chunk) {
 }
 
 void Frontier::push(std::span<const u8> state) {
-  if (chunks_.empty() || !chunks_.back().has_room(state.size())) chunks_.emplace_back();
+  if (chunks_.empty() || !chunks_.back().has_capacity(state.size())) chunks_.emplace_back();
   chunks_.back().push(state);
   count_ += 1;
 }

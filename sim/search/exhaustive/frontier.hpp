@@ -15,7 +15,7 @@ class Chunk {
  public:
   static constexpr std::size_t kBytesMax = 1U << 20U;
 
-  [[nodiscard]] bool has_room(std::size_t size) const {
+  [[nodiscard]] bool has_capacity(std::size_t size) const {
     return bytes_.size() + 2 + size <= kBytesMax;
   }
   void push(std::span<const u8> state);

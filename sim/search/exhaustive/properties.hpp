@@ -8,19 +8,19 @@
 #include <optional>
 #include <string>
 
-#include "sim/search/exhaustive/small_world.hpp"
+#include "sim/search/exhaustive/model_state.hpp"
 
 namespace snowflk::sim::exhaustive {
 
-struct Broken {
+struct PropertyViolation {
   const char* property = "";  // same names as the checkers in sim/check
   std::string sentence;
 };
 
 /// Records that `node` has become the leader of `term`. Returns the property that this breaks, if
 /// any.
-std::optional<Broken> became_leader(SmallWorld& world, u8 node, u8 term);
+std::optional<PropertyViolation> became_leader(ModelState& world, u8 node, u8 term);
 /// Checks a world after a step of node `at`, and records what the node has committed.
-std::optional<Broken> broken_by(SmallWorld& world, u8 nodes, u8 at);
+std::optional<PropertyViolation> check_properties(ModelState& world, u8 nodes, u8 at);
 
 }  // namespace snowflk::sim::exhaustive

@@ -11,7 +11,7 @@ namespace snowflk::sim::exhaustive {
 namespace {
 
 /// Maps the nodes of an action from canonical positions in `order` to fixed node ids.
-Action named(const Action& action, const Order& order, u8 nodes) {
+Action with_fixed_ids(const Action& action, const Order& order, u8 nodes) {
   Action own = action;
   own.node = order[action.node];
   own.other = order[action.other];
@@ -32,17 +32,17 @@ std::string names_of(u32 nodes) {
   return names;
 }
 
-std::string phrase(const SmallMessage& m) {
+std::string phrase(const ModelMessage& m) {
   switch (m.kind) {
     case MessageKind::request_vote:
       return fmt::format("request_vote, term {}, last entry ({}, term {})", m.term, m.index,
                          m.index_term);
     case MessageKind::request_vote_reply:
       return fmt::format("request_vote_reply, term {}, {}", m.term,
-                         m.yes != 0 ? "vote granted" : "vote refused");
+                         m.accepted != 0 ? "vote granted" : "vote refused");
     case MessageKind::append_reply:
       return fmt::format("append_entries_reply, term {}, the logs {} entry {}", m.term,
-                         m.yes != 0 ? "match up to" : "differ at", m.index);
+                         m.accepted != 0 ? "match up to" : "differ at", m.index);
     case MessageKind::append: break;
   }
   std::string entries;
@@ -52,8 +52,8 @@ std::string phrase(const SmallMessage& m) {
 }
 
 /// Describes the node's new configuration. Returns "" if it is unchanged.
-std::string other_members(const ReplayStep& step) {
-  const auto number_in = [&](const SmallWorld& world) {
+std::string describe_new_members(const ReplayStep& step) {
+  const auto number_in = [&](const ModelState& world) {
     u8 number = 0;
     for (const u8 entry : world.nodes[step.action.node].now.log) {
       if (configuration_of_entry(entry) != 0) number = configuration_of_entry(entry);
@@ -63,14 +63,14 @@ std::string other_members(const ReplayStep& step) {
   const u8 number = number_in(step.after);
   if (number == number_in(step.before)) return {};
   if (number == 0) return "; its voters are the initial members again";
-  const SmallConfiguration& now = step.after.configurations.at[number - 1U];
+  const ModelConfiguration& now = step.after.configurations.at[number - 1U];
   const u32 learners = now.members & ~now.voting();
   return "; its voters are " + names_of(now.voters) +
          (now.outgoing == 0 ? "" : " jointly with " + names_of(now.outgoing)) +
          (learners == 0 ? "" : ", and its learners " + names_of(learners));
 }
 
-std::string deed(const ReplayStep& step) {
+std::string describe_action(const ReplayStep& step) {
   const Action& action = step.action;
   const u32 node = action.node + 1U;
   switch (action.kind) {
@@ -82,8 +82,8 @@ std::string deed(const ReplayStep& step) {
     case ActionKind::change: return fmt::format("n{} starts a membership change", node);
     case ActionKind::heartbeat: return fmt::format("n{} sends heartbeats", node);
     case ActionKind::propose: return fmt::format("n{} accepts a client command", node);
-    case ActionKind::crash_losing: return fmt::format("n{} crashes", node);
-    case ActionKind::crash_keeping:
+    case ActionKind::crash_losing_unsynced: return fmt::format("n{} crashes", node);
+    case ActionKind::crash_keeping_unsynced:
       return fmt::format("n{} crashes, but keeps all that it has written", node);
     case ActionKind::lose:
     case ActionKind::deliver:
@@ -91,7 +91,7 @@ std::string deed(const ReplayStep& step) {
     case ActionKind::duplicate:
     case ActionKind::overtake: break;
   }
-  const SmallMessage& message = step.before.links[action.other][action.node].at[action.position];
+  const ModelMessage& message = step.before.links[action.other][action.node].at[action.position];
   const char* verb = action.kind == ActionKind::lose        ? "loses"
                      : action.kind == ActionKind::drop      ? "does not get"
                      : action.kind == ActionKind::duplicate ? "gets a copy"
@@ -103,14 +103,14 @@ std::string deed(const ReplayStep& step) {
 
 }  // namespace
 
-std::optional<Replay> replay(const Bounds& bounds, const Finding& finding) {
+std::optional<Replay> replay(const Bounds& bounds, const Counterexample& finding) {
   Replay all;
   Stepper stepper{bounds};
-  Canonical canonical{bounds};
-  SmallWorld world = first_worlds(bounds)[finding.first];
+  CanonicalEncoder canonical{bounds};
+  ModelState world = initial_states(bounds)[finding.first];
   for (const Action& action : finding.actions) {
     canonical.encode(world);
-    ReplayStep step{.action = named(action, canonical.order(), bounds.nodes),
+    ReplayStep step{.action = with_fixed_ids(action, canonical.order(), bounds.nodes),
                     .before = world,
                     .after = world,
                     .sent = {}};
@@ -121,7 +121,7 @@ std::optional<Replay> replay(const Bounds& bounds, const Finding& finding) {
       all.steps.push_back(step);
       return all;
     }
-    stepper.note_sends(&step.sent);
+    stepper.record_sends(&step.sent);
     const StepResult result = stepper.apply(world, step.action);
     if (result != (last ? StepResult::broken : StepResult::done)) return std::nullopt;
     step.after = world;
@@ -132,11 +132,11 @@ std::optional<Replay> replay(const Bounds& bounds, const Finding& finding) {
   return all;
 }
 
-std::string telling(const ReplayStep& step) {
-  std::string text = deed(step);
-  const SmallNode& before = step.before.nodes[step.action.node];
-  const SmallNode& after = step.after.nodes[step.action.node];
-  if (step.action.dooms) text += "; the change does not reach its disk";
+std::string describe_step(const ReplayStep& step) {
+  std::string text = describe_action(step);
+  const ModelNode& before = step.before.nodes[step.action.node];
+  const ModelNode& after = step.after.nodes[step.action.node];
+  if (step.action.stays_unsynced) text += "; the change does not reach its disk";
   const auto role = static_cast<raft::Role>(after.role);
   if (step.action.kind == ActionKind::campaign && after.now.term > before.now.term) {
     text += role == raft::Role::candidate
@@ -147,7 +147,7 @@ std::string telling(const ReplayStep& step) {
     text += fmt::format("; it leads term {}", after.now.term);
   }
   if (after.commit > before.commit) text += fmt::format("; it commits up to {}", after.commit);
-  return text + other_members(step);
+  return text + describe_new_members(step);
 }
 
 }  // namespace snowflk::sim::exhaustive

@@ -13,8 +13,8 @@ namespace snowflk::sim::exhaustive {
 
 struct ReplayStep {
   Action action;  // uses fixed, 0-based node ids
-  SmallWorld before;
-  SmallWorld after;
+  ModelState before;
+  ModelState after;
   std::vector<Sent> sent;
 };
 
@@ -26,8 +26,8 @@ struct Replay {
 
 /// Returns nullopt if the counterexample does not reproduce with fixed node ids. That means
 /// symmetry reduction was unsound: the core's behaviour depends on node ids.
-std::optional<Replay> replay(const Bounds& bounds, const Finding& finding);
+std::optional<Replay> replay(const Bounds& bounds, const Counterexample& finding);
 /// Describes one step of the counterexample, such as "n1 sends heartbeats".
-std::string telling(const ReplayStep& step);
+std::string describe_step(const ReplayStep& step);
 
 }  // namespace snowflk::sim::exhaustive

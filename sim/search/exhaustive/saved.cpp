@@ -8,23 +8,23 @@
 namespace snowflk::sim::exhaustive {
 namespace {
 
-constexpr u64 kMark = 0x65726f6c70786573ULL;  // "sexplore"
+constexpr u64 kSavedSearchMagic = 0x65726f6c70786573ULL;  // "sexplore"
 constexpr u64 kVersion = 1;
 constexpr std::size_t kBoundWords = 14;
-constexpr std::size_t kWordsAtOnce = 4096;
+constexpr std::size_t kWordsPerFlush = 4096;
 
-u64 little(u64 word) {
+u64 little_endian(u64 word) {
   return std::endian::native == std::endian::big ? __builtin_bswap64(word) : word;
 }
 
 class Writer {
  public:
-  explicit Writer(const Sink& sink) : sink_(sink) { words_.reserve(kWordsAtOnce); }
+  explicit Writer(const Sink& sink) : sink_(sink) { words_.reserve(kWordsPerFlush); }
 
   void word(u64 word) {
     digest_.add(word);
-    words_.push_back(little(word));
-    if (words_.size() == kWordsAtOnce) flush();
+    words_.push_back(little_endian(word));
+    if (words_.size() == kWordsPerFlush) flush();
   }
   void bytes(std::span<const u8> bytes) {
     word(bytes.size());
@@ -60,7 +60,7 @@ class SavedReader {
     u64 word = 0;
     ok_ = ok_ && source_(std::as_writable_bytes(std::span{&word, 1}));
     if (!ok_) return 0;
-    word = little(word);
+    word = little_endian(word);
     digest_.add(word);
     return word;
   }
@@ -100,7 +100,7 @@ std::array<u64, kBoundWords> words_of(const Bounds& b) {
           b.old_messages ? 1U : 0U,
           b.symmetry ? 1U : 0U,
           b.changes,
-          b.newcomers,
+          b.joining_nodes,
           b.joint_changes ? 1U : 0U};
 }
 
@@ -118,7 +118,7 @@ Bounds bounds_of(const std::array<u64, kBoundWords>& w) {
                 .old_messages = w[9] != 0,
                 .symmetry = w[10] != 0,
                 .changes = at(11),
-                .newcomers = static_cast<u8>(w[12]),
+                .joining_nodes = static_cast<u8>(w[12]),
                 .joint_changes = w[13] != 0};
 }
 
@@ -140,19 +140,19 @@ bool read(SavedReader& in, Frontier& frontier) {
 
 bool save(const Progress& progress, std::string_view build, const Sink& sink) {
   Writer out{sink};
-  out.word(kMark);
+  out.word(kSavedSearchMagic);
   out.word(kVersion);
   out.word(hash64(as_bytes(build), kVersion));
   for (const u64 word : words_of(progress.bounds)) out.word(word);
   out.word(progress.depth);
   out.word(progress.transitions);
-  out.word(progress.no_room);
+  out.word(progress.link_overflow);
   out.word(progress.next_number);
   out.word(progress.states());
   for (const u64 origin : progress.origins) out.word(origin);
-  progress.seen.for_each([&](const Fingerprint& print) {
-    out.word(print.high);
-    out.word(print.low);
+  progress.seen.for_each([&](const Fingerprint& fingerprint) {
+    out.word(fingerprint.high);
+    out.word(fingerprint.low);
   });
   write(progress.layer, out);
   write(progress.next, out);
@@ -162,7 +162,7 @@ bool save(const Progress& progress, std::string_view build, const Sink& sink) {
 std::expected<Progress, std::string> load(std::string_view build, const Source& source) {
   const auto wrong = [](const char* sentence) { return std::unexpected(std::string(sentence)); };
   SavedReader in{source};
-  if (in.word() != kMark) return wrong("it is not a saved search");
+  if (in.word() != kSavedSearchMagic) return wrong("it is not a saved search");
   if (in.word() != kVersion) return wrong("another version of this command wrote it");
   if (in.word() != hash64(as_bytes(build), kVersion)) {
     return wrong("another build wrote it, and this one may reach other states");
@@ -173,7 +173,7 @@ std::expected<Progress, std::string> load(std::string_view build, const Source& 
   progress.bounds = bounds_of(words);
   progress.depth = in.word();
   progress.transitions = in.word();
-  progress.no_room = in.word();
+  progress.link_overflow = in.word();
   progress.next_number = in.word();
   const u64 states = in.word();
   for (u64 left = states; left > 0 && in.ok(); --left) progress.origins.push_back(in.word());
@@ -182,7 +182,7 @@ std::expected<Progress, std::string> load(std::string_view build, const Source& 
     progress.seen.insert({.high = high, .low = in.word()});
   }
   const bool whole = read(in, progress.layer) && read(in, progress.next) && in.end();
-  if (!whole || why_not(progress.bounds)) return wrong("it is truncated or corrupt");
+  if (!whole || validate_bounds(progress.bounds)) return wrong("it is truncated or corrupt");
   return progress;
 }
 

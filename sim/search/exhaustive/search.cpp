@@ -12,8 +12,8 @@ namespace {
 
 /// A state's origin is one word: its predecessor's number, with the action in this many low bits.
 constexpr u32 kActionBits = 21;
-/// The predecessor number of an initial state. The action bits then index `first_worlds()`.
-constexpr u64 kFirst = (1ULL << (64 - kActionBits)) - 1;
+/// The predecessor number of an initial state. The action bits then index `initial_states()`.
+constexpr u64 kNoPredecessor = (1ULL << (64 - kActionBits)) - 1;
 constexpr u64 origin(u64 number, u32 action) { return number << kActionBits | action; }
 constexpr u64 number_of(u64 origin) { return origin >> kActionBits; }
 constexpr u32 action_of(u64 origin) {
@@ -25,7 +25,7 @@ constexpr u32 action_of(u64 origin) {
 /// The successors of one piece's states, in order.
 struct Search::Piece {
   struct Found {
-    Fingerprint print;
+    Fingerprint fingerprint;
     u64 origin = 0;
     u32 end = 0;  // end offset of the encoded state in `bytes`
     bool fresh = false;
@@ -34,7 +34,7 @@ struct Search::Piece {
   std::vector<Found> found;
   std::array<std::vector<u32>, Fingerprints::kShards> by_shard;
   u64 transitions = 0;
-  u64 no_room = 0;
+  u64 link_overflow = 0;
   u64 in_progress = 0;  // the state and action being executed, packed by origin()
   bool broken = false;
   std::string assertion;
@@ -50,14 +50,14 @@ std::vector<FailedPiece> in_sequence(u32 pieces, const std::function<void(u32 pi
 }
 
 Search::Search(const Bounds& bounds) {
-  at_.bounds = bounds;
-  Canonical canonical{bounds};
+  progress_.bounds = bounds;
+  CanonicalEncoder canonical{bounds};
   u32 first = 0;
-  for (const SmallWorld& world : first_worlds(bounds)) {
+  for (const ModelState& world : initial_states(bounds)) {
     canonical.encode(world);
-    if (at_.seen.insert(fingerprint_of(canonical.bytes()))) {
-      at_.layer.push(canonical.bytes());
-      at_.origins.push_back(origin(kFirst, first));
+    if (progress_.seen.insert(fingerprint_of(canonical.bytes()))) {
+      progress_.layer.push(canonical.bytes());
+      progress_.origins.push_back(origin(kNoPredecessor, first));
     }
     first += 1;
   }
@@ -66,21 +66,23 @@ Search::Search(const Bounds& bounds) {
 Outcome Search::run(const Limits& limits, const Workers& workers,
                     const std::function<bool(const Progress&)>& watch) {
   while (true) {
-    if (at_.layer.empty()) {
-      if (at_.next.empty()) return at_.no_room > 0 ? Outcome::incomplete : Outcome::complete;
-      std::swap(at_.layer, at_.next);
-      at_.depth += 1;
+    if (progress_.layer.empty()) {
+      if (progress_.next.empty()) {
+        return progress_.link_overflow > 0 ? Outcome::incomplete : Outcome::complete;
+      }
+      std::swap(progress_.layer, progress_.next);
+      progress_.depth += 1;
     }
-    if (const auto outcome = spent(limits)) return *outcome;
-    explore_chunk(at_.layer.pop(), workers);
+    if (const auto outcome = limit_reached(limits)) return *outcome;
+    explore_chunk(progress_.layer.pop(), workers);
     if (finding_) return Outcome::broken;
-    if (!watch(at_)) return Outcome::stopped;
+    if (!watch(progress_)) return Outcome::stopped;
   }
 }
 
-std::optional<Outcome> Search::spent(const Limits& limits) const {
-  if (at_.states() >= limits.states) return Outcome::states_spent;
-  if (at_.bytes() > limits.memory_bytes) return Outcome::memory_spent;
+std::optional<Outcome> Search::limit_reached(const Limits& limits) const {
+  if (progress_.states() >= limits.states) return Outcome::state_limit_reached;
+  if (progress_.bytes() > limits.memory_bytes) return Outcome::memory_limit_reached;
   return std::nullopt;
 }
 
@@ -90,8 +92,8 @@ void Search::explore_chunk(const Chunk& chunk, const Workers& workers) {
   std::vector<Piece> pieces(kPieces);
   const std::vector<FailedPiece> lost = workers(kPieces, [&](u32 at) {
     const std::size_t begin = begin_of(at);
-    explore(std::span{states}.subspan(begin, begin_of(at + 1) - begin), at_.next_number + begin,
-            pieces[at]);
+    explore(std::span{states}.subspan(begin, begin_of(at + 1) - begin),
+            progress_.next_number + begin, pieces[at]);
   });
   for (const FailedPiece& each : lost) {
     pieces[each.piece].broken = true;
@@ -102,40 +104,41 @@ void Search::explore_chunk(const Chunk& chunk, const Workers& workers) {
     finding_ = path_to(*broken);
     return;
   }
-  look_up(pieces, workers);
+  insert_visited(pieces, workers);
   collect(pieces);
-  at_.next_number += states.size();
+  progress_.next_number += states.size();
 }
 
 void Search::explore(std::span<const std::span<const u8>> states, u64 first_number,
                      Piece& piece) const {
-  Stepper stepper{at_.bounds};
-  Canonical canonical{at_.bounds};
-  SmallWorld before;
+  Stepper stepper{progress_.bounds};
+  CanonicalEncoder canonical{progress_.bounds};
+  ModelState before;
   std::vector<Action> actions;
   for (std::size_t i = 0; i < states.size(); ++i) {
     canonical.decode(states[i], before);
-    actions_of(before, at_.bounds, actions);
+    actions_of(before, progress_.bounds, actions);
     for (const Action& action : actions) {
       piece.in_progress = origin(first_number + i, action.packed());
-      SmallWorld world = before;
+      ModelState world = before;
       const StepResult result = stepper.apply(world, action);
       if (result == StepResult::nothing) continue;
       if (result == StepResult::broken) {
         piece.broken = true;
         return;
       }
-      if (result == StepResult::no_room) {
-        piece.no_room += 1;
+      if (result == StepResult::link_overflow) {
+        piece.link_overflow += 1;
         continue;
       }
       piece.transitions += 1;
       canonical.encode(world);
-      const Fingerprint print = fingerprint_of(canonical.bytes());
-      if (at_.seen.contains(print)) continue;
+      const Fingerprint fingerprint = fingerprint_of(canonical.bytes());
+      if (progress_.seen.contains(fingerprint)) continue;
       piece.bytes.insert(piece.bytes.end(), canonical.bytes().begin(), canonical.bytes().end());
-      piece.by_shard[Fingerprints::shard_of(print)].push_back(static_cast<u32>(piece.found.size()));
-      piece.found.push_back({.print = print,
+      piece.by_shard[Fingerprints::shard_of(fingerprint)].push_back(
+          static_cast<u32>(piece.found.size()));
+      piece.found.push_back({.fingerprint = fingerprint,
                              .origin = piece.in_progress,
                              .end = static_cast<u32>(piece.bytes.size())});
     }
@@ -143,11 +146,11 @@ void Search::explore(std::span<const std::span<const u8>> states, u64 first_numb
 }
 
 /// Inserts the successors into the visited set in piece order, and marks those that are new.
-void Search::look_up(std::vector<Piece>& pieces, const Workers& workers) {
+void Search::insert_visited(std::vector<Piece>& pieces, const Workers& workers) {
   workers(Fingerprints::kShards, [&](u32 shard) {
     for (Piece& piece : pieces) {
       for (const u32 at : piece.by_shard[shard]) {
-        piece.found[at].fresh = at_.seen.insert(piece.found[at].print);
+        piece.found[at].fresh = progress_.seen.insert(piece.found[at].fingerprint);
       }
     }
   });
@@ -155,26 +158,26 @@ void Search::look_up(std::vector<Piece>& pieces, const Workers& workers) {
 
 void Search::collect(const std::vector<Piece>& pieces) {
   for (const Piece& piece : pieces) {
-    at_.transitions += piece.transitions;
-    at_.no_room += piece.no_room;
+    progress_.transitions += piece.transitions;
+    progress_.link_overflow += piece.link_overflow;
     u32 begin = 0;
     for (const Piece::Found& found : piece.found) {
       if (found.fresh) {
-        at_.next.push(std::span{piece.bytes}.subspan(begin, found.end - begin));
-        at_.origins.push_back(found.origin);
+        progress_.next.push(std::span{piece.bytes}.subspan(begin, found.end - begin));
+        progress_.origins.push_back(found.origin);
       }
       begin = found.end;
     }
   }
 }
 
-Finding Search::path_to(const Piece& piece) const {
-  Finding finding;
+Counterexample Search::path_to(const Piece& piece) const {
+  Counterexample finding;
   finding.assertion = piece.assertion;
   u64 step = piece.in_progress;
-  while (number_of(step) != kFirst) {
+  while (number_of(step) != kNoPredecessor) {
     finding.actions.push_back(Action::unpacked(action_of(step)));
-    step = at_.origins[number_of(step)];
+    step = progress_.origins[number_of(step)];
   }
   finding.first = action_of(step);
   std::ranges::reverse(finding.actions);

@@ -21,10 +21,10 @@ namespace snowflk::sim::exhaustive {
 /// The state of a search between two chunks. Saving it allows the search to be resumed.
 struct Progress {
   Bounds bounds;
-  u64 depth = 0;        // how many actions lead from the start to the states in `layer`
-  u64 transitions = 0;  // actions done, including those that led to known states
-  u64 no_room = 0;      // actions skipped because a link was full
-  u64 next_number = 0;  // the number of the first state in `layer`
+  u64 depth = 0;          // how many actions lead from the start to the states in `layer`
+  u64 transitions = 0;    // actions done, including those that led to known states
+  u64 link_overflow = 0;  // actions skipped because a link was full
+  u64 next_number = 0;    // the number of the first state in `layer`
   Fingerprints seen;
   Frontier layer;  // states at the current depth
   Frontier next;   // states found for the next depth
@@ -41,17 +41,17 @@ struct Limits {
 };
 
 enum class Outcome : u8 {
-  complete,      // all states were explored without a violation
-  incomplete,    // no violation, but some actions were skipped because a link was full
-  broken,        // a violation was found; see finding()
-  states_spent,  // reached Limits::states
-  memory_spent,  // reached Limits::memory_bytes
-  stopped,       // the `watch` callback returned false
+  complete,              // all states were explored without a violation
+  incomplete,            // no violation, but some actions were skipped because a link was full
+  broken,                // a violation was found; see finding()
+  state_limit_reached,   // reached Limits::states
+  memory_limit_reached,  // reached Limits::memory_bytes
+  stopped,               // the `watch` callback returned false
 };
 
 /// A shortest path to a violation.
-struct Finding {
-  u64 first = 0;                // the initial state, as an index into `first_worlds()`
+struct Counterexample {
+  u64 first = 0;                // the initial state, as an index into `initial_states()`
   std::vector<Action> actions;  // each uses the canonical node ids of the state before it
   /// The core assertion that fails in the last action; empty for a property violation.
   std::string assertion;
@@ -73,27 +73,27 @@ class Search {
   static constexpr u32 kPieces = 32;  // per chunk
 
   explicit Search(const Bounds& bounds);
-  explicit Search(Progress progress) : at_(std::move(progress)) {}
+  explicit Search(Progress progress) : progress_(std::move(progress)) {}
 
   /// Runs until there is a verdict, a limit is reached, or `watch` returns false. `watch` is called
   /// after each chunk.
   Outcome run(const Limits& limits, const Workers& workers,
               const std::function<bool(const Progress&)>& watch);
-  [[nodiscard]] const Progress& progress() const { return at_; }
+  [[nodiscard]] const Progress& progress() const { return progress_; }
   /// REQUIRES: the outcome was `broken`.
-  [[nodiscard]] const Finding& finding() const { return *finding_; }
+  [[nodiscard]] const Counterexample& finding() const { return *finding_; }
 
  private:
   struct Piece;
-  [[nodiscard]] std::optional<Outcome> spent(const Limits& limits) const;
+  [[nodiscard]] std::optional<Outcome> limit_reached(const Limits& limits) const;
   void explore_chunk(const Chunk& chunk, const Workers& workers);
   void explore(std::span<const std::span<const u8>> states, u64 first_number, Piece& piece) const;
-  void look_up(std::vector<Piece>& pieces, const Workers& workers);
+  void insert_visited(std::vector<Piece>& pieces, const Workers& workers);
   void collect(const std::vector<Piece>& pieces);
-  [[nodiscard]] Finding path_to(const Piece& piece) const;
+  [[nodiscard]] Counterexample path_to(const Piece& piece) const;
 
-  Progress at_;
-  std::optional<Finding> finding_;
+  Progress progress_;
+  std::optional<Counterexample> finding_;
 };
 
 }  // namespace snowflk::sim::exhaustive

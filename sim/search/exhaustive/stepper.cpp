@@ -15,21 +15,21 @@ constexpr Instant kNow{1'000'000'000'000};
 
 raft::Options options_of(const Bounds& bounds, u32 node) {
   raft::Options options;
-  for (u32 id = 0; id + bounds.newcomers < bounds.nodes; ++id) {
+  for (u32 id = 0; id + bounds.joining_nodes < bounds.nodes; ++id) {
     options.voters.push_back(NodeId{id + 1});
   }
   options.self = NodeId{node + 1};
   options.entries_per_message_max = bounds.entries_per_message;
-  options.inflight_messages_max = Belief::kInflightMax;
+  options.inflight_messages_max = PeerProgress::kInflightMax;
   options.joint_changes = bounds.joint_changes;
   options.check_expensive_invariants = true;
   return options;
 }
 
-void crash(SmallNode& node, bool keeps) {
+void crash(ModelNode& node, bool keeps) {
   const Persistent found = keeps ? node.now : node.stored;
   const u8 crashes = node.crashes;
-  node = SmallNode{};
+  node = ModelNode{};
   node.down = 1;
   node.crashes = static_cast<u8>(crashes - 1);
   node.now = found;
@@ -48,22 +48,22 @@ Stepper::Stepper(const Bounds& bounds) : bounds_(bounds) {
   }
 }
 
-StepResult Stepper::apply(SmallWorld& world, const Action& action) {
-  dooms_ = action.dooms;
+StepResult Stepper::apply(ModelState& world, const Action& action) {
+  stays_unsynced_ = action.stays_unsynced;
   changed_ = false;
-  no_room_ = false;
-  broken_.reset();
+  link_overflow_ = false;
+  violation_.reset();
   if (!act(world, action)) return StepResult::nothing;
-  if (action.dooms && !changed_) return StepResult::nothing;
-  if (broken_) return StepResult::broken;
-  if (no_room_) return StepResult::no_room;
+  if (action.stays_unsynced && !changed_) return StepResult::nothing;
+  if (violation_) return StepResult::broken;
+  if (link_overflow_) return StepResult::link_overflow;
   forget_ignored_messages(world);
   return StepResult::done;
 }
 
-bool Stepper::act(SmallWorld& world, const Action& action) {
-  SmallNode& node = world.nodes[action.node];
-  SmallWorld::Link& link = world.links[action.other][action.node];
+bool Stepper::act(ModelState& world, const Action& action) {
+  ModelNode& node = world.nodes[action.node];
+  ModelState::Link& link = world.links[action.other][action.node];
   raft::Raft& raft = rafts_[action.node];
   switch (action.kind) {
     case ActionKind::campaign: return campaign(world, action);
@@ -80,8 +80,8 @@ bool Stepper::act(SmallWorld& world, const Action& action) {
       raft.propose(kNow, raft::EntryKind::command, 0, output_);
       finish(world, action.node);
       return true;
-    case ActionKind::crash_losing: crash(node, false); return true;
-    case ActionKind::crash_keeping: crash(node, true); return true;
+    case ActionKind::crash_losing_unsynced: crash(node, false); return true;
+    case ActionKind::crash_keeping_unsynced: crash(node, true); return true;
     case ActionKind::lose: link.remove(0); return true;
     case ActionKind::drop:
       use_up(world.drops);
@@ -94,8 +94,8 @@ bool Stepper::act(SmallWorld& world, const Action& action) {
   return receive(world, action);
 }
 
-bool Stepper::change(SmallWorld& world, const Action& action) {
-  const SmallConfiguration now = configuration_of(world, bounds_.nodes, action.node);
+bool Stepper::change(ModelState& world, const Action& action) {
+  const ModelConfiguration now = configuration_of(world, bounds_.nodes, action.node);
   load(world, action.node);
   if (rafts_[action.node].change(kNow, expanded(changed(now, action.asked)), output_)) return false;
   use_up(world.changes);
@@ -106,13 +106,15 @@ bool Stepper::change(SmallWorld& world, const Action& action) {
 // The pre-vote round is atomic: a node answers immediately or not at all. If an asked node is the
 // leader of an older term, it first steps down as if it had lost its quorum. Otherwise it would
 // reject the pre-vote.
-bool Stepper::campaign(SmallWorld& world, const Action& action) {
+bool Stepper::campaign(ModelState& world, const Action& action) {
   raft::Raft& raft = rafts_[action.node];
   const u8 term = static_cast<u8>(world.nodes[action.node].now.term + 1);
   for (u8 id = 0; id < bounds_.nodes; ++id) {
     if ((u32{action.asked} >> id & 1U) == 0) continue;
-    SmallNode& asked = world.nodes[id];
-    if (asked.doomed != 0) return false;  // Its reply waits for a write that is never durable.
+    ModelNode& asked = world.nodes[id];
+    if (asked.has_unsynced != 0) {
+      return false;  // Its reply waits for a write that is never durable.
+    }
     if (role_of(asked) == Role::leader && asked.now.term < term) step_down(world, id);
     asked.down = 0;
   }
@@ -122,13 +124,13 @@ bool Stepper::campaign(SmallWorld& world, const Action& action) {
   const Instant now = kNow + timeout * 2;
   raft.on_deadline(now, output_);
   if (raft.role() == Role::follower) return false;  // It is not eligible to campaign.
-  std::vector<raft::Outgoing> questions;            // Pre-vote requests; a sole voter sends none.
-  if (raft.role() == Role::pre_candidate) questions.swap(output_.messages);
-  for (const raft::Outgoing& question : questions) {
-    if ((action.asked >> small(question.to) & 1U) == 0) continue;
-    ask(world, action.node, question);
+  std::vector<raft::Outgoing> pre_vote_requests;    // Pre-vote requests; a sole voter sends none.
+  if (raft.role() == Role::pre_candidate) pre_vote_requests.swap(output_.messages);
+  for (const raft::Outgoing& pre_vote_request : pre_vote_requests) {
+    if ((action.asked >> to_model(pre_vote_request.to) & 1U) == 0) continue;
+    ask(world, action.node, pre_vote_request);
     for (const raft::Outgoing& reply : answer_.messages) {
-      raft.on(now, question.to, reply.message, {}, output_);
+      raft.on(now, pre_vote_request.to, reply.message, {}, output_);
     }
   }
   // A pre-candidate without replies is no different from a follower as far as safety is concerned.
@@ -137,23 +139,23 @@ bool Stepper::campaign(SmallWorld& world, const Action& action) {
   return true;
 }
 
-void Stepper::ask(const SmallWorld& world, u8 asker, const raft::Outgoing& question) {
-  const u8 asked = small(question.to);
+void Stepper::ask(const ModelState& world, u8 asker, const raft::Outgoing& pre_vote_request) {
+  const u8 asked = to_model(pre_vote_request.to);
   answer_.clear();
   expand(world, bounds_.nodes, asked, state_);
   rafts_[asked].resume(state_, kNow);
-  rafts_[asked].on(kNow, node_id(asker), question.message, {}, answer_);
+  rafts_[asked].on(kNow, node_id(asker), pre_vote_request.message, {}, answer_);
 }
 
-void Stepper::step_down(SmallWorld& world, u8 id) {
+void Stepper::step_down(ModelState& world, u8 id) {
   load(world, id);
   rafts_[id].on_deadline(kNow + rafts_[id].options().election_timeout_max, output_);
   if (rafts_[id].role() != Role::leader) finish(world, id);  // A sole voter remains leader.
 }
 
-bool Stepper::receive(SmallWorld& world, const Action& action) {
-  SmallWorld::Link& link = world.links[action.other][action.node];
-  const SmallMessage message = link.at[action.position];
+bool Stepper::receive(ModelState& world, const Action& action) {
+  ModelState::Link& link = world.links[action.other][action.node];
+  const ModelMessage message = link.at[action.position];
   if (action.kind != ActionKind::duplicate) link.remove(action.position);
   raft::Raft& raft = rafts_[action.node];
   load(world, action.node);
@@ -179,33 +181,33 @@ bool Stepper::receive(SmallWorld& world, const Action& action) {
 
 /// Loads node `id` into its Raft instance. Writes are numbered with tickets for the durability
 /// gate: ticket 0 is durable, and later ones are unless the node has stopped syncing.
-void Stepper::load(const SmallWorld& world, u8 id) {
+void Stepper::load(const ModelState& world, u8 id) {
   expand(world, bounds_.nodes, id, state_);
   rafts_[id].resume(state_, kNow);
   output_.clear();
   events_.clear();
   gate_.clear();
-  ticket_ = world.nodes[id].doomed;
+  ticket_ = world.nodes[id].has_unsynced;
   durable_ticket_ = 0;
 }
 
-void Stepper::finish(SmallWorld& world, u8 id) {
+void Stepper::finish(ModelState& world, u8 id) {
   world.nodes[id].down = 0;
-  absorb(world, id);
+  process_output(world, id);
   open_gate(world, id);
   observe(world, id);
 }
 
-void Stepper::absorb(SmallWorld& world, u8 id) {
+void Stepper::process_output(ModelState& world, u8 id) {
   raft::Raft& raft = rafts_[id];
   raft.check_invariants();
-  SmallNode& node = world.nodes[id];
+  ModelNode& node = world.nodes[id];
   raft.save(state_);
-  if (shrink(state_, bounds_.nodes, id, world)) {
+  if (store_in_model(state_, bounds_.nodes, id, world)) {
     changed_ = true;
     ticket_ += 1;
-    if (dooms_) node.doomed = 1;
-    if (node.doomed == 0) {
+    if (stays_unsynced_) node.has_unsynced = 1;
+    if (node.has_unsynced == 0) {
       node.stored = node.now;
       durable_ticket_ = ticket_;
     }
@@ -224,76 +226,77 @@ void Stepper::absorb(SmallWorld& world, u8 id) {
 }
 
 /// Releases held messages as core/node does. What is still held at the end is never sent.
-void Stepper::open_gate(SmallWorld& world, u8 id) {
+void Stepper::open_gate(ModelState& world, u8 id) {
   while (gate_.open(durable_ticket_)) {
     const raft::Outgoing message = gate_.release();
-    if (small(message.to) != id) {
+    if (to_model(message.to) != id) {
       send(world, id, message);
       continue;
     }
     rafts_[id].on(kNow, message.to, message.message, {}, output_);
-    absorb(world, id);
+    process_output(world, id);
   }
   while (sends_ != nullptr && !gate_.empty()) {
     const raft::Outgoing message = gate_.release();
-    if (small(message.to) == id) continue;
+    if (to_model(message.to) == id) continue;
     sends_->push_back({.from = id,
-                       .to = small(message.to),
-                       .waits_for_ever = true,
-                       .message = small(message.message, world.nodes[id].now.log)});
+                       .to = to_model(message.to),
+                       .never_released = true,
+                       .message = to_model(message.message, world.nodes[id].now.log)});
   }
 }
 
-void Stepper::send(SmallWorld& world, u8 from, const raft::Outgoing& outgoing) {
-  const u8 to = small(outgoing.to);
-  SmallWorld::Link& link = world.links[from][to];
+void Stepper::send(ModelState& world, u8 from, const raft::Outgoing& outgoing) {
+  const u8 to = to_model(outgoing.to);
+  ModelState::Link& link = world.links[from][to];
   if (link.full()) {
-    no_room_ = true;
+    link_overflow_ = true;
     return;
   }
-  link.push(small(outgoing.message, world.nodes[from].now.log));
+  link.push(to_model(outgoing.message, world.nodes[from].now.log));
   if (sends_ == nullptr) return;
   sends_->push_back(
       {.from = from, .to = to, .message = link.at[static_cast<std::size_t>(link.size) - 1]});
 }
 
-void Stepper::observe(SmallWorld& world, u8 id) {
+void Stepper::observe(ModelState& world, u8 id) {
   const auto refused = [&](const raft::MessageRefused& event) {
-    if (broken_) return;
-    broken_ = Broken{.property = "contradictions",
-                     .sentence = "node " + std::to_string(id + 1U) + " refused a message of node " +
-                                 std::to_string(event.from.value) + ": " +
-                                 std::string(name_of(event.contradiction))};
+    if (violation_) return;
+    violation_ = PropertyViolation{.property = "contradictions",
+                                   .sentence = "node " + std::to_string(id + 1U) +
+                                               " refused a message of node " +
+                                               std::to_string(event.from.value) + ": " +
+                                               std::string(name_of(event.contradiction))};
   };
   const auto elected = [&](const raft::BecameLeader& event) {
-    if (!broken_) broken_ = became_leader(world, id, small(event.term));
+    if (!violation_) violation_ = became_leader(world, id, to_model(event.term));
   };
   for (const raft::Event& event : events_) {
     std::visit(Overloaded{refused, elected, [](const auto&) {}}, event);
   }
-  if (!broken_) broken_ = broken_by(world, bounds_.nodes, id);
+  if (!violation_) violation_ = check_properties(world, bounds_.nodes, id);
 }
 
-void Stepper::forget_ignored_messages(SmallWorld& world) const {
+void Stepper::forget_ignored_messages(ModelState& world) const {
   for (u8 to = 0; to < bounds_.nodes; ++to) {
     for (u8 from = 0; from < bounds_.nodes; ++from) {
       world.links[from][to].remove_if(
-          [&](const SmallMessage& message) { return !has_effect(world.nodes[to], from, message); });
+          [&](const ModelMessage& message) { return !has_effect(world.nodes[to], from, message); });
     }
   }
 }
 
 /// Whether the message can have an effect, now or later. A node's term never falls below the one
 /// that it has stored.
-bool Stepper::has_effect(const SmallNode& node, u8 from, const SmallMessage& m) const {
+bool Stepper::has_effect(const ModelNode& node, u8 from, const ModelMessage& m) const {
   const u8 term = node.stored.term;
   switch (m.kind) {
     case MessageKind::request_vote_reply:
       if (m.term != term) return m.term > term;
-      return m.yes != 0 && role_of(node) == Role::candidate;
+      return m.accepted != 0 && role_of(node) == Role::candidate;
     case MessageKind::append_reply:
       if (m.term != term || term != node.now.term) return m.term > term;
-      if (role_of(node) == Role::leader) return m.index > node.beliefs[from].match;
+      if (role_of(node) == Role::leader) return m.index > node.peers[from].match;
       return role_of(node) == Role::candidate;
     case MessageKind::request_vote:
       if (bounds_.old_messages || m.term != term) break;

@@ -16,9 +16,9 @@ namespace snowflk::sim::exhaustive {
 
 enum class StepResult : u8 {
   done,
-  nothing,  // the action is impossible, or changes nothing
-  no_room,  // a link is full
-  broken,   // a property is violated; see `broken()`
+  nothing,        // the action is impossible, or changes nothing
+  link_overflow,  // a link is full
+  broken,         // a property is violated; see `broken()`
 };
 
 /// A message that a step sent, or that waits for a sync which does not complete before the sender
@@ -26,8 +26,8 @@ enum class StepResult : u8 {
 struct Sent {
   u8 from = 0;
   u8 to = 0;
-  bool waits_for_ever = false;
-  SmallMessage message;
+  bool never_released = false;
+  ModelMessage message;
 };
 
 class Stepper {
@@ -36,28 +36,28 @@ class Stepper {
 
   /// Executes `action`, which must come from actions_of(world). Afterwards `world` is valid only if
   /// the result is `done` or `broken`.
-  StepResult apply(SmallWorld& world, const Action& action);
+  StepResult apply(ModelState& world, const Action& action);
   /// Records all subsequently sent messages in `into`. Null disables recording.
-  void note_sends(std::vector<Sent>* into) { sends_ = into; }
+  void record_sends(std::vector<Sent>* into) { sends_ = into; }
   /// The property that the last step violated, if any.
-  [[nodiscard]] const std::optional<Broken>& broken() const { return broken_; }
+  [[nodiscard]] const std::optional<PropertyViolation>& broken() const { return violation_; }
 
  private:
-  [[nodiscard]] bool act(SmallWorld& world, const Action& action);
-  [[nodiscard]] bool campaign(SmallWorld& world, const Action& action);
-  void ask(const SmallWorld& world, u8 asker, const raft::Outgoing& question);
-  void step_down(SmallWorld& world, u8 id);
-  [[nodiscard]] bool receive(SmallWorld& world, const Action& action);
-  [[nodiscard]] bool change(SmallWorld& world, const Action& action);
+  [[nodiscard]] bool act(ModelState& world, const Action& action);
+  [[nodiscard]] bool campaign(ModelState& world, const Action& action);
+  void ask(const ModelState& world, u8 asker, const raft::Outgoing& pre_vote_request);
+  void step_down(ModelState& world, u8 id);
+  [[nodiscard]] bool receive(ModelState& world, const Action& action);
+  [[nodiscard]] bool change(ModelState& world, const Action& action);
 
-  void load(const SmallWorld& world, u8 id);
-  void finish(SmallWorld& world, u8 id);
-  void absorb(SmallWorld& world, u8 id);
-  void open_gate(SmallWorld& world, u8 id);
-  void send(SmallWorld& world, u8 from, const raft::Outgoing& outgoing);
-  void observe(SmallWorld& world, u8 id);
-  void forget_ignored_messages(SmallWorld& world) const;
-  [[nodiscard]] bool has_effect(const SmallNode& node, u8 from, const SmallMessage& message) const;
+  void load(const ModelState& world, u8 id);
+  void finish(ModelState& world, u8 id);
+  void process_output(ModelState& world, u8 id);
+  void open_gate(ModelState& world, u8 id);
+  void send(ModelState& world, u8 from, const raft::Outgoing& outgoing);
+  void observe(ModelState& world, u8 id);
+  void forget_ignored_messages(ModelState& world) const;
+  [[nodiscard]] bool has_effect(const ModelNode& node, u8 from, const ModelMessage& message) const;
 
   Bounds bounds_;
   std::vector<raft::Raft> rafts_;
@@ -73,10 +73,10 @@ class Stepper {
   node::DurabilityGate gate_;
   u64 ticket_ = 0;
   u64 durable_ticket_ = 0;
-  bool dooms_ = false;
+  bool stays_unsynced_ = false;
   bool changed_ = false;
-  bool no_room_ = false;
-  std::optional<Broken> broken_;
+  bool link_overflow_ = false;
+  std::optional<PropertyViolation> violation_;
 };
 
 }  // namespace snowflk::sim::exhaustive

@@ -25,29 +25,29 @@ class Chooser {
   }
 
   /// `first`, doubled or halved a chosen number of times, but not past `last`.
-  u64 octaves(u64 first, u64 last) {
+  u64 log_uniform(u64 first, u64 last) {
     u64 steps = 0;
     while (std::max(first, last) >> steps > std::min(first, last)) steps += 1;
     const u64 step = between(0, steps);
     return first < last ? std::min(last, first << step) : std::max(last, first >> step);
   }
-  Duration octaves(Duration first, Duration last) {
+  Duration log_uniform(Duration first, Duration last) {
     return Duration{
-        static_cast<i64>(octaves(static_cast<u64>(first.value), static_cast<u64>(last.value)))};
+        static_cast<i64>(log_uniform(static_cast<u64>(first.value), static_cast<u64>(last.value)))};
   }
 
-  u32 maybe_ppm(u32 low, u32 high) { return coin() ? static_cast<u32>(octaves(low, high)) : 0; }
+  u32 maybe_ppm(u32 low, u32 high) { return coin() ? static_cast<u32>(log_uniform(low, high)) : 0; }
   /// Zero, which means off, or a time between `seldom` and `often`.
-  Duration maybe_every(Duration seldom, Duration often) {
-    return coin() ? octaves(seldom, often) : Duration{0};
+  Duration maybe_interval(Duration seldom, Duration often) {
+    return coin() ? log_uniform(seldom, often) : Duration{0};
   }
 
   NetworkOptions draw_network();
   DiskOptions draw_disk();
   FaultOptions draw_faults(u32 nodes);
   WorkloadOptions draw_workload();
-  NodeTimes draw_node(const WorkloadOptions& workload);
-  void draw_whole_raft(WorldOptions& options);
+  NodeSettings draw_node(const WorkloadOptions& workload);
+  void draw_raft_extensions(WorldOptions& options);
 
   const Choose* choose_;
 };
@@ -59,19 +59,19 @@ NetworkOptions Chooser::draw_network() {
   network.reorder_ppm = maybe_ppm(1'000, 500'000);
   network.tail_ppm = maybe_ppm(100, 2'000);
   network.flip_ppm = maybe_ppm(100, 1'000);
-  network.delay_min = octaves(microseconds(20), milliseconds(4));
-  network.delay_mean = octaves(microseconds(50), milliseconds(8));
-  if (coin() && coin()) network.bytes_per_second = octaves(16'000'000, 64'000);
-  if (coin() && coin()) network.queue_max = static_cast<u32>(octaves(64, 2));
+  network.delay_min = log_uniform(microseconds(20), milliseconds(4));
+  network.delay_mean = log_uniform(microseconds(50), milliseconds(8));
+  if (coin() && coin()) network.bytes_per_second = log_uniform(16'000'000, 64'000);
+  if (coin() && coin()) network.queue_max = static_cast<u32>(log_uniform(64, 2));
   network.drop_oldest = coin();
   return network;
 }
 
 DiskOptions Chooser::draw_disk() {
   DiskOptions disk;
-  disk.write_mean = octaves(microseconds(5), microseconds(500));
-  disk.sync_mean = octaves(microseconds(50), milliseconds(12));
-  disk.read_mean = octaves(microseconds(10), milliseconds(2));
+  disk.write_mean = log_uniform(microseconds(5), microseconds(500));
+  disk.sync_mean = log_uniform(microseconds(50), milliseconds(12));
+  disk.read_mean = log_uniform(microseconds(10), milliseconds(2));
   disk.write_error_ppm = maybe_ppm(50, 3'000);
   disk.sync_error_ppm = maybe_ppm(50, 5'000);
   disk.read_error_ppm = maybe_ppm(50, 5'000);
@@ -82,24 +82,24 @@ DiskOptions Chooser::draw_disk() {
 
 FaultOptions Chooser::draw_faults(u32 nodes) {
   FaultOptions faults;
-  faults.process_crash_every = maybe_every(seconds(60), seconds(1));
-  faults.machine_crash_every = maybe_every(seconds(60), seconds(1));
-  faults.power_cut_every = maybe_every(seconds(30), seconds(2));
-  faults.down_mean = octaves(milliseconds(20), seconds(1));
-  faults.pause_every = maybe_every(seconds(30), seconds(2));
-  faults.pause_mean = octaves(milliseconds(20), seconds(1));
-  faults.partition_every = maybe_every(seconds(20), milliseconds(500));
-  faults.one_way_every = maybe_every(seconds(20), milliseconds(500));
-  faults.jam_every = maybe_every(seconds(20), milliseconds(500));
-  faults.client_cut_every = maybe_every(seconds(20), seconds(1));
-  faults.cut_mean = octaves(milliseconds(50), seconds(2));
-  faults.reset_every = maybe_every(seconds(20), milliseconds(500));
-  faults.clock_jump_every = maybe_every(seconds(20), seconds(1));
-  faults.stall_every = maybe_every(seconds(60), seconds(2));
-  faults.stall_mean = octaves(milliseconds(20), seconds(1));
-  faults.disk_full_every = maybe_every(seconds(60), seconds(2));
-  faults.disk_full_mean = octaves(milliseconds(100), seconds(2));
-  faults.rot_every = maybe_every(seconds(60), seconds(2));
+  faults.process_crash_every = maybe_interval(seconds(60), seconds(1));
+  faults.machine_crash_every = maybe_interval(seconds(60), seconds(1));
+  faults.power_cut_every = maybe_interval(seconds(30), seconds(2));
+  faults.down_mean = log_uniform(milliseconds(20), seconds(1));
+  faults.pause_every = maybe_interval(seconds(30), seconds(2));
+  faults.pause_mean = log_uniform(milliseconds(20), seconds(1));
+  faults.partition_every = maybe_interval(seconds(20), milliseconds(500));
+  faults.one_way_every = maybe_interval(seconds(20), milliseconds(500));
+  faults.jam_every = maybe_interval(seconds(20), milliseconds(500));
+  faults.client_cut_every = maybe_interval(seconds(20), seconds(1));
+  faults.cut_mean = log_uniform(milliseconds(50), seconds(2));
+  faults.reset_every = maybe_interval(seconds(20), milliseconds(500));
+  faults.clock_jump_every = maybe_interval(seconds(20), seconds(1));
+  faults.stall_every = maybe_interval(seconds(60), seconds(2));
+  faults.stall_mean = log_uniform(milliseconds(20), seconds(1));
+  faults.disk_full_every = maybe_interval(seconds(60), seconds(2));
+  faults.disk_full_mean = log_uniform(milliseconds(100), seconds(2));
+  faults.rot_every = maybe_interval(seconds(60), seconds(2));
   faults.rot_nodes_max = nodes - (nodes / 2 + 1);  // a majority is never corrupted
   return faults;
 }
@@ -109,39 +109,39 @@ WorkloadOptions Chooser::draw_workload() {
   workload.clients = number(1, 6);
   workload.operations = number(1, 200);
   workload.keys = number(1, 8);
-  workload.value_bytes = static_cast<u32>(octaves(4, 4'096));
-  workload.think_mean = octaves(milliseconds(2), milliseconds(100));
-  workload.timeout = octaves(seconds(4), milliseconds(500));
+  workload.value_bytes = static_cast<u32>(log_uniform(4, 4'096));
+  workload.think_mean = log_uniform(milliseconds(2), milliseconds(100));
+  workload.timeout = log_uniform(seconds(4), milliseconds(500));
   return workload;
 }
 
-NodeTimes Chooser::draw_node(const WorkloadOptions& workload) {
-  NodeTimes node;
+NodeSettings Chooser::draw_node(const WorkloadOptions& workload) {
+  NodeSettings node;
   const i64 slower = static_cast<i64>(between(1, 3));
   node.election_timeout_min = milliseconds(150) * slower;
   node.election_timeout_max = milliseconds(300) * slower;
   node.heartbeat_interval = milliseconds(50) * slower;
-  node.park_timeout = octaves(milliseconds(800), milliseconds(100));
-  node.request_timeout = octaves(seconds(4), milliseconds(500));
-  node.entries_per_message_max = octaves(1024, 1);
+  node.park_timeout = log_uniform(milliseconds(800), milliseconds(100));
+  node.request_timeout = log_uniform(seconds(4), milliseconds(500));
+  node.entries_per_message_max = log_uniform(1024, 1);
   node.segment_bytes = 64ULL << (10 + between(0, 3));
   // APPEND makes values grow, and a value must fit in one batch.
   const u64 grown = u64{workload.value_bytes} * workload.operations / 4;
   while (node.segment_bytes < 2 * grown) node.segment_bytes *= 2;
   node.batch_bytes_max = node.segment_bytes / 4;
-  node.value_cache_bytes = octaves(256 << 10, 1 << 10);
+  node.value_cache_bytes = log_uniform(256 << 10, 1 << 10);
   return node;
 }
 
 /// Enables the features of protocol version 5: membership changes, transfers, leases and sessions.
-void Chooser::draw_whole_raft(WorldOptions& options) {
+void Chooser::draw_raft_extensions(WorldOptions& options) {
   options.node.minor = raft::kWholeRaftSince;
-  options.faults.change_every = maybe_every(seconds(4), milliseconds(100));
+  options.faults.change_every = maybe_interval(seconds(4), milliseconds(100));
   if (options.faults.change_every != Duration{0}) {
     options.node.founders = options.nodes;
     options.nodes += number(0, 3);
   }
-  options.faults.transfer_every = maybe_every(seconds(4), milliseconds(200));
+  options.faults.transfer_every = maybe_interval(seconds(4), milliseconds(200));
   options.node.leases = coin();
   options.workload.session_ppm = maybe_ppm(250'000, 1'000'000);
 }
@@ -150,7 +150,7 @@ WorldOptions Chooser::draw_world(u64 seed) {
   WorldOptions options;
   options.seed = seed;
   options.nodes = one_of<u32>({3, 3, 3, 3, 5, 5, 5, 4, 2, 1});
-  options.chaos = octaves(seconds(1), seconds(8));
+  options.chaos = log_uniform(seconds(1), seconds(8));
   options.network = draw_network();
   // As in the swarm, three worlds in ten have disks without faults.
   options.faults = draw_faults(options.nodes);
@@ -161,11 +161,11 @@ WorldOptions Chooser::draw_world(u64 seed) {
     options.faults.stall_every = options.faults.disk_full_every = Duration{0};
     options.faults.rot_every = Duration{0};
   }
-  options.clock.drift_ppm_max = coin() ? static_cast<u32>(octaves(200, 50'000)) : 200;
+  options.clock.drift_ppm_max = coin() ? static_cast<u32>(log_uniform(200, 50'000)) : 200;
   options.clock.wall_offset_max = coin() ? seconds(10) : Duration{0};
   options.workload = draw_workload();
   options.node = draw_node(options.workload);
-  if (coin()) draw_whole_raft(options);
+  if (coin()) draw_raft_extensions(options);
   SNOWFLK_ASSERT(!invalid(options));
   return options;
 }

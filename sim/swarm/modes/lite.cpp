@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "sim/base/octaves.hpp"
+#include "sim/base/log_uniform.hpp"
 #include "sim/swarm/modes/modes.hpp"
 #include "sim/swarm/subjects/draft.hpp"
 
@@ -10,34 +10,34 @@ namespace snowflk::sim::swarm {
 // Uses only crashes, message loss, delays and partitions, for which very short runs suffice.
 void draw_lite(u32 generator, WorldOptions& options) {
   Prng prng = stream_of(options.seed, 0, Stream::swarm_lite);
-  if (generator >= 9) options.node.minor = kModernMinor;
+  if (generator >= 9) options.node.minor = kBaseProtocolVersion;
   if (generator >= 13) options.node.minor = 6;
   options.node.records_log_end = generator >= 14;
   constexpr u32 kSizes[] = {3, 3, 3, 3, 3, 3, 5, 2};
   options.nodes = kSizes[prng.below(std::size(kSizes))];
-  options.chaos = octaves(prng, milliseconds(500), milliseconds(1500));
+  options.chaos = log_uniform(prng, milliseconds(500), milliseconds(1500));
   NetworkOptions& network = options.network;
   network.loss_ppm = maybe_ppm(prng, 1'000, 100'000);
   network.reorder_ppm = maybe_ppm(prng, 10'000, 300'000);
-  network.delay_min = octaves(prng, microseconds(20), milliseconds(2));
-  network.delay_mean = octaves(prng, microseconds(50), milliseconds(8));
+  network.delay_min = log_uniform(prng, microseconds(20), milliseconds(2));
+  network.delay_mean = log_uniform(prng, microseconds(50), milliseconds(8));
   FaultOptions& faults = options.faults;
-  faults.process_crash_every = maybe_every(prng, milliseconds(500), seconds(4));
-  faults.down_mean = octaves(prng, milliseconds(20), milliseconds(200));
-  faults.partition_every = maybe_every(prng, milliseconds(200), seconds(2));
-  faults.one_way_every = maybe_every(prng, milliseconds(400), seconds(3));
-  faults.cut_mean = octaves(prng, milliseconds(50), milliseconds(400));
+  faults.process_crash_every = maybe_interval(prng, milliseconds(500), seconds(4));
+  faults.down_mean = log_uniform(prng, milliseconds(20), milliseconds(200));
+  faults.partition_every = maybe_interval(prng, milliseconds(200), seconds(2));
+  faults.one_way_every = maybe_interval(prng, milliseconds(400), seconds(3));
+  faults.cut_mean = log_uniform(prng, milliseconds(50), milliseconds(400));
   WorkloadOptions& workload = options.workload;
   workload.clients = static_cast<u32>(1 + prng.below(4));
-  workload.operations = static_cast<u32>(octaves(prng, 8, 48));
+  workload.operations = static_cast<u32>(log_uniform(prng, 8, 48));
   workload.keys = static_cast<u32>(1 + prng.below(4));
-  workload.value_bytes = static_cast<u32>(octaves(prng, 4, 32));
+  workload.value_bytes = static_cast<u32>(log_uniform(prng, 4, 32));
   const i64 each = std::max<i64>(1, workload.operations / workload.clients);
-  workload.think_mean = octaves(prng, options.chaos / (each * 4), options.chaos / each);
-  workload.timeout = octaves(prng, milliseconds(500), seconds(2));
+  workload.think_mean = log_uniform(prng, options.chaos / (each * 4), options.chaos / each);
+  workload.timeout = log_uniform(prng, milliseconds(500), seconds(2));
   options.node.segment_bytes = 64ULL << 10;
   options.node.batch_bytes_max = options.node.segment_bytes / 4;
-  options.node.value_cache_bytes = octaves(prng, 1 << 10, 16 << 10);
+  options.node.value_cache_bytes = log_uniform(prng, 1 << 10, 16 << 10);
 }
 
 }  // namespace snowflk::sim::swarm

@@ -2,7 +2,7 @@
 // stable leader exercises little of the protocol.
 #include <iterator>
 
-#include "sim/base/octaves.hpp"
+#include "sim/base/log_uniform.hpp"
 #include "sim/base/system.hpp"
 #include "sim/swarm/modes/modes.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
@@ -11,18 +11,18 @@ namespace snowflk::sim::swarm {
 namespace {
 
 void draw_links(Prng& prng, NetworkOptions& network) {
-  network.delay_min = octaves(prng, microseconds(100), milliseconds(10));
-  network.delay_mean = octaves(prng, microseconds(500), milliseconds(40));
+  network.delay_min = log_uniform(prng, microseconds(100), milliseconds(10));
+  network.delay_mean = log_uniform(prng, microseconds(500), milliseconds(40));
   network.loss_ppm = maybe_ppm(prng, 10'000, 300'000);
   network.duplicate_ppm = maybe_ppm(prng, 5'000, 200'000);
   network.reorder_ppm = maybe_ppm(prng, 20'000, 1'000'000);
   network.tail_ppm = maybe_ppm(prng, 1'000, 30'000);
   network.flip_ppm = maybe_ppm(prng, 100, 1'000);
   network.straggler_ppm = maybe_ppm(prng, 5'000, 100'000);
-  network.straggler_delay = octaves(prng, milliseconds(50), seconds(1));
+  network.straggler_delay = log_uniform(prng, milliseconds(50), seconds(1));
   network.late_answer_ppm = maybe_ppm(prng, 10'000, 200'000);
-  network.late_answer_delay = octaves(prng, milliseconds(20), seconds(1));
-  if (prng.chance({1, 4})) network.queue_max = static_cast<u32>(octaves(prng, 2, 16));
+  network.late_answer_delay = log_uniform(prng, milliseconds(20), seconds(1));
+  if (prng.chance({1, 4})) network.queue_max = static_cast<u32>(log_uniform(prng, 2, 16));
   if (prng.chance({1, 2})) network.impossible_ppm = maybe_ppm(prng, 500, 20'000);
 }
 
@@ -31,22 +31,22 @@ void draw_links(Prng& prng, NetworkOptions& network) {
 void draw_classes(Prng& prng, u32 nodes, FaultOptions& faults) {
   const u64 eighths = 1 + prng.below(4);
   const Duration every =
-      octaves(prng, milliseconds(150), milliseconds(1200)) * static_cast<i64>(eighths);
+      log_uniform(prng, milliseconds(150), milliseconds(1200)) * static_cast<i64>(eighths);
   using enum FaultClass;
   // No clock jumps: Raft-only nodes never read the wall clock.
   for (const FaultClass kind :
        {process_crash, machine_crash, power_cut, pause, partition, one_way, jam, client_cut, reset,
         stall, shape, swizzle, drift_change, effect_crash, coup, relapse, kind_loss, aimed}) {
     const FaultRow& row = row_of(kind);
-    const Duration drawn = octaves(prng, every, every * 4);
+    const Duration drawn = log_uniform(prng, every, every * 4);
     if (!prng.chance({eighths, 8})) continue;
-    faults.*row.every = row.hits == Hits::each_node ? drawn * i64{nodes} : drawn;
+    faults.*row.every = row.hits == FaultTarget::each_node ? drawn * i64{nodes} : drawn;
   }
-  faults.down_mean = octaves(prng, milliseconds(5), milliseconds(500));
-  faults.pause_mean = octaves(prng, milliseconds(50), milliseconds(800));
-  faults.cut_mean = octaves(prng, milliseconds(100), seconds(1));
-  faults.stall_mean = octaves(prng, milliseconds(50), milliseconds(800));
-  faults.relapse_mean = octaves(prng, milliseconds(20), milliseconds(300));
+  faults.down_mean = log_uniform(prng, milliseconds(5), milliseconds(500));
+  faults.pause_mean = log_uniform(prng, milliseconds(50), milliseconds(800));
+  faults.cut_mean = log_uniform(prng, milliseconds(100), seconds(1));
+  faults.stall_mean = log_uniform(prng, milliseconds(50), milliseconds(800));
+  faults.relapse_mean = log_uniform(prng, milliseconds(20), milliseconds(300));
   if (prng.chance({1, 4})) faults.left_out_max = minority_of(nodes);
 }
 
@@ -54,13 +54,13 @@ void draw_proposals(Prng& prng, Duration chaos, WorkloadOptions& workload) {
   workload.clients = static_cast<u32>(1 + prng.below(6));
   workload.readers = static_cast<u32>(prng.below(workload.clients));
   workload.loyal_ppm = maybe_ppm(prng, 250'000, 1'000'000);
-  workload.operations = static_cast<u32>(octaves(prng, 12, 191));
+  workload.operations = static_cast<u32>(log_uniform(prng, 12, 191));
   workload.keys = static_cast<u32>(1 + prng.below(2));
   workload.value_bytes = 0;
   const i64 each = workload.operations / workload.clients;
-  workload.think_mean = octaves(prng, chaos / (each * 2), chaos / each);
-  workload.timeout = octaves(prng, milliseconds(100), seconds(1));
-  if (prng.chance({1, 4})) workload.pipeline = static_cast<u32>(octaves(prng, 2, 8));
+  workload.think_mean = log_uniform(prng, chaos / (each * 2), chaos / each);
+  workload.timeout = log_uniform(prng, milliseconds(100), seconds(1));
+  if (prng.chance({1, 4})) workload.pipeline = static_cast<u32>(log_uniform(prng, 2, 8));
 }
 
 }  // namespace
@@ -71,26 +71,26 @@ void draw_protocol(WorldOptions& options) {
   Prng prng = stream_of(options.seed, 0, Stream::swarm_protocol);
   constexpr u32 kSizes[] = {3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2, 1, 7};
   options.nodes = kSizes[prng.below(std::size(kSizes))];
-  options.chaos = octaves(prng, seconds(4), seconds(15));
+  options.chaos = log_uniform(prng, seconds(4), seconds(15));
   options.converge_within = seconds(60);
   draw_links(prng, options.network);
   draw_classes(prng, options.nodes, options.faults);
   draw_proposals(prng, options.chaos, options.workload);
-  options.disk.sync_mean = octaves(prng, microseconds(500), milliseconds(40));
-  options.clock.drift_ppm_max = static_cast<u32>(octaves(prng, 200, 50'000));
-  NodeTimes& node = options.node;
+  options.disk.sync_mean = log_uniform(prng, microseconds(500), milliseconds(40));
+  options.clock.drift_ppm_max = static_cast<u32>(log_uniform(prng, 200, 50'000));
+  NodeSettings& node = options.node;
   if (prng.chance({1, 3})) node.election_timeout_max = milliseconds(200);
-  if (prng.chance({1, 2})) node.entries_per_message_max = octaves(prng, 1, 4);
-  if (prng.chance({1, 4})) node.inflight_messages_max = octaves(prng, 1, 4);
+  if (prng.chance({1, 2})) node.entries_per_message_max = log_uniform(prng, 1, 4);
+  if (prng.chance({1, 4})) node.inflight_messages_max = log_uniform(prng, 1, 4);
   // Without check-quorum, a leader that receives nothing never steps down, so heal every node.
   if (prng.chance({1, 4})) {
     node.check_quorum = node.leader_stickiness = false;
     options.faults.left_out_max = 0;
   }
-  const bool is_calm = prng.chance({1, 32});
+  const bool is_fault_free = prng.chance({1, 32});
   // Models nodes on one machine, where no clock drift breaks ties between election timers.
-  if (prng.chance({1, is_calm ? 2U : 8U})) options.clock.drift_ppm_max = 0;
-  if (is_calm) options = calmed(options);
+  if (prng.chance({1, is_fault_free ? 2U : 8U})) options.clock.drift_ppm_max = 0;
+  if (is_fault_free) options = with_faults_disabled(options);
 }
 
 }  // namespace snowflk::sim::swarm

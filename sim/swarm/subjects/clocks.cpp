@@ -1,5 +1,5 @@
 // Generates clock faults and clock-dependent features such as leases.
-#include "sim/base/octaves.hpp"
+#include "sim/base/log_uniform.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {
@@ -9,11 +9,11 @@ constexpr u32 kLargestDrift = 50'000;  // in parts per million
 
 /// Lease bugs are most likely to show with maximum clock drift and the earliest possible elections.
 void use_leases(Prng prng, WorldOptions& options) {
-  NodeTimes& node = options.node;
+  NodeSettings& node = options.node;
   node.leases = true;
   if (prng.chance({1, 2})) options.clock.drift_ppm_max = kLargestDrift;
-  const bool drifts_anew = options.faults.drift_change_every != Duration{0};
-  node.lease_drift_ppm = drifts_anew ? kLargestDrift : options.clock.drift_ppm_max;
+  const bool drift_changes = options.faults.drift_change_every != Duration{0};
+  node.lease_drift_ppm = drift_changes ? kLargestDrift : options.clock.drift_ppm_max;
   if (prng.chance({1, 3}) && node.check_quorum && !needs_steady_leader(options)) {
     node.leader_stickiness = false;
   }
@@ -21,44 +21,44 @@ void use_leases(Prng prng, WorldOptions& options) {
 
 }  // namespace
 
-void draw_wrong_clocks(Draft& draft) {
+void draw_clock_errors(GeneratorState& draft) {
   const u32 drift = draft.maybe(200, kLargestDrift);
   if (drift != 0) draft.options.clock.drift_ppm_max = drift;
-  if (draft.toss()) draft.options.clock.wall_offset_max = seconds(10);
+  if (draft.sample_enabled()) draft.options.clock.wall_offset_max = seconds(10);
 }
 
-void draw_drift_changes(Draft& draft) {
+void draw_drift_changes(GeneratorState& draft) {
   draft.options.faults.drift_change_every = draft.maybe(seconds(1), seconds(30));
 }
 
-void draw_clock_jumps(Draft& draft) {
+void draw_clock_jumps(GeneratorState& draft) {
   draft.options.faults.clock_jump_every = draft.maybe(seconds(1), seconds(30));
 }
 
-void draw_clock_leaps(Draft& draft) {
-  if (!draft.toss()) return;
-  draft.options.faults.clock_jump_every = octaves(draft.prng, milliseconds(250), seconds(8));
-  draft.options.faults.clock_leap = octaves(draft.prng, seconds(60), seconds(36'000'000));
+void draw_clock_leaps(GeneratorState& draft) {
+  if (!draft.sample_enabled()) return;
+  draft.options.faults.clock_jump_every = log_uniform(draft.prng, milliseconds(250), seconds(8));
+  draft.options.faults.clock_leap = log_uniform(draft.prng, seconds(60), seconds(36'000'000));
 }
 
 /// Keeps most clocks accurate. Log timestamps then lag and jump only after restarts or clock skew.
-void draw_right_clocks(Draft& draft) {
-  if (!draft.toss()) return;
+void draw_accurate_clocks(GeneratorState& draft) {
+  if (!draft.sample_enabled()) return;
   ClockOptions& clock = draft.options.clock;
   clock.synchronized = clock.majority_right = true;
   clock.wall_offset_max = draft.maybe(milliseconds(250), seconds(4000));
   if (draft.options.node.leases) clock.majority_right = draft.prng.chance({1, 2});
 }
 
-void agree_on_time(Draft& draft) { draft.options.node.agrees_on_time = true; }
+void agree_on_time(GeneratorState& draft) { draft.options.node.agrees_on_time = true; }
 
-void draw_leases(Draft& draft) {
-  if (draft.toss()) use_leases(draft.side_stream(3), draft.options);
+void draw_leases(GeneratorState& draft) {
+  if (draft.sample_enabled()) use_leases(draft.side_stream(3), draft.options);
 }
 
 /// Rounds event times and disables drift, so that timeouts coincide with other events.
-void draw_ticks(Draft& draft) {
-  if (!draft.toss() || needs_steady_leader(draft.options)) return;
+void draw_ticks(GeneratorState& draft) {
+  if (!draft.sample_enabled() || needs_steady_leader(draft.options)) return;
   draft.options.clock.tick = milliseconds(1);
   draft.options.clock.drift_ppm_max = 0;
 }

@@ -1,15 +1,15 @@
 // Generator steps and stress profiles for disk corruption and data loss.
-#include "sim/base/octaves.hpp"
+#include "sim/base/log_uniform.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {
 
-void draw_rot(Draft& draft) {
+void draw_bit_flips(GeneratorState& draft) {
   draft.options.faults.rot_every = draft.maybe(milliseconds(500), seconds(16));
   draft.options.faults.rot_nodes_max = minority_of(draft.options.nodes);
 }
 
-void draw_bad_pages(Draft& draft) {
+void draw_bad_pages(GeneratorState& draft) {
   FaultOptions& faults = draft.options.faults;
   faults.bad_sector_every = draft.maybe(seconds(1), seconds(30));
   faults.stale_read_every = draft.maybe(seconds(1), seconds(16));
@@ -17,7 +17,7 @@ void draw_bad_pages(Draft& draft) {
   faults.misdirected_write_every = draft.maybe(seconds(1), seconds(16));
 }
 
-void draw_stale_last_pages(Draft& draft) {
+void draw_stale_last_pages(GeneratorState& draft) {
   const u32 last = draft.maybe(200'000, 1'000'000);
   if (draft.options.faults.stale_read_every != Duration{0}) {
     draft.options.faults.stale_last_ppm = last;
@@ -25,12 +25,12 @@ void draw_stale_last_pages(Draft& draft) {
 }
 
 /// These faults are rare, because each may disable a node early in the run.
-void draw_lost_files(Draft& draft) {
+void draw_lost_files(GeneratorState& draft) {
   draft.options.faults.lost_file_every = draft.maybe(seconds(1), seconds(16));
   draft.options.faults.wipe_every = draft.maybe(seconds(1), seconds(16));
 }
 
-void draw_damaged_ranges(Draft& draft) {
+void draw_damaged_ranges(GeneratorState& draft) {
   const Duration every = draft.maybe(milliseconds(250), seconds(8));
   WorldOptions& options = draft.options;
   if (options.node.records_log_end && options.faults.rot_nodes_max != 0 &&
@@ -39,12 +39,12 @@ void draw_damaged_ranges(Draft& draft) {
   }
 }
 
-void draw_lost_votes(Draft& draft) {
+void draw_lost_votes(GeneratorState& draft) {
   const Duration every = draft.maybe(milliseconds(500), seconds(4));
   if (draft.options.faults.rot_nodes_max != 0) draft.options.faults.lost_vote_every = every;
 }
 
-void draw_unreadable_metadata(Draft& draft) {
+void draw_unreadable_metadata(GeneratorState& draft) {
   FaultOptions& faults = draft.options.faults;
   const u32 sectors = draft.maybe(50'000, 1'000'000);
   const u32 votes = draft.maybe(200'000, 1'000'000);
@@ -56,7 +56,7 @@ void draw_unreadable_metadata(Draft& draft) {
 void misdirect_reads(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   faults.rot_nodes_max = minority_of(options.nodes);
-  faults.misdirected_read_every = octaves(prng, milliseconds(50), milliseconds(400));
+  faults.misdirected_read_every = log_uniform(prng, milliseconds(50), milliseconds(400));
   faults.recent_pages_ppm = 1'000'000;
   options.node.value_cache_bytes = 0;
   read_often(prng, options.workload);
@@ -66,10 +66,10 @@ void misdirect_reads(Prng prng, WorldOptions& options) {
 void fail_reads(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   faults.rot_nodes_max = minority_of(options.nodes);
-  faults.stale_read_every = octaves(prng, milliseconds(50), seconds(1));
+  faults.stale_read_every = log_uniform(prng, milliseconds(50), seconds(1));
   faults.recent_pages_ppm = 800'000;
-  faults.process_crash_every = octaves(prng, seconds(2), seconds(16));
-  options.disk.read_error_ppm = static_cast<u32>(octaves(prng, 100'000, 500'000));
+  faults.process_crash_every = log_uniform(prng, seconds(2), seconds(16));
+  options.disk.read_error_ppm = static_cast<u32>(log_uniform(prng, 100'000, 500'000));
   options.node.value_cache_bytes = 0;
   read_often(prng, options.workload);
   // With `stale_once` all faults are transient, so no node may report permanent corruption. More
@@ -84,14 +84,14 @@ void pause_between_writes(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   options.nodes = 5;  // Allows two faulty disks, as each yields only one stale read.
   faults.rot_nodes_max = minority_of(options.nodes);
-  faults.stale_read_every = octaves(prng, milliseconds(400), milliseconds(800));
+  faults.stale_read_every = log_uniform(prng, milliseconds(400), milliseconds(800));
   faults.stale_last_ppm = 1'000'000;
-  faults.process_crash_every = octaves(prng, seconds(4), seconds(8));
+  faults.process_crash_every = log_uniform(prng, seconds(4), seconds(8));
   options.chaos = seconds(30);
   options.workload.clients = 1;
   options.workload.operations = 200;
-  options.workload.think_mean = octaves(prng, milliseconds(500), milliseconds(999));
-  options.workload.value_bytes = static_cast<u32>(octaves(prng, 16, 12'000));
+  options.workload.think_mean = log_uniform(prng, milliseconds(500), milliseconds(999));
+  options.workload.value_bytes = static_cast<u32>(log_uniform(prng, 16, 12'000));
   options.network.delay_min = options.network.delay_mean = microseconds(200);
   options.workload.any_ppm = 0;
   options.node.segment_bytes = 64 << 10;
@@ -104,20 +104,20 @@ void pause_between_writes(Prng prng, WorldOptions& options) {
 void damage_often(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   faults.rot_nodes_max = minority_of(options.nodes);
-  faults.rot_every = octaves(prng, milliseconds(20), milliseconds(400));
+  faults.rot_every = log_uniform(prng, milliseconds(20), milliseconds(400));
   faults.rot_spares_metadata = true;
-  faults.stale_read_every = maybe_every(prng, milliseconds(500), seconds(4));
-  faults.machine_crash_every = octaves(prng, seconds(2), seconds(8));
-  faults.effect_crash_every = maybe_every(prng, milliseconds(500), seconds(4));
-  faults.down_mean = octaves(prng, milliseconds(20), milliseconds(200));
-  faults.partition_every = maybe_every(prng, seconds(1), seconds(4));
+  faults.stale_read_every = maybe_interval(prng, milliseconds(500), seconds(4));
+  faults.machine_crash_every = log_uniform(prng, seconds(2), seconds(8));
+  faults.effect_crash_every = maybe_interval(prng, milliseconds(500), seconds(4));
+  faults.down_mean = log_uniform(prng, milliseconds(20), milliseconds(200));
+  faults.partition_every = maybe_interval(prng, seconds(1), seconds(4));
   options.chaos = seconds(6);
   options.network.delay_min = options.network.delay_mean =
-      octaves(prng, microseconds(200), milliseconds(8));
-  options.disk.sync_mean = octaves(prng, microseconds(200), milliseconds(4));
+      log_uniform(prng, microseconds(200), milliseconds(8));
+  options.disk.sync_mean = log_uniform(prng, microseconds(200), milliseconds(4));
   options.workload = {.clients = 4, .operations = 400, .think_mean = milliseconds(40)};
-  options.workload.keys = static_cast<u32>(octaves(prng, 4, 64));
-  options.workload.value_bytes = static_cast<u32>(octaves(prng, 500, 8'000));
+  options.workload.keys = static_cast<u32>(log_uniform(prng, 4, 64));
+  options.workload.value_bytes = static_cast<u32>(log_uniform(prng, 500, 8'000));
   options.node.segment_bytes = 64 << 10;
   options.node.batch_bytes_max = 16 << 10;
   options.node.value_cache_bytes = 0;
@@ -125,14 +125,14 @@ void damage_often(Prng prng, WorldOptions& options) {
 }
 
 /// Corrupted nodes request snapshots while leaders of several terms coexist.
-void rebuild_among_leaders(Prng prng, WorldOptions& options) {
+void rebuild_during_elections(Prng prng, WorldOptions& options) {
   options.nodes = 5;
   damage_often(prng, options);
   FaultOptions& faults = options.faults;
-  faults.stale_read_every = octaves(prng, milliseconds(100), milliseconds(400));
-  faults.coup_every = octaves(prng, milliseconds(500), seconds(2));
-  faults.one_way_every = octaves(prng, milliseconds(200), seconds(1));
-  faults.kind_loss_every = octaves(prng, milliseconds(100), milliseconds(400));
+  faults.stale_read_every = log_uniform(prng, milliseconds(100), milliseconds(400));
+  faults.coup_every = log_uniform(prng, milliseconds(500), seconds(2));
+  faults.one_way_every = log_uniform(prng, milliseconds(200), seconds(1));
+  faults.kind_loss_every = log_uniform(prng, milliseconds(100), milliseconds(400));
   options.node.check_quorum = options.node.leader_stickiness = false;
   options.workload.operations = 200;
   options.workload.value_bytes = 200;
@@ -141,26 +141,26 @@ void rebuild_among_leaders(Prng prng, WorldOptions& options) {
 /// Corrupts values in a single-node cluster, which cannot repair them. Most data is in compacted
 /// files, where corruption does not prevent startup. Commands that read values are pipelined, and
 /// are reapplied after restarts.
-void damage_a_lone_node(Prng prng, WorldOptions& options) {
+void corrupt_single_node(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   // Skip user-defined state machines: their reads have no key to match with the corruption.
   if (kv::service_of(options.type).type() != nullptr) return;
   options.nodes = 1;
   options.chaos = seconds(6);
   faults.rot_nodes_max = 1;
-  faults.rot_every = octaves(prng, milliseconds(50), milliseconds(800));
+  faults.rot_every = log_uniform(prng, milliseconds(50), milliseconds(800));
   faults.rot_spares_metadata = true;
-  faults.misdirected_read_every = maybe_every(prng, milliseconds(500), seconds(4));
-  faults.process_crash_every = maybe_every(prng, seconds(1), seconds(8));
-  faults.machine_crash_every = maybe_every(prng, seconds(2), seconds(8));
+  faults.misdirected_read_every = maybe_interval(prng, milliseconds(500), seconds(4));
+  faults.process_crash_every = maybe_interval(prng, seconds(1), seconds(8));
+  faults.machine_crash_every = maybe_interval(prng, seconds(2), seconds(8));
   faults.down_mean = milliseconds(50);
   options.network.delay_min = options.network.delay_mean = microseconds(200);
-  options.disk.sync_mean = octaves(prng, microseconds(200), milliseconds(4));
+  options.disk.sync_mean = log_uniform(prng, microseconds(200), milliseconds(4));
   options.workload = {.clients = 4, .operations = 600, .think_mean = milliseconds(40)};
-  options.workload.keys = static_cast<u32>(octaves(prng, 16, 128));
-  options.workload.value_bytes = static_cast<u32>(octaves(prng, 4'000, 16'000));
+  options.workload.keys = static_cast<u32>(log_uniform(prng, 16, 128));
+  options.workload.value_bytes = static_cast<u32>(log_uniform(prng, 4'000, 16'000));
   options.workload.any_ppm = maybe_ppm(prng, 100'000, 500'000);
-  options.workload.pipeline = static_cast<u32>(octaves(prng, 1, 8));
+  options.workload.pipeline = static_cast<u32>(log_uniform(prng, 1, 8));
   options.node.segment_bytes = 64 << 10;
   options.node.batch_bytes_max = 16 << 10;
   options.node.value_cache_bytes = prng.chance({1, 2}) ? 0 : 128 << 10;

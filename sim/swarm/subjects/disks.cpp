@@ -1,19 +1,19 @@
 // Generator steps and stress profiles for slow, failing or full disks. See damage.cpp for data
 // loss.
-#include "sim/base/octaves.hpp"
+#include "sim/base/log_uniform.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {
 
-void draw_disk_times(Draft& draft) {
+void draw_disk_times(GeneratorState& draft) {
   Prng& prng = draft.prng;
   DiskOptions& disk = draft.options.disk;
-  disk.write_mean = octaves(prng, microseconds(5), microseconds(500));
-  disk.sync_mean = octaves(prng, microseconds(100), milliseconds(25));
-  disk.read_mean = octaves(prng, microseconds(10), milliseconds(2));
+  disk.write_mean = log_uniform(prng, microseconds(5), microseconds(500));
+  disk.sync_mean = log_uniform(prng, microseconds(100), milliseconds(25));
+  disk.read_mean = log_uniform(prng, microseconds(10), milliseconds(2));
 }
 
-void draw_disk_faults(Draft& draft) {
+void draw_disk_faults(GeneratorState& draft) {
   DiskOptions& disk = draft.options.disk;
   FaultOptions& faults = draft.options.faults;
   disk.write_error_ppm = draft.maybe(500, 8'000);
@@ -22,28 +22,28 @@ void draw_disk_faults(Draft& draft) {
   disk.short_ppm = draft.maybe(2'000, 200'000);
   disk.writeback_ppm = draft.maybe(10'000, 500'000);
   faults.stall_every = draft.maybe(seconds(2), seconds(40));
-  faults.stall_mean = octaves(draft.prng, milliseconds(20), milliseconds(1500));
+  faults.stall_mean = log_uniform(draft.prng, milliseconds(20), milliseconds(1500));
   faults.disk_full_every = draft.maybe(seconds(3), seconds(40));
-  faults.disk_full_mean = octaves(draft.prng, milliseconds(100), seconds(4));
+  faults.disk_full_mean = log_uniform(draft.prng, milliseconds(100), seconds(4));
 }
 
-void draw_lane_faults(Draft& draft) {
+void draw_lane_faults(GeneratorState& draft) {
   draft.options.faults.lane_stall_every = draft.maybe(seconds(2), seconds(30));
   draft.options.faults.io_error_every = draft.maybe(seconds(2), seconds(30));
 }
 
 /// Slows snapshots and merges down, so that they overlap with other activity.
-void draw_slow_background(Draft& draft) {
+void draw_slow_background(GeneratorState& draft) {
   if (needs_steady_leader(draft.options)) return;
   draft.options.disk.background_delay = draft.maybe(milliseconds(1), milliseconds(30));
-  if (draft.toss()) draft.options.disk.slow_read_ppm = draft.maybe(2'000, 100'000);
+  if (draft.sample_enabled()) draft.options.disk.slow_read_ppm = draft.maybe(2'000, 100'000);
   draft.options.clock.wake_delay_max = draft.maybe(microseconds(250), milliseconds(16));
 }
 
-void draw_reliable_disks(Draft& draft) {
+void draw_reliable_disks(GeneratorState& draft) {
   DiskOptions& disk = draft.options.disk;
   FaultOptions& faults = draft.options.faults;
-  if (!draft.toss()) return;
+  if (!draft.sample_enabled()) return;
   draft.has_reliable_disks = true;
   disk.write_error_ppm = disk.sync_error_ppm = disk.read_error_ppm = 0;
   disk.short_ppm = disk.writeback_ppm = 0;
@@ -55,13 +55,13 @@ void stall_when_all_is_written(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   faults.left_out_max = minority_of(options.nodes);
   faults.left_out_stalled_ppm = 1'000'000;
-  faults.machine_crash_every = octaves(prng, seconds(4), seconds(16));
-  faults.down_mean = octaves(prng, seconds(2), seconds(8));
-  options.chaos = octaves(prng, seconds(3), seconds(8));
+  faults.machine_crash_every = log_uniform(prng, seconds(4), seconds(16));
+  faults.down_mean = log_uniform(prng, seconds(2), seconds(8));
+  options.chaos = log_uniform(prng, seconds(3), seconds(8));
   options.workload.clients = 3;
-  options.workload.operations = static_cast<u32>(octaves(prng, 200, 400));
-  options.workload.value_bytes = static_cast<u32>(octaves(prng, 1'000, 4'000));
-  options.workload.think_mean = octaves(prng, milliseconds(20), milliseconds(50));
+  options.workload.operations = static_cast<u32>(log_uniform(prng, 200, 400));
+  options.workload.value_bytes = static_cast<u32>(log_uniform(prng, 1'000, 4'000));
+  options.workload.think_mean = log_uniform(prng, milliseconds(20), milliseconds(50));
   options.node.segment_bytes = 64 << 10;
   options.node.batch_bytes_max = 1 << 10;
   options.node.value_cache_bytes = 1 << 10;
@@ -70,16 +70,16 @@ void stall_when_all_is_written(Prng prng, WorldOptions& options) {
 /// Clients write more than the disks can hold.
 void fill_disks(Prng prng, WorldOptions& options) {
   options.nodes = 3;
-  options.faults.machine_crash_every = maybe_every(prng, seconds(2), seconds(16));
-  options.faults.effect_crash_every = maybe_every(prng, seconds(1), seconds(8));
-  options.faults.down_mean = octaves(prng, milliseconds(20), milliseconds(500));
+  options.faults.machine_crash_every = maybe_interval(prng, seconds(2), seconds(16));
+  options.faults.effect_crash_every = maybe_interval(prng, seconds(1), seconds(8));
+  options.faults.down_mean = log_uniform(prng, milliseconds(20), milliseconds(500));
   options.chaos = seconds(6);
   options.network.delay_min = options.network.delay_mean = microseconds(500);
-  options.disk.sync_mean = octaves(prng, microseconds(200), milliseconds(4));
-  options.disk.capacity_bytes = octaves(prng, 1'100 << 10, 2'400 << 10);
+  options.disk.sync_mean = log_uniform(prng, microseconds(200), milliseconds(4));
+  options.disk.capacity_bytes = log_uniform(prng, 1'100 << 10, 2'400 << 10);
   options.workload = {.clients = 4, .operations = 500, .think_mean = milliseconds(30)};
-  options.workload.keys = static_cast<u32>(octaves(prng, 50, 400));
-  options.workload.value_bytes = static_cast<u32>(octaves(prng, 6'000, 24'000));
+  options.workload.keys = static_cast<u32>(log_uniform(prng, 50, 400));
+  options.workload.value_bytes = static_cast<u32>(log_uniform(prng, 6'000, 24'000));
   options.node.compacts = options.node.reserves = true;
 }
 
@@ -88,12 +88,12 @@ void fill_disks(Prng prng, WorldOptions& options) {
 void outgrow_segments(Prng prng, WorldOptions& options) {
   options.nodes = 3;
   options.chaos = seconds(3);
-  options.faults.one_way_every = octaves(prng, milliseconds(200), seconds(1));
-  options.faults.kind_loss_every = octaves(prng, milliseconds(100), milliseconds(400));
+  options.faults.one_way_every = log_uniform(prng, milliseconds(200), seconds(1));
+  options.faults.kind_loss_every = log_uniform(prng, milliseconds(100), milliseconds(400));
   options.network.delay_min = options.network.delay_mean = microseconds(500);
-  options.disk.sync_mean = octaves(prng, microseconds(200), milliseconds(4));
+  options.disk.sync_mean = log_uniform(prng, microseconds(200), milliseconds(4));
   options.workload = {.clients = 2, .operations = 50, .think_mean = milliseconds(80)};
-  options.workload.value_bytes = static_cast<u32>(octaves(prng, 30'000, 59'000));
+  options.workload.value_bytes = static_cast<u32>(log_uniform(prng, 30'000, 59'000));
   options.node.segment_bytes = 64 << 10;
   options.node.batch_bytes_max = 16 << 10;
   options.node.compacts = true;
@@ -101,29 +101,29 @@ void outgrow_segments(Prng prng, WorldOptions& options) {
 
 /// Gives some members small or slow disks under continuous overwrites. Nodes stay down until they
 /// need a snapshot, and crash while freeing space for it.
-void weaken_members(Prng prng, WorldOptions& options) {
+void degrade_member_disks(Prng prng, WorldOptions& options) {
   options.nodes = prng.chance({1, 4}) ? 5 : 3;
   options.chaos = seconds(8);
   options.network.delay_min = options.network.delay_mean = microseconds(300);
   DiskOptions& disk = options.disk;
   disk.write_mean = disk.read_mean = microseconds(50);
-  disk.sync_mean = octaves(prng, microseconds(200), milliseconds(1));
+  disk.sync_mean = log_uniform(prng, microseconds(200), milliseconds(1));
   disk.weak_nodes = static_cast<u32>(1 + prng.below(options.nodes / 2));
   if (prng.chance({1, 2})) {
-    disk.weak_capacity_bytes = octaves(prng, 1'100 << 10, 2'000 << 10);
+    disk.weak_capacity_bytes = log_uniform(prng, 1'100 << 10, 2'000 << 10);
   } else {
-    disk.weak_delay = octaves(prng, milliseconds(10), milliseconds(200));
+    disk.weak_delay = log_uniform(prng, milliseconds(10), milliseconds(200));
   }
   // Sometimes the other nodes have little spare disk space too.
-  if (prng.chance({1, 3})) disk.capacity_bytes = octaves(prng, 3'000 << 10, 8'000 << 10);
+  if (prng.chance({1, 3})) disk.capacity_bytes = log_uniform(prng, 3'000 << 10, 8'000 << 10);
   FaultOptions& faults = options.faults;
-  faults.process_crash_every = maybe_every(prng, seconds(4), seconds(16));
-  faults.machine_crash_every = maybe_every(prng, seconds(4), seconds(16));
-  faults.effect_crash_every = maybe_every(prng, seconds(2), seconds(8));
-  faults.down_mean = octaves(prng, milliseconds(100), seconds(1));
+  faults.process_crash_every = maybe_interval(prng, seconds(4), seconds(16));
+  faults.machine_crash_every = maybe_interval(prng, seconds(4), seconds(16));
+  faults.effect_crash_every = maybe_interval(prng, seconds(2), seconds(8));
+  faults.down_mean = log_uniform(prng, milliseconds(100), seconds(1));
   options.workload = {.clients = 4, .operations = 1'200, .think_mean = milliseconds(20)};
-  options.workload.keys = static_cast<u32>(octaves(prng, 40, 200));
-  options.workload.value_bytes = static_cast<u32>(octaves(prng, 4'000, 10'000));
+  options.workload.keys = static_cast<u32>(log_uniform(prng, 40, 200));
+  options.workload.value_bytes = static_cast<u32>(log_uniform(prng, 4'000, 10'000));
   options.workload.timeout = milliseconds(300);
   options.node.segment_bytes = 64 << 10;
   options.node.batch_bytes_max = 16 << 10;

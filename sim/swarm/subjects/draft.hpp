@@ -1,26 +1,26 @@
 // The state of the generator while it builds a world.
 #pragma once
 
-#include "sim/base/octaves.hpp"
+#include "sim/base/log_uniform.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/random.hpp"
 
 namespace snowflk::sim::swarm {
 
 /// The base protocol version since generator 9. Raising it requires a new generator version.
-inline constexpr u32 kModernMinor = 5;
+inline constexpr u32 kBaseProtocolVersion = 5;
 
-struct Draft {
+struct GeneratorState {
   WorldOptions options;
   u32 generator = 0;
 
   // Decisions that later generator steps depend on.
-  bool is_calm = false;  // The world has no faults.
+  bool is_fault_free = false;  // The world has no faults.
   bool has_reliable_disks = false;
-  bool has_lone_focus = false;  // The world has one stress profile and no other faults.
-  bool has_lost_all_faults = false;
-  u32 focuses = 0;  // number of stress profiles to combine with other faults
-  u32 readers = 0;  // how many clients only read, if any do
+  bool has_exclusive_profile = false;  // The world has one stress profile and no other faults.
+  bool all_faults_disabled = false;
+  u32 profile_count = 0;  // number of stress profiles to combine with other faults
+  u32 readers = 0;        // how many clients only read, if any do
 
   // Set from the table before each generator step.
   Ratio share;
@@ -28,11 +28,11 @@ struct Draft {
   Prng prng;
 
   /// Returns true with probability `share`.
-  bool toss() { return prng.chance(share); }
-  bool toss_high() { return chance_high(prng, share); }
+  bool sample_enabled() { return prng.chance(share); }
+  bool sample_enabled_high() { return chance_high(prng, share); }
 
   /// Returns a log-uniform sample with probability `share`, and zero otherwise.
-  Duration maybe(Duration low, Duration high) { return maybe_every(prng, low, high, share); }
+  Duration maybe(Duration low, Duration high) { return maybe_interval(prng, low, high, share); }
   u32 maybe(u32 low, u32 high) { return maybe_ppm(prng, low, high, share); }
 
   /// A private random stream. REQUIRES: `number` > 0 and is unique within the generator version.

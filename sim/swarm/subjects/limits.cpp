@@ -8,7 +8,7 @@
 namespace snowflk::sim::swarm {
 
 /// Keeps the world within the fault model (docs/test/SWARM.md).
-void keep_within_bounds(Draft& draft) {
+void enforce_fault_model(GeneratorState& draft) {
   WorldOptions& options = draft.options;
   FaultOptions& faults = options.faults;
   const u32 minority = minority_of(options.nodes);
@@ -28,9 +28,9 @@ void keep_within_bounds(Draft& draft) {
   const Duration waits =
       faults.down_mean * 20 + options.workload.timeout * options.workload.clients;
   // Also allow for up to 100 final reads of up to six messages each, shared among the clients.
-  const Duration way = options.network.delay_min + options.network.delay_mean;
+  const Duration one_way_delay = options.network.delay_min + options.network.delay_mean;
   const Duration reads =
-      way * (6 * std::min(options.workload.keys, 100U) / options.workload.clients);
+      one_way_delay * (6 * std::min(options.workload.keys, 100U) / options.workload.clients);
   options.converge_within = std::max(options.converge_within, seconds(10) + waits + reads);
   // Older versions detect neither a wiped directory nor state divergence.
   if (first_version(options) < 0) faults.wipe_every = faults.diverge_every = Duration{0};
@@ -43,21 +43,21 @@ void keep_within_bounds(Draft& draft) {
   constexpr i64 kSlicesMax = 16;
   u64& slice = options.node.slice_keys;
   slice = std::min(std::max<u64>(slice, 1 + options.workload.keys / u64{kSlicesMax / 4}),
-                   kUsualBounds.slice_keys);
+                   kDefaultNodeLimits.slice_keys);
   options.converge_within = options.converge_within + seconds(30) +
                             options.node.election_timeout_max * (3 * 10 * kSlicesMax);
 }
 
 /// Before protocol version 5, replicas could diverge at the state size limit, so keep the default
 /// limit there. A newly bootstrapped cluster also starts with the old behaviour.
-void fit_state_bound(Draft& draft) {
-  NodeTimes& node = draft.options.node;
+void fit_state_bound(GeneratorState& draft) {
+  NodeSettings& node = draft.options.node;
   const bool is_older =
-      minor_of(node.minor, first_version(draft.options)) < machine::kWholeStateSince;
-  if (is_older || node.introductions) node.state_bytes_max = kUsualBounds.state_bytes_max;
+      minor_of(node.minor, first_version(draft.options)) < machine::kFullStateMinVersion;
+  if (is_older || node.introductions) node.state_bytes_max = kDefaultNodeLimits.state_bytes_max;
 }
 
-void avoid_keys_in_doubt(WorldOptions& options) {
+void avoid_indeterminate_keys(WorldOptions& options) {
   const bool may_be_alone = options.nodes == 1 || options.faults.change_every != Duration{0};
   if (may_be_alone && options.faults.rot_nodes_max != 0) options.workload.keyspace_ppm = 0;
 }

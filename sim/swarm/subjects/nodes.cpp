@@ -3,53 +3,53 @@
 #include <bit>
 #include <iterator>
 
-#include "sim/base/octaves.hpp"
+#include "sim/base/log_uniform.hpp"
 #include "sim/base/pinned_bounds.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {
 
 /// Keeps "broadcastTime << electionTimeout" (§5.6): a timeout covers at least three round trips.
-void draw_timeouts_and_sizes(Draft& draft) {
+void draw_timeouts_and_sizes(GeneratorState& draft) {
   Prng& prng = draft.prng;
-  NodeTimes& node = draft.options.node;
-  const Duration way = draft.options.network.delay_min + draft.options.network.delay_mean;
+  NodeSettings& node = draft.options.node;
+  const Duration one_way_delay = draft.options.network.delay_min + draft.options.network.delay_mean;
   const i64 drawn = static_cast<i64>(1 + prng.below(3));
-  const i64 slower = std::max(drawn, 1 + way.value * 6 / milliseconds(150).value);
+  const i64 slower = std::max(drawn, 1 + one_way_delay.value * 6 / milliseconds(150).value);
   node.election_timeout_min = milliseconds(150) * slower;
   node.election_timeout_max = milliseconds(300) * slower;
   node.heartbeat_interval = milliseconds(50) * slower;
-  node.park_timeout = octaves(prng, milliseconds(100), milliseconds(900));
-  node.request_timeout = octaves(prng, milliseconds(500), seconds(4));
+  node.park_timeout = log_uniform(prng, milliseconds(100), milliseconds(900));
+  node.request_timeout = log_uniform(prng, milliseconds(500), seconds(4));
   node.segment_bytes = 64ULL << (10 + prng.below(4));
   node.batch_bytes_max = node.segment_bytes / 4;
-  node.value_cache_bytes = octaves(prng, 1 << 10, 256 << 10);
+  node.value_cache_bytes = log_uniform(prng, 1 << 10, 256 << 10);
 }
 
 /// With a short timeout, only some of the requests that wait for a leader are rejected.
-void draw_brief_waits(Draft& draft) {
+void draw_short_park_timeout(GeneratorState& draft) {
   Prng own = draft.side_stream(1);
   if (!own.chance(draft.share)) return;
-  draft.options.node.park_timeout = octaves(own, milliseconds(4), milliseconds(100));
+  draft.options.node.park_timeout = log_uniform(own, milliseconds(4), milliseconds(100));
 }
 
 /// With small segments, nodes soon take snapshots and merge files.
-void draw_small_segments(Draft& draft) {
-  if (!draft.toss_high()) return;
+void draw_small_segments(GeneratorState& draft) {
+  if (!draft.sample_enabled_high()) return;
   draft.options.node.segment_bytes = 64 << 10;
-  draft.options.node.batch_bytes_max = octaves(draft.prng, 1 << 10, 16 << 10);
+  draft.options.node.batch_bytes_max = log_uniform(draft.prng, 1 << 10, 16 << 10);
 }
 
-void draw_short_steps(Draft& draft) {
+void draw_short_steps(GeneratorState& draft) {
   const u32 applies = draft.maybe(1, 32);
-  const u64 reply_bytes = octaves(draft.prng, 4 << 10, 64 << 10);  // fits many error replies
+  const u64 reply_bytes = log_uniform(draft.prng, 4 << 10, 64 << 10);  // fits many error replies
   if (applies == 0) return;
   draft.options.node.applies_per_step_max = applies;
   draft.options.node.reply_bytes_per_step_max = reply_bytes;
 }
 
 /// Lowers up to half of the node limits, to at most about 4 * sqrt(default).
-void draw_small_bounds(Draft& draft) {
+void draw_small_bounds(GeneratorState& draft) {
   Prng& prng = draft.prng;
   constexpr Ratio kShares[] = {{0, 1}, {1, 8}, {1, 4}, {1, 2}};
   const Ratio share = kShares[prng.below(std::size(kShares))];
@@ -57,48 +57,56 @@ void draw_small_bounds(Draft& draft) {
     if (row.member == &NodeBounds::sessions_max) break;  // Later limits are set elsewhere.
     const u64 root = u64{1} << (std::bit_width(row.usual) / 2);
     const u64 most = std::min(row.usual, 4 * std::max(row.least, root));
-    const u64 small = octaves(prng, row.least, most);
+    const u64 small = log_uniform(prng, row.least, most);
     if (prng.chance(share)) draft.options.node.*row.member = small;
   }
 }
 
-void draw_later_bounds(Draft& draft) {
-  NodeTimes& node = draft.options.node;
-  if (draft.toss()) node.changed_keys_max = octaves(draft.prng, u64{1}, u64{16});
-  if (draft.toss()) node.fetched_bytes_max = octaves(draft.prng, u64{1}, u64{512} << 10);
-  if (draft.toss()) node.held_answers_max = octaves(draft.prng, u64{4}, u64{64});
+void draw_later_bounds(GeneratorState& draft) {
+  NodeSettings& node = draft.options.node;
+  if (draft.sample_enabled()) node.changed_keys_max = log_uniform(draft.prng, u64{1}, u64{16});
+  if (draft.sample_enabled()) {
+    node.fetched_bytes_max = log_uniform(draft.prng, u64{1}, u64{512} << 10);
+  }
+  if (draft.sample_enabled()) node.held_answers_max = log_uniform(draft.prng, u64{4}, u64{64});
 }
 
-void draw_storage_features(Draft& draft) {
-  NodeTimes& node = draft.options.node;
-  node.compacts = draft.toss();
+void draw_storage_features(GeneratorState& draft) {
+  NodeSettings& node = draft.options.node;
+  node.compacts = draft.sample_enabled();
   node.repairs = draft.prng.chance({node.compacts ? 3U : 1U, 4});
-  node.reserves = draft.toss() && node.compacts;
+  node.reserves = draft.sample_enabled() && node.compacts;
   node.scrub_interval = draft.maybe(seconds(1), seconds(8));
-  node.copies_hints = draft.toss();
+  node.copies_hints = draft.sample_enabled();
 }
 
-void draw_server_storage(Draft& draft) {
-  NodeTimes& node = draft.options.node;
-  if (draft.toss()) node.compacts = node.repairs = node.reserves = node.copies_hints = true;
+void draw_server_storage(GeneratorState& draft) {
+  NodeSettings& node = draft.options.node;
+  if (draft.sample_enabled()) {
+    node.compacts = node.repairs = node.reserves = node.copies_hints = true;
+  }
 }
 
-void draw_log_end_records(Draft& draft) {
-  NodeTimes& node = draft.options.node;
-  node.records_log_end = draft.toss() && node.minor >= kModernMinor;
+void draw_log_end_records(GeneratorState& draft) {
+  NodeSettings& node = draft.options.node;
+  node.records_log_end = draft.sample_enabled() && node.minor >= kBaseProtocolVersion;
 }
 
-void draw_introductions(Draft& draft) { draft.options.node.introductions = draft.toss(); }
+void draw_introductions(GeneratorState& draft) {
+  draft.options.node.introductions = draft.sample_enabled();
+}
 
-void draw_gathered_requests(Draft& draft) { draft.options.node.gathers_requests = draft.toss(); }
+void draw_request_batching(GeneratorState& draft) {
+  draft.options.node.gathers_requests = draft.sample_enabled();
+}
 
 /// Disables check-quorum and leader stickiness, which safety must not depend on. A leader that
 /// receives nothing then never steps down, so no node may stay faulty.
-void draw_plain_raft(Draft& draft) {
+void draw_plain_raft(GeneratorState& draft) {
   FaultOptions& faults = draft.options.faults;
-  const bool on = draft.toss();
-  const Duration split_every = octaves(draft.prng, seconds(2), seconds(6));
-  const Duration split_mean = octaves(draft.prng, seconds(2), seconds(6));
+  const bool on = draft.sample_enabled();
+  const Duration split_every = log_uniform(draft.prng, seconds(2), seconds(6));
+  const Duration split_mean = log_uniform(draft.prng, seconds(2), seconds(6));
   if (!on) return;
   draft.options.node.check_quorum = draft.options.node.leader_stickiness = false;
   draft.options.workload.readers = draft.readers;
@@ -107,8 +115,8 @@ void draw_plain_raft(Draft& draft) {
   faults.cut_mean = split_mean;
 }
 
-void draw_varied_settings(Draft& draft) {
-  if (draft.toss() && !needs_steady_leader(draft.options)) {
+void draw_varied_settings(GeneratorState& draft) {
+  if (draft.sample_enabled() && !needs_steady_leader(draft.options)) {
     draft.options.node.varied_ppm = kMillion / 2;
   }
 }

@@ -2,7 +2,7 @@
 // and mistakes.
 #include <algorithm>
 
-#include "sim/base/octaves.hpp"
+#include "sim/base/log_uniform.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {
@@ -15,7 +15,7 @@ void lose_machines(Prng& prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   if (first_version(options) < 0) return;  // An earlier version does not notice a wipe.
   faults.rot_nodes_max = minority_of(options.nodes);
-  faults.wipe_every = octaves(prng, milliseconds(500), seconds(4));
+  faults.wipe_every = log_uniform(prng, milliseconds(500), seconds(4));
   faults.wrong_start_ppm = kMillion;
 }
 
@@ -29,7 +29,7 @@ void change_members(Prng prng, WorldOptions& options) {
   options.nodes =
       std::clamp(founders + static_cast<u32>(1 + prng.below(8)), drawn, kLargestCluster);
   options.node.joint_changes = prng.chance({5, 6});
-  faults.change_every = options.chaos / static_cast<i64>(octaves(prng, u64{8}, u64{128}));
+  faults.change_every = options.chaos / static_cast<i64>(log_uniform(prng, u64{8}, u64{128}));
   // Joining nodes receive their snapshots one at a time, and each may span several segments.
   if (const u64 rate = options.network.bytes_per_second; rate != 0) {
     const u64 bytes = u64{options.nodes - founders} * 6 * options.node.segment_bytes;
@@ -38,85 +38,87 @@ void change_members(Prng prng, WorldOptions& options) {
   // Only initial members may run older versions.
   if (options.versions.size() > founders) options.versions.resize(founders);
   // A membership change takes two round trips, so untargeted faults would rarely hit one.
-  const Duration aimed = octaves(prng, milliseconds(100), seconds(1));
+  const Duration aimed = log_uniform(prng, milliseconds(100), seconds(1));
   if (prng.chance({1, 2})) faults.aimed_every = aimed;
   if (prng.chance({1, 4})) lose_machines(prng, options);
 }
 
 }  // namespace
 
-void draw_stops(Draft& draft) {
+void draw_stops(GeneratorState& draft) {
   draft.options.faults.stop_every = draft.maybe(seconds(1), seconds(16));
 }
 
-void draw_operator_commands(Draft& draft) {
+void draw_operator_commands(GeneratorState& draft) {
   draft.options.faults.command_every = draft.maybe(milliseconds(250), seconds(4));
 }
 
-void draw_member_changes(Draft& draft) {
+void draw_member_changes(GeneratorState& draft) {
   WorldOptions& options = draft.options;
-  if (!draft.toss() || needs_steady_leader(options) || damages_its_only_node(options)) return;
+  if (!draft.sample_enabled() || needs_steady_leader(options) || damages_its_only_node(options)) {
+    return;
+  }
   change_members(draft.side_stream(1), options);
 }
 
-void draw_transfers(Draft& draft) {
-  const Duration every = octaves(draft.prng, milliseconds(100), seconds(4));
-  if (draft.toss() && !needs_steady_leader(draft.options)) {
+void draw_transfers(GeneratorState& draft) {
+  const Duration every = log_uniform(draft.prng, milliseconds(100), seconds(4));
+  if (draft.sample_enabled() && !needs_steady_leader(draft.options)) {
     draft.options.faults.transfer_every = every;
   }
 }
 
-void draw_wrong_starts(Draft& draft) {
+void draw_wrong_bootstraps(GeneratorState& draft) {
   const u32 share = draft.maybe(500'000, 1'000'000);
   if (draft.options.faults.wipe_every != Duration{0}) draft.options.faults.wrong_start_ppm = share;
 }
 
-void draw_wrong_members(Draft& draft) {
+void draw_wrong_members(GeneratorState& draft) {
   draft.options.faults.wrong_members_ppm = draft.maybe(10'000, 100'000);
 }
 
-void draw_wrong_replacements(Draft& draft) {
+void draw_wrong_replacements(GeneratorState& draft) {
   draft.options.faults.mistake_every = draft.maybe(seconds(2), seconds(16));
 }
 
-void draw_upgrades(Draft& draft) {
+void draw_upgrades(GeneratorState& draft) {
   draft.options.faults.upgrade_every = draft.maybe(seconds(1), seconds(16));
 }
 
 /// Starts all nodes one protocol version behind. Skipped with wipes, which that cannot detect.
-void draw_older_start(Draft& draft) {
-  if (draft.toss() && draft.options.faults.wipe_every == Duration{0}) {
+void draw_older_start(GeneratorState& draft) {
+  if (draft.sample_enabled() && draft.options.faults.wipe_every == Duration{0}) {
     draft.options.versions.assign(draft.options.nodes, -1);
   }
 }
 
 /// With probability `share`, a cluster that starts one version behind tests the upgrade from
 /// protocol version 3 to 4. All other worlds use version 5.
-void draw_older_minor(Draft& draft) {
-  const bool stays = draft.toss() && first_version(draft.options) < 0;
-  if (!stays) draft.options.node.minor = kModernMinor;
+void draw_older_protocol(GeneratorState& draft) {
+  const bool stays = draft.sample_enabled() && first_version(draft.options) < 0;
+  if (!stays) draft.options.node.minor = kBaseProtocolVersion;
 }
 
-void draw_minor_6(Draft& draft) {
-  NodeTimes& node = draft.options.node;
-  if (draft.toss() && node.minor == kModernMinor) node.minor = 6;
+void draw_protocol_v6(GeneratorState& draft) {
+  NodeSettings& node = draft.options.node;
+  if (draft.sample_enabled() && node.minor == kBaseProtocolVersion) node.minor = 6;
 }
 
 /// An operator restarts one healthy node after another, as for an upgrade.
 void restart_one_by_one(Prng prng, WorldOptions& options) {
-  options.faults.stop_every = octaves(prng, milliseconds(250), seconds(2));
+  options.faults.stop_every = log_uniform(prng, milliseconds(250), seconds(2));
   options.faults.stop_one_by_one = true;
-  options.faults.down_mean = octaves(prng, milliseconds(20), milliseconds(500));
+  options.faults.down_mean = log_uniform(prng, milliseconds(20), milliseconds(500));
   // All messages take the same time, which is less than half a heartbeat.
-  options.network.delay_min = octaves(prng, milliseconds(3), milliseconds(24));
+  options.network.delay_min = log_uniform(prng, milliseconds(3), milliseconds(24));
   options.network.delay_mean = Duration{0};
   // Requests are rare enough that some node forwards none between two leader changes.
   options.workload.clients = 6;
   options.workload.loyal_ppm = 1'000'000;
-  options.workload.think_mean = octaves(prng, milliseconds(50), milliseconds(800));
+  options.workload.think_mean = log_uniform(prng, milliseconds(50), milliseconds(800));
   options.node.request_timeout = options.node.election_timeout_max * 12;
   options.workload.timeout = options.node.request_timeout;
-  options.workload.pipeline = static_cast<u32>(octaves(prng, 1, 4));
+  options.workload.pipeline = static_cast<u32>(log_uniform(prng, 1, 4));
 }
 
 /// Clients use the newest command while some nodes run the version before it.
@@ -126,12 +128,12 @@ void mix_versions(Prng prng, WorldOptions& options) {
   for (i64& version : options.versions) {
     if (prng.chance({1, 3})) version = -1;
   }
-  options.faults.upgrade_every = octaves(prng, seconds(1), seconds(8));
-  options.faults.process_crash_every = octaves(prng, seconds(2), seconds(16));
+  options.faults.upgrade_every = log_uniform(prng, seconds(1), seconds(8));
+  options.faults.process_crash_every = log_uniform(prng, seconds(2), seconds(16));
   options.workload.newest_ppm = 1'000'000;
   // The newest command, MSETNX, changes only keys that do not exist.
-  options.workload.keys = static_cast<u32>(octaves(prng, 100, 2'000));
-  options.workload.value_bytes = static_cast<u32>(octaves(prng, 1, 200));
+  options.workload.keys = static_cast<u32>(log_uniform(prng, 100, 2'000));
+  options.workload.value_bytes = static_cast<u32>(log_uniform(prng, 1, 200));
   options.workload.any_ppm = 0;
   options.workload.empty_ppm = 0;
 }
@@ -140,22 +142,22 @@ void mix_versions(Prng prng, WorldOptions& options) {
 void lose_metadata(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   faults.rot_nodes_max = minority_of(options.nodes);
-  faults.lost_vote_every = octaves(prng, milliseconds(50), milliseconds(800));
+  faults.lost_vote_every = log_uniform(prng, milliseconds(50), milliseconds(800));
   faults.lost_vote_file_ppm = 500'000;
-  faults.wipe_every = octaves(prng, milliseconds(500), seconds(4));
+  faults.wipe_every = log_uniform(prng, milliseconds(500), seconds(4));
   faults.wrong_start_ppm = 800'000;
-  faults.lost_file_every = octaves(prng, seconds(1), seconds(4));
+  faults.lost_file_every = log_uniform(prng, seconds(1), seconds(4));
   faults.lost_ids_ppm = 800'000;
-  faults.mistake_every = octaves(prng, milliseconds(500), seconds(4));
+  faults.mistake_every = log_uniform(prng, milliseconds(500), seconds(4));
   options.node.introductions = true;
 }
 
 /// An operator restores a follower from stale copies of its data directory.
-void use_older_copies(Prng prng, WorldOptions& options) {
+void restore_stale_backups(Prng prng, WorldOptions& options) {
   write_steadily(prng, options);
   options.node.introductions = true;
   options.faults.rot_nodes_max = 1;
-  options.faults.roll_back_every = octaves(prng, milliseconds(100), milliseconds(800));
+  options.faults.roll_back_every = log_uniform(prng, milliseconds(100), milliseconds(800));
 }
 
 }  // namespace snowflk::sim::swarm

@@ -1,47 +1,47 @@
 // Generator steps and stress profiles for crashes, pauses and permanent node failures.
-#include "sim/base/octaves.hpp"
+#include "sim/base/log_uniform.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {
 
-void draw_crashes_and_pauses(Draft& draft) {
+void draw_crashes_and_pauses(GeneratorState& draft) {
   FaultOptions& faults = draft.options.faults;
   faults.process_crash_every = draft.maybe(seconds(1), seconds(60));
   faults.machine_crash_every = draft.maybe(seconds(1), seconds(60));
   faults.power_cut_every = draft.maybe(seconds(1), seconds(20));
-  faults.down_mean = octaves(draft.prng, milliseconds(20), seconds(2));
+  faults.down_mean = log_uniform(draft.prng, milliseconds(20), seconds(2));
   faults.pause_every = draft.maybe(seconds(3), seconds(60));
-  faults.pause_mean = octaves(draft.prng, milliseconds(20), seconds(2));
+  faults.pause_mean = log_uniform(draft.prng, milliseconds(20), seconds(2));
 }
 
-void draw_crashes_at_effects(Draft& draft) {
+void draw_crashes_at_effects(GeneratorState& draft) {
   draft.options.faults.effect_crash_every = draft.maybe(seconds(1), seconds(30));
 }
 
-void draw_relapses(Draft& draft) {
+void draw_crash_loops(GeneratorState& draft) {
   FaultOptions& faults = draft.options.faults;
   faults.relapse_every = draft.maybe(seconds(1), seconds(8));
-  const Duration up = octaves(draft.prng, milliseconds(30), milliseconds(500));
+  const Duration up = log_uniform(draft.prng, milliseconds(30), milliseconds(500));
   if (faults.relapse_every != Duration{0}) faults.relapse_mean = up;
 }
 
-void draw_nodes_left_out(Draft& draft) {
+void draw_permanent_faults(GeneratorState& draft) {
   const u32 minority = minority_of(draft.options.nodes);
-  const bool on = draft.toss();
+  const bool on = draft.sample_enabled();
   const u32 left_out = minority == 0 ? 0 : static_cast<u32>(1 + draft.prng.below(minority));
   if (on) draft.options.faults.left_out_max = left_out;
 }
 
 /// Crash loops with delayed replies, so that a restarted node gets replies meant for its previous
 /// process.
-void answer_late(Prng prng, WorldOptions& options) {
+void crash_with_late_replies(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
-  faults.relapse_every = octaves(prng, milliseconds(100), milliseconds(400));
-  faults.relapse_mean = octaves(prng, milliseconds(50), milliseconds(300));
+  faults.relapse_every = log_uniform(prng, milliseconds(100), milliseconds(400));
+  faults.relapse_mean = log_uniform(prng, milliseconds(50), milliseconds(300));
   options.network.delay_min = microseconds(100);
-  options.network.delay_mean = octaves(prng, milliseconds(1), milliseconds(8));
+  options.network.delay_mean = log_uniform(prng, milliseconds(1), milliseconds(8));
   options.network.late_answer_ppm = 1'000'000;
-  options.network.late_answer_delay = octaves(prng, milliseconds(50), milliseconds(300));
+  options.network.late_answer_delay = log_uniform(prng, milliseconds(50), milliseconds(300));
   options.workload.loyal_ppm = 1'000'000;
   read_often(prng, options.workload);
 }
@@ -50,11 +50,11 @@ void answer_late(Prng prng, WorldOptions& options) {
 /// before it is durable.
 void crash_while_writing(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
-  faults.relapse_every = octaves(prng, milliseconds(100), milliseconds(400));
-  faults.relapse_mean = octaves(prng, milliseconds(50), milliseconds(300));
+  faults.relapse_every = log_uniform(prng, milliseconds(100), milliseconds(400));
+  faults.relapse_mean = log_uniform(prng, milliseconds(50), milliseconds(300));
   faults.relapse_power_ppm = 300'000;
-  options.disk.write_mean = octaves(prng, milliseconds(2), milliseconds(20));
-  options.disk.sync_mean = octaves(prng, milliseconds(2), milliseconds(20));
+  options.disk.write_mean = log_uniform(prng, milliseconds(2), milliseconds(20));
+  options.disk.sync_mean = log_uniform(prng, milliseconds(2), milliseconds(20));
   options.network.delay_min = options.network.delay_mean = microseconds(200);
   options.workload.clients = 1;
   options.workload.operations = 60;
@@ -65,11 +65,11 @@ void let_states_diverge(Prng prng, WorldOptions& options) {
   write_steadily(prng, options);
   FaultOptions& faults = options.faults;
   faults.rot_nodes_max = minority_of(options.nodes);
-  faults.diverge_every = octaves(prng, milliseconds(200), seconds(2));
-  faults.process_crash_every = maybe_every(prng, seconds(2), seconds(16));
-  faults.machine_crash_every = maybe_every(prng, seconds(2), seconds(16));
-  faults.effect_crash_every = maybe_every(prng, seconds(1), seconds(8));
-  faults.partition_every = maybe_every(prng, seconds(2), seconds(8));
+  faults.diverge_every = log_uniform(prng, milliseconds(200), seconds(2));
+  faults.process_crash_every = maybe_interval(prng, seconds(2), seconds(16));
+  faults.machine_crash_every = maybe_interval(prng, seconds(2), seconds(16));
+  faults.effect_crash_every = maybe_interval(prng, seconds(1), seconds(8));
+  faults.partition_every = maybe_interval(prng, seconds(2), seconds(8));
   options.converge_within = seconds(60);
 }
 

@@ -1,77 +1,77 @@
 // Stress profiles that force snapshot transfers.
-#include "sim/base/octaves.hpp"
+#include "sim/base/log_uniform.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {
 
 /// Nodes stay down until the entries they need are compacted, then crash during snapshot transfer.
-void leave_behind(Prng prng, WorldOptions& options) {
+void force_snapshot_transfers(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
-  faults.process_crash_every = octaves(prng, seconds(4), seconds(16));
-  faults.machine_crash_every = octaves(prng, seconds(4), seconds(16));
-  faults.down_mean = octaves(prng, milliseconds(500), seconds(4));
-  faults.relapse_every = octaves(prng, seconds(1), seconds(4));
-  faults.relapse_mean = octaves(prng, milliseconds(10), milliseconds(200));
+  faults.process_crash_every = log_uniform(prng, seconds(4), seconds(16));
+  faults.machine_crash_every = log_uniform(prng, seconds(4), seconds(16));
+  faults.down_mean = log_uniform(prng, milliseconds(500), seconds(4));
+  faults.relapse_every = log_uniform(prng, seconds(1), seconds(4));
+  faults.relapse_mean = log_uniform(prng, milliseconds(10), milliseconds(200));
   faults.relapse_power_ppm = 300'000;
   options.chaos = seconds(12);
   options.network.loss_ppm = maybe_ppm(prng, 1'000, 100'000);
   // Make snapshot transfers slow enough that some are aborted and restarted.
   options.network.delay_min = options.network.delay_mean =
-      octaves(prng, microseconds(200), milliseconds(8));
-  faults.partition_every = octaves(prng, seconds(1), seconds(8));
-  faults.cut_mean = octaves(prng, milliseconds(200), seconds(4));
-  options.disk.sync_mean = octaves(prng, microseconds(200), milliseconds(4));
+      log_uniform(prng, microseconds(200), milliseconds(8));
+  faults.partition_every = log_uniform(prng, seconds(1), seconds(8));
+  faults.cut_mean = log_uniform(prng, milliseconds(200), seconds(4));
+  options.disk.sync_mean = log_uniform(prng, microseconds(200), milliseconds(4));
   options.workload.clients = 6;
-  options.workload.operations = static_cast<u32>(octaves(prng, 600, 2'400));
-  options.workload.keys = static_cast<u32>(octaves(prng, 4, 200));
-  options.workload.value_bytes = static_cast<u32>(octaves(prng, 200, 8'000));
-  options.workload.think_mean = octaves(prng, milliseconds(5), milliseconds(40));
+  options.workload.operations = static_cast<u32>(log_uniform(prng, 600, 2'400));
+  options.workload.keys = static_cast<u32>(log_uniform(prng, 4, 200));
+  options.workload.value_bytes = static_cast<u32>(log_uniform(prng, 200, 8'000));
+  options.workload.think_mean = log_uniform(prng, milliseconds(5), milliseconds(40));
   options.workload.pipeline = 1;
   options.node.segment_bytes = 64 << 10;
   options.node.batch_bytes_max = 16 << 10;
-  options.node.value_cache_bytes = octaves(prng, 1 << 10, 64 << 10);
+  options.node.value_cache_bytes = log_uniform(prng, 1 << 10, 64 << 10);
   options.node.compacts = true;
 }
 
 /// Snapshots span many files, so crashes and leader changes interrupt their transfer. Some hint
 /// files read as zeros.
-void install_in_pieces(Prng prng, WorldOptions& options) {
-  leave_behind(prng, options);
+void transfer_large_snapshots(Prng prng, WorldOptions& options) {
+  force_snapshot_transfers(prng, options);
   FaultOptions& faults = options.faults;
   options.nodes = 3;
   options.chaos = seconds(8);
   options.network.delay_min = options.network.delay_mean =
-      octaves(prng, milliseconds(1), milliseconds(6));
+      log_uniform(prng, milliseconds(1), milliseconds(6));
   options.workload = {.clients = 6, .operations = 700, .think_mean = milliseconds(20)};
-  options.workload.keys = static_cast<u32>(octaves(prng, 60, 240));
-  options.workload.value_bytes = static_cast<u32>(octaves(prng, 3'000, 8'000));
-  faults.process_crash_every = octaves(prng, seconds(2), seconds(8));
-  faults.down_mean = octaves(prng, milliseconds(100), seconds(1));
-  faults.relapse_mean = octaves(prng, milliseconds(200), milliseconds(800));
-  faults.kind_loss_every = maybe_every(prng, milliseconds(200), seconds(1));
+  options.workload.keys = static_cast<u32>(log_uniform(prng, 60, 240));
+  options.workload.value_bytes = static_cast<u32>(log_uniform(prng, 3'000, 8'000));
+  faults.process_crash_every = log_uniform(prng, seconds(2), seconds(8));
+  faults.down_mean = log_uniform(prng, milliseconds(100), seconds(1));
+  faults.relapse_mean = log_uniform(prng, milliseconds(200), milliseconds(800));
+  faults.kind_loss_every = maybe_interval(prng, milliseconds(200), seconds(1));
   faults.rot_nodes_max = 1;
-  faults.stale_read_every = maybe_every(prng, milliseconds(100), milliseconds(800));
+  faults.stale_read_every = maybe_interval(prng, milliseconds(100), milliseconds(800));
   options.node.repairs = true;
 }
 
 /// A user-defined state machine reaches its size limit, and nodes recover from its snapshots.
 void bound_state(Prng prng, WorldOptions& options) {
-  options.node.state_bytes_max = octaves(prng, 16, 1'000);
+  options.node.state_bytes_max = log_uniform(prng, 16, 1'000);
   options.node.segment_bytes = 64 << 10;
   options.node.batch_bytes_max = 16 << 10;
   options.chaos = seconds(8);
   // Some nodes stay down until they need a snapshot, and some transfers are interrupted.
   FaultOptions& faults = options.faults;
-  faults.process_crash_every = octaves(prng, seconds(2), seconds(8));
-  faults.down_mean = octaves(prng, milliseconds(200), seconds(2));
-  faults.partition_every = maybe_every(prng, seconds(1), seconds(4));
-  faults.cut_mean = octaves(prng, milliseconds(200), seconds(2));
+  faults.process_crash_every = log_uniform(prng, seconds(2), seconds(8));
+  faults.down_mean = log_uniform(prng, milliseconds(200), seconds(2));
+  faults.partition_every = maybe_interval(prng, seconds(1), seconds(4));
+  faults.cut_mean = log_uniform(prng, milliseconds(200), seconds(2));
   options.network.delay_min = options.network.delay_mean =
-      octaves(prng, microseconds(500), milliseconds(16));
-  options.disk.sync_mean = octaves(prng, microseconds(200), milliseconds(4));
+      log_uniform(prng, microseconds(500), milliseconds(16));
+  options.disk.sync_mean = log_uniform(prng, microseconds(200), milliseconds(4));
   options.workload = {.clients = 6, .operations = 900, .think_mean = milliseconds(20)};
-  options.workload.keys = static_cast<u32>(octaves(prng, 4, 64));
-  options.workload.value_bytes = static_cast<u32>(octaves(prng, 200, 4'000));
+  options.workload.keys = static_cast<u32>(log_uniform(prng, 4, 64));
+  options.workload.value_bytes = static_cast<u32>(log_uniform(prng, 200, 4'000));
 }
 
 }  // namespace snowflk::sim::swarm

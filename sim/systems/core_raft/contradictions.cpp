@@ -15,7 +15,7 @@ ViolatedProperty property_of(raft::Contradiction contradiction) {
   return "contradictions";
 }
 
-std::string_view words_of(raft::Contradiction contradiction) {
+std::string_view describe_contradiction(raft::Contradiction contradiction) {
   switch (contradiction) {
     case raft::Contradiction::second_leader_of_a_term: return "that term has another leader";
     case raft::Contradiction::lacks_a_committed_entry:
@@ -34,8 +34,8 @@ Finding contradictions(const StepView& view) {
   Finding finding;
   const auto expected = contradiction_in(view.impossible);
   if (expected) view.note_checked("contradictions");
-  if (!view.heard_from.nobody()) view.note_checked("answers_match_questions");
-  if (!view.heard_from.nobody()) view.note_checked("terms_count_elections");
+  if (!view.received_from.nobody()) view.note_checked("answers_match_questions");
+  if (!view.received_from.nobody()) view.note_checked("terms_count_elections");
   bool as_expected = !expected;
   for_each_event(view, [&](const raft::MessageRefused& refused) {
     if (refused.contradiction == expected) as_expected = true;
@@ -44,13 +44,13 @@ Finding contradictions(const StepView& view) {
                            "node " + text_of(view.node) + " refused a message from node " +
                                text_of(refused.from) + " in term " +
                                std::to_string(view.term.value) + " at " + text_of(view.at) + ": " +
-                               std::string(words_of(refused.contradiction)));
+                               std::string(describe_contradiction(refused.contradiction)));
   });
   if (as_expected) return finding;
   return violation_of(property_of(*expected),
                       "node " + text_of(view.node) + " accepted an impossible message from node " +
-                          text_of(view.heard_from) + " at " + text_of(view.at) + ": " +
-                          std::string(words_of(*expected)));
+                          text_of(view.received_from) + " at " + text_of(view.at) + ": " +
+                          std::string(describe_contradiction(*expected)));
 }
 
 }  // namespace snowflk::sim

@@ -7,15 +7,15 @@ namespace snowflk::sim {
 
 CoreRaftChecks::CoreRaftChecks(const WorldOptions& options)
     : RaftChecks(options, ElectionSafety{false}),
-      refinement_(options.nodes, founders_of(options)),
-      election_patience_(options.node.election_timeout_min),
+      refinement_(options.nodes, initial_member_count(options)),
+      no_early_election_(options.node.election_timeout_min),
       undisturbed_leader_(options.node.election_timeout_min),
-      leader_sticks_(options.node.leader_stickiness) {}
+      leader_stickiness_(options.node.leader_stickiness) {}
 
 void CoreRaftChecks::check_votes(const StepView& view) {
   const bool leader_heard = hears_leader(view);
-  if (leader_heard || !view.events.empty()) keep(election_patience_.observe(view, leader_heard));
-  if (leader_sticks_) keep(undisturbed_leader_.observe(view, leader_heard));
+  if (leader_heard || !view.events.empty()) keep(no_early_election_.observe(view, leader_heard));
+  if (leader_stickiness_) keep(undisturbed_leader_.observe(view, leader_heard));
   if (view.sends.empty() && view.events.empty()) return;
   keep(vote_once_.observe(view));
   keep(echoes_own_term(view));
@@ -25,11 +25,11 @@ void CoreRaftChecks::check_votes(const StepView& view) {
 }
 
 void CoreRaftChecks::check_leadership(const StepView& view) {
-  keep(stands_at_timeout_.observe(view));
+  keep(campaigns_on_timeout_.observe(view));
   keep(leader_append_only_.observe(view));
   if (view.role != raft::Role::leader) return;
-  keep(match_index_rises_.observe(view));
-  keep(whole_terms_skipped_.observe(view));
+  keep(monotonic_match_index_.observe(view));
+  keep(fast_log_backtracking_.observe(view));
 }
 
 void CoreRaftChecks::check_step(const World& /*world*/, const StepView& view) {
@@ -47,7 +47,7 @@ void CoreRaftChecks::check_step(const World& /*world*/, const StepView& view) {
 
 void CoreRaftChecks::check_host(const World& world, const StepRecord& record,
                                 const StepView& view) {
-  if (!record.stopped) keep(true_beliefs(world, view));
+  if (!record.stopped) keep(check_bookkeeping(world, view));
 }
 
 }  // namespace snowflk::sim

@@ -3,12 +3,12 @@
 #pragma once
 
 #include "sim/check/raft/refinement.hpp"
+#include "sim/systems/core_raft/campaigns_on_timeout.hpp"
 #include "sim/systems/core_raft/contradictions.hpp"
-#include "sim/systems/core_raft/election_patience.hpp"
+#include "sim/systems/core_raft/efficiency_rules.hpp"
 #include "sim/systems/core_raft/figure2_rules.hpp"
 #include "sim/systems/core_raft/fresh_read_ids.hpp"
-#include "sim/systems/core_raft/lost_time.hpp"
-#include "sim/systems/core_raft/member_rules.hpp"
+#include "sim/systems/core_raft/no_early_election.hpp"
 #include "sim/systems/core_raft/undisturbed_leader.hpp"
 #include "sim/systems/raft/raft_checks.hpp"
 
@@ -34,14 +34,14 @@ class CoreRaftChecks : public RaftChecks {
   Refinement refinement_;
 
  private:
-  ElectionPatience election_patience_;
+  NoEarlyElection no_early_election_;
   UndisturbedLeader undisturbed_leader_;
   FreshReadIds fresh_read_ids_;
   ElectionRestriction election_restriction_;
-  StandsAtTimeout stands_at_timeout_;
-  MatchIndexRises match_index_rises_;
-  WholeTermsSkipped whole_terms_skipped_;
-  bool leader_sticks_;
+  CampaignsOnTimeout campaigns_on_timeout_;
+  MonotonicMatchIndex monotonic_match_index_;
+  FastLogBacktracking fast_log_backtracking_;
+  bool leader_stickiness_;
 };
 
 }  // namespace snowflk::sim

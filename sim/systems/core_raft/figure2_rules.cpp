@@ -5,7 +5,7 @@
 #include "core/base/describe.hpp"
 #include "core/node/membership/versions.hpp"
 #include "core/node/node.hpp"
-#include "sim/base/frames_seen.hpp"
+#include "sim/base/frame_inspection.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -74,14 +74,14 @@ Finding CommitRestriction::observe(const StepView& view) {
   return finding;
 }
 
-Finding WholeTermsSkipped::observe(const StepView& view) {
+Finding FastLogBacktracking::observe(const StepView& view) {
   if (view.role != raft::Role::leader) return std::nullopt;
   const raft::Raft* raft = view.raft;
   if (raft == nullptr || raft->role() != raft::Role::leader) return std::nullopt;
   Finding finding = check(view);
   // A snapshot install starts a new probe, which may be delayed by reading entries from disk.
   if (peek_kind(view.heard) == wire::kKindOf<wire::InstallSnapshotReply>) {
-    probes_.erase({.leader = view.node, .follower = view.heard_from});
+    probes_.erase({.leader = view.node, .follower = view.received_from});
   }
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<raft::AppendEntries>) continue;
@@ -96,16 +96,20 @@ Finding WholeTermsSkipped::observe(const StepView& view) {
 }
 
 // Ignores replies to older probes and rejections that a later success has superseded.
-Finding WholeTermsSkipped::check(const StepView& view) const {
+Finding FastLogBacktracking::check(const StepView& view) const {
   if (peek_kind(view.heard) != wire::kKindOf<raft::AppendEntriesReply>) return std::nullopt;
-  const auto probe = probes_.find({.leader = view.node, .follower = view.heard_from});
+  const auto probe = probes_.find({.leader = view.node, .follower = view.received_from});
   const auto reply = fields_in<raft::AppendEntriesReply>(view.heard);
-  if (probe == probes_.end() || !reply || reply->success || view.heard_wrong) return std::nullopt;
+  if (probe == probes_.end() || !reply || reply->success || view.frame_is_invalid) {
+    return std::nullopt;
+  }
   if (reply->term != view.term || probe->second.term != view.term) return std::nullopt;
-  if (view.state != nullptr && view.state->versions().refuses(view.heard_from)) return std::nullopt;
+  if (view.state != nullptr && view.state->versions().refuses(view.received_from)) {
+    return std::nullopt;
+  }
   const raft::Raft& raft = *view.raft;
-  if (!raft.configuration().has(view.heard_from)) return std::nullopt;
-  const raft::Progress& progress = raft.progress(view.heard_from);
+  if (!raft.configuration().has(view.received_from)) return std::nullopt;
+  const raft::Progress& progress = raft.progress(view.received_from);
   const LogIndex refused = reply->match_index;
   if (refused != probe->second.prev || refused <= progress.match_index) return std::nullopt;
   if (refused > raft.log().last_index()) return std::nullopt;  // stale reply from an earlier term
@@ -117,7 +121,7 @@ Finding WholeTermsSkipped::check(const StepView& view) const {
   return violation_of(
       "whole_terms_skipped",
       "node " + text_of(view.node) + ", the leader of term " + std::to_string(view.term.value) +
-          ", probes node " + text_of(view.heard_from) + " at entry " +
+          ", probes node " + text_of(view.received_from) + " at entry " +
           std::to_string(next_probe.value) + " next, though their logs " +
           "agree at most up to entry " + std::to_string(reply->conflict_index.value) +
           " (seen at " + text_of(view.at) + ")");

@@ -44,7 +44,7 @@ class CommitRestriction {
 /// one AppendEntries RPC will be required for each term with conflicting entries, rather than one
 /// RPC per entry." A rejection carries the highest index at which the logs can match. The leader's
 /// next probe must not be above that index.
-class WholeTermsSkipped {
+class FastLogBacktracking {
  public:
   Finding observe(const StepView& view);
 

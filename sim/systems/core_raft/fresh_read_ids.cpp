@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "sim/base/frames_seen.hpp"
+#include "sim/base/frame_inspection.hpp"
 
 namespace snowflk::sim {
 

@@ -3,14 +3,14 @@
 #include <fmt/format.h>
 
 #include "core/node/membership/versions.hpp"
-#include "sim/base/frames_seen.hpp"
-#include "sim/systems/core_raft/drawn_step.hpp"
+#include "sim/base/frame_inspection.hpp"
+#include "sim/systems/core_raft/step_sampling.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {
 
-Violation false_belief(const StepView& view, const char* rule, const std::string& belief) {
+Violation bookkeeping_violation(const StepView& view, const char* rule, const std::string& belief) {
   return violation_of("true_beliefs",
                       fmt::format("node {} wrongly believes at {} that {}", view.node.value,
                                   text_of(view.at), belief),
@@ -28,16 +28,16 @@ Finding check_match(const StepView& view, const Host& peer) {
   const LogIndex match = view.raft->progress(peer.id).match_index;
   const Term term = view.log->term_at(match);
   if (raft->log().contains(match, term) && peer.node->durable_index() >= match) return std::nullopt;
-  return false_belief(view, "log",
-                      fmt::format("node {} has stored {}", peer.id.value, entry_text(match, term)));
+  return bookkeeping_violation(
+      view, "log", fmt::format("node {} has stored {}", peer.id.value, entry_text(match, term)));
 }
 
 Finding check_believed_versions(const World& world, const StepView& view) {
-  for (const Host& peer : world.lives().hosts()) {
+  for (const Host& peer : world.supervisor().hosts()) {
     const u16 believed = view.state->versions().of(peer.id);
     if (believed <= minor_of(world.options().node.minor, peer.newest_version)) continue;
-    return false_belief(view, "version",
-                        fmt::format("node {} has run version {}", peer.id.value, believed));
+    return bookkeeping_violation(
+        view, "version", fmt::format("node {} has run version {}", peer.id.value, believed));
   }
   return std::nullopt;
 }
@@ -47,7 +47,7 @@ Finding check_believed_versions(const World& world, const StepView& view) {
 Finding check_listing(const StepView& view, const Disk& disk) {
   if (!view.state->disk_is_settled() || disk.counters().ordered_errors != 0) return std::nullopt;
   for (const auto& [file, size] : view.state->files()) {
-    if (!disk.has(file)) return false_belief(view, "files", "it has " + file_name(file));
+    if (!disk.has(file)) return bookkeeping_violation(view, "files", "it has " + file_name(file));
   }
   return std::nullopt;
 }
@@ -57,20 +57,20 @@ bool claims_full_disk_wrongly(const StepView& view, const Disk& disk) {
   if (view.state == nullptr || disk.counters().no_space + disk.counters().ordered_errors != 0) {
     return false;
   }
-  return view.state->is_full() || (view.raft != nullptr && view.state->is_short_of_room());
+  return view.state->is_full() || (view.raft != nullptr && view.state->is_low_on_space());
 }
 
 }  // namespace
 
-Finding true_beliefs(const World& world, const StepView& view) {
+Finding check_bookkeeping(const World& world, const StepView& view) {
   if (claims_full_disk_wrongly(view, world.host(view.node).disk)) {
-    return false_belief(view, "disk_full", "its disk is full");
+    return bookkeeping_violation(view, "disk_full", "its disk is full");
   }
   if (view.raft == nullptr || !view.halt.empty()) return std::nullopt;
-  const bool hears_member = view.role == raft::Role::leader && !view.heard.empty() &&
-                            view.raft->configuration().has(view.heard_from);
-  if (hears_member) return check_match(view, world.host(view.heard_from));
-  if (view.state == nullptr || !is_drawn_for_copy(view, 16)) return std::nullopt;
+  const bool received_from_member = view.role == raft::Role::leader && !view.heard.empty() &&
+                                    view.raft->configuration().has(view.received_from);
+  if (received_from_member) return check_match(view, world.host(view.received_from));
+  if (view.state == nullptr || !is_sampled_for_probe(view, 16)) return std::nullopt;
   const Finding finding = check_believed_versions(world, view);
   return finding ? finding : check_listing(view, world.host(view.node).disk);
 }

@@ -10,6 +10,6 @@ namespace snowflk::sim {
 class World;
 
 /// REQUIRES: the node runs core/raft.
-Finding true_beliefs(const World& world, const StepView& view);
+Finding check_bookkeeping(const World& world, const StepView& view);
 
 }  // namespace snowflk::sim

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "core/base/describe.hpp"
-#include "sim/base/frames_seen.hpp"
+#include "sim/base/frame_inspection.hpp"
 
 namespace snowflk::sim {
 
@@ -37,7 +37,7 @@ Finding UndisturbedLeader::check(const StepView& view, const Server& before) con
       "undisturbed_leader",
       fmt::format(
           "node {} left term {} for term {} because node {} asked for its vote, though {} (at {})",
-          text_of(view.node), before.term.value, view.term.value, text_of(view.heard_from),
+          text_of(view.node), before.term.value, view.term.value, text_of(view.received_from),
           before.leads ? std::string{"it led"}
                        : fmt::format("it had heard its leader {} us before, by its own clock",
                                      (view.clock - before.heard_at).value / 1'000),

@@ -18,29 +18,30 @@
 namespace snowflk::sim {
 namespace {
 
-bool is_new_cluster_spared(const World& world) {
+bool is_bootstrap_protected(const World& world) {
   if (!world.options().faults.spares_new_cluster) return false;
   const u16 first = minor_of(world.options().node.minor, first_version(world.options()));
   const auto uses_it = [&](const Host& at) {
     return full_node(at).versions().in_use(at.node->applied_index()) >= first;
   };
-  const auto founders = world.lives().hosts().first(founders_of(world.options()));
-  return !std::ranges::all_of(founders, &Host::has_started) ||
-         std::ranges::none_of(world.lives().hosts(), uses_it);
+  const auto initial_members =
+      world.supervisor().hosts().first(initial_member_count(world.options()));
+  return !std::ranges::all_of(initial_members, &Host::has_started) ||
+         std::ranges::none_of(world.supervisor().hosts(), uses_it);
 }
 
 /// Returns true if the cluster could recover from disk corruption. It cannot while it is still
 /// forming (FaultOptions::spares_new_cluster), or if the fault-free disks are not a majority.
 bool may_be_damaged(const World& world) {
-  if (is_new_cluster_spared(world)) return false;
+  if (is_bootstrap_protected(world)) return false;
   if (world.options().faults.change_every == Duration{0} || world.options().safety_only) {
     return true;
   }
-  u32 sound = 0;
-  for (const Host& at : world.lives().hosts()) {
-    sound |= world.faults().may_damage(at.id) ? 0 : set_of(at.id);
+  u32 fault_free_nodes = 0;
+  for (const Host& at : world.supervisor().hosts()) {
+    fault_free_nodes |= world.faults().may_damage(at.id) ? 0 : set_of(at.id);
   }
-  return world.is_majority(sound);
+  return world.is_majority(fault_free_nodes);
 }
 
 class FullSystem final : public System {
@@ -63,9 +64,9 @@ class FullSystem final : public System {
 
   /// "broadcastTime << electionTimeout" (§5.6)
   void fit_options(const WorldOptions& /*before*/, WorldOptions& options) const override {
-    NodeTimes& node = options.node;
-    const Duration way = options.network.delay_min + options.network.delay_mean;
-    node.election_timeout_min = std::max(node.election_timeout_min, way * 6);
+    NodeSettings& node = options.node;
+    const Duration one_way_delay = options.network.delay_min + options.network.delay_mean;
+    node.election_timeout_min = std::max(node.election_timeout_min, one_way_delay * 6);
     node.election_timeout_max =
         std::max(node.election_timeout_max, node.election_timeout_min * 3 / 2);
     node.heartbeat_interval = std::min(node.heartbeat_interval, node.election_timeout_min / 3);
@@ -80,10 +81,11 @@ class FullSystem final : public System {
     return find_effect(kind, {network_faults(), host_faults(), disk_faults(), operator_faults()});
   }
   [[nodiscard]] bool admit_fault(const World& world, Fault& fault) const override {
-    return row_of(fault.kind).hits != Hits::damaged_node || may_be_damaged(world);
+    return row_of(fault.kind).hits != FaultTarget::damaged_node || may_be_damaged(world);
   }
-  [[nodiscard]] std::vector<LeftOut> draw_left_out(World& world) const override {
-    return is_new_cluster_spared(world) ? std::vector<LeftOut>{} : draw_minority(world, {});
+  [[nodiscard]] std::vector<FaultyNode> choose_permanent_faults(World& world) const override {
+    return is_bootstrap_protected(world) ? std::vector<FaultyNode>{}
+                                         : choose_faulty_minority(world, {});
   }
 
   [[nodiscard]] bool probe_under_faults(scenario::RunState& run) const override {
@@ -93,7 +95,7 @@ class FullSystem final : public System {
            run.take_probe_result(check_connections(run.world, *run.checks));
   }
   [[nodiscard]] bool prepare_healing(scenario::RunState& run) const override {
-    return upgrade_given_up(run) && end_older_types(run);
+    return upgrade_abandoned_members(run) && stop_outdated_state_machines(run);
   }
   [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
     return full_nodes_converge(run, limit);
@@ -103,13 +105,13 @@ class FullSystem final : public System {
   }
 
   [[nodiscard]] SearchTuning tuning() const override {
-    return {.oldest_changed_minor = swarm::kModernMinor, .node_probes_ppm = kMillion / 2};
+    return {.oldest_mutable_version = swarm::kBaseProtocolVersion, .node_probes_ppm = kMillion / 2};
   }
   void apply_profile(u32 number, WorldOptions& options) const override {
     if (options.nodes < 3 || options.type->newest_version() > 1) return;
-    const auto profiles = swarm::focuses_of(hunt::Recipe::kImpliedGenerator);
+    const auto profiles = swarm::profiles_of(hunt::Recipe::kImpliedGenerator);
     WorldOptions changed = options;
-    profiles[number % profiles.size()].focus(stream_of(number, 0, Stream::hunt), changed);
+    profiles[number % profiles.size()].profile(stream_of(number, 0, Stream::hunt), changed);
     if (members_may_change(options)) changed.nodes = options.nodes;
     options = changed;
   }

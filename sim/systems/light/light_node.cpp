@@ -6,8 +6,8 @@
 
 namespace snowflk::sim {
 
-void LightNode::crash(const Host& host, Unsynced unsynced, Traps& /*traps*/) {
-  storage_.crash(unsynced, host.disk.under_way_at_crash() != 0);
+void LightNode::crash(const Host& host, Unsynced unsynced, CrashTriggers& /*traps*/) {
+  storage_.crash(unsynced, host.disk.in_flight_at_crash() != 0);
 }
 
 void LightNode::step(const node::Now& now, const node::Input& input, node::Effects& effects) {
@@ -42,7 +42,7 @@ void LightNode::step(const node::Now& now, const node::Input& input, node::Effec
 // Nothing is forwarded: clients send their writes to a node that says that it leads.
 void LightNode::propose(const LightStep& step, const node::ClientRequest& request,
                         const std::function<void()>& append) {
-  const Registers::Asker asker{.client = request.client, .request = request.request};
+  const Registers::Requester asker{.client = request.client, .request = request.request};
   const RaftView before = view().value();
   if (before.role != raft::Role::leader) {
     return Registers::refuse(step, asker, "NOTLEADER this node does not lead");
@@ -57,7 +57,7 @@ void LightNode::propose(const LightStep& step, const node::ClientRequest& reques
 void LightNode::on_events(World& world, Host& host, std::span<const node::Event> events) {
   for (const node::Event& event : events) {
     if (event_if<raft::BecameLeader>(event) != nullptr) {
-      world.clients().greet_leader(world.schedule());
+      world.clients().wake_writers(world.schedule());
     } else if (event_if<node::Started>(event) != nullptr) {
       host.note_start();
     }

@@ -17,7 +17,7 @@ class LightNode : public SimNode {
       : options_(node_options(world, id)), storage_(world, id) {}
 
   void fork(u64 number) override { storage_.fork(number); }
-  void crash(const Host& host, Unsynced unsynced, Traps& traps) override;
+  void crash(const Host& host, Unsynced unsynced, CrashTriggers& traps) override;
   void step(const node::Now& now, const node::Input& input, node::Effects& effects) override;
   void on_events(World& world, Host& host, std::span<const node::Event> events) override;
   void on_disk_done() override { storage_.on_synced(); }
@@ -55,7 +55,7 @@ class LightNode : public SimNode {
   [[nodiscard]] Registers& registers() { return registers_; }
 
   /// Visits the node's state, including `core`. Saved state digests depend on this order.
-  void walk_around(state::Visitor& visitor, const auto& core) const {
+  void walk_with_core(state::Visitor& visitor, const auto& core) const {
     state::walk_member<true>(visitor, "storage", storage_);
     state::walk_member<true>(visitor, "incarnation", incarnation_);
     state::walk_member<true>(visitor, "core", core);

@@ -35,7 +35,7 @@ void LightSystem::restrict_options(WorldOptions& options) const {
   options.disk = {.write_mean = options.disk.write_mean,
                   .sync_mean = options.disk.sync_mean,
                   .read_mean = options.disk.read_mean,
-                  .waiting_is_under_way = options.disk.waiting_is_under_way};
+                  .queued_counts_as_in_flight = options.disk.queued_counts_as_in_flight};
   FaultOptions& faults = options.faults;
   for (const FaultRow& row : kFaultRows) {
     if (!supports(row.kind)) faults.*row.every = Duration{0};
@@ -44,7 +44,7 @@ void LightSystem::restrict_options(WorldOptions& options) const {
   faults.spares_new_cluster = false;
   WorkloadOptions& workload = options.workload;
   workload.any_ppm = workload.newest_ppm = workload.session_ppm = workload.keyspace_ppm = 0;
-  NodeTimes& node = options.node;
+  NodeSettings& node = options.node;
   node.introductions = node.compacts = node.repairs = node.reserves = node.leases = false;
   node.compacts_on_request = node.connection_trial = node.records_log_end = false;
   node.founders = node.varied_ppm = node.power_trials_ppm = 0;
@@ -90,7 +90,7 @@ void LightSystem::fit_options(const WorldOptions& before, WorldOptions& options)
 
 void LightSystem::route_clients(World& world) const {
   u32 leaders = 0;
-  for (const Host& at : world.lives().hosts()) {
+  for (const Host& at : world.supervisor().hosts()) {
     const auto raft = at.node->view();
     if (at.running && raft && raft->role == raft::Role::leader) leaders |= set_of(at.id);
   }
@@ -103,16 +103,16 @@ bool LightSystem::has_effect(std::string_view effect) const {
 }
 
 // Light nodes do not monitor their disks.
-std::vector<LeftOut> LightSystem::draw_left_out(World& world) const {
-  return draw_minority(world, {LastingFault::disk_full, LastingFault::disk_stalled});
+std::vector<FaultyNode> LightSystem::choose_permanent_faults(World& world) const {
+  return choose_faulty_minority(world, {PermanentFault::disk_full, PermanentFault::disk_stalled});
 }
 
 // Light nodes run much faster than full nodes, so searches can afford more runs.
 SearchTuning LightSystem::tuning() const {
   return {.has_profiles = false,
           .steps_per_work_unit = 3,
-          .seeds_per_cut = 400,
-          .seeds_per_later_cut = 400,
+          .seeds_per_reduction = 400,
+          .seeds_per_later_reduction = 400,
           .long_schedule = 300,
           .shrinks_order = false};
 }

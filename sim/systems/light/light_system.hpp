@@ -20,14 +20,15 @@ class LightSystem : public System {
   void fit_options(const WorldOptions& before, WorldOptions& options) const override;
   void route_clients(World& world) const override;
   [[nodiscard]] bool has_effect(std::string_view effect) const override;
-  [[nodiscard]] std::vector<LeftOut> draw_left_out(World& world) const override;
+  [[nodiscard]] std::vector<FaultyNode> choose_permanent_faults(World& world) const override;
   [[nodiscard]] SearchTuning tuning() const override;
 
   // script_limits.cpp
   [[nodiscard]] std::string unsupported_key(std::string_view key) const override;
   [[nodiscard]] std::string unsupported_step(const scenario::Step& step,
                                              const AnyProtocol* user_code) const override;
-  [[nodiscard]] std::string unsupported_claim(const scenario::Claim& claim) const override;
+  [[nodiscard]] std::string unsupported_expectation(
+      const scenario::ScenarioExpectation& claim) const override;
 
  protected:
   /// An error message unless a script may propose this command.

@@ -29,7 +29,7 @@ std::string lack_of_leader(const World& world) {
   const NodeId leader = world.leader();
   if (leader.nobody()) return "there is no leader";
   for (const NodeId node : world.nodes()) {
-    if (node == leader || !is_in_core(world, node)) continue;
+    if (node == leader || !is_participant(world, node)) continue;
     const auto raft = world.raft(node);
     if (raft && raft->term == leading_term(world) && raft->role == raft::Role::follower) continue;
     return "n" + text_of(node) + " is not a follower in the term of the leader, n" +
@@ -58,8 +58,8 @@ bool elects_leader(RunState& run, VirtualTime limit) {
 bool light_raft_converges(RunState& run, VirtualTime limit,
                           bool (*serves)(RunState&, VirtualTime)) {
   const WorldOptions& options = run.world.options();
-  hasten(run.change());
-  run.change().hurry_clients(options.node.heartbeat_interval);
+  minimize_latency(run.change());
+  run.change().cap_client_think_time(options.node.heartbeat_interval);
   const EventId calm_since{run.world.counters().events};
   if (!majority_is_possible(run.world)) return await_quiescence(run, limit) && has_certificate(run);
   if (options.scope.stage == Stage::elections) {

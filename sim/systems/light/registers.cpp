@@ -8,7 +8,7 @@ namespace snowflk::sim {
 namespace {
 
 template <class Write>
-void reply_to(const LightStep& step, Registers::Asker asker, Write write) {
+void reply_to(const LightStep& step, Registers::Requester asker, Write write) {
   step.writer.reply(step.effects, asker.client, asker.request,
                     [&](std::vector<std::byte>& out) { write(machine::ReplyWriter{out}); });
 }
@@ -25,7 +25,7 @@ std::optional<RegisterCall> register_call_in(Bytes command) {
   return call;
 }
 
-void Registers::refuse(const LightStep& step, Asker asker, std::string_view text,
+void Registers::refuse(const LightStep& step, Requester asker, std::string_view text,
                        machine::ErrorKind kind) {
   reply_to(step, asker, [&](machine::ReplyWriter reply) { reply.error(kind, text); });
 }

@@ -24,13 +24,13 @@ std::optional<RegisterCall> register_call_in(Bytes command);
 
 class Registers {
  public:
-  struct Asker {
+  struct Requester {
     node::ClientId client;
     node::RequestId request;
     SNOWFLK_STATE(client, request);
   };
   struct Proposal {
-    Asker asker;
+    Requester asker;
     std::string command;
     Term term;
     LogIndex after;       // the last log index before the proposal
@@ -38,7 +38,7 @@ class Registers {
     SNOWFLK_STATE(asker, command, term, after, in_log);
   };
   struct Read {
-    Asker asker;
+    Requester asker;
     std::string key;
     raft::ReadId id;
     Instant deadline;
@@ -46,7 +46,7 @@ class Registers {
     SNOWFLK_STATE(asker, key, id, deadline, index);
   };
 
-  static void refuse(const LightStep& step, Asker asker, std::string_view text,
+  static void refuse(const LightStep& step, Requester asker, std::string_view text,
                      machine::ErrorKind kind = machine::ErrorKind::refused);
   void wait(Proposal proposal) { proposals_.push_back(std::move(proposal)); }
   void wait(Read read) { reads_.push_back(std::move(read)); }

@@ -58,7 +58,7 @@ std::string LightSystem::unsupported_step(const scenario::Step& step,
   return unsupported_command(step.args<scenario::RequestArgs>().words(), user_code);
 }
 
-std::string LightSystem::unsupported_claim(const scenario::Claim& claim) const {
+std::string LightSystem::unsupported_expectation(const scenario::ScenarioExpectation& claim) const {
   using enum scenario::Subject;
   if (std::ranges::count(std::array{members, voters, joint, leases}, claim.subject) == 0) return {};
   return needs_full_nodes(name_of(claim.subject));

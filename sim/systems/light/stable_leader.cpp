@@ -20,7 +20,9 @@ bool has_stragglers(const World& world, EventId calm_since) {
 /// The node that ended the leadership, or no node if it continues.
 NodeId deposer(const World& world, NodeId leader, Term term) {
   for (u32 id = 1; id <= world.size(); ++id) {
-    if (!world.is_left_out(NodeId{id}) && world.raft(NodeId{id})->term != term) return NodeId{id};
+    if (!world.has_permanent_fault(NodeId{id}) && world.raft(NodeId{id})->term != term) {
+      return NodeId{id};
+    }
   }
   return world.raft(leader)->role == raft::Role::leader ? NodeId{} : leader;
 }
@@ -30,7 +32,7 @@ NodeId deposer(const World& world, NodeId leader, Term term) {
 bool leader_must_stay(const World& world, EventId calm_since) {
   // A node that can send but not receive may still disrupt the leader.
   const bool is_calm = std::ranges::none_of(
-      world.nodes(), [&](NodeId id) { return world.host(id).lasting == LastingFault::deaf; });
+      world.nodes(), [&](NodeId id) { return world.host(id).lasting == PermanentFault::deaf; });
   return is_calm && !has_stragglers(world, calm_since);
 }
 

@@ -18,7 +18,7 @@ std::string why_not_converged(const RunState& run) {
 
 bool await_quiescence(RunState& run, VirtualTime limit) {
   // Poll, because why_not_quiescent() inspects every node and is too slow to call after each event.
-  constexpr Duration kPause = milliseconds(20);
+  constexpr Duration kPollInterval = milliseconds(20);
   while (!why_not_converged(run).empty()) {
     const bool possible = majority_is_possible(run.world);
     if (!possible && all_have_started(run.world)) return true;
@@ -26,7 +26,7 @@ bool await_quiescence(RunState& run, VirtualTime limit) {
       if (!possible || run.world.options().safety_only) return true;
       return fails_to_converge(run, why_not_converged(run));
     }
-    if (!run.run_for(kPause)) return false;
+    if (!run.run_for(kPollInterval)) return false;
     if (!rules_of(run.world).intervene(run)) return false;
   }
   return true;
@@ -56,9 +56,10 @@ void report_quiescence(RunState& run) {
   if (!run.world.options().safety_only) run.checks->checked().note("convergence");
   const NodeId leader = run.world.leader();
   const RaftView raft = *run.world.raft(leader);
-  const u32 core = core_size(run.world);
-  const std::string whose =
-      core == run.world.member_ids().size() ? "all" : fmt::format("the other {}", core);
+  const u32 participants = participant_count(run.world);
+  const std::string whose = participants == run.world.member_ids().size()
+                                ? "all"
+                                : fmt::format("the other {}", participants);
   run.say(fmt::format(
       "the cluster is quiescent: {} leads term {}, {} logs end at {} and are committed",
       run.bindings.print(leader), raft.term.value, whose, raft.log->last_index().value));

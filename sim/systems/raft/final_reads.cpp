@@ -13,13 +13,13 @@ bool final_reads(RunState& run, VirtualTime limit) {
       limit - options.converge_within + options.node.election_timeout_max * 2;
   for (;;) {
     const ReadRound round{run.world};
-    const bool soon = run.world.now() < settled;
+    const bool just_healed = run.world.now() < settled;
     run.change().begin_final_reads(std::max(Duration{0}, limit - run.world.now()));
     if (!await_quiescence(run, limit)) return false;
     const Finding finding = round.check(run.world);
     if (!options.safety_only) run.checks->checked().note("serving");
     if (!finding) return true;
-    if (soon || (round.was_disturbed(run.world) && run.world.now() < limit)) continue;
+    if (just_healed || (round.was_disturbed(run.world) && run.world.now() < limit)) continue;
     run.violation = finding;
     return false;
   }

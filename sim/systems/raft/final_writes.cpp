@@ -15,13 +15,13 @@ namespace {
 
 /// Sends a write to `node` from a new client and waits for the outcome.
 Outcome try_to_write(RunState& run, NodeId node) {
-  constexpr Duration kPause = milliseconds(20);
+  constexpr Duration kPollInterval = milliseconds(20);
   const std::string value = run.bindings.print(node);
   const OperationId asked =
       run.controls().propose(node, std::array<std::string_view, 3>{"SET", "served", value},
                              run.world.options().scope.stretched(kAnswerTimeout));
   const auto outcome = [&] { return run.world.history().operation(asked).outcome; };
-  while (outcome() == Outcome::pending && run.run_for(kPause)) {
+  while (outcome() == Outcome::pending && run.run_for(kPollInterval)) {
   }
   return outcome();
 }
@@ -29,9 +29,9 @@ Outcome try_to_write(RunState& run, NodeId node) {
 }  // namespace
 
 bool serves_writes(RunState& run, VirtualTime limit) {
-  if (!anybody_is_left_out(run.world) || run.world.options().safety_only) return true;
+  if (!any_permanent_fault(run.world) || run.world.options().safety_only) return true;
   for (const NodeId node : run.world.nodes()) {
-    while (is_in_core(run.world, node) && try_to_write(run, node) != Outcome::ok) {
+    while (is_participant(run.world, node) && try_to_write(run, node) != Outcome::ok) {
       if (run.violation) return false;
       if (!majority_is_possible(run.world)) return true;
       run.violation = check_failed_write(run.world, node, limit);
@@ -42,14 +42,14 @@ bool serves_writes(RunState& run, VirtualTime limit) {
 }
 
 bool settles_after_write(RunState& run, VirtualTime limit, bool reports_retry) {
-  constexpr Duration kPause = milliseconds(20);
+  constexpr Duration kPollInterval = milliseconds(20);
   const World& world = run.world;
   Term written;
   Term tried;
   while (written != leading_term(world) || !why_not_converged(run).empty()) {
     const NodeId leader = world.leader();
     const Term term = leading_term(world);
-    const bool is_new = !leader.nobody() && is_in_core(world, leader) && term != written;
+    const bool is_new = !leader.nobody() && is_participant(world, leader) && term != written;
     if (world.now() >= limit) {
       const std::string idle =
           fmt::format("n{} leads term {} and has committed no new write", leader.value, term.value);
@@ -59,7 +59,7 @@ bool settles_after_write(RunState& run, VirtualTime limit, bool reports_retry) {
       run.say(kWritesAgain);
     }
     if (is_new && try_to_write(run, leader) == Outcome::ok) written = term;
-    if (run.violation || !run.run_for(kPause)) return false;
+    if (run.violation || !run.run_for(kPollInterval)) return false;
   }
   return true;
 }

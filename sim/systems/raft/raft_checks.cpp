@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/check/clients/judge_history.hpp"
+#include "sim/check/clients/client_history.hpp"
 #include "sim/check/clients/log_order.hpp"
 #include "sim/world/world.hpp"
 
@@ -25,7 +25,7 @@ void RaftChecks::check_figure3(const StepView& view) {
 }
 
 void RaftChecks::check_history(const World& world, bool searches) {
-  const PlainRun plain{world.history(), committed_log_, world.options(), starting_entries_};
+  const SessionlessRun plain{world.history(), committed_log_, world.options(), starting_entries_};
   keep(Finding{plain.finding()});
   if (plain.has_calls()) checked().note("exactly_once");
   if (std::ranges::count(plain.history().operations(), Outcome::ok, &Operation::outcome) != 0) {
@@ -36,13 +36,15 @@ void RaftChecks::check_history(const World& world, bool searches) {
   check_replies(world, plain, searches);
 }
 
-void RaftChecks::check_replies(const World& /*world*/, const PlainRun& plain, bool searches) {
+void RaftChecks::check_replies(const World& /*world*/, const SessionlessRun& plain, bool searches) {
   const Waiver waiver = [this](const Violation& found) { return waive(found); };
-  if (!searches) return keep(judge_by_log(plain.history(), plain.log(), starting_entries_, waiver));
+  if (!searches) {
+    return keep(check_against_log(plain.history(), plain.log(), starting_entries_, waiver));
+  }
   // The log already gives a verdict in linear time, so the search gets a small budget.
   constexpr LinearLimits kSearchLimits{.steps_max = 500'000, .memo_slots_max = 1ULL << 18};
   HistoryVerdict verdict =
-      judge_history(plain.history(), plain.log(), starting_entries_, kSearchLimits, waiver);
+      check_client_history(plain.history(), plain.log(), starting_entries_, kSearchLimits, waiver);
   if (verdict.search_was_cut) {
     checked().skip("history_search", SkipReason::search_limit);
   } else if (starting_entries_ == 0) {

@@ -4,12 +4,12 @@
 #pragma once
 
 #include "sim/check/checks.hpp"
-#include "sim/check/clients/plain_run.hpp"
+#include "sim/check/clients/sessionless_run.hpp"
 #include "sim/check/raft/election_safety.hpp"
 #include "sim/check/raft/leader_append_only.hpp"
 #include "sim/check/raft/leader_completeness.hpp"
 #include "sim/check/raft/log_matching.hpp"
-#include "sim/check/raft/promises_kept.hpp"
+#include "sim/check/raft/persistent_state.hpp"
 #include "sim/check/raft/state_machine_safety.hpp"
 
 namespace snowflk::sim {
@@ -24,7 +24,7 @@ class RaftChecks : public Checks {
   void check_figure3(const StepView& view);
   void check_history(const World& world, bool searches) final;
   /// Checks the clients' replies against a replay of the log.
-  virtual void check_replies(const World& world, const PlainRun& plain, bool searches);
+  virtual void check_replies(const World& world, const SessionlessRun& plain, bool searches);
 
   LeaderAppendOnly leader_append_only_;
   VoteOnce vote_once_;

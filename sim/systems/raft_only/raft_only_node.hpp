@@ -12,7 +12,7 @@ class RaftOnlyNode final : public LightNode {
   [[nodiscard]] std::unique_ptr<SimNode> clone() const override {
     return std::make_unique<RaftOnlyNode>(*this);
   }
-  void walk(state::Visitor& visitor) const override { walk_around(visitor, core_); }
+  void walk(state::Visitor& visitor) const override { walk_with_core(visitor, core_); }
   [[nodiscard]] const raft::Raft* raft() const override { return core_ ? &core_->raft() : nullptr; }
 
  protected:
@@ -29,7 +29,7 @@ class RaftOnlyNode final : public LightNode {
     const auto call = register_call_in(request.command);
     SNOWFLK_ASSERT(call.has_value());  // The scenario parser refuses other commands.
     if (call->value) return propose(step, request, [&] { core_->propose(step, request.command); });
-    const Registers::Asker asker{.client = request.client, .request = request.request};
+    const Registers::Requester asker{.client = request.client, .request = request.request};
     const auto id = core_->read(step);
     if (!id) return Registers::refuse(step, asker, machine::kNoLeaderText);
     registers().wait(

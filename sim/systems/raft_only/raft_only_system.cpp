@@ -17,7 +17,7 @@ bool core_raft_serves(scenario::RunState& run, VirtualTime limit) {
   // The logs can match while election timers from before the faults were healed are still running.
   // A write or a round of heartbeats resets them.
   const bool is_quiescent =
-      anybody_is_left_out(run.world)
+      any_permanent_fault(run.world)
           ? settles_after_write(run, limit, false)
           : run.run_for(options.node.heartbeat_interval * 2) && await_quiescence(run, limit);
   return is_quiescent && (options.workload.clients == 0 || final_reads(run, limit));

@@ -7,9 +7,10 @@ namespace snowflk::sim {
 
 u32 nodes_down(const World& world) {
   u32 down = 0;
-  for (const Host& at : world.lives().hosts()) {
+  for (const Host& at : world.supervisor().hosts()) {
     const auto& node = dynamic_cast<const UserNode&>(*at.node);
-    if (at.running ? node.is_recovering() : at.starts != 0) { down |= set_of(at.id);
+    if (at.running ? node.is_recovering() : at.starts != 0) {
+      down |= set_of(at.id);
     }
   }
   return down;
@@ -20,11 +21,11 @@ bool may_crash(const World& world, NodeId node) {
                              down_max(fault_model_of(world.options()), world.size()));
 }
 
-std::vector<LeftOut> draw_down_for_good(World& world) {
+std::vector<FaultyNode> draw_permanent_crashes(World& world) {
   const stores::Survives& survives = fault_model_of(world.options());
   const u32 most =
       std::min(world.options().faults.left_out_max, down_for_good_max(survives, world.size()));
-  std::vector<LeftOut> drawn;
+  std::vector<FaultyNode> drawn;
   u32 down = nodes_down(world);
   for (u32 turn = 0; turn < most; ++turn) {
     const NodeId node{static_cast<u32>(1 + world.faults().healing_stream().below(world.size()))};
@@ -32,7 +33,7 @@ std::vector<LeftOut> draw_down_for_good(World& world) {
       continue;
     }
     down |= set_of(node);
-    drawn.push_back({.node = node, .fault = LastingFault::down});
+    drawn.push_back({.node = node, .fault = PermanentFault::down});
   }
   return drawn;
 }

@@ -11,6 +11,6 @@ u32 nodes_down(const World& world);
 /// Whether crashing `node` now stays within the fault model's limit of down nodes.
 bool may_crash(const World& world, NodeId node);
 /// Randomly picks the nodes that stay down permanently, within the fault model's limits.
-std::vector<LeftOut> draw_down_for_good(World& world);
+std::vector<FaultyNode> draw_permanent_crashes(World& world);
 
 }  // namespace snowflk::sim

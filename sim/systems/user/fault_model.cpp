@@ -5,7 +5,7 @@
 namespace snowflk::sim {
 namespace {
 
-u32 claimed_count(u32 claim, u32 nodes) {
+u32 resolve_node_limit(u32 claim, u32 nodes) {
   return claim == stores::kMinority ? (nodes - 1) / 2 : std::min(claim, nodes);
 }
 
@@ -34,16 +34,16 @@ stores::Survives fault_model_of(const AnyProtocol& code) {
 }
 
 u32 down_for_good_max(const stores::Survives& survives, u32 nodes) {
-  return std::min({claimed_count(survives.down_for_good, nodes),
-                   claimed_count(survives.down, nodes), nodes - 1});
+  return std::min({resolve_node_limit(survives.down_for_good, nodes),
+                   resolve_node_limit(survives.down, nodes), nodes - 1});
 }
 
 u32 down_max(const stores::Survives& survives, u32 nodes) {
-  return survives.restarts ? claimed_count(survives.down, nodes)
+  return survives.restarts ? resolve_node_limit(survives.down, nodes)
                            : down_for_good_max(survives, nodes);
 }
 
-bool is_claimed(FaultClass kind, const stores::Survives& survives, u32 nodes) {
+bool fault_model_allows(FaultClass kind, const stores::Survives& survives, u32 nodes) {
   using enum FaultClass;
   const auto is_among = [&](auto... kinds) { return ((kind == kinds) || ...); };
   const u32 down = down_max(survives, nodes);
@@ -77,7 +77,7 @@ std::optional<std::string> invalid(const stores::Survives& survives) {
 void remove_excluded_faults(const stores::Survives& survives, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   for (const FaultRow& row : kFaultRows) {
-    if (!is_claimed(row.kind, survives, options.nodes)) faults.*row.every = Duration{0};
+    if (!fault_model_allows(row.kind, survives, options.nodes)) faults.*row.every = Duration{0};
   }
   faults.clock_leap = Duration{0};
   if (faults.left_out_max != 0) faults.left_out_max = down_for_good_max(survives, options.nodes);

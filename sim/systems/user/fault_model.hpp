@@ -26,7 +26,7 @@ inline bool may_pause(const stores::Survives& survives) {
   return survives.pauses && !bounds_delay(survives);
 }
 /// Whether the fault model allows this fault class.
-bool is_claimed(FaultClass kind, const stores::Survives& survives, u32 nodes);
+bool fault_model_allows(FaultClass kind, const stores::Survives& survives, u32 nodes);
 
 /// Returns an error message if the fault model is invalid.
 std::optional<std::string> invalid(const stores::Survives& survives);

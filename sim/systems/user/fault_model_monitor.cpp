@@ -21,9 +21,9 @@ void FaultModelMonitor::watch_nodes(const World& world, const StepRecord& record
   const stores::Survives& survives = fault_model_of(world.options());
   require(!record.stopped || may_crash(world, record.node), "down");
   require(survives.clock_jumps || !std::holds_alternative<ClockJumped>(record.what), "clock_jumps");
-  u32 for_good = 0;
-  for (const Host& at : world.lives().hosts()) {
-    for_good += at.lasting == LastingFault::none ? 0 : 1;
+  u32 permanently_down = 0;
+  for (const Host& at : world.supervisor().hosts()) {
+    permanently_down += at.lasting == PermanentFault::none ? 0 : 1;
     require(survives.restarts || at.starts <= 1, "restarts");
     require(std::abs(at.clock.drift_ppm()) <= i64{survives.drift_ppm}, "drift_ppm");
     // A timer that a script holds back is as late as after a pause.
@@ -33,7 +33,7 @@ void FaultModelMonitor::watch_nodes(const World& world, const StepRecord& record
         (was_held || at.timers_held) && at.clock.monotonic(world.now()) - milliseconds(1) > due;
     require(may_pause(survives) || !(at.paused || is_late), "pauses");
   }
-  require(for_good <= down_for_good_max(survives, world.size()), "down_for_good");
+  require(permanently_down <= down_for_good_max(survives, world.size()), "down_for_good");
 }
 
 void FaultModelMonitor::watch_arrival(const World& world, const StepRecord& record, Link& link) {
@@ -46,7 +46,7 @@ void FaultModelMonitor::watch_arrival(const World& world, const StepRecord& reco
   require(is_in_time(survives, world.now() - sent->at), "delay");
   if (survives.reordering) return static_cast<void>(all.erase(sent));
   const auto is_missed = [&](const Sent& earlier) {
-    return earlier.is_owed && earlier.start == sent->start;
+    return earlier.must_be_delivered && earlier.start == sent->start;
   };
   require(survives.loss || std::none_of(all.begin(), sent, is_missed), "loss");
   all.erase(all.begin(), sent + 1);
@@ -57,9 +57,9 @@ void FaultModelMonitor::watch_link(const World& world, NodeId from, NodeId to, L
   const bool is_down = !world.is_up(to) && world.host(to).starts != 0;
   if (is_down && !survives.restarts) link.in_flight.clear();
   for (Sent& sent : link.in_flight) {
-    sent.is_owed = sent.is_owed && !is_down;
+    sent.must_be_delivered = sent.must_be_delivered && !is_down;
     const bool may_be_lost =
-        !sent.is_owed || !world.is_up(from) || sent.start != world.host(from).starts;
+        !sent.must_be_delivered || !world.is_up(from) || sent.start != world.host(from).starts;
     require(may_be_lost || is_in_time(survives, world.now() - sent.at), "delay");
   }
 }

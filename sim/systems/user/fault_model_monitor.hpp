@@ -29,8 +29,8 @@ class FaultModelMonitor {
   struct Sent {
     u64 frame = 0;  // identifies the message: frame hash plus sending event
     VirtualTime at;
-    u32 start = 0;        // the sender's incarnation
-    bool is_owed = true;  // false if the receiver has been down since the send
+    u32 start = 0;                  // the sender's incarnation
+    bool must_be_delivered = true;  // false if the receiver has been down since the send
   };
   struct Timer {
     Instant due = kNever;

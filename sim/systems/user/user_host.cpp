@@ -27,7 +27,7 @@ UserHost::UserHost(const AnyProtocol& code, const node::Options& options, u64 en
                 .heartbeat_interval = protocol::Time{options.heartbeat_interval.value}},
       state_{.now = {}, .random = Prng{entropy, options.self.value, 0}} {}
 
-void UserHost::lend(const LightStep* step) {
+void UserHost::attach_step(const LightStep* step) {
   step_ = step;
   calls_ = 0;
   answer_.clear();
@@ -42,14 +42,14 @@ void UserHost::note(std::string_view call, std::string_view word, std::string_vi
   answer_ += "; ";
 }
 
-void UserHost::object(std::string what) { object(against_interface(std::move(what))); }
+void UserHost::object(std::string what) { object(interface_violation(std::move(what))); }
 
 void UserHost::object(Violation violation) {
-  if (!objection_) objection_ = std::move(violation);
+  if (!first_violation_) first_violation_ = std::move(violation);
 }
 
-bool UserHost::takes_call() {
-  if (step_ == nullptr || objection_) return false;
+bool UserHost::accept_call() {
+  if (step_ == nullptr || first_violation_) return false;
   if (++calls_ <= kCallsPerStepMax) return true;
   object(fmt::format("sends or writes more than {} times in one call", kCallsPerStepMax));
   return false;
@@ -71,7 +71,7 @@ void UserHost::note_timer(Duration after) {
   if (after <= kLongestTimer) longest_timer_ = std::max(longest_timer_, after);
 }
 
-std::optional<u32> UserHost::place_of_message(std::string_view name) {
+std::optional<u32> UserHost::message_index(std::string_view name) {
   const auto known = std::ranges::find(code_->messages, name);
   if (known != code_->messages.end()) return static_cast<u32>(known - code_->messages.begin());
   std::string shown;
@@ -82,7 +82,7 @@ std::optional<u32> UserHost::place_of_message(std::string_view name) {
 }
 
 void UserHost::send(u32 to, std::string_view name, std::string_view bytes) {
-  const auto place = takes_call() ? place_of_message(name) : std::nullopt;
+  const auto place = accept_call() ? message_index(name) : std::nullopt;
   if (!place) return;
   if (to == settings_.id) {
     const char* const hint = " (a node in global variables needs --process-per-start)";
@@ -103,7 +103,7 @@ void UserHost::send(u32 to, std::string_view name, std::string_view bytes) {
 
 std::optional<StableStorage::Write> UserHost::write_of(u64 first,
                                                        std::span<const protocol::Entry> entries) {
-  if (!takes_call()) return std::nullopt;
+  if (!accept_call()) return std::nullopt;
   const u64 last = step_->storage.last_written().value;
   if (first < 1 || first > last + 1) {
     object(fmt::format("writes entries from index {} on, but {}", first,
@@ -121,13 +121,13 @@ std::optional<StableStorage::Write> UserHost::write_of(u64 first,
 }
 
 void UserHost::store_vote(u64 term, u32 vote) {
-  if (!takes_call()) return;
+  if (!accept_call()) return;
   note("store_vote " + std::to_string(term), std::to_string(vote));
   step_->storage.store({.hard_state = {Term{term}, NodeId{vote}}});
 }
 
 u64 UserHost::write_vote(u64 term, u32 vote) {
-  if (!takes_call()) return 0;
+  if (!accept_call()) return 0;
   note("write_vote " + std::to_string(term), std::to_string(vote));
   return step_->storage.begin({.hard_state = {Term{term}, NodeId{vote}}});
 }

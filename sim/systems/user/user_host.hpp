@@ -24,15 +24,15 @@ class UserHost final : public protocol::Host {
   UserHost(const AnyProtocol& code, const node::Options& options, u64 entropy);
 
   /// Attaches the current step. While it is null, sends and writes have no effect.
-  void lend(const LightStep* step);
+  void attach_step(const LightStep* step);
   void end_timer() { state_.deadline = kNever; }
   void rewind(const State& earlier) { state_ = earlier; }
-  /// A transcript of the sends and writes since lend(), each followed by "; ".
+  /// A transcript of the sends and writes since attach_step(), each followed by "; ".
   [[nodiscard]] const std::string& answer() const { return answer_; }
   /// The first index that was written since the last call; 0: none.
   LogIndex take_first_written() { return std::exchange(first_written_, {}); }
   /// The first invalid call. The caller prefixes its message with "node N".
-  [[nodiscard]] const std::optional<Violation>& objection() const { return objection_; }
+  [[nodiscard]] const std::optional<Violation>& first_violation() const { return first_violation_; }
   [[nodiscard]] const State& state() const { return state_; }
   /// Records a timer for longest_timer(), unless it is so long that it means "never".
   void note_timer(Duration after);
@@ -50,7 +50,7 @@ class UserHost final : public protocol::Host {
 
   // Used by StoreServer to implement stores::Host.
   /// Counts a call. Returns false if it must be ignored: outside a step, or after a violation.
-  [[nodiscard]] bool takes_call();
+  [[nodiscard]] bool accept_call();
   /// REQUIRES: a step is attached.
   [[nodiscard]] const LightStep& step() const { return *step_; }
   /// Adds a call to answer().
@@ -59,7 +59,7 @@ class UserHost final : public protocol::Host {
   void object(std::string what);
   void object(Violation violation);
   /// The index of a message type. Records a violation if the name was not declared.
-  std::optional<u32> place_of_message(std::string_view name);
+  std::optional<u32> message_index(std::string_view name);
 
  private:
   std::optional<StableStorage::Write> write_of(u64 first, std::span<const protocol::Entry> entries);
@@ -71,7 +71,7 @@ class UserHost final : public protocol::Host {
   u64 calls_ = 0;  // in this step
   LogIndex first_written_;
   Duration longest_timer_;
-  std::optional<Violation> objection_;
+  std::optional<Violation> first_violation_;
   std::string answer_;
 };
 

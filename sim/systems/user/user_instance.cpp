@@ -58,7 +58,7 @@ Finding UserInstance::guarded(const char* place, const Call& call) {
     died->sentence += fmt::format(" in {}", place);
     return died;
   }
-  if (Finding wrong = host_.objection()) {
+  if (Finding wrong = host_.first_violation()) {
     wrong->sentence += fmt::format(", in {}", place);
     return wrong;
   }
@@ -87,7 +87,7 @@ Finding UserInstance::dispatch(UserBinding& binding, const UserCall& call) {
     case UserCall::Kind::request: binding.submit(*server_, host_, call); break;
     case UserCall::Kind::written:
       if (server_->on_written(host_, call.number)) break;
-      return against_interface(
+      return interface_violation(
           "began a write that completes later, but has no on_written(Host&, std::uint64_t)");
   }
   return std::nullopt;
@@ -96,7 +96,7 @@ Finding UserInstance::dispatch(UserBinding& binding, const UserCall& call) {
 Finding UserInstance::perform(UserBinding& binding, const LightStep& step, UserCall& call,
                               std::string& printed) {
   const char* const place = name_of_call(call.kind, *code_);
-  host_.lend(&step);
+  host_.attach_step(&step);
   Finding finding = guarded(place, [&]() -> Finding {
     try {
       Finding wrong = dispatch(binding, call);
@@ -110,7 +110,7 @@ Finding UserInstance::perform(UserBinding& binding, const LightStep& step, UserC
   });
   call.answer = host_.answer();
   call.deadline = host_.state().deadline;
-  host_.lend(nullptr);
+  host_.attach_step(nullptr);
   if (finding) finding->details = last_errors(printed);
   if (finding) return finding;
   return look([&](const AnyServer& server) {
@@ -133,7 +133,7 @@ Finding UserInstance::repeat_calls(UserBinding& binding, const LightStep& step) 
         perform(binding, {first.now, step.options, storage, step.commands, writer, effects}, second,
                 printed);
     if (finding) second.answer += finding->sentence + "; ";
-    if (!second.has_answer_of(first)) return two_answers(first, second);
+    if (!second.has_same_output(first)) return nondeterministic_output(first, second);
   }
   host_.take_first_written();
   return std::nullopt;

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/text/printable.hpp"
-#include "sim/base/user/step_marks.hpp"
+#include "sim/base/user/step_progress.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/base/user/user_hook.hpp"
 #include "sim/systems/user/fault_model.hpp"
@@ -19,11 +19,11 @@ void UserNode::start(const LightStep& step, Incarnation /*incarnation*/, u64 ent
   call(step, {.kind = UserCall::Kind::start});
 }
 
-void UserNode::crash(const Host& host, Unsynced unsynced, Traps& traps) {
+void UserNode::crash(const Host& host, Unsynced unsynced, CrashTriggers& traps) {
   LightNode::crash(host, unsynced, traps);
-  step_marks() = step_marks() + 1;  // The user's destructor may hang.
+  step_progress_counter() = step_progress_counter() + 1;  // The user's destructor may hang.
   if (instance_) instance_->destroy();
-  step_marks() = step_marks() + 1;
+  step_progress_counter() = step_progress_counter() + 1;
   // A trap that was armed before this crash could take more nodes down than the fault model allows.
   const auto nodes = static_cast<u32>(options().voters.size());
   if (down_max(fault_model_of(*code_), nodes) < nodes) traps.disarm_random();
@@ -98,9 +98,9 @@ void note_user_properties(const StepView& view) {
 }
 
 void UserNode::walk(state::Visitor& visitor) const {
-  walk_around(visitor, false);  // `false` is a placeholder for the absent Raft core.
+  walk_with_core(visitor, false);  // `false` is a placeholder for the absent Raft core.
   if (!instance_) return;
-  walk_shown(visitor);
+  walk_reported_state(visitor);
   state::walk_member<true>(visitor, "host", instance_->host().state());
 }
 

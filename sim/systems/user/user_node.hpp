@@ -10,7 +10,7 @@ class UserNode : public LightNode, protected UserBinding {
  public:
   UserNode(const WorldOptions& world, NodeId id) : LightNode(world, id), code_(world.user_code) {}
 
-  void crash(const Host& host, Unsynced unsynced, Traps& traps) override;
+  void crash(const Host& host, Unsynced unsynced, CrashTriggers& traps) override;
   [[nodiscard]] bool may_restart() const override;
   /// A recovering node counts as down in the fault model.
   [[nodiscard]] virtual bool is_recovering() const { return false; }
@@ -38,7 +38,7 @@ class UserNode : public LightNode, protected UserBinding {
   /// Runs after the callbacks for one input. `from` is the sender if the input was a message.
   virtual void after_calls(const LightStep& /*step*/, NodeId /*from*/) {}
   /// Visits the state that the user's object has reported; its internals are opaque.
-  virtual void walk_shown(state::Visitor& visitor) const = 0;
+  virtual void walk_reported_state(state::Visitor& visitor) const = 0;
 
   // After a failure, these two do nothing.
   void call(const LightStep& step, UserCall call);

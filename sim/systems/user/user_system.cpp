@@ -93,7 +93,7 @@ bool UserSystem::admit_fault(const World& world, Fault& fault) const {
   if (!has_fault_model(*world.options().user_code)) return true;
   const stores::Survives survives = fault_model_of(world.options());
   fault.ppm = fault.ppm * survives.drift_ppm / kDriftPpmMax;
-  return is_claimed(fault.kind, survives, world.size());
+  return fault_model_allows(fault.kind, survives, world.size());
 }
 
 bool UserSystem::may_crash(const World& world, NodeId node) const {
@@ -105,7 +105,7 @@ bool UserSystem::may_lose_messages(const WorldOptions& options) const {
 }
 
 bool UserSystem::may_hold_messages(const WorldOptions& options) const {
-  return is_claimed(FaultClass::jam, fault_model_of(options), options.nodes);
+  return fault_model_allows(FaultClass::jam, fault_model_of(options), options.nodes);
 }
 
 Isolation UserSystem::isolation(const WorldOptions& options) const {

@@ -43,7 +43,7 @@ class UserSystem : public LightSystem {
   [[nodiscard]] std::string unsupported_inspection(Inspection inspection,
                                                    const AnyProtocol* user_code) const override;
   [[nodiscard]] std::string nondeterminism_hint() const override {
-    return std::string{". "} + kUsualCauses;
+    return std::string{". "} + kNondeterminismCauses;
   }
   [[nodiscard]] std::string_view bisect_caveat() const override {
     return "each run had a new process, so rand() or a global variable may show only with sim "

@@ -23,7 +23,7 @@ u32 nodes_where(const World& world, const Holds& holds) {
 }
 
 /// Formats a node set for a violation message: "only 2 of 5 nodes (n1, n4)".
-std::string share_text(const World& world, u32 set) {
+std::string node_subset_text(const World& world, u32 set) {
   std::vector<std::string> names;
   for (const NodeId node : world.nodes()) {
     if ((set & set_of(node)) != 0) names.push_back('n' + text_of(node));
@@ -107,9 +107,9 @@ Finding AnyRaftSteps::elected(const World& world, const StepView& view) {
   view.note_checked("elected_by_majority");
   const std::string leads = fmt::format("leads term {}, but", view.term.value);
   if (!world.is_majority(candidacy.voters)) {
-    return violation_in(
-        view, "elected_by_majority",
-        fmt::format("{} {} voted for it in that term", leads, share_text(world, candidacy.voters)));
+    return violation_in(view, "elected_by_majority",
+                        fmt::format("{} {} voted for it in that term", leads,
+                                    node_subset_text(world, candidacy.voters)));
   }
   if (storage_of(world, view.node).hard_state().current_term == Term{}) return std::nullopt;
   // The leader may count its own vote while it writes it: it stores no entry before that.
@@ -119,12 +119,12 @@ Finding AnyRaftSteps::elected(const World& world, const StepView& view) {
                              (voter == view.node && view.writes_pending);
                     });
   if (world.is_majority(bound)) return std::nullopt;
-  return violation_in(
-      view, "vote_once",
-      fmt::format("{} {} stored a vote for it, so after a crash node {} could vote "
-                  "again in that term",
-                  leads, share_text(world, bound), std::countr_zero(candidacy.voters & ~bound) + 1),
-      "not-stored");
+  return violation_in(view, "vote_once",
+                      fmt::format("{} {} stored a vote for it, so after a crash node {} could vote "
+                                  "again in that term",
+                                  leads, node_subset_text(world, bound),
+                                  std::countr_zero(candidacy.voters & ~bound) + 1),
+                      "not-stored");
 }
 
 Finding AnyRaftSteps::committed(const World& world, const StepView& view) const {
@@ -143,7 +143,7 @@ Finding AnyRaftSteps::committed(const World& world, const StepView& view) const 
   if (!world.is_majority(keepers)) {
     return violation_in(view, "committed_is_stored",
                         commits((stores ? "it is stored on " : "it is in the log of ") +
-                                share_text(world, keepers)));
+                                node_subset_text(world, keepers)));
   }
   view.note_checked("commit_restriction");
   if (term == view.term || std::cmp_equal(std::popcount(holders), world.size())) {
@@ -160,8 +160,8 @@ Finding AnyRaftSteps::committed(const World& world, const StepView& view) const 
 }
 
 Finding AnyRaftSteps::truncated(const World& world, const StepView& view, LogIndex from) const {
-  if (view.heard_from.nobody()) return std::nullopt;
-  const auto leader = world.host(view.heard_from).node->view();
+  if (view.received_from.nobody()) return std::nullopt;
+  const auto leader = world.host(view.received_from).node->view();
   if (!leader || leader->role != raft::Role::leader || leader->term != view.term) {
     return std::nullopt;
   }
@@ -170,7 +170,7 @@ Finding AnyRaftSteps::truncated(const World& world, const StepView& view, LogInd
   if (!leader->log->contains(from, term) || view.log->contains(from, term)) return std::nullopt;
   return violation_in(view, "only_conflicts_removed",
                       fmt::format("removes {}, although its leader, node {}, has the same entry",
-                                  entry_text(from, term), view.heard_from.value));
+                                  entry_text(from, term), view.received_from.value));
 }
 
 // A late reply may lower either index in the TLA+ specification, even the next index below the

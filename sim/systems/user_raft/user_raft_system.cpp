@@ -1,6 +1,6 @@
 #include "sim/systems/user_raft/user_raft_system.hpp"
 
-#include "sim/base/octaves.hpp"
+#include "sim/base/log_uniform.hpp"
 #include "sim/base/properties.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 #include "sim/systems/light/raft_convergence.hpp"
@@ -37,7 +37,7 @@ class UserRaftSystem final : public UserSystem {
     UserSystem::restrict_options(options);
     options.workload.readers = 0;
   }
-  void adapt_drawn(WorldOptions& options, const AnyProtocol* user_code) const override {
+  void adapt_generated(WorldOptions& options, const AnyProtocol* user_code) const override {
     adopt(options, user_code);
   }
   void limit_to_fault_model(WorldOptions& options) const override {
@@ -52,20 +52,20 @@ class UserRaftSystem final : public UserSystem {
   }
 
   // In basic Raft (Figure 2), a node that can send but not receive can block progress.
-  [[nodiscard]] std::vector<LeftOut> draw_left_out(World& world) const override {
-    using enum LastingFault;
+  [[nodiscard]] std::vector<FaultyNode> choose_permanent_faults(World& world) const override {
+    using enum PermanentFault;
     const stores::Survives survives = fault_model_of(world.options());
     if (survives.restarts && survives.loss && may_pause(survives) && survives.down_for_good != 0 &&
         down_max(survives, world.size()) == world.size()) {
-      return draw_minority(world, {disk_full, disk_stalled, deaf});
+      return choose_faulty_minority(world, {disk_full, disk_stalled, deaf});
     }
     // The convergence check must not wait for a node that never restarts.
     u32 lost = survives.restarts ? 0 : nodes_down(world);
-    for (const LeftOut& drawn : draw_down_for_good(world)) lost |= set_of(drawn.node);
-    std::vector<LeftOut> left_out;
+    for (const FaultyNode& drawn : draw_permanent_crashes(world)) lost |= set_of(drawn.node);
+    std::vector<FaultyNode> left_out;
     for (const NodeId node : world.nodes()) {
-      if ((lost & set_of(node)) == 0 || world.is_left_out(node)) continue;
-      left_out.push_back({.node = node, .fault = LastingFault::down});
+      if ((lost & set_of(node)) == 0 || world.has_permanent_fault(node)) continue;
+      left_out.push_back({.node = node, .fault = PermanentFault::down});
     }
     return left_out;
   }
@@ -84,14 +84,14 @@ class UserRaftSystem final : public UserSystem {
   /// clients write to each leader. Other faults would cut most of these leader changes short.
   void apply_profile(u32 number, WorldOptions& options) const override {
     Prng prng = stream_of(number, 0, Stream::hunt);
-    options = swarm::calmed(options);
+    options = swarm::with_faults_disabled(options);
     options.nodes = prng.chance({1, 4}) ? 3 : 5;
-    options.faults.coup_every = octaves(prng, milliseconds(700), seconds(2));
+    options.faults.coup_every = log_uniform(prng, milliseconds(700), seconds(2));
     WorkloadOptions& workload = options.workload;
     workload.clients = 3;
     workload.loyal_ppm = 0;
     workload.operations = 200;
-    workload.think_mean = workload.timeout = octaves(prng, milliseconds(50), milliseconds(200));
+    workload.think_mean = workload.timeout = log_uniform(prng, milliseconds(50), milliseconds(200));
   }
 
   [[nodiscard]] std::string notes_on(const Violation& violation) const override {

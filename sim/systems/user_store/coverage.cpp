@@ -10,9 +10,9 @@ class StoreCoverage final : public Coverage {
  public:
   /// A reached() state counts as code coverage, both alone and paired with the previous one. Each
   /// step also counts by its input and effect kinds, paired with the node's previous step.
-  void observe(const World& world, const StepRecord& record, Reached& reached,
-               Report& report) override {
-    const StoreFront& store = front_of(world.host(record.node));
+  void observe(const World& world, const StepRecord& record, CoverageMap& reached,
+               CoverageReport& report) override {
+    const StoreObservedState& store = observed_state_of(world.host(record.node));
     const auto hash_of = [](std::string_view name) { return hash64(as_bytes(name), 0); };
     const auto bit_of = [&](Bytes frame) {
       return u64{1} << (16 + hash_of(frame_name(frame)) % 48);
@@ -20,17 +20,17 @@ class StoreCoverage final : public Coverage {
     report.work += 1;
     u64 effects = 0;
     for (const node::Send& send : record.effects->sends) effects |= bit_of(send.frame);
-    for (const StoreDeed& deed :
-         record.stepped ? std::span{store.deeds} : std::span<const StoreDeed>{}) {
-      effects |= u64{1} << static_cast<u8>(deed.kind);
-      if (deed.kind != StoreDeed::Kind::reached) continue;
-      const u64 name = hash_of(deed.name);
-      reach_code(name);
-      if (name != last_named_) reach_code(name + mix64(std::exchange(last_named_, name)));
+    for (const StoreAction& action :
+         record.stepped ? std::span{store.deeds} : std::span<const StoreAction>{}) {
+      effects |= u64{1} << static_cast<u8>(action.kind);
+      if (action.kind != StoreAction::Kind::reached) continue;
+      const u64 name = hash_of(action.name);
+      record_code_coverage(name);
+      if (name != last_named_) record_code_coverage(name + mix64(std::exchange(last_named_, name)));
     }
     const u64 step = mix64(effects) + mix64(bit_of(record.bytes) + record.what.index());
     const u64 before = std::exchange(last_steps_[record.node.value - 1], step);
-    reached.add(Reached::state_of(Signal::cluster, step + mix64(before)), report.states);
+    reached.add(CoverageMap::state_of(Signal::cluster, step + mix64(before)), report.states);
   }
 
  private:

@@ -1,7 +1,7 @@
 // The hunt's coverage of a user's store.
 #pragma once
 
-#include "sim/hunt/scout.hpp"
+#include "sim/hunt/coverage_run.hpp"
 
 namespace snowflk::sim::hunt {
 

@@ -33,11 +33,11 @@ class StoreChecks final : public Checks {
  protected:
   void check_step(const World& world, const StepView& view) override {
     note_user_properties(view);
-    keep(rules_.observe(view, front_of(world.host(view.node))));
-    const StoreFront& front = front_of(world.host(view.node));
+    keep(rules_.observe(view, observed_state_of(world.host(view.node))));
+    const StoreObservedState& front = observed_state_of(world.host(view.node));
     has_restart_ = has_restart_ || front.starts > 1;
-    for (const StoreDeed& deed : front.deeds) {
-      uses_disk_ = uses_disk_ || deed.kind == StoreDeed::Kind::write;
+    for (const StoreAction& action : front.deeds) {
+      uses_disk_ = uses_disk_ || action.kind == StoreAction::Kind::write;
     }
   }
   void check_history(const World& world, bool /*searches*/) override {

@@ -20,14 +20,14 @@ std::optional<stores::Request> store_request_in(Bytes command) {
                          .expected = std::string{as_text(view->second().value)}};
 }
 
-u64 StoreFront::add_request(NodeId self, Registers::Asker asker) {
+u64 StoreObservedState::add_request(NodeId self, Registers::Requester asker) {
   static_assert(kNodesMax < 10);
   const u64 id = ++requests * 10 + self.value;
   askers[id] = asker;
   return id;
 }
 
-void StoreFront::reply(const LightStep& step, u64 request, const stores::Result& result) {
+void StoreObservedState::reply(const LightStep& step, u64 request, const stores::Result& result) {
   const auto asker = askers.extract(request);
   if (!asker) return;
   step.writer.reply(step.effects, asker.mapped().client, asker.mapped().request,
@@ -40,7 +40,7 @@ void StoreFront::reply(const LightStep& step, u64 request, const stores::Result&
                     });
 }
 
-void StoreFront::refuse(const LightStep& step, u64 request, NodeId other) {
+void StoreObservedState::refuse(const LightStep& step, u64 request, NodeId other) {
   if (const auto asker = askers.extract(request)) {
     Registers::refuse(step, asker.mapped(), not_done_text(other));
   }

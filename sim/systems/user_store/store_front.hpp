@@ -7,7 +7,7 @@
 namespace snowflk::sim {
 
 /// One thing that the node has done in a step, besides sending to others.
-struct StoreDeed {
+struct StoreAction {
   enum class Kind : u8 {
     request,
     timer,
@@ -29,20 +29,20 @@ struct StoreDeed {
 /// Returns nullopt unless `command` is a GET, a SET or a SET with IFEQ.
 std::optional<stores::Request> store_request_in(Bytes command);
 
-struct StoreFront {
+struct StoreObservedState {
   /// Returns the request's id: 10 times a counter, plus the node id.
-  u64 add_request(NodeId self, Registers::Asker asker);
+  u64 add_request(NodeId self, Registers::Requester asker);
   void reply(const LightStep& step, u64 request, const stores::Result& result);
   void refuse(const LightStep& step, u64 request, NodeId other);
 
   u64 starts = 0;
   u64 requests = 0;
   // The members below are reset at each start.
-  std::map<u64, Registers::Asker> askers{};
+  std::map<u64, Registers::Requester> askers{};
   std::string label{};
   stores::Fields fields{};
   bool recovers = false;
-  std::vector<StoreDeed> deeds{};  // of the last step
+  std::vector<StoreAction> deeds{};  // of the last step
   SNOWFLK_STATE(starts, requests, askers, label, SNOWFLK_NOT_STATE(fields), recovers,
                 SNOWFLK_NOT_STATE(deeds));
 };

@@ -16,7 +16,8 @@ void StoreNode::submit(AnyServer& server, UserHost& /*host*/, const UserCall& ma
 }
 
 Finding StoreNode::while_repeating(const std::function<Finding()>& repeat) {
-  StoreFront kept = std::exchange(front_, {.starts = front_.starts, .requests = front_.requests});
+  StoreObservedState kept =
+      std::exchange(front_, {.starts = front_.starts, .requests = front_.requests});
   Finding finding = repeat();
   front_ = std::move(kept);
   return finding;
@@ -41,9 +42,9 @@ void StoreNode::on_request(const LightStep& step, const node::ClientRequest& req
 void StoreNode::after_step(World& world, const node::Effects& effects) {
   UserNode::after_step(world, effects);
   if (!targets_faults(world)) return;
-  for (const StoreDeed& deed : front_.deeds) {
-    if (deed.kind != StoreDeed::Kind::reached) continue;
-    world.aim().see_named(deed.name, options().self, world.now());
+  for (const StoreAction& action : front_.deeds) {
+    if (action.kind != StoreAction::Kind::reached) continue;
+    world.aim().observe_named_trigger(action.name, options().self, world.now());
   }
 }
 
@@ -53,7 +54,7 @@ void StoreNode::add_to_digest(Digest& digest) const {
 
 // A store has only a monotonic clock, which stands still instead of jumping back.
 void StoreNode::jump_clock(Host& host, Duration by, Schedule& schedule) const {
-  if (by < Duration{0}) return host.clock.stand_still(schedule.now(), Duration{-by.value});
+  if (by < Duration{0}) return host.clock.freeze_for(schedule.now(), Duration{-by.value});
   host.clock.advance(schedule.now(), by);
   host.set_drift(host.clock.drift_ppm(), schedule);  // The deadline comes sooner now.
 }
@@ -70,7 +71,7 @@ void StoreNode::reorder_backlog(std::vector<Pending>& backlog, VirtualTime now) 
   for (const auto& [place, one] : by_source) backlog.push_back(one);
 }
 
-void StoreNode::walk_shown(state::Visitor& visitor) const {
+void StoreNode::walk_reported_state(state::Visitor& visitor) const {
   state::walk_member<true>(visitor, "store", front_);
   state::walk_member<true>(visitor, "raft", RaftMirror{});  // Saved state digests include it.
 }

@@ -10,7 +10,7 @@ namespace snowflk::sim {
 class StoreNode final : public UserNode {
  public:
   using UserNode::UserNode;
-  [[nodiscard]] const StoreFront& front() const { return front_; }
+  [[nodiscard]] const StoreObservedState& front() const { return front_; }
 
   [[nodiscard]] std::unique_ptr<SimNode> clone() const override {
     return std::make_unique<StoreNode>(*this);
@@ -30,21 +30,23 @@ class StoreNode final : public UserNode {
   [[nodiscard]] StepNotes notes(const StepRecord& record) const override;
   [[nodiscard]] std::vector<std::string> describe_actions(const StepRecord& record,
                                                           bool all) const override;
-  [[nodiscard]] std::optional<std::string> describe_fault(const Happening& what) const override;
+  [[nodiscard]] std::optional<std::string> describe_fault(const EventPayload& what) const override;
 
  protected:
   void start(const LightStep& step, Incarnation incarnation, u64 entropy) override;
   void on_request(const LightStep& step, const node::ClientRequest& request) override;
-  void walk_shown(state::Visitor& visitor) const override;
+  void walk_reported_state(state::Visitor& visitor) const override;
 
   std::unique_ptr<AnyServer> start_server(UserHost& host) override;
   void submit(AnyServer& server, UserHost& host, const UserCall& made) override;
   Finding while_repeating(const std::function<Finding()>& repeat) override;
 
  private:
-  StoreFront front_;
+  StoreObservedState front_;
 };
 
-inline const StoreFront& front_of(const Host& host) { return host.node->as<StoreNode>().front(); }
+inline const StoreObservedState& observed_state_of(const Host& host) {
+  return host.node->as<StoreNode>().front();
+}
 
 }  // namespace snowflk::sim

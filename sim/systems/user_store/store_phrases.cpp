@@ -10,13 +10,13 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr std::size_t kDeedBytesShown = 200;
+constexpr std::size_t kActionBytesShown = 200;
 
-std::string phrase_deed(const StoreDeed& deed) {
-  using enum StoreDeed::Kind;
-  const std::string name = printable(deed.name);
-  const std::string value = printable(deed.value, kDeedBytesShown);
-  switch (deed.kind) {
+std::string phrase_store_action(const StoreAction& action) {
+  using enum StoreAction::Kind;
+  const std::string name = printable(action.name);
+  const std::string value = printable(action.value, kActionBytesShown);
+  switch (action.kind) {
     case request: return fmt::format("gets request {}: {}", name, value);
     case timer: return fmt::format("its timer {} fires", name);
     case own_message: return fmt::format("gets {} from itself", name);
@@ -40,7 +40,7 @@ std::string phrase_start(const StoreNode& node) {
     found += fmt::format("{}{} {}", found.empty() ? "" : ", ", name, value);
   }
   return "is up again, and its disk has " +
-         (found.empty() ? "nothing" : printable(found, kDeedBytesShown));
+         (found.empty() ? "nothing" : printable(found, kActionBytesShown));
 }
 
 std::string phrase_sends(const node::Effects& effects) {
@@ -53,7 +53,7 @@ std::string phrase_sends(const node::Effects& effects) {
     }
     text += ' ' + story::n(send.to);
   }
-  return printable(text, kDeedBytesShown);
+  return printable(text, kActionBytesShown);
 }
 
 }  // namespace
@@ -75,8 +75,8 @@ std::vector<PrintableKey> StoreNode::keys(const Disk& /*disk*/, u32 /*most*/) co
 }
 
 StepNotes StoreNode::notes(const StepRecord& record) const {
-  const auto is_act = [](const StoreDeed& deed) {
-    return deed.kind != StoreDeed::Kind::timer && deed.kind != StoreDeed::Kind::own_message;
+  const auto is_act = [](const StoreAction& action) {
+    return action.kind != StoreAction::Kind::timer && action.kind != StoreAction::Kind::own_message;
   };
   StepNotes notes = UserNode::notes(record);
   notes.is_notable = record.stepped && (record.booted || std::ranges::any_of(front_.deeds, is_act));
@@ -84,24 +84,24 @@ StepNotes StoreNode::notes(const StepRecord& record) const {
 }
 
 std::vector<std::string> StoreNode::describe_actions(const StepRecord& record, bool all) const {
-  constexpr std::size_t kDeedsShown = 40;
+  constexpr std::size_t kActionsShown = 40;
   std::vector<std::string> told;
   if (!record.stepped) return told;
   if (record.booted) told.push_back(phrase_start(*this));
-  for (const StoreDeed& deed : front_.deeds) {
-    if (all || (deed.kind == StoreDeed::Kind::show && !deed.name.empty())) {
-      told.push_back(phrase_deed(deed));
+  for (const StoreAction& action : front_.deeds) {
+    if (all || (action.kind == StoreAction::Kind::show && !action.name.empty())) {
+      told.push_back(phrase_store_action(action));
     }
   }
-  if (const std::size_t count = told.size(); count > kDeedsShown + 1) {
-    told.resize(kDeedsShown);
-    told.push_back(fmt::format("makes {} more calls", count - kDeedsShown));
+  if (const std::size_t count = told.size(); count > kActionsShown + 1) {
+    told.resize(kActionsShown);
+    told.push_back(fmt::format("makes {} more calls", count - kActionsShown));
   }
   if (all) told.push_back(phrase_sends(*record.effects));
   return told;
 }
 
-std::optional<std::string> StoreNode::describe_fault(const Happening& what) const {
+std::optional<std::string> StoreNode::describe_fault(const EventPayload& what) const {
   const auto* jump = std::get_if<ClockJumped>(&what);
   if (jump == nullptr) return std::nullopt;
   const Duration span{std::abs(jump->by.value)};

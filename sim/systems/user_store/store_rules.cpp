@@ -39,7 +39,7 @@ std::string client_operation(const History& history, OperationId id) {
 }
 
 /// Timestamps in a shrunk schedule are often equal, so "then" and "meanwhile" show the order.
-std::string unexplained(const History& history, std::span<const OperationId> named) {
+std::string counterexample_text(const History& history, std::span<const OperationId> named) {
   std::string sentence = "these operations are not linearizable: ";
   for (std::size_t at = 0; at < named.size(); ++at) {
     if (at != 0) {
@@ -54,36 +54,37 @@ std::string unexplained(const History& history, std::span<const OperationId> nam
 
 }  // namespace
 
-Finding StoreRules::observe(const StepView& view, const StoreFront& front) {
+Finding StoreRules::observe(const StepView& view, const StoreObservedState& front) {
   constexpr std::size_t kStatesMax = 200;
   constexpr std::size_t kValueBytesShown = 200;
-  for (const StoreDeed& deed : front.deeds) {
-    if (deed.kind == StoreDeed::Kind::reached) reached_[deed.name] += 1;
-    if (deed.kind != StoreDeed::Kind::agree) continue;
-    const Said now{.value = deed.value, .node = view.node, .at = view.at, .event = view.event};
-    const auto [first, is_new] = agreed_.try_emplace(deed.name, now);
+  for (const StoreAction& action : front.deeds) {
+    if (action.kind == StoreAction::Kind::reached) reached_[action.name] += 1;
+    if (action.kind != StoreAction::Kind::agree) continue;
+    const AgreeCall now{
+        .value = action.value, .node = view.node, .at = view.at, .event = view.event};
+    const auto [first, is_new] = agreed_.try_emplace(action.name, now);
     if (!is_new) view.note_checked("agreement");
-    if (first->second.value == deed.value) continue;
-    const auto told = [](const Said& said) {
+    if (first->second.value == action.value) continue;
+    const auto told = [](const AgreeCall& said) {
       return fmt::format("node {} says {} (event {}, at {})", said.node.value,
                          printable(said.value, kValueBytesShown), said.event, text_of(said.at));
     };
-    return violation_of("agreement",
-                        fmt::format("two steps disagree on `{}`: {}, and {}", printable(deed.name),
-                                    told(first->second), told(now)));
+    return violation_of(
+        "agreement", fmt::format("two steps disagree on `{}`: {}, and {}", printable(action.name),
+                                 told(first->second), told(now)));
   }
   if (reached_.size() <= kStatesMax) return std::nullopt;
-  return against_interface(fmt::format(
+  return interface_violation(fmt::format(
       "the nodes reach more than {} different states; a state's name should hold no counter",
       kStatesMax));
 }
 
 LinearVerdict check_store_history(const History& history) {
   LinearVerdict verdict =
-      judge_linearizable(history, {.steps_max = 5'000'000, .memo_slots_max = 1ULL << 20});
+      check_linearizable(history, {.steps_max = 5'000'000, .memo_slots_max = 1ULL << 20});
   const std::vector<OperationId> named = verdict.operations;
-  constexpr std::size_t kNamedFew = 8;
-  if (named.empty() || named.size() > kNamedFew) return verdict;
+  constexpr std::size_t kShortCounterexampleMax = 8;
+  if (named.empty() || named.size() > kShortCounterexampleMax) return verdict;
   for (u32 at = 0; at < history.operations().size(); ++at) {
     const Operation& write = history.operations()[at];
     if (write.word_count < 3 || std::ranges::count(named, OperationId{at}) != 0) continue;
@@ -94,18 +95,18 @@ LinearVerdict check_store_history(const History& history) {
     if (has_room && std::ranges::any_of(named, sees)) verdict.operations.push_back(OperationId{at});
   }
   std::ranges::sort(verdict.operations);
-  verdict.sentence = unexplained(history, verdict.operations);
+  verdict.sentence = counterexample_text(history, verdict.operations);
   return verdict;
 }
 
 Finding store_linearizability(const History& history, CheckedProperties& checked) {
   const LinearVerdict verdict = check_store_history(history);
-  if (verdict.judgement == Judgement::undecided) {
+  if (verdict.judgement == Linearizability::undecided) {
     checked.skip("linearizability", SkipReason::search_limit);
   } else if (std::ranges::count(history.operations(), Outcome::ok, &Operation::outcome) != 0) {
     checked.note("linearizability");
   }
-  if (verdict.judgement != Judgement::not_linearizable) return std::nullopt;
+  if (verdict.judgement != Linearizability::not_linearizable) return std::nullopt;
   return violation_of("linearizability", verdict.sentence);
 }
 

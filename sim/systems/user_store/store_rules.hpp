@@ -10,21 +10,21 @@
 
 namespace snowflk::sim {
 
-struct StoreFront;
+struct StoreObservedState;
 
 class StoreRules {
  public:
-  Finding observe(const StepView& view, const StoreFront& front);
+  Finding observe(const StepView& view, const StoreObservedState& front);
   [[nodiscard]] const StateCounts& reached() const { return reached_; }
 
  private:
-  struct Said {
+  struct AgreeCall {
     std::string value;
     NodeId node;
     Instant at;
     u64 event = 0;
   };
-  std::map<std::string, Said> agreed_;  // the first agree() call for each name
+  std::map<std::string, AgreeCall> agreed_;  // the first agree() call for each name
   StateCounts reached_;
 };
 

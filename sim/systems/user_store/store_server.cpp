@@ -8,14 +8,14 @@
 namespace snowflk::sim {
 namespace {
 
-using Deed = StoreDeed::Kind;
+using StoreActionKind = StoreAction::Kind;
 
 constexpr std::size_t kStoreTimersMax = 1'000;
 constexpr u32 kOwnMessagesMax = 10'000;
 constexpr std::size_t kStoreFieldsMax = 10;
 constexpr std::size_t kStoreNameBytesMax = 200;
 constexpr std::size_t kWritesInFlightMax = 100'000;
-constexpr std::size_t kSaidPerStepMax = 64 << 20;
+constexpr std::size_t kOutputBytesPerStepMax = 64 << 20;
 
 std::string request_text(const stores::Request& request) {
   if (request.operation == stores::Operation::read) return "read " + request.key;
@@ -32,9 +32,9 @@ std::string result_text(const stores::Result& result) {
 
 /// Describes the expected result, or returns "" if `result` is valid for the operation.
 std::string_view result_wanted(stores::Operation operation, const stores::Result& result) {
-  const bool is_truth = std::holds_alternative<bool>(result);
-  if (operation == stores::Operation::read) return is_truth ? "a value or null" : "";
-  if (operation == stores::Operation::cas) return is_truth ? "" : "true or false";
+  const bool is_boolean = std::holds_alternative<bool>(result);
+  if (operation == stores::Operation::read) return is_boolean ? "a value or null" : "";
+  if (operation == stores::Operation::cas) return is_boolean ? "" : "true or false";
   return result == stores::Result{true} ? "" : "true";
 }
 
@@ -42,7 +42,7 @@ std::string_view result_wanted(stores::Operation operation, const stores::Result
 
 // ---- Inputs -------------------------------------------------------------------------------------
 
-StoreServer::StoreServer(UserHost& host, StoreFront& front, const AnyStore& store)
+StoreServer::StoreServer(UserHost& host, StoreObservedState& front, const AnyStore& store)
     : host_(host),
       front_(front),
       node_(store.start(*this, {.id = host.settings().id,
@@ -60,7 +60,7 @@ void StoreServer::end_call() {
       host_.object(fmt::format("sends itself more than {} messages in a row, the last one {}",
                                kOwnMessagesMax, name));
     }
-    if (!add_deed(Deed::own_message, name)) break;
+    if (!record_action(StoreActionKind::own_message, name)) break;
     node_->on_message(*this, host_.settings().id, name, bytes);
     printed_ += node_->printed();
   }
@@ -82,7 +82,7 @@ void StoreServer::on_request(u64 id, std::string_view command) {
           fmt::format("{} {} by {} ms", late.empty() ? ", while timers are late:" : ",", name, ms);
     }
   }
-  add_deed(Deed::request, std::to_string(id), request_text(request) + late);
+  record_action(StoreActionKind::request, std::to_string(id), request_text(request) + late);
   node_->on_request(*this, request);
   end_call();
 }
@@ -102,7 +102,10 @@ void StoreServer::on_timeout(protocol::Host&) {
   }
   for (const auto& [due, name] : passed) {
     const auto timer = timers_.find(name);
-    if (timer == timers_.end() || timer->second != due || !add_deed(Deed::timer, name)) continue;
+    if (timer == timers_.end() || timer->second != due ||
+        !record_action(StoreActionKind::timer, name)) {
+      continue;
+    }
     timers_.erase(timer);
     node_->on_timer(*this, name);
     end_call();
@@ -111,7 +114,7 @@ void StoreServer::on_timeout(protocol::Host&) {
 
 bool StoreServer::on_written(protocol::Host&, u64 number) {
   printed_.clear();
-  add_deed(Deed::written, writing_.front());
+  record_action(StoreActionKind::written, writing_.front());
   writing_.pop_front();
   node_->on_written(*this, number);
   end_call();
@@ -120,20 +123,22 @@ bool StoreServer::on_written(protocol::Host&, u64 number) {
 
 // ---- Calls of the node --------------------------------------------------------------------------
 
-bool StoreServer::add_deed(Deed kind, std::string_view name, std::string_view value) {
+bool StoreServer::record_action(StoreActionKind kind, std::string_view name,
+                                std::string_view value) {
   constexpr std::array kWords{"request", "timer",    "message", "written", "write", "remove",
                               "reply",   "not_done", "agree",   "reached", "show"};
   const char* const word = kWords.at(static_cast<std::size_t>(kind));
   if (name.size() > kStoreNameBytesMax) {
     host_.object(fmt::format("has a name of more than {} bytes in {}", kStoreNameBytesMax, word));
   }
-  if (host_.answer().size() + value.size() > kSaidPerStepMax) {
-    host_.object(fmt::format("writes or says more than {} MiB in one call", kSaidPerStepMax >> 20));
+  if (host_.answer().size() + value.size() > kOutputBytesPerStepMax) {
+    host_.object(
+        fmt::format("writes or says more than {} MiB in one call", kOutputBytesPerStepMax >> 20));
   }
   if (writing_.size() > kWritesInFlightMax) {
     host_.object(fmt::format("has more than {} writes in flight", kWritesInFlightMax));
   }
-  if (!host_.takes_call()) return false;
+  if (!host_.accept_call()) return false;
   host_.note(word, name, value);
   front_.deeds.push_back({kind, std::string{name}, std::string{value}});
   return true;
@@ -141,11 +146,11 @@ bool StoreServer::add_deed(Deed kind, std::string_view name, std::string_view va
 
 void StoreServer::send(u32 to, std::string_view name, std::string_view bytes) {
   if (to != host_.settings().id) return host_.send(to, name, bytes);
-  if (host_.takes_call() && host_.place_of_message(name)) to_itself_.emplace_back(name, bytes);
+  if (host_.accept_call() && host_.message_index(name)) to_itself_.emplace_back(name, bytes);
 }
 
 void StoreServer::set_timer(std::string_view name, stores::Time after) {
-  if (!host_.takes_call()) return;
+  if (!host_.accept_call()) return;
   timers_[std::string{name}] =
       now() + std::clamp(after, stores::Time{}, stores::Time::max() - now());
   host_.note_timer(Duration{after.count()});
@@ -157,18 +162,18 @@ void StoreServer::set_timer(std::string_view name, stores::Time after) {
 void StoreServer::cancel_timer(std::string_view name) { timers_.erase(std::string{name}); }
 
 u64 StoreServer::write(std::string_view name, std::string_view value) {
-  if (!add_deed(Deed::write, name, value)) return 0;
+  if (!record_action(StoreActionKind::write, name, value)) return 0;
   return host_.step().storage.begin(
       {.name = writing_.emplace_back(name), .value = std::string{value}});
 }
 
 u64 StoreServer::remove(std::string_view name) {
-  if (!add_deed(Deed::remove, name)) return 0;
+  if (!record_action(StoreActionKind::remove, name)) return 0;
   return host_.step().storage.begin({.name = writing_.emplace_back(name)});
 }
 
 std::optional<stores::Request> StoreServer::close_request(u64 id) {
-  if (!host_.takes_call()) return std::nullopt;
+  if (!host_.accept_call()) return std::nullopt;
   if (id % 10 != host_.settings().id || id < 10 || id / 10 > front_.requests) {
     host_.object(fmt::format("answers request {}, which no client has sent to this node", id));
   }
@@ -184,7 +189,7 @@ void StoreServer::reply(u64 request, const stores::Result& result) {
                              printable(request_text(*open), kStoreNameBytesMax),
                              printable(result_text(result), kStoreNameBytesMax), wanted));
   }
-  if (add_deed(Deed::reply, std::to_string(request), result_text(result))) {
+  if (record_action(StoreActionKind::reply, std::to_string(request), result_text(result))) {
     front_.reply(host_.step(), request, result);
   }
 }
@@ -194,19 +199,19 @@ void StoreServer::not_done(u64 request, u32 other) {
     host_.object(
         fmt::format("names node {}, but the ids are 1 to {}", other, host_.settings().nodes));
   }
-  if (close_request(request) && add_deed(Deed::not_done, std::to_string(request))) {
+  if (close_request(request) && record_action(StoreActionKind::not_done, std::to_string(request))) {
     front_.refuse(host_.step(), request, NodeId{other});
   }
 }
 
 void StoreServer::agree(std::string_view name, std::string_view value) {
-  add_deed(Deed::agree, name, value);
+  record_action(StoreActionKind::agree, name, value);
 }
 
-void StoreServer::reached(std::string_view name) { add_deed(Deed::reached, name); }
+void StoreServer::reached(std::string_view name) { record_action(StoreActionKind::reached, name); }
 
 void StoreServer::fail(std::string_view text) {
-  if (host_.takes_call()) {
+  if (host_.accept_call()) {
     host_.object(fatal("fails with `" + printable(text, 2 * kStoreNameBytesMax) + '`'));
   }
 }
@@ -215,19 +220,19 @@ void StoreServer::show(std::string_view label, const stores::Fields& fields) {
   if (fields.size() > kStoreFieldsMax) {
     host_.object(fmt::format("shows more than {} fields", kStoreFieldsMax));
   }
-  if (!host_.takes_call() || (label == front_.label && fields == front_.fields)) return;
+  if (!host_.accept_call() || (label == front_.label && fields == front_.fields)) return;
   std::string changed;
   for (const auto& field : fields) {
     if (std::ranges::count(front_.fields, field) != 0) continue;
     changed += fmt::format("{}{} {}", changed.empty() ? "" : ", ", field.first, field.second);
   }
-  if (!add_deed(Deed::show, label == front_.label ? "" : label, changed)) return;
+  if (!record_action(StoreActionKind::show, label == front_.label ? "" : label, changed)) return;
   front_.label = label;
   front_.fields = fields;
 }
 
 void StoreServer::recovering(bool is_so) {
-  if (host_.takes_call()) front_.recovers = is_so;
+  if (host_.accept_call()) front_.recovers = is_so;
 }
 
 }  // namespace snowflk::sim

@@ -11,7 +11,7 @@ namespace snowflk::sim {
 
 class StoreServer final : public AnyServer, private stores::Host {
  public:
-  StoreServer(UserHost& host, StoreFront& front, const AnyStore& store);
+  StoreServer(UserHost& host, StoreObservedState& front, const AnyStore& store);
 
   void on_request(u64 id, std::string_view command);
   void on_message(protocol::Host&, u32 from, std::string_view name,
@@ -44,14 +44,14 @@ class StoreServer final : public AnyServer, private stores::Host {
   void recovering(bool is_so) override;
 
   /// Records an action. Returns false if the call must be ignored.
-  bool add_deed(StoreDeed::Kind kind, std::string_view name, std::string_view value = {});
+  bool record_action(StoreAction::Kind kind, std::string_view name, std::string_view value = {});
   /// Returns nullopt if the request has been answered already.
   std::optional<stores::Request> close_request(u64 id);
   /// Runs after each callback: delivers the node's messages to itself and arms the earliest timer.
   void end_call();
 
   UserHost& host_;
-  StoreFront& front_;
+  StoreObservedState& front_;
   std::map<std::string, stores::Time, std::less<>> timers_;
   std::map<u64, stores::Request> requests_;
   std::deque<std::pair<std::string, std::string>> to_itself_;

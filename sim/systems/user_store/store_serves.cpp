@@ -44,7 +44,7 @@ class FinalOperation {
   [[nodiscard]] bool is_done() const { return count(Outcome::ok) != 0; }
 
   void ask(NodeId node, Duration timeout) {
-    if (!run_.world.is_up(node) || run_.world.is_left_out(node)) return;
+    if (!run_.world.is_up(node) || run_.world.has_permanent_fault(node)) return;
     const std::string value = fmt::format("last.{}", asked_.size() + 1);
     std::vector<std::string_view> words{writes_ ? "SET" : "GET", key_};
     if (writes_) words.emplace_back(value);
@@ -73,7 +73,8 @@ class FinalOperation {
 /// A node that never finishes recovering counts as down, which could suppress all further crashes.
 bool recovers_in_time(RunState& run, NodeId node, VirtualTime limit) {
   const World& world = run.world;
-  while (world.is_up(node) && !world.is_left_out(node) && front_of(world.host(node)).recovers) {
+  while (world.is_up(node) && !world.has_permanent_fault(node) &&
+         observed_state_of(world.host(node)).recovers) {
     if (run.advance(limit)) continue;
     return !run.violation &&
            fails_to_converge(run, fmt::format("n{} is still recovering", node.value));
@@ -85,7 +86,7 @@ bool recovers_in_time(RunState& run, NodeId node, VirtualTime limit) {
 
 bool store_serves(RunState& run, VirtualTime limit) {
   constexpr std::size_t kFinalKeysMax = 8;
-  hasten(run.change());
+  minimize_latency(run.change());
   run.change().limit_operations(0);
   std::set<std::string> keys;
   for (const Operation& operation : run.world.history().operations()) {

@@ -43,7 +43,7 @@ class StoreSystem final : public UserSystem {
     }
     options.faults.coup_every = options.faults.kind_loss_every = Duration{0};
   }
-  void adapt_drawn(WorldOptions& options, const AnyProtocol* user_code) const override {
+  void adapt_generated(WorldOptions& options, const AnyProtocol* user_code) const override {
     options = swarm::drawn_for_store(options, *user_code);
   }
 
@@ -64,13 +64,13 @@ class StoreSystem final : public UserSystem {
   }
   [[nodiscard]] std::string crash_effect(World& world, const Fault& fault) const override {
     const std::vector<std::string>& messages = world.options().user_code->messages;
-    const u64 place = world.faults().place_stream(fault.kind).below(messages.size() + 2);
+    const u64 place = world.faults().target_stream(fault.kind).below(messages.size() + 2);
     return place == 0 ? "sync" : place == 1 ? "reply" : messages[place - 2];
   }
-  // draw_left_out() applies the store's own limit.
+  // choose_permanent_faults() applies the store's own limit.
   [[nodiscard]] u32 left_out_max(u32 /*nodes*/) const override { return UINT32_MAX; }
-  [[nodiscard]] std::vector<LeftOut> draw_left_out(World& world) const override {
-    return draw_down_for_good(world);
+  [[nodiscard]] std::vector<FaultyNode> choose_permanent_faults(World& world) const override {
+    return draw_permanent_crashes(world);
   }
 
   [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
@@ -119,7 +119,8 @@ class StoreSystem final : public UserSystem {
     if (step.verb != scenario::Verb::until) return {};
     return step.args<scenario::ConditionArgs>().keyword == "leader" ? needs_raft("leader") : "";
   }
-  [[nodiscard]] std::string unsupported_claim(const scenario::Claim& claim) const override {
+  [[nodiscard]] std::string unsupported_expectation(
+      const scenario::ScenarioExpectation& claim) const override {
     using scenario::Subject;
     if (claim.subject == Subject::reply || claim.subject == Subject::outcome) return {};
     return needs_raft(name_of(claim.subject));

@@ -1,6 +1,6 @@
 #include "sim/systems/user_store/store_worlds.hpp"
 
-#include "sim/base/octaves.hpp"
+#include "sim/base/log_uniform.hpp"
 #include "sim/base/system.hpp"
 
 namespace snowflk::sim::swarm {
@@ -15,9 +15,9 @@ WorldOptions drawn_for_store(WorldOptions options, const AnyProtocol& store) {
   WorkloadOptions& workload = options.workload;
   workload.clients = static_cast<u32>(2 + prng.below(5));
   workload.readers = static_cast<u32>(prng.below(1 + workload.clients / 2));
-  workload.operations = static_cast<u32>(octaves(prng, 32, 255));
+  workload.operations = static_cast<u32>(log_uniform(prng, 32, 255));
   const i64 each = workload.operations / workload.clients;
-  workload.think_mean = octaves(prng, options.chaos / (each * 4), options.chaos / each);
+  workload.think_mean = log_uniform(prng, options.chaos / (each * 4), options.chaos / each);
   system_of(&store).adopt(options, &store);
   if (prng.chance({1, 2})) focus_on_few_faults(static_cast<u32>(prng.next()), options);
   return options;
@@ -30,27 +30,28 @@ void focus_on_few_faults(u32 number, WorldOptions& options) {
   for (const FaultRow& row : kFaultRows) faults.*row.every = Duration{0};
   // A short fault ends while a message is still in flight. A long one outlasts timeouts and leases.
   const bool is_short = prng.chance({1, 2});
-  const Duration length = is_short ? octaves(prng, milliseconds(1), milliseconds(30))
-                                   : octaves(prng, milliseconds(300), seconds(1));
-  const Duration every = is_short ? octaves(prng, milliseconds(50), milliseconds(400)) : length * 2;
+  const Duration length = is_short ? log_uniform(prng, milliseconds(1), milliseconds(30))
+                                   : log_uniform(prng, milliseconds(300), seconds(1));
+  const Duration every =
+      is_short ? log_uniform(prng, milliseconds(50), milliseconds(400)) : length * 2;
   using enum FaultClass;
   constexpr std::array kShort{machine_crash, machine_crash, effect_crash, relapse,
                               power_cut,     jam,           aimed};
   constexpr std::array kLong{machine_crash, pause, pause, partition, jam, clock_jump, aimed};
   for (u64 left = 1 + prng.below(2); left > 0; --left) {
     const FaultRow& row = row_of((is_short ? kShort : kLong)[prng.below(kShort.size())]);
-    faults.*row.every = row.hits == Hits::each_node ? every * i64{options.nodes} : every;
+    faults.*row.every = row.hits == FaultTarget::each_node ? every * i64{options.nodes} : every;
   }
   faults.down_mean = faults.pause_mean = faults.cut_mean = faults.stall_mean = length;
   WorkloadOptions& workload = options.workload;
   workload.keys = 1;
-  workload.timeout = octaves(prng, milliseconds(100), milliseconds(400));
+  workload.timeout = log_uniform(prng, milliseconds(100), milliseconds(400));
   options.network.loss_ppm /= 4;
   if (is_short) {
-    options.network.delay_mean = octaves(prng, milliseconds(10), milliseconds(60));
+    options.network.delay_mean = log_uniform(prng, milliseconds(10), milliseconds(60));
     options.network.reorder_ppm = kMillion;
   } else {
-    options.network = {.delay_mean = octaves(prng, milliseconds(1), milliseconds(8))};
+    options.network = {.delay_mean = log_uniform(prng, milliseconds(1), milliseconds(8))};
     options.chaos = length * 8;
     workload.clients = 5;
     workload.operations = 200;

@@ -30,10 +30,10 @@ void Holds::keep(HeldMessage message) {
   }
   count->sent += 1;
   message.ordinal = count->sent;
-  keep_again(std::move(message));
+  hold_again(std::move(message));
 }
 
-void Holds::keep_again(HeldMessage message) {
+void Holds::hold_again(HeldMessage message) {
   last_ += 1;
   message.number = last_;
   held_.push_back(std::move(message));

@@ -49,7 +49,7 @@ class Holds {
 
   void keep(HeldMessage message);
   /// Holds a message again, under a new number, after a copy of it was delivered.
-  void keep_again(HeldMessage message);
+  void hold_again(HeldMessage message);
   [[nodiscard]] std::span<const HeldMessage> messages() const { return held_; }
   /// Takes the message out. REQUIRES: it is held.
   HeldMessage take(u64 number);

@@ -42,53 +42,54 @@ void Links::intercept(u64 slot) {
   network_.lose(slot);
 }
 
-void Links::deliver_held(u64 held, bool keep_copy, const Spoiling& spoiling, Schedule& schedule) {
+void Links::deliver_held(u64 held, bool keep_copy, const FrameCorruption& corruption,
+                         Schedule& schedule) {
   HeldMessage message = holds_.take(held);
   if (message.channel == node::Channel::datagram) {
-    network_.send_exactly(message.from, message.to, message.bytes, schedule, message.cause,
-                          spoiling);
+    network_.send_immediately(message.from, message.to, message.bytes, schedule, message.cause,
+                              corruption);
   } else {
-    streams_.send_exactly(message.from, message.to, message.epoch, message.bytes, schedule,
-                          message.cause);
+    streams_.send_immediately(message.from, message.to, message.epoch, message.bytes, schedule,
+                              message.cause);
   }
-  if (keep_copy) holds_.keep_again(std::move(message));
+  if (keep_copy) holds_.hold_again(std::move(message));
 }
 
-u64 Links::cut(std::span<const Cut> cuts, Present present, u64 replaced) {
+u64 Links::cut(std::span<const Cut> cuts, EventContext present, u64 replaced) {
   cuts_.remove(replaced);
   const u64 number = cuts_.add(cuts);
-  follow_cuts(ReleaseOrder::drawn, present);
+  update_link_states(ReleaseOrder::drawn, present);
   return number;
 }
 
-void Links::cut_for_good(const Cut& lasting, Present present) {
+void Links::cut_permanently(const Cut& lasting, EventContext present) {
   lasting_cuts_.add(lasting);
-  follow_cuts(ReleaseOrder::drawn, present);
+  update_link_states(ReleaseOrder::drawn, present);
 }
 
-void Links::mend(u64 number, Present present) {
+void Links::mend(u64 number, EventContext present) {
   SNOWFLK_ASSERT(number != 0);
   cuts_.remove(number);
-  follow_cuts(ReleaseOrder::drawn, present);
+  update_link_states(ReleaseOrder::drawn, present);
 }
 
-void Links::mend_link(NodeId from, NodeId to, ReleaseOrder order, Present present) {
+void Links::heal_link(NodeId from, NodeId to, ReleaseOrder order, EventContext present) {
   cuts_.open(from, to);
-  follow_cuts(order, present);
+  update_link_states(order, present);
 }
 
-void Links::mend_node(NodeId node, ReleaseOrder order, Present present) {
+void Links::heal_node(NodeId node, ReleaseOrder order, EventContext present) {
   for (NodeId other{1}; other.value <= nodes_; ++other.value) {
     if (other == node) continue;
     cuts_.open(node, other);
     cuts_.open(other, node);
   }
-  follow_cuts(order, present);
+  update_link_states(order, present);
 }
 
-void Links::mend_all(ReleaseOrder order, Present present) {
+void Links::heal_all(ReleaseOrder order, EventContext present) {
   cuts_.clear();
-  follow_cuts(order, present);
+  update_link_states(order, present);
 }
 
 LinkState Links::state_under_cuts(NodeId from, NodeId to) const {
@@ -96,7 +97,7 @@ LinkState Links::state_under_cuts(NodeId from, NodeId to) const {
   return lasting == LinkState::open ? cuts_.state(from, to) : lasting;
 }
 
-void Links::follow_cuts(ReleaseOrder order, Present present) {
+void Links::update_link_states(ReleaseOrder order, EventContext present) {
   for (NodeId from{1}; from.value <= nodes_; ++from.value) {
     for (NodeId to{1}; to.value <= nodes_; ++to.value) {
       if (from == to) continue;
@@ -104,10 +105,12 @@ void Links::follow_cuts(ReleaseOrder order, Present present) {
       const LinkState after = state_under_cuts(from, to);
       if (before == after) continue;
       network_.set_link(from, to, after, present.schedule, order);
-      if (before == LinkState::open) streams_.watch_cut(from, to, present.schedule, present.event);
+      if (before == LinkState::open) {
+        streams_.start_partition_timeout(from, to, present.schedule, present.event);
+      }
       if (after != LinkState::open || !has_streams_) continue;
       streams_.reopen(from, to, present.schedule);
-      streams_.poke(to, present.schedule, present.event);
+      streams_.schedule_reconnects(to, present.schedule, present.event);
     }
   }
 }
@@ -124,7 +127,7 @@ void Links::calm(NetworkOptions options) {
   streams_.set_options(options);
 }
 
-void Links::hasten() {
+void Links::minimize_latency() {
   NetworkOptions fast = network_.options();
   fast.delay_min = microseconds(100);
   fast.delay_mean = Duration{0};

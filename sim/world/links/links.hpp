@@ -23,30 +23,31 @@ class Links {
 
   // ---- Messages ------------------------------------------------------------------------------
 
-  SendNote send(NodeId from, const node::Send& sent, Present present);
+  SendResult send(NodeId from, const node::Send& sent, EventContext present);
   /// The datagram in `slot`, valid until `release()`. Null if the link drops or buffers it.
   Message* arrive(u64 slot) { return network_.arrive(slot); }
   void release(u64 slot) { network_.release(slot); }
   /// Counts a message that was replaced by a forged one.
-  void count_impossible() { network_.count_impossible(); }
+  void count_forged() { network_.count_forged(); }
   /// See ScriptControls::deliver().
-  void deliver_held(u64 held, bool keep_copy, const Spoiling& spoiling, Schedule& schedule);
+  void deliver_held(u64 held, bool keep_copy, const FrameCorruption& corruption,
+                    Schedule& schedule);
   /// Takes the in-flight datagram in `slot` off the network and holds it for the script.
   void intercept(u64 slot);
 
   // ---- Cuts ----------------------------------------------------------------------------------
 
   /// Blocks links and returns an id for `mend()`. Atomically removes the partition `replaced`.
-  u64 cut(std::span<const Cut> cuts, Present present, u64 replaced = 0);
-  void cut(const Cut& one, Present present) { cut({&one, 1}, present); }
+  u64 cut(std::span<const Cut> cuts, EventContext present, u64 replaced = 0);
+  void cut(const Cut& one, EventContext present) { cut({&one, 1}, present); }
   /// Blocks links permanently.
-  void cut_for_good(const Cut& lasting, Present present);
-  void mend(u64 number, Present present);
+  void cut_permanently(const Cut& lasting, EventContext present);
+  void mend(u64 number, EventContext present);
   /// Restores one direction of a link. Buffered messages are delivered in `order`.
-  void mend_link(NodeId from, NodeId to, ReleaseOrder order, Present present);
+  void heal_link(NodeId from, NodeId to, ReleaseOrder order, EventContext present);
   /// Opens all links of `node`.
-  void mend_node(NodeId node, ReleaseOrder order, Present present);
-  void mend_all(ReleaseOrder order, Present present);
+  void heal_node(NodeId node, ReleaseOrder order, EventContext present);
+  void heal_all(ReleaseOrder order, EventContext present);
   [[nodiscard]] bool any_cut() const { return !cuts_.empty() || !lasting_cuts_.empty(); }
   [[nodiscard]] bool reach(NodeId from, NodeId to) const {
     return network_.link(from, to) == LinkState::open;
@@ -60,7 +61,7 @@ class Links {
   /// Disables message faults and bandwidth limits, and caps the delays.
   void calm(NetworkOptions options);
   /// From now on, all messages are fast and have no random delay.
-  void hasten();
+  void minimize_latency();
 
   [[nodiscard]] const Network& network() const { return network_; }
   [[nodiscard]] const Streams& streams() const { return streams_; }
@@ -71,7 +72,7 @@ class Links {
  private:
   void hold(NodeId from, const node::Send& sent, EventId cause);
   [[nodiscard]] LinkState state_under_cuts(NodeId from, NodeId to) const;
-  void follow_cuts(ReleaseOrder order, Present present);
+  void update_link_states(ReleaseOrder order, EventContext present);
 
   u32 nodes_;
   bool has_streams_;
@@ -84,15 +85,17 @@ class Links {
                 holds_);
 };
 
-inline SendNote Links::send(NodeId from, const node::Send& sent, Present present) {
+inline SendResult Links::send(NodeId from, const node::Send& sent, EventContext present) {
   if (!holds_.empty() && holds_.matches(from, sent.to, sent.frame)) {
     hold(from, sent, present.event);
-    return SendNote{.fate = Fate::held};
+    return SendResult{.fate = SendOutcome::held};
   }
   if (sent.channel == node::Channel::stream) {
     return streams_.send(from, sent.to, sent.epoch, sent.frame, present.schedule, present.event);
   }
-  if (cuts_.loses(from, sent.to, sent.frame)) return SendNote{.fate = Fate::lost, .copies = 0};
+  if (cuts_.loses(from, sent.to, sent.frame)) {
+    return SendResult{.fate = SendOutcome::lost, .copies = 0};
+  }
   return network_.send(from, sent.to, sent.frame, present.schedule, present.event);
 }
 

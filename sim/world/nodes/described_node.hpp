@@ -98,7 +98,8 @@ class DescribedNode : public Polymorphic {
       const raft::Event& /*event*/) const {
     return std::nullopt;
   }
-  [[nodiscard]] virtual std::optional<std::string> describe_fault(const Happening& /*what*/) const {
+  [[nodiscard]] virtual std::optional<std::string> describe_fault(
+      const EventPayload& /*what*/) const {
     return std::nullopt;
   }
 };

@@ -6,14 +6,14 @@
 namespace snowflk::sim {
 namespace {
 
-bool cuts_links(LastingFault fault) {
-  return fault == LastingFault::isolated || fault == LastingFault::deaf ||
-         fault == LastingFault::mute;
+bool cuts_links(PermanentFault fault) {
+  return fault == PermanentFault::isolated || fault == PermanentFault::deaf ||
+         fault == PermanentFault::mute;
 }
 
 }  // namespace
 
-void Host::order_crash(const OrderedCrash& crash, Schedule& schedule) const {
+void Host::schedule_crash(const ScheduledCrash& crash, Schedule& schedule) const {
   schedule.push_first(Pending{.at = schedule.now(),
                               .argument = crash.packed(),
                               .node = id.value,
@@ -59,7 +59,7 @@ void SimNode::jump_clock(Host& host, Duration by, Schedule& /*schedule*/) const 
 }
 
 void Host::resume(Schedule& schedule) {
-  if (lasting == LastingFault::frozen) return;
+  if (lasting == PermanentFault::frozen) return;
   paused = false;
   awake_since = schedule.now();
   node->reorder_backlog(backlog, schedule.now());
@@ -82,13 +82,13 @@ void Host::cut_clients(bool cut, Schedule& schedule) {
 }
 
 void Host::set_disk_full(bool full) {
-  disk_full = full || lasting == LastingFault::disk_full;
+  disk_full = full || lasting == PermanentFault::disk_full;
   disk.set_full(disk_full);
 }
 
 void Host::stall_disk(VirtualTime until, Schedule& schedule) {
-  constexpr Duration kForGood = seconds(1'000'000);
-  if (lasting == LastingFault::disk_stalled) until = schedule.now() + kForGood;
+  constexpr Duration kPermanentStall = seconds(1'000'000);
+  if (lasting == PermanentFault::disk_stalled) until = schedule.now() + kPermanentStall;
   // Disk events that wait for the end of an earlier stall move to the new end.
   const VirtualTime old = disk.stalled_until();
   if (old > schedule.now() && until != old) {
@@ -103,12 +103,14 @@ void Host::stall_disk(VirtualTime until, Schedule& schedule) {
 
 // Restarts a node that has detected the disk faults or may have read bad data. If permanent damage
 // remains (bit flips or a wipe), the node will detect it again.
-void Host::mend_disk(Schedule& schedule) {
-  const bool suspect = disk.has_misled() || node->phase() != node::Phase::running;
-  if (!disk.lift_faults()) return;
+void Host::heal_disk(Schedule& schedule) {
+  const bool suspect = disk.read_hit_sector_fault() || node->phase() != node::Phase::running;
+  if (!disk.undo_transient_faults()) return;
   given_up = false;
   mended = suspect || !running;
-  if (running && suspect) order_crash({.kind = CrashKind::process, .comes_back = true}, schedule);
+  if (running && suspect) {
+    schedule_crash({.kind = CrashKind::process, .comes_back = true}, schedule);
+  }
 }
 
 void release_backlog(std::vector<Pending>& backlog, Schedule& schedule) {

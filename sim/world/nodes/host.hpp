@@ -6,14 +6,14 @@
 #include <vector>
 
 #include "core/base/state.hpp"
-#include "sim/base/fault_words.hpp"
+#include "sim/base/fault_kinds.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/time/clock.hpp"
 #include "sim/base/time/schedule.hpp"
 #include "sim/base/versions.hpp"
 #include "sim/disk/disk.hpp"
 #include "sim/world/nodes/sim_node.hpp"
-#include "sim/world/plan/traps.hpp"
+#include "sim/world/plan/crash_triggers.hpp"
 
 namespace snowflk::sim {
 
@@ -54,7 +54,7 @@ struct Host {
   bool rolled_back = false;  // The directory was restored from an older copy at least once.
   bool diverged = false;     // diverge() has corrupted the node's state at least once.
   std::optional<DirectoryCopy> copy = std::nullopt;
-  LastingFault lasting = LastingFault::none;
+  PermanentFault lasting = PermanentFault::none;
   bool disk_full = false;
   bool clients_cut = false;
   bool timers_held = false;             // A script has suspended the node's timers.
@@ -81,13 +81,13 @@ struct Host {
   }
   /// Whether this host and `other` can establish a connection.
   [[nodiscard]] bool can_connect(const Host& other) const {
-    return running && other.running && understand(version, other.version);
+    return running && other.running && versions_compatible(version, other.version);
   }
   /// Schedules an immediate crash, after any immediate events that are already queued.
-  void order_crash(const OrderedCrash& crash, Schedule& schedule) const;
+  void schedule_crash(const ScheduledCrash& crash, Schedule& schedule) const;
 
   /// Whether the node's data directory may differ from the one that the cluster has on record.
-  [[nodiscard]] bool may_be_stranger() const { return wiped || lost_id || rolled_back; }
+  [[nodiscard]] bool may_have_other_directory() const { return wiped || lost_id || rolled_back; }
   /// Whether the data directory is known to contain the member list.
   [[nodiscard]] bool knows_members() const { return has_started && !wiped; }
   /// Whether the deadline has come by the host's own clock. REQUIRES: it is running.
@@ -108,7 +108,7 @@ struct Host {
   void set_disk_full(bool full);
   void stall_disk(VirtualTime until, Schedule& schedule);
   /// Undoes sector faults and file losses.
-  void mend_disk(Schedule& schedule);
+  void heal_disk(Schedule& schedule);
 
   SNOWFLK_STATE(id, node, clock, disk, entropy, starts, version, next_version, newest_version,
                 frames_sent, running, paused, awake_since, comes_back, given_up, mended,

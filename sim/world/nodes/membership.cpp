@@ -28,12 +28,12 @@ bool Membership::is_majority(u32 nodes, std::span<const Host> hosts) const {
   const auto is_given = [&](NodeId id) {
     return id.value <= hosts.size() && (nodes >> (id.value - 1) & 1) != 0;
   };
-  const auto can_go_on = [&](const Host& at) {
+  const auto has_quorum = [&](const Host& at) {
     const raft::Raft* raft = at.node->raft();
     return !is_given(at.id) || raft == nullptr || raft->configuration_index() <= members_.index ||
            raft->configuration().holds_for_majority(is_given);
   };
-  return members().holds_for_majority(is_given) && std::ranges::all_of(hosts, can_go_on);
+  return members().holds_for_majority(is_given) && std::ranges::all_of(hosts, has_quorum);
 }
 
 }  // namespace snowflk::sim

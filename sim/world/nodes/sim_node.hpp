@@ -14,10 +14,10 @@
 
 namespace snowflk::sim {
 
-class Traps;
+class CrashTriggers;
 class World;
 struct Host;
-struct Surroundings;
+struct LifecycleContext;
 struct UserCall;
 struct WorldOptions;
 namespace state {
@@ -45,9 +45,9 @@ class SimNode : public DescribedNode {
   /// Writes the files that the node has when the world begins.
   virtual void prepare_disk(Disk& /*disk*/, const WorldOptions& /*options*/) const {}
   /// Does what a driver does before it steps a new process with node::Booted.
-  virtual void boot(Host& /*host*/, const Surroundings& /*world*/, BootBuffers& /*found*/) {}
+  virtual void boot(Host& /*host*/, const LifecycleContext& /*world*/, BootBuffers& /*found*/) {}
   /// Called after the disk has crashed.
-  virtual void crash(const Host& /*host*/, Unsynced /*unsynced*/, Traps& /*traps*/) {}
+  virtual void crash(const Host& /*host*/, Unsynced /*unsynced*/, CrashTriggers& /*traps*/) {}
   [[nodiscard]] virtual bool may_restart() const { return true; }
 
   // ---- Stepping ------------------------------------------------------------------------------
@@ -74,9 +74,9 @@ class SimNode : public DescribedNode {
   /// May reorder the inputs that have waited during a pause.
   virtual void reorder_backlog(std::vector<Pending>& /*backlog*/, VirtualTime /*now*/) const {}
   /// Forges a protocol-violating replacement for `sent`. Returns false if none is possible.
-  virtual bool forge(Impossible kind, NodeId from, Bytes sent,
+  virtual bool forge(ForgedMessage kind, NodeId from, Bytes sent,
                      std::vector<std::byte>& frame) const {
-    return write_impossible(kind, raft(), options().version, from, sent, frame);
+    return forge_message(kind, raft(), options().version, from, sent, frame);
   }
   /// Where the payload of an entry begins on the disk. REQUIRES: it is durable and not empty.
   [[nodiscard]] virtual std::optional<bitcask::RecordLocation> locate(LogIndex /*index*/) const {

@@ -5,7 +5,7 @@
 
 #include "sim/base/system.hpp"
 #include "sim/base/time/clock.hpp"
-#include "sim/world/plan/traps.hpp"
+#include "sim/world/plan/crash_triggers.hpp"
 
 namespace snowflk::sim {
 
@@ -32,11 +32,11 @@ Duration Faults::interval(FaultClass kind) const {
   const FaultRow& row = row_of(kind);
   const Duration every = options_.*row.every;
   switch (row.hits) {
-    case Hits::cluster:
-    case Hits::one_node: return every;
-    case Hits::each_node:
-    case Hits::each_node_alike: return every / i64{nodes_};
-    case Hits::damaged_node: return rotten_.empty() ? Duration{0} : every;
+    case FaultTarget::cluster:
+    case FaultTarget::one_node: return every;
+    case FaultTarget::each_node:
+    case FaultTarget::each_node_uniform: return every / i64{nodes_};
+    case FaultTarget::damaged_node: return rotten_.empty() ? Duration{0} : every;
   }
   return Duration{0};
 }
@@ -70,120 +70,125 @@ void Faults::schedule_next(FaultClass kind, Schedule& schedule) {
 
 std::optional<Fault> Faults::draw(u64 argument, NodeId leader, Schedule& schedule) {
   if (stopped_) return std::nullopt;
-  if (argument >> 8 != 0) return draw_aimed(NodeId{static_cast<u32>(argument >> 8)}, leader);
+  if (argument >> 8 != 0) return draw_targeted(NodeId{static_cast<u32>(argument >> 8)}, leader);
   SNOWFLK_ASSERT(argument < kFaultClassCount);
   const FaultClass kind = static_cast<FaultClass>(argument);
-  Class& of = classes_[argument];
+  ClassStreams& streams = classes_[argument];
   schedule_next(kind, schedule);
   const FaultRow& row = row_of(kind);
   Fault fault;
   fault.kind = kind;
-  fault.node = draw_target(row.hits, of, leader);
-  if (row.lasts != nullptr) fault.length = geometric(of.length, options_.*row.lasts);
-  draw_details(of, leader, fault);
+  fault.node = draw_target(row.hits, streams, leader);
+  if (row.mean_duration != nullptr) {
+    fault.length = geometric(streams.length, options_.*row.mean_duration);
+  }
+  draw_details(streams, leader, fault);
   return fault;
 }
 
-u32 Faults::aimed_weight(const FaultRow& row, NodeId target) const {
+u32 Faults::targeted_weight(const FaultRow& row, NodeId target) const {
   if (!system_->supports(row.kind)) return 0;
   if (row.aimed != 0) return row.aimed;
   if (row.kind == FaultClass::aimed || !enabled(row.kind)) return 0;
-  return row.hits != Hits::damaged_node || std::ranges::count(rotten_, target) != 0 ? 1 : 0;
+  return row.hits != FaultTarget::damaged_node || std::ranges::count(rotten_, target) != 0 ? 1 : 0;
 }
 
 // Targets the triggering node or a peer: the leader for a follower, otherwise a random node.
-Fault Faults::draw_aimed(NodeId cued, NodeId leader) {
-  Class& of = classes_[static_cast<unsigned>(FaultClass::aimed)];
-  const NodeId peer = leader.nobody() || leader == cued ? draw_node(of, {}) : leader;
-  const NodeId target = of.place.chance({1, 3}) ? peer : cued;
+Fault Faults::draw_targeted(NodeId triggering_node, NodeId leader) {
+  ClassStreams& streams = classes_[static_cast<unsigned>(FaultClass::aimed)];
+  const NodeId peer =
+      leader.nobody() || leader == triggering_node ? draw_node(streams, {}) : leader;
+  const NodeId target = streams.place.chance({1, 3}) ? peer : triggering_node;
   u64 sum = 0;
-  for (const FaultRow& row : kFaultRows) sum += aimed_weight(row, target);
-  u64 die = of.place.below(sum);
+  for (const FaultRow& row : kFaultRows) sum += targeted_weight(row, target);
+  u64 roll = streams.place.below(sum);
   const FaultRow* row = kFaultRows.data();
-  for (; die >= aimed_weight(*row, target); ++row) die -= aimed_weight(*row, target);
+  for (; roll >= targeted_weight(*row, target); ++row) roll -= targeted_weight(*row, target);
 
   Fault fault;
   fault.kind = row->kind;
   fault.is_aimed = true;
-  if (row->hits != Hits::cluster) fault.node = target;
-  if (row->lasts != nullptr) fault.length = geometric(of.length, options_.*row->lasts);
-  draw_details(of, row->kind == FaultClass::coup ? leader : target, fault);
+  if (row->hits != FaultTarget::cluster) fault.node = target;
+  if (row->mean_duration != nullptr) {
+    fault.length = geometric(streams.length, options_.*row->mean_duration);
+  }
+  draw_details(streams, row->kind == FaultClass::coup ? leader : target, fault);
   if (row->kind == FaultClass::partition) fault.side = 1U << (target.value - 1);
   if (row->kind == FaultClass::reset) fault.node = target;
   return fault;
 }
 
-NodeId Faults::draw_target(Hits hits, Class& of, NodeId leader) const {
+NodeId Faults::draw_target(FaultTarget hits, ClassStreams& streams, NodeId leader) const {
   switch (hits) {
-    case Hits::cluster: return {};
-    case Hits::one_node:
-    case Hits::each_node: return draw_node(of, leader);
-    case Hits::each_node_alike: return draw_node(of, {});
-    case Hits::damaged_node: return rotten_[of.place.below(rotten_.size())];
+    case FaultTarget::cluster: return {};
+    case FaultTarget::one_node:
+    case FaultTarget::each_node: return draw_node(streams, leader);
+    case FaultTarget::each_node_uniform: return draw_node(streams, {});
+    case FaultTarget::damaged_node: return rotten_[streams.place.below(rotten_.size())];
   }
   return {};
 }
 
 /// Generates the class-specific parameters of `fault`.
-void Faults::draw_details(Class& of, NodeId leader, Fault& fault) const {
+void Faults::draw_details(ClassStreams& streams, NodeId leader, Fault& fault) const {
   using enum FaultClass;
   const FaultClass kind = fault.kind;
-  if (kind == partition) draw_partition(of, leader, fault);
-  if (kind == one_way || kind == jam || kind == kind_loss) draw_link(of, leader, fault);
+  if (kind == partition) draw_partition(streams, leader, fault);
+  if (kind == one_way || kind == jam || kind == kind_loss) draw_link(streams, leader, fault);
   if (kind == kind_loss) {  // a fixed range, so that new message types change no seed
     constexpr u64 kFirst = raft::RequestVote::kFrameKind;
     constexpr u64 kLast = raft::ReadRoundReply::kFrameKind;
-    fault.message = static_cast<wire::FrameKind>(kFirst + of.place.below(kLast - kFirst + 1));
+    fault.message = static_cast<wire::FrameKind>(kFirst + streams.place.below(kLast - kFirst + 1));
   }
-  if (kind == swizzle) draw_swizzle(of, fault);
-  if (kind == effect_crash) draw_effect_crash(of, fault);
+  if (kind == swizzle) draw_swizzle(streams, fault);
+  if (kind == effect_crash) draw_effect_crash(streams, fault);
   if (kind == reset) {
-    fault.node = draw_node(of, {});
-    fault.other = draw_node(of, {});
+    fault.node = draw_node(streams, {});
+    fault.other = draw_node(streams, {});
   }
-  if (kind == clock_jump) fault.by = of.length.between(seconds(-10), seconds(10));
+  if (kind == clock_jump) fault.by = streams.length.between(seconds(-10), seconds(10));
   if (kind == drift_change) {
-    fault.ppm = of.length.between(Duration{-kDriftPpmMax}, Duration{kDriftPpmMax}).value;
+    fault.ppm = streams.length.between(Duration{-kDriftPpmMax}, Duration{kDriftPpmMax}).value;
   }
   if (kind == shape) {
-    fault.shape = static_cast<NetworkShape>(of.place.below(kShapeCount));
-    fault.node = draw_node(of, leader);
-    fault.order = draw_order(of, fault.node);
+    fault.shape = static_cast<NetworkShape>(streams.place.below(kShapeCount));
+    fault.node = draw_node(streams, leader);
+    fault.order = draw_order(streams, fault.node);
   }
   if (kind == coup) {  // has no effect if there is no leader
     fault.node = leader;
-    fault.order = draw_order(of, leader);
+    fault.order = draw_order(streams, leader);
   }
   if (kind == relapse) {
-    fault.nth = static_cast<u32>(2 + of.place.below(7));
-    fault.crash = of.place.chance({1, 4}) ? CrashKind::machine : CrashKind::process;
+    fault.nth = static_cast<u32>(2 + streams.place.below(7));
+    fault.crash = streams.place.chance({1, 4}) ? CrashKind::machine : CrashKind::process;
   }
   // Version offsets stay within 0 to `upgrade_ahead_max`. A node with a negative offset would have
   // no protocol version in common with one that is two ahead.
   if (kind == upgrade) {
-    fault.nth = static_cast<u32>(1 + of.place.below(options_.upgrade_ahead_max));
+    fault.nth = static_cast<u32>(1 + streams.place.below(options_.upgrade_ahead_max));
   }
 }
 
 // Half of the faults are aimed at the leader, where most can go wrong.
-NodeId Faults::draw_node(Class& of, NodeId leader) const {
-  const bool aimed = of.place.chance({1, 2});
-  const NodeId any{static_cast<u32>(1 + of.place.below(nodes_))};
+NodeId Faults::draw_node(ClassStreams& streams, NodeId leader) const {
+  const bool aimed = streams.place.chance({1, 2});
+  const NodeId any{static_cast<u32>(1 + streams.place.below(nodes_))};
   return aimed && !leader.nobody() ? leader : any;
 }
 
-void Faults::draw_partition(Class& of, NodeId leader, Fault& fault) const {
-  const bool isolates = of.place.chance({2, 3});
-  const NodeId alone = draw_node(of, leader);
-  const u32 split = static_cast<u32>(of.place.below(1ULL << nodes_));
+void Faults::draw_partition(ClassStreams& streams, NodeId leader, Fault& fault) const {
+  const bool isolates = streams.place.chance({2, 3});
+  const NodeId alone = draw_node(streams, leader);
+  const u32 split = static_cast<u32>(streams.place.below(1ULL << nodes_));
   fault.side = isolates ? 1U << (alone.value - 1) : split;
 }
 
 // Chooses one directed link, all outgoing links of a node, or all its incoming links.
-void Faults::draw_link(Class& of, NodeId leader, Fault& fault) const {
-  const NodeId node = draw_node(of, leader);
-  const u64 extent = of.place.below(4);
-  const NodeId other{static_cast<u32>(1 + of.place.below(nodes_))};
+void Faults::draw_link(ClassStreams& streams, NodeId leader, Fault& fault) const {
+  const NodeId node = draw_node(streams, leader);
+  const u64 extent = streams.place.below(4);
+  const NodeId other{static_cast<u32>(1 + streams.place.below(nodes_))};
   fault.node = node;
   fault.other = other;
   if (extent == 0 || other == node) fault.other = NodeId{};
@@ -194,52 +199,52 @@ void Faults::draw_link(Class& of, NodeId leader, Fault& fault) const {
 }
 
 /// A random permutation of the nodes that starts with `first`, if that is set.
-NodeOrder Faults::draw_order(Class& of, NodeId first) const {
+NodeOrder Faults::draw_order(ClassStreams& streams, NodeId first) const {
   NodeOrder order;
   order.count = nodes_;
   for (u32 at = 0; at < nodes_; ++at) order.ids[at] = static_cast<u8>(at + 1);
   for (u32 left = nodes_; left > 1; --left) {
-    std::swap(order.ids[left - 1], order.ids[of.place.below(left)]);
+    std::swap(order.ids[left - 1], order.ids[streams.place.below(left)]);
   }
   if (!first.nobody()) std::swap(order.ids[0], *std::ranges::find(order.ids, first.value));
   return order;
 }
 
 // Isolates at least one node. The reconnection order is shuffled independently.
-void Faults::draw_swizzle(Class& of, Fault& fault) const {
-  fault.order = draw_order(of, {});
-  fault.order.count = static_cast<u32>(1 + of.place.below(nodes_));
+void Faults::draw_swizzle(ClassStreams& streams, Fault& fault) const {
+  fault.order = draw_order(streams, {});
+  fault.order.count = static_cast<u32>(1 + streams.place.below(nodes_));
   fault.joined = fault.order;
   for (u32 left = fault.joined.count; left > 1; --left) {
-    std::swap(fault.joined.ids[left - 1], fault.joined.ids[of.place.below(left)]);
+    std::swap(fault.joined.ids[left - 1], fault.joined.ids[streams.place.below(left)]);
   }
-  fault.jams = of.place.chance({3, 4});
+  fault.jams = streams.place.chance({3, 4});
 }
 
 // The crash comes at one of the next eight such effects, so that it does not always hit the first
 // of many syncs.
-void Faults::draw_effect_crash(Class& of, Fault& fault) const {
+void Faults::draw_effect_crash(ClassStreams& streams, Fault& fault) const {
   constexpr Duration kWaitMean = seconds(1);
   do {
-    fault.effect = static_cast<u32>(of.place.below(kEffectCount));
+    fault.effect = static_cast<u32>(streams.place.below(kEffectCount));
   } while (!system_->has_effect(effect_name(fault.effect)));
-  fault.nth = static_cast<u32>(1 + of.place.below(8));
-  fault.before = of.place.chance({1, 2});
-  fault.crash = of.place.chance({1, 2}) ? CrashKind::machine : CrashKind::process;
-  fault.length = geometric(of.length, kWaitMean);
+  fault.nth = static_cast<u32>(1 + streams.place.below(8));
+  fault.before = streams.place.chance({1, 2});
+  fault.crash = streams.place.chance({1, 2}) ? CrashKind::machine : CrashKind::process;
+  fault.length = geometric(streams.length, kWaitMean);
 }
 
 Duration Faults::down_time(NodeId node) {
   return milliseconds(10) + geometric(down_times_[node.value - 1], options_.down_mean);
 }
 
-bool Faults::misleads(NodeId node) {
+bool Faults::draw_wrong_member_list(NodeId node) {
   return !stopped_ && happens(down_times_[node.value - 1], options_.wrong_members_ppm);
 }
 
 void Faults::fork(u64 number) {
-  for (Class& of : classes_) {
-    for (Prng* random : {&of.time, &of.place, &of.length}) random->fork(number);
+  for (ClassStreams& streams : classes_) {
+    for (Prng* random : {&streams.time, &streams.place, &streams.length}) random->fork(number);
   }
   for (Prng& random : down_times_) random.fork(number);
   rot_.fork(number);

@@ -59,19 +59,20 @@ class Faults {
   /// Generates the fault for an `EventKind::fault` event and schedules the next one of its class.
   /// Returns nullopt after `stop()`. Half of the faults target `leader`, if it is set.
   std::optional<Fault> draw(u64 argument, NodeId leader, Schedule& schedule);
-  /// Encodes the event argument for a targeted fault at `node` or a peer (sim/world/plan/aim.hpp).
-  static u64 aimed_at(NodeId node) {
+  /// Encodes the event argument for a targeted fault at `node` or a peer
+  /// (sim/world/plan/fault_targeter.hpp).
+  static u64 targeted_fault_argument(NodeId node) {
     return u64{node.value} << 8 | static_cast<u64>(FaultClass::aimed);
   }
 
   /// How long a node stays down.
   Duration down_time(NodeId node);
   /// Randomly decides whether the node's next start uses a wrong member list.
-  bool misleads(NodeId node);
-  [[nodiscard]] Prng& rot_stream() { return rot_; }
+  bool draw_wrong_member_list(NodeId node);
+  [[nodiscard]] Prng& corruption_stream() { return rot_; }
   /// The random stream that selects the permanently faulty nodes.
   [[nodiscard]] Prng& healing_stream() { return healing_; }
-  [[nodiscard]] Prng& place_stream(FaultClass kind) {
+  [[nodiscard]] Prng& target_stream(FaultClass kind) {
     return classes_[static_cast<unsigned>(kind)].place;
   }
   /// Counts a fault that took effect, as opposed to, say, a crash of a node that was already down.
@@ -85,22 +86,22 @@ class Faults {
   [[nodiscard]] const FaultOptions& options() const { return options_; }
 
  private:
-  struct Class {
+  struct ClassStreams {
     Prng time, place, length;
     SNOWFLK_STATE(time, place, length);
   };
   /// The mean time between two faults of the class in the whole cluster; zero: it is off.
   [[nodiscard]] Duration interval(FaultClass kind) const;
-  Fault draw_aimed(NodeId cued, NodeId leader);
-  [[nodiscard]] u32 aimed_weight(const FaultRow& row, NodeId target) const;
-  NodeId draw_node(Class& of, NodeId leader) const;
-  NodeId draw_target(Hits hits, Class& of, NodeId leader) const;
-  NodeOrder draw_order(Class& of, NodeId first) const;
-  void draw_details(Class& of, NodeId leader, Fault& fault) const;
-  void draw_partition(Class& of, NodeId leader, Fault& fault) const;
-  void draw_link(Class& of, NodeId leader, Fault& fault) const;
-  void draw_swizzle(Class& of, Fault& fault) const;
-  void draw_effect_crash(Class& of, Fault& fault) const;
+  Fault draw_targeted(NodeId triggering_node, NodeId leader);
+  [[nodiscard]] u32 targeted_weight(const FaultRow& row, NodeId target) const;
+  NodeId draw_node(ClassStreams& streams, NodeId leader) const;
+  NodeId draw_target(FaultTarget hits, ClassStreams& streams, NodeId leader) const;
+  NodeOrder draw_order(ClassStreams& streams, NodeId first) const;
+  void draw_details(ClassStreams& streams, NodeId leader, Fault& fault) const;
+  void draw_partition(ClassStreams& streams, NodeId leader, Fault& fault) const;
+  void draw_link(ClassStreams& streams, NodeId leader, Fault& fault) const;
+  void draw_swizzle(ClassStreams& streams, Fault& fault) const;
+  void draw_effect_crash(ClassStreams& streams, Fault& fault) const;
   void schedule_next(FaultClass kind, Schedule& schedule);
 
   FaultOptions options_;
@@ -108,7 +109,7 @@ class Faults {
   const System* system_ = nullptr;
   bool stopped_ = false;
   bool is_scripted_ = false;
-  Class classes_[kFaultClassCount];
+  ClassStreams classes_[kFaultClassCount];
   u64 counts_[kFaultClassCount] = {};
   std::vector<Prng> down_times_;  // indexed by node id - 1
   std::vector<NodeId> rotten_;    // nodes eligible for disk corruption, chosen at the start

@@ -22,11 +22,11 @@ struct OngoingFault {
 class OngoingFaults {
  public:
   /// Registers a fault and schedules its next event after `wait`.
-  void add(const OngoingFault& ongoing, Duration wait, Present present);
+  void add(const OngoingFault& ongoing, Duration wait, EventContext present);
   /// Replaces the fault at the given index and schedules its next event after `wait`.
-  void renew(u64 place, const OngoingFault& ongoing, Duration wait, Present present);
+  void renew(u64 place, const OngoingFault& ongoing, Duration wait, EventContext present);
   /// Blocks links for the duration of the fault.
-  void add_cuts(const Fault& fault, std::span<const Cut> cuts, Links& links, Present present);
+  void add_cuts(const Fault& fault, std::span<const Cut> cuts, Links& links, EventContext present);
   [[nodiscard]] OngoingFault at(u64 place) const { return ongoing_[place]; }
 
  private:

@@ -4,7 +4,8 @@ namespace snowflk::sim {
 namespace {
 
 /// The disk location of a payload byte, or nullopt if it does not exist or is not durable.
-std::optional<bitcask::RecordLocation> place_of(const SimNode& node, LogIndex index, u64 byte) {
+std::optional<bitcask::RecordLocation> payload_location(const SimNode& node, LogIndex index,
+                                                        u64 byte) {
   const raft::Raft* raft = node.raft();
   if (raft == nullptr || index < raft->log().first_index()) return std::nullopt;
   if (index > node.durable_index()) return std::nullopt;
@@ -31,7 +32,7 @@ void ScriptControls::crash(NodeId id, CrashKind kind, Unsynced unsynced, bool co
                            u8 under_way) {
   const Host& at = world_.host(id);
   if (!at.running && kind == CrashKind::process) return;
-  at.order_crash(
+  at.schedule_crash(
       {.kind = kind, .unsynced = unsynced, .comes_back = comes_back, .under_way = under_way},
       world_.schedule());
 }
@@ -54,7 +55,7 @@ void ScriptControls::restart(NodeId id, bool bootstrap, bool wrong_members) {
 }
 
 void ScriptControls::upgrade(NodeId id, i64 version, u8 under_way) {
-  const OrderedCrash crash{.comes_back = false, .under_way = under_way, .version = version};
+  const ScheduledCrash crash{.comes_back = false, .under_way = under_way, .version = version};
   order({.argument = crash.packed(), .node = id.value, .kind = EventKind::crash});
 }
 
@@ -66,8 +67,8 @@ void ScriptControls::resume(NodeId id) {
   if (world_.is_paused(id)) world_.host(id).resume(world_.schedule());
 }
 
-void ScriptControls::leave_out(NodeId id, LastingFault fault) {
-  SNOWFLK_ASSERT(fault != LastingFault::none);
+void ScriptControls::leave_out(NodeId id, PermanentFault fault) {
+  SNOWFLK_ASSERT(fault != PermanentFault::none);
   order({.argument = static_cast<u64>(fault), .node = id.value, .kind = EventKind::leave_out});
 }
 
@@ -111,7 +112,7 @@ void ScriptControls::cut(NodeId from, NodeId to, LinkState state) {
 }
 
 void ScriptControls::mend(NodeId from, NodeId to, ReleaseOrder order) {
-  world_.links().mend_link(from, to, order, world_.present());
+  world_.links().heal_link(from, to, order, world_.present());
 }
 
 void ScriptControls::isolate(NodeId id) {
@@ -120,7 +121,7 @@ void ScriptControls::isolate(NodeId id) {
 }
 
 void ScriptControls::rejoin(NodeId id, ReleaseOrder order) {
-  world_.links().mend_node(id, order, world_.present());
+  world_.links().heal_node(id, order, world_.present());
   if (world_.host(id).clients_cut) world_.host(id).cut_clients(false, world_.schedule());
 }
 
@@ -137,23 +138,23 @@ bool ScriptControls::shape(NetworkShape shape, const NodeOrder& order) {
   return true;
 }
 
-void ScriptControls::mend_all(ReleaseOrder order) {
-  world_.links().mend_all(order, world_.present());
-  for (Host& at : world_.lives().hosts()) {
+void ScriptControls::heal_all(ReleaseOrder order) {
+  world_.links().heal_all(order, world_.present());
+  for (Host& at : world_.supervisor().hosts()) {
     if (at.clients_cut) at.cut_clients(false, world_.schedule());
   }
 }
 
 // ---- Messages and streams -------------------------------------------------------------------
 
-void ScriptControls::deliver(u64 held, bool keep_copy, const Spoiling& spoiling) {
-  world_.links().deliver_held(held, keep_copy, spoiling, world_.schedule());
+void ScriptControls::deliver(u64 held, bool keep_copy, const FrameCorruption& corruption) {
+  world_.links().deliver_held(held, keep_copy, corruption, world_.schedule());
 }
 
-bool ScriptControls::hear_stream(NodeId id, NodeId peer, bool up) {
+bool ScriptControls::notify_connection(NodeId id, NodeId peer, bool up) {
   if (!world_.is_up(id)) return false;
   const bool can_connect = world_.can_connect(id, peer);
-  return world_.links().streams().hear(id, peer, up, can_connect, world_.schedule(), {});
+  return world_.links().streams().notify_now(id, peer, up, can_connect, world_.schedule(), {});
 }
 
 // ---- Clients --------------------------------------------------------------------------------
@@ -175,7 +176,7 @@ void ScriptControls::deliver_unheld() {
 
 bool ScriptControls::give_up(OperationId operation) {
   if (world_.history().operation(operation).outcome != Outcome::pending) return false;
-  order({.argument = operation.value, .kind = EventKind::client_patience});
+  order({.argument = operation.value, .kind = EventKind::client_timeout});
   return true;
 }
 
@@ -191,25 +192,27 @@ void ScriptControls::finish_disk(NodeId id, bitcask::Lane lane,
 }
 
 void ScriptControls::fill_disk(NodeId id, bool full) {
-  if (world_.host(id).lasting != LastingFault::disk_full) disk(id).set_full(full);
+  if (world_.host(id).lasting != PermanentFault::disk_full) disk(id).set_full(full);
 }
 
-bool ScriptControls::rot_entry(NodeId id, LogIndex index, u64 byte) {
-  const auto here = place_of(*world_.host(id).node, index, byte);
-  return here && disk(id).rot_at(file_of(*here), here->offset);
+bool ScriptControls::corrupt_entry(NodeId id, LogIndex index, u64 byte) {
+  const auto here = payload_location(*world_.host(id).node, index, byte);
+  return here && disk(id).flip_bit_at(file_of(*here), here->offset);
 }
 
-bool ScriptControls::blemish_entry(NodeId id, SectorFaultKind kind, LogIndex index, LogIndex other,
-                                   bool once) {
-  const auto here = place_of(*world_.host(id).node, index, 0);
+bool ScriptControls::inject_entry_fault(NodeId id, SectorFaultKind kind, LogIndex index,
+                                        LogIndex other, bool once) {
+  const auto here = payload_location(*world_.host(id).node, index, 0);
   if (!here) return false;
   if (kind == SectorFaultKind::misdirected_read || kind == SectorFaultKind::misdirected_write) {
-    const auto there = place_of(*world_.host(id).node, other, 0);
+    const auto there = payload_location(*world_.host(id).node, other, 0);
     return there &&
            disk(id).misdirect(kind, file_of(*here), here->offset, file_of(*there), there->offset);
   }
   constexpr u8 kWholePage = 0xff;
-  return disk(id).blemish_at(kind, file_of(*here), here->offset, kWholePage, once).has_value();
+  return disk(id)
+      .inject_sector_fault_at(kind, file_of(*here), here->offset, kWholePage, once)
+      .has_value();
 }
 
 bool ScriptControls::lose_file(NodeId id, bitcask::FileId file) {

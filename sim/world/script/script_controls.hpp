@@ -1,6 +1,6 @@
 // Manual control of a world for scripts: crashes, partitions, single messages and disk operations.
 //
-// Events requested here run before all other pending events (`World::step_ordered()`).
+// Events requested here run before all other pending events (`World::step_scripted()`).
 #pragma once
 
 #include "sim/world/world.hpp"
@@ -27,16 +27,18 @@ class ScriptControls {
   /// Ends the process of `id`, if it runs. The node has `version` from its next start on.
   void upgrade(NodeId id, i64 version, u8 under_way = kAllLanes);
   /// Disables automatic restarts until faults are healed.
-  void dismiss_supervisor() { world_.lives().dismiss_supervisor(); }
+  void disable_auto_restart() { world_.supervisor().disable_auto_restart(); }
   void pause(NodeId id);
   void resume(NodeId id);
   /// Arms a trigger that crashes the node at a named effect, such as a sync.
-  void arm_trap(const Trap& trap) { world_.lives().traps().arm(trap); }
-  void take_away(const Trap& trap) { world_.lives().traps().take_away(trap); }
+  void arm_crash_trigger(const CrashTrigger& trap) { world_.supervisor().traps().arm(trap); }
+  void remove_trigger(const CrashTrigger& trap) {
+    world_.supervisor().traps().remove_trigger(trap);
+  }
   /// Direct access, for system-specific faults.
   Host& host(NodeId id) { return world_.host(id); }
   /// Injects a permanent fault, which healing does not end. REQUIRES: `fault` is not `none`.
-  void leave_out(NodeId id, LastingFault fault);
+  void leave_out(NodeId id, PermanentFault fault);
 
   // ---- Time ----------------------------------------------------------------------------------
 
@@ -62,7 +64,7 @@ class ScriptControls {
   /// Undoes isolate().
   void rejoin(NodeId id, ReleaseOrder order = ReleaseOrder::drawn);
   /// Opens all links, and lets all clients reach their nodes.
-  void mend_all(ReleaseOrder order = ReleaseOrder::drawn);
+  void heal_all(ReleaseOrder order = ReleaseOrder::drawn);
   /// Partitions the nodes in the bitmask `side` (bit id - 1) from the rest.
   void split(u32 side);
   /// Creates a partial partition. Returns false if the cluster is too small for the topology.
@@ -78,15 +80,15 @@ class ScriptControls {
   void deliver_unheld();
   /// Delivers a held message. With `keep_copy`, a duplicate stays held under a new number. Only
   /// datagrams can be corrupted. REQUIRES: the message is held.
-  void deliver(u64 held, bool keep_copy = false, const Spoiling& spoiling = {});
+  void deliver(u64 held, bool keep_copy = false, const FrameCorruption& corruption = {});
   /// Discards a message. REQUIRES: the message is held.
   void drop(u64 held) { static_cast<void>(world_.links().holds().take(held)); }
   /// Puts peer connections under manual control: only crashes break them, and nodes learn of
-  /// changes only through `hear_stream()`.
+  /// changes only through `notify_connection()`.
   void hold_streams(bool held) { world_.links().streams().hold(held, world_.schedule(), {}); }
   /// Notifies `id` that its connection to `peer` is up or down. Returns false if `id` is down or
   /// already knows, or if the connection cannot be established.
-  bool hear_stream(NodeId id, NodeId peer, bool up);
+  bool notify_connection(NodeId id, NodeId peer, bool up);
 
   // ---- Clients -------------------------------------------------------------------------------
 
@@ -114,24 +116,26 @@ class ScriptControls {
   /// The next operation of this kind fails.
   void fail_next(NodeId id, DiskActionKind action) { disk(id).fail_next(action); }
   /// Limits the disk's capacity so that `bytes` of free space remain.
-  void leave_room(NodeId id, u64 bytes) {
+  void limit_free_space(NodeId id, u64 bytes) {
     DiskOptions options = disk(id).options();
     options.capacity_bytes = disk(id).used_bytes() + bytes;
     disk(id).set_options(options);
   }
   void fill_disk(NodeId id, bool full);
   /// Flips a bit of the payload of the durable entry at `index`. False: that byte is not on disk.
-  bool rot_entry(NodeId id, LogIndex index, u64 byte = 0);
+  bool corrupt_entry(NodeId id, LogIndex index, u64 byte = 0);
   /// Flips a bit of a file. False: there is no such byte.
-  bool rot_byte(NodeId id, bitcask::FileId file, u64 offset) {
-    return disk(id).rot_at(file, offset);
+  bool corrupt_byte(NodeId id, bitcask::FileId file, u64 offset) {
+    return disk(id).flip_bit_at(file, offset);
   }
   /// Injects a sector fault into the disk page of entry `index`. Misdirected I/O uses the page of
   /// entry `other`. Returns false if an entry is not on disk.
-  bool blemish_entry(NodeId id, SectorFaultKind kind, LogIndex index, LogIndex other,
-                     bool once = false);
+  bool inject_entry_fault(NodeId id, SectorFaultKind kind, LogIndex index, LogIndex other,
+                          bool once = false);
   /// Replays a recorded sector fault. Returns false if the page does not exist.
-  bool blemish_place(NodeId id, const DiskBlemished& told) { return disk(id).blemish_like(told); }
+  bool replay_page_fault(NodeId id, const SectorFaultInjected& recorded) {
+    return disk(id).replay_sector_fault(recorded);
+  }
   /// Deletes a file. Returns false if it does not exist. REQUIRES: the node is down.
   bool lose_file(NodeId id, bitcask::FileId file);
   /// Corrupts a file range. Returns false if it does not exist. REQUIRES: the node is down.
@@ -139,7 +143,7 @@ class ScriptControls {
   /// Erases the data directory. REQUIRES: the node is down.
   void wipe(NodeId id);
   /// Undoes sector faults and `lose_file()`, and restarts a node that may have seen them.
-  void lift_faults(NodeId id) { world_.host(id).mend_disk(world_.schedule()); }
+  void undo_transient_faults(NodeId id) { world_.host(id).heal_disk(world_.schedule()); }
   /// While `lies` is set, syncs report success without making data durable.
   void set_lying(NodeId id, bool lies) { disk(id).set_lying(lies); }
 

@@ -16,7 +16,7 @@ int handled = 0;
 
 TEST_CASE("an assertion that fails terminates the process, in release too") {
   const volatile int two = 2;
-  CHECK(signal_that_ends([&] { SNOWFLK_ASSERT(two == 3); }) == SIGABRT);
+  CHECK(terminating_signal([&] { SNOWFLK_ASSERT(two == 3); }) == SIGABRT);
 }
 
 TEST_CASE("an assertion that holds evaluates its condition once") {
@@ -26,7 +26,7 @@ TEST_CASE("an assertion that holds evaluates its condition once") {
 }
 
 TEST_CASE("the handler is called before the process ends") {
-  CHECK(signal_that_ends([] {
+  CHECK(terminating_signal([] {
           set_assert_handler([](const AssertInfo& info) {
             handled += 1;
             const bool says_what = std::string(info.expression) == "handled == 7";

@@ -18,20 +18,20 @@ TEST_CASE("changed keys equal a list in the order of their last changes") {
     ChangedKeys keys{seed};
     List model;
     const u64 hashes = 1 + prng.below(80);
-    for (u64 mark = 1; mark < 1000; ++mark) {
+    for (u64 last_write = 1; last_write < 1000; ++last_write) {
       const u64 hash = prng.below(hashes);
       const auto known = std::ranges::find(model, hash, &List::value_type::first);
-      REQUIRE(keys.mark_of(hash) == (known == model.end() ? 0 : known->second));
+      REQUIRE(keys.last_write_of(hash) == (known == model.end() ? 0 : known->second));
       if (known != model.end()) model.erase(known);
-      model.emplace_back(hash, mark);
-      keys.put({hash, mark});
+      model.emplace_back(hash, last_write);
+      keys.put({hash, last_write});
       REQUIRE(keys.size() == model.size());
       if (model.size() <= 1 + 2 * seed) continue;
-      REQUIRE(keys.take_oldest().mark == model.front().second);
+      REQUIRE(keys.take_oldest().last_write == model.front().second);
       model.erase(model.begin());
     }
     List listed;
-    keys.for_each([&](ChangedKeys::Row row) { listed.emplace_back(row.hash, row.mark); });
+    keys.for_each([&](ChangedKeys::Row row) { listed.emplace_back(row.hash, row.last_write); });
     CHECK(listed == model);
   }
 }
@@ -44,7 +44,7 @@ TEST_CASE("changed keys switch to SipHash for hashes that were chosen with their
     keys.clear();  // Must preserve the hash secret.
     for (u64 i = 1; i <= 100; ++i) keys.put({chosen(i), i});
     CHECK(keys.is_hardened() == (secret == 1));
-    for (u64 i = 1; i <= 100; ++i) REQUIRE(keys.mark_of(chosen(i)) == i);
+    for (u64 i = 1; i <= 100; ++i) REQUIRE(keys.last_write_of(chosen(i)) == i);
   }
 }
 

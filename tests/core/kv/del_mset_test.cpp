@@ -48,7 +48,7 @@ TEST_CASE("the deletions of a del_mset are among its keys, and have no values") 
   bitcask::store_le(command.data() + 8, deletions);
   const auto decoded = decode_command(command);
   REQUIRE_FALSE(decoded.has_value());
-  CHECK(decoded.error() == CommandFault::shape);
+  CHECK(decoded.error() == CommandDecodeError::shape);
 }
 
 }  // namespace

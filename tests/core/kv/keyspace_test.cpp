@@ -27,7 +27,7 @@ struct Store : Replica {
   /// The values of the reply, with spaces between them.
   std::string operator()(const std::string& line) {
     const auto payload = command_of(split(line, ' '));
-    const bool reads = machine().judge(payload, UINT16_MAX).access == machine::Access::read;
+    const bool reads = machine().classify(payload, UINT16_MAX).access == machine::Access::read;
     const auto reply = reads ? read(payload) : apply(payload);
     const auto view = machine::decode_reply(reply);
     REQUIRE(view);
@@ -55,9 +55,11 @@ struct Store : Replica {
   std::string watch(const std::string& key) {
     return "UNCHANGED " + key + " " + (*this)("SNOWFLK.WATCH " + key) + ";";
   }
-  void damage(std::string_view key) { records().put_unread(as_bytes(key), bitcask::kDamageMark); }
+  void damage(std::string_view key) {
+    records().put_uncached(as_bytes(key), bitcask::kCorruptValueLocation);
+  }
   bool is_damaged(std::string_view key) {
-    return records().find(as_bytes(key)).location == bitcask::kDamageMark;
+    return records().find(as_bytes(key)).location == bitcask::kCorruptValueLocation;
   }
 };
 
@@ -216,7 +218,7 @@ TEST_CASE("what depends on a damaged value is marked, and never guessed") {
   const std::string watched = db.watch("c");
   for (const char* key : {"a", "b", "c"}) db.damage(key);
   CHECK(db("DELIFEQ a 1").starts_with("ERR outcome unknown"));
-  CHECK(db.machine().all_needs(command_of({"MSETNX", "a", "2", "e", "2"})).size() == 1);
+  CHECK(db.machine().required_keys(command_of({"MSETNX", "a", "2", "e", "2"})).size() == 1);
   db("MSETNX a 2 e 2");
   db("RENAME b f");
   db.exec("GET c;GET d;SET g 1");
@@ -249,18 +251,18 @@ TEST_CASE("a scan returns each surviving key once, while the store grows and shr
   CHECK(std::set(seen.begin(), seen.end()).size() == 100);
 }
 
-struct WholeScan {
+struct FullScan {
   std::multiset<std::string> keys;
   std::size_t largest_reply = 0;  // in keys
   u64 largest_cursor = 0;
 };
 
 /// Scans `keys`, alternating between two replicas that got them in opposite orders.
-WholeScan scan_all(const std::multiset<std::string>& keys, const std::string& options) {
+FullScan scan_all(const std::multiset<std::string>& keys, const std::string& options) {
   std::array<Store, 2> stores{Store{}, Store{}};
   for (const std::string& key : keys) stores[0]("SET " + key + " 1");
   for (auto key = keys.rbegin(); key != keys.rend(); ++key) stores[1]("SET " + *key + " 1");
-  WholeScan scan;
+  FullScan scan;
   u64 cursor = 0;
   for (std::size_t call = 0; call == 0 || cursor != 0; ++call) {
     const std::string reply = stores[call % 2]("SCAN " + std::to_string(cursor) + " " + options);
@@ -278,7 +280,7 @@ TEST_CASE("a scan of keys with nearly equal hashes respects COUNT") {
   std::multiset<std::string> keys;
   for (u64 i = 0; i < 1000; ++i) keys.insert(testing::key_with_hash((i + 123'456) << 32));
   std::erase_if(keys, [](const std::string& key) { return key.contains(' '); });
-  const WholeScan scan = scan_all(keys, "COUNT 10");
+  const FullScan scan = scan_all(keys, "COUNT 10");
   CHECK((scan.keys == keys));
   CHECK(scan.largest_reply <= 36);
 }
@@ -287,7 +289,7 @@ TEST_CASE("a scan pages through colliding keys only if one reply cannot hold the
   const std::size_t padding = GENERATE(0U, 60'000U);
   std::multiset<std::string> keys{"a", "b", "c"};
   for (u64 i = 0; i < 130; ++i) keys.insert(sim::colliding_key(i, 130) + std::string(padding, 'k'));
-  const WholeScan scan = scan_all(keys, "COUNT 10");
+  const FullScan scan = scan_all(keys, "COUNT 10");
   CHECK((scan.keys == keys));
   CHECK(scan.largest_cursor >> 52 == (padding == 0 ? 0 : 1));  // Release 0.3 accepts only 0.
 }

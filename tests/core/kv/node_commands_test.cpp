@@ -72,7 +72,7 @@ TEST_CASE("invalid membership arguments are refused with a reason") {
   const std::string long_address(5000, 'a');
   CHECK(error_for({"RAFT.CHANGE", "address", "1", long_address}) == "ERR the change is too large");
   Call many{"RAFT.CHANGE"};
-  for (std::size_t i = 0; i < machine::MemberChange::kAtOnceMax; ++i) {
+  for (std::size_t i = 0; i < machine::MemberChange::kChangesPerCommandMax; ++i) {
     many.insert(many.end(), {"remove", "1"});
   }
   CHECK(machine::decode_node_command(of_service(many).value()).has_value());
@@ -104,9 +104,9 @@ TEST_CASE("sessions and changes are unknown before protocol version 5") {
   for (const Call& words : {Call{"SNOWFLK.CALL", "1", "1", "INCR", "n"}, Call{"RAFT.TRANSFER"},
                             Call{"SNOWFLK.SESSION", "OPEN"}}) {
     const auto command = of_service(words).value();
-    CHECK(replica.machine().judge(command, 4).access == machine::Access::malformed);
-    CHECK(replica.machine().judge(command, 5).access == machine::Access::write);
-    CHECK(replica.machine().judge(command, 5).since == 5);
+    CHECK(replica.machine().classify(command, 4).access == machine::Access::malformed);
+    CHECK(replica.machine().classify(command, 5).access == machine::Access::write);
+    CHECK(replica.machine().classify(command, 5).since == 5);
   }
 }
 
@@ -133,7 +133,7 @@ TEST_CASE("a call in a session that has ended never runs") {
               .starts_with("(error) NOSESSION "));
   }
   const auto read = of_service({"SNOWFLK.CALL", id, "3", "GET", "n"}).value();
-  CHECK(replica.machine().judge(read, 5).access == machine::Access::read);
+  CHECK(replica.machine().classify(read, 5).access == machine::Access::read);
   CHECK(Replica::shown(replica.read(read)) == "\"1\"");
 }
 

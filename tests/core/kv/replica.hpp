@@ -39,7 +39,7 @@ class Replica {
   /// Applies `payload` at the next index and returns the reply. Reads missing values from the log.
   std::vector<std::byte> apply(Bytes payload) {
     const LogIndex index = replica_.applied().next();
-    machine::EntryPlace place{.segment = 1, .offset = append(payload)};
+    machine::PayloadLocation place{.segment = 1, .offset = append(payload)};
     place.derived = derived_on_disk_;
     std::vector<std::byte> out;
     machine::ReplyWriter reply(out);
@@ -65,7 +65,7 @@ class Replica {
   /// Executes a command and returns the reply as redis-cli prints it.
   std::string call(const std::vector<std::string_view>& words) {
     const auto payload = command_of(words);
-    const machine::CommandInfo judged = replica_.machine().judge(payload, UINT16_MAX);
+    const machine::CommandInfo judged = replica_.machine().classify(payload, UINT16_MAX);
     const auto reply = judged.access == machine::Access::read ? read(payload) : apply(payload);
     return shown(reply);
   }
@@ -139,7 +139,7 @@ class Replica {
     }
   }
   void fetch(const bitcask::RecordLocation& location) {
-    if (location == bitcask::kDamageMark) return;
+    if (location == bitcask::kCorruptValueLocation) return;
     const auto found = bitcask::decode_record(Bytes{log_}.subspan(location.offset));
     REQUIRE(found.has_value());
     operands_.add(location, found->value);
@@ -154,7 +154,7 @@ class Replica {
   std::optional<machine::AdminCommand> order_;
   std::vector<std::byte> log_;
   std::vector<Unwritten> unwritten_;
-  std::vector<bitcask::DerivedDurable> derived_on_disk_;
+  std::vector<bitcask::DurableDerivedRecord> derived_on_disk_;
   u64 reads_ = 0;
 };
 

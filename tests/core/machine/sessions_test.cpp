@@ -23,8 +23,8 @@ struct SessionLog {
     index = index.next();
     sessions.record({.session = session, .sequence = sequence}, as_bytes(reply), index, time);
   }
-  [[nodiscard]] Verdict judge(u64 session, u64 sequence = 9) const {
-    return sessions.judge({.session = session, .sequence = sequence}, time);
+  [[nodiscard]] Verdict classify(u64 session, u64 sequence = 9) const {
+    return sessions.classify({.session = session, .sequence = sequence}, time);
   }
 };
 
@@ -32,17 +32,17 @@ TEST_CASE("a session knows its last call, and no call before it runs") {
   SessionLog log;
   const u64 id = log.open();
   const u64 other = log.open();
-  CHECK(log.judge(id, 1) == Verdict::is_new);
+  CHECK(log.classify(id, 1) == Verdict::is_new);
   log.record(id, 2, "two");
-  CHECK(log.judge(id, 1) == Verdict::outdated);
-  CHECK(log.judge(id, 2) == Verdict::repeated);
+  CHECK(log.classify(id, 1) == Verdict::outdated);
+  CHECK(log.classify(id, 2) == Verdict::repeated);
   CHECK(as_text(log.sessions.reply_of(id)) == "two");
-  CHECK(log.judge(id, 3) == Verdict::is_new);
-  CHECK(log.judge(other, 2) == Verdict::is_new);
-  CHECK(log.judge(id + 1) == Verdict::expired);
+  CHECK(log.classify(id, 3) == Verdict::is_new);
+  CHECK(log.classify(other, 2) == Verdict::is_new);
+  CHECK(log.classify(id + 1) == Verdict::expired);
   CHECK(log.sessions.close(id, log.time));
   CHECK_FALSE(log.sessions.close(id, log.time));
-  CHECK(log.judge(id, 2) == Verdict::expired);
+  CHECK(log.classify(id, 2) == Verdict::expired);
   CHECK(log.sessions.bytes() == 0);
 }
 
@@ -51,14 +51,14 @@ TEST_CASE("an idle session expires by log time, and no later bound revives it") 
   const u64 idle = log.open();
   const u64 busy = log.open();
   log.time.value += 50;
-  CHECK(log.judge(idle) == Verdict::is_new);
+  CHECK(log.classify(idle) == Verdict::is_new);
   log.record(busy, 1, "one");
   log.time.value += 1;
-  CHECK(log.judge(idle) == Verdict::expired);
+  CHECK(log.classify(idle) == Verdict::expired);
   log.bounds.idle_ms = 1'000'000;
   log.open();
-  CHECK(log.judge(idle) == Verdict::expired);
-  CHECK(log.judge(busy, 1) == Verdict::repeated);
+  CHECK(log.classify(idle) == Verdict::expired);
+  CHECK(log.classify(busy, 1) == Verdict::repeated);
   CHECK(log.sessions.size() == 2);
 }
 
@@ -69,8 +69,8 @@ TEST_CASE("above the session limit, the least recently used sessions expire") {
   log.open();
   log.record(first, 1, "one");
   log.open();
-  CHECK(log.judge(second) == Verdict::expired);
-  CHECK(log.judge(first, 1) == Verdict::repeated);
+  CHECK(log.classify(second) == Verdict::expired);
+  CHECK(log.classify(first, 1) == Verdict::repeated);
   for (int i = 0; i < 100; ++i) log.open();
   CHECK(log.sessions.size() == 3);
 }
@@ -81,10 +81,10 @@ TEST_CASE("above the byte limit, only the most recently used session is sure to 
   const u64 second = log.open();
   log.record(first, 1, "1234");
   log.record(second, 1, "5678");
-  CHECK(log.judge(first, 1) == Verdict::repeated);
+  CHECK(log.classify(first, 1) == Verdict::repeated);
   log.record(second, 2, "more than the bound");
-  CHECK(log.judge(first, 1) == Verdict::expired);
-  CHECK(log.judge(second, 2) == Verdict::repeated);
+  CHECK(log.classify(first, 1) == Verdict::expired);
+  CHECK(log.classify(second, 2) == Verdict::repeated);
   CHECK(log.sessions.bytes() == 19);
 }
 
@@ -105,8 +105,8 @@ TEST_CASE("sessions that are saved and loaded continue like the original") {
   CHECK(as_text(log.sessions.reply_of(first)) == "four");
   SECTION("in time") { log.time.value += 45; }
   SECTION("in the order of their use") { log.open(); }
-  CHECK(log.judge(first, 4) == Verdict::repeated);
-  CHECK(log.judge(second) == Verdict::expired);
+  CHECK(log.classify(first, 4) == Verdict::repeated);
+  CHECK(log.classify(second) == Verdict::expired);
   CHECK_FALSE(Sessions::load(Bytes{saved}.first(saved.size() - 1)));
   CHECK_FALSE(Sessions::load(Bytes{saved}.first(1)));
 }

@@ -133,9 +133,10 @@ void BenchCluster::boot(u32 node) {
   boots_ += 1;
   const auto files = booting.disk.files();
   std::vector<std::byte> ids(bitcask::kIdsFileBytes);
-  encode_ids(bitcask::agreed_ids({.cluster = booting.options.cluster, .node = booting.options.self},
-                                 booting.options.voters),
-             ids);
+  encode_ids(
+      bitcask::bootstrapped_ids({.cluster = booting.options.cluster, .node = booting.options.self},
+                                booting.options.voters),
+      ids);
   // Directory IDs start out agreed, and are not written to a file until they change.
   std::vector<std::byte> stored;
   for (const auto& [file, bytes] : booting.disk.contents()) {

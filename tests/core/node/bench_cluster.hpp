@@ -68,9 +68,10 @@ std::size_t events_of(const Host& host) {
 }
 
 /// The number of snapshot transfers that the node aborted for reason `why`.
-inline std::size_t given_up(const Host& host, node::Hindrance why) {
+inline std::size_t given_up(const Host& host, node::SnapshotAbortReason why) {
   return static_cast<std::size_t>(std::ranges::count_if(host.events, [&](const node::Event& event) {
-    const auto* given = std::get_if<node::InstallGivenUp>(std::get_if<node::NodeEvent>(&event));
+    const auto* given =
+        std::get_if<node::SnapshotSendAborted>(std::get_if<node::NodeEvent>(&event));
     return given != nullptr && given->why == why;
   }));
 }

@@ -23,7 +23,7 @@ TEST_CASE("committed entries wait while the values that others have computed fil
   cluster.elect();
   u64 most = 0;
   cluster.host(1).fails_before = [&](const bitcask::DiskAction&) {
-    most = std::max(most, cluster.node(1).store().derived_load());
+    most = std::max(most, cluster.node(1).store().buffered_derived_bytes());
     return false;
   };
   node::RequestId last;

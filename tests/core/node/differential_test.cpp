@@ -154,7 +154,7 @@ TEST_CASE("the one log equals a map with a log and snapshots") {
     return std::ranges::all_of(std::array{"crashes", "merges", "installs", "truncations"},
                                [&](const char* what) { return both.counts[what] > 0; });
   };
-  const u64 wanted = testing::cases_of(10'000, 200'000, 10'000'000);
+  const u64 wanted = testing::iteration_count(10'000, 200'000, 10'000'000);
   while (both.counts["commands"] < wanted || !has_met_all()) {
     REQUIRE(both.counts["commands"] < wanted + 200'000);
     both.write();

@@ -76,7 +76,7 @@ class Life {
   void merge() {
     step(node::Compact{});
     settle();
-    REQUIRE(!node_.store().counted().merged.empty());
+    REQUIRE(!node_.store().durable_manifest().merged.empty());
     REQUIRE(state() == kStateAfter[at_.most]);
   }
   [[nodiscard]] const Crashed& at() const { return at_; }
@@ -130,7 +130,7 @@ class Life {
         step(node::ReadDone{.id = read.id, .bytes = at_.disk.read(read)});
       } else if (!at_.disk.idle(lane)) {
         const bool watched = after_ && !(only_start_ && ran_);
-        step(node::DiskDone{.lane = lane, .up_to = at_.disk.let_through(lane)});
+        step(node::DiskDone{.lane = lane, .up_to = at_.disk.execute_next(lane)});
         if (watched) after_(at_);
       } else if (effects_.deadline == Instant{}) {
         step(node::DeadlinePassed{});
@@ -232,13 +232,13 @@ class CrashSearch {
   std::set<u64> tried_;  // disk states whose power cut outcomes were all tried
 };
 
-bool is_long_run() { return testing::cases_of(0, 0, 1) == 1; }
+bool is_long_run() { return testing::iteration_count(0, 0, 1) == 1; }
 
 TEST_CASE("every power cut of a node that writes, merges and recovers") {
   Life first{Crashed{}, {}};
   first.write_next();
   const Life second{first.at(), {}};  // It leaves that write in a segment that can be merged.
-  const std::string plan(testing::cases_of(1, 2, 3), 'P');
+  const std::string plan(testing::iteration_count(1, 2, 3), 'P');
   CrashSearch search{Reach::merge};
   Life third{second.at(), search.crashes(plan)};
   while (third.at().most < kScript.size()) third.write_next();
@@ -247,7 +247,7 @@ TEST_CASE("every power cut of a node that writes, merges and recovers") {
 }
 
 TEST_CASE("every two kills and a power cut, with the last batch alone in its segment") {
-  const std::string_view plan = testing::cases_of(0, 1, 1) == 0 ? "KP" : "KKP";
+  const std::string_view plan = testing::iteration_count(0, 1, 1) == 0 ? "KP" : "KKP";
   CrashSearch search{Reach::start};
   Life life{Crashed{}, {}};
   life.write_next();

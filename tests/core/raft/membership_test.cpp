@@ -35,7 +35,7 @@ bool is_leader(const RaftCluster& cluster, NodeId id) {
 }
 
 /// Whether `id` asks for pre-votes when its election timeout has passed.
-bool stands_at_timeout(RaftCluster& cluster, NodeId id) {
+bool campaigns_at_timeout(RaftCluster& cluster, NodeId id) {
   cluster.time_out(id);
   return cluster.server(id).role() != raft::Role::follower;
 }
@@ -59,7 +59,7 @@ TEST_CASE("a learner gets the log, and neither campaigns nor counts for a commit
   cluster.settle();
   CHECK(cluster.server(n3).log().last_index() == cluster.server(n1).log().last_index());
   CHECK_FALSE(has_committed_all(cluster, n1));
-  CHECK_FALSE(stands_at_timeout(cluster, n3));
+  CHECK_FALSE(campaigns_at_timeout(cluster, n3));
   cluster.campaign(n3);
   CHECK(cluster.server(n3).role() == raft::Role::follower);
 }
@@ -194,7 +194,7 @@ TEST_CASE(
   CHECK((is_leader(cluster, n2) || is_leader(cluster, n3)));
   cluster.run(milliseconds(400));
   CHECK_FALSE(is_leader(cluster, n1));
-  CHECK_FALSE(stands_at_timeout(cluster, n1));
+  CHECK_FALSE(campaigns_at_timeout(cluster, n1));
 }
 
 TEST_CASE("a removed leader whose transfer fails steps down") {
@@ -310,7 +310,7 @@ TEST_CASE("a change is refused if the old and the new members are too many") {
 TEST_CASE("a server that started empty votes only for logs with the entry that admitted it") {
   RaftCluster cluster{3};
   cluster.settings(n1).require_entry(LogIndex{5}, Term{2});
-  CHECK_FALSE(stands_at_timeout(cluster, n1));
+  CHECK_FALSE(campaigns_at_timeout(cluster, n1));
   cluster.receive(n1, n2, raft::PreVote{Term{3}, LogIndex{4}, Term{2}});
   CHECK_FALSE(cluster.last<raft::PreVoteReply>(n1, n2)->vote_granted);
   cluster.receive(n1, n2, raft::RequestVote{Term{3}, LogIndex{9}, Term{1}});

@@ -74,7 +74,7 @@ TEST_CASE("a reply to a read round does not wait for entries that the follower i
   cluster.propose(n1);
   cluster.read(n1, ReadId{1});
   cluster.deliver_round();
-  REQUIRE(cluster.writes_under_way(n2) == 1);
+  REQUIRE(cluster.writes_in_flight(n2) == 1);
   REQUIRE(cluster.last<ReadRoundReply>(n2, n1) != nullptr);
   CHECK(cluster.last<raft::AppendEntriesReply>(n2, n1) == nullptr);
   cluster.deliver_round();

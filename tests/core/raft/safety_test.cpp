@@ -46,7 +46,7 @@ TEST_CASE("long walks meet elections, truncations and commits, and Figure 3 hold
   std::size_t leaders = 0;
   std::size_t truncations = 0;
   std::size_t committed = 0;
-  const u64 walks = cases_of(100, 1000, 1000);
+  const u64 walks = iteration_count(100, 1000, 1000);
   for (u64 seed = 1; seed <= walks; ++seed) {
     CAPTURE(seed);
     Prng random{seed, 0, 0};
@@ -69,7 +69,7 @@ TEST_CASE("Figure 3 holds while members change and leaders transfer leadership")
   std::size_t joint = 0;
   std::size_t transfers = 0;
   std::size_t truncations = 0;
-  const u64 walks = cases_of(100, 500, 2000);
+  const u64 walks = iteration_count(100, 500, 2000);
   for (u64 seed = 1; seed <= walks; ++seed) {
     CAPTURE(seed);
     Prng random{seed, 0, 0};
@@ -79,7 +79,7 @@ TEST_CASE("Figure 3 holds while members change and leaders transfer leadership")
     RaftWalk walk{static_cast<u32>(1 + random.below(4)) + newcomers, options, newcomers};
     for (int i = 0; i < 2000; ++i) {
       walk.step(random.next());
-      if (random.below(20) == 0) walk.operate(random.next());
+      if (random.below(20) == 0) walk.admin_step(random.next());
     }
     walk.heal();
     REQUIRE(outcome(walk) == "holds");

@@ -47,7 +47,7 @@ struct Pile {
 };
 
 /// Records the last reply as a string.
-class Heard final : public Answer {
+class CapturedAnswer final : public Answer {
  public:
   void done() override { said = "done"; }
   void nothing() override { said = "nothing"; }
@@ -58,24 +58,24 @@ class Heard final : public Answer {
   std::string said;
 };
 
-std::string keep(Bounded& machine, std::size_t bytes, i64 time_ms = 0) {
-  Heard heard;
+std::string keep(BoundedState& machine, std::size_t bytes, i64 time_ms = 0) {
+  CapturedAnswer heard;
   REQUIRE(machine.apply(0, encode(Keep{std::string(bytes, 'x')}), Context::at(1, time_ms), heard));
   return heard.said;
 }
-std::string replace(Bounded& machine, std::size_t bytes, i64 time_ms) {
-  Heard heard;
+std::string replace(BoundedState& machine, std::size_t bytes, i64 time_ms) {
+  CapturedAnswer heard;
   const std::string fields = encode(Replace{std::string(bytes, 'y')});
   REQUIRE(machine.apply(3, fields, Context::at(1, time_ms), heard));
   return heard.said;
 }
-std::string saved(const Bounded& machine) {
+std::string saved(const BoundedState& machine) {
   std::string bytes;
   machine.save(bytes);
   return bytes;
 }
-void drop(Bounded& machine) {
-  Heard heard;
+void drop(BoundedState& machine) {
+  CapturedAnswer heard;
   REQUIRE(machine.apply(1, {}, {}, heard));
   CHECK(heard.said == "done");
 }
@@ -83,15 +83,15 @@ void drop(Bounded& machine) {
 constexpr std::size_t kMebibyte = 1 << 20;
 
 /// A state with a bound of 4,000 bytes, in a cluster of `version`.
-Bounded small_pile(u16 version) {
-  Bounded machine{type_of<Pile>()};
+BoundedState small_pile(u16 version) {
+  BoundedState machine{type_of<Pile>()};
   machine.set_bound(4000);
   machine.begin_version(version);
   return machine;
 }
 /// Like small_pile(), but filled with 100-byte strings until one is rejected.
-Bounded full_pile(u16 version) {
-  Bounded machine = small_pile(version);
+BoundedState full_pile(u16 version) {
+  BoundedState machine = small_pile(version);
   while (!keep(machine, 100).starts_with("OOM ")) {
   }
   return machine;
@@ -100,7 +100,7 @@ Bounded full_pile(u16 version) {
 }  // namespace
 
 TEST_CASE("a state that is too large takes only commands that add nothing") {
-  Bounded machine{type_of<Pile>()};
+  BoundedState machine{type_of<Pile>()};
   machine.begin_version(GENERATE(u16{4}, u16{5}));
   std::string said;
   int kept = 0;
@@ -112,12 +112,12 @@ TEST_CASE("a state that is too large takes only commands that add nothing") {
   CHECK(kept <= 21);  // The size is measured after each quarter of the limit.
   CHECK(said.find("the state of Pile has ") != std::string::npos);
   CHECK(keep(machine, 1).starts_with("OOM "));
-  Heard heard;
+  CapturedAnswer heard;
   REQUIRE(machine.state().read(2, {}, heard));
   CHECK(heard.said == std::to_string(kept));
 
   // A copy must behave like the original, because the simulator copies nodes.
-  Bounded copy = machine;
+  BoundedState copy = machine;
   CHECK(keep(copy, 1).starts_with("OOM "));
   while (kept > 15) {
     drop(machine);
@@ -130,7 +130,7 @@ TEST_CASE("a state that is too large takes only commands that add nothing") {
 TEST_CASE("records of the log may take more than a state in memory") {
   using Texts = Map<std::int32_t, std::string>;
   const AnyType& type = type_of<Texts>();
-  Bounded machine{type};
+  BoundedState machine{type};
   const auto named = [&](std::string_view name) {
     const auto& commands = type.commands();
     const auto found = std::ranges::find(commands, name, &CommandShape::name);
@@ -143,15 +143,15 @@ TEST_CASE("records of the log may take more than a state in memory") {
     const std::string word = std::to_string(key);
     const std::string_view words[] = {word, text};
     REQUIRE(type.encode(named("put"), words, fields) == 2);
-    Heard heard;
+    CapturedAnswer heard;
     REQUIRE(machine.apply(named("put"), fields, {}, heard));
     CHECK(heard.said == "done");
   }
 }
 
 TEST_CASE("a command with other fields changes nothing, however large the state is") {
-  Bounded machine{type_of<Pile>()};
-  Heard heard;
+  BoundedState machine{type_of<Pile>()};
+  CapturedAnswer heard;
   CHECK(!machine.apply(0, "x", {}, heard));
   while (!keep(machine, kMebibyte).starts_with("OOM ")) {
   }
@@ -160,14 +160,14 @@ TEST_CASE("a command with other fields changes nothing, however large the state 
 }
 
 TEST_CASE("a state that was saved and loaded after any command decides like the original") {
-  Bounded original = small_pile(5);
+  BoundedState original = small_pile(5);
   std::string bytes = saved(original);
   int refused = 0;
   for (i64 step = 0; step < 400; ++step) {
-    Bounded restarted = small_pile(4);
+    BoundedState restarted = small_pile(4);
     REQUIRE(restarted.load(bytes));
     const auto size = static_cast<std::size_t>(step * 37 % 150);
-    const auto run = [&](Bounded& machine) {
+    const auto run = [&](BoundedState& machine) {
       if (step % 5 == 4) drop(machine);
       return step % 2 == 0 ? keep(machine, size + 200, step * 90)
                            : replace(machine, size, step * 90);
@@ -183,13 +183,13 @@ TEST_CASE("a state that was saved and loaded after any command decides like the 
 
 TEST_CASE(
     "replicas that have lost their count agree from the entry that begins protocol version 5") {
-  Bounded original = full_pile(4);
+  BoundedState original = full_pile(4);
   std::string by_place;
-  original.save_by_place(by_place);
-  Bounded restarted = small_pile(4);
-  REQUIRE(restarted.load_by_place(by_place));
+  original.save_positional(by_place);
+  BoundedState restarted = small_pile(4);
+  REQUIRE(restarted.load_positional(by_place));
   // Until then, it behaves like a member on protocol version 4.
-  Bounded early = restarted;
+  BoundedState early = restarted;
   CHECK(!keep(early, 100).starts_with("OOM "));
 
   original.begin_version(5);
@@ -199,7 +199,7 @@ TEST_CASE(
 }
 
 TEST_CASE("past the bound, few commands cost a copy of the state") {
-  Bounded machine = full_pile(5);
+  BoundedState machine = full_pile(5);
   const int before = RepairSource::count();
   for (i64 time_ms = 0; time_ms < 2500; time_ms += 10) {
     REQUIRE(keep(machine, 100, time_ms).starts_with("OOM "));
@@ -210,14 +210,14 @@ TEST_CASE("past the bound, few commands cost a copy of the state") {
 
 TEST_CASE("a rejection is cached for a second, for same-type commands at least as long") {
   // Strings of 5,000, 100 and 10 bytes were stored under a higher size limit.
-  Bounded machine{type_of<Pile>()};
+  BoundedState machine{type_of<Pile>()};
   for (const std::size_t bytes : {5000U, 100U, 10U}) keep(machine, bytes);
   machine.set_bound(4000);
   machine.begin_version(5);
   REQUIRE(replace(machine, 50, 0).starts_with("OOM "));
   drop(machine);
   CHECK(replace(machine, 90, 999).starts_with("OOM "));
-  Bounded later = machine;
+  BoundedState later = machine;
   CHECK(replace(later, 90, 1000) == "done");
   CHECK(replace(machine, 49, 999) == "done");
 }

@@ -27,9 +27,9 @@ struct Box {
 
 template <class T>
 std::string saved_box(const T& content) {
-  Bounded machine{type_of<Box<T>>()};
-  REQUIRE(machine.load_by_place(encode(Box<T>{content})));
-  machine.begin_version(machine::kWholeStateSince);
+  BoundedState machine{type_of<Box<T>>()};
+  REQUIRE(machine.load_positional(encode(Box<T>{content})));
+  machine.begin_version(machine::kFullStateMinVersion);
   std::string bytes;
   machine.save(bytes);
   return bytes;
@@ -38,7 +38,8 @@ std::string saved_box(const T& content) {
 /// The error from loading a saved Box<Before> as a Box<Now>, or an empty string.
 template <class Before, class Now>
 std::string refusal_of() {
-  const machine::Loaded loaded = Bounded{type_of<Box<Now>>()}.load(saved_box(Before{}));
+  const machine::LoadedScenario loaded =
+      BoundedState{type_of<Box<Now>>()}.load(saved_box(Before{}));
   return loaded ? std::string{} : loaded.error();
 }
 
@@ -80,10 +81,10 @@ TEST_CASE("fields that only changed places are found by name, and give the same 
   plan.parts.push_back({.names = {}, .home = {5, 6}, .parts = {}});
   const std::string bytes = saved_box(plan);
 
-  Bounded machine{type_of<Box<swapped::Plan>>()};
+  BoundedState machine{type_of<Box<swapped::Plan>>()};
   REQUIRE(machine.load(bytes));
   std::string text;
-  machine.save_by_place(text);
+  machine.save_positional(text);
   Box<swapped::Plan> box;
   REQUIRE(decode(text, box));
   CHECK(box.content.home.x == 3);
@@ -152,7 +153,7 @@ TEST_CASE("a snapshot keeps the sign of a zero, which apply() can see") {
 
 TEST_CASE("a saved state that is cut short is refused") {
   const std::string bytes = saved_box(std::string{"abc"});
-  Bounded machine{type_of<Box<std::string>>()};
+  BoundedState machine{type_of<Box<std::string>>()};
   CHECK(!machine.load(bytes.substr(0, bytes.size() - 1)));
   CHECK(!machine.load(bytes.substr(0, 20)));
   CHECK(!machine.load({}));

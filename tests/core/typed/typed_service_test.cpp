@@ -60,7 +60,7 @@ class Desk {
   }
 
   std::string run(Bytes payload) {
-    const machine::CommandInfo judged = replica_.judge(payload, UINT16_MAX);
+    const machine::CommandInfo judged = replica_.classify(payload, UINT16_MAX);
     std::vector<std::byte> out;
     machine::ReplyWriter reply{out};
     const machine::LoadedValues given{operands_, wanted_};

@@ -13,7 +13,7 @@ namespace {
 /// One replica of `State`, in a cluster on protocol version 5.
 template <class State>
 struct Running5 {
-  Running5() { state.begin_version(machine::kWholeStateSince); }
+  Running5() { state.begin_version(machine::kFullStateMinVersion); }
 
   /// The reply in RESP, without its last line break.
   std::string call(std::initializer_list<std::string_view> words) {
@@ -33,11 +33,12 @@ struct Running5 {
     return std::string{as_text(Bytes{resp}.first(resp.size() - 2))};
   }
   std::string switch_to(u32 version, bool anew = false) {
-    const machine::Loaded switched = state.switch_to({version, anew}, Context::at(++index, 0));
+    const machine::LoadedScenario switched =
+        state.switch_to({version, anew}, Context::at(++index, 0));
     return switched ? "" : switched.error();
   }
   std::string load(const std::string& bytes) {
-    const machine::Loaded loaded = state.load(bytes);
+    const machine::LoadedScenario loaded = state.load(bytes);
     return loaded ? "" : loaded.error();
   }
   [[nodiscard]] std::string saved() const {
@@ -47,7 +48,7 @@ struct Running5 {
   }
 
   std::unique_ptr<kv::Service> service = make_service(type_of<State>());
-  Versioned state{Program{type_of<State>()}};
+  VersionedState state{SupportedVersions{type_of<State>()}};
   u64 index = 0;
 };
 
@@ -107,8 +108,8 @@ TEST_CASE("an upgrade that throws changes nothing") {
 }
 
 TEST_CASE("a state that an earlier program has saved without its version has version 1") {
-  Bounded earlier{type_of<till::V1>()};
-  earlier.begin_version(machine::kWholeStateSince);
+  BoundedState earlier{type_of<till::V1>()};
+  earlier.begin_version(machine::kFullStateMinVersion);
   std::string saved;
   earlier.save(saved);
   Running5<till::V2> newer;
@@ -201,12 +202,12 @@ TEST_CASE("programs are compared in the version that the other one names") {
   const AnyType* const both = &type_of<till::V2>();
   const std::string first = describe(*both, 1);
   const std::string second = describe(*both, 2);
-  CHECK(!program_difference(both, first, Growth::refused));
-  CHECK(!program_difference(both, second, Growth::refused));
-  CHECK(program_difference(both, second + "extra\n", Growth::refused));
+  CHECK(!type_mismatch(both, first, Growth::refused));
+  CHECK(!type_mismatch(both, second, Growth::refused));
+  CHECK(type_mismatch(both, second + "extra\n", Growth::refused));
   CHECK(is_other_version(&type_of<till::V1>(), second));
   CHECK(!is_other_version(&type_of<FirstClock>(), second));
-  CHECK(program_difference(&type_of<FirstClock>(), second, Growth::allowed) ==
+  CHECK(type_mismatch(&type_of<FirstClock>(), second, Growth::allowed) ==
         "it replicates Till version 2, but this program replicates FirstClock");
 }
 

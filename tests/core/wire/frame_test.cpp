@@ -130,23 +130,24 @@ std::vector<std::pair<std::string, std::string>> frames_of_whole_raft() {
                                 .begun = true,
                                 .asks = true,
                                 .members = as_bytes("a")};
-  return {{sent(raft::TimeoutNow{Term{3}}), "15 0300000000000000"},
-          {kind_and_body(frame_of(Compared{LogIndex{7}, 9, as_bytes("12345678"), LogIndex{4}})),
-           "27 070000000000000009000000000000000800000031323334353637380400000000000000"},
-          {kind_and_body(frame_of(directories)),
-           "30 0300000000000000070000000000000002000000000000000400000000000000"
-           "0900000000000000010000010100000061"},
-          {sent(raft::TransferVote{Term{3}, LogIndex{7}, Term{2}}),
-           "33 030000000000000007000000000000000200000000000000"},
-          {sent(raft::LeaseRequest{Term{3}, Instant{7}, Duration{9}}),
-           "34 030000000000000007000000000000000900000000000000"},
-          {sent(raft::LeaseGrant{Term{3}, Instant{7}, Duration{9}}),
-           "35 030000000000000007000000000000000900000000000000"},
-          {kind_and_body(frame_of(Report{true, as_bytes("abc")})), "36 0103000000616263"},
-          {kind_and_body(frame_of(TypeVersion{2, 9, true})), "37 02000000090000000000000001"},
-          {kind_and_body(frame_of(ClockReading{WallTime{9}, true})), "38 090000000000000001"},
-          {kind_and_body(frame_of(ClockProbe{Term{2}, Instant{3}, WallTime{9}, true})),
-           "39 02000000000000000300000000000000090000000000000001"}};
+  return {
+      {sent(raft::TimeoutNow{Term{3}}), "15 0300000000000000"},
+      {kind_and_body(frame_of(ComparisonResult{LogIndex{7}, 9, as_bytes("12345678"), LogIndex{4}})),
+       "27 070000000000000009000000000000000800000031323334353637380400000000000000"},
+      {kind_and_body(frame_of(directories)),
+       "30 0300000000000000070000000000000002000000000000000400000000000000"
+       "0900000000000000010000010100000061"},
+      {sent(raft::TransferVote{Term{3}, LogIndex{7}, Term{2}}),
+       "33 030000000000000007000000000000000200000000000000"},
+      {sent(raft::LeaseRequest{Term{3}, Instant{7}, Duration{9}}),
+       "34 030000000000000007000000000000000900000000000000"},
+      {sent(raft::LeaseGrant{Term{3}, Instant{7}, Duration{9}}),
+       "35 030000000000000007000000000000000900000000000000"},
+      {kind_and_body(frame_of(Report{true, as_bytes("abc")})), "36 0103000000616263"},
+      {kind_and_body(frame_of(TypeVersion{2, 9, true})), "37 02000000090000000000000001"},
+      {kind_and_body(frame_of(ClockReading{WallTime{9}, true})), "38 090000000000000001"},
+      {kind_and_body(frame_of(ClockProbe{Term{2}, Instant{3}, WallTime{9}, true})),
+       "39 02000000000000000300000000000000090000000000000001"}};
 }
 
 // A change here is a new version of the protocol: see "Versions" in docs/build-on/FORMAT.md.
@@ -183,7 +184,7 @@ TEST_CASE("each kind of frame has the number and the encoding that other version
   check(kind_and_body(frame_of(Introduction{
             .term = Term{3}, .as_of = LogIndex{2}, .begun = true, .early = false, .ids = ids})),
         "22 030000000000000002000000000000000100080000000505050505050505");
-  check(kind_and_body(frame_of(Replicates{.type = as_bytes("abc")})), "23 03000000616263");
+  check(kind_and_body(frame_of(ReplicatedTypeInfo{.type = as_bytes("abc")})), "23 03000000616263");
   check(kind_and_body(frame_of(InstallSnapshot{.term = Term{3},
                                                .last_included_index = LogIndex{7},
                                                .last_included_term = Term{2},
@@ -204,15 +205,15 @@ TEST_CASE("each kind of frame has the number and the encoding that other version
         "18 090000000000000003000000000000000500000000000000");
   check(kind_and_body(frame_of(RebuildReply{9, Term{3}, LogIndex{7}})),
         "19 090000000000000003000000000000000700000000000000");
-  check(kind_and_body(frame_of(Room{.full = true})), "24 01");
+  check(kind_and_body(frame_of(DiskSpaceStatus{.full = true})), "24 01");
   check(kind_and_body(frame_of(Compare{LogIndex{7}, 9})), "25 07000000000000000900000000000000");
   check(kind_and_body(frame_of(CompareReply{LogIndex{7}, 9, 5})),
         "26 070000000000000009000000000000000500000000000000");
   check(kind_and_body(frame_of(Acknowledged{Term{3}, LogIndex{7}, Term{2}})),
         "28 030000000000000007000000000000000200000000000000");
-  check(kind_and_body(frame_of(Behind{LogIndex{7}, Term{3}, 9})),
+  check(kind_and_body(frame_of(FollowerBehind{LogIndex{7}, Term{3}, 9})),
         "31 070000000000000003000000000000000900000000000000");
-  check(kind_and_body(frame_of(NoRoom{.for_snapshot = true})), "32 01");
+  check(kind_and_body(frame_of(NoDiskSpace{.for_snapshot = true})), "32 01");
   const InstallSnapshot piece{Term{3}, LogIndex{7}, Term{2}, 1, false, as_bytes("a")};
   check(kind_and_body(frame_of(InstallState{.part = piece, .offset = 4, .hash = 9})),
         "29 03000000000000000700000000000000020000000000000001000000000000000001000000"
@@ -336,7 +337,7 @@ TEST_CASE("a reader of an earlier protocol version refuses the entry that begins
   const auto earlier = decode(kCluster, frame, kFrameMinor - 1);
   REQUIRE_FALSE(earlier);
   CHECK(earlier.error() == FrameFault::entry);
-  CHECK_FALSE(ends_stream(FrameFault::entry));
+  CHECK_FALSE(must_close_stream(FrameFault::entry));
 }
 
 TEST_CASE("a configuration entry needs protocol version 5 and a valid payload") {
@@ -494,11 +495,11 @@ TEST_CASE("the length of the next frame in a stream is known as soon as its head
 }
 
 TEST_CASE("an unknown kind of frame does not end the stream, but any other fault does") {
-  CHECK_FALSE(ends_stream(FrameFault::kind));
+  CHECK_FALSE(must_close_stream(FrameFault::kind));
   for (const FrameFault fault :
        {FrameFault::too_short, FrameFault::too_long, FrameFault::magic, FrameFault::version,
         FrameFault::cluster, FrameFault::checksum, FrameFault::body, FrameFault::sender}) {
-    CHECK(ends_stream(fault));
+    CHECK(must_close_stream(fault));
   }
 }
 

@@ -1,7 +1,7 @@
 // Users and certificates for tests.
 #pragma once
 
-#include "real/access/authority.hpp"
+#include "real/access/certificate_authority.hpp"
 #include "real/access/secrets.hpp"
 
 namespace snowflk::real::test {
@@ -20,7 +20,7 @@ inline const std::string kThreeUsers =
 inline TlsFiles certify(const std::string& directory, u64 cluster, u32 node, int days = 1) {
   auto request = CertificateRequest::for_node({{cluster}, {node}});
   request.days = days;
-  static_cast<void>(make_authority(directory).value());
+  static_cast<void>(create_ca(directory).value());
   return issue_certificate(directory, request).value();
 }
 

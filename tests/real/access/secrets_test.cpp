@@ -14,9 +14,9 @@ TEST_CASE("a hash has a salt of its own, and accepts only its password") {
   CHECK(hash.accepts("sesame"));
   CHECK(!hash.accepts("sesam"));
   CHECK(!PasswordHash::parse("scrypt:40" + kSesame.substr(9)));
-  CHECK(password_in("\xef\xbb\xbf two words \r\nmore", "file") == std::string{" two words "});
-  CHECK(!password_in("\nsecond", "file"));
-  CHECK(!password_in(std::string(kPasswordBytesMax + 1, 'a'), "file"));
+  CHECK(parse_password("\xef\xbb\xbf two words \r\nmore", "file") == std::string{" two words "});
+  CHECK(!parse_password("\nsecond", "file"));
+  CHECK(!parse_password(std::string(kPasswordBytesMax + 1, 'a'), "file"));
 }
 
 TEST_CASE("an invalid line of users is reported by its number, and is not quoted") {
@@ -40,14 +40,15 @@ TEST_CASE("a node refuses a certificate that its peers would refuse, and keeps t
   config.options.cluster = {7};
   config.options.self = {1};
   config.tls = certify(own.path(), 7, 1, 9);
-  REQUIRE(settle_tls(config));
+  REQUIRE(finalize_tls_config(config));
   Secrets secrets;
   REQUIRE(secrets.read(config));
-  const i64 ends = secrets.certificate_ends;
+  const i64 expires_at = secrets.certificate_expiry;
   const auto refuses = [&](const TlsFiles& files, std::string_view why) {
     config.tls = files;
     const auto read = secrets.read(config);
-    return !read && read.error().text.contains(why) && secrets.tls.value().ends() == ends;
+    return !read && read.error().text.contains(why) &&
+           secrets.tls.value().expires_at() == expires_at;
   };
   const TlsFiles good = config.tls;
   const TlsFiles other = certify(foreign.path(), 7, 1);
@@ -84,7 +85,7 @@ TEST_CASE("half a configuration of TLS or users is refused") {
        {"tls_key: k", "tls_peers: optional", "{tls_cert: c, tls_key: k}", "users_file: ''"}) {
     Config config;
     REQUIRE(read_yaml(config, text, "node.yml"));
-    CHECK(!settle_tls(config));
+    CHECK(!finalize_tls_config(config));
   }
 }
 
@@ -119,13 +120,13 @@ TEST_CASE("an appended CA is trusted or refused, and never skipped") {
 TEST_CASE("each open port without protection gets a warning") {
   Config config;
   const Users known = Users::parse(kThreeUsers, "users").value();
-  CHECK(warnings_of({}, config, Users{}).empty());
-  CHECK(warnings_of({.clients = true}, config, Users{}).at(0).contains("needs no password"));
-  CHECK(warnings_of({.clients = true}, config, known).at(0).contains("unencrypted"));
+  CHECK(exposure_warnings({}, config, Users{}).empty());
+  CHECK(exposure_warnings({.clients = true}, config, Users{}).at(0).contains("needs no password"));
+  CHECK(exposure_warnings({.clients = true}, config, known).at(0).contains("unencrypted"));
   config.tls_peers = TlsMode::optional;
-  CHECK(warnings_of({.peers = true}, config, known).size() == 1);
+  CHECK(exposure_warnings({.peers = true}, config, known).size() == 1);
   config.tls_peers = config.tls_clients = TlsMode::on;
-  CHECK(warnings_of({.clients = true, .peers = true}, config, known).empty());
+  CHECK(exposure_warnings({.clients = true, .peers = true}, config, known).empty());
 }
 
 }  // namespace

@@ -96,13 +96,14 @@ TEST_CASE("a hint whose sync fails on a thread ends the store") {
     const SlowSyncs syncs{"/hint-", EIO};
     Bitcask store{scratch.path(), kMediumSegments};
     put_long_keys(store, 2000);
-    const auto go_on = [&] {
+    const auto make_progress = [&] {
       for (int round = 0; round < 1000; ++round) {
         put_long_keys(store, 500);
         store.sync();
       }
     };
-    CHECK_THROWS_WITH(go_on(), Catch::Contains("/hint-") && Catch::Contains("Input/output error"));
+    CHECK_THROWS_WITH(make_progress(),
+                      Catch::Contains("/hint-") && Catch::Contains("Input/output error"));
   }
   CHECK(Bitcask{scratch.path()}.size() == 2000);
 }

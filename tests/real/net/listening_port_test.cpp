@@ -46,7 +46,7 @@ TEST_CASE("when accepting fails, the port backs off instead of spinning") {
     rests = counter.poller.wait(Duration{0}).empty();
   }
   CHECK(rests);
-  CHECK(counter.clients->deadline() <= monotonic_now() + ListeningPort::kRest);
+  CHECK(counter.clients->deadline() <= monotonic_now() + ListeningPort::kAcceptRetryDelay);
   CHECK(counter.gets(client, "+PONG\r\n"));
 }
 
@@ -56,9 +56,9 @@ TEST_CASE("a name that leads to the loopback can be widened, an address cannot")
   auto port = ListeningPort::start({"localhost", number}, Source::client_listener, poller);
   REQUIRE(port);
   CHECK(port->text().find("127.0.0.1:" + std::to_string(number)) != std::string::npos);
-  CHECK(port->is_narrow());
-  REQUIRE(port->widen());
-  CHECK(!port->is_narrow());
+  CHECK(port->is_loopback_only_name());
+  REQUIRE(port->rebind_to_wildcard());
+  CHECK(!port->is_loopback_only_name());
   CHECK(port->text().find("127.0.0.1") == std::string::npos);
   const Plain client{number};
   CHECK(test::turn_until([&] { poller.wait(milliseconds(1)); },
@@ -67,7 +67,7 @@ TEST_CASE("a name that leads to the loopback can be widened, an address cannot")
   const auto other =
       ListeningPort::start({"127.0.0.1", test::free_port()}, Source::peer_listener, poller);
   REQUIRE(other);
-  CHECK(!other->is_narrow());
+  CHECK(!other->is_loopback_only_name());
 }
 
 TEST_CASE("a port that is in use at one address of a name is refused") {

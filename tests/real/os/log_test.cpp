@@ -1,8 +1,8 @@
 // A blocked log drops lines and reports the loss. Unauthenticated clients cannot flood it.
 #include <fcntl.h>
 
+#include "real/os/log_rate_limiter.hpp"
 #include "real/os/log_writer.hpp"
-#include "real/os/refusals.hpp"
 #include "tests/real/support.hpp"
 
 namespace snowflk::real::test {
@@ -39,7 +39,7 @@ TEST_CASE("a log that is not read drops lines, and counts them when it is read a
 TEST_CASE("repeated lines are limited by reason, even if each has another reason") {
   u64 lines = 0;
   const ThreadLog counted{"info", [&](std::string_view, std::string_view) { lines += 1; }};
-  RepeatedLines repeated;
+  RateLimitedLog repeated;
   const Instant now{seconds(100).value};
   for (int at = 0; at < 1000; ++at) repeated.log(LogLevel::warn, now, std::to_string(at % 2), "x");
   CHECK(lines == 2);

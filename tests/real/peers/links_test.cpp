@@ -179,11 +179,11 @@ TEST_CASE("a frame of an unknown kind is skipped, and any other invalid frame en
   plain.send(vote(NodeId{2}));
   REQUIRE(turn_until([&] { one.turn(); }, [&] { return one.core.frames.size() == 1; }));
   CHECK(one.links->is_up(NodeId{2}));
-  CHECK(one.links->frames_passed_over() == 2);
+  CHECK(one.links->frames_skipped() == 2);
   one.links->refuse_frame(NodeId{2}, wire::FrameFault::checksum);
   CHECK(is_closed(one, plain));
   CHECK(one.core.told == std::vector<std::string>{"up 2 1", "down 2 1"});
-  CHECK(one.links->frames_passed_over() == 2);
+  CHECK(one.links->frames_skipped() == 2);
 }
 
 TEST_CASE("the frame after one of a newer peer's kind is read correctly") {
@@ -283,7 +283,7 @@ TEST_CASE("datagrams are dropped while a peer does not read, and sent once it do
 TEST_CASE(
     "only a few unlisted nodes are connected, and their epochs rise though they are forgotten") {
   Station one{NodeId{1}, three_ports()};
-  one.config.limits.strangers_max = 4;
+  one.config.limits.non_member_connections_max = 4;
   const auto hears = [&](std::size_t count) {
     return turn_until([&] { one.turn(); }, [&] { return one.core.told.size() == count; });
   };
@@ -316,10 +316,10 @@ TEST_CASE(
     one.turn();
     two.turn();
   };
-  two.links->follow({}, Dialling::all, monotonic_now());
-  one.links->follow(one.config.peers, Dialling::all, monotonic_now());
+  two.links->follow({}, DialPolicy::all, monotonic_now());
+  one.links->follow(one.config.peers, DialPolicy::all, monotonic_now());
   REQUIRE(turn_until(turn, [&] { return one.links->is_up(NodeId{2}); }));
-  one.links->follow({}, Dialling::all, monotonic_now());
+  one.links->follow({}, DialPolicy::all, monotonic_now());
   const auto frame = vote(NodeId{1});
   one.links->send({.to = NodeId{2}, .channel = node::Channel::datagram, .frame = frame});
   CHECK(turn_until(turn, [&] { return !two.core.frames.empty(); }));
@@ -345,7 +345,7 @@ TEST_CASE("a peer's report comes when it is asked for, and the core does not see
   const auto ports = three_ports();
   Station one{NodeId{1}, ports};
   Station two{NodeId{2}, ports};
-  two.links->answer_with([] { return Report{"term:7"}; });
+  two.links->set_report_provider([] { return Report{"term:7"}; });
   const auto turn = [&] {
     one.links->ask_for_reports();
     one.turn();

@@ -85,7 +85,7 @@ TEST_CASE("a link outlasts a new certificate, but not the removal of its CA") {
   for (const bool stays : {true, false}) {
     TwoStations::secure(both.one, TlsMode::on,
                         certify((stays ? both.authority : next).path(), 7, 1));
-    both.one.links->follow_secrets();
+    both.one.links->on_secrets_reloaded();
     both.one.turn();
     CHECK(both.one.links->is_up({2}) == stays);
   }
@@ -94,7 +94,7 @@ TEST_CASE("a link outlasts a new certificate, but not the removal of its CA") {
 TEST_CASE("silent connections at the peer port keep no member out") {
   TwoStations both;
   std::list<Plain> silent;
-  while (silent.size() < 2 * both.one.config.limits.strangers_max) {
+  while (silent.size() < 2 * both.one.config.limits.non_member_connections_max) {
     silent.emplace_back(both.ports[0]);
   }
   CHECK(both.link());

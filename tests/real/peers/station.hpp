@@ -36,7 +36,7 @@ struct Station {
     const Instant now = monotonic_now();
     for (const auto& each : ready) {
       if (each.token.source == Source::peer_listener) links->on_listener(now);
-      if (each.token.source == Source::names) links->on_names(now);
+      if (each.token.source == Source::names) links->on_resolved(now);
       if (each.token.source == Source::peer) links->on_ready(each, now);
     }
     links->on_time(now);

@@ -73,7 +73,7 @@ TEST_CASE("requests go to the core only while there is space for their answers")
       [&] {
         counter.turn();
         CHECK(counter.core.requests.size() - answered <= 2);
-        if (answered < counter.core.requests.size()) counter.answer_with(answered++, value);
+        if (answered < counter.core.requests.size()) counter.set_report_provider(answered++, value);
         client.receive();
         got += client.got.size();
         client.got.clear();
@@ -94,7 +94,7 @@ TEST_CASE("the requests of a client that reads no answers stop going to the core
   const Instant end = monotonic_now() + milliseconds(500);
   while (monotonic_now() < end) {
     counter.turn();
-    if (answered < counter.core.requests.size()) counter.answer_with(answered++, value);
+    if (answered < counter.core.requests.size()) counter.set_report_provider(answered++, value);
   }
   // As many as the sockets can hold, and a few more.
   CHECK(counter.core.requests.size() < 24);
@@ -134,7 +134,7 @@ TEST_CASE("if all answers together exceed the limit, a client that reads none is
   const auto turn = [&] {
     counter.turn();
     for (int i = 0; i < 8 && answered < counter.core.requests.size(); ++i) {
-      counter.answer_with(answered++, value);
+      counter.set_report_provider(answered++, value);
     }
     reader.receive();
     got += reader.got.size();
@@ -262,7 +262,7 @@ TEST_CASE("long replies that come in one turn are kept only up to twice the comm
   std::string logged;
   const ThreadLog lines{"info", [&](std::string_view, std::string_view line) { logged += line; }};
   const std::string value(1 << 20, 'v');
-  for (std::size_t i = 0; i < 200; ++i) counter.answer_with(i, value);
+  for (std::size_t i = 0; i < 200; ++i) counter.set_report_provider(i, value);
   REQUIRE(counter.closes(client));
   CHECK(logged.contains("too much memory for its reply"));
   CHECK(counter.core.told == std::vector<std::string>{"gone 1"});  // Some requests had no reply.
@@ -319,11 +319,11 @@ TEST_CASE("a client is not cut off because the server is late") {
     for (int i = 0; i < 200; ++i) sent += "COMMAND DOCS\r\n";
     busy.send(sent);
     REQUIRE(turn_until([] {}, hears_a_socket));
-    counter.answer_with(0, value);
+    counter.set_report_provider(0, value);
     counter.clients->settle(late);
   }
   SECTION("the loop stands still while the client reads") {
-    counter.answer_with(0, value);
+    counter.set_report_provider(0, value);
     counter.turn();
     REQUIRE(turn_until([&] { reader.receive(); }, hears_a_socket));
     counter.clients->on_time(late.monotonic);
@@ -389,7 +389,7 @@ TEST_CASE("a command with an unpredictable reply waits for memory if its last re
   first.send("KEYS *\r\n");
   REQUIRE(counter.hears(3));
   const bool is_long = GENERATE(false, true);
-  counter.answer_with(2, std::string(is_long ? 300'000 : 1, 'k'));
+  counter.set_report_provider(2, std::string(is_long ? 300'000 : 1, 'k'));
   second.send("KEYS *\r\n");
   counter.idle();
   CHECK(counter.core.requests.size() == (is_long ? 3U : 4U));

@@ -168,7 +168,7 @@ TEST_CASE("CLIENT KILL closes another's connection, and reads are counted as hit
   Plain victim{counter.port()};
   victim.send("GET a\r\nGET b\r\n");
   REQUIRE(counter.hears(2));
-  counter.answer_with(0, "v");
+  counter.set_report_provider(0, "v");
   std::vector<std::byte> nothing;
   machine::ReplyWriter{nothing}.nil();
   counter.clients->reply({.client = counter.core.requests[1].client,

@@ -14,7 +14,7 @@ struct Desk final : StatusSource {
   Sessions sessions;
   Counters counters;
   bool closed = false;
-  std::vector<u64> ended;
+  std::vector<u64> killed_sessions;
 
   Desk() {
     config.options.cluster = ClusterId{1};
@@ -33,8 +33,8 @@ struct Desk final : StatusSource {
     sessions[5].address = "127.0.0.1:40000";
   }
   [[nodiscard]] NodeStatus status() const override { return node; }
-  std::vector<Report> survey(bool offers_number) override {
-    return {Report{offers_number ? "offered:4" : "asked:2"}};
+  std::vector<Report> cluster_reports(bool reserve_node_id) override {
+    return {Report{reserve_node_id ? "offered:4" : "asked:2"}};
   }
   Session& session() { return sessions[5]; }
 
@@ -59,10 +59,11 @@ struct Desk final : StatusSource {
                           .now = {.monotonic = Instant{5'000'000'000}, .wall = WallTime{1500}},
                           .started = Instant{0},
                           .run_id = "0123"};
-    Call call{.args = args, .session = session(), .server = view, .out = out, .ended = {}};
-    carry_out(**spec, call);
+    Call call{
+        .args = args, .session = session(), .server = view, .out = out, .killed_sessions = {}};
+    execute(**spec, call);
     closed = call.closes;
-    ended = call.ended;
+    killed_sessions = call.killed_sessions;
     return std::string{as_text(out)};
   }
   wire::RespValue value(std::string_view line) {
@@ -176,10 +177,10 @@ TEST_CASE("CLIENT KILL closes the selected connections, and its own only with SK
   desk.sessions[6].id = 6;
   desk.sessions[6].address = "127.0.0.1:40001";
   CHECK(desk.raw("CLIENT KILL 127.0.0.1:40001") == "+OK\r\n");
-  CHECK(desk.ended == std::vector<u64>{6});
+  CHECK(desk.killed_sessions == std::vector<u64>{6});
   CHECK(desk.raw("CLIENT KILL 127.0.0.1:1") == "-ERR No such client\r\n");
   CHECK(desk.raw("CLIENT KILL ID 6") == ":1\r\n");
-  CHECK(desk.ended == std::vector<u64>{6});
+  CHECK(desk.killed_sessions == std::vector<u64>{6});
   CHECK(desk.raw("CLIENT KILL ID 6 ADDR 127.0.0.1:1") == ":0\r\n");
   CHECK(desk.raw("CLIENT KILL TYPE normal") == ":1\r\n");
   CHECK(!desk.closed);

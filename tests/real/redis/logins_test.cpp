@@ -12,7 +12,7 @@ struct GuardedCounter : Counter {
   }
   void set_users(const std::string& text) {
     secrets.users = Users::parse(text, "users").value();
-    clients->follow_secrets();
+    clients->on_secrets_reloaded();
   }
   /// The replies to the pipelined `requests`, on a new connection.
   std::string replies(const std::string& requests) {
@@ -208,7 +208,7 @@ TEST_CASE("a mutual TLS port serves a client only while it trusts the client's c
   REQUIRE(turn_until(talk, [&] { return client.receive() || !said.empty(); }));
   CHECK(as_text(said) == (has_certificate ? "+PONG\r\n" : ""));
   port.secrets.tls = TlsContext::load(certify(next.path(), 1, 1)).value();
-  port.clients->follow_secrets();
+  port.clients->on_secrets_reloaded();
   CHECK(port.closes(client));
 }
 

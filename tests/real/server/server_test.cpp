@@ -41,7 +41,7 @@ class ServerThread {
       eventfd_t count = 0;
       if (::eventfd_read(stop_.get(), &count) == 0) server.stop();
     };
-    auto server = Server::start(config, {.descriptors = {.files = 64, .strangers = 4},
+    auto server = Server::start(config, {.descriptors = {.files = 64, .non_members = 4},
                                          .control = stop_.get(),
                                          .on_control = stop,
                                          .watcher = nullptr});

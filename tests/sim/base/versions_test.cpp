@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "sim/check/node/frame_reading.hpp"
+#include "sim/check/node/frame_validation.hpp"
 #include "sim/systems/full/check/storage/disk_rules.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 #include "sim/world/script/script_controls.hpp"
@@ -12,9 +12,9 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr u16 kBase = kOldestMinor;
+constexpr u16 kBase = kOldestProtocolVersion;
 constexpr wire::Sender kSender{
-    .cluster = ClusterId{kClusterIdOfWorlds}, .self = NodeId{2}, .minor = kBase};
+    .cluster = ClusterId{kSimulatedClusterId}, .self = NodeId{2}, .minor = kBase};
 
 std::vector<std::byte> vote_frame(i64 version = 0) {
   wire::Sender sender = kSender;
@@ -73,7 +73,7 @@ Made run(World& world, Duration span) {
   while (const auto record = world.step(end)) {
     note(*record, made);
     CheckedProperties checked;
-    if (const Finding finding = frame_reading(*record, checked)) FAIL(finding->sentence);
+    if (const Finding finding = check_frame_validation(*record, checked)) FAIL(finding->sentence);
     if (!record->stepped) continue;
     const Finding on_disk = disk_rules(world.host(record->node), *record->effects, checked);
     if (on_disk) FAIL(on_disk->sentence);
@@ -98,15 +98,17 @@ TEST_CASE("a frame tells the version of its sender, and only neighbours read it"
       INFO(sender << " to " << reader);
       const std::vector<std::byte> frame = vote_frame(sender);
       CHECK(version_of_sender(kBase, frame) == sender);
-      CHECK(fault_of(frame, reader).has_value() == !understand(sender, reader));
-      if (!understand(sender, reader)) CHECK(fault_of(frame, reader) == wire::FrameFault::version);
+      CHECK(fault_of(frame, reader).has_value() == !versions_compatible(sender, reader));
+      if (!versions_compatible(sender, reader)) {
+        CHECK(fault_of(frame, reader) == wire::FrameFault::version);
+      }
     }
   }
 }
 
 TEST_CASE("a frame of a kind that a version has added is refused by the versions before it") {
-  CHECK(version_of_kind(kBase, vote_frame()) == -kVersionsAway);
-  for (i64 version = 1; version <= kVersionsAway; ++version) {
+  CHECK(version_of_kind(kBase, vote_frame()) == -kVersionOffsetMax);
+  for (i64 version = 1; version <= kVersionOffsetMax; ++version) {
     for (const u64 number : {0U, 1U, 2U, 3U}) {
       std::vector<std::byte> future_frame;
       wire::Sender sender = kSender;
@@ -175,14 +177,14 @@ TEST_CASE("a node that is upgraded manually has its new version from its next st
   World world{calm({})};
   run(world, seconds(1));
   ScriptControls{world}.upgrade(NodeId{2}, 1);
-  const auto record = world.step_ordered();
+  const auto record = world.step_scripted();
   REQUIRE(record);
   REQUIRE(std::holds_alternative<NodeUpgraded>(record->what));
   CHECK(record->stopped);
   CHECK_FALSE(world.is_up(NodeId{2}));
   CHECK(world.host(NodeId{2}).version == 0);
   ScriptControls{world}.upgrade(NodeId{2}, -1);  // overrides the pending upgrade
-  const auto again = world.step_ordered();
+  const auto again = world.step_scripted();
   REQUIRE(again);
   CHECK_FALSE(again->stopped);
   ScriptControls{world}.restart(NodeId{2});

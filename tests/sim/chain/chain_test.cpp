@@ -36,8 +36,8 @@ std::string run_of(u64 seed, u64 events, std::optional<Window> window = {}) {
   return out;
 }
 
-Recording recording_of(const std::string& text) {
-  auto recording = read_recording(text);
+RunFile recording_of(const std::string& text) {
+  auto recording = parse_run_file(text);
   INFO(text.substr(0, 200));
   REQUIRE(recording);
   return *recording;
@@ -45,7 +45,7 @@ Recording recording_of(const std::string& text) {
 
 TEST_CASE("a chain has a checkpoint every few thousand events, and one at its end") {
   const std::string text = run_of(3, 5000);
-  const Recording recording = recording_of(text);
+  const RunFile recording = recording_of(text);
   REQUIRE(recording.lines.size() == 3);
   CHECK(parse_line(recording.lines[0])->event == kEventsPerCheckpoint);
   CHECK(parse_line(recording.lines[1])->event == 2 * kEventsPerCheckpoint);
@@ -56,7 +56,7 @@ TEST_CASE("equal runs have equal chains, with or without the lines of single eve
   const std::string a = run_of(3, 5000);
   const std::string b = run_of(3, 5000);
   CHECK(a == b);
-  CHECK_FALSE(parting_of(recording_of(a), recording_of(b)));
+  CHECK_FALSE(find_divergence(recording_of(a), recording_of(b)));
   // In a large window, the state is not recorded for every event.
   CHECK(recording_of(run_of(3, 3000, Window{.first = 1, .last = 2000})).lines.size() == 2002);
   const std::string window = run_of(3, 5000, Window{.first = 10, .last = 20});
@@ -71,7 +71,7 @@ TEST_CASE("two runs differ between the last equal checkpoint and the first diffe
   REQUIRE(second != std::string::npos);
   const std::size_t digest = b.find("\"d\":\"", second) + 5;
   b[digest] = b[digest] == '0' ? '1' : '0';
-  const auto parting = parting_of(recording_of(a), recording_of(b));
+  const auto parting = find_divergence(recording_of(a), recording_of(b));
   REQUIRE(parting);
   CHECK(parting->window.first == kEventsPerCheckpoint + 1);
   CHECK(parting->window.last == 2 * kEventsPerCheckpoint);
@@ -83,7 +83,7 @@ TEST_CASE("a difference only in the state is told apart from one in the effects"
   std::string b = a;
   const std::size_t state = b.rfind("\"state\":\"") + 9;
   b[state] = b[state] == '0' ? '1' : '0';
-  const auto parting = parting_of(recording_of(a), recording_of(b));
+  const auto parting = find_divergence(recording_of(a), recording_of(b));
   REQUIRE(parting);
   CHECK_FALSE(parting->effects);
 }
@@ -112,8 +112,8 @@ TEST_CASE("the first event that differs is reported with its field") {
   const auto state = difference_of(recording_of(a), recording_of(other_state));
   REQUIRE(state);
   CHECK(state->state_only);
-  CHECK_FALSE(difference_of(recording_of(a), recording_of(other_state), Compared::effects));
-  CHECK(difference_of(recording_of(b), recording_of(other_state), Compared::effects));
+  CHECK_FALSE(difference_of(recording_of(a), recording_of(other_state), CompareMode::effects));
+  CHECK(difference_of(recording_of(b), recording_of(other_state), CompareMode::effects));
   const std::string c = line("17", "3");
   const auto other = difference_of(recording_of(a), recording_of(c));
   REQUIRE(other);
@@ -176,15 +176,15 @@ TEST_CASE("two builds may differ in the state of a run that has the same effects
   };
   const std::string a = checkpoint("a");
   const std::string b = checkpoint("b");
-  CHECK(parting_of(recording_of(a), recording_of(b)));
-  CHECK_FALSE(parting_of(recording_of(a), recording_of(b), Compared::effects));
+  CHECK(find_divergence(recording_of(a), recording_of(b)));
+  CHECK_FALSE(find_divergence(recording_of(a), recording_of(b), CompareMode::effects));
 }
 
 TEST_CASE("a file that is not a recording is refused with a reason") {
-  CHECK(read_recording("").error() == "the file is empty");
-  CHECK(read_recording("hello\n").error().starts_with("neither a chain file nor a trace: "));
+  CHECK(parse_run_file("").error() == "the file is empty");
+  CHECK(parse_run_file("hello\n").error().starts_with("neither a chain file nor a trace: "));
   const std::string bad = header() + "{}\n{}\n";
-  CHECK(read_recording(bad).error() == "line 2 is not a checkpoint");
+  CHECK(parse_run_file(bad).error() == "line 2 is not a checkpoint");
   // A run that was cut short may leave part of a line.
   const std::string cut = run_of(3, 3000) + R"({"i":40)";
   CHECK(recording_of(cut).lines.size() == 2);

@@ -2,7 +2,7 @@
 // detect any data loss that such a disk causes.
 #include <string>
 
-#include "sim/scenario/run/claims.hpp"
+#include "sim/scenario/run/expectations.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "tests/catch.hpp"
 

@@ -62,9 +62,9 @@ TEST_CASE("a property passes, fails, or has its checker's first skip reason") {
 }
 
 TEST_CASE("a checker may give only the skip reasons that its property declares") {
-  CHECK(signal_that_ends([] { CheckedProperties{}.skip("rest", SkipReason::no_majority); }) == 0);
-  CHECK(signal_that_ends([] { CheckedProperties{}.skip("vote_once", SkipReason::no_majority); }) ==
-        SIGABRT);
+  CHECK(terminating_signal([] { CheckedProperties{}.skip("rest", SkipReason::no_majority); }) == 0);
+  CHECK(terminating_signal(
+            [] { CheckedProperties{}.skip("vote_once", SkipReason::no_majority); }) == SIGABRT);
 }
 
 TEST_CASE("a violation has the kind that its property declares") {

@@ -102,13 +102,13 @@ TEST_CASE("a client with a pipeline sends several reads or several writes before
   for (const Operation& operation : history.operations()) {
     CHECK(busy_until[operation.process] <= operation.invoked_event);
     busy_until[operation.process] = operation.returned_event;
-    const u64 client = operation.process % kProcessStep;
+    const u64 client = operation.process % kProcessIdStride;
     CHECK(client <= options.workload.clients);
     if (operation.process == client) continue;
     at_once += 1;
     // This command was pipelined with the previous one.
     const auto before = std::ranges::find_if(history.operations(), [&](const Operation& other) {
-      return other.process == operation.process - kProcessStep &&
+      return other.process == operation.process - kProcessIdStride &&
              other.invoked_at == operation.invoked_at;
     });
     REQUIRE(before != history.operations().end());

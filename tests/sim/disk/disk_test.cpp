@@ -352,10 +352,10 @@ TEST_CASE("Only a failed read can justify a report of damage, even if a script o
   bench.disk.fail_next(DiskActionKind::write);
   bench.write(kSegment, 0, 1);
   CHECK(bench.finish().refused);
-  CHECK_FALSE(bench.disk.was_harmed());
+  CHECK_FALSE(bench.disk.was_faulted());
   bench.disk.fail_next(DiskActionKind::read);
   CHECK_FALSE(bench.read(kSegment, 0, 1));
-  CHECK(bench.disk.was_harmed());
+  CHECK(bench.disk.was_faulted());
 }
 
 TEST_CASE("Corruption flips one bit of a durable page, and reports its place") {
@@ -501,14 +501,14 @@ TEST_CASE("Sector faults only hit settled pages, and disappear when they are lif
     bench.finish_all();
     Prng prng{seed, 1, 1};
     append_pages(bench, 0, 1);
-    CHECK(!bench.disk.blemish(SectorFaultKind::stale_read, prng));
+    CHECK(!bench.disk.inject_sector_fault(SectorFaultKind::stale_read, prng));
     append_pages(bench, 2, 4);
-    const auto bad = bench.disk.blemish(SectorFaultKind::bad_sector, prng);
+    const auto bad = bench.disk.inject_sector_fault(SectorFaultKind::bad_sector, prng);
     REQUIRE(bad);
     CHECK(bad->offset < 4096 * 3);
     CHECK(!bench.read(kSegment, bad->offset, 4096));
-    CHECK(bench.disk.lift_faults());
-    CHECK(!bench.disk.lift_faults());
+    CHECK(bench.disk.undo_transient_faults());
+    CHECK(!bench.disk.undo_transient_faults());
     for (u64 page = 0; page < 5; ++page) CHECK(bench.first(kSegment, 4096 * page) == page + 1);
   }
 }
@@ -530,9 +530,9 @@ TEST_CASE("A sector fault that is repeated on an equal disk has the same effect"
       }
       DiskBench told = drawn;
       Prng prng{seed, 1, 1};
-      const auto blemished = drawn.disk.blemish(kind, prng);
+      const auto blemished = drawn.disk.inject_sector_fault(kind, prng);
       if (!blemished) continue;  // source and target were the same
-      REQUIRE(told.disk.blemish_like(*blemished));
+      REQUIRE(told.disk.replay_sector_fault(*blemished));
       CHECK(told.disk.damages() == drawn.disk.damages());
       for (int read = 0; read < 2; ++read) {
         for (const FileId file : {kSegment, kOther}) {
@@ -541,7 +541,7 @@ TEST_CASE("A sector fault that is repeated on an equal disk has the same effect"
           }
         }
       }
-      CHECK(told.disk.has_misled());
+      CHECK(told.disk.read_hit_sector_fault());
     }
   }
 }
@@ -555,9 +555,9 @@ TEST_CASE("A misdirected write goes to another place, and there is only one at a
   REQUIRE(bench.disk.misdirect(SectorFaultKind::misdirected_write, kSegment, 0, kSegment, 4096));
   CHECK(bench.first(kSegment, 0) == 0);
   CHECK(bench.first(kSegment, 4096) == 1);
-  CHECK(bench.disk.has_misled());
+  CHECK(bench.disk.read_hit_sector_fault());
   Prng prng{1, 1, 1};
-  CHECK(!bench.disk.blemish(SectorFaultKind::misdirected_read, prng));
+  CHECK(!bench.disk.inject_sector_fault(SectorFaultKind::misdirected_read, prng));
   bench.write(kSegment, 4096, 9, 4096);  // overwrites the misdirected write
   bench.finish_all();
   CHECK(bench.first(kSegment, 4096) == 9);
@@ -576,7 +576,7 @@ TEST_CASE("A lost file disappears from the directory, and comes back with its co
   CHECK(!bench.read(kSegment, 0, 1));
   bench.crash(CrashKind::machine);
   CHECK(bench.names().empty());
-  CHECK(bench.disk.lift_faults());
+  CHECK(bench.disk.undo_transient_faults());
   CHECK(bench.names() == std::vector<FileId>{kSegment});
   CHECK(bench.first(kSegment, 0) == 7);
 }
@@ -588,7 +588,7 @@ TEST_CASE("A lost file does not replace a new one of the same name when it comes
   bench.issue(Create{.file = kSegment, .size = kSize});
   bench.write(kSegment, 0, 3);
   bench.finish_all();
-  CHECK(bench.disk.lift_faults());
+  CHECK(bench.disk.undo_transient_faults());
   CHECK(bench.first(kSegment, 0) == 3);
 }
 
@@ -597,7 +597,7 @@ TEST_CASE("A wiped disk stays empty") {
   bench.crash(CrashKind::process);
   CHECK(bench.disk.wipe());
   CHECK(!bench.disk.wipe());
-  CHECK(!bench.disk.lift_faults());
+  CHECK(!bench.disk.undo_transient_faults());
   CHECK(bench.names().empty());
   CHECK(bench.disk.used_bytes() == 0);
 }

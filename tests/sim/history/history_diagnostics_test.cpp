@@ -15,7 +15,7 @@ std::string first_diagnostic(const std::string& text) {
     return "error " + std::to_string(history.error().line) + ": " + history.error().what;
   }
   if (diagnostics.warnings.empty()) {
-    return std::string{name_of(judge_linearizable(*history).judgement)};
+    return std::string{name_of(check_linearizable(*history).judgement)};
   }
   const InputWarning& warning = diagnostics.warnings.front();
   return "warning " + std::to_string(warning.line) + ": " + warning.what;
@@ -123,7 +123,7 @@ TEST_CASE("Porcupine operations are never misread silently") {
 
 TEST_CASE("an export does not invent a missing reply") {
   const auto history = read_history(json_call("GET", R"("args":["x"])", R"("index":1)"));
-  CHECK(write_history(history.value(), HistoryForm::knossos).value().contains(":type :info"));
+  CHECK(write_history(history.value(), HistoryFormat::knossos).value().contains(":type :info"));
 }
 
 }  // namespace snowflk::sim

@@ -3,7 +3,7 @@
 #include "sim/history/history_text.hpp"
 
 #include "sim/history/linearizability.hpp"
-#include "sim/history/read/first_values.hpp"
+#include "sim/history/read/initial_values.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/history/history_builder.hpp"
 
@@ -15,7 +15,7 @@ namespace {
 std::string verdict_of(const std::string& text) {
   const auto history = read_history(text);
   if (!history) return std::to_string(history.error().line) + ": " + history.error().what;
-  return std::string{name_of(judge_linearizable(*history).judgement)};
+  return std::string{name_of(check_linearizable(*history).judgement)};
 }
 
 /// The significant content of a history, as text.
@@ -80,20 +80,20 @@ TEST_CASE("a file without an event is not a history") {
 
 TEST_CASE("our own format keeps everything in a history") {
   const HistoryBuilder h = rich_history();
-  const auto text = write_history(h.history(), HistoryForm::ndjson);
+  const auto text = write_history(h.history(), HistoryFormat::ndjson);
   REQUIRE(text);
   const auto again = read_history(*text);
   REQUIRE(again);
-  CHECK(write_history(*again, HistoryForm::ndjson) == text);
+  CHECK(write_history(*again, HistoryFormat::ndjson) == text);
   CHECK(again->operations().size() == h.history().operations().size());
-  CHECK(judge_linearizable(*again).judgement == Judgement::linearizable);
+  CHECK(check_linearizable(*again).judgement == Linearizability::linearizable);
   CHECK(content(*again) == content(h.history()));
 }
 
 TEST_CASE("our own format is one JSON object per event") {
   HistoryBuilder h;
   h.done(7, "SET x 1", "OK");
-  CHECK(write_history(h.history(), HistoryForm::ndjson) ==
+  CHECK(write_history(h.history(), HistoryFormat::ndjson) ==
         "{\"process\":7,\"type\":\"invoke\",\"f\":\"SET\",\"args\":[\"x\",\"1\"],\"time\":0}\n"
         "{\"process\":7,\"type\":\"ok\",\"f\":\"SET\",\"reply\":{\"status\":\"OK\"},"
         "\"time\":1000000}\n");
@@ -232,8 +232,9 @@ TEST_CASE("every key can have an initial value") {
       "({:process 0, :type :invoke, :f :read, :value nil}\n"
       " {:process 0, :type :ok, :f :read, :value 0})");
   REQUIRE(history);
-  CHECK(judge_linearizable(*history).judgement == Judgement::not_linearizable);
-  CHECK(judge_linearizable(with_first_values(*history, "0")).judgement == Judgement::linearizable);
+  CHECK(check_linearizable(*history).judgement == Linearizability::not_linearizable);
+  CHECK(check_linearizable(with_initial_values(*history, "0")).judgement ==
+        Linearizability::linearizable);
 }
 
 TEST_CASE("an array of Porcupine's operations is checked by its times") {
@@ -257,7 +258,7 @@ TEST_CASE("nested replies and aborted transactions keep their verdict when read 
     add({"SNOWFLK.EXEC", "3", "UNCHANGED", "x", "4", "2", "INCR", "x"}, "*-1\r\n");
     add({"SNOWFLK.EXEC", "2", "INCR", "x", "2", "MGET", "x"},
         "*2\r\n:1\r\n*1\r\n$1\r\n" + value + "\r\n");
-    CHECK(verdict_of(*write_history(history, HistoryForm::ndjson)) ==
+    CHECK(verdict_of(*write_history(history, HistoryFormat::ndjson)) ==
           (value == "1" ? "linearizable" : "not_linearizable"));
   }
 }
@@ -272,7 +273,7 @@ TEST_CASE("histories written for Knossos and Porcupine keep their verdict when r
   HistoryBuilder wrong = h;
   h.done(2, "GET x", "2");
   wrong.done(2, "GET x", "1");
-  for (const HistoryForm form : {HistoryForm::knossos, HistoryForm::porcupine}) {
+  for (const HistoryFormat form : {HistoryFormat::knossos, HistoryFormat::porcupine}) {
     CHECK(verdict_of(*write_history(h.history(), form)) == "linearizable");
     CHECK(verdict_of(*write_history(wrong.history(), form)) == "not_linearizable");
   }
@@ -280,9 +281,9 @@ TEST_CASE("histories written for Knossos and Porcupine keep their verdict when r
   cas.done(0, "SET x 1 NX", "OK");
   cas.done(0, "SET x 2 IFEQ 1", "OK");
   cas.done(0, "SET x 3 IFEQ 1", "nil");
-  CHECK(verdict_of(*write_history(cas.history(), HistoryForm::knossos)) == "linearizable");
+  CHECK(verdict_of(*write_history(cas.history(), HistoryFormat::knossos)) == "linearizable");
   cas.done(0, "INCR x", ":3");
-  CHECK(write_history(cas.history(), HistoryForm::knossos).error() ==
+  CHECK(write_history(cas.history(), HistoryFormat::knossos).error() ==
         "the format knossos cannot express process 0: INCR x -> 3 (0.006 s to 0.007 s)");
 }
 

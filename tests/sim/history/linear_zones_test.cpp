@@ -124,13 +124,13 @@ TEST_CASE("for registers whose values are written once, the zones find all that 
     LinearSearch search{problem, 1024};
     bool has_order = true;
     for (std::size_t at = 0; at < problem.partition_count(); ++at) {
-      std::vector<Part> parts;
+      std::vector<Participation> parts;
       for (const u32 member : problem.partition(at)) {
         parts.push_back(problem.operations[member].part);
       }
-      const Found found = search.run(problem.partition(at), parts, 1'000'000);
-      REQUIRE(found.judgement != Judgement::undecided);
-      has_order = has_order && found.judgement == Judgement::linearizable;
+      const LinearSearchResult found = search.run(problem.partition(at), parts, 1'000'000);
+      REQUIRE(found.judgement != Linearizability::undecided);
+      has_order = has_order && found.judgement == Linearizability::linearizable;
     }
     INFO("seed " << seed);
     REQUIRE(conflicting_zones(problem).empty() == has_order);
@@ -158,8 +158,8 @@ TEST_CASE("one stale read among a million operations is found, and named with tw
       h.done(client, "GET x", std::to_string(is_stale ? last - 25 : last));
     }
   }
-  const LinearVerdict verdict = judge_linearizable(h.history());
-  CHECK(verdict.judgement == Judgement::not_linearizable);
+  const LinearVerdict verdict = check_linearizable(h.history());
+  CHECK(verdict.judgement == Linearizability::not_linearizable);
   CHECK(verdict.operations.size() == 3);
   CHECK(verdict.steps == 0);
 }

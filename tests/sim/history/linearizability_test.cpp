@@ -15,12 +15,12 @@ using snowflk::sim::testing::HistoryBuilder;
 
 namespace {
 
-Judgement judge(const HistoryBuilder& builder) {
-  return judge_linearizable(builder.history()).judgement;
+Linearizability judge(const HistoryBuilder& builder) {
+  return check_linearizable(builder.history()).judgement;
 }
 
-constexpr auto kYes = Judgement::linearizable;
-constexpr auto kNo = Judgement::not_linearizable;
+constexpr auto kYes = Linearizability::linearizable;
+constexpr auto kNo = Linearizability::not_linearizable;
 
 }  // namespace
 
@@ -58,7 +58,7 @@ TEST_CASE("a stale read is reported with the write that it missed") {
   h.done(3, "GET y", "9");
   h.done(2, "GET x", "1");
   h.done(3, "GET x", "2");
-  const LinearVerdict verdict = judge_linearizable(h.history());
+  const LinearVerdict verdict = check_linearizable(h.history());
   CHECK(verdict.judgement == kNo);
   CHECK(verdict.sentence ==
         "these operations are not linearizable: process 1: SET x 1 -> OK (0.002 s to 0.003 s); "
@@ -73,7 +73,7 @@ TEST_CASE("a read of a value that was never written is reported on its own") {
   for (int i = 0; i < 50; ++i) h.done(1, "SET x " + std::to_string(i), "OK");
   h.done(2, "GET x", "77");
   for (int i = 0; i < 50; ++i) h.done(1, "SET x " + std::to_string(i + 100), "OK");
-  const LinearVerdict verdict = judge_linearizable(h.history());
+  const LinearVerdict verdict = check_linearizable(h.history());
   CHECK(verdict.judgement == kNo);
   REQUIRE(verdict.operations.size() == 1);
   CHECK(verdict.operations[0] == OperationId{50});
@@ -107,7 +107,7 @@ TEST_CASE("a long search keeps the effects and replies of operations with severa
     h.ok(del, deleted);
     h.done(0, "GET a", "last");
     h.done(0, "GET b", last_b);
-    const LinearVerdict verdict = judge_linearizable(h.history());
+    const LinearVerdict verdict = check_linearizable(h.history());
     CHECK(verdict.steps > 20'000);
     return verdict.judgement;
   };
@@ -176,7 +176,7 @@ TEST_CASE("many increments of unknown outcome do not make the search long") {
   for (int i = 1; i <= 40; ++i) h.done(1, "INCR n", ":" + std::to_string(2 * i));
   CHECK(judge(h) == kYes);
   h.done(1, "INCR n", ":200");
-  const LinearVerdict verdict = judge_linearizable(h.history(), {.steps_max = 100'000});
+  const LinearVerdict verdict = check_linearizable(h.history(), {.steps_max = 100'000});
   CHECK(verdict.judgement == kNo);
 }
 
@@ -226,7 +226,7 @@ TEST_CASE("DBSIZE makes the search check all keys together") {
   HistoryBuilder wrong = h;
   h.done(2, "DBSIZE", ":2");
   CHECK(judge(h) == kYes);
-  CHECK(judge_linearizable(h.history()).partitions == 1);
+  CHECK(check_linearizable(h.history()).partitions == 1);
   wrong.done(2, "DBSIZE", ":1");
   CHECK(judge(wrong) == kNo);
 }
@@ -244,7 +244,7 @@ TEST_CASE("a reply that was not recorded fits any reply") {
 TEST_CASE("a search that has used up its steps gives no verdict") {
   HistoryBuilder h;
   for (int i = 0; i < 10; ++i) h.done(1, "SET x " + std::to_string(i), "OK");
-  CHECK(judge_linearizable(h.history(), {.steps_max = 5}).judgement == Judgement::undecided);
+  CHECK(check_linearizable(h.history(), {.steps_max = 5}).judgement == Linearizability::undecided);
 }
 
 namespace {
@@ -266,11 +266,11 @@ TEST_CASE("a key that is too hard for the search does not hide a wrong key") {
   HistoryBuilder h;
   add_hard_key(h, "a");
   add_hard_key(h, "b");
-  CHECK(judge_linearizable(h.history(), kLimits).judgement == Judgement::undecided);
+  CHECK(check_linearizable(h.history(), kLimits).judgement == Linearizability::undecided);
   h.done(1, "INCR c", ":1");
   h.done(1, "INCR c", ":3");
   add_hard_key(h, "d");
-  const LinearVerdict verdict = judge_linearizable(h.history(), kLimits);
+  const LinearVerdict verdict = check_linearizable(h.history(), kLimits);
   CHECK(verdict.judgement == kNo);
   CHECK(verdict.steps < kLimits.steps_max);
   CHECK(verdict.sentence.find("INCR c -> 3") != std::string::npos);
@@ -281,8 +281,8 @@ TEST_CASE("hard keys end the search after three rounds") {
   HistoryBuilder h;
   for (char key = 'a'; key < 'k'; ++key) add_hard_key(h, std::string{key});
   h.done(1, "INCR z", ":1");
-  const LinearVerdict verdict = judge_linearizable(h.history(), kLimits);
-  CHECK(verdict.judgement == Judgement::undecided);
+  const LinearVerdict verdict = check_linearizable(h.history(), kLimits);
+  CHECK(verdict.judgement == Linearizability::undecided);
   CHECK(verdict.steps <= 3 * kLimits.steps_max);
 }
 
@@ -341,7 +341,7 @@ TEST_CASE("a small counterexample is found in a bounded number of steps") {
   u64 steps = 0;
   std::size_t named = 0;
   for (u64 seed = 0; seed < 40; ++seed) {
-    const LinearVerdict verdict = judge_linearizable(wrong_register(seed).history());
+    const LinearVerdict verdict = check_linearizable(wrong_register(seed).history());
     INFO("seed " << seed << ": " << verdict.sentence);
     CHECK(verdict.judgement == kNo);
     steps += verdict.explain_steps;
@@ -351,7 +351,7 @@ TEST_CASE("a small counterexample is found in a bounded number of steps") {
   CHECK(named < 40 * 4);
   constexpr LinearLimits kTight{.explain_steps_max = 500};
   for (u64 seed = 0; seed < 40; ++seed) {
-    const LinearVerdict verdict = judge_linearizable(wrong_register(seed).history(), kTight);
+    const LinearVerdict verdict = check_linearizable(wrong_register(seed).history(), kTight);
     CHECK(verdict.judgement == kNo);
     CHECK(verdict.explain_steps < 5'000);
   }
@@ -372,7 +372,7 @@ TEST_CASE("two operations explain a lost register, also in a long history with u
         h.invoke(8, "SET x " + std::to_string(value + 4) + " IFEQ " + std::to_string(value + 1)));
   }
   const OperationId read = h.done(0, "GET x", "nil");
-  const LinearVerdict verdict = judge_linearizable(h.history(), {.steps_max = 1'000'000});
+  const LinearVerdict verdict = check_linearizable(h.history(), {.steps_max = 1'000'000});
   CHECK(verdict.judgement == kNo);
   REQUIRE(verdict.operations.size() == 2);
   CHECK(verdict.operations.back() == read);
@@ -386,7 +386,7 @@ TEST_CASE("two operations explain a stale read after a long past with many diffe
     h.done(0, "SET x " + std::to_string(value + 1) + " IFEQ " + std::to_string(value), "OK");
   }
   const OperationId read = h.done(1, "GET x", "701");
-  const LinearVerdict verdict = judge_linearizable(h.history());
+  const LinearVerdict verdict = check_linearizable(h.history());
   REQUIRE(verdict.operations.size() == 2);
   CHECK(verdict.operations.front().value + 2 >= last.value);
   CHECK(verdict.operations.back() == read);
@@ -515,13 +515,13 @@ HistoryBuilder random_history(u64 seed, u64 size) {
 }  // namespace
 
 TEST_CASE("the search agrees with one that tries every order") {
-  const u64 histories = snowflk::testing::cases_of(1200, 6000, 6000);
+  const u64 histories = snowflk::testing::iteration_count(1200, 6000, 6000);
   u64 with = 0;
   u64 without = 0;
   for (u64 seed = 0; seed < histories; ++seed) {
     const HistoryBuilder h = random_history(seed, 5 + seed % 6);
     const bool expected = SlowSearch{h.history()}.linearizable();
-    const LinearVerdict verdict = judge_linearizable(h.history());
+    const LinearVerdict verdict = check_linearizable(h.history());
     INFO("seed " << seed << ": " << verdict.sentence);
     REQUIRE((verdict.judgement == kYes) == expected);
     if (!expected) CHECK_FALSE(verdict.operations.empty());
@@ -536,8 +536,8 @@ TEST_CASE("the search agrees with one that tries every order") {
 TEST_CASE("a memory of only two configurations makes the search longer, but not wrong") {
   for (u64 seed = 0; seed < 500; ++seed) {
     const HistoryBuilder h = random_history(seed, 9);
-    const LinearVerdict small = judge_linearizable(h.history(), {.memo_slots_max = 2});
-    CHECK(small.judgement == judge_linearizable(h.history()).judgement);
+    const LinearVerdict small = check_linearizable(h.history(), {.memo_slots_max = 2});
+    CHECK(small.judgement == check_linearizable(h.history()).judgement);
   }
 }
 
@@ -579,9 +579,9 @@ History busy_history(u64 size, u64 processes, u64 keys) {
 TEST_CASE("a million operations are checked in about as many steps") {
   for (const u64 keys : {1ULL, 1'000ULL}) {
     const History history =
-        busy_history(snowflk::testing::cases_of(50'000, 1'000'000, 1'000'000), 20, keys);
+        busy_history(snowflk::testing::iteration_count(50'000, 1'000'000, 1'000'000), 20, keys);
     const std::clock_t begin = std::clock();
-    const LinearVerdict verdict = judge_linearizable(history);
+    const LinearVerdict verdict = check_linearizable(history);
     const std::clock_t end = std::clock();
     CHECK(verdict.judgement == kYes);
     CHECK(verdict.steps < 8 * history.operations().size());

@@ -98,7 +98,7 @@ u64 require_legal(const History& history, const KeyOrder& key) {
   for (const OperationId id : key.order) REQUIRE(comes_next(history, id, left, model));
   const u64 end = first_return_of(history, left);
   REQUIRE(end == (key.stuck ? history.operation(*key.stuck).returned_event : kNoEvent));
-  REQUIRE(key.stuck.has_value() == (key.judgement != Judgement::linearizable));
+  REQUIRE(key.stuck.has_value() == (key.judgement != Linearizability::linearizable));
   if (key.stuck && key.is_proven) REQUIRE(!comes_next(history, *key.stuck, left, model));
   return end;
 }
@@ -106,12 +106,12 @@ u64 require_legal(const History& history, const KeyOrder& key) {
 }  // namespace
 
 TEST_CASE("the longest partial linearization is legal and maximal") {
-  const u64 histories = snowflk::testing::cases_of(300, 3000, 60'000);
+  const u64 histories = snowflk::testing::iteration_count(300, 3000, 60'000);
   u64 stuck = 0;
   for (u64 seed = 0; seed < histories; ++seed) {
     CAPTURE(seed);
     const History history = drawn_history(seed, static_cast<Commands>(seed % 3), 5 + seed % 7);
-    const LinearVerdict verdict = judge_linearizable(history);
+    const LinearVerdict verdict = check_linearizable(history);
     bool any_stuck = false;
     for (const KeyOrder& key : longest_orders(history, verdict)) {
       const std::set<OperationId> all(key.operations.begin(), key.operations.end());
@@ -119,7 +119,7 @@ TEST_CASE("the longest partial linearization is legal and maximal") {
       REQUIRE(key.is_proven);
       any_stuck = any_stuck || key.stuck;
     }
-    REQUIRE(any_stuck == (verdict.judgement == Judgement::not_linearizable));
+    REQUIRE(any_stuck == (verdict.judgement == Linearizability::not_linearizable));
     stuck += any_stuck ? 1 : 0;
   }
   CHECK(stuck > histories / 12);
@@ -133,9 +133,9 @@ TEST_CASE("the partial linearization of a search that runs out of steps is legal
     const History history = drawn_history(seed, static_cast<Commands>(seed % 3), 60);
     const LinearLimits limits{.steps_max = 1 + seed % 100};
     for (const KeyOrder& key :
-         longest_orders(history, judge_linearizable(history, limits), limits)) {
+         longest_orders(history, check_linearizable(history, limits), limits)) {
       require_legal(history, key);
-      undecided += key.judgement == Judgement::undecided ? 1 : 0;
+      undecided += key.judgement == Linearizability::undecided ? 1 : 0;
     }
   }
   CHECK(undecided > 30);
@@ -146,7 +146,7 @@ TEST_CASE("the partial linearization extends up to a stale read, however old its
   for (int value = 0; value < 5000; ++value) h.done(1, "SET x " + std::to_string(value), "OK");
   const OperationId first = h.done(2, "GET x", "4000");
   h.done(2, "GET x", "7");
-  const auto keys = longest_orders(h.history(), judge_linearizable(h.history()));
+  const auto keys = longest_orders(h.history(), check_linearizable(h.history()));
   REQUIRE(keys.size() == 1);
   CHECK(keys[0].order.size() == 5000);
   CHECK(keys[0].stuck == first);

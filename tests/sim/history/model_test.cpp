@@ -9,7 +9,7 @@ namespace snowflk::sim {
 
 namespace {
 
-struct Sitting {
+struct ModelFixture {
   Model model;
   std::string operator()(const std::string& line) {
     std::vector<std::string> words;
@@ -25,7 +25,7 @@ struct Sitting {
 }  // namespace
 
 TEST_CASE("the model sets only when the condition of SET holds") {
-  Sitting redis;
+  ModelFixture redis;
   CHECK(redis("SET x 1 XX") == "$-1\r\n");
   CHECK(redis("set x 1 nx") == "+OK\r\n");
   CHECK(redis("SET x 2 NX") == "$-1\r\n");
@@ -41,7 +41,7 @@ TEST_CASE("the model sets only when the condition of SET holds") {
 }
 
 TEST_CASE("the model counts with 64 bits and leaves values that are not numbers unchanged") {
-  Sitting redis;
+  ModelFixture redis;
   CHECK(redis("INCR n") == ":1\r\n");
   CHECK(redis("DECRBY n 5") == ":-4\r\n");
   CHECK(redis("INCRBY n 9223372036854775807") == ":9223372036854775803\r\n");
@@ -54,7 +54,7 @@ TEST_CASE("the model counts with 64 bits and leaves values that are not numbers 
 }
 
 TEST_CASE("the model handles commands of several keys in the order of the keys") {
-  Sitting redis;
+  ModelFixture redis;
   CHECK(redis("MSET a 1 b 2 a 3") == "+OK\r\n");
   CHECK(redis("MGET a b c") == "*3\r\n$1\r\n3\r\n$1\r\n2\r\n$-1\r\n");
   CHECK(redis("EXISTS a a c") == ":2\r\n");
@@ -69,7 +69,7 @@ TEST_CASE("the model handles commands of several keys in the order of the keys")
 }
 
 TEST_CASE("the model appends up to the longest value") {
-  Sitting redis;
+  ModelFixture redis;
   const std::string half(1U << 19, 'x');
   redis("SET x " + half);
   CHECK(redis("APPEND x " + half) == ":1048576\r\n");
@@ -78,14 +78,14 @@ TEST_CASE("the model appends up to the longest value") {
 }
 
 TEST_CASE("the model sets all keys of an MSETNX or none") {
-  Sitting redis;
+  ModelFixture redis;
   CHECK(redis("MSETNX x 1 y 2") == ":1\r\n");
   CHECK(redis("MSETNX z 3 y 4") == ":0\r\n");
   CHECK(redis("MGET x y z") == "*3\r\n$1\r\n1\r\n$1\r\n2\r\n$-1\r\n");
 }
 
 TEST_CASE("the model includes both ends in a GETRANGE") {
-  Sitting redis;
+  ModelFixture redis;
   CHECK(redis("SET k abcdef") == "+OK\r\n");
   CHECK(redis("GETRANGE k 1 3") == "$3\r\nbcd\r\n");
   CHECK(redis("GETRANGE k -2 -1") == "$2\r\nef\r\n");
@@ -102,14 +102,14 @@ TEST_CASE("the model includes both ends in a GETRANGE") {
 }
 
 TEST_CASE("the model gives every value the type string") {
-  Sitting redis;
+  ModelFixture redis;
   CHECK(redis("TYPE k") == "+none\r\n");
   CHECK(redis("INCR k") == ":1\r\n");
   CHECK(redis("TYPE k") == "+string\r\n");
 }
 
 TEST_CASE("a command that the model does not know is refused with a reason") {
-  Sitting redis;
+  ModelFixture redis;
   CHECK(redis("LPUSH a 1") == "the unknown command 'LPUSH'");
   CHECK(redis("GET") == "the wrong number of arguments for GET");
   CHECK(redis("MSET a 1 b") == "a key without a value in MSET");

@@ -12,7 +12,7 @@ namespace {
 
 void put(std::string& file, const std::vector<std::byte>& payload) {
   const auto size = static_cast<u32>(payload.size());
-  const u32 check = check_of(payload);
+  const u32 check = record_checksum(payload);
   file += as_text(std::as_bytes(std::span{&size, 1}));
   file += as_text(std::as_bytes(std::span{&check, 1}));
   file += as_text(payload);
@@ -22,7 +22,7 @@ void put(std::string& file, const std::vector<std::byte>& payload) {
 /// is recorded before input number `wrong`.
 std::string recorded(u64 wrong = UINT64_MAX) {
   const node::Options options = node_options(WorldOptions{}, NodeId{2});
-  std::string file{kMark};
+  std::string file{kJournalMagic};
   std::vector<std::byte> payload;
   append_head({.build = "test", .type = {}, .options = options}, payload);
   put(file, payload);
@@ -44,7 +44,7 @@ std::string recorded(u64 wrong = UINT64_MAX) {
 }
 
 World repeated(const std::string& file) {
-  const auto recording = Recording::read(file, kv::key_value_type());
+  const auto recording = ParsedJournal::read(file, kv::key_value_type());
   REQUIRE(recording);
   auto world = replay_world(*recording);
   REQUIRE(world);
@@ -71,22 +71,22 @@ TEST_CASE("an effect that differs from the recorded one is a violation") {
 
 TEST_CASE("any bytes are read as a journal or refused") {
   const std::string whole = recorded();
-  CHECK(Recording::read("{}", kv::key_value_type()).error() == "it is not a journal file");
+  CHECK(ParsedJournal::read("{}", kv::key_value_type()).error() == "it is not a journal file");
   for (std::size_t size = 0; size < whole.size(); ++size) {
-    const auto cut = Recording::read(whole.substr(0, size), kv::key_value_type());
+    const auto cut = ParsedJournal::read(whole.substr(0, size), kv::key_value_type());
     if (cut) CHECK((*cut)->steps() <= 5);
   }
-  for (std::size_t at = kMark.size(); at < whole.size(); ++at) {
+  for (std::size_t at = kJournalMagic.size(); at < whole.size(); ++at) {
     std::string flipped = whole;
     flipped[at] = static_cast<char>(flipped[at] ^ 0x10);
-    const auto damaged = Recording::read(flipped, kv::key_value_type());
+    const auto damaged = ParsedJournal::read(flipped, kv::key_value_type());
     if (damaged) CHECK((*damaged)->steps() < 5);
   }
 }
 
 /// The journal of one start of a node.
 struct Journalled {
-  std::string file{kMark};
+  std::string file{kJournalMagic};
   Digest effects;
   u64 inputs = 0;
 };
@@ -116,7 +116,7 @@ std::vector<Journalled> journals_of(const WorldOptions& options, NodeId id) {
 }
 
 TEST_CASE("the journals of a node in a random world are replayed with identical effects") {
-  for (u32 seed = 1; seed <= snowflk::testing::cases_of(4, 20, 200); ++seed) {
+  for (u32 seed = 1; seed <= snowflk::testing::iteration_count(4, 20, 200); ++seed) {
     CAPTURE(seed);
     const WorldOptions options = swarm_options(seed);
     const auto journals = journals_of(options, NodeId{1 + seed % options.nodes});

@@ -16,7 +16,7 @@ struct NetworkBench {
   explicit NetworkBench(NetworkOptions options = {}, u64 seed = 1)
       : network(seed, 3, options), schedule(seed) {}
 
-  SendNote send(unsigned char number, NodeId from = kA, NodeId to = kB, std::size_t size = 100) {
+  SendResult send(unsigned char number, NodeId from = kA, NodeId to = kB, std::size_t size = 100) {
     std::vector<std::byte> frame(size, std::byte{number});
     return network.send(from, to, frame, schedule, {});
   }

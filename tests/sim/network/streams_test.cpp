@@ -11,7 +11,7 @@ constexpr NodeId kSecond{2};
 
 /// Two running nodes, and the stream events that they receive, in order.
 struct Bench {
-  Bench() { streams.poke(kFirst, schedule, {}); }
+  Bench() { streams.schedule_reconnects(kFirst, schedule, {}); }
 
   void send(NodeId from, unsigned char number) {
     const NodeId to = from == kFirst ? kSecond : kFirst;
@@ -32,7 +32,7 @@ struct Bench {
     if (pending.kind == EventKind::stream_connect) {
       streams.connect(pending.argument, both, schedule, {});
     } else if (pending.kind == EventKind::stream_cut) {
-      streams.cut_lasted(pending.argument, !open, schedule, {});
+      streams.on_partition_timeout(pending.argument, !open, schedule, {});
     } else if (pending.kind == EventKind::stream_up) {
       if (!streams.up(node, pending.argument, up)) return;
       epochs[node.value - 1] = up.epoch;
@@ -102,7 +102,7 @@ TEST_CASE("After a crash, only the peer is told that the old stream is down") {
   CHECK(count(bench.told, "down 1 1") == 0);
   CHECK(count(bench.told, "down 2 1") == 1);
   bench.both = true;
-  bench.streams.poke(kFirst, bench.schedule, {});
+  bench.streams.schedule_reconnects(kFirst, bench.schedule, {});
   bench.run_for(seconds(1));
   CHECK(count(bench.told, "up 1 2") == 1);
   CHECK(count(bench.told, "up 2 2") == 1);
@@ -113,7 +113,7 @@ TEST_CASE(
   Bench bench;
   bench.run_for(seconds(1));
   bench.streams.crash(kFirst, BreakKind::silence, bench.schedule, {});
-  bench.streams.poke(kFirst, bench.schedule, {});
+  bench.streams.schedule_reconnects(kFirst, bench.schedule, {});
   bench.run_for(seconds(20));
   REQUIRE(bench.told.size() == 5);
   CHECK(bench.told[2] == "down 2 1");
@@ -127,7 +127,7 @@ TEST_CASE("While streams are held, each end is told only what the script says") 
   bench.run_for(seconds(5));
   CHECK(bench.told.empty());
   const auto hears = [&](NodeId node, NodeId peer, bool up) {
-    const bool heard = streams.hear(node, peer, up, bench.both, bench.schedule, {});
+    const bool heard = streams.notify_now(node, peer, up, bench.both, bench.schedule, {});
     bench.run_for(Duration{0});
     return heard;
   };
@@ -155,7 +155,7 @@ TEST_CASE("When streams are released, both ends are told what they missed, and h
     Bench bench;
     bench.streams.hold(true, bench.schedule, {});
     bench.run_for(seconds(1));
-    REQUIRE(bench.streams.hear(kFirst, kSecond, true, true, bench.schedule, {}));
+    REQUIRE(bench.streams.notify_now(kFirst, kSecond, true, true, bench.schedule, {}));
     bench.run_for(Duration{0});
     if (!stands) bench.streams.break_pair(kFirst, kSecond, BreakKind::reset, bench.schedule, {});
     bench.streams.hold(false, bench.schedule, {});
@@ -184,11 +184,11 @@ TEST_CASE("Messages wait while the link is cut, and then arrive in order") {
 TEST_CASE("Only a cut that lasts breaks the stream") {
   Bench bench;
   bench.run_for(seconds(1));
-  bench.streams.watch_cut(kFirst, kSecond, bench.schedule, {});
+  bench.streams.start_partition_timeout(kFirst, kSecond, bench.schedule, {});
   bench.run_for(seconds(30));  // the link was open again when it was checked
   CHECK(bench.streams.breaks() == 0);
   bench.open = false;
-  bench.streams.watch_cut(kFirst, kSecond, bench.schedule, {});
+  bench.streams.start_partition_timeout(kFirst, kSecond, bench.schedule, {});
   bench.run_for(seconds(30));
   CHECK(bench.streams.breaks() == 1);
 }
@@ -198,8 +198,8 @@ TEST_CASE("A frame that is sent under an old epoch is lost") {
   bench.run_for(seconds(1));
   bench.streams.break_pair(kFirst, kSecond, BreakKind::reset, bench.schedule, {});
   const std::byte frame[] = {std::byte{1}};
-  const SendNote note = bench.streams.send(kFirst, kSecond, 1, frame, bench.schedule, {});
-  CHECK(note.fate == Fate::cut);
+  const SendResult note = bench.streams.send(kFirst, kSecond, 1, frame, bench.schedule, {});
+  CHECK(note.fate == SendOutcome::cut);
 }
 
 }  // namespace snowflk::sim

@@ -47,7 +47,7 @@ struct EventDigests final : scenario::Watcher {
   }
   void say(const World&, std::string_view) override {}
 
-  std::vector<Moment> moments;
+  std::vector<ViewerPosition> moments;
   std::vector<Digest> digests;
 };
 
@@ -131,7 +131,7 @@ TEST_CASE("an action keeps the past of a lesson, of a recorded schedule and of a
 
 TEST_CASE("the playground says why it refuses, and can continue") {
   Playground playground;
-  const Moment end = EventDigests{kFiveNodes}.moments.back();
+  const ViewerPosition end = EventDigests{kFiveNodes}.moments.back();
   const auto refusal = [&](std::string_view steps) {
     const auto answer = playground.act(kFiveNodes, end, steps);
     return answer ? "" : answer.error();

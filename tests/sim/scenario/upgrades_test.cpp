@@ -8,14 +8,14 @@
 #include "sim/search/rewrites.hpp"
 #include "sim/search/shrink.hpp"
 #include "sim/systems/full/node/full_node.hpp"
-#include "sim/timeline/scene.hpp"
+#include "sim/timeline/world_summary.hpp"
 #include "tests/sim/story/teller.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
 
 /// The number of upgrades.
-u64 upgrades_in(FiredFaults faults) { return faults[fired_place(FaultClass::upgrade)]; }
+u64 upgrades_in(FiredFaults faults) { return faults[fault_counter_index(FaultClass::upgrade)]; }
 
 Scenario scenario_of(const std::string& members) {
   auto scenario = parse(R"({"story": "s", )" + members + "}");
@@ -85,7 +85,7 @@ TEST_CASE("a world summary shows a node's version only if it is not that of this
   World world{options};
   while (world.step(VirtualTime{1'000'000})) {
   }
-  const std::string text = print(timeline::scene_of(world));
+  const std::string text = print(timeline::summarize_world(world));
   CHECK(story::count_of(text, "version +1 (releases ahead of node.release)") == 1);
   CHECK(story::count_of(text, "version ") == 1);
 }
@@ -98,8 +98,9 @@ TEST_CASE("upgrades are counted as faults, and fault coverage lists them") {
   const RunResult result = run(scenario, 1, &ledger);
   CHECK_FALSE(result.violation);
   CHECK(upgrades_in(result.faults) > 3);
-  CHECK(phrase_fired(result.faults).find("upgrade=") != std::string::npos);
-  CHECK(phrase_drawn(run_options(scenario, 1)).find("upgrade=3.0s") != std::string::npos);
+  CHECK(format_fault_counts(result.faults).find("upgrade=") != std::string::npos);
+  CHECK(format_generated_options(run_options(scenario, 1)).find("upgrade=3.0s") !=
+        std::string::npos);
   CHECK(ledger_json(ledger.counts(), 1).find(R"("upgrade":{)") != std::string::npos);
 }
 
@@ -154,7 +155,7 @@ TEST_CASE("a recorded run of mixed versions delivers the same frames again") {
       Watching again{nullptr};
       const WorldOptions options = run_options(scenario, seed);
       static_cast<void>(run_in(scenario, options, &first));
-      const search::Recording recording =
+      const search::RecordedRun recording =
           search::with_wakes_if_due(recorder.recording(scenario, options, false));
       const RunResult result = run_in(recording.scenario, recording.options, &again);
       CHECK_FALSE(result.violation);
@@ -184,19 +185,19 @@ TEST_CASE("the shrinker removes upgrades that a failure does not need") {
     "faults": {"power_cut_every": "900ms", "down_mean": "100ms", "upgrade_every": "2s"},
     "workload": {"clients": 2, "operations": 40, "keys": 3})");
   const WorldOptions options = run_options(scenario, 1);
-  const search::Failure failure = search::try_out(scenario, 1).failure;
+  const search::Failure failure = search::run_candidate(scenario, 1).failure;
   REQUIRE_FALSE(failure.none());
-  search::Effort effort;
+  search::SearchContext effort;
   const auto recorded = search::record_failure(scenario, options, failure, effort);
   if (!recorded) FAIL(recorded.error());
-  const search::Shrunk shrunk = search::shrink(*recorded, failure, {}, effort);
+  const search::ShrinkResult shrunk = search::shrink(*recorded, failure, {}, effort);
   CHECK(shrunk.recording.scenario.versions.empty());
   for (const Step& step : shrunk.recording.scenario.script) CHECK(step.verb != Verb::upgrade);
-  CHECK(search::try_out(shrunk.recording).failure.is_like(failure));
+  CHECK(search::run_candidate(shrunk.recording).failure.is_same_failure(failure));
 }
 
 TEST_CASE("if the shrinker removes a node, the others keep their versions") {
-  search::Recording recording;
+  search::RecordedRun recording;
   recording.scenario = scenario_of(R"("versions": {"1": 1, "2": -1, "3": 2})");
   recording.options = options_of(recording.scenario, quiet_options(recording.scenario));
   const auto smaller = search::smaller_clusters(recording);

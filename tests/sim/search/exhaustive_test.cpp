@@ -25,7 +25,7 @@ Workers threads(u32 count) {
   };
 }
 
-bool go_on(const Progress& /*progress*/) { return true; }
+bool always_continue(const Progress& /*progress*/) { return true; }
 
 struct Result {
   Outcome outcome = Outcome::stopped;
@@ -47,13 +47,13 @@ Result result_of(const Search& search, Outcome outcome) {
 
 Result explore(const Bounds& bounds, const Workers& workers = in_sequence) {
   Search search{bounds};
-  const Outcome outcome = search.run({}, workers, go_on);
+  const Outcome outcome = search.run({}, workers, always_continue);
   return result_of(search, outcome);
 }
 
 Bounds many_states() {
   Bounds bounds{.terms = 2, .entries = 1};
-  bounds.crashes = snowflk::testing::cases_of(0, 1, 1);
+  bounds.crashes = snowflk::testing::iteration_count(0, 1, 1);
   return bounds;
 }
 
@@ -98,7 +98,7 @@ TEST_CASE("small worlds have the expected number of states, and no violation") {
       {{.terms = 2, .entries = 0, .old_messages = true}, 29291, 116119, 28},
       {{.terms = 2, .entries = 0, .changes = 1}, 32114, 83966, 32},
       {{.terms = 2, .entries = 0, .changes = 1, .joint_changes = false}, 25243, 66076, 28},
-      {{.terms = 1, .entries = 0, .changes = 2, .newcomers = 1}, 1093, 2223, 29},
+      {{.terms = 1, .entries = 0, .changes = 2, .joining_nodes = 1}, 1093, 2223, 29},
   };
   for (const Case& each : all) {
     CAPTURE(print(each.bounds));
@@ -113,7 +113,7 @@ TEST_CASE("small worlds have the expected number of states, and no violation") {
 TEST_CASE("how work is partitioned changes nothing, not even the path to each state") {
   const Bounds bounds = many_states();
   const Result alone = explore(bounds);
-  CHECK(alone.states > snowflk::testing::cases_of(400, 1000, 1000) * Search::kPieces);
+  CHECK(alone.states > snowflk::testing::iteration_count(400, 1000, 1000) * Search::kPieces);
   CHECK(explore(bounds, threads(2)) == alone);
   CHECK(explore(bounds, threads(3)) == alone);
 }
@@ -136,14 +136,15 @@ TEST_CASE("a search that was saved and resumed ends like one that never stopped"
   Search search{bounds};
   u64 stops = 0;
   Limits limits{.states = 1};
-  Outcome outcome = search.run(limits, in_sequence, go_on);
-  while (outcome == Outcome::states_spent) {
+  Outcome outcome = search.run(limits, in_sequence, always_continue);
+  while (outcome == Outcome::state_limit_reached) {
     stops += 1;
     auto again = loaded(saved(search.progress()));
     REQUIRE(again.has_value());
     search = Search{std::move(*again)};
-    limits.states = search.progress().states() + snowflk::testing::cases_of(2'000, 20'000, 20'000);
-    outcome = search.run(limits, in_sequence, go_on);
+    limits.states =
+        search.progress().states() + snowflk::testing::iteration_count(2'000, 20'000, 20'000);
+    outcome = search.run(limits, in_sequence, always_continue);
   }
   CHECK(stops > 3);
   CHECK(result_of(search, outcome) == whole);
@@ -151,15 +152,15 @@ TEST_CASE("a search that was saved and resumed ends like one that never stopped"
 
 TEST_CASE("a search stops when it has used up its memory") {
   Search search{Bounds{.terms = 2, .entries = 2, .crashes = 1}};
-  const Outcome outcome = search.run({.memory_bytes = 4U << 20U}, in_sequence, go_on);
-  CHECK(outcome == Outcome::memory_spent);
+  const Outcome outcome = search.run({.memory_bytes = 4U << 20U}, in_sequence, always_continue);
+  CHECK(outcome == Outcome::memory_limit_reached);
   CHECK(search.progress().bytes() > 4U << 20U);
   CHECK(search.progress().bytes() < 12U << 20U);
 }
 
 TEST_CASE("a saved search is validated before it is resumed") {
   Search search{Bounds{.terms = 1}};
-  search.run({.states = 20}, in_sequence, go_on);
+  search.run({.states = 20}, in_sequence, always_continue);
   const std::string bytes = saved(search.progress());
   REQUIRE(loaded(bytes).has_value());
   CHECK(loaded(bytes, "another build").error().find("another build") != std::string::npos);
@@ -176,17 +177,18 @@ TEST_CASE("a saved search is validated before it is resumed") {
 }
 
 TEST_CASE("bounds beyond what a state can hold are refused") {
-  CHECK_FALSE(why_not(Bounds{}));
-  CHECK(why_not(Bounds{.nodes = 1}) == "nodes: expected 2 to 5, found 1");
-  CHECK(why_not(Bounds{.nodes = 6}));
-  CHECK(why_not(Bounds{.terms = 0}));
-  CHECK(why_not(Bounds{.terms = 9}));
-  CHECK(why_not(Bounds{.entries = 7}));
-  CHECK(why_not(Bounds{.crashes = 16}));
-  CHECK(why_not(Bounds{.entries_per_message = 5}));
-  CHECK(why_not(Bounds{.changes = 4}));
-  CHECK(why_not(Bounds{.newcomers = 1}));
-  CHECK(why_not(Bounds{.changes = 1, .newcomers = 3}) == "newcomers: expected 0 to 2, found 3");
+  CHECK_FALSE(validate_bounds(Bounds{}));
+  CHECK(validate_bounds(Bounds{.nodes = 1}) == "nodes: expected 2 to 5, found 1");
+  CHECK(validate_bounds(Bounds{.nodes = 6}));
+  CHECK(validate_bounds(Bounds{.terms = 0}));
+  CHECK(validate_bounds(Bounds{.terms = 9}));
+  CHECK(validate_bounds(Bounds{.entries = 7}));
+  CHECK(validate_bounds(Bounds{.crashes = 16}));
+  CHECK(validate_bounds(Bounds{.entries_per_message = 5}));
+  CHECK(validate_bounds(Bounds{.changes = 4}));
+  CHECK(validate_bounds(Bounds{.joining_nodes = 1}));
+  CHECK(validate_bounds(Bounds{.changes = 1, .joining_nodes = 3}) ==
+        "newcomers: expected 0 to 2, found 3");
 }
 
 }  // namespace snowflk::sim::exhaustive

@@ -4,7 +4,7 @@
 
 #include "sim/search/recorder.hpp"
 #include "sim/search/rewrites.hpp"
-#include "sim/search/written.hpp"
+#include "sim/search/scenario_export.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/cases.hpp"
 
@@ -39,13 +39,13 @@ class Inputs final : public scenario::Watcher {
   Recorder* recorder_;
 };
 
-bool is_told_whole(const scenario::Scenario& scenario, u64 seed, Reads reads) {
+bool is_told_whole(const scenario::Scenario& scenario, u64 seed, ReadScheduling reads) {
   Recorder recorder{reads};
   Inputs first{&recorder};
   Inputs again{nullptr};
   const WorldOptions options = scenario::run_options(scenario, seed);
   static_cast<void>(scenario::run_in(scenario, options, &first));
-  const Recording recording = with_wakes_if_due(recorder.recording(scenario, options, false));
+  const RecordedRun recording = with_wakes_if_due(recorder.recording(scenario, options, false));
   static_cast<void>(scenario::run_in(recording.scenario, recording.options, &again));
   return first.of_nodes == again.of_nodes;
 }
@@ -53,23 +53,23 @@ bool is_told_whole(const scenario::Scenario& scenario, u64 seed, Reads reads) {
 TEST_CASE("the recording of a random world runs from its file as it does in memory") {
   const auto scenario = scenario::parse(R"({"story": "Any.", "swarm": true})");
   REQUIRE(scenario);
-  const u64 worlds = snowflk::testing::cases_of(2, 30, 200);
+  const u64 worlds = snowflk::testing::iteration_count(2, 30, 200);
   u64 whole = 0;
   for (u64 seed = 1; seed <= worlds; ++seed) {
     CAPTURE(seed);
-    Recorder recorder{Reads::by_hand};
+    Recorder recorder{ReadScheduling::by_hand};
     Inputs first{&recorder};
     const WorldOptions options = scenario::run_options(*scenario, seed);
     static_cast<void>(scenario::run_in(*scenario, options, &first));
-    const Recording recording = recorder.recording(*scenario, options, false);
+    const RecordedRun recording = recorder.recording(*scenario, options, false);
     Inputs again{nullptr};
     const auto in_memory = scenario::run_in(recording.scenario, recording.options, &again);
     // Firing a timer early advances the node's clock, which would break lease safety.
-    const Recording due = options.node.leases ? with_wakes_if_due(recording) : recording;
+    const RecordedRun due = options.node.leases ? with_wakes_if_due(recording) : recording;
     CHECK_FALSE(scenario::run_in(due.scenario, due.options, nullptr).violation);
     if (first.of_nodes == again.of_nodes) whole += 1;
-    Effort effort;
-    const auto read = scenario::parse(file_of(as_written(recording, effort), {}, "a test"));
+    SearchContext effort;
+    const auto read = scenario::parse(file_of(to_file_form(recording, effort), {}, "a test"));
     if (!read) FAIL(scenario::describe("written", read.error()));
     CHECK(scenario::run(*read, seed, nullptr).digest == in_memory.digest);
   }
@@ -84,10 +84,10 @@ TEST_CASE("with the times of its reads, most runs are repeated input by input") 
   REQUIRE(scenario);
   u64 told = 0;
   u64 told_without = 0;
-  const u64 runs = snowflk::testing::cases_of(5, 20, 20);
+  const u64 runs = snowflk::testing::iteration_count(5, 20, 20);
   for (u64 seed = 1; seed <= runs; ++seed) {
-    if (is_told_whole(*scenario, seed, Reads::by_hand)) told += 1;
-    if (is_told_whole(*scenario, seed, Reads::by_themselves)) told_without += 1;
+    if (is_told_whole(*scenario, seed, ReadScheduling::by_hand)) told += 1;
+    if (is_told_whole(*scenario, seed, ReadScheduling::automatic)) told_without += 1;
   }
   CHECK(told >= runs * 16 / 20);
   CHECK(told_without < told / 2);

@@ -45,7 +45,7 @@ class Watching final : public scenario::Watcher {
       const Host& host = world.host(node);
       traces.damages.push_back(host.disk.damages());
       traces.bad_sector_reads.push_back(host.disk.counters().bad_sector_reads);
-      traces.misled.push_back(host.disk.has_misled());
+      traces.misled.push_back(host.disk.read_hit_sector_fault());
       traces.wall_offsets.push_back(host.clock.wall_offset().value);
       traces.sectors_at_risk.push_back(host.disk.counters().sectors_at_risk);
       traces.used_bytes.push_back(host.disk.used_bytes());
@@ -94,7 +94,7 @@ auto written_parts(const scenario::Step& step) {
 }
 
 /// Checks that the steps in the recording's file equal those of the recording.
-void check_file_of(const Recording& recording) {
+void check_file_of(const RecordedRun& recording) {
   const std::string text = scenario::write(recording.scenario, recording.options, "{}");
   const auto read = scenario::parse(text);
   if (!read) FAIL(scenario::describe("written", read.error()));
@@ -113,17 +113,17 @@ struct Twice {
   u64 short_reads = 0;  // in the first run
 };
 
-Recording as_it_was(const Recording& recording) { return recording; }
+RecordedRun as_it_was(const RecordedRun& recording) { return recording; }
 
 Twice run_twice(const scenario::Scenario& scenario, u64 seed,
-                const std::function<Recording(const Recording&)>& rewrite = as_it_was,
-                Reads reads = Reads::by_themselves) {
+                const std::function<RecordedRun(const RecordedRun&)>& rewrite = as_it_was,
+                ReadScheduling reads = ReadScheduling::automatic) {
   Recorder recorder{reads};
   Watching first{&recorder};
   Watching again{nullptr};
   const WorldOptions options = scenario::run_options(scenario, seed);
   static_cast<void>(scenario::run_in(scenario, options, &first));
-  const Recording recording = rewrite(recorder.recording(scenario, options, false));
+  const RecordedRun recording = rewrite(recorder.recording(scenario, options, false));
   static_cast<void>(scenario::run_in(recording.scenario, recording.options, &again));
   check_file_of(recording);
   return {.first = first.traces, .again = again.traces, .short_reads = first.short_reads};
@@ -165,7 +165,7 @@ TEST_CASE("damage to single pages is recorded, and the same reads meet it again"
     const scenario::Scenario scenario = of_faults(one.faults);
     std::vector<u64> damaged(one.damages.size(), 0);
     u64 met = 0;
-    for (u64 seed = 1; seed <= snowflk::testing::cases_of(3, 6, 6); ++seed) {
+    for (u64 seed = 1; seed <= snowflk::testing::iteration_count(3, 6, 6); ++seed) {
       INFO(one.faults << ", seed " << seed);
       const Twice times = run_twice(scenario, seed);
       CHECK(times.first == times.again);
@@ -195,11 +195,11 @@ TEST_CASE("damaged ranges are recorded with their power cuts") {
 TEST_CASE("a crash leaves an operation in progress in the same state as when it was recorded") {
   const scenario::Scenario scenario = of_faults(R"("process_crash_every": "500ms")");
   u64 differ = 0;
-  for (u64 seed = 1; seed <= snowflk::testing::cases_of(3, 6, 6); ++seed) {
+  for (u64 seed = 1; seed <= snowflk::testing::iteration_count(3, 6, 6); ++seed) {
     INFO("seed " << seed);
     const Twice times = run_twice(scenario, seed);
     CHECK(times.first == times.again);
-    const Twice not_begun = run_twice(scenario, seed, with_nothing_under_way);
+    const Twice not_begun = run_twice(scenario, seed, with_nothing_in_flight);
     if (not_begun.first != not_begun.again) differ += 1;
   }
   CHECK(differ > 0);
@@ -215,9 +215,9 @@ TEST_CASE("partial reads and damaged frames are recorded") {
   u64 short_reads = 0;
   u64 damaged = 0;
   int surplus = 0;  // matching runs minus differing runs
-  for (u64 seed = 1; seed <= snowflk::testing::cases_of(11, 11, 31); ++seed) {
+  for (u64 seed = 1; seed <= snowflk::testing::iteration_count(11, 11, 31); ++seed) {
     INFO("seed " << seed);
-    const Twice times = run_twice(*scenario, seed, as_it_was, Reads::by_hand);
+    const Twice times = run_twice(*scenario, seed, as_it_was, ReadScheduling::by_hand);
     CHECK(times.first == times.again);
     // With instant reads, a short read may stop the node before a message it originally answered.
     const Twice hasty = run_twice(*scenario, seed);
@@ -236,16 +236,16 @@ TEST_CASE("a node that was still reading when it crashed has no operation in pro
     "disk": {"read_mean": "20ms"},
     "faults": {"process_crash_every": "150ms", "down_mean": "50ms"}})");
   if (!scenario) FAIL(scenario::describe("slow reads", scenario.error()));
-  const auto all_under_way = [](const Recording& recording) {
-    Recording changed = recording;
+  const auto all_under_way = [](const RecordedRun& recording) {
+    RecordedRun changed = recording;
     for (std::size_t at = 0; at < recording.scenario.script.size(); ++at) {
       if (recording.scenario.script[at].verb != scenario::Verb::crash) continue;
-      changed = with_all_under_way_at(changed, at);
+      changed = with_all_in_flight_at(changed, at);
     }
     return changed;
   };
   u64 differ = 0;
-  for (u64 seed = 1; seed <= snowflk::testing::cases_of(3, 6, 6); ++seed) {
+  for (u64 seed = 1; seed <= snowflk::testing::iteration_count(3, 6, 6); ++seed) {
     INFO("seed " << seed);
     const Twice times = run_twice(*scenario, seed);
     CHECK(times.first == times.again);
@@ -262,16 +262,16 @@ TEST_CASE("streams are recorded, but most runs can be repeated without them too"
     "priorities": {"depth": 3, "steps": 2000, "window": "200ms"}})");
   REQUIRE(scenario);
   u64 told = 0;
-  u64 by_themselves = 0;
-  const u64 runs = snowflk::testing::cases_of(10, 60, 60);
+  u64 automatic = 0;
+  const u64 runs = snowflk::testing::iteration_count(10, 60, 60);
   for (u64 seed = 1; seed <= runs; ++seed) {
     const Twice times = run_twice(*scenario, seed);
     if (times.first == times.again) told += 1;
-    const Twice without = run_twice(*scenario, seed, with_streams_by_themselves);
-    if (without.first == without.again) by_themselves += 1;
+    const Twice without = run_twice(*scenario, seed, with_automatic_streams);
+    if (without.first == without.again) automatic += 1;
   }
   CHECK(told >= runs * 58 / 60);
-  CHECK(by_themselves >= runs * 48 / 60);
+  CHECK(automatic >= runs * 48 / 60);
 }
 
 TEST_CASE("jumps of the wall clocks are recorded to the nanosecond") {

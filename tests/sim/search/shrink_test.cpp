@@ -6,9 +6,9 @@
 #include "sim/search/explain.hpp"
 #include "sim/search/record.hpp"
 #include "sim/search/rewrites.hpp"
+#include "sim/search/scenario_export.hpp"
 #include "sim/search/shrink.hpp"
 #include "sim/search/smaller_world.hpp"
-#include "sim/search/written.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::search {
@@ -26,9 +26,9 @@ scenario::Scenario of_lying_disks() {
 
 struct Failed {
   scenario::Scenario scenario = of_lying_disks();
-  Failure failure = try_out(scenario, 1).failure;
-  Effort effort;
-  Recording recording;
+  Failure failure = run_candidate(scenario, 1).failure;
+  SearchContext effort;
+  RecordedRun recording;
 
   Failed() {
     REQUIRE(!failure.none());
@@ -39,13 +39,13 @@ struct Failed {
   }
 };
 
-std::string text_of(const Recording& recording, const Failure& failure) {
-  Effort effort;
-  return file_of(as_written(recording, effort), failure, "seed 1 of a test");
+std::string text_of(const RecordedRun& recording, const Failure& failure) {
+  SearchContext effort;
+  return file_of(to_file_form(recording, effort), failure, "seed 1 of a test");
 }
 
-Shrunk shrink(const Failed& failed, const ShrinkOptions& options = {}, u32 jobs = 1) {
-  Effort effort;
+ShrinkResult shrink(const Failed& failed, const ShrinkOptions& options = {}, u32 jobs = 1) {
+  SearchContext effort;
   effort.jobs = jobs;
   return shrink(failed.recording, failed.failure, options, effort);
 }
@@ -56,7 +56,7 @@ TEST_CASE("a recording of a failed run fails in the same way, without any draws"
   CHECK(failed.recording.scenario.script.size() > 20);
   CHECK(failed.recording.options.faults.power_cut_every == Duration{0});
   CHECK(failed.recording.options.workload.operations == 0);
-  CHECK(try_out(failed.recording).failure.is_like(failed.failure));
+  CHECK(run_candidate(failed.recording).failure.is_same_failure(failed.failure));
 }
 
 TEST_CASE("a failure outside the fault model is not like one inside it") {
@@ -65,13 +65,13 @@ TEST_CASE("a failure outside the fault model is not like one inside it") {
         scenario::parse(R"({"story": "A fault.", "heal": false, )" + keys + R"("script": [)" +
                         steps + R"(, {"expect": {"term": {"1": 99}}}]})");
     if (!scenario) FAIL(scenario::describe(steps, scenario.error()));
-    return try_out(*scenario, 1).failure;
+    return run_candidate(*scenario, 1).failure;
   };
   const auto check = [](const Failure& inside, const Failure& outside) {
     CAPTURE(inside.sentence, outside.sentence);
-    CHECK(!outside.is_like(inside));
-    CHECK(outside.is_like(outside));
-    CHECK(inside.is_like(outside));
+    CHECK(!outside.is_same_failure(inside));
+    CHECK(outside.is_same_failure(outside));
+    CHECK(inside.is_same_failure(outside));
   };
   const std::string written = R"({"run": "10ms"}, {"campaign": 1}, {"run": "1s"}, {"copy": 2},
     {"propose": ["MSET", "planted", "wrong", "planted", "right"]}, {"run": "1s"}, )";
@@ -100,7 +100,7 @@ TEST_CASE("a stale page exceeds the fault model until its batch can have a sync 
                                           wait + R"("},
       {"stale_read": 1, "file": "seg-0000000000000001.log", "byte": 8192}]})");
     if (!scenario) FAIL(scenario::describe("stale", scenario.error()));
-    const Failure failure = try_out(*scenario, 1).failure;
+    const Failure failure = run_candidate(*scenario, 1).failure;
     CHECK(failure.sentence.empty());
     return failure.exceeds_model;
   };
@@ -112,7 +112,7 @@ TEST_CASE("an initial member that is lost before its cluster begins exceeds the 
   const auto scenario = scenario::parse(R"({"story": "n2 never starts.", "nodes": 3,
     "node": {"introductions": true}, "script": [{"leave_out": 2, "how": "down"}]})");
   REQUIRE(scenario.has_value());
-  const Failure failure = try_out(*scenario, 1).failure;
+  const Failure failure = run_candidate(*scenario, 1).failure;
   CHECK(failure.property == "convergence");
   CHECK(failure.exceeds_model);
 }
@@ -122,13 +122,13 @@ TEST_CASE("a failure that comes late is found again in a world where it comes ea
     "story": "Leaders seldom change.", "nodes": 3, "duration": "120s", "heal": false,
     "faults": {"process_crash_every": "100s"}, "expect": {"events_max": {"became_leader": 1}}})");
   if (!scenario) FAIL(scenario::describe("seldom", scenario.error()));
-  const Trial late = try_out(*scenario, 1);
+  const AttemptResult late = run_candidate(*scenario, 1);
   REQUIRE(!late.failure.none());
-  Effort effort;
+  SearchContext effort;
   const WorldOptions drawn = scenario::run_options(*scenario, 1);
   const WorldOptions smaller = smaller_world(*scenario, drawn, late.failure, 2'000, effort);
-  const Trial early = try_out({.scenario = *scenario, .options = smaller});
-  CHECK(early.failure.is_like(late.failure));
+  const AttemptResult early = run_candidate({.scenario = *scenario, .options = smaller});
+  CHECK(early.failure.is_same_failure(late.failure));
   CHECK(smaller.faults.process_crash_every < drawn.faults.process_crash_every);
   CHECK(early.events < 600);
 }
@@ -139,15 +139,15 @@ TEST_CASE("a run that fails in the reads after the healing is recorded with its 
     "converge_within": "500ms", "network": {"delay_min": "4ms"},
     "workload": {"clients": 1, "operations": 2, "keys": 90}})");
   REQUIRE(scenario.has_value());
-  const Failure failure = try_out(*scenario, 1).failure;
+  const Failure failure = run_candidate(*scenario, 1).failure;
   REQUIRE(failure.sentence.contains("clients still wait"));
-  Effort effort;
+  SearchContext effort;
   const auto recorded =
       record_failure(*scenario, scenario::run_options(*scenario, 1), failure, effort);
   REQUIRE(recorded.has_value());
   const auto written = scenario::parse(text_of(*recorded, failure));
   REQUIRE(written.has_value());
-  CHECK(try_out(*written, written->seed).failure.sentence == failure.sentence);
+  CHECK(run_candidate(*written, written->seed).failure.sentence == failure.sentence);
 }
 
 TEST_CASE("a transaction keeps its result when a write before its WATCH is removed") {
@@ -159,90 +159,90 @@ TEST_CASE("a transaction keeps its result when a write before its WATCH is remov
       {"after": "10ms", "propose": ["SNOWFLK.EXEC", "3", "UNCHANGED", "a", "9", "2", "INCR", "a"]}],
     "expect": {"value": {"a": "2"}}})");
   REQUIRE(scenario.has_value());
-  const Recording whole{.scenario = *scenario, .options = scenario::run_options(*scenario, 1)};
-  CHECK(try_out(whole).failure.none());
-  CHECK(try_out(without_steps(whole, 0, 1)).failure.property == "expectation");
-  CHECK(try_out(without_write_before_tokens(whole, 0).value()).failure.none());
+  const RecordedRun whole{.scenario = *scenario, .options = scenario::run_options(*scenario, 1)};
+  CHECK(run_candidate(whole).failure.none());
+  CHECK(run_candidate(without_steps(whole, 0, 1)).failure.property == "expectation");
+  CHECK(run_candidate(without_write_before_tokens(whole, 0).value()).failure.none());
   CHECK(!without_write_before_tokens(whole, 3));
 }
 
 TEST_CASE("a shrunk recording fails in the same way, and each of its steps is necessary") {
   const Failed failed;
-  const Shrunk shrunk = shrink(failed);
+  const ShrinkResult shrunk = shrink(failed);
   const auto& script = shrunk.recording.scenario.script;
   CHECK(shrunk.minimal);
   CHECK(script.size() <= 10);
   CHECK(count_faults(shrunk.recording.scenario) >= 1);
-  CHECK(try_out(shrunk.recording).failure.is_like(failed.failure));
-  Effort effort;
+  CHECK(run_candidate(shrunk.recording).failure.is_same_failure(failed.failure));
+  SearchContext effort;
   const Explanation explanation = explain(shrunk.recording, failed.failure, effort);
   REQUIRE(explanation.without.size() == script.size());
-  for (const Without& without : explanation.without) {
+  for (const StepRemovalResult& without : explanation.without) {
     INFO("step " << without.step);
-    CHECK(!without.failure.is_like(failed.failure));
+    CHECK(!without.failure.is_same_failure(failed.failure));
   }
   CHECK(explanation.decided_at < script.size());
 }
 
 TEST_CASE("a shrunk recording is the same with any number of jobs") {
   const Failed failed;
-  const Shrunk alone = shrink(failed, {}, 1);
-  const Shrunk together = shrink(failed, {}, 2);
+  const ShrinkResult alone = shrink(failed, {}, 1);
+  const ShrinkResult together = shrink(failed, {}, 2);
   CHECK(alone.runs == together.runs);
   CHECK(text_of(alone.recording, failed.failure) == text_of(together.recording, failed.failure));
 }
 
 TEST_CASE("a budget of runs ends the search, and its result so far fails in the same way") {
   const Failed failed;
-  const Shrunk some = shrink(failed, {.runs_max = 3});
+  const ShrinkResult some = shrink(failed, {.runs_max = 3});
   CHECK(!some.minimal);
   CHECK(some.runs <= 5);
-  CHECK(try_out(some.recording).failure.is_like(failed.failure));
+  CHECK(run_candidate(some.recording).failure.is_same_failure(failed.failure));
 }
 
 TEST_CASE("a request to stop ends the search, and its result so far fails in the same way") {
   const Failed failed;
   const std::size_t all = failed.recording.scenario.script.size();
   for (const u64 after : {0U, 20U}) {
-    Effort effort;
-    effort.may_go_on = [after](const Effort& now) { return now.runs < after; };
+    SearchContext effort;
+    effort.should_continue = [after](const SearchContext& now) { return now.runs < after; };
     std::size_t smallest = all;
     const ShrinkOptions options{
-        .smaller = [&](const Recording& smaller) { smallest = smaller.scenario.script.size(); }};
-    const Shrunk some = shrink(failed.recording, failed.failure, options, effort);
+        .smaller = [&](const RecordedRun& smaller) { smallest = smaller.scenario.script.size(); }};
+    const ShrinkResult some = shrink(failed.recording, failed.failure, options, effort);
     CHECK(effort.stopped());
     CHECK(!some.minimal);
     CHECK(some.runs <= after + 1);
     CHECK(some.recording.scenario.script.size() == smallest);
     CHECK((smallest < all) == (after > 0));
-    CHECK(try_out(some.recording).failure.is_like(failed.failure));
+    CHECK(run_candidate(some.recording).failure.is_same_failure(failed.failure));
   }
 }
 
 TEST_CASE("a request to stop ends a search within a run, and nothing is adopted from that run") {
   const Failed failed;
-  Effort effort;
+  SearchContext effort;
   int asked = 0;
-  effort.may_go_on = [&asked](const Effort&) { return asked++ < 2; };
+  effort.should_continue = [&asked](const SearchContext&) { return asked++ < 2; };
   const auto endless = [] {
     while (true) ::pause();
-    return Recording{};
+    return RecordedRun{};
   };
-  CHECK(!first_like(failed.failure, 1, [&](u64) { return endless(); }, effort));
+  CHECK(!first_reproducing(failed.failure, 1, [&](u64) { return endless(); }, effort));
   CHECK(effort.stopped());
-  CHECK(try_out(failed.recording, effort).failure.none());
-  CHECK(as_written(failed.recording, effort).scenario.script.size() ==
+  CHECK(run_candidate(failed.recording, effort).failure.none());
+  CHECK(to_file_form(failed.recording, effort).scenario.script.size() ==
         failed.recording.scenario.script.size());
 }
 
 TEST_CASE("a shrunk recording written as a file fails in the same way") {
   const Failed failed;
-  const Shrunk shrunk = shrink(failed);
+  const ShrinkResult shrunk = shrink(failed);
   const std::string text = text_of(shrunk.recording, failed.failure);
   INFO(text);
   const auto read = scenario::parse(text);
   REQUIRE(read.has_value());
-  CHECK(try_out(*read, read->seed).failure.is_like(failed.failure));
+  CHECK(run_candidate(*read, read->seed).failure.is_same_failure(failed.failure));
 }
 
 TEST_CASE("the step that makes a node leader says so, and no other step does") {
@@ -251,9 +251,10 @@ TEST_CASE("the step that makes a node leader says so, and no other step does") {
     {"propose": ["SET", "x", "1"], "to": 1, "as": "op1"}, {"campaign": 3}, {"isolate": 1},
     {"exchange": [3, 2]}]})");
   if (!scenario) FAIL(scenario::describe("leaders", scenario.error()));
-  const Recording recording{.scenario = *scenario, .options = scenario::run_options(*scenario, 1)};
-  Effort effort;
-  const auto named = with_leaders_named(recording, effort).scenario.script;
+  const RecordedRun recording{.scenario = *scenario,
+                              .options = scenario::run_options(*scenario, 1)};
+  SearchContext effort;
+  const auto named = with_election_notes(recording, effort).scenario.script;
   CHECK(named[0].note.empty());
   CHECK(named[1].note == "After this step, n1 leads term 1.");
   CHECK(named[2].note.empty());
@@ -266,31 +267,31 @@ scenario::Step step_of(scenario::Verb verb, u32 node) {
   return step;
 }
 
-u64 count_of(const Recording& recording, scenario::Verb verb) {
+u64 count_of(const RecordedRun& recording, scenario::Verb verb) {
   return static_cast<u64>(
       std::ranges::count(recording.scenario.script, verb, &scenario::Step::verb));
 }
 
 TEST_CASE("unscripted timers and disks run automatically only from that step on") {
   using scenario::Verb;
-  Recording recording;
+  RecordedRun recording;
   recording.scenario.by_hand = {"timers", "disks"};
   recording.scenario.script = {step_of(Verb::wake, 1), step_of(Verb::finish, 1),
                                step_of(Verb::wake, 2), step_of(Verb::finish, 1),
                                step_of(Verb::finish, 2)};
-  const Recording all = with_timers_from(recording, 0);
+  const RecordedRun all = with_timers_from(recording, 0);
   CHECK(count_of(all, Verb::wake) == 0);
   CHECK(all.scenario.by_hand == std::vector<std::string>{"disks"});
-  const Recording later = with_timers_from(recording, 2);
+  const RecordedRun later = with_timers_from(recording, 2);
   CHECK(later.scenario.by_hand == recording.scenario.by_hand);
   CHECK(count_of(later, Verb::wake) == 1);
   CHECK(later.scenario.script[2].verb == Verb::by_hand);
-  CHECK(later.scenario.script[2].args<scenario::ByHandArgs>().kinds ==
+  CHECK(later.scenario.script[2].args<scenario::ManualSchedulingArgs>().kinds ==
         std::vector<std::string>{"disks"});
-  const Recording released = with_disk_released_from(recording, 1, 3);
+  const RecordedRun released = with_disk_released_from(recording, 1, 3);
   CHECK(count_of(released, Verb::finish) == 2);
   CHECK(released.scenario.script[3].verb == Verb::release_disk);
-  const Recording held = with_disk_held_from(recording, 1, 3);
+  const RecordedRun held = with_disk_held_from(recording, 1, 3);
   CHECK(held.scenario.script[0].verb == Verb::release_disk);
   CHECK(held.scenario.script[3].verb == Verb::hold_disk);
   CHECK(count_of(held, Verb::finish) == 2);
@@ -301,13 +302,13 @@ TEST_CASE("messages flow by themselves up to a step, and a silent node crashes")
     "by_hand": ["timers", "messages"], "script": [{"campaign": 1}, {"exchange": [1, 3]},
     {"propose": ["SET", "a", "1"]}, {"exchange": [1, 2]}, {"exchange": [1, 2]}]})");
   if (!scenario) FAIL(scenario::describe("cut off", scenario.error()));
-  const Recording exact{.scenario = *scenario, .options = scenario::run_options(*scenario, 1)};
+  const RecordedRun exact{.scenario = *scenario, .options = scenario::run_options(*scenario, 1)};
 
-  const scenario::Scenario free = with_free_start(exact, "messages", 4).scenario;
+  const scenario::Scenario free = with_unscripted_prefix(exact, "messages", 4).scenario;
   CHECK(free.by_hand == std::vector<std::string>{"timers"});
   REQUIRE(free.script.size() == 4);
   CHECK(free.script[2].verb == scenario::Verb::by_hand);
-  CHECK(free.script[2].args<scenario::ByHandArgs>().kinds == scenario->by_hand);
+  CHECK(free.script[2].args<scenario::ManualSchedulingArgs>().kinds == scenario->by_hand);
   CHECK(free.script[3].verb == scenario::Verb::exchange);
 
   const auto script = with_silent_nodes_down(exact).scenario.script;
@@ -318,26 +319,26 @@ TEST_CASE("messages flow by themselves up to a step, and a silent node crashes")
 
 TEST_CASE("consecutive disk operations are done in one step, unless one of them fails") {
   using scenario::Verb;
-  Recording recording;
+  RecordedRun recording;
   recording.scenario.script = {step_of(Verb::finish, 1), step_of(Verb::finish, 1),
                                step_of(Verb::finish, 2), step_of(Verb::finish, 1),
                                step_of(Verb::finish, 1)};
   recording.scenario.script[0].args<scenario::FinishArgs>().lane =
       recording.scenario.script[1].args<scenario::FinishArgs>().lane = "log";
   recording.scenario.script[4].args<scenario::FinishArgs>().error = "io";
-  const auto all = with_all_finished(recording).scenario.script;
+  const auto all = with_merged_finish_steps(recording).scenario.script;
   REQUIRE(all.size() == 4);
   CHECK(all[0].args<scenario::FinishArgs>().all);
   CHECK(all[0].args<scenario::FinishArgs>().lane == "log");
   CHECK(!all[1].args<scenario::FinishArgs>().all);
   CHECK(!all[2].args<scenario::FinishArgs>().all);
   CHECK(all[3].args<scenario::FinishArgs>().error == "io");
-  CHECK(!with_finishes_at(recording, 2));
+  CHECK(!with_merged_finish_steps_at(recording, 2));
 }
 
 TEST_CASE("any next read may fail, and a partial read brings one byte") {
   using scenario::Verb;
-  Recording recording;
+  RecordedRun recording;
   recording.scenario.script = {step_of(Verb::fail, 1), step_of(Verb::fail, 2),
                                step_of(Verb::fail, 3)};
   for (scenario::Step& step : recording.scenario.script) {
@@ -348,7 +349,7 @@ TEST_CASE("any next read may fail, and a partial read brings one byte") {
       recording.scenario.script[1].args<scenario::FailArgs>().file = "meta.0";
   recording.scenario.script[0].args<scenario::FailArgs>().length =
       recording.scenario.script[0].args<scenario::FailArgs>().offset = 4096;
-  const auto any = with_any_reads(recording, 0, 3).scenario.script;
+  const auto any = with_untargeted_read_faults(recording, 0, 3).scenario.script;
   CHECK(any[0].args<scenario::FailArgs>().file.empty());
   CHECK(any[0].args<scenario::FailArgs>().offset == 0);
   CHECK(any[0].args<scenario::FailArgs>().length == 1);
@@ -363,8 +364,8 @@ TEST_CASE("steps between two turns are removed, or replaced by an exchange at th
     {"deliver": "pre_vote", "link": "1->2"}, {"propose": ["SET", "x", "1"]},
     {"deliver": "pre_vote_reply", "link": "2->1"}, {"deliver": "pre_vote", "link": "1->3"}]})");
   if (!parsed) FAIL(scenario::describe("turns", parsed.error()));
-  const Recording recording{.scenario = *parsed, .options = scenario::run_options(*parsed, 1)};
-  const std::vector<Recording> coarser = coarser_within(recording, 1, 5);
+  const RecordedRun recording{.scenario = *parsed, .options = scenario::run_options(*parsed, 1)};
+  const std::vector<RecordedRun> coarser = coarser_within(recording, 1, 5);
   // Candidates: without the request; 1 and 2 exchange messages; 1 and 2 send nothing; 1 and 3 send
   // nothing. A single message is not replaced by an exchange.
   REQUIRE(coarser.size() == 4);
@@ -376,11 +377,11 @@ TEST_CASE("steps between two turns are removed, or replaced by an exchange at th
 }
 
 TEST_CASE("node options are reset one number at a time, never to a value that nodes refuse") {
-  Recording recording;
+  RecordedRun recording;
   recording.options.node.segment_bytes = 1 << 20;
   recording.options.node.batch_bytes_max = 1 << 18;
   recording.options.node.entries_per_message_max = 1;
-  const std::vector<Recording> quieter = quieter_nodes(recording);
+  const std::vector<RecordedRun> quieter = default_node_option_candidates(recording);
   // One candidate each for the election timeouts, the batch size and the entries per message. There
   // is none for the segment size, because 256 KiB would not hold a batch.
   REQUIRE(quieter.size() == 3);
@@ -395,14 +396,15 @@ TEST_CASE("node options are reset one number at a time, never to a value that no
 TEST_CASE("two failures are alike if they break the same property and the same rule") {
   const Failure passed;
   CHECK(passed.none());
-  CHECK(!passed.is_like(passed));
+  CHECK(!passed.is_same_failure(passed));
   const Failure other{
       .property = "election_safety", .kind = ViolationKind::safety, .sentence = "two leaders"};
-  CHECK(!other.is_like(Failure{.property = "log_matching", .sentence = "two leaders"}));
-  CHECK(other.is_like(Failure{.property = "election_safety", .sentence = "of another term"}));
+  CHECK(!other.is_same_failure(Failure{.property = "log_matching", .sentence = "two leaders"}));
+  CHECK(
+      other.is_same_failure(Failure{.property = "election_safety", .sentence = "of another term"}));
   Failure of_a_rule = other;
   of_a_rule.rule = "read-back-differs";
-  CHECK(!of_a_rule.is_like(other));
+  CHECK(!of_a_rule.is_same_failure(other));
 }
 
 }  // namespace

@@ -27,8 +27,9 @@ TEST_CASE("time never goes back in a story, whatever the scenario") {
            std::filesystem::path{SNOWFLK_SOURCE_DIR} / "scenarios"}) {
     if (entry.path().extension() != ".json") continue;
     const std::string scenario = read_scenario(entry.path());
-    const u64 seeds = entry.path().stem() == "everything" ? snowflk::testing::cases_of(4, 24, 24)
-                                                          : snowflk::testing::cases_of(1, 2, 6);
+    const u64 seeds = entry.path().stem() == "everything"
+                          ? snowflk::testing::iteration_count(4, 24, 24)
+                          : snowflk::testing::iteration_count(1, 2, 6);
     for (u64 seed = 1; seed <= seeds; ++seed) {
       INFO(entry.path().string() << " --seed " << seed);
       const bool every_operation = (seed + scenario.size()) % 2 == 0;
@@ -43,7 +44,7 @@ TEST_CASE("time never goes back in a story, whatever the scenario") {
 class OrderFixture {
  public:
   OrderFixture() : world_(WorldOptions{}), story_(Style{}, text) {}
-  void happen(i64 millisecond, u32 node, const Happening& what) {
+  void happen(i64 millisecond, u32 node, const EventPayload& what) {
     StepRecord record;
     record.at = VirtualTime{millisecond * 1'000'000};
     record.node = NodeId{node};

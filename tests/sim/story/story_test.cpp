@@ -50,7 +50,7 @@ TEST_CASE(
 }
 
 TEST_CASE("frequent events of clients, clocks and disks are summed up in a line now and then") {
-  Gathered gathered;
+  EventSummary gathered;
   gathered.outcome(VirtualTime{5}, Outcome::pending);
   gathered.outcome(VirtualTime{6}, Outcome::ok);
   gathered.clock_jump(VirtualTime{7}, NodeId{3});

@@ -15,9 +15,9 @@
 namespace snowflk::sim::story {
 
 /// Collects the story of a whole run.
-class Teller final : public scenario::Watcher {
+class StoryCollector final : public scenario::Watcher {
  public:
-  explicit Teller(bool every_operation)
+  explicit StoryCollector(bool every_operation)
       : story_(Style{.colour = false, .every_operation = every_operation}, text) {}
   void event(const World& world, const StepRecord& record) override {
     story_.observe(record, actor_of(world, record.node), world.history());
@@ -33,7 +33,7 @@ class Teller final : public scenario::Watcher {
 inline std::string told(const std::string& scenario_text, u64 seed, bool every_operation = true) {
   const auto scenario = scenario::parse(scenario_text);
   if (!scenario) FAIL(describe("scenario", scenario.error()));
-  Teller teller{every_operation};
+  StoryCollector teller{every_operation};
   const auto result = scenario::run(*scenario, seed, &teller);
   teller.finish();
   INFO((result.violation ? result.violation->sentence : std::string{}));

@@ -316,7 +316,7 @@ TEST_CASE("most worlds have the configuration of a server, and profiles mix with
   u64 full_and_damaged = 0;
   for (u64 seed = 1; seed <= 4 * kDrawn; ++seed) {
     const WorldOptions options = swarm_options(seed);
-    const NodeTimes& node = options.node;
+    const NodeSettings& node = options.node;
     as_a_server += node.compacts && node.repairs && node.reserves && node.copies_hints ? 1 : 0;
     const bool is_damaged = options.faults.rot_every != Duration{0};
     full_and_damaged += options.disk.capacity_bytes != 0 && is_damaged ? 1 : 0;

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/scenario/scenario.hpp"
-#include "sim/timeline/scene.hpp"
+#include "sim/timeline/world_summary.hpp"
 #include "sim/world/state.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/cases.hpp"
@@ -15,11 +15,11 @@ namespace snowflk::sim::timeline {
 namespace {
 
 /// Records a digest of each world state, and forwards all callbacks.
-class Witness final : public scenario::Watcher {
+class TimelineObserver final : public scenario::Watcher {
  public:
-  explicit Witness(Timeline& timeline) : timeline_(&timeline) {}
+  explicit TimelineObserver(Timeline& timeline) : timeline_(&timeline) {}
   void event(const World& world, const StepRecord& record) override {
-    if (record.event.value % snowflk::testing::cases_of(397, 97, 97) == 1) {
+    if (record.event.value % snowflk::testing::iteration_count(397, 97, 97) == 1) {
       seen_.emplace_back(record.event.value, state::digest_of(world));
     }
     timeline_->event(world, record);
@@ -37,11 +37,11 @@ void goes_back_and_forth(const std::string& text, u64 seed) {
   const auto scenario = scenario::parse(text);
   REQUIRE(scenario);
   Timeline timeline;
-  Witness witness{timeline};
+  TimelineObserver witness{timeline};
   scenario::run(*scenario, seed, &witness);
-  REQUIRE(witness.seen().size() > snowflk::testing::cases_of(2, 10, 10));
+  REQUIRE(witness.seen().size() > snowflk::testing::iteration_count(2, 10, 10));
   Prng prng{seed, 0, 1};
-  for (unsigned visit = 0; visit < snowflk::testing::cases_of(10, 60, 60); ++visit) {
+  for (unsigned visit = 0; visit < snowflk::testing::iteration_count(10, 60, 60); ++visit) {
     const auto& [event, state] = witness.seen()[prng.below(witness.seen().size())];
     const auto moment = timeline.at(event);
     REQUIRE(moment);
@@ -110,7 +110,7 @@ TEST_CASE("a world summary shows the leader, in-flight messages and waiting clie
   for (u64 event = 1; event <= timeline.events(); event += 5) {
     const auto moment = timeline.at(event);
     REQUIRE(moment);
-    const Scene scene = scene_of(moment->world);
+    const WorldSummary scene = summarize_world(moment->world);
     CHECK(scene.event == event);
     CHECK(scene.nodes.size() == 3);
     const std::string text = print(scene);

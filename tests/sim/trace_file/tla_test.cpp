@@ -35,7 +35,7 @@ std::vector<json> lines_of(const std::string& text) {
 }
 
 /// A server's state, reconstructed from the exported trace.
-struct Told {
+struct TlaOutput {
   u64 term = 0;
   u64 vote = 0;
   u64 commit = 0;
@@ -69,7 +69,7 @@ TEST_CASE("the lines for TLC contain all variables of all servers") {
     const auto lines = lines_of(written(world, seconds(4)));
     CHECK(lines.at(0).at("schema") == kTlaSchema);
     CHECK(lines.at(0).at("Server").size() == world.size());
-    std::map<u32, Told> servers;
+    std::map<u32, TlaOutput> servers;
     std::set<std::string> actions;
     for (std::size_t at = 1; at < lines.size(); ++at) {
       const std::string action = lines[at].at("action");
@@ -81,7 +81,7 @@ TEST_CASE("the lines for TLC contain all variables of all servers") {
       const raft::Raft* raft = full_node(world, id).raft();
       if (!world.is_up(id) || raft == nullptr) continue;
       INFO("seed " << seed << " node " << id.value);
-      const Told& told = servers[id.value];
+      const TlaOutput& told = servers[id.value];
       CHECK(told.term == raft->hard_state().current_term.value);
       CHECK(told.vote == raft->hard_state().voted_for.value);
       CHECK(told.commit == raft->commit_index().value);

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/assert.hpp"
-#include "sim/base/user/step_marks.hpp"
+#include "sim/base/user/step_progress.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim {
@@ -49,9 +49,9 @@ TEST_CASE("A step that never ends ends only its own run") {
     const itimerval soon{.it_interval = {.tv_sec = 0, .tv_usec = 20'000},
                          .it_value = {.tv_sec = 0, .tv_usec = 20'000}};
     ::setitimer(ITIMER_PROF, &soon, nullptr);
-    step_marks() = seed;  // odd: within a step
+    step_progress_counter() = seed;  // odd: within a step
     // The timer counts processor time, so this loop does not yield.
-    while (step_marks() % 2 == 1) {
+    while (step_progress_counter() % 2 == 1) {
     }
     return std::string{"done"};
   });

@@ -86,7 +86,7 @@ TEST_CASE("a change to a fork is named, and does not affect the original") {
           ScriptControls{fork}.fail_next(NodeId{1}, DiskActionKind::sync);
         }) == "n1.disk.fail_next.size");
   CHECK(named([](World& fork) { fork.limit_operations(1); }) == "clients.left");
-  CHECK(named([](World& fork) { ScriptControls{fork}.dismiss_supervisor(); }) == "restarts");
+  CHECK(named([](World& fork) { ScriptControls{fork}.disable_auto_restart(); }) == "restarts");
   CHECK(state::digest_of(world) == before);
 }
 
@@ -98,7 +98,7 @@ TEST_CASE("a flipped bit on disk is part of the state") {
   world.host(node).disk.list(files);
   REQUIRE_FALSE(files.empty());
   World fork = world;
-  REQUIRE(ScriptControls{fork}.rot_byte(node, files.front().file, 100));
+  REQUIRE(ScriptControls{fork}.corrupt_byte(node, files.front().file, 100));
   CHECK(state::digest_of(world) != state::digest_of(fork));
   const auto difference = state::first_difference(list_of(world), list_of(fork));
   REQUIRE(difference);

@@ -64,7 +64,7 @@ class TickingSystem final : public System {
   [[nodiscard]] CommandMix commands(const WorldOptions& /*options*/) const override {
     return CommandMix::set;
   }
-  std::vector<LeftOut> draw_left_out(World& /*world*/) const override { return {}; }
+  std::vector<FaultyNode> choose_permanent_faults(World& /*world*/) const override { return {}; }
   [[nodiscard]] bool has_properties(PropertyFamily /*family*/) const override { return false; }
   [[nodiscard]] SearchTuning tuning() const override { return {}; }
 };

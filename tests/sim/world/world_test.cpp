@@ -121,7 +121,7 @@ TEST_CASE("A leader that is cut off is replaced, and follows when its links are 
   REQUIRE_FALSE(fresh.nobody());
   CHECK(fresh != old);
   CHECK(full_node(world, old).raft()->role() != raft::Role::leader);  // check-quorum
-  ScriptControls{world}.mend_all();
+  ScriptControls{world}.heal_all();
   run_for(world, seconds(2));
   CHECK(full_node(world, old).raft()->leader() == world.leader());
 }
@@ -145,7 +145,7 @@ TEST_CASE("A node that crashed comes back with its log and catches up") {
   const NodeId leader = elect(world);
   const NodeId victim{leader.value % 3 + 1};
   ScriptControls{world}.crash(victim, CrashKind::process);
-  const auto crash = world.step_ordered();
+  const auto crash = world.step_scripted();
   REQUIRE(crash);
   CHECK(std::holds_alternative<NodeCrashed>(crash->what));
   CHECK_FALSE(world.is_up(victim));
@@ -172,8 +172,8 @@ TEST_CASE("A paused node takes no steps, and catches up when it is resumed") {
 
 TEST_CASE("A crash trigger kills a node right after the effect that it names") {
   World world{quiet(7)};
-  ScriptControls{world}.arm_trap(
-      Trap{.node = NodeId{2}, .effect = "sync", .nth = 3, .before = false});
+  ScriptControls{world}.arm_crash_trigger(
+      CrashTrigger{.node = NodeId{2}, .effect = "sync", .nth = 3, .before = false});
   bool fired = false;
   EventId unheard;  // the last sync whose completion the node never saw
   while (const auto record = world.step(VirtualTime{seconds(5).value})) {
@@ -217,11 +217,11 @@ TEST_CASE("A fault can make links lose the messages of one kind, and no others, 
   WorldOptions options = quiet(12);
   options.faults.kind_loss_every = milliseconds(300);
   World world{options};
-  std::vector<KindLost> losses;
+  std::vector<MessageTypeDropped> losses;
   u64 lost = 0;
   while (const auto record = world.step(VirtualTime{seconds(10).value})) {
-    if (const auto* loss = std::get_if<KindLost>(&record->what)) {
-      const auto same = [&](const KindLost& other) {
+    if (const auto* loss = std::get_if<MessageTypeDropped>(&record->what)) {
+      const auto same = [&](const MessageTypeDropped& other) {
         return other.from == loss->from && other.to == loss->to && other.message == loss->message;
       };
       if (loss->over) {
@@ -232,12 +232,12 @@ TEST_CASE("A fault can make links lose the messages of one kind, and no others, 
     }
     for (std::size_t at = 0; at < record->notes.size(); ++at) {
       const node::Send& send = record->effects->sends[at];
-      const bool is_lost = std::ranges::any_of(losses, [&](const KindLost& loss) {
+      const bool is_lost = std::ranges::any_of(losses, [&](const MessageTypeDropped& loss) {
         return (loss.from.nobody() || loss.from == record->node) &&
                (loss.to.nobody() || loss.to == send.to) &&
                wire::frame_kind(send.frame) == loss.message;
       });
-      CHECK((record->notes[at].fate == Fate::lost) == is_lost);
+      CHECK((record->notes[at].fate == SendOutcome::lost) == is_lost);
       if (is_lost) lost += 1;
     }
   }
@@ -310,7 +310,7 @@ TEST_CASE("A node that finds corruption in its log refuses to serve, and the oth
   const NodeId leader = elect(world);
   const NodeId victim{leader.value % 3 + 1};
   run_for(world, seconds(2));
-  REQUIRE(ScriptControls{world}.rot_entry(victim, LogIndex{3}));
+  REQUIRE(ScriptControls{world}.corrupt_entry(victim, LogIndex{3}));
   ScriptControls{world}.crash(victim, CrashKind::machine, Unsynced::lost, true);
   run_for(world, seconds(5));
   CHECK(full_node(world, victim).phase() == node::Phase::refusing);

@@ -33,12 +33,12 @@ inline host::ShardIdentity identity_of(u64 shard, const std::string& build = "1"
                              .scenario_hash = 7,
                              .seeds = {.first = 1, .last = 400},
                              .shard = {.index = shard, .count = 4},
-                             .twice_ppm = 0};
+                             .rerun_ppm = 0};
 }
 
 /// Merges the results files at `paths`.
-inline host::Merged merged_of(const std::vector<std::string>& paths) {
-  host::Merged merged;
+inline host::MergedResults merged_of(const std::vector<std::string>& paths) {
+  host::MergedResults merged;
   for (const std::string& path : paths) {
     const auto problem = host::read_into(path, merged);
     INFO((problem ? problem->message : ""));

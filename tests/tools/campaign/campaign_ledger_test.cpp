@@ -95,16 +95,17 @@ const std::vector<std::string> kWays{"loss x <rest>", "wipe x rest", "core/a.cpp
 /// the second was also inconclusive.
 std::string ledger_results(const ShardIdentity& identity, u64 ran, const std::vector<u64>& ledger) {
   const u64 first = snowflk::host::seeds_of(identity).first;
-  ShardTotals so_far{.ran = 2, .passed = 2, .digests = {}, .excused = 2, .undecided = 1};
-  so_far.ledger = ledger;
-  std::string text = begin_line(identity, 1) + "\n";
+  ShardTotals cumulative{.ran = 2, .passed = 2, .digests = {}, .excused = 2, .undecided = 1};
+  cumulative.ledger = ledger;
+  std::string text = shard_header_line(identity, 1) + "\n";
   if (identity.ledger != 0) text += counters_line(kWays) + "\n";
-  text += progress_line({.so_far = so_far,
-                         .weak = {.excused = {first, first + 1}, .undecided = {first + 1}}}) +
-          "\n";
-  so_far.ran = ran;
-  so_far.passed = ran;
-  return text + progress_line({.so_far = so_far}) + "\n";
+  text +=
+      progress_line({.cumulative = cumulative,
+                     .partly_checked = {.excused = {first, first + 1}, .undecided = {first + 1}}}) +
+      "\n";
+  cumulative.ran = ran;
+  cumulative.passed = ran;
+  return text + progress_line({.cumulative = cumulative}) + "\n";
 }
 
 TEST_CASE("a campaign counts what a swarm of its seeds counts, and names the same seeds") {
@@ -116,19 +117,19 @@ TEST_CASE("a campaign counts what a swarm of its seeds counts, and names the sam
   REQUIRE(campaign.exit == 0);
   const ShardFile file = parsed(read_whole(results_path(scratch, "a")));
   const std::string last = lines_of(swarm.out).back();
-  REQUIRE(file.so_far.excused > 0);
-  REQUIRE(file.so_far.undecided > 0);
-  CHECK(file.so_far.excused == number_behind(last, "excused"));
-  CHECK(file.so_far.undecided == number_behind(last, "undecided"));
-  CHECK(file.weak.excused.size() == file.so_far.excused);
-  CHECK(file.weak.undecided == seeds_with(swarm.out, " undecided=1"));
+  REQUIRE(file.cumulative.excused > 0);
+  REQUIRE(file.cumulative.undecided > 0);
+  CHECK(file.cumulative.excused == number_behind(last, "excused"));
+  CHECK(file.cumulative.undecided == number_behind(last, "undecided"));
+  CHECK(file.partly_checked.excused.size() == file.cumulative.excused);
+  CHECK(file.partly_checked.undecided == seeds_with(swarm.out, " undecided=1"));
 
   const std::string json = read_whole(scratch.path("l"));
-  REQUIRE(file.counters.size() == file.so_far.ledger.size());
+  REQUIRE(file.counters.size() == file.cumulative.ledger.size());
   u64 met = 0;
   for (std::size_t way = 0; way < file.counters.size(); ++way) {
     CAPTURE(file.counters[way]);
-    const u64 count = file.so_far.ledger[way];
+    const u64 count = file.cumulative.ledger[way];
     if (contains(file.counters[way], " x ")) {
       CHECK(count == count_in(json, file.counters[way]));
       met += count;
@@ -139,7 +140,7 @@ TEST_CASE("a campaign counts what a swarm of its seeds counts, and names the sam
   }
   CHECK(met > 10'000);
   const u64 never = number_behind(lines_of(campaign.out).back(), "never");
-  CHECK(never == zeros_of(file.so_far.ledger));
+  CHECK(never == count_unhit(file.cumulative.ledger));
   CHECK(contains(swarm.out, " never=" + std::to_string(never) + "\n"));
 }
 
@@ -188,10 +189,10 @@ TEST_CASE("coverage of shards that were killed, resumed and merged twice counts 
       merged_of({half, results_path(scratch, "two", "00000-of-00002"), half}).campaigns();
   REQUIRE(sums.size() == 1);
   const ShardFile file = parsed(whole);
-  CHECK(sums[0].totals.ledger == file.so_far.ledger);
-  CHECK(sums[0].totals.excused == file.so_far.excused);
-  CHECK(sums[0].totals.undecided == file.so_far.undecided);
-  CHECK(sums[0].weak.undecided == file.weak.undecided);
+  CHECK(sums[0].totals.ledger == file.cumulative.ledger);
+  CHECK(sums[0].totals.excused == file.cumulative.excused);
+  CHECK(sums[0].totals.undecided == file.cumulative.undecided);
+  CHECK(sums[0].partly_checked.undecided == file.partly_checked.undecided);
 }
 
 TEST_CASE("a shard resumes with fault coverage if and only if it started with it") {
@@ -245,7 +246,7 @@ TEST_CASE("a line that contradicts what it counts is refused") {
 
   // A listed passing seed must not have failed, and must have run since the previous line.
   const ShardIdentity identity = ledger_identity(0, 0);
-  ShardTotals so_far{.ran = 3, .passed = 2, .failed = 1, .digests = {}, .excused = 1};
+  ShardTotals cumulative{.ran = 3, .passed = 2, .failed = 1, .digests = {}, .excused = 1};
   const CampaignFailure failure{.seed = 3,
                                 .signature = "s",
                                 .verdict = "v",
@@ -255,21 +256,22 @@ TEST_CASE("a line that contradicts what it counts is refused") {
                                 .repro = "r",
                                 .file = ""};
   const auto with = [&](u64 excused) {
-    return refused(
-        begin_line(identity, 1) + "\n" +
-        progress_line({.failure = failure, .so_far = so_far, .weak = {.excused = {excused}}}) +
-        "\n");
+    return refused(shard_header_line(identity, 1) + "\n" +
+                   progress_line({.failure = failure,
+                                  .cumulative = cumulative,
+                                  .partly_checked = {.excused = {excused}}}) +
+                   "\n");
   };
   CHECK(with(2).empty());
   CHECK(contains(with(3), "r:2: a seed that failed and passed"));
   const std::string twice = good +
-                            progress_line({.so_far = {.ran = 91,
-                                                      .passed = 91,
-                                                      .digests = {},
-                                                      .excused = 3,
-                                                      .undecided = 1,
-                                                      .ledger = {5, 0, 2}},
-                                           .weak = {.excused = {2}}}) +
+                            progress_line({.cumulative = {.ran = 91,
+                                                          .passed = 91,
+                                                          .digests = {},
+                                                          .excused = 3,
+                                                          .undecided = 1,
+                                                          .ledger = {5, 0, 2}},
+                                           .partly_checked = {.excused = {2}}}) +
                             "\n";
   CHECK(contains(refused(twice), "r:5: " + elsewhere));
 }
@@ -279,7 +281,8 @@ TEST_CASE("merged fault coverage is a union, and lists its counters once per cam
   std::vector<std::string> files;
   files.push_back(scratch.file("a", ledger_results(ledger_identity(0), 100, {5, 0, 0})));
   files.push_back(scratch.file("b", ledger_results(ledger_identity(1), 90, {1, 0, 7})));
-  files.push_back(scratch.file("c", begin_line(ledger_identity(2), 1) + "\n"));  // header only
+  files.push_back(
+      scratch.file("c", shard_header_line(ledger_identity(2), 1) + "\n"));  // header only
   files.push_back(scratch.file("d", ledger_results(ledger_identity(1, 0), 100, {})));
   const std::string once = to_text(merged_of(files));
   std::ranges::reverse(files);
@@ -291,16 +294,16 @@ TEST_CASE("merged fault coverage is a union, and lists its counters once per cam
   CHECK(std::ranges::count_if(named, [](const auto& line) { return contains(line, "wipe x"); }) ==
         1);
 
-  const Merged merged = merged_of({left, right});
+  const MergedResults merged = merged_of({left, right});
   const auto sums = merged.campaigns();
   REQUIRE(sums.size() == 2);
-  const CampaignSum& sum = sums[0].identity.ledger == 3 ? sums[0] : sums[1];
+  const CampaignTotals& sum = sums[0].identity.ledger == 3 ? sums[0] : sums[1];
   CHECK(sum.totals.ledger == std::vector<u64>{6, 0, 7});
   CHECK(sum.never == std::vector<std::string>{"wipe x rest"});
   CHECK(sum.totals.excused == 4);
   CHECK(sum.totals.undecided == 2);
-  CHECK(sum.weak.excused == std::vector<u64>{1, 2, 101, 102});
-  CHECK(sum.weak.undecided == std::vector<u64>{2, 102});
+  CHECK(sum.partly_checked.excused == std::vector<u64>{1, 2, 101, 102});
+  CHECK(sum.partly_checked.undecided == std::vector<u64>{2, 102});
   const std::string summary = summary_of(merged);
   CHECK(contains(summary, "ledger: campaign=c ways=3 hit=2 never=1\n"));
   CHECK(contains(summary, " passed=190 failed=0 not_run=210 excused=4 undecided=2\n"));
@@ -312,14 +315,14 @@ TEST_CASE("merged fault coverage is a union, and lists its counters once per cam
   CHECK(contains(html, "4<br>seeds 1, 2, 101, 102<"));
   CHECK(contains(html, "2<br>seeds 2, 102<"));
 
-  Merged other;
+  MergedResults other;
   REQUIRE(!read_into(files[3], other));
   const std::string differs = changed(read_whole(files[2]), "wipe x rest", "wipe x reads");
   CHECK(read_into(scratch.file("e", differs), other)
             ->message.ends_with("e:2: its fault coverage counters differ from those of another "
                                 "shard of this campaign"));
   const auto problem_of = [&](const std::string& text) {
-    Merged fresh;
+    MergedResults fresh;
     const auto problem = read_into(scratch.file("f", text), fresh);
     return problem ? problem->message.substr(problem->message.rfind("f:")) : "";
   };
@@ -337,14 +340,15 @@ TEST_CASE("if many seeds are undecided, the first of them are reported") {
   const Scratch scratch;
   std::vector<u64> seeds(40);
   std::iota(seeds.begin(), seeds.end(), u64{1});
-  const ShardTotals so_far{.ran = 40, .passed = 40, .digests = {}, .undecided = 40};
-  const std::string text = begin_line(ledger_identity(0, 0), 1) + "\n" +
-                           progress_line({.so_far = so_far, .weak = {.undecided = seeds}}) + "\n";
+  const ShardTotals cumulative{.ran = 40, .passed = 40, .digests = {}, .undecided = 40};
+  const std::string text =
+      shard_header_line(ledger_identity(0, 0), 1) + "\n" +
+      progress_line({.cumulative = cumulative, .partly_checked = {.undecided = seeds}}) + "\n";
   const std::string merged = scratch.file("m", to_text(merged_of({scratch.file("r", text)})));
   const auto sums = merged_of({merged}).campaigns();
   REQUIRE(sums.size() == 1);
-  seeds.resize(kWeakPerShard);
-  CHECK(sums[0].weak.undecided == seeds);
+  seeds.resize(kPartlyCheckedPerShard);
+  CHECK(sums[0].partly_checked.undecided == seeds);
   CHECK(sums[0].totals.undecided == 40);
   CHECK(contains(html_report(merged_of({merged})), "40<br>seeds 1, 2, 3, "));
   CHECK(contains(html_report(merged_of({merged})), "15, 16, ...<"));
@@ -355,7 +359,7 @@ TEST_CASE("results of format 1 are merged, and the summary says what they lack")
   // Lines that build 0.1.0 wrote.
   const std::string corpus = SNOWFLK_SOURCE_DIR "/tests/fuzz/corpus/campaign_results/whole.input";
   REQUIRE(contains(read_whole(corpus), "snowflk.campaign/1"));
-  const Merged merged = merged_of({corpus});
+  const MergedResults merged = merged_of({corpus});
   const std::string text = to_text(merged);
   CHECK(!contains(text, "excused"));
   CHECK(to_text(merged_of({scratch.file("m", text)})) == text);

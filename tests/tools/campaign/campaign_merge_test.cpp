@@ -31,56 +31,56 @@ CampaignFailure failure_of(u64 seed, u64 events, const std::string& signature) {
 
 /// A results file of a shard whose first `ran` seeds were run; each of `fails` failed.
 std::string results_of(const ShardIdentity& identity, u64 ran, const std::vector<u64>& fails,
-                       u64 begun_s = 1) {
-  std::string text = begin_line(identity, begun_s) + "\n";
+                       u64 started_unix_s = 1) {
+  std::string text = shard_header_line(identity, started_unix_s) + "\n";
   const sim::SeedRange seeds = snowflk::host::seeds_of(identity);
-  ShardTotals so_far;
+  ShardTotals cumulative;
   for (u64 at = 0; at < ran; ++at) {
     const u64 seed = seeds.first + at;
-    so_far.ran += 1;
-    so_far.events += 10;
+    cumulative.ran += 1;
+    cumulative.events += 10;
     const bool fails_here = std::ranges::find(fails, seed) != fails.end();
-    (fails_here ? so_far.failed : so_far.passed) += 1;
+    (fails_here ? cumulative.failed : cumulative.passed) += 1;
     if (fails_here) {
       // The later the seed, the sooner it fails.
       const auto failure =
           failure_of(seed, 1000 - seed, seed % 2 == 0 ? "safety/even" : "safety/odd");
-      text += progress_line({.failure = failure, .so_far = so_far}) + "\n";
+      text += progress_line({.failure = failure, .cumulative = cumulative}) + "\n";
     }
   }
-  return text + progress_line({.so_far = so_far}) + "\n";
+  return text + progress_line({.cumulative = cumulative}) + "\n";
 }
 
 TEST_CASE("lines of a campaign are read as they were written, and other lines are refused") {
   const ShardIdentity identity = identity_of(3);
-  const auto begin = parse_begin(begin_line(identity, 5));
+  const auto begin = parse_shard_header(shard_header_line(identity, 5));
   REQUIRE(begin);
   CHECK(begin->identity == identity);
-  CHECK(begin->begun_s == 5);
+  CHECK(begin->started_unix_s == 5);
   ShardTotals totals{
       .ran = 3, .passed = 2, .failed = 1, .twice = 1, .events = 9, .wall_ns = 8, .digests = {}};
   totals.digests.add(77);
   CampaignFailure failure = failure_of(9, 4, "k\xc3\xa4\x01\xff");
   const auto progress =
-      parse_progress(progress_line({.failure = failure, .so_far = totals}), identity);
+      parse_progress(progress_line({.failure = failure, .cumulative = totals}), identity);
   REQUIRE(progress);
   CHECK(progress->failure == failure);
-  CHECK(progress->so_far == totals);
-  CHECK(parse_progress(progress_line({.so_far = totals}), identity)->so_far == totals);
+  CHECK(progress->cumulative == totals);
+  CHECK(parse_progress(progress_line({.cumulative = totals}), identity)->cumulative == totals);
 
   for (const char* line :
        {"", "{}", "[]", "null", "{\"so_far\":7}", "{\"so_far\":{}}", "{\"so_far\""}) {
     CHECK(!parse_progress(line, identity));
-    CHECK(!parse_begin(line));
+    CHECK(!parse_shard_header(line));
   }
   totals.passed = 3;  // more than were run
-  CHECK(!parse_progress(progress_line({.so_far = totals}), identity));
-  std::string negative = begin_line(identity, 5);
+  CHECK(!parse_progress(progress_line({.cumulative = totals}), identity));
+  std::string negative = shard_header_line(identity, 5);
   negative.replace(negative.find("\"begun_s\":5"), 11, "\"begun_s\":-5");
-  CHECK(!parse_begin(negative));
+  CHECK(!parse_shard_header(negative));
   ShardIdentity empty = identity;
   empty.seeds.last = 3;  // four shards of three seeds
-  CHECK(!parse_begin(begin_line(empty, 5)));
+  CHECK(!parse_shard_header(shard_header_line(empty, 5)));
 }
 
 TEST_CASE("merging gives the same file in any order, in any steps, and with duplicates") {
@@ -101,14 +101,14 @@ TEST_CASE("merging gives the same file in any order, in any steps, and with dupl
   CHECK(to_text(merged_of({left, right})) == once);
   CHECK(to_text(merged_of({right, left, right, files[0]})) == once);
 
-  const Merged merged = merged_of(files);
+  const MergedResults merged = merged_of(files);
   REQUIRE(merged.kept().size() == 2);
   const auto& [even, kept] = *merged.kept().begin();
   CHECK(even.signature == "safety/even");
   std::vector<u64> seeds;
-  for (const KeptFailure& each : kept) seeds.push_back(each.failure.seed);
+  for (const SampleFailure& each : kept) seeds.push_back(each.failure.seed);
   CHECK(seeds == std::vector<u64>{350, 308, 250, 208});  // four of eight: those that fail soonest
-  const KindCount count = merged.count(even);
+  const FailureKindCount count = merged.count(even);
   CHECK(count.count == 8);
   CHECK(count.first == 8);
   CHECK(count.last == 350);
@@ -140,7 +140,7 @@ TEST_CASE(
 
 TEST_CASE("if there are too many builds, those without failures are dropped first, then old ones") {
   const Scratch scratch;
-  Merged merged;
+  MergedResults merged;
   for (u64 build = 0; build < 40; ++build) {
     const std::vector<u64> fails = build < 4 ? std::vector<u64>{5} : std::vector<u64>{};
     const auto text = results_of(identity_of(0, std::to_string(build)), 10, fails, build);
@@ -151,7 +151,7 @@ TEST_CASE("if there are too many builds, those without failures are dropped firs
   CHECK(merged.shards().size() == kBuildsMax);
   CHECK(merged.kept().size() == 4);
   for (const auto& [key, shard] : merged.shards()) {
-    const u64 build = shard.begin.begun_s;
+    const u64 build = shard.begin.started_unix_s;
     CHECK((build < 4 || build >= 12));
   }
 }
@@ -160,7 +160,7 @@ TEST_CASE("a merged file that is damaged or empty is refused") {
   const Scratch scratch;
   const std::string good =
       to_text(merged_of({scratch.file("r", results_of(identity_of(0), 9, {5}))}));
-  Merged merged;
+  MergedResults merged;
   std::string bad = good;
   bad[bad.find("\"kinds\"") + 1] = 'x';
   const auto refused = read_into(scratch.file("bad", bad), merged);
@@ -196,7 +196,7 @@ TEST_CASE("the summary names missing shards, and warns if it adds up several cam
   const Scratch scratch;
   const std::string half = scratch.file("a", results_of(identity_of(1), 90, {}));
   const std::string done = scratch.file("b", results_of(identity_of(3), 100, {}));
-  const Merged one = merged_of({half, done});
+  const MergedResults one = merged_of({half, done});
   CHECK(lines_of(summary_of(one)) ==
         std::vector<std::string>{
             "campaign=c build=1 scenario=swarm mode=lite seeds=1..400 shards=4 done=1 passed=190 "
@@ -228,7 +228,7 @@ TEST_CASE("the summary names missing shards, and warns if it adds up several cam
 TEST_CASE("without results of any shard there is nothing to merge") {
   const Scratch scratch;
   std::filesystem::create_directory(scratch.path("begun"));
-  scratch.file("begun/results.ndjson", begin_line(identity_of(0), 1).substr(0, 60));
+  scratch.file("begun/results.ndjson", shard_header_line(identity_of(0), 1).substr(0, 60));
   const Ran ran = snowflk::testing::snowflk(scratch, "sim campaign merge begun");
   CHECK(ran.exit == 8);
   CHECK(ran.err == "snowflk: none of the shards has results yet\n");
@@ -237,7 +237,8 @@ TEST_CASE("without results of any shard there is nothing to merge") {
 
 TEST_CASE("the report is one page that loads nothing, and escapes all text") {
   const Scratch scratch;
-  const Merged merged = merged_of({scratch.file("r", results_of(identity_of(0), 100, {5, 6}))});
+  const MergedResults merged =
+      merged_of({scratch.file("r", results_of(identity_of(0), 100, {5, 6}))});
   const std::string html = html_report(merged);
   CHECK(html.starts_with("<!DOCTYPE html>"));
   CHECK(html.ends_with("</html>\n"));

@@ -147,8 +147,8 @@ TEST_CASE("exactly the given share of a million seeds in a row is run twice, eve
 TEST_CASE("a run that differs the second time is reported with its seed and both digests") {
   SearchDriver driver{kLibraryPolicy};
   u64 calls = 0;  // each worker process has its own copy
-  const auto run_seed = [&](u64 seed, const sim::scenario::RunManner&) {
-    Finished run;
+  const auto run_seed = [&](u64 seed, const sim::scenario::RunSettings&) {
+    CompletedRun run;
     run.result.seed = seed;
     // Simulates nondeterminism, as from uninitialised memory or ordering by address.
     run.result.digest = Digest{.high = seed, .low = seed == 39 ? calls += 1 : 0};
@@ -156,7 +156,7 @@ TEST_CASE("a run that differs the second time is reported with its seed and both
   };
   std::vector<u64> twice;
   std::vector<std::string> found_in;
-  driver.run_seeds({1, 40}, kTwicePpm, run_seed, [&](Finished& run) {
+  driver.run_seeds({1, 40}, kDefaultRerunPpm, run_seed, [&](CompletedRun& run) {
     if (run.twice) twice.push_back(run.result.seed);
     if (exit_of(run) != Exit::pass) found_in.push_back(sentence_of(run));
     return true;
@@ -172,15 +172,15 @@ TEST_CASE("a run that differs the second time is reported with its seed and both
 
 TEST_CASE("a run that differs after its world was copied is reported with its seed") {
   SearchDriver driver{kLibraryPolicy};
-  const auto run_seed = [&](u64 seed, const sim::scenario::RunManner& manner) {
-    Finished run;
+  const auto run_seed = [&](u64 seed, const sim::scenario::RunSettings& manner) {
+    CompletedRun run;
     run.result.seed = seed;
     // Simulates a world copy that lost state without affecting any event yet.
     if (manner.with_state) run.result.state = Digest{.high = 1, .low = manner.copied_every};
     return run;
   };
   std::string found;
-  driver.run_seeds({19, 19}, kTwicePpm, run_seed, [&](Finished& run) {
+  driver.run_seeds({19, 19}, kDefaultRerunPpm, run_seed, [&](CompletedRun& run) {
     found = sentence_of(run);
     return true;
   });
@@ -192,21 +192,22 @@ TEST_CASE("a run that differs after its world was copied is reported with its se
 
 TEST_CASE("the progress line has the rate, the failures, and the time that is left") {
   using std::chrono::milliseconds;
-  CHECK(progress_text({.seeds = 100, .done = 0, .done_here = 0, .failed = 0}) ==
+  CHECK(progress_text({.seeds = 100, .done = 0, .done_by_this_process = 0, .failed = 0}) ==
         "0 of 100 seeds, 0 failed");
-  CHECK(
-      progress_text(
-          {.seeds = 1, .done = 0, .done_here = 0, .failed = 0, .elapsed = milliseconds{12'345}}) ==
-      "0 of 1 seeds, 0 failed, 12s");
+  CHECK(progress_text({.seeds = 1,
+                       .done = 0,
+                       .done_by_this_process = 0,
+                       .failed = 0,
+                       .elapsed = milliseconds{12'345}}) == "0 of 1 seeds, 0 failed, 12s");
   CHECK(progress_text({.seeds = 1000,
                        .done = 600,
-                       .done_here = 100,
+                       .done_by_this_process = 100,
                        .failed = 2,
                        .elapsed = milliseconds{2000}}) ==
         "600 of 1000 seeds, 2 failed, 50/s, 8s left");
   CHECK(progress_text({.seeds = 100'000,
                        .done = 10,
-                       .done_here = 10,
+                       .done_by_this_process = 10,
                        .failed = 0,
                        .elapsed = milliseconds{4000}}) ==
         "10 of 100000 seeds, 0 failed, 2.5/s, 11h 6m left");

@@ -167,8 +167,8 @@ TEST_CASE("SIGTERM stops a campaign with 8, and no seed is run again afterwards"
   const Ran again =
       snowflk(scratch, "sim campaign run --seeds 1..100000 --name t --budget 1us --json");
   CHECK(again.exit == 8);
-  const std::string so_far = state.substr(state.find("\"passed\""));
-  CHECK(contains(again.out, so_far.substr(0, so_far.find(",\"wall_ns\""))));
+  const std::string cumulative = state.substr(state.find("\"passed\""));
+  CHECK(contains(again.out, cumulative.substr(0, cumulative.find(",\"wall_ns\""))));
   // Merging counts every seed that was run, also those after the last line of results.
   const auto seeds = again.out.find("\"seeds\":") + 8;
   const std::string ran = again.out.substr(seeds, again.out.find(',', seeds) - seeds);

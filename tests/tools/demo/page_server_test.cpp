@@ -16,7 +16,7 @@ std::string head(std::string_view target, std::string_view more = "") {
 int judged(const std::string& text) {
   const auto request = real::parse_http(text);
   REQUIRE(request.has_value());
-  const auto refusal = host::cli::refused(*request, kHost, kToken);
+  const auto refusal = host::cli::check_access(*request, kHost, kToken);
   return refusal ? refusal->status : 200;
 }
 

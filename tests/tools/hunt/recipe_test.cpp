@@ -2,7 +2,7 @@
 #include "sim/hunt/recipe.hpp"
 
 #include "sim/host/hunt/corpus_files.hpp"
-#include "sim/hunt/scout.hpp"
+#include "sim/hunt/coverage_run.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/trace_file/trace_file.hpp"
 #include "tests/catch.hpp"
@@ -14,7 +14,7 @@ TEST_CASE("each world of a corpus can be written as a scenario with the same run
   constexpr std::size_t kRunOneIn = 100;
   host::Corpus corpus{parse_recipe("p1 e500 f0.0.9 f4294967295.4294967295.0").value()};
   REQUIRE_FALSE(host::parse_corpus("shipped", host::shipped_corpus(), corpus));
-  Reached reached;
+  CoverageMap reached;
   for (std::size_t at = 0; at < corpus.size(); ++at) {
     CAPTURE(print(corpus[at]));
     const auto world = scenario::parse(scenario_text({}, corpus[at]));
@@ -23,7 +23,7 @@ TEST_CASE("each world of a corpus can be written as a scenario with the same run
     if (at % kRunOneIn != 0) continue;
     const auto result = scenario::run(*world, world->seed, nullptr);
     CHECK(hash64(as_bytes(trace_file::print(result.digest)), 0) ==
-          scout({}, corpus[at], reached, true).digest);
+          run_with_coverage({}, corpus[at], reached, true).digest);
   }
 }
 

@@ -16,7 +16,7 @@ TEST_CASE("failures of one mutant shrink to a few steps, whichever seed finds th
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B27";
   scratch.file("any.json", R"({"story": "Any.", "swarm": true, "generator": 6})");
   std::vector<std::string> seeds{"99", "155", "166", "286"};
-  seeds.resize(cases_of(2, 2, 4));
+  seeds.resize(iteration_count(2, 2, 4));
   for (const std::string& seed : seeds) {
     CAPTURE(seed);
     const Ran small = run_program(

@@ -10,7 +10,7 @@ namespace {
 TEST_CASE("the history, the trace and the chain of a random world are read again") {
   const Scratch scratch;
   scratch.file("world.json", R"({"story": "Any.", "swarm": true})");
-  const unsigned worlds = cases_of(2, 12, 200);
+  const unsigned worlds = iteration_count(2, 12, 200);
   unsigned undecided = 0;
   for (unsigned seed = 101; seed <= 100 + worlds; ++seed) {
     const auto run = [&](const std::string& arguments) {

@@ -7,8 +7,8 @@
 namespace snowflk::host {
 namespace {
 
-Finished failed_run() {
-  Finished run;
+CompletedRun failed_run() {
+  CompletedRun run;
   run.result.seed = 7;
   run.result.violation = sim::Violation{.property = "refusals",
                                         .kind = sim::ViolationKind::liveness,
@@ -26,8 +26,8 @@ Finished failed_run() {
 }
 
 TEST_CASE("a run that is packed and unpacked has every member again") {
-  const Finished run = failed_run();
-  const Finished again = unpack<Finished>(pack(run));
+  const CompletedRun run = failed_run();
+  const CompletedRun again = unpack<CompletedRun>(pack(run));
   CHECK(again.result.seed == 7);
   REQUIRE(again.result.violation);
   CHECK(again.result.violation->property == "refusals");
@@ -50,8 +50,8 @@ TEST_CASE("the rule that a failure broke reaches the process that checks the see
   SearchDriver driver{kLibraryPolicy};
   std::string rule;
   driver.run_seeds(
-      {1, 1}, 0, [](u64, const sim::scenario::RunManner&) { return failed_run(); },
-      [&](Finished& run) {
+      {1, 1}, 0, [](u64, const sim::scenario::RunSettings&) { return failed_run(); },
+      [&](CompletedRun& run) {
         rule = run.result.violation->rule;
         return true;
       });

@@ -20,7 +20,7 @@ const std::string kRequest =
     R"("message":{"mtype":"RequestVoteRequest","mterm":1,"mlastLogTerm":0,"mlastLogIndex":0})";
 const std::string kAsks = R"({"event":5,"server":1,"action":"Send","to":2,)" + kRequest + "}\n";
 
-std::string sentence_of(const std::string& lines) {
+std::string parse_error_of(const std::string& lines) {
   const auto read = tlc_lines(kHeader + lines);
   return read ? "" : std::to_string(read.error().line) + ": " + read.error().sentence;
 }
@@ -94,19 +94,20 @@ TEST_CASE("an invalid TLC trace is rejected with its line number") {
   CHECK(contains(tlc_lines("\x80").error().sentence, "expected a JSON object"));
   CHECK(contains(tlc_lines(R"({"schema":"snowflk.tla/1","Server":[2]})").error().sentence,
                  "Server: expected [1,2,...]"));
-  CHECK(sentence_of("\n") == "2: expected a JSON object, found an empty line");
-  CHECK(sentence_of(kAsks.substr(0, 30)).starts_with("2: expected a JSON object, found "));
-  CHECK(sentence_of(R"({"server":4,"action":"Init"})") == "2: server is 4, but the highest is 3");
-  CHECK(sentence_of(R"({"server":0,"action":"Init"})") == "2: server is 0, but the lowest is 1");
-  CHECK(sentence_of(R"({"server":1})") == "2: it has no action");
-  CHECK(sentence_of(R"({"server":1,"action":"\"]"})") == R"(2: the action "\"]" is unknown)");
-  CHECK(sentence_of(R"({"server":1,"action":"Timeout","currentTerm":4000000000})") ==
+  CHECK(parse_error_of("\n") == "2: expected a JSON object, found an empty line");
+  CHECK(parse_error_of(kAsks.substr(0, 30)).starts_with("2: expected a JSON object, found "));
+  CHECK(parse_error_of(R"({"server":4,"action":"Init"})") ==
+        "2: server is 4, but the highest is 3");
+  CHECK(parse_error_of(R"({"server":0,"action":"Init"})") == "2: server is 0, but the lowest is 1");
+  CHECK(parse_error_of(R"({"server":1})") == "2: it has no action");
+  CHECK(parse_error_of(R"({"server":1,"action":"\"]"})") == R"(2: the action "\"]" is unknown)");
+  CHECK(parse_error_of(R"({"server":1,"action":"Timeout","currentTerm":4000000000})") ==
         "2: currentTerm is 4000000000, but the highest is 2147483647");
-  CHECK(sentence_of(R"({"server":1,"action":"Timeout","currentTerm":-1})") ==
+  CHECK(parse_error_of(R"({"server":1,"action":"Timeout","currentTerm":-1})") ==
         "2: currentTerm: expected a whole number, found -1");
-  CHECK(
-      sentence_of(R"({"server":1,"action":"HandleRequestVoteResponse","from":2,)" + kRequest + "}")
-          .starts_with("2: message: expected RequestVoteResponse, found "));
+  CHECK(parse_error_of(R"({"server":1,"action":"HandleRequestVoteResponse","from":2,)" + kRequest +
+                       "}")
+            .starts_with("2: message: expected RequestVoteResponse, found "));
 }
 
 TEST_CASE("the report of TLC's module is found in what TLC prints") {

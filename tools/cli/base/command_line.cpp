@@ -49,7 +49,8 @@ void add_commands(const Target& target, CLI::App& root, Subcommands commands,
                   std::span<const std::string> words, Action& action,
                   std::vector<Wrapper>& wrappers) {
   const auto named = std::ranges::find_if(commands, [&](const Subcommand& command) {
-    return target.provides(command.needs) && !command.describes_all && is_named_by(command, words);
+    return target.provides(command.needs) && !command.needs_all_commands &&
+           is_named_by(command, words);
   });
   if (named != commands.end()) commands = {named, 1};
   CLI::App* sim = nullptr;
@@ -74,16 +75,16 @@ Exit report(const Target& target, CLI::App& root, const CLI::ParseError& error,
     root.exit(error, help, help);
     return print_result(help.str());
   }
-  const std::string wrong = wrong_word(root, words);
-  return refuse(wrong.empty() ? fmt::format("{} (see --help)", error.what()) : wrong);
+  const std::string wrong = diagnose_arguments(root, words);
+  return fail_with(wrong.empty() ? fmt::format("{} (see --help)", error.what()) : wrong);
 }
 
 /// Prints which assertion failed and how to repeat the run, and ends the process.
-void end_on_assertion(const AssertInfo& info) {
+void exit_on_assertion(const AssertInfo& info) {
   if (Output* story = CurrentStory::value()) story->flush();
-  complain(fmt::format("assertion failed: {} ({}:{})", info.expression, info.file, info.line));
-  const std::string& command = CurrentRun::value();
-  if (!command.empty()) complain(fmt::format("to repeat it: {}", command));
+  print_error(fmt::format("assertion failed: {} ({}:{})", info.expression, info.file, info.line));
+  const std::string& command = CurrentReproCommand::value();
+  if (!command.empty()) print_error(fmt::format("to repeat it: {}", command));
   ::_exit(static_cast<int>(Exit::assertion));
 }
 
@@ -122,16 +123,16 @@ std::expected<Action, Exit> read_command_line(const Target& target, Subcommands 
 int run_command(const Target& target, Subcommands commands, int argc, char** argv) {
   // `Output` handles a closed pipe through EPIPE.
   std::signal(SIGPIPE, SIG_IGN);
-  set_assert_handler(end_on_assertion);
+  set_assert_handler(exit_on_assertion);
   try {
     const std::vector<std::string> words{argv + std::min(argc, 1), argv + argc};
     const auto action = read_command_line(target, commands, words);
     return static_cast<int>(action ? (*action)(target) : action.error());
   } catch (const std::bad_alloc&) {
-    complain("out of memory");
+    print_error("out of memory");
     return static_cast<int>(Exit::environment);
   } catch (const std::exception& error) {
-    complain(error.what());
+    print_error(error.what());
     return static_cast<int>(Exit::assertion);
   }
 }

@@ -14,9 +14,9 @@ namespace snowflk::host::cli {
 struct Subcommand {
   std::string_view name;  // the name that `add` gives it
   AddCommand* add = nullptr;
-  Needs needs = Needs::our_raft;
+  RequiredTarget needs = RequiredTarget::our_raft;
   bool is_in_sim = false;
-  bool describes_all = false;  // whether it reads the options of the other commands
+  bool needs_all_commands = false;  // whether it reads the options of the other commands
   AddOptions* add_options = nullptr;
   bool has_verdict = false;  // It takes --strict and --junit.
 };
@@ -24,7 +24,7 @@ struct Subcommand {
 using Subcommands = std::span<const Subcommand>;
 
 constexpr Subcommand sim_command(std::string_view name, AddCommand* add,
-                                 Needs needs = Needs::any_raft) {
+                                 RequiredTarget needs = RequiredTarget::any_raft) {
   return {.name = name, .add = add, .needs = needs, .is_in_sim = true};
 }
 

@@ -21,7 +21,7 @@ constexpr std::size_t kHelpColumns = 98;
 constexpr std::size_t kNameColumns = 30;  // CLI11 puts descriptions to the right of these
 
 /// Word-wraps `text`. The result has no trailing newline.
-std::string within_columns(const std::string& text, std::size_t columns) {
+std::string wrap_to_columns(const std::string& text, std::size_t columns) {
   std::string result;
   std::istringstream lines{text};
   for (std::string line; std::getline(lines, line);) {
@@ -52,7 +52,7 @@ class HelpFormatter final : public CLI::Formatter {
     std::string text = option->get_description();
     if (option->get_required() && !option->get_positional()) text += " (required)";
     if (!option->get_default_str().empty()) text += " [" + option->get_default_str() + "]";
-    return within_columns(text, kHelpColumns - kNameColumns);
+    return wrap_to_columns(text, kHelpColumns - kNameColumns);
   }
 };
 
@@ -134,7 +134,7 @@ const CLI::App* subcommand_named(const CLI::App& command, std::string_view name)
   return found == all.end() ? nullptr : *found;
 }
 
-std::string as_typed(const CLI::App& command) {
+std::string full_command_name(const CLI::App& command) {
   const std::string words = words_of(command);
   return fmt::format("{}{}{}", program_name(), words.empty() ? "" : " ", words);
 }
@@ -142,7 +142,9 @@ std::string as_typed(const CLI::App& command) {
 std::string unknown_command(const CLI::App& parent, std::string_view word) {
   std::vector<std::string> below;
   for (const CLI::App* group : subcommands_of(parent)) {
-    if (const CLI::App* meant = subcommand_named(*group, word)) below.push_back(as_typed(*meant));
+    if (const CLI::App* meant = subcommand_named(*group, word)) {
+      below.push_back(full_command_name(*meant));
+    }
   }
   const std::string what = fmt::format(
       "{} no command \"{}\"",
@@ -154,10 +156,10 @@ std::string unknown_command(const CLI::App& parent, std::string_view word) {
                      sim::scenario::hint(word, subcommand_names(parent)));
 }
 
-std::string wrapped_help(const std::string& text) { return within_columns(text, kHelpColumns); }
+std::string wrapped_help(const std::string& text) { return wrap_to_columns(text, kHelpColumns); }
 
 std::string help_text(const CLI::App& command) {
-  return command.get_formatter()->make_help(&command, as_typed(command),
+  return command.get_formatter()->make_help(&command, full_command_name(command),
                                             CLI::AppFormatMode::Normal);
 }
 
@@ -178,7 +180,7 @@ Exit print_help(const CLI::App& command, Exit verdict) {
   return print_result(help_text(command), verdict);
 }
 
-std::string wrong_word(const CLI::App& root, std::span<const std::string> words) {
+std::string diagnose_arguments(const CLI::App& root, std::span<const std::string> words) {
   const CLI::App* command = &root;
   for (const std::string& word : words) {
     if (subcommands_of(*command).empty() || word.starts_with('-')) {
@@ -190,7 +192,7 @@ std::string wrong_word(const CLI::App& root, std::span<const std::string> words)
     command = named;
   }
   if (subcommands_of(*command).empty()) return {};
-  return fmt::format("\"{}\" needs a subcommand: {} (see --help)", as_typed(*command),
+  return fmt::format("\"{}\" needs a subcommand: {} (see --help)", full_command_name(*command),
                      fmt::join(subcommand_names(*command), ", "));
 }
 

@@ -14,7 +14,7 @@ std::vector<const CLI::App*> subcommands_of(const CLI::App& command);
 /// Null if `command` has none of that name.
 const CLI::App* subcommand_named(const CLI::App& command, std::string_view name);
 /// "snowflk sim campaign run"
-std::string as_typed(const CLI::App& command);
+std::string full_command_name(const CLI::App& command);
 
 /// Adds the examples, exit codes and value names of help_table.hpp. Call once, before printing
 /// help.
@@ -32,6 +32,6 @@ std::string unknown_command(const CLI::App& parent, std::string_view word);
 
 /// The error message for the first unknown command or option, or for a missing subcommand. Empty if
 /// there is none.
-std::string wrong_word(const CLI::App& root, std::span<const std::string> words);
+std::string diagnose_arguments(const CLI::App& root, std::span<const std::string> words);
 
 }  // namespace snowflk::host::cli

@@ -8,23 +8,23 @@ namespace {
 
 using Codes = std::vector<ExitMeaning>;
 
-constexpr ExitMeaning kWrongLine{Exit::usage, "the command line is wrong"};
+constexpr ExitMeaning kBadCommandLine{Exit::usage, "the command line is wrong"};
 constexpr ExitMeaning kWrongInput{Exit::usage, "the command line or an input file is wrong"};
-constexpr ExitMeaning kNoOutput{Exit::environment, "the output could not be written"};
+constexpr ExitMeaning kOutputFailed{Exit::environment, "the output could not be written"};
 constexpr ExitMeaning kNoAnswer{Exit::environment, "the node does not answer"};
 constexpr ExitMeaning kSignalled{Exit::unfinished, "interrupted by a signal"};
 
-Codes codes_of_group() {
+Codes group_exit_codes() {
   return {
       {Exit::usage, "the subcommand is missing or unknown; each subcommand lists its own codes"}};
 }
 
-Codes codes_of_printing() {
-  return {{Exit::pass, "the output was printed"}, kWrongLine, kNoOutput};
+Codes print_exit_codes() {
+  return {{Exit::pass, "the output was printed"}, kBadCommandLine, kOutputFailed};
 }
 
 /// The exit codes shared by all commands that check runs, followed by `more`.
-Codes codes_of_runs(std::string_view pass, const Codes& more) {
+Codes run_exit_codes(std::string_view pass, const Codes& more) {
   Codes codes{{Exit::pass, pass},
               kWrongInput,
               {Exit::environment, "a file could not be written, or a process could not be started"},
@@ -37,14 +37,14 @@ Codes codes_of_runs(std::string_view pass, const Codes& more) {
   return codes;
 }
 
-Codes codes_of_change() {
+Codes membership_exit_codes() {
   return {
       {Exit::pass, "the change is done"},
       {Exit::usage, "the command line is wrong, or the change is refused"},
       {Exit::environment, "the change is not finished; run the same command again to continue"}};
 }
 
-Codes codes_of_copy() {
+Codes backup_exit_codes() {
   return {{Exit::pass, "the data are copied and verified"},
           {Exit::usage, "the command line is wrong, or a directory is not of the right kind"},
           {Exit::environment, "a file could not be read or written"},
@@ -59,9 +59,10 @@ std::vector<CommandHelp> help_of_program() {
   }
   return {
       {"",
-       {{"demo", "Starts a real cluster on this machine, with a web dashboard.", Needs::our_raft},
+       {{"demo", "Starts a real cluster on this machine, with a web dashboard.",
+         RequiredTarget::our_raft},
         {"sim run figure8", "Runs Figure 8 of the Raft paper, and prints its events.",
-         Needs::store},
+         RequiredTarget::store},
         {"sim swarm --seeds 1..100", "Tests 100 random clusters with random faults."},
         {"help scenario", "Lists the keys of scenarios; `help checks` lists what is checked."},
         {"help sim run", "Prints the options, examples and exit codes of one command."}},
@@ -72,42 +73,43 @@ std::vector<CommandHelp> help_of_program() {
         {"help scenario compact", "Explains one key or one table."},
         {"help checks", "Lists the properties that the simulator checks."},
         {"help vote_once", "Explains one property."},
-        {"help member add", "Explains one command.", Needs::our_raft}},
-       codes_of_printing()},
+        {"help member add", "Explains one command.", RequiredTarget::our_raft}},
+       print_exit_codes()},
       {"completion",
        {{"completion", "Prints the script, which ~/.bashrc can load."},
         {"completion fish", "Prints the script for fish."}},
-       codes_of_printing()},
+       print_exit_codes()},
       {"version",
        {{"version --verbose", "Prints all that a bug report needs to name this build."}},
-       codes_of_printing()},
+       print_exit_codes()},
   };
 }
 
 std::vector<CommandHelp> help_of_runs() {
   return {
       {"sim",
-       {{"sim list", "Names the bundled scenarios.", Needs::our_raft},
-        {"sim run figure8", "Runs one of them, and prints its story (event log).", Needs::store},
+       {{"sim list", "Names the bundled scenarios.", RequiredTarget::our_raft},
+        {"sim run figure8", "Runs one of them, and prints its story (event log).",
+         RequiredTarget::store},
         {"sim swarm --seeds 1..100", "Tests 100 random clusters with random faults."}},
-       codes_of_group()},
+       group_exit_codes()},
       {"sim list",
        {{"sim list", "Prints the names that sim run takes in place of a file."}},
-       codes_of_printing()},
+       print_exit_codes()},
       {"sim run",
        {{"sim run figure8", "Runs a bundled scenario, and prints its story (event log).",
-         Needs::store},
+         RequiredTarget::store},
         {"sim run scenario.json --seed 7 --page run.html",
          "Runs one seed of a file, and writes an HTML report of the run."},
         {"sim run scenario.json --seeds 1..50", "Runs 50 seeds, and prints a line for each."}},
-       codes_of_runs("every seed passed", {{Exit::unfinished}})},
+       run_exit_codes("every seed passed", {{Exit::unfinished}})},
       {"sim swarm",
        {{"sim swarm --seeds 1..100", "Tests 100 random clusters, and prints a line for each."},
         {"sim swarm --seeds 1..100000 --jobs all --budget 10m --quiet",
          "Runs on all cores for at most ten minutes, and prints only the failures."},
         {"sim swarm --mode protocol --seeds 1..10000 --quiet",
-         "Tests Raft without the storage layer, which is much faster.", Needs::store}},
-       codes_of_runs(
+         "Tests Raft without the storage layer, which is much faster.", RequiredTarget::store}},
+       run_exit_codes(
            "every seed passed",
            {{Exit::unfinished,
              "stopped early by --budget or a signal, inconclusive, or a warning with --strict"}})},
@@ -116,9 +118,9 @@ std::vector<CommandHelp> help_of_runs() {
          "Tries 100 new worlds, and shrinks the first failure."},
         {"sim hunt --budget 10m --jobs all --corpus worlds",
          "Searches on all cores, and saves the corpus for the next hunt."}},
-       codes_of_runs("nothing was found",
-                     {{Exit::unfinished,
-                       "interrupted by a signal, inconclusive, or a warning with --strict"}})},
+       run_exit_codes("nothing was found",
+                      {{Exit::unfinished,
+                        "interrupted by a signal, inconclusive, or a warning with --strict"}})},
       {"sim new",
        {{"sim new python my_raft",
          "Writes a Raft skeleton to fill in, with instructions for testing it."},
@@ -129,23 +131,23 @@ std::vector<CommandHelp> help_of_runs() {
         {Exit::environment, "a file could not be written"}}},
       {"sim explore",
        {{"sim explore --exhaustive --nodes 3 --terms 2 --entries 2",
-         "Visits every state that Raft can reach within these bounds.", Needs::our_raft},
+         "Visits every state that Raft can reach within these bounds.", RequiredTarget::our_raft},
         {"sim explore --crash-points scenario.json --seed 1",
          "Tries a crash at every point of one run."},
         {"sim explore --priorities --budget 60s", "Tries unusual orders of events for a minute."}},
-       codes_of_runs(
+       run_exit_codes(
            "no failure was found",
            {{Exit::unfinished,
              "incomplete (continue with --resume), inconclusive, or a warning with --strict"}})},
   };
 }
 
-std::vector<CommandHelp> help_of_pages() {
+std::vector<CommandHelp> html_command_help() {
   return {
       {"sim gallery",
        {{"sim gallery pages", "Writes the HTML reports; begin with pages/index.html."},
         {"sim gallery pages first.json second.json", "Writes reports of your own scenarios."}},
-       {{Exit::pass, "the reports were written"}, kWrongInput, kNoOutput, kSignalled}},
+       {{Exit::pass, "the reports were written"}, kWrongInput, kOutputFailed, kSignalled}},
       {"sim play",
        {{"sim play", "Writes playground.html."},
         {"sim play figure8 --page mine.html", "Writes a playground that opens with Figure 8."}},
@@ -161,7 +163,7 @@ std::vector<CommandHelp> help_of_campaigns() {
       {"sim campaign",
        {{"sim campaign run --count 10000", "Runs the seeds 1..10000 on this machine."},
         {"sim campaign report campaigns", "Writes the results as campaigns/report.html."}},
-       codes_of_group()},
+       group_exit_codes()},
       {"sim campaign run",
        {{"sim campaign run --seeds 1..50000 --shard 0/4",
          "Runs the first quarter of 50,000 random clusters."},
@@ -198,7 +200,7 @@ std::vector<CommandHelp> help_of_failures() {
        {{"sim replay run.trace", "Repeats the run, and compares every event with the trace."},
         {"sim replay scenario.json --seed 7 --at 120", "Shows the cluster after event 120."},
         {"sim replay run.trace --page run.html", "Writes an HTML report of the run."}},
-       codes_of_runs(
+       run_exit_codes(
            "the run passed, or the states or events that you asked for are shown",
            {{Exit::unfinished,
              "a damaged journal, a signal, an inconclusive result, or a warning with --strict"},
@@ -217,13 +219,13 @@ std::vector<CommandHelp> help_of_failures() {
         {"sim shrink scenario.json --seed 7 --out small.json", "Shrinks a seed that fails."}},
        {{Exit::pass, "the smaller scenario is written"},
         {Exit::usage, "the command line or the file is wrong, or the run cannot be shrunk"},
-        kNoOutput,
+        kOutputFailed,
         {Exit::unfinished, "a signal stopped it; what it has written can be shrunk further"}}},
       {"sim explain",
        {{"sim explain failed.trace", "Says which classes of faults the failure needs."},
         {"sim explain small.json --page why.html",
          "Says how the run ends without each step, and writes an HTML report."}},
-       {{Exit::pass, "the failure is explained"}, kNoFailure, kNoOutput, kSignalled}},
+       {{Exit::pass, "the failure is explained"}, kNoFailure, kOutputFailed, kSignalled}},
       {"sim check",
        {{"sim check history.ndjson", "Checks a history, such as sim run --history writes."},
         {"sim check history.edn --page history.html", "Checks a Jepsen history, and draws it."}},
@@ -261,9 +263,9 @@ std::vector<CommandHelp> help_of_servers() {
         {"demo --nodes 5 --port 7400",
          "Starts five nodes that serve clients at ports 7400 to 7404."},
         {"demo --chaos 1 --for 30s", "Injects faults for 30 seconds, and checks what clients saw.",
-         Needs::store}},
+         RequiredTarget::store}},
        {{Exit::pass, "the demo has ended; with --chaos, the history is linearizable"},
-        kWrongLine,
+        kBadCommandLine,
         {Exit::environment, "the cluster could not be started, or a file could not be written"},
         {Exit::linearizability, "with --chaos: the history is not linearizable"},
         {Exit::unfinished, "with --chaos: the check of the history reached no verdict"}}},
@@ -280,21 +282,21 @@ std::vector<CommandHelp> help_of_servers() {
        {{Exit::pass, "the files are merged"},
         {Exit::usage, "the command line is wrong, or access is denied"},
         {Exit::environment, "the node does not answer, or cannot merge now"}}},
-      {"config", {{"config check node.yml", "Checks that file."}}, codes_of_group()},
+      {"config", {{"config check node.yml", "Checks that file."}}, group_exit_codes()},
       {"config check",
        {{"config check node.yml", "Says what is wrong with it, and warns of unprotected ports."}},
-       {{Exit::pass, "the configuration is valid"}, kWrongInput, kNoOutput}},
+       {{Exit::pass, "the configuration is valid"}, kWrongInput, kOutputFailed}},
       {"password",
        {{"password shop --rights write",
          "Asks for a password, and prints the users file entry for shop."}},
        {{Exit::pass, "the line is printed"},
         {Exit::usage, "the command line is wrong, or no password was given"},
-        kNoOutput}},
+        kOutputFailed}},
       {"certs",
        {{"certs certs --config node.yml", "Creates a CA, and a certificate for each peer."},
         {"certs certs --cluster-id 1 --node 4=10.0.0.4", "Adds one for a node that will join."},
         {"certs certs --client shop", "Adds one for a client."}},
-       {{Exit::pass, "all certificates exist"}, kWrongInput, kNoOutput}},
+       {{Exit::pass, "all certificates exist"}, kWrongInput, kOutputFailed}},
       {"inspect",
        {{"inspect data", "Lists the batches and files in the data directory of a node."},
         {"inspect data --verify", "Also reads every record of the snapshot."}},
@@ -304,11 +306,11 @@ std::vector<CommandHelp> help_of_servers() {
         {Exit::safety, "data are damaged or missing"}}},
       {"backup",
        {{"backup data /backups/monday", "Copies the data directory of a node, and verifies it."}},
-       codes_of_copy()},
+       backup_exit_codes()},
       {"restore",
        {{"restore /backups/monday data --cluster-id 2 --node-id 1",
          "Makes the data directory of node 1 of the new cluster 2."}},
-       codes_of_copy()},
+       backup_exit_codes()},
   };
 }
 
@@ -317,7 +319,7 @@ std::vector<CommandHelp> help_of_members() {
       {"member",
        {{"member list --at 10.0.0.1:6379", "Shows the members."},
         {"member add 4 --at 10.0.0.1:6379", "Adds node 4, which was started with --join."}},
-       codes_of_group()},
+       group_exit_codes()},
       {"member list",
        {{"member list --at 10.0.0.1:6379", "Asks that node for the members and their addresses."}},
        {{Exit::pass, "the members are printed"},
@@ -327,25 +329,27 @@ std::vector<CommandHelp> help_of_members() {
       {"member add",
        {{"member add 4 --at 10.0.0.1:6379", "Adds node 4 as a voter."},
         {"member add 5 6 --learner", "Adds two nodes that do not vote."}},
-       codes_of_change()},
-      {"member promote", {{"member promote 5", "Makes the learner 5 a voter."}}, codes_of_change()},
+       membership_exit_codes()},
+      {"member promote",
+       {{"member promote 5", "Makes the learner 5 a voter."}},
+       membership_exit_codes()},
       {"member remove",
        {{"member remove 2", "Removes member 2. Its node can then be stopped."}},
-       codes_of_change()},
+       membership_exit_codes()},
       {"member swap",
        {{"member swap --add 4,5 --remove 1,2", "Replaces the voters 1 and 2 by 4 and 5."}},
-       codes_of_change()},
+       membership_exit_codes()},
       {"member address",
        {{"member address 2 10.0.0.9:7101@10.0.0.9:6379",
          "Announces that member 2 has moved to 10.0.0.9."}},
-       codes_of_change()},
+       membership_exit_codes()},
       {"member transfer",
        {{"member transfer 3", "Makes member 3 the leader."},
         {"member transfer", "Lets the leader choose its successor."}},
-       codes_of_change()},
+       membership_exit_codes()},
       {"member replace",
        {{"member replace 2 --at 10.0.0.1:6379", "Asks another member to admit the new disk of 2."}},
-       codes_of_change()},
+       membership_exit_codes()},
       {"member give-up",
        {{"member give-up 3", "Lets the others use the newest version without member 3."}},
        {{Exit::pass, "the cluster uses its newest version"},
@@ -439,7 +443,7 @@ constexpr ValueName kValueNames[] = {
 
 const CommandHelp* help_of(std::string_view command) {
   static const std::vector<CommandHelp> kParts[] = {
-      help_of_program(),  help_of_runs(),    help_of_pages(),  help_of_campaigns(),
+      help_of_program(),  help_of_runs(),    html_command_help(), help_of_campaigns(),
       help_of_failures(), help_of_servers(), help_of_members()};
   for (const std::vector<CommandHelp>& part : kParts) {
     const auto found = std::ranges::find(part, command, &CommandHelp::command);

@@ -12,7 +12,7 @@ namespace snowflk::host::cli {
 struct Example {
   std::string_view words;  // the arguments after the program name
   std::string_view effect;
-  Needs needs = Needs::any_raft;
+  RequiredTarget needs = RequiredTarget::any_raft;
 };
 
 struct ExitMeaning {

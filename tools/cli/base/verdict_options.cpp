@@ -5,7 +5,7 @@
 #include <filesystem>
 #include "sim/host/base/command_log.hpp"
 #include "sim/host/base/files.hpp"
-#include "tools/cli/base/overwriting.hpp"
+#include "tools/cli/base/path_conflict.hpp"
 
 namespace snowflk::host::cli {
 namespace {
@@ -33,7 +33,7 @@ std::optional<std::string> junit_conflict(const CLI::App& command, const std::st
   for (const CLI::Option* option : command.parse_order()) {
     if (option->check_name("--junit")) continue;
     for (const std::string& value : option->results()) {
-      if (auto lost = overwriting({{"--junit", path}}, value)) return lost;
+      if (auto lost = find_path_conflict({{"--junit", path}}, value)) return lost;
     }
   }
   return std::nullopt;
@@ -50,7 +50,7 @@ Exit run_logged(const CLI::App& command, const VerdictOptions& options, Exit str
            save_file(options.junit,
                      junit_report(log, suite_name(command), exit, static_cast<u64>(ms)));
   };
-  if (const auto conflict = junit_conflict(command, options.junit)) return refuse(*conflict);
+  if (const auto conflict = junit_conflict(command, options.junit)) return fail_with(*conflict);
   // If this process is killed, the report of an earlier pass must not remain.
   std::error_code ignored;
   if (!std::filesystem::is_other(options.junit, ignored) && !save(Exit::unfinished)) {

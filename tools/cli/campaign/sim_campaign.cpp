@@ -58,18 +58,18 @@ bool is_plain_name(std::string_view name) {
   return !name.starts_with('.') && name.size() <= 100 && std::ranges::all_of(name, plain);
 }
 
-OrExit<ShardIdentity> identity_of(const RunArguments& arguments, const Loaded& loaded) {
+OrExit<ShardIdentity> identity_of(const RunArguments& arguments, const LoadedScenario& loaded) {
   const sim::SeedRange counted{1, arguments.count == 0 ? kSeedsByDefault : arguments.count};
   const auto seeds = arguments.seeds.empty() ? counted : parse_seeds(arguments.seeds);
   if (!seeds) return usage_error("--seeds: {}", seeds.error());
-  const auto shard = wanted_shard(arguments.shard, arguments.shards,
-                                  !arguments.seeds.empty() || arguments.count != 0);
+  const auto shard = resolve_shard(arguments.shard, arguments.shards,
+                                   !arguments.seeds.empty() || arguments.count != 0);
   if (!shard) return std::unexpected(shard.error());
   if (!seeds_of(*seeds, *shard)) {
     return usage_error("{} shards are too many for {} seeds: some would have none", shard->count,
                        size_of(*seeds));
   }
-  const auto twice = twice_ppm_of(arguments.twice);
+  const auto twice = parse_rerun_ppm(arguments.twice);
   if (!twice) return std::unexpected(twice.error());
   ShardIdentity identity{
       .campaign = arguments.name,
@@ -80,12 +80,13 @@ OrExit<ShardIdentity> identity_of(const RunArguments& arguments, const Loaded& l
       .scenario_hash = loaded.scenario.hash,
       .seeds = *seeds,
       .shard = *shard,
-      .twice_ppm = *twice,
-      .ledger = arguments.ledger ? static_cast<u32>(sim::scenario::ledger_ways().size()) : 0};
+      .rerun_ppm = *twice,
+      .ledger =
+          arguments.ledger ? static_cast<u32>(sim::scenario::coverage_case_names().size()) : 0};
   if (!is_plain_name(arguments.name)) {
     return std::unexpected(
-        refuse("--name: expected up to 100 letters, digits, dots and dashes, found \"" +
-               arguments.name.substr(0, 40) + "\""));
+        fail_with("--name: expected up to 100 letters, digits, dots and dashes, found \"" +
+                  arguments.name.substr(0, 40) + "\""));
   }
   if (arguments.name.empty()) identity.campaign = campaign_name(identity);
   return identity;
@@ -96,7 +97,7 @@ Exit run(const Target& target, const RunArguments& arguments) {
   if (!budget) return budget.error();
   const auto loaded =
       arguments.scenario.empty()
-          ? fitted_swarm(swarm_of(target, arguments.swarm), arguments.scope, *budget)
+          ? with_scope_and_time_scale(swarm_of(target, arguments.swarm), arguments.scope, *budget)
           : with_scope(load_scenario(target, arguments.scenario), arguments.scope);
   if (!loaded) return loaded.error();
   const auto identity = identity_of(arguments, *loaded);
@@ -109,7 +110,7 @@ Exit run(const Target& target, const RunArguments& arguments) {
   // Bazel expects a test that supports shards to touch this file.
   const std::string status_file = environment_or("TEST_SHARD_STATUS_FILE", "");
   if (!status_file.empty() && !std::ofstream{status_file, std::ios::app}) {
-    return refuse(io_problem("TEST_SHARD_STATUS_FILE: " + status_file, errno));
+    return fail_with(make_io_error("TEST_SHARD_STATUS_FILE: " + status_file, errno));
   }
   SearchOptions options = arguments.search;
   options.budget = *budget;
@@ -119,14 +120,14 @@ Exit run(const Target& target, const RunArguments& arguments) {
 }
 
 /// Replaces CLI11's check, whose message names the largest double in 309 digits.
-std::string not_at_least_one(const std::string& text) {
+std::string validate_positive(const std::string& text) {
   const auto number = parse_seed(text);
   if (number && *number > 0) return {};
   return fmt::format("expected a whole number of at least 1, found \"{}\"", text.substr(0, 40));
 }
 
 void add_run(CLI::App& campaign, Action& action) {
-  const CLI::Validator at_least_one{not_at_least_one, ""};
+  const CLI::Validator at_least_one{validate_positive, ""};
   auto* command = campaign.add_subcommand("run", "Run one shard of the seeds, or resume it");
   const auto arguments = std::make_shared<RunArguments>();
   RunArguments& to = *arguments;
@@ -171,17 +172,17 @@ struct MergeArguments {
   std::string into;
 };
 
-OrExit<Merged> merge_of(const std::vector<std::string>& from) {
-  Merged merged;
+OrExit<MergedResults> merge_of(const std::vector<std::string>& from) {
+  MergedResults merged;
   for (const std::string& path : from) {
-    if (const auto problem = read_into(path, merged)) return std::unexpected(refuse(*problem));
+    if (const auto problem = read_into(path, merged)) return std::unexpected(fail_with(*problem));
   }
   if (merged.shards().empty()) {
-    complain("none of the shards has results yet");
+    print_error("none of the shards has results yet");
     return std::unexpected(Exit::unfinished);
   }
   if (const u64 dropped = merged.drop_old_builds(); dropped > 0) {
-    complain(
+    print_error(
         fmt::format("results of {} builds are left out: {} builds are kept", dropped, kBuildsMax));
   }
   return merged;
@@ -190,7 +191,7 @@ OrExit<Merged> merge_of(const std::vector<std::string>& from) {
 Exit merge(const MergeArguments& arguments) {
   const auto merged = merge_of(arguments.from);
   if (!merged) return merged.error();
-  if (const auto problem = write_merged(arguments.into, *merged)) return refuse(*problem);
+  if (const auto problem = write_merged(arguments.into, *merged)) return fail_with(*problem);
   return print_summary(*merged);
 }
 
@@ -202,7 +203,7 @@ Exit report(const MergeArguments& arguments) {
     const std::filesystem::path first{arguments.from.front()};
     into = (std::filesystem::is_directory(first) ? first : first.parent_path()) / "report.html";
   }
-  if (const auto problem = write_file(into, html_report(*merged))) return refuse(*problem);
+  if (const auto problem = write_file(into, html_report(*merged))) return fail_with(*problem);
   return print_result(into + '\n');
 }
 

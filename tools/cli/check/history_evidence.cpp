@@ -13,7 +13,7 @@ namespace {
 bool observes_a_write(const sim::LinearProblem& problem) {
   std::vector<u64> first_write(problem.key_count, sim::kNoEvent);  // when it returned, by key
   for (const sim::LinearOperation& operation : problem.operations) {
-    if (operation.part != sim::Part::required) continue;
+    if (operation.part != sim::Participation::required) continue;
     const bool observes =
         !operation.any_reply && !operation.plain_set && operation.command.words[0] != "MSET";
     for (std::size_t key = 0; key < operation.command.key_count(); ++key) {
@@ -45,8 +45,8 @@ bool repeats_values(const sim::LinearProblem& problem) {
 Assessment assess_history(const sim::History& history) {
   const auto merged = sim::merge_calls(history);
   const sim::LinearProblem problem = make_linear_problem(merged ? merged->history : history);
-  const auto answered =
-      std::ranges::count(problem.operations, sim::Part::required, &sim::LinearOperation::part);
+  const auto answered = std::ranges::count(problem.operations, sim::Participation::required,
+                                           &sim::LinearOperation::part);
   if (answered == 0) {
     return {.inconclusive = "the history has no successful operation that can be checked"};
   }

@@ -10,7 +10,7 @@
 #include "core/trace/json.hpp"
 #include "sim/history/history_text.hpp"
 #include "sim/history/linearizability.hpp"
-#include "sim/history/read/first_values.hpp"
+#include "sim/history/read/initial_values.hpp"
 #include "sim/history/sessions.hpp"
 #include "sim/host/base/build_id.hpp"
 #include "sim/host/base/command_log.hpp"
@@ -21,7 +21,7 @@
 #include "sim/host/run/run_report.hpp"
 #include "sim/page/history/history_page.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/overwriting.hpp"
+#include "tools/cli/base/path_conflict.hpp"
 #include "tools/cli/base/ticker.hpp"
 #include "tools/cli/check/history_evidence.hpp"
 
@@ -31,26 +31,26 @@ namespace {
 struct CheckArguments {
   std::string file;
   bool json = false;
-  std::string export_form;
+  std::string export_format;
   std::string export_file;
   std::string page;
   std::optional<std::string> initial;
   sim::LinearLimits limits;
 };
 
-std::optional<sim::HistoryForm> parse_form(std::string_view name) {
-  for (const sim::HistoryForm form :
-       {sim::HistoryForm::ndjson, sim::HistoryForm::knossos, sim::HistoryForm::porcupine}) {
+std::optional<sim::HistoryFormat> parse_history_format(std::string_view name) {
+  for (const sim::HistoryFormat form :
+       {sim::HistoryFormat::ndjson, sim::HistoryFormat::knossos, sim::HistoryFormat::porcupine}) {
     if (name_of(form) == name) return form;
   }
   return std::nullopt;
 }
 
 Exit export_history(const sim::History& history, const CheckArguments& arguments) {
-  const auto form = parse_form(arguments.export_form);
+  const auto form = parse_history_format(arguments.export_format);
   SNOWFLK_ASSERT(form);
   const auto text = sim::write_history(history, *form);
-  if (!text) return refuse(text.error());
+  if (!text) return fail_with(text.error());
   if (arguments.export_file == "-") {
     Output out;
     out.write(*text);
@@ -60,10 +60,10 @@ Exit export_history(const sim::History& history, const CheckArguments& arguments
 }
 
 /// The HTML report of the history, with the longest partial linearization of each key.
-std::string page_of(const sim::History& history, const sim::LinearVerdict& verdict,
-                    const CheckArguments& arguments) {
-  std::string again = fmt::format("{} sim check {}", program_name(), shell_word(arguments.file));
-  if (arguments.initial) again += " --initial " + shell_word(*arguments.initial);
+std::string history_report_html(const sim::History& history, const sim::LinearVerdict& verdict,
+                                const CheckArguments& arguments) {
+  std::string again = fmt::format("{} sim check {}", program_name(), shell_quote(arguments.file));
+  if (arguments.initial) again += " --initial " + shell_quote(*arguments.initial);
   std::string run;
   trace::JsonWriter{run}
       .begin_object()
@@ -75,12 +75,13 @@ std::string page_of(const sim::History& history, const sim::LinearVerdict& verdi
       .member("repro", again)
       .end_object();
   const auto keys = sim::longest_orders(history, verdict, arguments.limits);
-  return page_with(sim::page::history_page(history, keys, verdict.operations, "\"run\":" + run));
+  return embed_run_in_html(
+      sim::page::history_page(history, keys, verdict.operations, "\"run\":" + run));
 }
 
-Exit exit_of(sim::Judgement judgement) {
-  if (judgement == sim::Judgement::linearizable) return Exit::pass;
-  return judgement == sim::Judgement::undecided ? Exit::unfinished : Exit::linearizability;
+Exit exit_of(sim::Linearizability judgement) {
+  if (judgement == sim::Linearizability::linearizable) return Exit::pass;
+  return judgement == sim::Linearizability::undecided ? Exit::unfinished : Exit::linearizability;
 }
 
 std::string as_json(const sim::History& history, const sim::LinearVerdict& verdict,
@@ -111,7 +112,7 @@ std::string report_text(const sim::History& history, const sim::LinearVerdict& v
 
 /// Returns work(), showing the elapsed time on a terminal meanwhile.
 template <class Work>
-auto with_clock(const std::string& what, Work work) {
+auto with_elapsed_status(const std::string& what, Work work) {
   if (!stderr_is_terminal()) return work();
   StatusLine line;
   const Ticker ticker{std::chrono::seconds{1}, [&] {
@@ -127,8 +128,8 @@ auto with_clock(const std::string& what, Work work) {
 void print_diagnostics(const std::string& file, const sim::ReadDiagnostics& diagnostics) {
   const sim::SkippedLines& skipped = diagnostics.skipped;
   if (skipped.count != 0) {
-    complain(fmt::format("{}:{}: this line is not a client event; skipped lines: {}", file,
-                         skipped.first, skipped.count));
+    print_error(fmt::format("{}:{}: this line is not a client event; skipped lines: {}", file,
+                            skipped.first, skipped.count));
   }
   for (const sim::InputWarning& warning : diagnostics.warnings) {
     const std::string more =
@@ -154,7 +155,7 @@ Exit print_verdict(const sim::History& history, const sim::LinearVerdict& verdic
   const std::string text = report_text(history, verdict) + ' ' + tested.line(false);
   log_summary(text);
   const std::string report = arguments.json ? as_json(history, verdict, tested) : text;
-  if (arguments.export_form.empty() || arguments.export_file != "-") {
+  if (arguments.export_format.empty() || arguments.export_file != "-") {
     return print_line(report, exit);
   }
   // Standard output holds only the exported history.
@@ -163,33 +164,33 @@ Exit print_verdict(const sim::History& history, const sim::LinearVerdict& verdic
 }
 
 Exit run_check(const CheckArguments& arguments) {
-  const auto lost =
-      overwriting({{"--to", arguments.export_file}, {"--page", arguments.page}}, arguments.file);
-  if (lost) return refuse(*lost);
+  const auto conflict = find_path_conflict(
+      {{"--to", arguments.export_file}, {"--page", arguments.page}}, arguments.file);
+  if (conflict) return fail_with(*conflict);
   const auto text = read_file(arguments.file);
-  if (!text) return refuse(text.error());
+  if (!text) return fail_with(text.error());
   sim::ReadDiagnostics diagnostics;
-  auto history =
-      with_clock("reading the history", [&] { return sim::read_history(*text, diagnostics); });
+  auto history = with_elapsed_status("reading the history",
+                                     [&] { return sim::read_history(*text, diagnostics); });
   if (history && arguments.initial) {
-    history = sim::with_first_values(*history, *arguments.initial);
+    history = sim::with_initial_values(*history, *arguments.initial);
   }
   if (!history) {
-    return refuse(
+    return fail_with(
         fmt::format("{}:{}: {}", arguments.file, history.error().line, history.error().what));
   }
   print_diagnostics(arguments.file, diagnostics);
-  if (!arguments.export_form.empty()) {
+  if (!arguments.export_format.empty()) {
     const Exit exported = export_history(*history, arguments);
     if (exported != Exit::pass) return exported;
   }
-  const sim::LinearVerdict verdict = with_clock(
+  const sim::LinearVerdict verdict = with_elapsed_status(
       fmt::format("checking linearizability of {} operations", history->operations().size()),
-      [&] { return judge_linearizable(*history, arguments.limits); });
+      [&] { return check_linearizable(*history, arguments.limits); });
   if (!arguments.page.empty()) {
-    const std::string page = with_clock("finding partial linearizations", [&] {
+    const std::string page = with_elapsed_status("finding partial linearizations", [&] {
       const auto merged = sim::merge_calls(*history);
-      return page_of(merged ? merged->history : *history, verdict, arguments);
+      return history_report_html(merged ? merged->history : *history, verdict, arguments);
     });
     if (!save_file(arguments.page, page)) return Exit::environment;
   }
@@ -208,7 +209,7 @@ void add_sim_check(CLI::App& sim, Action& action) {
       ->required();
   check.add_flag("--json", arguments->json, "Print one JSON object instead of text");
   auto* form = check
-                   .add_option("--export", arguments->export_form,
+                   .add_option("--export", arguments->export_format,
                                "Write the history in this format too: ndjson, knossos or porcupine")
                    ->check(CLI::IsMember({"ndjson", "knossos", "porcupine"}));
   check.add_option("--to", arguments->export_file, "The file for --export [- for standard output]")

@@ -35,36 +35,38 @@ bool members_have_changed(const real::CopySource& source) {
   return source.ids && !source.ids->members.empty();
 }
 
-std::expected<real::RestoreTarget, std::string> owner_of(const CopyArguments& arguments,
-                                                         const real::CopySource& source) {
+std::expected<real::RestoreTarget, std::string> restore_target_of(const CopyArguments& arguments,
+                                                                  const real::CopySource& source) {
   const bitcask::Manifest& old = source.manifest;
-  real::RestoreTarget owner{.identity = old.identity, .members = {}};
-  if (arguments.cluster != 0) owner.identity.cluster = {arguments.cluster};
-  if (arguments.node != 0) owner.identity.node = {arguments.node};
-  for (const u32 member : arguments.members) owner.members.push_back({member});
-  if (owner.members.empty()) owner.members = source.members();
-  std::ranges::sort(owner.members);
-  if (arguments.members.empty() && owner.members.size() > bitcask::kIdsMax) {
-    return std::unexpected{fmt::format(
-        "the backup has the members {}: choose 1 to 9 with --members", join_ids(owner.members))};
+  real::RestoreTarget restore_target{.identity = old.identity, .members = {}};
+  if (arguments.cluster != 0) restore_target.identity.cluster = {arguments.cluster};
+  if (arguments.node != 0) restore_target.identity.node = {arguments.node};
+  for (const u32 member : arguments.members) restore_target.members.push_back({member});
+  if (restore_target.members.empty()) restore_target.members = source.members();
+  std::ranges::sort(restore_target.members);
+  if (arguments.members.empty() && restore_target.members.size() > bitcask::kIdsMax) {
+    return std::unexpected{
+        fmt::format("the backup has the members {}: choose 1 to 9 with --members",
+                    join_ids(restore_target.members))};
   }
-  if (owner.members.size() > bitcask::kIdsMax ||
-      std::ranges::adjacent_find(owner.members) != owner.members.end()) {
+  if (restore_target.members.size() > bitcask::kIdsMax ||
+      std::ranges::adjacent_find(restore_target.members) != restore_target.members.end()) {
     return std::unexpected{"--members: expected 1 to 9 different numbers"};
   }
-  if (!std::ranges::binary_search(owner.members, owner.identity.node)) {
+  if (!std::ranges::binary_search(restore_target.members, restore_target.identity.node)) {
     return std::unexpected{
         fmt::format("node {} is not among the members ({}): see --node-id and --members",
-                    owner.identity.node.value, join_ids(owner.members))};
+                    restore_target.identity.node.value, join_ids(restore_target.members))};
   }
   // Require a new cluster id, or old members could connect to the new cluster, whose log differs.
   const bool has_changed = members_have_changed(source);
-  if ((owner.members.size() > 1 || has_changed) && owner.identity.cluster == old.identity.cluster) {
+  if ((restore_target.members.size() > 1 || has_changed) &&
+      restore_target.identity.cluster == old.identity.cluster) {
     return std::unexpected{fmt::format(
         "a restored cluster needs a --cluster-id other than {}, so that old members cannot join it",
         old.identity.cluster.value)};
   }
-  return owner;
+  return restore_target;
 }
 
 bool is_in_use(const std::string& directory) {
@@ -74,45 +76,46 @@ bool is_in_use(const std::string& directory) {
 
 /// A data directory does not reveal whether its node lags behind the cluster. Warns unless the node
 /// may be the leader, meaning that it is running and voted for itself.
-void warn_unless_it_may_lead(const real::CopySource& source, LogIndex last) {
+void warn_if_possibly_stale(const real::CopySource& source, LogIndex last) {
   const NodeId node = source.meta.identity.node;
   if (source.members() == std::vector{node}) return;
-  const bool runs = is_in_use(source.directory.path());
-  if (runs && source.meta.vote == node) return;
-  complain(fmt::format(
+  const bool is_running = is_in_use(source.directory.path());
+  if (is_running && source.meta.vote == node) return;
+  print_error(fmt::format(
       "warning: node {} {}, so it may be behind. The backup ends at entry {}, and lacks later "
       "writes: compare that with raft_commit_index of the leader, or back up the leader",
-      node.value, runs ? "is a follower" : "is not running", last.value));
+      node.value, is_running ? "is a follower" : "is not running", last.value));
 }
 
 Exit run(const Target& target, const CopyArguments& arguments) {
   auto source = real::CopySource::open(arguments.from, target.user_type());
-  if (!source) return refuse(source.error());
-  std::optional<real::RestoreTarget> owner;
+  if (!source) return fail_with(source.error());
+  std::optional<real::RestoreTarget> restore_target;
   if (arguments.restores) {
-    const auto wanted = owner_of(arguments, *source);
-    if (!wanted) return refuse(wanted.error());
-    owner = *wanted;
+    const auto wanted = restore_target_of(arguments, *source);
+    if (!wanted) return fail_with(wanted.error());
+    restore_target = *wanted;
   }
-  const auto made = copy_directory(*source, arguments.to, owner);
-  if (!made) return refuse(made.error());
-  if (made->corrupt_values != 0) {
-    complain(fmt::format(
+  const auto copied = copy_directory(*source, arguments.to, restore_target);
+  if (!copied) return fail_with(copied.error());
+  if (copied->corrupt_values != 0) {
+    print_error(fmt::format(
         "{}: values that are marked as damaged: {}; the inspect command lists their keys",
-        arguments.to, made->corrupt_values));
+        arguments.to, copied->corrupt_values));
   }
-  if (!owner) warn_unless_it_may_lead(*source, made->last_index);
-  warn_of_state(source->ids);
-  const bitcask::Identity whose = owner ? owner->identity : source->meta.identity;
+  if (!restore_target) warn_if_possibly_stale(*source, copied->last_index);
+  warn_if_diverged(source->ids);
+  const bitcask::Identity copy_identity =
+      restore_target ? restore_target->identity : source->meta.identity;
   std::string members;
-  if (owner) {
-    complain(
+  if (restore_target) {
+    print_error(
         "counters are back at their values in the backup. Before clients connect, raise each "
         "fencing token counter above every token ever issued, for example with INCRBY");
-    const std::string numbers = join_ids(owner->members);
+    const std::string numbers = join_ids(restore_target->members);
     members = arguments.json ? R"(,"members":[)" + numbers + "]" : " members=" + numbers;
     if (arguments.members.empty() && members_have_changed(*source)) {
-      complain(
+      print_error(
           fmt::format("the original cluster had membership changes. In the restored cluster {} are "
                       "voters, including "
                       "any that were learners or were joining or leaving. It starts when all of "
@@ -120,11 +123,12 @@ Exit run(const Target& target, const CopyArguments& arguments) {
                       numbers));
     }
   }
-  const std::string_view form =
+  const std::string_view format_string =
       arguments.json ? R"({{"cluster":{},"node":{},"entries":{},"files":{},"bytes":{}{}}})"
                      : "cluster={} node={} entries={} files={} bytes={}{}";
-  return print_line(fmt::format(fmt::runtime(form), whose.cluster.value, whose.node.value,
-                                made->last_index.value, made->files, made->bytes, members));
+  return print_line(fmt::format(fmt::runtime(format_string), copy_identity.cluster.value,
+                                copy_identity.node.value, copied->last_index.value, copied->files,
+                                copied->bytes, members));
 }
 
 void finish_copy_command(CLI::App& command, const std::shared_ptr<CopyArguments>& arguments,

@@ -34,36 +34,37 @@ Exit exit_of_recovery(RecoveryStep step) {
 /// Warns of conditions that keep the node out of its cluster even if its data is intact.
 void warn_of_membership(real::DataDirectory& directory, const bitcask::Meta& meta) {
   std::error_code error;
-  if (std::filesystem::exists(directory.path() + "/" + real::kBackupMark, error)) {
-    return complain("this is a backup: use the restore command to make a data directory from it");
+  if (std::filesystem::exists(directory.path() + "/" + real::kBackupMarkerFile, error)) {
+    return print_error(
+        "this is a backup: use the restore command to make a data directory from it");
   }
   if (!meta.has_ids || meta.term == Term{}) return;
   if (directory.ids() || directory.failure()) return;
-  complain("no ids.* file is intact: the other members will not recognise this directory");
+  print_error("no ids.* file is intact: the other members will not recognise this directory");
 }
 
 Exit run(const Target& target, const InspectArguments& arguments) {
   auto directory = real::DataDirectory::open(arguments.directory, target.user_type());
-  if (!directory) return refuse(directory.error());
+  if (!directory) return fail_with(directory.error());
   Recovery recovery = directory->recover();
   const bitcask::Manifest& manifest = recovery.manifest();
   // If recovery stopped early, classify only the part of the log that it read.
-  const auto judgement =
-      recovery.judgement().rot
-          ? recovery.judgement()
-          : bitcask::judge_log(recovery.scans(), manifest.start, manifest.witnessed);
+  const auto analysis =
+      recovery.analysis().rot
+          ? recovery.analysis()
+          : bitcask::analyze_log(recovery.scans(), manifest.start, manifest.witnessed);
   real::RecordFilter wanted =
       arguments.verify ? real::RecordFilter::corrupt : real::RecordFilter::none;
   if (arguments.records) wanted = real::RecordFilter::all;
   real::SnapshotReport snapshot = check_snapshot(manifest, *directory, wanted);
   const auto ids = directory->ids();
   snapshot.has_diverged = ids && ids->differs;
-  warn_of_state(ids);
+  warn_if_diverged(ids);
   warn_of_membership(*directory, recovery.meta());
-  if (directory->failure()) return refuse(*directory->failure());
+  if (directory->failure()) return fail_with(*directory->failure());
   const auto format = arguments.json ? real::inspect_as_json : real::inspect_as_text;
   const bool intact = !snapshot.needs_rebuild() && snapshot.values_are_intact();
-  return print_line(format(recovery, judgement, snapshot),
+  return print_line(format(recovery, analysis, snapshot),
                     intact ? exit_of_recovery(recovery.step()) : Exit::safety);
 }
 

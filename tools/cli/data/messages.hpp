@@ -6,23 +6,23 @@
 
 namespace snowflk::host::cli {
 
-using host::refuse;
+using host::fail_with;
 
 /// Prints the error and returns its exit code.
-inline Exit refuse(const real::AdminError& error) {
-  complain(error.message);
+inline Exit fail_with(const real::AdminError& error) {
+  print_error(error.message);
   if (error.kind == real::AdminError::bad_argument) return Exit::usage;
   return error.kind == real::AdminError::io ? Exit::environment : Exit::safety;
 }
 
 /// Warns if the node has recorded a confirmed or suspected divergence from the other replicas.
-inline void warn_of_state(const std::optional<bitcask::DirectoryIds>& ids) {
+inline void warn_if_diverged(const std::optional<bitcask::DirectoryIds>& ids) {
   if (!ids || (!ids->differs && ids->doubt == 0)) return;
-  complain(ids->differs
-               ? "warning: the state of this node differs from that of the majority. It "
-                 "holds wrong data, and serves nothing until the leader has rebuilt it"
-               : "warning: the state of this node may have diverged. It differed from that "
-                 "of another member, and may hold wrong data");
+  print_error(ids->differs
+                  ? "warning: the state of this node differs from that of the majority. It "
+                    "holds wrong data, and serves nothing until the leader has rebuilt it"
+                  : "warning: the state of this node may have diverged. It differed from that "
+                    "of another member, and may hold wrong data");
 }
 
 }  // namespace snowflk::host::cli

@@ -19,10 +19,11 @@ namespace {
 
 constexpr unsigned kClients = 5;
 constexpr u64 kKeys = 6;
-constexpr Duration kAnswerMax = seconds(8);  // longer than the server's request timeout
-constexpr Duration kCalmAtEnd = seconds(3);  // clients keep running after the last fault heals
-constexpr std::array<std::string_view, 4> kBreaks{"", "kill", "pause", "cut"};
-constexpr std::array<std::string_view, 4> kMends{"", "restart", "resume", "join"};
+constexpr Duration kChaosRequestTimeout = seconds(8);  // longer than the server's request timeout
+constexpr Duration kFinalQuietPeriod =
+    seconds(3);  // clients keep running after the last fault heals
+constexpr std::array<std::string_view, 4> kFaultCommands{"", "kill", "pause", "cut"};
+constexpr std::array<std::string_view, 4> kHealCommands{"", "restart", "resume", "join"};
 
 /// Serializes `value` as RESP2.
 std::string text_of(const wire::RespValue& value) {
@@ -42,74 +43,75 @@ std::string text_of(const wire::RespValue& value) {
 
 }  // namespace
 
-Chaos::Chaos(u64 seed, Duration lasts, Recording& recording, OrderQueue& orders)
+Chaos::Chaos(u64 seed, Duration duration, ClusterRecorder& recorder, CommandQueue& command_queue)
     : seed_(seed),
-      lasts_(lasts),
-      recording_(recording),
-      orders_(orders),
-      nodes_(recording.nodes()),
+      duration_(duration),
+      recorder_(recorder),
+      command_queue_(command_queue),
+      nodes_(recorder.nodes()),
       random_(seed, 0, 0),
-      harms_(nodes_.size()),
-      counts_(kBreaks.size()),
-      keys_(fmt::format("chaos:{:x}:", real::entropy())),
-      begun_(real::monotonic_now()) {}
+      faults_(nodes_.size()),
+      counts_(kFaultCommands.size()),
+      key_prefix_(fmt::format("chaos:{:x}:", real::entropy())),
+      start_time_(real::monotonic_now()) {}
 
-Instant Chaos::now() const { return Instant{(real::monotonic_now() - begun_).value}; }
+Instant Chaos::now() const { return Instant{(real::monotonic_now() - start_time_).value}; }
 
 void Chaos::begin() {
   for (unsigned client = 0; client < kClients; ++client) {
-    clients_.emplace_back([this, client](const std::stop_token& stop) { ask(stop, client); });
+    clients_.emplace_back(
+        [this, client](const std::stop_token& stop) { run_client(stop, client); });
   }
-  breaker_ = std::jthread{[this](const std::stop_token& stop) { break_and_mend(stop); }};
+  nemesis_ = std::jthread{[this](const std::stop_token& stop) { run_nemesis(stop); }};
 }
 
 // ---- The nemesis ------------------------------------------------------------------------------
 
-void Chaos::break_and_mend(const std::stop_token& stop) {
-  const Instant end = now() + lasts_;
-  const auto harmed = [this] {
-    return harms_.size() - static_cast<std::size_t>(std::ranges::count(harms_, Harm::none));
+void Chaos::run_nemesis(const std::stop_token& stop) {
+  const Instant end = now() + duration_;
+  const auto faulty_count = [this] {
+    return faults_.size() - static_cast<std::size_t>(std::ranges::count(faults_, ChaosFault::none));
   };
   while (!stop.stop_requested() && now() < end) {
     real::sleep_for(random_.between(milliseconds(100), milliseconds(1500)));
     // Keep a majority healthy, but allow one fault even in clusters of one or two nodes.
-    const std::size_t most = std::max<std::size_t>(1, (harms_.size() - 1) / 2);
-    const bool breaks = random_.chance({1, 2});
-    if (harmed() == 0 || (breaks && harmed() < most)) {
-      break_one();
+    const std::size_t max_faulty = std::max<std::size_t>(1, (faults_.size() - 1) / 2);
+    const bool should_inject = random_.chance({1, 2});
+    if (faulty_count() == 0 || (should_inject && faulty_count() < max_faulty)) {
+      inject_fault();
     } else {
-      mend_one();
+      heal_fault();
     }
   }
-  while (harmed() > 0) mend_one();
-  if (!stop.stop_requested()) real::sleep_for(kCalmAtEnd);
+  while (faulty_count() > 0) heal_fault();
+  if (!stop.stop_requested()) real::sleep_for(kFinalQuietPeriod);
   clients_.clear();
-  orders_.put("quit");
+  command_queue_.put("quit");
 }
 
-void Chaos::break_one() {
-  std::size_t node = random_.below(harms_.size());
-  while (harms_[node] != Harm::none) node = (node + 1) % harms_.size();
-  const auto harm = 1 + random_.below(kBreaks.size() - 1);
-  harms_[node] = static_cast<Harm>(harm);
-  counts_[harm] += 1;
-  orders_.put(fmt::format("{} {}", kBreaks[harm], nodes_[node].id.value));
+void Chaos::inject_fault() {
+  std::size_t node = random_.below(faults_.size());
+  while (faults_[node] != ChaosFault::none) node = (node + 1) % faults_.size();
+  const auto fault = 1 + random_.below(kFaultCommands.size() - 1);
+  faults_[node] = static_cast<ChaosFault>(fault);
+  counts_[fault] += 1;
+  command_queue_.put(fmt::format("{} {}", kFaultCommands[fault], nodes_[node].id.value));
 }
 
-void Chaos::mend_one() {
-  std::size_t node = random_.below(harms_.size());
-  while (harms_[node] == Harm::none) node = (node + 1) % harms_.size();
-  orders_.put(
-      fmt::format("{} {}", kMends[static_cast<std::size_t>(harms_[node])], nodes_[node].id.value));
-  harms_[node] = Harm::none;
+void Chaos::heal_fault() {
+  std::size_t node = random_.below(faults_.size());
+  while (faults_[node] == ChaosFault::none) node = (node + 1) % faults_.size();
+  command_queue_.put(fmt::format("{} {}", kHealCommands[static_cast<std::size_t>(faults_[node])],
+                                 nodes_[node].id.value));
+  faults_[node] = ChaosFault::none;
 }
 
 // ---- The clients ------------------------------------------------------------------------------
 
-void Chaos::ask(const std::stop_token& stop, unsigned client) {
+void Chaos::run_client(const std::stop_token& stop, unsigned client) {
   Prng random{seed_, client + 1, 0};
   std::optional<real::RespClient> connection;
-  NodeId asked;
+  NodeId target_node;
   u64 process = client;
   for (u64 number = 0; !stop.stop_requested(); ++number) {
     real::sleep_for(random.between(milliseconds(1), milliseconds(20)));
@@ -117,12 +119,12 @@ void Chaos::ask(const std::stop_token& stop, unsigned client) {
       const NodeView& node = nodes_[random.below(nodes_.size())];
       auto made = connect_to_node(node);
       if (!made) continue;
-      asked = node.id;
+      target_node = node.id;
       connection.emplace(std::move(*made));
     }
     const u64 kind = random.below(10);
     const std::string key =
-        fmt::format("{}{}{}", keys_, kind == 9 ? "n" : "k", random.below(kKeys));
+        fmt::format("{}{}{}", key_prefix_, kind == 9 ? "n" : "k", random.below(kKeys));
     const std::string value = fmt::format("c{}.{} ", client, number);
     std::vector<std::string_view> words{"GET", key};
     if (kind >= 5) words = {"SET", key, value};
@@ -133,50 +135,51 @@ void Chaos::ask(const std::stop_token& stop, unsigned client) {
       const std::lock_guard lock{mutex_};
       operation = history_.invoke(process, now(), words);
     }
-    const auto said = recorded_call(recording_, client, asked, *connection, words, kAnswerMax);
-    const sim::Outcome outcome = outcome_of(said);
+    const auto reply =
+        recorded_call(recorder_, client, target_node, *connection, words, kChaosRequestTimeout);
+    const sim::Outcome outcome = outcome_of(reply);
     {
       const std::lock_guard lock{mutex_};
       const bool is_ok = outcome == sim::Outcome::ok;
-      history_.complete(operation, now(), outcome, is_ok ? text_of(*said) : std::string{});
+      history_.complete(operation, now(), outcome, is_ok ? text_of(*reply) : std::string{});
     }
-    if (!said) connection.reset();
+    if (!reply) connection.reset();
     // As in Jepsen, continue under a new process id, because the command may still take effect.
-    if (outcome == sim::Outcome::unknown) process += sim::kProcessStep;
+    if (outcome == sim::Outcome::unknown) process += sim::kProcessIdStride;
   }
 }
 
 // ---- The verdict ------------------------------------------------------------------------------
 
 Exit Chaos::finish() {
-  breaker_ = {};
-  const sim::LinearVerdict verdict = judge_linearizable(history_);
+  nemesis_ = {};
+  const sim::LinearVerdict verdict = check_linearizable(history_);
   const std::string name = fmt::format("snowflk-chaos-seed{}", seed_);
   const std::string repeat =
-      fmt::format("{} demo --chaos {} --for {}", program_name(), seed_, print(lasts_));
+      fmt::format("{} demo --chaos {} --for {}", program_name(), seed_, print(duration_));
   Output out;
-  const bool wrong = verdict.judgement == sim::Judgement::not_linearizable;
+  const bool is_violation = verdict.judgement == sim::Linearizability::not_linearizable;
   bool written = true;
-  if (wrong) {
+  if (is_violation) {
     out.line(verdict.sentence);
-    const auto history = sim::write_history(history_, sim::HistoryForm::ndjson);
+    const auto history = sim::write_history(history_, sim::HistoryFormat::ndjson);
     written = history && save_file(name + ".ndjson", *history, Backup::always);
     if (written) out.line(fmt::format("what clients saw: {}.ndjson (sim check)", name));
   }
-  const std::string run = recording_.pack_for_file(
+  const std::string run = recorder_.pack_for_file(
       "Random faults were injected into real nodes while five clients used them.", repeat,
       verdict.sentence);
-  written = save_file(name + ".html", page_with(run), Backup::always) && written;
+  written = save_file(name + ".html", embed_run_in_html(run), Backup::always) && written;
   if (written) out.line(fmt::format("to look at it: open {}.html", name));
   const auto unknown = std::ranges::count_if(history_.operations(), [](const sim::Operation& it) {
     return it.outcome != sim::Outcome::ok && it.outcome != sim::Outcome::failed;
   });
-  const bool passed = verdict.judgement == sim::Judgement::linearizable;
-  const std::string_view otherwise = wrong ? "linearizability" : "undecided";
+  const bool passed = verdict.judgement == sim::Linearizability::linearizable;
+  const std::string_view failure_name = is_violation ? "linearizability" : "undecided";
   out.line(fmt::format("verdict={} seed={} kills={} pauses={} cuts={} operations={} unknown={}",
-                       passed ? "pass" : otherwise, seed_, counts_[1], counts_[2], counts_[3],
+                       passed ? "pass" : failure_name, seed_, counts_[1], counts_[2], counts_[3],
                        history_.operations().size(), unknown));
-  if (wrong) return out.finish(Exit::linearizability);
+  if (is_violation) return out.finish(Exit::linearizability);
   if (!written) return out.finish(Exit::environment);
   return out.finish(passed ? Exit::pass : Exit::unfinished);
 }

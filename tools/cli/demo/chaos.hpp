@@ -14,15 +14,15 @@
 #include "core/base/prng.hpp"
 #include "sim/base/history.hpp"
 #include "sim/host/base/exit_codes.hpp"
-#include "tools/cli/demo/order_queue.hpp"
-#include "tools/cli/demo/recording.hpp"
+#include "tools/cli/demo/cluster_recorder.hpp"
+#include "tools/cli/demo/command_queue.hpp"
 
 namespace snowflk::host::cli {
 
 class Chaos {
  public:
-  /// Targets the nodes currently in `recording`. Both references must outlive this object.
-  Chaos(u64 seed, Duration lasts, Recording& recording, OrderQueue& orders);
+  /// Targets the nodes currently in `recorder`. Both references must outlive this object.
+  Chaos(u64 seed, Duration duration, ClusterRecorder& recorder, CommandQueue& command_queue);
 
   /// Starts the clients and the nemesis, which queues demo commands and finally "quit".
   void begin();
@@ -31,28 +31,28 @@ class Chaos {
   Exit finish();
 
  private:
-  enum class Harm : u8 { none, killed, paused, cut_off };
+  enum class ChaosFault : u8 { none, killed, paused, cut_off };
 
-  void break_and_mend(const std::stop_token& stop);
-  void break_one();
-  void mend_one();
-  void ask(const std::stop_token& stop, unsigned client);
+  void run_nemesis(const std::stop_token& stop);
+  void inject_fault();
+  void heal_fault();
+  void run_client(const std::stop_token& stop, unsigned client);
   [[nodiscard]] Instant now() const;
 
   u64 seed_;
-  Duration lasts_;
-  Recording& recording_;
-  OrderQueue& orders_;
+  Duration duration_;
+  ClusterRecorder& recorder_;
+  CommandQueue& command_queue_;
   std::vector<NodeView> nodes_;
   Prng random_;
-  std::vector<Harm> harms_;  // the active fault of each node in `nodes_`
-  std::vector<u64> counts_;  // faults injected, by kind
-  std::string keys_;         // random key prefix, to avoid keys left by earlier runs
-  Instant begun_;
+  std::vector<ChaosFault> faults_;  // the active fault of each node in `nodes_`
+  std::vector<u64> counts_;         // faults injected, by kind
+  std::string key_prefix_;          // random key prefix, to avoid keys left by earlier runs
+  Instant start_time_;
   std::mutex mutex_;  // guards `history_`
   sim::History history_;
   std::vector<std::jthread> clients_;
-  std::jthread breaker_;  // declared last, so it is joined before the clients that it stops
+  std::jthread nemesis_;  // declared last, so it is joined before the clients that it stops
 };
 
 }  // namespace snowflk::host::cli

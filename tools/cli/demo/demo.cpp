@@ -33,10 +33,10 @@ namespace {
 using real::LocalCluster;
 using real::LocalNode;
 
-constexpr int kLeaveMilliseconds = 3000;
-constexpr Duration kLeaderPatience = seconds(15);
+constexpr int kShutdownTimeoutMs = 3000;
+constexpr Duration kFirstLeaderTimeout = seconds(15);
 constexpr u16 kFirstNodePort = 7001;
-constexpr u16 kPagePortAbove = 99;  // the web page's port, relative to the first node's
+constexpr u16 kPagePortOffset = 99;  // the web page's port, relative to the first node's
 
 struct DemoOptions {
   unsigned nodes = 3;
@@ -46,33 +46,36 @@ struct DemoOptions {
   bool tls = false;
   bool as_json = false;
   std::optional<std::string> chaos;  // the seed
-  std::string lasts = "30s";
+  std::string duration = "30s";
 };
 
 /// The resources that a `Demo` uses. They outlive it.
-struct DemoGround {
+struct DemoContext {
   std::string program;  // path of this executable
   std::string directory;
   int signals = -1;  // a non-blocking signalfd
   LocalCluster& cluster;
-  Recording& recording;
-  OrderQueue& orders;
+  ClusterRecorder& recorder;
+  CommandQueue& command_queue;
   const Target& target;
 };
 
-Exit lacks(const real::Failure& failure) { return report_error(Exit::environment, failure.text); }
+Exit environment_error(const real::Failure& failure) {
+  return report_error(Exit::environment, failure.text);
+}
 
 /// Starts the nodes and handles commands until `quit`.
 class Demo {
  public:
-  Demo(const DemoOptions& options, const DemoGround& ground)
-      : ground_(ground),
-        cluster_(ground.cluster),
-        teller_(options.as_json),
-        witness_(ground.recording, ground.target.provides(Needs::store),
-                 [this](const Recovered& recovered) { teller_.recovered(recovered); }),
-        actions_(cluster_, ground.recording, witness_, teller_, ground.program, ground.directory),
-        page_(ground.recording, witness_, ground.orders) {}
+  Demo(const DemoOptions& options, const DemoContext& context)
+      : context_(context),
+        cluster_(context.cluster),
+        printer_(options.as_json),
+        monitor_(context.recorder, context.target.provides(RequiredTarget::store),
+                 [this](const FailoverSummary& recovered) { printer_.recovered(recovered); }),
+        actions_(cluster_, context.recorder, monitor_, printer_, context.program,
+                 context.directory),
+        page_(context.recorder, monitor_, context.command_queue) {}
 
   /// If `chaos` is not null, it is started once the cluster has a leader.
   Exit run(u16 page_port, Chaos* chaos);
@@ -86,14 +89,14 @@ class Demo {
   void on_node(const std::string& word, const std::string& number);
   void on_load(const std::string& word);
 
-  const DemoGround& ground_;
+  const DemoContext& context_;
   LocalCluster& cluster_;
-  Teller teller_;
-  Witness witness_;
+  DemoPrinter printer_;
+  MonitorClient monitor_;
   NodeActions actions_;
   LivePage page_;
   PageServer server_;
-  std::string typed_;
+  std::string input_buffer_;
   bool input_open_ = true;
   bool quit_ = false;
 };
@@ -101,31 +104,33 @@ class Demo {
 Exit Demo::start(u16 page_port) {
   auto server = PageServer::start(
       page_port, [this](const HttpRequest& request) { return page_.answer(request); });
-  if (!server) return lacks(server.error());
+  if (!server) return environment_error(server.error());
   server_ = std::move(*server);
-  for (const NodeView& node : ground_.recording.nodes()) {
-    ground_.recording.note(node.id, Deed::started, "starts");
+  for (const NodeView& node : context_.recorder.nodes()) {
+    context_.recorder.note(node.id, NodeTransition::started, "starts");
   }
-  if (auto started = cluster_.start_all(); !started) return lacks(started.error());
+  if (auto started = cluster_.start_all(); !started) return environment_error(started.error());
   const auto is_over = [this] {
     take_signals();
     return quit_ || !majority_runs();
   };
-  if (cluster_.wait_for_leader(kLeaderPatience, is_over) != nullptr || quit_) return Exit::pass;
+  if (cluster_.wait_for_leader(kFirstLeaderTimeout, is_over) != nullptr || quit_) return Exit::pass;
   if (majority_runs()) {
-    return lacks({"the nodes elected no leader; their logs: " + ground_.directory + "/node*.log"});
+    return environment_error(
+        {"the nodes elected no leader; their logs: " + context_.directory + "/node*.log"});
   }
   for (auto& node : cluster_.nodes()) {
     const auto end = node.process ? node.process->ended() : std::nullopt;
     if (!end) continue;
-    complain(fmt::format("node {} {}: {}", node.id.value, phrase_end(*end), last_line(node.log)));
+    print_error(
+        fmt::format("node {} {}: {}", node.id.value, describe_exit(*end), last_line(node.log)));
   }
   return Exit::environment;
 }
 
 void Demo::take_signals() {
   signalfd_siginfo signal{};
-  while (::read(ground_.signals, &signal, sizeof signal) == static_cast<ssize_t>(sizeof signal)) {
+  while (::read(context_.signals, &signal, sizeof signal) == static_cast<ssize_t>(sizeof signal)) {
     quit_ = quit_ || signal.ssi_signo != SIGCHLD;
   }
 }
@@ -136,19 +141,21 @@ bool Demo::majority_runs() {
 }
 
 void Demo::on_node(const std::string& word, const std::string& number) {
-  if (number.empty()) return complain(fmt::format("{0} needs the number of a node: {0} 1", word));
+  if (number.empty()) {
+    return print_error(fmt::format("{0} needs the number of a node: {0} 1", word));
+  }
   for (LocalNode& node : cluster_.nodes()) {
     if (std::to_string(node.id.value) == number) return actions_.act(word, node);
   }
-  complain("there is no node '" + number + "'");
+  print_error("there is no node '" + number + "'");
 }
 
 void Demo::on_load(const std::string& word) {
-  if (word != "on" && word != "off") return complain("type 'load on' or 'load off'");
-  if (!witness_.has_keys()) return complain("'load' works only with the key-value store");
-  witness_.set_load(word == "on");
-  teller_.event("load",
-                word == "on" ? "a client writes up to 100 keys a second" : "the load is off");
+  if (word != "on" && word != "off") return print_error("type 'load on' or 'load off'");
+  if (!monitor_.has_keys()) return print_error("'load' works only with the key-value store");
+  monitor_.set_load(word == "on");
+  printer_.event("load",
+                 word == "on" ? "a client writes up to 100 keys a second" : "the load is off");
 }
 
 void Demo::on_line(const std::string& line) {
@@ -159,18 +166,18 @@ void Demo::on_line(const std::string& line) {
   if (word == "quit" || word == "exit") {
     quit_ = true;
   } else if (word == "status") {
-    teller_.cluster(cluster_, ground_.directory);
+    printer_.cluster(cluster_, context_.directory);
   } else if (word == "add") {
     actions_.add_member();
   } else if (word == "load") {
     on_load(second);
-  } else if (NodeActions::knows(word)) {
+  } else if (NodeActions::is_node_action(word)) {
     on_node(word, second);
   } else {
     if (word != "help") {
-      complain(fmt::format("there is no command \"{}\"", sim::printable(word.substr(0, 40))));
+      print_error(fmt::format("there is no command \"{}\"", sim::printable(word.substr(0, 40))));
     }
-    teller_.help(server_.address, ground_.directory);
+    printer_.help(server_.address, context_.directory);
   }
 }
 
@@ -180,32 +187,33 @@ void Demo::on_input() {
   if (got < 0 && errno == EINTR) return;
   // After EOF on standard input, the cluster keeps running until a signal arrives.
   if (got <= 0) input_open_ = false;
-  typed_.append(buffer, static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
-  for (auto end = typed_.find('\n'); end != std::string::npos; end = typed_.find('\n')) {
-    on_line(typed_.substr(0, end));
-    typed_.erase(0, end + 1);
+  input_buffer_.append(buffer, static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
+  for (auto end = input_buffer_.find('\n'); end != std::string::npos;
+       end = input_buffer_.find('\n')) {
+    on_line(input_buffer_.substr(0, end));
+    input_buffer_.erase(0, end + 1);
   }
 }
 
 Exit Demo::run(u16 page_port, Chaos* chaos) {
   if (const Exit started = start(page_port); started != Exit::pass) return started;
   if (!quit_) {
-    teller_.cluster(cluster_, ground_.directory);
-    teller_.help(server_.address, ground_.directory);
+    printer_.cluster(cluster_, context_.directory);
+    printer_.help(server_.address, context_.directory);
     if (chaos != nullptr) chaos->begin();
   }
-  while (!quit_ && !teller_.failed()) {
-    pollfd waits[] = {{.fd = ground_.signals, .events = POLLIN, .revents = 0},
-                      {.fd = input_open_ ? STDIN_FILENO : -1, .events = POLLIN, .revents = 0},
-                      {.fd = ground_.orders.wake_up(), .events = POLLIN, .revents = 0}};
-    if (::poll(waits, std::size(waits), -1) < 0) continue;
-    if (waits[0].revents != 0) take_signals();
-    actions_.look_at_children();
-    if (waits[1].revents != 0) on_input();
-    if (waits[2].revents == 0) continue;
-    for (const std::string& command : ground_.orders.take()) on_line(command);
+  while (!quit_ && !printer_.failed()) {
+    pollfd poll_fds[] = {{.fd = context_.signals, .events = POLLIN, .revents = 0},
+                         {.fd = input_open_ ? STDIN_FILENO : -1, .events = POLLIN, .revents = 0},
+                         {.fd = context_.command_queue.event_fd(), .events = POLLIN, .revents = 0}};
+    if (::poll(poll_fds, std::size(poll_fds), -1) < 0) continue;
+    if (poll_fds[0].revents != 0) take_signals();
+    actions_.reap_children();
+    if (poll_fds[1].revents != 0) on_input();
+    if (poll_fds[2].revents == 0) continue;
+    for (const std::string& command : context_.command_queue.take()) on_line(command);
   }
-  return teller_.finish(Exit::pass);
+  return printer_.finish(Exit::pass);
 }
 
 /// Blocks the signals that the demo handles, and returns a signalfd for them.
@@ -219,88 +227,90 @@ real::Result<real::Fd> open_signals() {
   return fd;
 }
 
-struct Place {
+struct DemoDirectory {
   std::string path;
   bool made = false;  // created by this process, which therefore removes it on exit
 };
 
-real::Result<Place> find_place(const std::string& wanted) {
+real::Result<DemoDirectory> prepare_demo_directory(const std::string& wanted) {
   std::error_code error;
   if (!wanted.empty()) {
     const bool made = std::filesystem::create_directories(wanted, error);
     if (error) return real::fail_errno("make " + wanted, error.value());
-    return Place{.path = std::filesystem::absolute(wanted), .made = made};
+    return DemoDirectory{.path = std::filesystem::absolute(wanted), .made = made};
   }
-  const auto above = std::filesystem::temp_directory_path(error);
+  const auto temp_root = std::filesystem::temp_directory_path(error);
   if (error) return real::fail_errno("use the temporary directory, see TMPDIR", error.value());
-  std::string name = (above / "snowflk-demo-XXXXXX").string();
+  std::string name = (temp_root / "snowflk-demo-XXXXXX").string();
   if (::mkdtemp(name.data()) == nullptr) {
-    return real::fail_errno("make a directory in " + above.string());
+    return real::fail_errno("make a directory in " + temp_root.string());
   }
-  return Place{.path = name, .made = true};
+  return DemoDirectory{.path = name, .made = true};
 }
 
-Exit run_on(const DemoGround& ground, const DemoOptions& options, u64 seed, Duration lasts) {
-  for (const LocalNode& node : ground.cluster.nodes()) {
+Exit run_on(const DemoContext& context, const DemoOptions& options, u64 seed, Duration duration) {
+  for (const LocalNode& node : context.cluster.nodes()) {
     if (!node.removed && node.id.value <= kDemoNodesMax) {
-      ground.recording.introduce(node);
+      context.recorder.register_node(node);
     }
   }
   std::optional<Chaos> chaos;
-  if (options.chaos) chaos.emplace(seed, lasts, ground.recording, ground.orders);
-  const auto page_port = static_cast<u16>(options.port.value_or(kFirstNodePort) + kPagePortAbove);
-  Exit verdict = Demo{options, ground}.run(page_port, chaos ? &*chaos : nullptr);
+  if (options.chaos) chaos.emplace(seed, duration, context.recorder, context.command_queue);
+  const auto page_port = static_cast<u16>(options.port.value_or(kFirstNodePort) + kPagePortOffset);
+  Exit verdict = Demo{options, context}.run(page_port, chaos ? &*chaos : nullptr);
   if (chaos && verdict == Exit::pass) verdict = chaos->finish();
-  ground.cluster.stop_all(kLeaveMilliseconds);
+  context.cluster.stop_all(kShutdownTimeoutMs);
   return verdict;
 }
 
 Exit demo(const Target& target, const DemoOptions& options) {
-  const auto lasts = parse_duration(options.lasts, seconds(86'400));
-  if (!lasts || *lasts < seconds(1)) {
-    return refuse("--for: expected a time with its unit, from 1s to 24h, found " +
-                  options.lasts.substr(0, 40));
+  const auto duration = parse_duration(options.duration, seconds(86'400));
+  if (!duration || *duration < seconds(1)) {
+    return fail_with("--for: expected a time with its unit, from 1s to 24h, found " +
+                     options.duration.substr(0, 40));
   }
   const auto seed = parse_seed(options.chaos.value_or("0"));
-  if (!seed) return refuse("--chaos: " + seed.error());
+  if (!seed) return fail_with("--chaos: " + seed.error());
   const auto signals = open_signals();  // before any thread starts
-  if (!signals) return lacks(signals.error());
-  OrderQueue orders;
-  if (orders.wake_up() < 0) return lacks(real::system_failure("make an eventfd"));
-  const auto recording = Recording::start(options.chaos.has_value());
-  if (!recording) return lacks(recording.error());
-  const auto place = find_place(options.directory);
-  if (!place) return lacks(place.error());
+  if (!signals) return environment_error(signals.error());
+  CommandQueue command_queue;
+  if (command_queue.event_fd() < 0) {
+    return environment_error(real::system_failure("make an eventfd"));
+  }
+  const auto recorder = ClusterRecorder::start(options.chaos.has_value());
+  if (!recorder) return environment_error(recorder.error());
+  const auto demo_dir = prepare_demo_directory(options.directory);
+  if (!demo_dir) return environment_error(demo_dir.error());
   const std::string program = std::filesystem::read_symlink("/proc/self/exe");
   auto cluster = LocalCluster::make(
       {.program = program,
-       .directory = place->path,
+       .directory = demo_dir->path,
        .nodes = options.nodes,
        .first_port = options.port.value_or(kFirstNodePort),
        .extra_lines = {},
        .journals = options.keep,
        .exact_ports = options.port.has_value(),
-       .extra_words = {kSamplesFlag, std::to_string((*recording)->socket_of_nodes())},
+       .extra_args = {kSamplesFlag, std::to_string((*recorder)->sample_socket())},
        .tls = options.tls});
   std::error_code ignored;
   if (!cluster) {
     // Succeeds only if it is empty.
-    if (place->made) std::filesystem::remove(place->path, ignored);
-    return lacks(cluster.error());
+    if (demo_dir->made) std::filesystem::remove(demo_dir->path, ignored);
+    return environment_error(cluster.error());
   }
   const Exit verdict = run_on({.program = program,
-                               .directory = place->path,
+                               .directory = demo_dir->path,
                                .signals = signals->get(),
                                .cluster = *cluster,
-                               .recording = **recording,
-                               .orders = orders,
+                               .recorder = **recorder,
+                               .command_queue = command_queue,
                                .target = target},
-                              options, *seed, *lasts);
+                              options, *seed, *duration);
   // After a failure, keep the logs for diagnosis.
-  if (verdict != Exit::pass) complain("the demo's data and logs stay in " + place->path);
+  if (verdict != Exit::pass) print_error("the demo's data and logs stay in " + demo_dir->path);
   if (!options.keep && verdict == Exit::pass) {
     cluster->remove_files();
-    if (place->made) std::filesystem::remove(place->path, ignored);
+    if (demo_dir->made) std::filesystem::remove(demo_dir->path, ignored);
   }
   return verdict;
 }
@@ -328,7 +338,7 @@ void add_demo(CLI::App& root, Action& action) {
   auto* chaos = command.add_option(
       "--chaos", options->chaos,
       "Kill, pause and partition nodes using this random seed, and check linearizability");
-  command.add_option("--for", options->lasts, "With --chaos: how long to inject faults [30s]")
+  command.add_option("--for", options->duration, "With --chaos: how long to inject faults [30s]")
       ->needs(chaos);
   command.add_flag("--json", options->as_json, "Print JSON objects, one per line, instead of text");
   set_action(command, action, options, demo);

@@ -13,10 +13,11 @@ namespace {
 
 /// The last byte of the first non-empty payload in an intact batch, or nullopt if there is none.
 std::optional<FlippedByte> payload_byte_of(const bitcask::SegmentScan& scan,
-                                           const bitcask::Piece& piece) {
+                                           const bitcask::SegmentRegion& piece) {
   const bitcask::BatchHeader& header = piece.header;
   const u64 payloads =
-      piece.offset + bitcask::shape_of_units(piece.bytes / bitcask::kUnitBytes).body_offset() +
+      piece.offset +
+      bitcask::layout_for_sectors(piece.bytes / bitcask::kDiskSectorBytes).body_offset() +
       header.count * bitcask::kEntryRowBytes + header.derived_count * bitcask::kDerivedRowBytes;
   for (u32 at = 0; at < header.count; ++at) {
     const u32 size = scan.entries[piece.entries_at + at].size;
@@ -33,13 +34,13 @@ std::optional<FlippedByte> choose_byte(const bitcask::Recovery& recovery) {
   std::optional<FlippedByte> chosen;
   u64 commit = 0;
   for (const bitcask::SegmentScan& scan : recovery.scans()) {
-    for (const bitcask::Piece& piece : scan.pieces) {
-      if (piece.headed()) commit = std::max(commit, piece.header.commit);
+    for (const bitcask::SegmentRegion& piece : scan.regions) {
+      if (piece.has_header()) commit = std::max(commit, piece.header.commit);
     }
   }
   for (const bitcask::SegmentScan& scan : recovery.scans()) {
-    for (const bitcask::Piece& piece : scan.pieces) {
-      if (!piece.headed() || piece.body != bitcask::PieceBody::intact) continue;
+    for (const bitcask::SegmentRegion& piece : scan.regions) {
+      if (!piece.has_header() || piece.body != bitcask::RegionBody::intact) continue;
       const auto byte = payload_byte_of(scan, piece);
       if (byte && byte->index <= commit) chosen = byte;
     }

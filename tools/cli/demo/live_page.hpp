@@ -1,8 +1,8 @@
 // The HTTP handlers for the web page of `snowflk demo`. docs/try/DEMO.md lists the endpoints.
 #pragma once
 
-#include "tools/cli/demo/key_box.hpp"
-#include "tools/cli/demo/order_queue.hpp"
+#include "tools/cli/demo/command_queue.hpp"
+#include "tools/cli/demo/key_panel.hpp"
 #include "tools/cli/demo/page_server.hpp"
 
 namespace snowflk::host::cli {
@@ -10,8 +10,11 @@ namespace snowflk::host::cli {
 class LivePage {
  public:
   /// The arguments must outlive this object.
-  LivePage(Recording& recording, Witness& witness, OrderQueue& orders)
-      : recording_(recording), witness_(witness), orders_(orders), box_(recording, witness) {}
+  LivePage(ClusterRecorder& recorder, MonitorClient& monitor, CommandQueue& command_queue)
+      : recorder_(recorder),
+        monitor_(monitor),
+        command_queue_(command_queue),
+        panel_(recorder, monitor) {}
 
   /// Handles a request that PageServer has already authorized. Thread-safe.
   HttpResponse answer(const HttpRequest& request);
@@ -22,10 +25,10 @@ class LivePage {
   HttpResponse use_key(const HttpRequest& request);
   [[nodiscard]] std::optional<NodeView> node_in(const HttpRequest& request) const;
 
-  Recording& recording_;
-  Witness& witness_;
-  OrderQueue& orders_;
-  KeyBox box_;
+  ClusterRecorder& recorder_;
+  MonitorClient& monitor_;
+  CommandQueue& command_queue_;
+  KeyPanel panel_;
 };
 
 }  // namespace snowflk::host::cli

@@ -10,32 +10,32 @@
 #include <string_view>
 
 #include "real/client/local_cluster.hpp"
-#include "tools/cli/demo/teller.hpp"
+#include "tools/cli/demo/demo_printer.hpp"
 
 namespace snowflk::host::cli {
 
 class NodeActions {
  public:
   /// The references must outlive this object. `program` is the path of this executable.
-  NodeActions(real::LocalCluster& cluster, Recording& recording, Witness& witness, Teller& teller,
-              std::string program, const std::string& directory);
+  NodeActions(real::LocalCluster& cluster, ClusterRecorder& recorder, MonitorClient& monitor,
+              DemoPrinter& printer, std::string program, const std::string& directory);
   NodeActions(const NodeActions&) = delete;
   NodeActions& operator=(const NodeActions&) = delete;
   ~NodeActions();
 
   /// Whether `word` names an action on a single node, such as "kill".
-  static bool knows(std::string_view word);
+  static bool is_node_action(std::string_view word);
   /// REQUIRES: knows(word).
   void act(std::string_view word, real::LocalNode& node);
   void add_member();
   /// Reports each child process that has exited since the last call.
-  void look_at_children();
+  void reap_children();
 
  private:
   using Act = void (NodeActions::*)(real::LocalNode&);
-  enum class Needs : u8 { nothing, running, down };
+  enum class RequiredState : u8 { nothing, running, down };
   struct Action {
-    Needs needs;
+    RequiredState needs;
     Act act;
   };
   struct Change {
@@ -58,18 +58,18 @@ class NodeActions {
 
   [[nodiscard]] std::optional<NodeView> member_to_ask() const;
   bool may_change();
-  real::Result<real::LocalNode*> newcomer();
+  real::Result<real::LocalNode*> node_to_add();
   void begin(Change change);
-  void end(Change change, real::ProcessEnd how);
-  void note(real::LocalNode& node, Deed deed, const std::string& phrase);
-  void tell(std::string_view event, real::LocalNode& node, const std::string& phrase,
-            const std::string& advice = {});
-  void refuse(const std::string& sentence);
+  void end(Change change, real::ProcessExit exit_status);
+  void note(real::LocalNode& node, NodeTransition transition, const std::string& phrase);
+  void report(std::string_view event, real::LocalNode& node, const std::string& phrase,
+              const std::string& advice = {});
+  void fail_with(const std::string& message_text);
 
   real::LocalCluster& cluster_;
-  Recording& recording_;
-  Witness& witness_;
-  Teller& teller_;
+  ClusterRecorder& recorder_;
+  MonitorClient& monitor_;
+  DemoPrinter& printer_;
   std::string program_;
   std::string change_log_;
   std::optional<Change> change_;

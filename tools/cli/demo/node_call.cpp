@@ -9,8 +9,9 @@
 namespace snowflk::host::cli {
 
 std::string redis_cli_for(const real::LocalNode& node) {
-  return fmt::format("redis-cli -p {}{}", node.port,
-                     node.authority.empty() ? "" : " --tls --cacert " + shell_word(node.authority));
+  return fmt::format(
+      "redis-cli -p {}{}", node.port,
+      node.authority.empty() ? "" : " --tls --cacert " + shell_quote(node.authority));
 }
 
 real::Result<real::RespClient> connect_to_node(const NodeView& node) {
@@ -26,7 +27,7 @@ sim::Outcome outcome_of(const NodeAnswer& answer) {
                                                       : sim::Outcome::failed;
 }
 
-NodeAnswer recorded_call(Recording& recording, u32 client, NodeId node,
+NodeAnswer recorded_call(ClusterRecorder& recorder, u32 client, NodeId node,
                          real::RespClient& connection, std::span<const std::string_view> words,
                          Duration timeout) {
   constexpr std::size_t kAnswerShown = 60;
@@ -35,12 +36,13 @@ NodeAnswer recorded_call(Recording& recording, u32 client, NodeId node,
     if (!command.empty()) command += ' ';
     sim::append_value(command, word);
   }
-  const u64 call = recording.begin_call(client, node, command);
+  const u64 call = recorder.begin_call(client, node, command);
   NodeAnswer answer = connection.call(words, timeout);
-  std::string said = answer ? wire::to_text(*answer) : answer.error().text;
-  if (said.size() > kAnswerShown) said.replace(kAnswerShown, said.npos, "...");
+  std::string reply_text = answer ? wire::to_text(*answer) : answer.error().text;
+  if (reply_text.size() > kAnswerShown) reply_text.replace(kAnswerShown, reply_text.npos, "...");
   const sim::Outcome outcome = outcome_of(answer);
-  recording.end_call(call, outcome, fmt::format("{}: {}, {}", command, name_of(outcome), said));
+  recorder.end_call(call, outcome,
+                    fmt::format("{}: {}, {}", command, name_of(outcome), reply_text));
   return answer;
 }
 

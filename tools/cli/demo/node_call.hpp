@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "real/client/resp_client.hpp"
-#include "tools/cli/demo/recording.hpp"
+#include "tools/cli/demo/cluster_recorder.hpp"
 
 namespace snowflk::host::cli {
 
@@ -18,7 +18,7 @@ real::Result<real::RespClient> connect_to_node(const NodeView& node);
 sim::Outcome outcome_of(const NodeAnswer& answer);
 
 /// Sends a request, and records it for row `client` of the web page's client timeline.
-NodeAnswer recorded_call(Recording& recording, u32 client, NodeId node,
+NodeAnswer recorded_call(ClusterRecorder& recorder, u32 client, NodeId node,
                          real::RespClient& connection, std::span<const std::string_view> words,
                          Duration timeout);
 

@@ -6,8 +6,8 @@
 
 namespace snowflk::host::cli {
 
-std::optional<HttpResponse> refused(const HttpRequest& request, std::string_view host,
-                                    std::string_view token) {
+std::optional<HttpResponse> check_access(const HttpRequest& request, std::string_view host,
+                                         std::string_view token) {
   const auto forbid = [](std::string why) {
     return HttpResponse{.status = 403, .body = std::move(why) + "\n"};
   };
@@ -22,15 +22,16 @@ std::optional<HttpResponse> refused(const HttpRequest& request, std::string_view
   return std::nullopt;
 }
 
-real::Result<PageServer> PageServer::start(u16 first_port, real::HttpServer::Answer answer) {
-  auto held = real::hold_port(first_port);
+real::Result<PageServer> PageServer::start(u16 first_port,
+                                           real::HttpServer::RequestHandler answer) {
+  auto held = real::reserve_port(first_port);
   if (!held) return std::unexpected{held.error()};
   const real::Address own{.host = "127.0.0.1", .port = held->port};
   const std::string host = real::text_of(own);
   const std::string token = fmt::format("{:016x}{:016x}", real::entropy(), real::entropy());
   auto server = real::HttpServer::start(
       own, [host, token, answer = std::move(answer)](const HttpRequest& request) {
-        const auto refusal = refused(request, host, token);
+        const auto refusal = check_access(request, host, token);
         return refusal ? *refusal : answer(request);
       });
   if (!server) return std::unexpected{server.error()};

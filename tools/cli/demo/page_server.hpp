@@ -17,16 +17,16 @@ using real::HttpRequest;
 using real::HttpResponse;
 
 /// Returns a 403 response, or nullopt if the request is authorized. `host` is the server's IP:PORT.
-std::optional<HttpResponse> refused(const HttpRequest& request, std::string_view host,
-                                    std::string_view token);
+std::optional<HttpResponse> check_access(const HttpRequest& request, std::string_view host,
+                                         std::string_view token);
 
 struct PageServer {
   /// Listens on the first free port at or above `first_port`. `answer` is called from several
   /// threads, and only for authorized requests.
-  static real::Result<PageServer> start(u16 first_port, real::HttpServer::Answer answer);
+  static real::Result<PageServer> start(u16 first_port, real::HttpServer::RequestHandler answer);
 
   std::string address;  // the URL, including the token
-  real::HeldPort port;
+  real::ReservedPort port;
   std::unique_ptr<real::HttpServer> http;
 };
 

@@ -21,7 +21,7 @@ constexpr StrategyFlag kStrategyFlags[] = {
     {kCrashPoints, "--crash-points",
      "Run one seed, and try every kind of crash at each of its effects"},
     {kForks, "--forks", "Run many seeds, and fork new runs from their rare states"}};
-constexpr Strategies kTryRuns = kPriorities | kCrashPoints | kForks;
+constexpr Strategies kSamplingStrategies = kPriorities | kCrashPoints | kForks;
 
 /// Adds options of one group, and notes which strategies have them.
 class OptionGroup {
@@ -40,7 +40,7 @@ class OptionGroup {
     add(of, name, value, help)->capture_default_str()->check(CLI::Range(range[0], range[1]));
   }
   /// Adds a per-invocation option, which may be combined with --resume.
-  CLI::Option* add_for_call(Strategies of, const char* name, auto& value, const char* help) {
+  CLI::Option* add_per_invocation(Strategies of, const char* name, auto& value, const char* help) {
     return note(command_->add_option(name, value, help), of, false);
   }
   void add_flag(Strategies of, const char* name, bool& flag, bool value, const char* help) {
@@ -54,7 +54,7 @@ class OptionGroup {
   }
 
   CLI::App* command_;
-  std::vector<OwnedOption>* owned_;
+  std::vector<StrategyOption>* owned_;
   const char* name_;
 };
 
@@ -101,7 +101,7 @@ void add_exhaustive_options(CLI::App& command, ExploreOptions& options) {
   bound("--entries-per-message", bounds.entries_per_message,
         "How many entries one AppendEntries carries at most");
   bound("--changes", bounds.changes, "How many membership changes leaders propose");
-  bound("--newcomers", bounds.newcomers, "How many of the nodes are not members at first");
+  bound("--newcomers", bounds.joining_nodes, "How many of the nodes are not members at first");
   group.add_flag(kExhaustive, "--single-changes", bounds.joint_changes, false,
                  "Change one voter without a joint configuration");
   group.add_flag(kExhaustive, "--old-messages", bounds.old_messages, true,
@@ -109,31 +109,33 @@ void add_exhaustive_options(CLI::App& command, ExploreOptions& options) {
   group.add_flag(kExhaustive, "--no-symmetry", bounds.symmetry, false,
                  "Count states that differ only in the nodes' names as different");
   group
-      .add_for_call(kExhaustive, "--memory", to.memory,
-                    "Stop when the search needs this much memory: 4GiB, 512MiB")
+      .add_per_invocation(kExhaustive, "--memory", to.memory,
+                          "Stop when the search needs this much memory: 4GiB, 512MiB")
       ->capture_default_str();
-  group.add_for_call(kExhaustive, "--budget-states", to.states_max, "Stop after this many states");
+  group.add_per_invocation(kExhaustive, "--budget-states", to.states_max,
+                           "Stop after this many states");
   group
-      .add_for_call(kExhaustive, "--scenario", to.scenario,
-                    "The file for a counterexample, as a scenario")
+      .add_per_invocation(kExhaustive, "--scenario", to.scenario,
+                          "The file for a counterexample, as a scenario")
       ->capture_default_str();
 }
 
 void add_runs_options(CLI::App& command, ExploreOptions& options) {
-  RunsArguments& runs = options.runs;
+  SamplingArguments& runs = options.runs;
   OptionGroup group{command, options, "With --priorities, --crash-points and --forks"};
   group
-      .add(kTryRuns, "SCENARIO", runs.scenario,
+      .add(kSamplingStrategies, "SCENARIO", runs.scenario,
            "The scenario to run: a file, or swarm [short random worlds]")
       ->group("Positionals");
-  group.add(kTryRuns, "--seed", runs.seed, "The seed, or the first of many");
-  group.add_for_call(kTryRuns, "--budget-runs", runs.runs_max,
-                     "Stop after this many runs; with --crash-points: after this many points");
+  group.add(kSamplingStrategies, "--seed", runs.seed, "The seed, or the first of many");
+  group.add_per_invocation(
+      kSamplingStrategies, "--budget-runs", runs.runs_max,
+      "Stop after this many runs; with --crash-points: after this many points");
   group
-      .add_for_call(kTryRuns, "--found", runs.found,
-                    "The directory for scenarios that fail, or none")
+      .add_per_invocation(kSamplingStrategies, "--found", runs.found,
+                          "The directory for scenarios that fail, or none")
       ->capture_default_str();
-  options.owned.push_back({add_time_scale_option(command, runs.scope), kTryRuns, true});
+  options.owned.push_back({add_time_scale_option(command, runs.scope), kSamplingStrategies, true});
   PriorityArguments& priorities = options.priorities;
   group.add_number(kPriorities, "--depth", priorities.depth, {1, sim::kPriorityDepthMax},
                    "With --priorities: one more than the number of times that a priority changes");
@@ -141,7 +143,7 @@ void add_runs_options(CLI::App& command, ExploreOptions& options) {
                    "With --priorities: how many events are ordered by priority");
   group.add(kPriorities, "--window", priorities.window,
             "With --priorities: how long an event may be delayed [drawn for each seed]");
-  group.add_number(kForks, "--forks-per-seed", options.forks.forks, {1, kForksOfSeedMax},
+  group.add_number(kForks, "--forks-per-seed", options.forks.forks, {1, kForksPerSeedMax},
                    "With --forks: how many forks each seed has");
   sim::search::CrashLimits& crashes = options.crash_points;
   group.add_number(kCrashPoints, "--choices", crashes.choices_max, {0, kCrashChoicesMax},

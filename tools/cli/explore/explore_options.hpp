@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/host/explore/explore_checkpoint.hpp"
 #include "sim/host/explore/explore_exhaustive.hpp"
-#include "sim/host/explore/explore_search.hpp"
 #include "sim/host/explore/strategies.hpp"
 
 namespace CLI {
@@ -22,7 +22,7 @@ inline constexpr Strategies kCrashPoints = 4;
 inline constexpr Strategies kForks = 8;
 
 /// An option that belongs to some strategies only.
-struct OwnedOption {
+struct StrategyOption {
   const CLI::Option* option;
   Strategies of;
   bool kept;  // stored in the checkpoint, so it cannot be given with --resume
@@ -31,12 +31,12 @@ struct OwnedOption {
 struct ExploreOptions {
   Strategies strategy = 0;  // 0: none was chosen
   SearchArguments search;
-  RunsArguments runs;
+  SamplingArguments runs;
   ExhaustiveArguments exhaustive;
   PriorityArguments priorities;
   sim::search::CrashLimits crash_points;
   sim::search::ForkLimits forks;
-  std::vector<OwnedOption> owned;
+  std::vector<StrategyOption> owned;
 };
 
 void add_explore_options(CLI::App& command, ExploreOptions& options);

@@ -27,15 +27,15 @@ std::unique_ptr<Strategy> strategy_of(const ExploreOptions& options) {
 
 Exit run(const Target& target, ExploreOptions options) {
   if (options.strategy == 0) {
-    return refuse(
+    return fail_with(
         "choose how to explore: --exhaustive, --priorities, --crash-points or --forks (see "
         "--help)");
   }
-  if (const std::string why = misplaced_option(options); !why.empty()) return refuse(why);
+  if (const std::string why = misplaced_option(options); !why.empty()) return fail_with(why);
   if (options.search.save.empty()) options.search.save = default_save(options);
   if (options.strategy == kExhaustive) {
-    const std::string hidden = target.unsupported(sim::Inspection::exhaustive_search);
-    if (!hidden.empty()) return refuse(hidden);
+    const std::string unsupported_reason = target.unsupported(sim::Inspection::exhaustive_search);
+    if (!unsupported_reason.empty()) return fail_with(unsupported_reason);
     return explore_exhaustive(target, options.exhaustive, options.search);
   }
   return explore_runs(target, *strategy_of(options), options.runs, options.search);

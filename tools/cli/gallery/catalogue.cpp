@@ -15,7 +15,7 @@ namespace {
 struct Lesson {
   std::string_view name;
   std::string_view title;
-  Motif motif;
+  ThumbnailSpec thumbnail_spec;
 };
 constexpr Lesson kCourse[] = {
     {"election", "An election", {.note = 5, .ring = true}},
@@ -58,17 +58,17 @@ Catalogue bundled_catalogue(const Target& target) {
   Catalogue all;
   for (const auto& [place, each] : in_order) {
     if (!can_run(target, each)) {
-      all.left_out.push_back(each.stem());
+      all.omitted.push_back(each.stem());
       continue;
     }
-    Listed listed{
+    CatalogueEntry listed{
         .loaded = load_text(target, std::string{each.stem()}, std::string{each.text}).value(),
         .topic = std::string{each.folder()},
         .title = as_title(each.stem())};
     if (const Lesson* lesson = lesson_of(each); lesson != std::end(kCourse)) {
       listed.title = lesson->title;
       listed.lesson = static_cast<u32>(all.listed.size() + 1);
-      listed.motif = lesson->motif;
+      listed.thumbnail_spec = lesson->thumbnail_spec;
     }
     all.listed.push_back(std::move(listed));
   }
@@ -88,18 +88,18 @@ OrExit<Catalogue> catalogue_of(const Target& target, const std::vector<std::stri
   return all;
 }
 
-std::string heading_of(const Listed& listed) {
+std::string heading_of(const CatalogueEntry& listed) {
   if (listed.lesson != 0) return "The course";
   return listed.topic.find_first_not_of('.') == std::string::npos ? "Scenarios"
                                                                   : as_title(listed.topic);
 }
 
-std::string left_out_sentence(const Target& target, const Catalogue& catalogue) {
-  if (catalogue.left_out.empty()) return {};
+std::string omitted_scenarios_note(const Target& target, const Catalogue& catalogue) {
+  if (catalogue.omitted.empty()) return {};
   return fmt::format(
       "{} scenarios are left out, because they need the key-value store, and this program "
       "replicates {}: {}.",
-      catalogue.left_out.size(), target.name(), fmt::join(catalogue.left_out, ", "));
+      catalogue.omitted.size(), target.name(), fmt::join(catalogue.omitted, ", "));
 }
 
 }  // namespace snowflk::host::cli

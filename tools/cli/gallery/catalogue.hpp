@@ -10,19 +10,19 @@
 
 namespace snowflk::host::cli {
 
-struct Listed {
-  Loaded loaded;
-  std::string topic;       // its folder: "replication"; may be empty
-  std::string title;       // "Figure 8"
-  u32 lesson = 0;          // its 1-based position in the course; 0: not a lesson
-  Motif motif = {};        // what a lesson's thumbnail shows
+struct CatalogueEntry {
+  LoadedScenario loaded;
+  std::string topic;                  // its folder: "replication"; may be empty
+  std::string title;                  // "Figure 8"
+  u32 lesson = 0;                     // its 1-based position in the course; 0: not a lesson
+  ThumbnailSpec thumbnail_spec = {};  // what a lesson's thumbnail shows
   std::string store = {};  // the example store to run; if set, `loaded` has only name and story
 };
 
 struct Catalogue {
-  std::vector<Listed> listed;
+  std::vector<CatalogueEntry> listed;
   /// The bundled scenarios that cannot run with the program's type.
-  std::vector<std::string_view> left_out;
+  std::vector<std::string_view> omitted;
 };
 
 Catalogue bundled_catalogue(const Target& target);
@@ -30,8 +30,8 @@ Catalogue bundled_catalogue(const Target& target);
 OrExit<Catalogue> catalogue_of(const Target& target, const std::vector<std::string>& files);
 
 /// The heading of the scenario's group: "The course", "Replication".
-std::string heading_of(const Listed& listed);
+std::string heading_of(const CatalogueEntry& listed);
 /// Says which scenarios are left out, and why. Empty if none is.
-std::string left_out_sentence(const Target& target, const Catalogue& catalogue);
+std::string omitted_scenarios_note(const Target& target, const Catalogue& catalogue);
 
 }  // namespace snowflk::host::cli

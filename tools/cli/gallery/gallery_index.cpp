@@ -81,7 +81,7 @@ Each page here shows a run of snowflk's real code in its simulator. Play it, or 
 note. Sections and figures are those of the Raft paper, by Ongaro and Ousterhout.</p>
 )";
 
-constexpr std::string_view kKeyOfThumbnails = R"(<li class="key"><h3>How to read the pictures</h3>
+constexpr std::string_view kThumbnailLegend = R"(<li class="key"><h3>How to read the pictures</h3>
 <p>A <b>circle</b> is a node. The leader has a crown, and a candidate has a dashed ring.</p>
 <p>A <b>thick line</b> is a vote. A red line is a cut link.</p>
 <p>A <b>box</b> is an entry of a log. It is pale until its node knows that it is committed.</p>
@@ -89,7 +89,7 @@ constexpr std::string_view kKeyOfThumbnails = R"(<li class="key"><h3>How to read
 )";
 
 std::string item_of(const GalleryPage& page) {
-  const Listed& listed = *page.listed;
+  const CatalogueEntry& listed = *page.listed;
   const std::string number =
       listed.lesson == 0 ? "" : fmt::format("<span>{}</span> ", listed.lesson);
   return fmt::format("<li>{}<h3>{}<a href=\"{}\">{}</a></h3>\n<p>{}</p></li>\n", page.thumbnail,
@@ -97,14 +97,14 @@ std::string item_of(const GalleryPage& page) {
                      escape_html(listed.loaded.scenario.story));
 }
 
-std::string section_of(const std::vector<GalleryPage>& pages, const Listed& first) {
+std::string section_of(const std::vector<GalleryPage>& pages, const CatalogueEntry& first) {
   const std::string heading = heading_of(first);
   std::string items;
   for (const GalleryPage& page : pages) {
     if (heading_of(*page.listed) == heading) items += item_of(page);
   }
   const bool is_course = first.lesson != 0;
-  if (is_course) items += kKeyOfThumbnails;
+  if (is_course) items += kThumbnailLegend;
   return fmt::format("<section class=\"{0}\">\n<h2>{1}</h2>\n<{2}>\n{3}</{2}>\n</section>\n",
                      is_course ? "course" : "topic", escape_html(heading), is_course ? "ol" : "ul",
                      items);
@@ -122,7 +122,7 @@ std::string file_url(std::string_view file) {
   return url;
 }
 
-std::string gallery_index(const std::vector<GalleryPage>& pages, std::string_view left_out,
+std::string gallery_index(const std::vector<GalleryPage>& pages, std::string_view omitted,
                           bool has_playground) {
   std::string index{kIndexHead};
   if (!pages.empty() && pages.front().listed->lesson != 0) {
@@ -139,7 +139,7 @@ std::string gallery_index(const std::vector<GalleryPage>& pages, std::string_vie
     if (headings.insert(heading_of(*page.listed)).second) index += section_of(pages, *page.listed);
   }
   index += "</main>\n<footer>\n";
-  if (!left_out.empty()) index += fmt::format("<p>{}</p>\n", escape_html(left_out));
+  if (!omitted.empty()) index += fmt::format("<p>{}</p>\n", escape_html(omitted));
   return index + fmt::format(
                      "<p>Sections and figures are those of the Raft paper, \"In Search of an "
                      "Understandable Consensus Algorithm\". The thesis is \"Consensus: Bridging "

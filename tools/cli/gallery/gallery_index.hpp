@@ -10,7 +10,7 @@
 namespace snowflk::host::cli {
 
 struct GalleryPage {
-  const Listed* listed = nullptr;
+  const CatalogueEntry* listed = nullptr;
   std::string file;            // its name in the directory
   std::string thumbnail = {};  // an <svg> element, if it is a lesson
 };
@@ -18,8 +18,8 @@ struct GalleryPage {
 /// Percent-encodes a file name, so that it is a relative URL whatever it contains.
 std::string file_url(std::string_view file);
 
-/// `left_out` is a sentence for the end of the index, or empty.
-std::string gallery_index(const std::vector<GalleryPage>& pages, std::string_view left_out,
+/// `omitted` is a sentence for the end of the index, or empty.
+std::string gallery_index(const std::vector<GalleryPage>& pages, std::string_view omitted,
                           bool has_playground);
 
 }  // namespace snowflk::host::cli

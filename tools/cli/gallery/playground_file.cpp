@@ -13,7 +13,7 @@ namespace snowflk::host::cli {
 
 std::expected<std::string, std::string> read_playground(const Target& target) {
   // Depends on the kind of node: the prebuilt WebAssembly module contains only our own store.
-  if (!target.provides(Needs::store)) {
+  if (!target.provides(RequiredTarget::store)) {
     return std::unexpected{fmt::format(
         "the playground runs the key-value store, and this program replicates {}", target.name())};
   }
@@ -21,14 +21,14 @@ std::expected<std::string, std::string> read_playground(const Target& target) {
   const auto program = std::filesystem::read_symlink("/proc/self/exe", unknown);
   const std::string path = program.parent_path().parent_path() / "share/snowflk" / kPlaygroundFile;
   auto page = read_file(path);
-  if (!page || !page->contains(kPlaceOfRun)) {
+  if (!page || !page->contains(kRunPlaceholder)) {
     return std::unexpected{fmt::format(
         "this program was built without the playground. Install the package snowflk, or run this "
         "in the sources: tools/playground {}",
         path)};
   }
   if (!page->contains(fmt::format("<!--build {}-->", build_id()))) {
-    complain(
+    print_error(
         fmt::format("{} is from another build, so its runs may differ from this program's", path));
   }
   return *std::move(page);

@@ -34,7 +34,7 @@ struct GalleryArguments {
 std::vector<GalleryPage> pages_of(const Catalogue& catalogue) {
   std::vector<GalleryPage> pages;
   std::set<std::string> taken{std::string{kIndexFile}, std::string{kPlaygroundFile}};
-  for (const Listed& listed : catalogue.listed) {
+  for (const CatalogueEntry& listed : catalogue.listed) {
     const std::string stem = (listed.topic.empty() ? "" : listed.topic + "-") +
                              std::filesystem::path{listed.loaded.name}.stem().string();
     std::string file = stem + ".html";
@@ -49,7 +49,7 @@ std::vector<GalleryPage> pages_of(const Catalogue& catalogue) {
 /// A report's title and navigation links, as JSON.
 std::string lesson_json(const std::vector<GalleryPage>& pages, std::size_t at,
                         bool has_playground) {
-  const Listed& listed = *pages[at].listed;
+  const CatalogueEntry& listed = *pages[at].listed;
   std::string text;
   trace::JsonWriter json{text};
   json.begin_object().member("title", listed.title);
@@ -71,13 +71,13 @@ std::string lesson_json(const std::vector<GalleryPage>& pages, std::size_t at,
   return text;
 }
 
-Exit write_gallery_page(const Loaded& loaded, const std::filesystem::path& directory,
+Exit write_gallery_page(const LoadedScenario& loaded, const std::filesystem::path& directory,
                         std::string lesson, GalleryPage& page) {
   RunFiles files;
   files.push_back(page_file((directory / page.file).string(), nullptr, std::move(lesson)));
   std::optional<Thumbnail> thumbnail;
-  if (page.listed->lesson != 0) thumbnail.emplace(loaded.scenario, page.listed->motif);
-  Finished done;
+  if (page.listed->lesson != 0) thumbnail.emplace(loaded.scenario, page.listed->thumbnail_spec);
+  CompletedRun done;
   if (!run_into_files(loaded, loaded.scenario.seed, files, thumbnail ? &*thumbnail : nullptr,
                       done)) {
     return Exit::environment;
@@ -91,21 +91,21 @@ Exit run(const Target& target, const GalleryArguments& arguments) {
                                     ? bundled_catalogue(target)
                                     : catalogue_of(target, arguments.scenarios);
   if (!catalogue) return catalogue.error();
-  std::string left_out = left_out_sentence(target, *catalogue);
+  std::string omitted = omitted_scenarios_note(target, *catalogue);
   StoreLessons stores;
   if (arguments.scenarios.empty() && target.user_type() == nullptr && !stores.add_to(*catalogue)) {
-    left_out = "The lessons on other protocols are left out, because they need python3.";
+    omitted = "The lessons on other protocols are left out, because they need python3.";
   }
   const std::filesystem::path directory{arguments.directory};
   std::error_code created;  // Writing the first file reports any error.
   std::filesystem::create_directories(directory, created);
   const auto playground = read_playground(target);
   auto problem = playground ? write_file(directory / kPlaygroundFile, *playground) : std::nullopt;
-  if (problem) return refuse(*problem);
+  if (problem) return fail_with(*problem);
   std::vector<GalleryPage> pages = pages_of(*catalogue);
   for (std::size_t at = 0; at < pages.size(); ++at) {
-    const Listed& listed = *pages[at].listed;
-    const auto write = [&](const Loaded& loaded) {
+    const CatalogueEntry& listed = *pages[at].listed;
+    const auto write = [&](const LoadedScenario& loaded) {
       return write_gallery_page(loaded, directory, lesson_json(pages, at, playground.has_value()),
                                 pages[at]);
     };
@@ -113,10 +113,10 @@ Exit run(const Target& target, const GalleryArguments& arguments) {
     if (written != Exit::pass) return written;
   }
   const std::string index = (directory / kIndexFile).string();
-  problem = write_file(index, gallery_index(pages, left_out, playground.has_value()));
-  if (problem) return refuse(*problem);
+  problem = write_file(index, gallery_index(pages, omitted, playground.has_value()));
+  if (problem) return fail_with(*problem);
   Output out;
-  if (!left_out.empty()) out.write(sim::story::wrapped(left_out));
+  if (!omitted.empty()) out.write(sim::story::wrapped(omitted));
   out.line(fmt::format("{} {}; begin with {}", pages.size(), pages.size() == 1 ? "page" : "pages",
                        index));
   return out.finish(Exit::pass);

@@ -17,7 +17,7 @@ namespace snowflk::host::cli {
 namespace {
 
 /// As many whole sentences as fit into `columns`, or else as many words.
-std::string story_within(const std::string& story, std::size_t columns) {
+std::string truncate_description(const std::string& story, std::size_t columns) {
   if (story.size() <= columns) return story;
   const std::size_t stop = story.rfind(". ", columns - 1);
   if (stop != std::string::npos) return story.substr(0, stop + 1);
@@ -27,29 +27,29 @@ std::string story_within(const std::string& story, std::size_t columns) {
 void print_list(const Target& target, const Catalogue& catalogue, Output& out) {
   constexpr std::size_t kColumns = 100;
   std::map<std::string, std::size_t> widths;  // of the names under each heading
-  for (const Listed& listed : catalogue.listed) {
+  for (const CatalogueEntry& listed : catalogue.listed) {
     std::size_t& width = widths[heading_of(listed)];
     width = std::max(width, listed.loaded.name.size());
   }
   std::string heading;
-  for (const Listed& listed : catalogue.listed) {
+  for (const CatalogueEntry& listed : catalogue.listed) {
     if (heading_of(listed) != heading) {
       if (!heading.empty()) out.line("");
       heading = heading_of(listed);
       out.line(heading + ":");
     }
     const std::string name = fmt::format("  {:<{}}  ", listed.loaded.name, widths[heading]);
-    out.line(name + story_within(listed.loaded.scenario.story, kColumns - name.size()));
+    out.line(name + truncate_description(listed.loaded.scenario.story, kColumns - name.size()));
   }
   out.line("");
-  if (!catalogue.left_out.empty()) {
-    out.line(sim::story::wrapped(left_out_sentence(target, catalogue)));
+  if (!catalogue.omitted.empty()) {
+    out.line(sim::story::wrapped(omitted_scenarios_note(target, catalogue)));
   }
   out.line(fmt::format("To run one: {} sim run NAME", program_name()));
 }
 
 void print_list_as_json(const Target& target, const Catalogue& catalogue, Output& out) {
-  for (const Listed& listed : catalogue.listed) {
+  for (const CatalogueEntry& listed : catalogue.listed) {
     std::string line;
     trace::JsonWriter{line}
         .begin_object()
@@ -61,7 +61,7 @@ void print_list_as_json(const Target& target, const Catalogue& catalogue, Output
         .end_object();
     out.line(line);
   }
-  if (!catalogue.left_out.empty()) complain(left_out_sentence(target, catalogue));
+  if (!catalogue.omitted.empty()) print_error(omitted_scenarios_note(target, catalogue));
 }
 
 }  // namespace

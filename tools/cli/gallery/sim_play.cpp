@@ -10,7 +10,7 @@
 #include "sim/host/run/load_scenario.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/overwriting.hpp"
+#include "tools/cli/base/path_conflict.hpp"
 #include "tools/cli/gallery/playground_file.hpp"
 
 namespace snowflk::host::cli {
@@ -30,7 +30,7 @@ OrExit<std::string> text_to_play(const Target& target, const PlayArguments& argu
   const auto seed = parse_seed(arguments.seed);
   if (!seed || *seed > INT64_MAX) {
     return std::unexpected{
-        refuse("--seed: " + (seed ? "the seed of a file has at most 63 bits" : seed.error()))};
+        fail_with("--seed: " + (seed ? "the seed of a file has at most 63 bits" : seed.error()))};
   }
   sim::scenario::Value file = loaded->scenario.file;
   set_number(file, "seed", *seed);
@@ -38,17 +38,17 @@ OrExit<std::string> text_to_play(const Target& target, const PlayArguments& argu
 }
 
 Exit run(const Target& target, const PlayArguments& arguments) {
-  if (arguments.page == "-") return refuse("--page: expected a file, found -");
-  if (const auto why = overwriting({{"--page", arguments.page}}, arguments.scenario)) {
-    return refuse(*why);
+  if (arguments.page == "-") return fail_with("--page: expected a file, found -");
+  if (const auto why = find_path_conflict({{"--page", arguments.page}}, arguments.scenario)) {
+    return fail_with(*why);
   }
   const auto text = text_to_play(target, arguments);
   if (!text) return text.error();
   const auto page = read_playground(target);
   if (!page) return report_error(Exit::environment, page.error());
   if (const auto problem =
-          write_file(arguments.page, text->empty() ? *page : page_with(*text, *page))) {
-    return refuse(*problem);
+          write_file(arguments.page, text->empty() ? *page : embed_run_in_html(*text, *page))) {
+    return fail_with(*problem);
   }
   return print_line(fmt::format("open {} in a browser", arguments.page));
 }

@@ -28,19 +28,19 @@ bool StoreLessons::add_to(Catalogue& catalogue) {
     if (!path.starts_with("store/") || !path.ends_with(".py")) continue;
     if (const auto problem =
             write_file(programs_.file(std::filesystem::path{path}.filename().string()), text)) {
-      complain(problem->message);
+      print_error(problem->message);
       return false;
     }
   }
   for (const auto& [name, title, note] : kStoreLessons) {
-    const auto end = std::ranges::find(catalogue.listed, 0U, &Listed::lesson);
-    Listed lesson{.loaded = {},
-                  .topic = "stores",
-                  .title = title,
-                  .lesson = static_cast<u32>(end - catalogue.listed.begin() + 1),
-                  .motif = {.note = note, .ring = true},
-                  .store = name};
-    const auto describe = [&](const Loaded& loaded) {
+    const auto end = std::ranges::find(catalogue.listed, 0U, &CatalogueEntry::lesson);
+    CatalogueEntry lesson{.loaded = {},
+                          .topic = "stores",
+                          .title = title,
+                          .lesson = static_cast<u32>(end - catalogue.listed.begin() + 1),
+                          .thumbnail_spec = {.note = note, .ring = true},
+                          .store = name};
+    const auto describe = [&](const LoadedScenario& loaded) {
       lesson.loaded.name = loaded.name;
       lesson.loaded.scenario.story = loaded.scenario.story;
       return Exit::pass;
@@ -51,7 +51,8 @@ bool StoreLessons::add_to(Catalogue& catalogue) {
   return true;
 }
 
-Exit StoreLessons::with(const Listed& lesson, const std::function<Exit(const Loaded&)>& use) const {
+Exit StoreLessons::with(const CatalogueEntry& lesson,
+                        const std::function<Exit(const LoadedScenario&)>& use) const {
   const std::string file = lesson.store + ".json";
   const std::string_view text =
       std::ranges::find(project_files(), "store/solved/" + file, &EmbeddedFile::path)->text;

@@ -13,7 +13,8 @@ class StoreLessons {
   /// Adds the lessons. Prints an error and returns false if they cannot run.
   bool add_to(Catalogue& catalogue);
   /// Calls `use` while the program of the lesson runs.
-  Exit with(const Listed& lesson, const std::function<Exit(const Loaded&)>& use) const;
+  Exit with(const CatalogueEntry& lesson,
+            const std::function<Exit(const LoadedScenario&)>& use) const;
 
  private:
   ScratchDirectory programs_;

@@ -10,7 +10,7 @@
 namespace snowflk::host::cli {
 namespace {
 
-using sim::story::Standing;
+using sim::story::DisplayRole;
 
 constexpr long kWidth = 320;
 constexpr long kHeight = 180;
@@ -35,12 +35,12 @@ std::string draw_link(const sim::World& world, NodeId a, NodeId b, Point from, P
   const auto is_open = [&](NodeId one, NodeId other) {
     return world.links().network().link(one, other) == sim::LinkState::open;
   };
-  const auto backs = [&](NodeId voter, NodeId other) {
+  const auto voted_for = [&](NodeId voter, NodeId other) {
     const auto raft = world.raft(voter);
     return raft && raft->vote == other;
   };
   const bool is_cut = !is_open(a, b) || !is_open(b, a);
-  const std::string_view open = backs(a, b) || backs(b, a) ? "vote" : "link";
+  const std::string_view open = voted_for(a, b) || voted_for(b, a) ? "vote" : "link";
   return fmt::format(R"(<path class="{}" d="M{} {}L{} {}"/>)", is_cut ? "cut" : open, from.x,
                      from.y, to.x, to.y);
 }
@@ -51,17 +51,18 @@ std::string draw_node(const sim::story::Actor& actor, Point at, long radius) {
                        at.y, r, fill);
   };
   const std::string name = fmt::format("n{}", actor.node.value);
-  if (actor.standing == Standing::down || actor.standing == Standing::refusing) {
-    const bool is_down = actor.standing == Standing::down;
+  if (actor.standing == DisplayRole::down || actor.standing == DisplayRole::refusing) {
+    const bool is_down = actor.standing == DisplayRole::down;
     return circle(is_down ? "down" : "damaged", radius, "none") +
            label(at, is_down ? "gone" : "bad", name);
   }
   std::string svg;
-  if (actor.standing == Standing::leader || actor.label == "primary") {
+  if (actor.standing == DisplayRole::leader || actor.label == "primary") {
     svg += circle("leader", radius + 4, "none");
     svg += fmt::format(R"(<path class="crown" d="M{} {}l-2-9 6 4 4-7 4 7 6-4-2 9z"/>)", at.x - 8,
                        at.y - radius - 6);
-  } else if (actor.standing == Standing::candidate || actor.standing == Standing::pre_candidate) {
+  } else if (actor.standing == DisplayRole::candidate ||
+             actor.standing == DisplayRole::pre_candidate) {
     svg += circle("candidate", radius + 4, "none");
   }
   return svg + circle("up", radius, fill_of_term(actor.term.value)) + label(at, "name", name);
@@ -78,13 +79,13 @@ static_assert(times_sine(58, 72) == 55 && times_sine(58, 210) == -29 && times_si
 
 /// n1 is at the top, and the others follow clockwise.
 std::string draw_ring(const sim::World& world, long middle, bool is_alone) {
-  const long reach = is_alone ? 58 : 52;
+  const long ring_radius = is_alone ? 58 : 52;
   // An odd ring has no node at the bottom, so it can move down.
   const long centre = kHeight / 2 + (world.size() % 2 == 0 ? 0 : 54 / world.size());
   const auto place = [&](NodeId node) {
     const long degrees = 360L * (node.value - 1) / world.size();
-    return Point{.x = middle + times_sine(reach, degrees),
-                 .y = centre - times_sine(reach, degrees + 90)};
+    return Point{.x = middle + times_sine(ring_radius, degrees),
+                 .y = centre - times_sine(ring_radius, degrees + 90)};
   };
   std::string links;
   std::string nodes;
@@ -119,8 +120,9 @@ std::string draw_log(const Thumbnail::Log& log, Point start, long pitch) {
     svg += box(at, 1, is_committed ? "entry" : "open", fill_of_term(log.terms[at]));
     svg += label(middle(at, 1), is_committed ? "term" : "term open", std::to_string(log.terms[at]));
   }
-  if (log.rotten != 0) {
-    svg += box(log.rotten - 1, 1, "rot", "none") + label(middle(log.rotten - 1, 1), "bad", "!");
+  if (log.corrupt_index != 0) {
+    svg += box(log.corrupt_index - 1, 1, "rot", "none") +
+           label(middle(log.corrupt_index - 1, 1), "bad", "!");
   }
   return svg;
 }
@@ -132,9 +134,10 @@ std::string draw_logs(const std::vector<Thumbnail::Log>& logs, long left) {
   long longest = 1;
   for (const auto& log : logs) longest = std::max(longest, static_cast<long>(log.terms.size()));
   const long rows = static_cast<long>(logs.size());
-  const long room = kWidth - kMargin - left - kNames;
-  const long pitch = std::min({kPitchMax, room / longest, (kHeight - 2 * kMargin) / rows});
-  Point start{.x = left + kNames + (room - longest * pitch) / 2,
+  const long available_width = kWidth - kMargin - left - kNames;
+  const long pitch =
+      std::min({kPitchMax, available_width / longest, (kHeight - 2 * kMargin) / rows});
+  Point start{.x = left + kNames + (available_width - longest * pitch) / 2,
               .y = (kHeight - (rows - 1) * pitch) / 2};
   std::string svg;
   for (std::size_t at = 0; at < logs.size(); ++at, start.y += pitch) {
@@ -146,19 +149,20 @@ std::string draw_logs(const std::vector<Thumbnail::Log>& logs, long left) {
 
 }  // namespace
 
-Thumbnail::Thumbnail(const sim::scenario::Scenario& scenario, const Motif& motif)
-    : motif_(motif), logs_(scenario.nodes) {
+Thumbnail::Thumbnail(const sim::scenario::Scenario& scenario, const ThumbnailSpec& thumbnail_spec)
+    : spec_(thumbnail_spec), logs_(scenario.nodes) {
   std::vector<const sim::scenario::Step*> noted;
   for (const sim::scenario::Step& step : scenario.script) {
     if (!step.note.empty()) noted.push_back(&step);
-    if (step.verb == sim::scenario::Verb::rot && noted.size() <= motif.note) {
-      logs_.at(step.nodes.front().number - 1).rotten = step.args<sim::scenario::DamageArgs>().entry;
+    if (step.verb == sim::scenario::Verb::rot && noted.size() <= thumbnail_spec.note) {
+      logs_.at(step.nodes.front().number - 1).corrupt_index =
+          step.args<sim::scenario::DamageArgs>().entry;
     }
   }
-  SNOWFLK_ASSERT(motif.note >= 1 && motif.note < noted.size());
-  const sim::scenario::Step& step = *noted[motif.note - 1];
+  SNOWFLK_ASSERT(thumbnail_spec.note >= 1 && thumbnail_spec.note < noted.size());
+  const sim::scenario::Step& step = *noted[thumbnail_spec.note - 1];
   note_ = step.note;
-  drawn_at_ = step.verb == sim::scenario::Verb::expect ? note_ : noted[motif.note]->note;
+  drawn_at_ = step.verb == sim::scenario::Verb::expect ? note_ : noted[thumbnail_spec.note]->note;
 }
 
 void Thumbnail::event(const sim::World& world, const sim::StepRecord& record) {
@@ -179,8 +183,8 @@ void Thumbnail::say(const sim::World& world, std::string_view text) {
   constexpr long kRingWidth = 176;
   svg_ = fmt::format(R"(<svg viewBox="0 0 {} {}" role="img" aria-label="{}">)", kWidth, kHeight,
                      escape_html(note_));
-  if (motif_.ring) svg_ += draw_ring(world, (motif_.logs ? kRingWidth : kWidth) / 2, !motif_.logs);
-  if (motif_.logs) svg_ += draw_logs(logs_, motif_.ring ? kRingWidth : kMargin);
+  if (spec_.ring) svg_ += draw_ring(world, (spec_.logs ? kRingWidth : kWidth) / 2, !spec_.logs);
+  if (spec_.logs) svg_ += draw_logs(logs_, spec_.ring ? kRingWidth : kMargin);
   svg_ += "</svg>";
 }
 

@@ -10,7 +10,7 @@
 namespace snowflk::host::cli {
 
 /// What a thumbnail shows.
-struct Motif {
+struct ThumbnailSpec {
   u32 note = 0;       // when to draw: the 1-based index of a "note" in the script
   bool ring = false;  // the nodes, with their roles, votes and cut links
   bool logs = false;
@@ -18,8 +18,8 @@ struct Motif {
 
 class Thumbnail final : public sim::scenario::Watcher {
  public:
-  /// Borrows `scenario`. REQUIRES: the script has more than `motif.note` notes.
-  Thumbnail(const sim::scenario::Scenario& scenario, const Motif& motif);
+  /// Borrows `scenario`. REQUIRES: the script has more than `thumbnail_spec.note` notes.
+  Thumbnail(const sim::scenario::Scenario& scenario, const ThumbnailSpec& thumbnail_spec);
 
   void event(const sim::World& world, const sim::StepRecord& record) override;
   void say(const sim::World& world, std::string_view text) override;
@@ -32,11 +32,11 @@ class Thumbnail final : public sim::scenario::Watcher {
     std::vector<u64> terms;  // from index 1 on
     u64 compacted = 0;       // the number of compacted entries
     u64 commit = 0;
-    u64 rotten = 0;  // the index of the entry that the script corrupts; 0: none
+    u64 corrupt_index = 0;  // the index of the entry that the script corrupts; 0: none
   };
 
  private:
-  Motif motif_;
+  ThumbnailSpec spec_;
   std::string_view note_;
   std::string_view drawn_at_;  // the note that triggers drawing: `note_` or the next one
   std::vector<Log> logs_;      // by id - 1

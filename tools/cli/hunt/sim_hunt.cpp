@@ -32,7 +32,7 @@ struct HuntArguments {
   bool keep_going = false;
 };
 
-std::vector<std::string> parts_of_hunt() {
+std::vector<std::string> optional_hunt_features() {
   std::vector<std::string> parts{"corpus", "whole", "protocol"};
   for (const sim::hunt::Signal signal : sim::hunt::kSignals) parts.emplace_back(name_of(signal));
   const std::vector<std::string_view> methods = sim::hunt::method_names();
@@ -43,7 +43,7 @@ std::vector<std::string> parts_of_hunt() {
 u64 default_hunt_seed(const HuntArguments& arguments) {
   const auto job = unsharded_job(arguments.shard, arguments.shards);
   if (!job || !arguments.distil.empty()) return 1;
-  complain(fmt::format("job {0} of GNU parallel hunts with --seed {0}", *job));
+  print_error(fmt::format("job {0} of GNU parallel hunts with --seed {0}", *job));
   return *job;
 }
 
@@ -53,14 +53,14 @@ void remove_duplicates(Corpus& worlds) {
 }
 
 OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArguments& arguments,
-                                            const sim::hunt::Subject& subject,
+                                            const sim::hunt::HuntTarget& subject,
                                             SearchOptions& search) {
   const auto seed =
       arguments.seed.empty() ? default_hunt_seed(arguments) : parse_seed(arguments.seed);
-  if (!seed) return std::unexpected(refuse("--seed: " + seed.error()));
+  if (!seed) return std::unexpected(fail_with("--seed: " + seed.error()));
   const auto runs = arguments.runs.empty() ? UINT64_MAX : parse_seed(arguments.runs).value_or(0);
   if (runs == 0) return usage_error("--runs: expected a whole number above 0");
-  const auto shard = wanted_shard(arguments.shard, arguments.shards, true);
+  const auto shard = resolve_shard(arguments.shard, arguments.shards, true);
   if (!shard) return std::unexpected(shard.error());
   search.shard = *shard;
   sim::hunt::HuntOptions options{.seed = *seed,
@@ -71,26 +71,26 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArgu
   if (kinds.empty()) return usage_error("--without: every kind of node is excluded");
   const auto why =
       sim::system_of(subject.user_code, kinds[0]->mode).unsupported_scope(subject.scope);
-  if (!why.empty()) return std::unexpected(refuse(why));
-  std::optional<FileProblem> problem;
+  if (!why.empty()) return std::unexpected(fail_with(why));
+  std::optional<FileError> problem;
   if (!arguments.corpus.empty()) problem = read_corpora(arguments.corpus, options.corpus);
   // Depends on the kind of node: the shipped corpus gives its coverage only with the built-in
   // store.
-  if (!problem && target.provides(Needs::store) && !options.without.contains("corpus")) {
+  if (!problem && target.provides(RequiredTarget::store) && !options.without.contains("corpus")) {
     problem = parse_corpus("the shipped corpus", shipped_corpus(), options.corpus);
   }
-  if (problem) return std::unexpected(refuse(*problem));
+  if (problem) return std::unexpected(fail_with(*problem));
   std::erase_if(options.corpus,
                 [&](const auto& recipe) { return std::ranges::count(kinds, recipe.nodes) == 0; });
   return options;
 }
 
 Exit run(const Target& target, const HuntArguments& arguments) {
-  sim::hunt::Subject subject{target.service, target.user_code, arguments.scope};
+  sim::hunt::HuntTarget subject{target.service, target.user_code, arguments.scope};
   const auto budget = parse_budget(arguments.budget);
   if (!budget) return budget.error();
   if (!*budget || (*budget)->count() == 0) {
-    return refuse("--budget: expected a duration above 0, such as 10m");
+    return fail_with("--budget: expected a duration above 0, such as 10m");
   }
   SearchOptions search = arguments.search;
   if (arguments.runs.empty()) search.budget = *budget;
@@ -98,7 +98,7 @@ Exit run(const Target& target, const HuntArguments& arguments) {
   if (!options) return options.error();
   remove_duplicates(options->corpus);
   if (!arguments.distil.empty()) {
-    return distil_into(arguments.distil, subject, options->corpus, search.jobs);
+    return write_minimized_corpus(arguments.distil, subject, options->corpus, search.jobs);
   }
   subject.scope = with_time_scale(target, subject.scope, search.budget);
   SearchDriver driver{kHuntPolicy, search};
@@ -110,7 +110,7 @@ Exit run(const Target& target, const HuntArguments& arguments) {
   if (driver.failed_to_start()) return Exit::environment;
   if (tally.runs > 0 && tally.runs <= options->corpus.size() && tally.failures.empty() &&
       !search.json) {
-    complain(
+    print_error(
         fmt::format("the hunt tried no new world: the {} corpus entries run first; raise the "
                     "budget, or use --without corpus",
                     options->corpus.size()));
@@ -149,7 +149,7 @@ void add_sim_hunt(CLI::App& sim, Action& action) {
           "--without", arguments->without,
           "Leave out these parts of the search, such as corpus,fork; see docs/test/HUNT.md")
       ->delimiter(',')
-      ->check(CLI::IsMember(parts_of_hunt()));
+      ->check(CLI::IsMember(optional_hunt_features()));
   command->add_flag("--json", arguments->search.json, "Print one JSON object instead of text");
   command
       ->add_option("--distil", arguments->distil,

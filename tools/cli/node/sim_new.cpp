@@ -38,21 +38,21 @@ std::map<std::filesystem::path, std::string_view> files_of(const NewArguments& a
 }
 
 Exit write_project(const NewArguments& arguments) {
-  if (arguments.directory.empty()) return refuse("DIR: the value is empty");
+  if (arguments.directory.empty()) return fail_with("DIR: the value is empty");
   if (arguments.solved && arguments.language != "python") {
-    return refuse("--solved: only the project for python has a solution");
+    return fail_with("--solved: only the project for python has a solution");
   }
   const auto files = files_of(arguments);
   std::error_code error;
   for (const auto& [path, text] : files) {
     if (!std::filesystem::exists(std::filesystem::symlink_status(path, error))) continue;
-    return refuse(fmt::format("{} exists already, so nothing was written", path.string()));
+    return fail_with(fmt::format("{} exists already, so nothing was written", path.string()));
   }
   Output out;
   for (const auto& [path, text] : files) {
     std::filesystem::create_directories(path.parent_path(), error);  // write_file() reports errors.
-    if (const auto problem = write_file(path, text)) return out.finish(refuse(*problem));
-    out.line("wrote " + shell_word(path.string()));
+    if (const auto problem = write_file(path, text)) return out.finish(fail_with(*problem));
+    out.line("wrote " + shell_quote(path.string()));
   }
   out.line("");
   out.write(files.at(std::filesystem::path{arguments.directory} / "README.md"));

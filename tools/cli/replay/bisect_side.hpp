@@ -12,15 +12,15 @@
 namespace snowflk::host::cli {
 
 /// A parsed chain file or trace, with the text that it points into.
-struct Read {
+struct ParsedRunFile {
   std::string text;
-  sim::chain::Recording recording;
+  sim::chain::RunFile recording;
 };
 /// Reads and parses `file`, or prints an error.
-OrExit<Read> read_side(const std::string& file);
+OrExit<ParsedRunFile> read_side(const std::string& file);
 
 /// Each method replays the run in a child process, and prints any error.
-struct Side {
+struct BisectSide {
   static constexpr const char* kThisBuild = "/proc/self/exe";
 
   std::string binary;                // a build of snowflk
@@ -32,7 +32,7 @@ struct Side {
   std::function<bool()> keep_waiting;
 
   /// The chain file of the run, with each event of `window` in it ("": no window).
-  [[nodiscard]] OrExit<Read> chain(const std::string& window) const;
+  [[nodiscard]] OrExit<ParsedRunFile> chain(const std::string& window) const;
   /// Dumps the state after `event`, one field per line.
   [[nodiscard]] OrExit<std::string> state(u64 event) const;
 };

@@ -40,7 +40,7 @@ Exit find_events(std::string_view words, const std::function<void(sim::scenario:
   EventFinder finder;
   std::istringstream all{lowered(words)};
   for (std::string word; all >> word;) finder.words.push_back(word);
-  if (finder.words.empty()) return refuse("--find: expected words, found none");
+  if (finder.words.empty()) return fail_with("--find: expected words, found none");
   run(&finder);
   finder.out.line(fmt::format("found={}", finder.found));
   return finder.out.finish(Exit::pass);

@@ -6,15 +6,15 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
-#include "sim/host/base/fatal_call.hpp"
+#include "sim/host/base/crash_guard.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/parse.hpp"
 #include "sim/host/explore/worker_threads.hpp"
 #include "sim/host/run/run_report.hpp"
 #include "sim/host/run/run_seed.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
-#include "sim/timeline/scene.hpp"
 #include "sim/timeline/timeline.hpp"
+#include "sim/timeline/world_summary.hpp"
 #include "sim/world/state.hpp"
 
 namespace snowflk::host::cli {
@@ -23,8 +23,8 @@ namespace {
 using sim::timeline::Timeline;
 
 /// Resolves `word` to an event number. It may be a number, a time, or an offset from `here`.
-std::expected<u64, std::string> place_of(std::string_view word, u64 here,
-                                         const Timeline& timeline) {
+std::expected<u64, std::string> resolve_event(std::string_view word, u64 here,
+                                              const Timeline& timeline) {
   const auto beyond = [&] {
     return std::unexpected(fmt::format("there is no event {}: the run has events 1 to {}",
                                        word.substr(0, 40), timeline.events()));
@@ -48,14 +48,15 @@ std::expected<u64, std::string> place_of(std::string_view word, u64 here,
                   word.substr(0, 40)));
 }
 
-std::string shown(const sim::timeline::Moment& moment, const ReplayArguments& wanted) {
+std::string shown(const sim::timeline::WorldAtEvent& moment,
+                  const ReplayArguments& replay_options) {
   std::string text;
-  if (wanted.state) {
+  if (replay_options.state) {
     sim::state::append_list(text, moment.world);
     return text;
   }
-  const sim::timeline::Scene scene = sim::timeline::scene_of(moment.world);
-  if (wanted.json) {
+  const sim::timeline::WorldSummary scene = sim::timeline::summarize_world(moment.world);
+  if (replay_options.json) {
     trace::JsonWriter json{text};
     json.begin_object();
     sim::timeline::append_json(json, scene);
@@ -66,9 +67,9 @@ std::string shown(const sim::timeline::Moment& moment, const ReplayArguments& wa
   return sim::trace_file::describe_event(moment.line) + "\n" + sim::timeline::print(scene);
 }
 
-struct Walk {
+struct EventNavigator {
   const Timeline* timeline;
-  const ReplayArguments* wanted;
+  const ReplayArguments* replay_options;
   Output* out;
   u64 here = 1;
   bool diverged = false;
@@ -78,23 +79,23 @@ struct Walk {
   /// printing why, if there is none.
   bool go(std::string_view word) {
     const auto begin = std::chrono::steady_clock::now();
-    const auto event = place_of(word, here, *timeline);
+    const auto event = resolve_event(word, here, *timeline);
     if (!event) {
-      complain(event.error());
+      print_error(event.error());
       return false;
     }
     const auto moment = timeline->at(*event);
     if (!moment) {
-      complain(moment.error());
+      print_error(moment.error());
       diverged = true;
       return false;
     }
     here = *event;
     const bool by_time = sim::scenario::parse_duration(word) && !parse_number(word);
     if (by_time && here == timeline->events()) {
-      complain(fmt::format("{} is the last event: the run has none after it", here));
+      print_error(fmt::format("{} is the last event: the run has none after it", here));
     }
-    out->write(shown(*moment, *wanted));
+    out->write(shown(*moment, *replay_options));
     const auto took = std::chrono::steady_clock::now() - begin;
     slowest = std::max(slowest, std::chrono::duration_cast<std::chrono::microseconds>(took));
     return true;
@@ -116,39 +117,41 @@ struct Walk {
 
 }  // namespace
 
-bool show_moments(const Timeline& timeline, const ReplayArguments& wanted, Output& out,
-                  Exit& exit) {
-  Walk walk{&timeline, &wanted, &out};
-  for (const std::string& word : wanted.at) {
+bool show_selected_events(const Timeline& timeline, const ReplayArguments& replay_options,
+                          Output& out, Exit& exit) {
+  EventNavigator walk{&timeline, &replay_options, &out};
+  for (const std::string& word : replay_options.at) {
     if (!walk.go(word)) exit = Exit::usage;
   }
-  if (wanted.walk) walk.follow_input();
+  if (replay_options.walk) walk.follow_input();
   if (stderr_is_terminal()) {
-    complain(fmt::format("{} events, {} copies of the world; the slowest answer took {} us",
-                         timeline.events(), timeline.copies(), walk.slowest.count()));
+    print_error(fmt::format("{} events, {} copies of the world; the slowest answer took {} us",
+                            timeline.events(), timeline.copies(), walk.slowest.count()));
   }
   return !walk.diverged;
 }
 
-Exit replay_at(const FailedRun& run, const ReplayArguments& wanted) {
+Exit replay_at(const LoadedRun& run, const ReplayArguments& replay_options) {
   Timeline timeline{run.loaded.scenario};
-  Finished finished;
+  CompletedRun finished;
   // In a thread, so that an assertion stops only the run, and the events before it can be shown.
-  const auto lost =
-      worker_threads(1)(1, [&](u32) { finished = run_shown(run.loaded, run.seed, &timeline); });
-  if (timeline.events() == 0) return refuse(run.origin() + " has no events");
+  const auto lost = worker_threads(1)(
+      1, [&](u32) { finished = run_with_crash_guard(run.loaded, run.seed, &timeline); });
+  if (timeline.events() == 0) return fail_with(run.origin() + " has no events");
   if (!lost.empty()) {
-    complain(fmt::format("the run ends after event {}: assertion failed: {}", timeline.events(),
-                         lost.front().assertion));
+    print_error(fmt::format("the run ends after event {}: assertion failed: {}", timeline.events(),
+                            lost.front().assertion));
   }
   Output out;
   Exit exit = Exit::pass;
-  const FatalCall survives;  // Showing the last event may repeat a crash in user code.
-  if (!show_moments(timeline, wanted, out, exit)) return out.finish(Exit::nondeterminism);
+  const CrashGuard crash_guard;  // Showing the last event may repeat a crash in user code.
+  if (!show_selected_events(timeline, replay_options, out, exit)) {
+    return out.finish(Exit::nondeterminism);
+  }
   const bool as_recorded = !run.recorded || !lost.empty() ||
                            run.recorded->digest == sim::trace_file::print(finished.result.digest);
   if (!as_recorded) {
-    complain("this is not the run that was recorded: the digests differ");
+    print_error("this is not the run that was recorded: the digests differ");
     exit = Exit::diverged;
   }
   return out.finish(exit);

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/host/base/output.hpp"
-#include "sim/host/run/failed_run.hpp"
+#include "sim/host/run/loaded_run.hpp"
 #include "sim/timeline/timeline.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
@@ -26,11 +26,11 @@ struct ReplayArguments {
   bool json = false;
 };
 
-Exit replay_at(const FailedRun& run, const ReplayArguments& wanted);
+Exit replay_at(const LoadedRun& run, const ReplayArguments& replay_options);
 
 /// Prints the world at the events selected by --at and --walk. Sets `exit` to Exit::usage for an
 /// invalid --at. Prints an error and returns false if re-execution diverged.
-bool show_moments(const sim::timeline::Timeline& timeline, const ReplayArguments& wanted,
-                  Output& out, Exit& exit);
+bool show_selected_events(const sim::timeline::Timeline& timeline,
+                          const ReplayArguments& replay_options, Output& out, Exit& exit);
 
 }  // namespace snowflk::host::cli

@@ -10,23 +10,24 @@
 #include "sim/host/run/run_files.hpp"
 #include "sim/journal/journal.hpp"
 #include "sim/systems/full/node/journal_replay.hpp"
-#include "tools/cli/base/overwriting.hpp"
+#include "tools/cli/base/path_conflict.hpp"
 #include "tools/cli/replay/event_finder.hpp"
 
 namespace snowflk::host::cli {
 namespace {
 
-struct Opened {
+struct OpenedJournal {
   sim::World world;
-  bool is_whole = true;
+  bool is_intact = true;
 };
 
-std::expected<Opened, std::string> open_journal(const Target& target, const std::string& file) {
+std::expected<OpenedJournal, std::string> open_journal(const Target& target,
+                                                       const std::string& file) {
   auto text = read_file(file);
   if (!text) return std::unexpected{text.error().message};
-  const auto recording = sim::journal::Recording::read(std::move(*text), *target.service);
+  const auto recording = sim::journal::ParsedJournal::read(std::move(*text), *target.service);
   if (!recording) return std::unexpected{file + ": " + recording.error()};
-  const sim::journal::Head& head = (*recording)->head();
+  const sim::journal::JournalHeader& head = (*recording)->head();
   if (head.type != target.service->description()) {
     return std::unexpected{file + ": it was written by a node that replicated another type" +
                            (head.type.contains(" version ") || target.service->newest_version() > 1
@@ -35,24 +36,24 @@ std::expected<Opened, std::string> open_journal(const Target& target, const std:
   }
   if (head.build != build_id()) {
     // The layout of a saved state depends on the build.
-    if (!head.begins_anew) {
+    if (!head.starts_at_boot) {
       return std::unexpected{
           fmt::format("{}: only the build that wrote it can read it, {}", file, head.build)};
     }
-    complain(fmt::format("recorded by build {}, replayed by build {}", head.build, build_id()));
+    print_error(fmt::format("recorded by build {}, replayed by build {}", head.build, build_id()));
   }
   if (const auto damage = (*recording)->damage()) {
-    complain(fmt::format("{}: damaged or cut off at byte {}: the last {} bytes are not read", file,
-                         damage->at, damage->bytes));
+    print_error(fmt::format("{}: damaged or cut off at byte {}: the last {} bytes are not read",
+                            file, damage->at, damage->bytes));
   }
   auto world = sim::replay_world(*recording);
   if (!world) return std::unexpected{file + ": " + world.error()};
-  return Opened{.world = std::move(*world), .is_whole = !(*recording)->damage()};
+  return OpenedJournal{.world = std::move(*world), .is_intact = !(*recording)->damage()};
 }
 
 /// Repeats all inputs.
-Finished repeat(sim::World& world, const std::string& file, sim::scenario::Watcher* watcher) {
-  Finished run;
+CompletedRun repeat(sim::World& world, const std::string& file, sim::scenario::Watcher* watcher) {
+  CompletedRun run;
   while (const auto record = world.step()) {
     if (watcher != nullptr) watcher->event(world, *record);
     if (world.violation()) break;
@@ -61,70 +62,78 @@ Finished repeat(sim::World& world, const std::string& file, sim::scenario::Watch
   run.result.events = world.counters().events;
   run.result.end = world.now();
   run.result.digest = world.digest();
-  run.repeated_by = fmt::format("{} sim replay {}", program_name(), shell_word(file));
+  run.repeated_by = fmt::format("{} sim replay {}", program_name(), shell_quote(file));
   return run;
 }
 
-/// `is_whole`: all of the file was read.
-Exit verdict(const ReplayArguments& wanted, const Finished& run, bool is_whole) {
+/// `is_intact`: all of the file was read.
+Exit verdict(const ReplayArguments& replay_options, const CompletedRun& run, bool is_intact) {
   const bool differs = run.result.violation.has_value();
   const std::string sentence =
       differs ? run.result.violation->sentence
-              : fmt::format("{}: all inputs gave the recorded effects again", wanted.file);
-  const std::string_view word = differs ? "diverged" : is_whole ? "pass" : "unfinished";
+              : fmt::format("{}: all inputs gave the recorded effects again", replay_options.file);
+  const std::string_view word = differs ? "diverged" : is_intact ? "pass" : "unfinished";
   Summary line;
   line.add("verdict", word).json().member("sentence", sentence);
   line.add("events", run.result.events).json().member("virtual_ns", run.result.end.value);
   line.text("seconds", fmt::format("{:.1f}", static_cast<double>(run.result.end.value) / 1e9));
   line.add("digest", sim::trace_file::print(run.result.digest));
-  const Exit exit = differs ? Exit::diverged : is_whole ? Exit::pass : Exit::unfinished;
-  return print_result((wanted.json ? "" : sentence + '\n') + line.line(wanted.json) + '\n', exit);
+  const Exit exit = differs ? Exit::diverged : is_intact ? Exit::pass : Exit::unfinished;
+  return print_result(
+      (replay_options.json ? "" : sentence + '\n') + line.line(replay_options.json) + '\n', exit);
 }
 
-Exit write_page(const Target& target, const ReplayArguments& wanted, Opened& opened) {
-  if (const auto lost = overwriting({{"--page", wanted.page}}, wanted.file)) return refuse(*lost);
+Exit write_page(const Target& target, const ReplayArguments& replay_options,
+                OpenedJournal& opened) {
+  if (const auto lost =
+          find_path_conflict({{"--page", replay_options.page}}, replay_options.file)) {
+    return fail_with(*lost);
+  }
   if (opened.world.replay().numbers.size() > UINT8_MAX) {
-    return refuse("--page: a report shows at most 255 nodes, and this journal names more");
+    return fail_with("--page: a report shows at most 255 nodes, and this journal names more");
   }
   const auto loaded =
-      load_text(target, wanted.file,
+      load_text(target, replay_options.file,
                 fmt::format(R"({{"story": "What a server did, from its journal.", "nodes": {}}})",
                             opened.world.size()));
   if (!loaded) return loaded.error();
-  const auto page = page_file(wanted.page);
+  const auto page = page_file(replay_options.page);
   if (page->failed()) return page->close() ? Exit::pass : Exit::environment;
   page->begin(*loaded, 1);
-  const Finished run = repeat(opened.world, wanted.file, page.get());
+  const CompletedRun run = repeat(opened.world, replay_options.file, page.get());
   page->finish(run);
   if (!page->close()) return Exit::environment;
-  return verdict(wanted, run, opened.is_whole);
+  return verdict(replay_options, run, opened.is_intact);
 }
 
 }  // namespace
 
 bool is_journal(const std::string& file) {
-  std::string mark(sim::journal::kMark.size(), '\0');
+  std::string mark(sim::journal::kJournalMagic.size(), '\0');
   std::ifstream in{file, std::ios::binary};
   in.read(mark.data(), static_cast<std::streamsize>(mark.size()));
-  return in && mark == sim::journal::kMark;
+  return in && mark == sim::journal::kJournalMagic;
 }
 
-Exit replay_journal(const Target& target, const ReplayArguments& wanted) {
-  auto opened = open_journal(target, wanted.file);
-  if (!opened) return refuse(opened.error());
-  if (!wanted.page.empty()) return write_page(target, wanted, *opened);
+Exit replay_journal(const Target& target, const ReplayArguments& replay_options) {
+  auto opened = open_journal(target, replay_options.file);
+  if (!opened) return fail_with(opened.error());
+  if (!replay_options.page.empty()) return write_page(target, replay_options, *opened);
   const auto replay = [&](sim::scenario::Watcher* watcher) {
-    return repeat(opened->world, wanted.file, watcher);
+    return repeat(opened->world, replay_options.file, watcher);
   };
-  if (!wanted.find.empty()) return find_events(wanted.find, replay);
-  if (wanted.at.empty() && !wanted.walk) return verdict(wanted, replay(nullptr), opened->is_whole);
+  if (!replay_options.find.empty()) return find_events(replay_options.find, replay);
+  if (replay_options.at.empty() && !replay_options.walk) {
+    return verdict(replay_options, replay(nullptr), opened->is_intact);
+  }
   Output out;
   sim::timeline::Timeline timeline;
-  const Finished run = replay(&timeline);
-  if (timeline.events() == 0) return refuse(wanted.file + " has no inputs");
+  const CompletedRun run = replay(&timeline);
+  if (timeline.events() == 0) return fail_with(replay_options.file + " has no inputs");
   Exit exit = run.result.violation ? Exit::diverged : Exit::pass;
-  if (run.result.violation) complain(run.result.violation->sentence);
-  return out.finish(show_moments(timeline, wanted, out, exit) ? exit : Exit::nondeterminism);
+  if (run.result.violation) print_error(run.result.violation->sentence);
+  return out.finish(
+      show_selected_events(timeline, replay_options, out, exit) ? exit : Exit::nondeterminism);
 }
 
 }  // namespace snowflk::host::cli

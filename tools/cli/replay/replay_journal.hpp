@@ -11,6 +11,6 @@ namespace snowflk::host::cli {
 bool is_journal(const std::string& file);
 
 /// Feeds the recorded inputs to a node, and compares its effects with the recorded ones.
-Exit replay_journal(const Target& target, const ReplayArguments& wanted);
+Exit replay_journal(const Target& target, const ReplayArguments& replay_options);
 
 }  // namespace snowflk::host::cli

@@ -11,7 +11,7 @@
 #include "sim/host/base/status_line.hpp"
 #include "sim/host/base/stop_signals.hpp"
 #include "sim/host/base/summary.hpp"
-#include "sim/host/run/failed_run.hpp"
+#include "sim/host/run/loaded_run.hpp"
 #include "sim/world/state.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/replay/bisect_side.hpp"
@@ -19,16 +19,16 @@
 namespace snowflk::host::cli {
 namespace {
 
-using sim::chain::Compared;
+using sim::chain::CompareMode;
 using sim::chain::Difference;
-using sim::chain::Parting;
+using sim::chain::Divergence;
 using sim::chain::Window;
 
 // Nondeterminism may not appear in every pair of runs. If it appears in half of them, 16 pairs miss
-// it once in 65,536 cases. Each attempt of look_closer() needs it to appear twice, so 32 attempts
+// it once in 65,536 cases. Each attempt of narrow_down() needs it to appear twice, so 32 attempts
 // all fail about once in 10,000 cases.
 constexpr int kPairsMax = 16;
-constexpr int kLooksMax = 32;
+constexpr int kNarrowAttemptsMax = 32;
 
 struct BisectArguments {
   std::string a;
@@ -38,9 +38,9 @@ struct BisectArguments {
   bool json = false;
 };
 
-struct Finding {
+struct BisectResult {
   u64 events = 0;  // of A, as far as it was recorded
-  std::optional<Parting> parting;
+  std::optional<Divergence> parting;
   std::optional<Difference> difference;
   std::string note;  // why the finding is not more exact
 };
@@ -52,16 +52,16 @@ class Bisection {
     std::vector<std::string> options = target.node_arguments;
     if (!arguments.seed.empty()) options.insert(options.end(), {"--seed", arguments.seed});
     const auto poll = [this] { return goes_on(); };
-    const std::string binary_b = arguments.with.empty() ? Side::kThisBuild : arguments.with;
+    const std::string binary_b = arguments.with.empty() ? BisectSide::kThisBuild : arguments.with;
     const std::string file_b = arguments.b.empty() ? arguments.a : arguments.b;
-    a_ = {Side::kThisBuild, arguments.a, options, scratch.file("a"), false, poll};
+    a_ = {BisectSide::kThisBuild, arguments.a, options, scratch.file("a"), false, poll};
     b_ = {binary_b, file_b, options, scratch.file("b"), true, poll};
   }
 
-  OrExit<Finding> find() {
+  OrExit<BisectResult> find() {
     auto finding = search();
-    if (finding && finding->difference && is_lacking(*finding->difference)) {
-      compared_ = Compared::effects;
+    if (finding && finding->difference && is_field_of_one_build(*finding->difference)) {
+      compared_ = CompareMode::effects;
       finding = search();
       if (finding && finding->note.empty()) {
         finding->note =
@@ -77,72 +77,74 @@ class Bisection {
     return !StopSignals::asked();
   }
 
-  OrExit<Finding> search() { return arguments_->b.empty() ? in_two_runs() : in_two_files(); }
+  OrExit<BisectResult> search() {
+    return arguments_->b.empty() ? compare_reruns() : compare_files();
+  }
 
   /// Whether the difference is a part of the state that only one of two builds has.
-  [[nodiscard]] bool is_lacking(const Difference& difference) const {
+  [[nodiscard]] bool is_field_of_one_build(const Difference& difference) const {
     return !arguments_->with.empty() && difference.state_only &&
            difference.a.empty() != difference.b.empty();
   }
 
   /// Runs A in two processes and compares them, retrying until they diverge.
-  OrExit<Finding> in_two_runs() {
+  OrExit<BisectResult> compare_reruns() {
     // Checks the file first, so that a mistake is reported once and not by both processes.
-    const auto named = load_failed_run(*target_, a_.file, arguments_->seed);
+    const auto named = load_run(*target_, a_.file, arguments_->seed);
     if (!named) return std::unexpected(named.error());
-    Finding finding;
+    BisectResult finding;
     for (int pair = 0; pair < kPairsMax && !finding.parting; ++pair) {
       stage_ = fmt::format("pair {} of {}", pair + 1, kPairsMax);
       const auto both = run_both("");
       if (!both) return std::unexpected(both.error());
       const auto& [a, b] = *both;
       if (const auto why = not_comparable(a.recording, b.recording)) {
-        return std::unexpected(refuse(*why));
+        return std::unexpected(fail_with(*why));
       }
       finding.events = events_of(a.recording);
-      finding.parting = parting_of(a.recording, b.recording, compared_);
+      finding.parting = find_divergence(a.recording, b.recording, compared_);
       if (!a.recording.ending && !b.recording.ending) {
-        auto in_all = in_all_events();
+        auto in_all = compare_all_events();
         if (!in_all || in_all->parting) return in_all;
         finding = *std::move(in_all);
       }
     }
-    return look_closer(finding);
+    return narrow_down(finding);
   }
 
   /// For runs that end in an assertion. Their last checkpoint may be long before it, so this
   /// compares every event.
-  OrExit<Finding> in_all_events() const {
+  OrExit<BisectResult> compare_all_events() const {
     const auto both = run_both(fmt::format("1..{}", UINT64_MAX));
     if (!both) return std::unexpected(both.error());
     const auto& [a, b] = *both;
-    Finding finding;
+    BisectResult finding;
     finding.events = count_events(a.recording);
     finding.note = fmt::format("an assertion ends both runs: A after event {}, B after event {}",
                                finding.events, count_events(b.recording));
     finding.difference = difference_of(a.recording, b.recording, compared_);
     if (finding.difference) {
       const u64 event = finding.difference->event;
-      finding.parting = Parting{.window = {.first = event, .last = event}, .effects = true};
+      finding.parting = Divergence{.window = {.first = event, .last = event}, .effects = true};
     }
     return finding;
   }
 
-  OrExit<Finding> in_two_files() {
+  OrExit<BisectResult> compare_files() {
     const auto a = read_side(a_.file);
     if (!a) return std::unexpected(a.error());
     const auto b = read_side(b_.file);
     if (!b) return std::unexpected(b.error());
     if (const auto why = not_comparable(a->recording, b->recording)) {
-      return std::unexpected(refuse(*why));
+      return std::unexpected(fail_with(*why));
     }
-    Finding finding;
+    BisectResult finding;
     finding.events = events_of(a->recording);
     if (a->recording.is_chain) {
-      finding.parting = parting_of(a->recording, b->recording, compared_);
+      finding.parting = find_divergence(a->recording, b->recording, compared_);
     } else if (const auto difference = difference_of(a->recording, b->recording, compared_)) {
-      finding.parting = Parting{.window = {.first = difference->event, .last = difference->event},
-                                .effects = true};
+      finding.parting = Divergence{
+          .window = {.first = difference->event, .last = difference->event}, .effects = true};
       finding.difference = difference;
       // The digest covers more than a trace holds, so an unequal digest needs a closer look.
       if (difference->field != "d") return finding;
@@ -154,23 +156,23 @@ class Bisection {
                       b->recording.identity.build);
       return finding;
     }
-    return look_closer(finding);
+    return narrow_down(finding);
   }
 
   /// Narrows down a divergence in three stages: the events between the differing checkpoints, then
   /// a few events with a state digest after each, then the individual state fields. Moves the
   /// window if a rerun diverges earlier. After a signal, returns the partial result.
-  OrExit<Finding> look_closer(Finding finding) {
-    const auto result = looked_closer(finding);
+  OrExit<BisectResult> narrow_down(BisectResult finding) {
+    const auto result = try_narrow_down(finding);
     if (result || result.error() != Exit::unfinished) return result;
     finding.note = "stopped: by a signal";
     return finding;
   }
 
-  OrExit<Finding> looked_closer(Finding& finding) {
+  OrExit<BisectResult> try_narrow_down(BisectResult& finding) {
     if (!finding.parting) return finding;
-    for (int look = 0; look < kLooksMax; ++look) {
-      stage_ = fmt::format("attempt {} of {}", look + 1, kLooksMax);
+    for (int look = 0; look < kNarrowAttemptsMax; ++look) {
+      stage_ = fmt::format("attempt {} of {}", look + 1, kNarrowAttemptsMax);
       Window& window = finding.parting->window;
       const auto wide = difference_in(window);
       if (!wide) return std::unexpected(wide.error());
@@ -185,10 +187,12 @@ class Bisection {
         continue;
       }
       finding.difference = *close;
-      if (!finding.difference->state_only || name_part(*finding.difference)) return finding;
+      if (!finding.difference->state_only || find_differing_field(*finding.difference)) {
+        return finding;
+      }
     }
     if (!finding.difference) {
-      finding.note = fmt::format("{} more runs did not differ there", kLooksMax);
+      finding.note = fmt::format("{} more runs did not differ there", kNarrowAttemptsMax);
     }
     return finding;
   }
@@ -204,7 +208,7 @@ class Bisection {
     const auto both = run_both(fmt::format("{}..{}", window.first, window.last));
     if (!both) return std::unexpected(both.error());
     const auto& [a, b] = *both;
-    const auto parting = parting_of(a.recording, b.recording, compared_);
+    const auto parting = find_divergence(a.recording, b.recording, compared_);
     if (parting && parting->window.last < window.first) {
       window = parting->window;
       return std::nullopt;
@@ -212,7 +216,7 @@ class Bisection {
     return difference_of(a.recording, b.recording, compared_);
   }
 
-  OrExit<std::pair<Read, Read>> run_both(const std::string& window) const {
+  OrExit<std::pair<ParsedRunFile, ParsedRunFile>> run_both(const std::string& window) const {
     auto a = a_.chain(window);
     if (!a) return std::unexpected(a.error());
     auto b = b_.chain(window);
@@ -221,7 +225,7 @@ class Bisection {
   }
 
   /// Sets the part of the state that differs. Returns false if none differs this time.
-  bool name_part(Difference& difference) const {
+  bool find_differing_field(Difference& difference) const {
     const auto a = a_.state(difference.event);
     const auto b = b_.state(difference.event);
     if (!a || !b) return false;
@@ -233,20 +237,20 @@ class Bisection {
     return true;
   }
 
-  static u64 events_of(const sim::chain::Recording& recording) {
+  static u64 events_of(const sim::chain::RunFile& recording) {
     return recording.ending ? recording.ending->events : 0;
   }
 
   const Target* target_;
   const BisectArguments* arguments_;
-  Side a_;
-  Side b_;
-  Compared compared_ = Compared::effects_and_state;
+  BisectSide a_;
+  BisectSide b_;
+  CompareMode compared_ = CompareMode::effects_and_state;
   StatusLine status_;
   std::string stage_;  // for the status line
 };
 
-std::string describe_finding(const Target& target, const Finding& finding, bool as_json) {
+std::string describe_finding(const Target& target, const BisectResult& finding, bool as_json) {
   std::string text = finding.note.empty() ? "" : finding.note + '\n';
   Summary line;
   line.text("verdict", finding.parting ? "different" : "equal");
@@ -276,7 +280,9 @@ Exit run(const Target& target, const BisectArguments& arguments) {
   if (!scratch.make()) return Exit::environment;
   const auto finding = Bisection{target, arguments, scratch}.find();
   if (!finding) {
-    if (finding.error() == Exit::unfinished) complain("stopped: by a signal, without a difference");
+    if (finding.error() == Exit::unfinished) {
+      print_error("stopped: by a signal, without a difference");
+    }
     return finding.error();
   }
   return print_result(describe_finding(target, *finding, arguments.json),

@@ -15,7 +15,7 @@
 #include "sim/host/run/run_files.hpp"
 #include "sim/host/run/run_seed.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/overwriting.hpp"
+#include "tools/cli/base/path_conflict.hpp"
 #include "tools/cli/replay/event_finder.hpp"
 #include "tools/cli/replay/replay_at.hpp"
 #include "tools/cli/replay/replay_journal.hpp"
@@ -23,13 +23,13 @@
 namespace snowflk::host::cli {
 namespace {
 
-using sim::trace_file::Ending;
+using sim::trace_file::TraceFooter;
 using RunIdentity = sim::trace_file::Identity;
 
 /// Compares the events of a run with the lines of a trace.
-class Comparer final : public sim::scenario::Watcher {
+class TraceComparer final : public sim::scenario::Watcher {
  public:
-  explicit Comparer(std::string_view events) : rest_(events) {}
+  explicit TraceComparer(std::string_view events) : rest_(events) {}
 
   void event(const sim::World& world, const sim::StepRecord& record) override {
     if (!difference_.empty()) return;
@@ -61,7 +61,7 @@ class Comparer final : public sim::scenario::Watcher {
   std::string difference_;
 };
 
-std::string note_on_identity(const Target& target, const RunIdentity& identity) {
+std::string build_mismatch_note(const Target& target, const RunIdentity& identity) {
   if (identity.build == program_id(target)) return {};
   return fmt::format("recorded by build {}, replayed by build {}", identity.build,
                      program_id(target));
@@ -69,15 +69,15 @@ std::string note_on_identity(const Target& target, const RunIdentity& identity) 
 
 /// Compares the first line with the one that this build writes for the same run. Returns why they
 /// differ, or nothing.
-std::optional<std::string> wrong_header(const Loaded& loaded, const RunIdentity& identity,
-                                        std::string_view line) {
+std::optional<std::string> header_mismatch(const LoadedScenario& loaded,
+                                           const RunIdentity& identity, std::string_view line) {
   std::string expected;
   sim::trace_file::append_header(expected, identity,
                                  sim::scenario::run_options(loaded.scenario, identity.seed));
   expected.pop_back();
   if (line == expected) return std::nullopt;
   if (identity.build != program_id(loaded.target)) {  // That build may have had fewer options.
-    return not_comparable(*sim::chain::read_recording(line), *sim::chain::read_recording(expected));
+    return not_comparable(*sim::chain::parse_run_file(line), *sim::chain::parse_run_file(expected));
   }
   std::size_t at = 0;
   while (at < line.size() && at < expected.size() && line[at] == expected[at]) at += 1;
@@ -88,16 +88,16 @@ std::optional<std::string> wrong_header(const Loaded& loaded, const RunIdentity&
 }
 
 /// Whether the run ended as recorded. Another build may describe a failure in other words.
-bool ended_alike(const Target& target, const RunIdentity& identity, Ending recorded,
-                 const Finished& run) {
-  const Ending ending = ending_of(run);
+bool has_same_outcome(const Target& target, const RunIdentity& identity, TraceFooter recorded,
+                      const CompletedRun& run) {
+  const TraceFooter ending = ending_of(run);
   if (identity.build != program_id(target)) recorded.sentence = ending.sentence;
   return recorded == ending;
 }
 
 /// Prints that a replay differs from its recording.
 Exit diverged(const Target& target, const RunIdentity& identity, const std::string& why) {
-  const std::string note = note_on_identity(target, identity);
+  const std::string note = build_mismatch_note(target, identity);
   std::string text = why + '\n';
   if (!note.empty()) {
     text = fmt::format(
@@ -114,48 +114,51 @@ Exit diverged(const Target& target, const RunIdentity& identity, const std::stri
 }
 
 /// Prints the result of a replay. `difference` is empty if it went as recorded.
-Exit report_replay(const Loaded& loaded, const RunIdentity& identity, const Finished& run,
-                   const std::string& difference, bool json) {
+Exit report_replay(const LoadedScenario& loaded, const RunIdentity& identity,
+                   const CompletedRun& run, const std::string& difference, bool json) {
   if (!difference.empty()) return diverged(loaded.target, identity, difference);
-  if (const auto note = note_on_identity(loaded.target, identity); !note.empty()) complain(note);
+  if (const auto note = build_mismatch_note(loaded.target, identity); !note.empty()) {
+    print_error(note);
+  }
   Output out;
-  return conclude(loaded, run, json, out);
+  return report_single_run(loaded, run, json, out);
 }
 
 /// How the run that `comparer` has watched differs from the trace; empty if it does not.
 std::string trace_difference(const Target& target, const RunIdentity& identity,
-                             const Comparer& comparer, const Finished& run) {
+                             const TraceComparer& comparer, const CompletedRun& run) {
   if (!comparer.difference().empty()) return comparer.difference();
   std::string_view rest = comparer.rest();
   const std::string_view last = take_line(rest);
-  const auto ending = sim::trace_file::parse_ending(last);
+  const auto ending = sim::trace_file::parse_footer(last);
   if (!ending && !last.empty()) {
     return "the run ended, but the next recorded event is " + sim::trace_file::describe_event(last);
   }
-  if (!ending) complain("the trace has no footer; all its events are equal");
-  if (!ending || ended_alike(target, identity, *ending, run)) return {};
+  if (!ending) print_error("the trace has no footer; all its events are equal");
+  if (!ending || has_same_outcome(target, identity, *ending, run)) return {};
   return fmt::format("all events are equal, but the recorded outcome is verdict={} digest={}",
                      ending->verdict, ending->digest);
 }
 
 /// Repeats the run of a chain file and compares the digests, because it has no events.
 Exit replay_chain(const Target& target, const std::string& file, std::string_view text, bool json) {
-  const auto recorded = sim::chain::read_recording(text);
-  if (!recorded) return refuse(fmt::format("{}: {}", file, recorded.error()));
+  const auto recorded = sim::chain::parse_run_file(text);
+  if (!recorded) return fail_with(fmt::format("{}: {}", file, recorded.error()));
   const RunIdentity& identity = recorded->identity;
   const auto loaded = load_recorded(target, file, identity);
   if (!loaded) return loaded.error();
 
   std::string again = std::string{recorded->header} + "\n";
   sim::chain::Writer writer{again};
-  const Finished run = run_shown(*loaded, identity.seed, &writer);
-  using enum sim::chain::Compared;
+  const CompletedRun run = run_with_crash_guard(*loaded, identity.seed, &writer);
+  using enum sim::chain::CompareMode;
   const auto compared = identity.build == program_id(target) ? effects_and_state : effects;
   std::string why;
-  if (const auto parting = parting_of(*recorded, *sim::chain::read_recording(again), compared)) {
+  if (const auto parting =
+          find_divergence(*recorded, *sim::chain::parse_run_file(again), compared)) {
     why = fmt::format("equal before event {}, not after event {}: {} sim bisect names the event",
                       parting->window.first, parting->window.last, program_name());
-  } else if (recorded->ending && !ended_alike(target, identity, *recorded->ending, run)) {
+  } else if (recorded->ending && !has_same_outcome(target, identity, *recorded->ending, run)) {
     why = "all digests are equal, but the recorded outcome is verdict=" + recorded->ending->verdict;
   }
   return report_replay(*loaded, identity, run, why, json);
@@ -163,7 +166,7 @@ Exit replay_chain(const Target& target, const std::string& file, std::string_vie
 
 Exit replay(const Target& target, const std::string& file, bool json) {
   const auto text = read_file_or_bundled(target, file);
-  if (!text) return refuse(text.error());
+  if (!text) return fail_with(text.error());
   std::string_view rest = *text;
   const std::string_view header = take_line(rest);
   if (sim::trace_file::parse_header(header, sim::chain::kSchema)) {
@@ -171,77 +174,86 @@ Exit replay(const Target& target, const std::string& file, bool json) {
   }
   const auto identity = sim::trace_file::parse_header(header);
   if (!identity) {
-    return refuse(
+    return fail_with(
         fmt::format("{}: {}: expected a trace or a chain file; a scenario needs --at, "
                     "--walk or --chain, or sim run",
                     file, identity.error()));
   }
   const auto loaded = load_recorded(target, file, *identity);
   if (!loaded) return loaded.error();
-  if (const auto why = wrong_header(*loaded, *identity, header)) {
-    if (identity->build == program_id(target)) return refuse(fmt::format("{}: {}", file, *why));
+  if (const auto why = header_mismatch(*loaded, *identity, header)) {
+    if (identity->build == program_id(target)) return fail_with(fmt::format("{}: {}", file, *why));
     return diverged(target, *identity, *why);
   }
-  Comparer comparer{rest};
-  const Finished run = run_shown(*loaded, identity->seed, &comparer);
+  TraceComparer comparer{rest};
+  const CompletedRun run = run_with_crash_guard(*loaded, identity->seed, &comparer);
   const std::string difference = trace_difference(target, *identity, comparer, run);
   return report_replay(*loaded, *identity, run, difference, json);
 }
 
 /// Warns if `file` is a trace whose recorded outcome differs from that of `run`.
-void warn_of_another_run(const Target& target, const std::string& file, const Finished& run) {
+void warn_if_outcome_differs(const Target& target, const std::string& file,
+                             const CompletedRun& run) {
   const auto text = read_file(file);
   if (!text || text->size() < 2) return;
   std::string_view rest = *text;
   const auto identity = sim::trace_file::parse_header(take_line(rest));
   rest = std::string_view{*text}.substr(text->rfind('\n', text->size() - 2) + 1);
-  const auto ending = sim::trace_file::parse_ending(take_line(rest));
-  if (!identity || !ending || ended_alike(target, *identity, *ending, run)) return;
-  complain(
+  const auto ending = sim::trace_file::parse_footer(take_line(rest));
+  if (!identity || !ending || has_same_outcome(target, *identity, *ending, run)) return;
+  print_error(
       fmt::format("{}: the output shows a new run of its scenario and seed, which differs from the "
                   "recording of build {} (verdict={})",
                   file, identity->build, ending->verdict));
 }
 
 /// Writes the files of --chain and --page, and prints how the run ended.
-Exit write_files(const Target& target, const ReplayArguments& wanted) {
+Exit write_files(const Target& target, const ReplayArguments& replay_options) {
   std::optional<sim::chain::Window> events;
-  if (!wanted.window.empty()) {
-    const auto range = parse_seeds(wanted.window);
+  if (!replay_options.window.empty()) {
+    const auto range = parse_seeds(replay_options.window);
     if (!range || range->first == 0) {
-      return refuse(fmt::format("--window: expected events, as 4097..6144, found \"{}\"",
-                                wanted.window.substr(0, 40)));
+      return fail_with(fmt::format("--window: expected events, as 4097..6144, found \"{}\"",
+                                   replay_options.window.substr(0, 40)));
     }
     events = {.first = range->first, .last = range->last};
   }
-  const auto lost = overwriting({{"--chain", wanted.chain}, {"--page", wanted.page}}, wanted.file);
-  if (lost) return refuse(*lost);
-  const auto named = load_failed_run(target, wanted.file, wanted.seed);
+  const auto lost = find_path_conflict(
+      {{"--chain", replay_options.chain}, {"--page", replay_options.page}}, replay_options.file);
+  if (lost) return fail_with(*lost);
+  const auto named = load_run(target, replay_options.file, replay_options.seed);
   if (!named) return named.error();
   RunFiles files;
-  if (!wanted.chain.empty()) files.push_back(chain_file(wanted.chain, events));
-  if (!wanted.page.empty()) files.push_back(page_file(wanted.page));
-  Finished run;
+  if (!replay_options.chain.empty()) files.push_back(chain_file(replay_options.chain, events));
+  if (!replay_options.page.empty()) files.push_back(page_file(replay_options.page));
+  CompletedRun run;
   if (!run_into_files(named->loaded, named->seed, files, nullptr, run)) return Exit::environment;
-  warn_of_another_run(target, wanted.file, run);
+  warn_if_outcome_differs(target, replay_options.file, run);
   Output out;
-  return conclude(named->loaded, run, false, out);
+  return report_single_run(named->loaded, run, false, out);
 }
 
-Exit run(const Target& target, const ReplayArguments& wanted) {
-  if (is_journal(wanted.file)) {
-    if (wanted.seed.empty() && wanted.chain.empty()) return replay_journal(target, wanted);
-    return refuse("--seed and --chain are not for the journal of a real node");
+Exit run(const Target& target, const ReplayArguments& replay_options) {
+  if (is_journal(replay_options.file)) {
+    if (replay_options.seed.empty() && replay_options.chain.empty()) {
+      return replay_journal(target, replay_options);
+    }
+    return fail_with("--seed and --chain are not for the journal of a real node");
   }
-  if (!wanted.find.empty() || !wanted.at.empty() || wanted.walk) {
-    const auto named = load_failed_run(target, wanted.file, wanted.seed);
+  if (!replay_options.find.empty() || !replay_options.at.empty() || replay_options.walk) {
+    const auto named = load_run(target, replay_options.file, replay_options.seed);
     if (!named) return named.error();
-    if (wanted.find.empty()) return replay_at(*named, wanted);
-    return find_events(wanted.find, std::bind_front(run_shown, named->loaded, named->seed));
+    if (replay_options.find.empty()) return replay_at(*named, replay_options);
+    return find_events(replay_options.find,
+                       std::bind_front(run_with_crash_guard, named->loaded, named->seed));
   }
-  if (!wanted.chain.empty() || !wanted.page.empty()) return write_files(target, wanted);
-  if (wanted.seed.empty() && !wanted.state) return replay(target, wanted.file, wanted.json);
-  return refuse(
+  if (!replay_options.chain.empty() || !replay_options.page.empty()) {
+    return write_files(target, replay_options);
+  }
+  if (replay_options.seed.empty() && !replay_options.state) {
+    return replay(target, replay_options.file, replay_options.json);
+  }
+  return fail_with(
       "--seed and --state need --at EVENT, --walk, --find WORDS, --chain FILE or --page FILE");
 }
 

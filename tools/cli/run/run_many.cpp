@@ -76,7 +76,7 @@ void add_swarm_options(CLI::App& command, SwarmArguments& arguments) {
       ->check(CLI::Range(1U, sim::kGeneratorVersion));
 }
 
-OrExit<Loaded> swarm_of(const Target& target, const SwarmArguments& arguments) {
+OrExit<LoadedScenario> swarm_of(const Target& target, const SwarmArguments& arguments) {
   const sim::Mode requested = sim::mode_named(arguments.mode);
   const sim::Mode mode = target.swarm_mode(requested);
   if (requested != mode && requested != sim::Mode::swarm) {
@@ -92,7 +92,7 @@ OrExit<Loaded> swarm_of(const Target& target, const SwarmArguments& arguments) {
                      name_of(mode));
 }
 
-OrExit<u32> twice_ppm_of(const std::string& text) {
+OrExit<u32> parse_rerun_ppm(const std::string& text) {
   const auto ratio = sim::scenario::parse_ratio(text);
   if (!ratio || 1'000'000 % ratio->denominator != 0) {
     return usage_error(
@@ -108,9 +108,9 @@ struct SwarmCoverage {
   sim::scenario::FiredFaults fired{};
   sim::StateCounts reached;
   sim::OutcomeCounts outcomes;
-  sim::scenario::LedgerCounts ledger;
+  sim::scenario::FaultCoverageCounts ledger;
 
-  void add(const Loaded& loaded, const Finished& run) {
+  void add(const LoadedScenario& loaded, const CompletedRun& run) {
     for (const auto& [name, count] : run.result.reached) reached[name] += count;
     sim::scenario::add_fired(run.result.faults, fired);
     outcomes.add(outcomes_of(loaded, run));
@@ -118,8 +118,8 @@ struct SwarmCoverage {
   }
 };
 
-void print_seed(const Loaded& loaded, const Finished& run, const SeedsArguments& arguments,
-                SearchDriver& driver) {
+void print_seed(const LoadedScenario& loaded, const CompletedRun& run,
+                const SeedsArguments& arguments, SearchDriver& driver) {
   const bool is_brief = stdout_is_terminal() && !arguments.verbose && !arguments.json;
   if ((arguments.quiet || is_brief) && exit_of(run) == Exit::pass) return;
   if (stdout_is_terminal()) driver.clear_status();
@@ -130,7 +130,7 @@ void print_seed(const Loaded& loaded, const Finished& run, const SeedsArguments&
 }
 
 /// Prints which faults never occurred in which phases.
-void report_ledger(const sim::scenario::LedgerCounts& counts, Output& out) {
+void report_fault_coverage(const sim::scenario::FaultCoverageCounts& counts, Output& out) {
   const std::vector<std::string> never = never_hit(counts);
   for (const std::string& pair : never) out.line("never hit: " + pair);
   const std::size_t pairs = sim::scenario::expected_pairs();
@@ -140,16 +140,17 @@ void report_ledger(const sim::scenario::LedgerCounts& counts, Output& out) {
 
 }  // namespace
 
-Exit run_many(const Loaded& loaded, const sim::SeedRange& seeds, const SeedsArguments& arguments) {
-  const auto twice = twice_ppm_of(arguments.twice);
+Exit run_many(const LoadedScenario& loaded, const sim::SeedRange& seeds,
+              const SeedsArguments& arguments) {
+  const auto twice = parse_rerun_ppm(arguments.twice);
   if (!twice) return twice.error();
   const auto budget = parse_budget(arguments.budget);
   if (!budget) return budget.error();
-  const bool keeps_ledger = !arguments.ledger.empty();
-  const std::string hidden = loaded.target.unsupported(sim::Inspection::fault_coverage);
-  if (keeps_ledger && !hidden.empty()) return refuse(hidden);
-  if (const int error = keeps_ledger ? check_writable(arguments.ledger) : 0; error != 0) {
-    return refuse(io_problem(arguments.ledger, error));
+  const bool records_fault_coverage = !arguments.ledger.empty();
+  const std::string unsupported_reason = loaded.target.unsupported(sim::Inspection::fault_coverage);
+  if (records_fault_coverage && !unsupported_reason.empty()) return fail_with(unsupported_reason);
+  if (const int error = records_fault_coverage ? check_writable(arguments.ledger) : 0; error != 0) {
+    return fail_with(make_io_error(arguments.ledger, error));
   }
 
   SearchDriver driver{kSwarmPolicy,
@@ -159,25 +160,26 @@ Exit run_many(const Loaded& loaded, const sim::SeedRange& seeds, const SeedsArgu
                        .json = arguments.json}};
   Output& out = driver.out();
   SwarmCoverage coverage;
-  driver.run_seeds(seeds, *twice, seed_runner(loaded, keeps_ledger), [&](Finished& run) {
-    coverage.add(loaded, run);
-    driver.save_trace(loaded, run);
-    log_if_failed(loaded, run);
-    print_seed(loaded, run, arguments, driver);
-    return !out.reader_left() && !out.failed();
-  });
+  driver.run_seeds(seeds, *twice, seed_runner(loaded, records_fault_coverage),
+                   [&](CompletedRun& run) {
+                     coverage.add(loaded, run);
+                     driver.save_trace(loaded, run);
+                     log_if_failed(loaded, run);
+                     print_seed(loaded, run, arguments, driver);
+                     return !out.pipe_closed() && !out.failed();
+                   });
   if (driver.failed_to_start()) return out.finish(Exit::environment);
 
-  if (keeps_ledger) {
+  if (records_fault_coverage) {
     const std::string json = ledger_json(coverage.ledger, driver.summary().runs());
     if (!save_file(arguments.ledger, json)) return Exit::environment;
-    report_ledger(coverage.ledger, out);
+    report_fault_coverage(coverage.ledger, out);
   }
   if (!arguments.json && loaded.scenario.swarm) {
     print_answers(loaded.target, driver.summary().answers, out);
     out.write(reached_lines(loaded.target, coverage.reached));
     if (arguments.report) {
-      out.write(sim::story::wrapped("came: " + sim::scenario::phrase_fired(coverage.fired)));
+      out.write(sim::story::wrapped("came: " + sim::scenario::format_fault_counts(coverage.fired)));
       out.write(coverage.outcomes.table());
     } else if (!arguments.quiet) {
       out.line(coverage.outcomes.summary() + " (see sim swarm --report)");

@@ -41,12 +41,13 @@ struct SwarmArguments {
 };
 void add_swarm_options(CLI::App& command, SwarmArguments& arguments);
 /// Builds the swarm scenario, or prints a usage error.
-OrExit<Loaded> swarm_of(const Target& target, const SwarmArguments& arguments);
+OrExit<LoadedScenario> swarm_of(const Target& target, const SwarmArguments& arguments);
 
 /// Parses --twice into parts per million, or prints a usage error.
-OrExit<u32> twice_ppm_of(const std::string& text);
+OrExit<u32> parse_rerun_ppm(const std::string& text);
 
 /// Runs all seeds, and prints their results and a summary.
-Exit run_many(const Loaded& loaded, const sim::SeedRange& seeds, const SeedsArguments& arguments);
+Exit run_many(const LoadedScenario& loaded, const sim::SeedRange& seeds,
+              const SeedsArguments& arguments);
 
 }  // namespace snowflk::host::cli

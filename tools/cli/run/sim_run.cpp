@@ -20,14 +20,14 @@
 #include "sim/story/story.hpp"
 #include "snowflk/protocol.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/overwriting.hpp"
+#include "tools/cli/base/path_conflict.hpp"
 #include "tools/cli/run/run_many.hpp"
 
 namespace snowflk::host::cli {
 namespace {
 
 /// If clients have more operations than this, the story only counts them.
-constexpr u32 kOperationsToldMax = 40;
+constexpr u32 kOperationsPrintedMax = 40;
 
 struct SimRunArguments : SeedsArguments {
   std::string scenario;
@@ -67,9 +67,9 @@ bool wants_files(const SimRunArguments& arguments) {
 // ---- The story --------------------------------------------------------------------------------
 
 /// Prints the story, a readable event log, as the run proceeds.
-class StoryTeller final : public sim::scenario::Watcher {
+class StoryPrinter final : public sim::scenario::Watcher {
  public:
-  StoryTeller(const sim::story::Style& style, Output& out) : story_(style, text_), out_(&out) {
+  StoryPrinter(const sim::story::Style& style, Output& out) : story_(style, text_), out_(&out) {
     story_.head();
   }
   void event(const sim::World& world, const sim::StepRecord& record) override {
@@ -83,19 +83,19 @@ class StoryTeller final : public sim::scenario::Watcher {
   void say(const sim::World& world, std::string_view text) override {
     story_.say(world.now(), text);
     print();
-    if (text == sim::scenario::kWritesAgain) holds_back_ = true;
+    if (text == sim::scenario::kWritesAgain) buffers_output_ = true;
   }
   /// Prints the rest. If the cluster never converged, omits the buffered retries of the final
   /// write.
-  void finish(const Finished& run) {
+  void finish(const CompletedRun& run) {
     story_.finish();
-    if (std::exchange(holds_back_, false) && property_of(run) == "convergence") text_.clear();
+    if (std::exchange(buffers_output_, false) && property_of(run) == "convergence") text_.clear();
     print();
   }
 
  private:
   void print() {
-    if (text_.empty() || holds_back_) return;
+    if (text_.empty() || buffers_output_) return;
     out_->write(text_);
     text_.clear();
     // Flush periodically, so that a long or interrupted run still shows its output.
@@ -109,17 +109,17 @@ class StoryTeller final : public sim::scenario::Watcher {
   std::string text_;
   sim::story::Story story_;
   Output* out_;
-  bool holds_back_ = false;
+  bool buffers_output_ = false;
   std::chrono::steady_clock::time_point flushed_ = std::chrono::steady_clock::now();
 };
 
-sim::story::Style style_of(const Loaded& loaded, u64 seed) {
+sim::story::Style style_of(const LoadedScenario& loaded, u64 seed) {
   const auto options = sim::scenario::run_options(loaded.scenario, seed);
   return sim::story::Style{.colour = colour_wanted(),
-                           .every_operation = options.workload.operations <= kOperationsToldMax};
+                           .every_operation = options.workload.operations <= kOperationsPrintedMax};
 }
 
-void print_title(const Loaded& loaded, u64 seed, Output& out) {
+void print_title(const LoadedScenario& loaded, u64 seed, Output& out) {
   const sim::WorldOptions options = sim::scenario::run_options(loaded.scenario, seed);
   out.write(fmt::format("scenario={} hash={:016x} seed={} build={} generator={}", loaded.name,
                         loaded.scenario.hash, seed, build_id(), loaded.scenario.generator));
@@ -128,7 +128,7 @@ void print_title(const Loaded& loaded, u64 seed, Output& out) {
                : fmt::format(" release={}", release_of(options.node)));
   out.write(sim::story::wrapped(loaded.scenario.story));
   if (loaded.scenario.swarm) {
-    out.write(sim::story::wrapped("drawn: " + sim::scenario::phrase_drawn(options)));
+    out.write(sim::story::wrapped("drawn: " + sim::scenario::format_generated_options(options)));
   }
   out.line("");
 }
@@ -137,8 +137,8 @@ void print_title(const Loaded& loaded, u64 seed, Output& out) {
 
 /// Runs `seed` with all the files that were asked for. A run that fails leaves a trace in any case.
 /// Returns false, after printing why, if a file could not be written.
-bool run_watched(const Loaded& loaded, u64 seed, const SimRunArguments& arguments,
-                 sim::scenario::Watcher* story, Finished& run) {
+bool run_with_outputs(const LoadedScenario& loaded, u64 seed, const SimRunArguments& arguments,
+                      sim::scenario::Watcher* story, CompletedRun& run) {
   RunFiles files;
   for (const RunFileOption& option : kRunFileOptions) {
     const std::string& path = arguments.files.at(option.name);
@@ -155,7 +155,7 @@ bool run_watched(const Loaded& loaded, u64 seed, const SimRunArguments& argument
   return true;
 }
 
-Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
+Exit run_one(const LoadedScenario& loaded, u64 seed, const SimRunArguments& arguments) {
   const bool wants_tla = !arguments.files.at("--tla").empty();
   const auto changes = [](const sim::scenario::Step& step) {
     return step.verb == sim::scenario::Verb::change;
@@ -164,42 +164,44 @@ Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
                     std::ranges::any_of(loaded.scenario.script, changes) ||
                     std::ranges::any_of(loaded.scenario.start,
                                         [](const auto& log) { return !log.members.empty(); }))) {
-    return refuse(
+    return fail_with(
         "--tla: the members of this world may change, and the TLA+ specification has a fixed set "
         "of servers");
   }
-  const std::string hidden = loaded.target.unsupported(sim::Inspection::tla_export);
-  if (wants_tla && !hidden.empty()) return refuse(hidden);
+  const std::string unsupported_reason = loaded.target.unsupported(sim::Inspection::tla_export);
+  if (wants_tla && !unsupported_reason.empty()) return fail_with(unsupported_reason);
   const auto has_entries = [](const auto& log) { return !log.entry_terms.empty(); };
   if (!arguments.files.at("--history").empty() &&
       std::ranges::any_of(loaded.scenario.start, has_entries)) {
-    complain("--history: the file lacks the writes of \"start\", so sim check may need --initial");
+    print_error(
+        "--history: the file lacks the writes of \"start\", so sim check may need --initial");
   }
   // In a process of its own, so that a crash becomes a JSON object too.
   if (arguments.json && !wants_files(arguments)) {
     return run_many(loaded, sim::SeedRange{.first = seed, .last = seed}, arguments);
   }
   Output out;
-  Finished run;
+  CompletedRun run;
   if (arguments.json) {
-    if (!run_watched(loaded, seed, arguments, nullptr, run)) return Exit::environment;
-    return conclude(loaded, run, true, out);
+    if (!run_with_outputs(loaded, seed, arguments, nullptr, run)) return Exit::environment;
+    return report_single_run(loaded, run, true, out);
   }
   if (arguments.legend) out.line(sim::story::legend());
   print_title(loaded, seed, out);
-  StoryTeller teller{style_of(loaded, seed), out};
+  StoryPrinter printer{style_of(loaded, seed), out};
   const CurrentStory story_so_far{&out};
-  if (!run_watched(loaded, seed, arguments, &teller, run)) return Exit::environment;
-  teller.finish(run);
+  if (!run_with_outputs(loaded, seed, arguments, &printer, run)) return Exit::environment;
+  printer.finish(run);
   out.line("");
   if (loaded.scenario.swarm) {
-    out.write(sim::story::wrapped("came: " + sim::scenario::phrase_fired(run.result.faults)));
+    out.write(
+        sim::story::wrapped("came: " + sim::scenario::format_fault_counts(run.result.faults)));
   }
-  return conclude(loaded, run, false, out);
+  return report_single_run(loaded, run, false, out);
 }
 
 /// Validates the output file options. Returns an error message, or empty.
-std::string misplaced_file(const SimRunArguments& arguments) {
+std::string validate_output_files(const SimRunArguments& arguments) {
   std::vector<OutputFile> outputs;
   for (const auto& [name, make, help] : kRunFileOptions) {
     const std::string& path = arguments.files.at(name);
@@ -211,7 +213,7 @@ std::string misplaced_file(const SimRunArguments& arguments) {
     }
     outputs.push_back({.option = name, .path = path});
   }
-  return overwriting(outputs, arguments.scenario).value_or("");
+  return find_path_conflict(outputs, arguments.scenario).value_or("");
 }
 
 Exit run(const Target& target, const SimRunArguments& arguments) {
@@ -219,7 +221,7 @@ Exit run(const Target& target, const SimRunArguments& arguments) {
       with_scope(with_generator(load_scenario(target, arguments.scenario), arguments.generator),
                  arguments.scope);
   if (!loaded) return loaded.error();
-  if (const std::string why = misplaced_file(arguments); !why.empty()) return refuse(why);
+  if (const std::string why = validate_output_files(arguments); !why.empty()) return fail_with(why);
   if (const auto note = sim::scenario::needs_newer_form(loaded->scenario)) {
     warn(sim::scenario::describe(loaded->name, *note));
   }
@@ -228,7 +230,7 @@ Exit run(const Target& target, const SimRunArguments& arguments) {
     return seed ? run_one(*loaded, *seed, arguments) : seed.error();
   }
   const auto seeds = parse_seeds(arguments.seeds);
-  return seeds ? run_many(*loaded, *seeds, arguments) : refuse("--seeds: " + seeds.error());
+  return seeds ? run_many(*loaded, *seeds, arguments) : fail_with("--seeds: " + seeds.error());
 }
 
 }  // namespace

@@ -17,10 +17,11 @@ struct SimSwarmArguments : SeedsArguments {
 
 Exit run(const Target& target, const SimSwarmArguments& arguments) {
   const auto seeds = parse_seeds(arguments.seeds);
-  if (!seeds) return refuse("--seeds: " + seeds.error());
+  if (!seeds) return fail_with("--seeds: " + seeds.error());
   const auto budget = parse_budget(arguments.budget);
   if (!budget) return budget.error();
-  const auto loaded = fitted_swarm(swarm_of(target, arguments.swarm), arguments.scope, *budget);
+  const auto loaded =
+      with_scope_and_time_scale(swarm_of(target, arguments.swarm), arguments.scope, *budget);
   return loaded ? run_many(*loaded, *seeds, arguments) : loaded.error();
 }
 

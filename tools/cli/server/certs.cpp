@@ -8,12 +8,12 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "real/access/authority.hpp"
+#include "real/access/certificate_authority.hpp"
 #include "real/access/tls.hpp"
 #include "real/os/text.hpp"
 #include "sim/host/base/output.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/server/ask_node.hpp"
+#include "tools/cli/server/node_connection.hpp"
 
 namespace snowflk::host::cli {
 namespace {
@@ -55,11 +55,11 @@ real::Result<std::vector<CertificateRequest>> wanted_certificates(const CertsOpt
   }
   for (const std::string& text : options.nodes) {
     if (add_hosts(text, hosts)) continue;
-    return real::lasting_failure(
+    return real::permanent_failure(
         fmt::format("--node: expected N=HOST,... such as 4=10.0.0.4, found '{:.60}'", text));
   }
   if (!hosts.empty() && config.options.cluster.value == 0) {
-    return real::lasting_failure("a node's certificate names its cluster: give --cluster-id");
+    return real::permanent_failure("a node's certificate names its cluster: give --cluster-id");
   }
   std::vector<CertificateRequest> requests;
   for (const auto& [id, own] : hosts) {
@@ -77,26 +77,26 @@ real::Result<std::vector<CertificateRequest>> wanted_certificates(const CertsOpt
 void warn_if_unusable(const real::TlsFiles& files) {
   const auto context = real::TlsContext::load(files);
   const std::string why = context ? context->why_untrusted() : context.error().text;
-  if (!why.empty()) complain(fmt::format("warning: {} cannot be used: {}", files.cert, why));
+  if (!why.empty()) print_error(fmt::format("warning: {} cannot be used: {}", files.cert, why));
 }
 
 /// Issues or renews a certificate, or keeps the existing one. Returns a message that says which.
-real::Result<std::string> provide_certificate(CertificateRequest request,
-                                              const CertsOptions& options) {
-  const real::TlsFiles files = real::files_of_certificate(options.directory, request.name);
-  const auto old = real::issued_as(options.directory, request.name);
+real::Result<std::string> ensure_certificate(CertificateRequest request,
+                                             const CertsOptions& options) {
+  const real::TlsFiles files = real::certificate_paths(options.directory, request.name);
+  const auto old = real::read_certificate_request(options.directory, request.name);
   std::error_code unknown;
   if (!old && std::filesystem::exists(files.cert, unknown)) {
-    complain(
+    print_error(
         fmt::format("warning: {} cannot be read, so it is replaced without its hosts", files.cert));
   }
   if (old && !options.renews) {
-    const auto unfit = [&](const std::string& why) {
-      return real::lasting_failure(fmt::format("{} {}: --renew replaces it", files.cert, why));
+    const auto mismatch_error = [&](const std::string& why) {
+      return real::permanent_failure(fmt::format("{} {}: --renew replaces it", files.cert, why));
     };
-    if (old->peer != request.peer) return unfit("names " + real::text_of(old->peer));
+    if (old->peer != request.peer) return mismatch_error("names " + real::text_of(old->peer));
     for (const std::string& host : request.hosts) {
-      if (std::ranges::count(old->hosts, host) == 0) return unfit("does not name " + host);
+      if (std::ranges::count(old->hosts, host) == 0) return mismatch_error("does not name " + host);
     }
     warn_if_unusable(files);
     return fmt::format("kept {} as it is; --renew replaces it", files.cert);
@@ -111,21 +111,21 @@ real::Result<std::string> provide_certificate(CertificateRequest request,
 
 Exit make_certificates(const CertsOptions& options) {
   const auto requests = wanted_certificates(options);
-  if (!requests) return refuse(requests.error().text);
+  if (!requests) return fail_with(requests.error().text);
   if (requests->empty()) {
-    return refuse("no certificate was requested: give --config, --node or --client");
+    return fail_with("no certificate was requested: give --config, --node or --client");
   }
-  const auto is_new = real::make_authority(options.directory);
-  if (!is_new) return refuse_for(is_new.error());
+  const auto is_new = real::create_ca(options.directory);
+  if (!is_new) return report_failure(is_new.error());
   Output out;
-  const real::TlsFiles ca = real::files_of_certificate(options.directory, "ca");
+  const real::TlsFiles ca = real::certificate_paths(options.directory, "ca");
   if (*is_new) {
     out.line(
         fmt::format("made the certificate authority {}; keep {} off the nodes", ca.cert, ca.key));
   }
   for (const CertificateRequest& request : *requests) {
-    const auto done = provide_certificate(request, options);
-    if (!done) return out.finish(refuse_for(done.error()));
+    const auto done = ensure_certificate(request, options);
+    if (!done) return out.finish(report_failure(done.error()));
     out.line(*done);
   }
   return out.finish(Exit::pass);

@@ -8,8 +8,8 @@
 #include <nlohmann/json.hpp>
 
 #include "core/wire/frame.hpp"
-#include "real/peers/clock_notes.hpp"
-#include "real/peers/protection.hpp"
+#include "real/peers/clock_warnings.hpp"
+#include "real/peers/security_settings.hpp"
 
 namespace snowflk::host::cli {
 namespace {
@@ -28,14 +28,16 @@ bool is_among(const std::vector<NodeId>& ids, NodeId id) {
 /// A leader that runs an old release sends no status report, so fall back on its followers' view.
 NodeId leader_of(const ClusterView& view) {
   if (const Report* leader = view.leader()) return leader->id("id");
-  const NodeId named = view.best_informed().id("leader");
+  const NodeId named = view.most_up_to_date().id("leader");
   const u64 minor = view.of(named).number("minor");
   return minor != 0 && minor < wire::Report::kSince ? named : NodeId{};
 }
 
-std::string_view seat_of(const ClusterView& view, NodeId id) {
-  if (!is_among(view.members(), id)) return is_among(view.newcomers(), id) ? "newcomer" : "none";
-  const Report& known = view.best_informed();
+std::string_view membership_of(const ClusterView& view, NodeId id) {
+  if (!is_among(view.members(), id)) {
+    return is_among(view.joining_nodes(), id) ? "newcomer" : "none";
+  }
+  const Report& known = view.most_up_to_date();
   if (known.text("voters").empty()) return "member";
   const bool is_outgoing = known.lists("outgoing", id);
   if (!known.lists("voters", id)) return is_outgoing ? "leaving" : "learner";
@@ -79,33 +81,33 @@ std::string problem_of_member(const ClusterView& view, NodeId id) {
   if (!leader.nobody() && node.id("leader") != leader) return "it does not follow the leader";
   const bool lags = node.number("applied") < view.of(leader).number("commit");
   if (lags && view.of(leader).lists("slow", id)) return "it is far behind the leader";
-  const NodeId apart = missing_link(view, node);
-  if (apart.nobody()) return {};
+  const NodeId unreachable = missing_link(view, node);
+  if (unreachable.nobody()) return {};
   return fmt::format("it has no link to member {}. If one has moved, run member address",
-                     apart.value);
+                     unreachable.value);
 }
 
 /// Conditions that do not make the cluster unhealthy, such as security settings that differ during
 /// a rolling change.
 std::vector<std::string> warnings_in(const ClusterView& view) {
   std::vector<std::string> warnings;
-  const std::vector<Report> members = view.members_but({});
+  const std::vector<Report> members = view.members_except({});
   for (const Report& node : members) {
     const auto warn = [&](std::string_view what) {
       if (!what.empty()) warnings.push_back(fmt::format("member {}: {}", node.number("id"), what));
     };
-    warn(real::oddity_of(node, members));
+    warn(real::describe_security_mismatch(node, members));
     if (node.number("reload_failed") != 0) warn("its last reload has failed: see its log");
     warn(node.text("lease"));
-    warn(real::clock_note(node, members));
+    warn(real::clock_skew_warning(node, members));
   }
   return warnings;
 }
 
 /// Describes the problem of a connected non-member, if any. It does not affect cluster health.
-std::string note_of_other(const ClusterView& view, NodeId id) {
+std::string problem_of_non_member(const ClusterView& view, NodeId id) {
   const Report& node = view.of(id);
-  if (node.text("state") == "waiting" && id <= view.best_informed().id("highest")) {
+  if (node.text("state") == "waiting" && id <= view.most_up_to_date().id("highest")) {
     return "its id is too low for a joining node. Start it with --join on an empty directory";
   }
   return std::string{node.text("problem")};
@@ -130,11 +132,11 @@ StatusJson row_of(const ClusterView& view, NodeId id) {
   const auto text = [](std::string_view it) { return it.empty() ? StatusJson{} : StatusJson(it); };
   const bool is_member = is_among(view.members(), id);
   const bool has_state = !node.text("applied").empty();
-  const u64 commit = std::max(view.best_informed().number("commit"), node.number("applied"));
+  const u64 commit = std::max(view.most_up_to_date().number("commit"), node.number("applied"));
   const auto addresses = view.addresses_of(id);
   StatusJson row;
   row["node"] = id.value;
-  row["seat"] = seat_of(view, id);
+  row["seat"] = membership_of(view, id);
   row["role"] = role_of(view, id);
   for (const char* name : {"term", "commit", "applied"}) row[name] = number(name);
   row["lag"] = has_state && is_member ? StatusJson(commit - node.number("applied")) : StatusJson{};
@@ -143,7 +145,7 @@ StatusJson row_of(const ClusterView& view, NodeId id) {
   for (const char* name : {"type_version", "keys", "bytes"}) row[name] = number(name);
   row["digest"] = text(has_state ? fmt::format("{:016x}", node.number("digest")) : "");
   row["address"] = text(addresses ? real::addresses_of(*addresses) : "");
-  row["problem"] = text(is_member ? problem_of_member(view, id) : note_of_other(view, id));
+  row["problem"] = text(is_member ? problem_of_member(view, id) : problem_of_non_member(view, id));
   return row;
 }
 
@@ -184,7 +186,7 @@ std::vector<std::string> problems_of(const ClusterView& view) {
     return {fmt::format("node {} was removed, and its view is stale: ask a member", asked.value)};
   }
   if (leader_of(view).nobody()) problems.emplace_back("there is no leader");
-  if (!view.best_informed().text("outgoing").empty()) {
+  if (!view.most_up_to_date().text("outgoing").empty()) {
     problems.emplace_back("a membership change is in progress");
   }
   for (const NodeId id : view.members()) {
@@ -214,7 +216,7 @@ std::string status_as_text(const ClusterView& view) {
   std::string text = table_of(view, columns) + "\n";
   for (const std::string& warning : warnings_in(view)) text += "\nwarning: " + warning;
   for (const NodeId id : shown_nodes(view)) {
-    const std::string note = is_among(view.members(), id) ? "" : note_of_other(view, id);
+    const std::string note = is_among(view.members(), id) ? "" : problem_of_non_member(view, id);
     if (!note.empty()) text += fmt::format("\nnode {}: {}", id.value, note);
   }
   const std::vector<std::string> problems = problems_of(view);

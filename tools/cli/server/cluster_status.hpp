@@ -8,7 +8,7 @@
 
 namespace snowflk::host::cli {
 
-using real::ClusterContact;
+using real::AdminClient;
 using real::ClusterView;
 
 /// One message per problem. Empty if the cluster is healthy.

@@ -15,10 +15,12 @@ namespace {
 
 /// Whether the address may be reachable from other hosts. Does no DNS lookup, because the
 /// configuration may be meant for another machine.
-bool may_be_open(const real::Address& address) { return address.given() && !address.is_loopback(); }
+bool may_be_exposed(const real::Address& address) {
+  return address.given() && !address.is_loopback();
+}
 
 /// Fills in placeholders for the settings that a joining node would fetch from its cluster.
-real::Result<void> imagine_cluster(real::Config& config) {
+real::Result<void> fill_join_placeholders(real::Config& config) {
   if (auto prepared = real::prepare_to_join(config); !prepared) {
     return std::unexpected{prepared.error()};
   }
@@ -34,15 +36,15 @@ Exit check_config(const std::string& path) {
   real::Config config;
   real::Secrets secrets;
   auto checked = real::read_config_file(config, path);
-  if (checked && config.join.given()) checked = imagine_cluster(config);
+  if (checked && config.join.given()) checked = fill_join_placeholders(config);
   if (checked) checked = real::settle(config);
   if (checked) checked = secrets.read(config);
-  if (!checked) return refuse(checked.error().text);
-  const real::OpenPorts open{.clients = may_be_open(config.listen_clients),
-                             .peers = may_be_open(config.listen_peers),
-                             .metrics = may_be_open(config.listen_metrics)};
-  for (const std::string& warning : real::warnings_of(open, config, secrets.users)) {
-    complain("warning: " + warning);
+  if (!checked) return fail_with(checked.error().text);
+  const real::OpenPorts open{.clients = may_be_exposed(config.listen_clients),
+                             .peers = may_be_exposed(config.listen_peers),
+                             .metrics = may_be_exposed(config.listen_metrics)};
+  for (const std::string& warning : real::exposure_warnings(open, config, secrets.users)) {
+    print_error("warning: " + warning);
   }
   const std::string has = secrets.summary(config);
   return print_line(fmt::format("{} is valid{}{}", path, has.empty() ? "" : ": it has ", has));

@@ -21,25 +21,25 @@ namespace {
 
 namespace journal = sim::journal;
 
-std::vector<std::byte> head_of(const node::Options& options, bool begins_anew) {
+std::vector<std::byte> head_of(const node::Options& options, bool starts_at_boot) {
   std::vector<std::byte> head;
   journal::append_head({.build = std::string{build_id()},
                         .type = kv::service_of(options.type).description(),
                         .options = options,
-                        .begins_anew = begins_anew},
+                        .starts_at_boot = starts_at_boot},
                        head);
   return head;
 }
 
 /// Whether the file starts with the journal's magic bytes, or is empty or all zeros, as a journal
 /// can be after a power loss or log rotation. Fails with an errno value.
-std::expected<bool, int> has_form_of_journal(int fd) {
+std::expected<bool, int> looks_like_journal(int fd) {
   std::vector<std::byte> bytes(64U << 10);
   for (u64 at = 0;; at += bytes.size()) {
     const auto got = real::read_whole(fd, bytes, at);
     if (!got) return std::unexpected{got.error()};
     const Bytes read = Bytes{bytes}.first(*got);
-    if (at == 0 && as_text(read).starts_with(journal::kMark)) return true;
+    if (at == 0 && as_text(read).starts_with(journal::kJournalMagic)) return true;
     if (as_text(read).find_first_not_of('\0') != std::string_view::npos) return false;
     if (read.size() < bytes.size()) return true;
   }
@@ -53,14 +53,14 @@ real::Result<void> lock_journal(const real::Fd& file, const std::string& path) {
 }
 
 /// Succeeds only if `path` does not exist, or is the journal of a server that has exited.
-real::Result<void> judge_earlier(const std::string& path) {
+real::Result<void> check_existing_journal(const std::string& path) {
   const real::Failure foreign{path + " exists already, and is not a journal", true};
   struct stat status{};
   if (::lstat(path.c_str(), &status) != 0 && errno == ENOENT) return {};
   if (status.st_mode != 0 && !S_ISREG(status.st_mode)) return std::unexpected{foreign};
   const real::Fd file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (!file.open()) return real::fail_errno("open the journal " + path);
-  const auto ours = has_form_of_journal(file.get());
+  const auto ours = looks_like_journal(file.get());
   if (!ours) return real::fail_errno("read the journal " + path, ours.error());
   if (!*ours) return std::unexpected{foreign};
   return lock_journal(file, path);
@@ -78,7 +78,7 @@ real::Result<void> rename_journal(const std::string& from, const std::string& to
 }
 
 /// Rotates the journals of earlier starts to numbered names, freeing `path`.
-real::Result<void> keep_earlier(const std::string& path) {
+real::Result<void> rotate_old_journals(const std::string& path) {
   if (::access(path.c_str(), F_OK) != 0) return {};
   for (const auto& [from, to] : {std::pair{".2", ".3"}, {".1", ".2"}, {"", ".1"}}) {
     if (auto moved = rename_journal(path + from, path + to); !moved) return moved;
@@ -97,7 +97,7 @@ JournalFile::JournalFile(std::string path, u64 bytes, const node::Options& optio
 JournalFile::~JournalFile() { close(); }
 
 real::Result<void> JournalFile::open() {
-  if (auto judged = judge_earlier(path_); !judged) return judged;
+  if (auto checked = check_existing_journal(path_); !checked) return checked;
   if (auto begun = begin(first_head_.size()); !begun) return begun;
   put(first_head_);
   return {};
@@ -109,7 +109,7 @@ real::Result<void> JournalFile::begin(u64 first) {
   if (!file.open()) return real::fail_errno("create the journal " + fresh);
   if (auto locked = lock_journal(file, fresh); !locked) return locked;
   file_ = std::move(file);
-  named_ = false;
+  is_renamed_ = false;
   if (::lseek(file_.get(), 0, SEEK_END) != 0 && ::ftruncate(file_.get(), 0) != 0) {
     return real::fail_errno("empty the journal " + fresh);
   }
@@ -119,21 +119,21 @@ real::Result<void> JournalFile::begin(u64 first) {
   map_ = GuardedMap::make(file_.get(), size);
   if (!map_) return real::fail_errno("map the journal " + path_);
   effects_ = {};
-  std::memcpy(map_->bytes().data(), journal::kMark.data(), journal::kMark.size());
-  used_ = journal::kMark.size();
+  std::memcpy(map_->bytes().data(), journal::kJournalMagic.data(), journal::kJournalMagic.size());
+  used_ = journal::kJournalMagic.size();
   // Start writeback of the magic bytes now, so that the file is recognized after a power loss.
   ::sync_file_range(file_.get(), 0, static_cast<off_t>(used_), SYNC_FILE_RANGE_WRITE);
   return {};
 }
 
-real::Result<void> JournalFile::take_name() {
+real::Result<void> JournalFile::rename_into_place() {
   if (auto renamed = rename_journal(path_ + ".new", path_); !renamed) return renamed;
-  named_ = true;
+  is_renamed_ = true;
   return {};
 }
 
 /// Rotates the journal. The new file is renamed only after it holds the checkpoint.
-real::Result<void> JournalFile::begin_next(const node::Node& node) {
+real::Result<void> JournalFile::rotate(const node::Node& node) {
   std::vector<std::byte> state;
   journal::save(node, state);
   if (state.size() > UINT32_MAX / 2) {
@@ -151,7 +151,7 @@ real::Result<void> JournalFile::begin_next(const node::Node& node) {
   if (!truncated) {
     if (auto kept = rename_journal(path_, path_ + ".old"); !kept) return kept;
   }
-  return take_name();
+  return rename_into_place();
 }
 
 bool JournalFile::fits(u64 payload) const {
@@ -166,7 +166,7 @@ bool JournalFile::was_truncated() const {
 void JournalFile::put(Bytes payload) {
   std::byte* const at = map_->bytes().data() + used_;
   const auto size = static_cast<u32>(payload.size());
-  const u32 check = journal::check_of(payload);
+  const u32 check = journal::record_checksum(payload);
   std::memcpy(at + journal::kRecordHeadBytes, payload.data(), payload.size());
   std::memcpy(at + sizeof size, &check, sizeof check);
   std::atomic_signal_fence(std::memory_order_release);
@@ -176,9 +176,9 @@ void JournalFile::put(Bytes payload) {
 
 void JournalFile::close() {
   if (!file_.open()) return;
-  const bool shortens = named_ && !was_truncated();
+  const bool shortens = is_renamed_ && !was_truncated();
   map_.reset();
-  if (!named_) ::unlink((path_ + ".new").c_str());
+  if (!is_renamed_) ::unlink((path_ + ".new").c_str());
   // The unused rest of the file is zeros, so a failed truncation does no harm.
   if (shortens) static_cast<void>(::ftruncate(file_.get(), static_cast<off_t>(used_)) == 0);
   file_.reset();
@@ -192,15 +192,15 @@ void JournalFile::end(std::string_view why) {
 void JournalFile::before(const node::Node& node, const node::Now& now, const node::Input& input) {
   if (!map_) return;
   const bool recovers = node.is_recovering();
-  if (waits_ && recovers) return;
+  if (is_paused_ && recovers) return;
   const bool lost = GuardedMap::is_lost();
   if (lost && !was_truncated()) return end(unwritable_journal(path_).text);
   record_.clear();
   journal::append_step(journal::short_digest(effects_), now, input, record_);
-  if (waits_ || lost || !fits(record_.size())) {
-    waits_ = recovers;
-    if (waits_) return;
-    if (const auto begun = begin_next(node); !begun) return end(begun.error().text);
+  if (is_paused_ || lost || !fits(record_.size())) {
+    is_paused_ = recovers;
+    if (is_paused_) return;
+    if (const auto begun = rotate(node); !begun) return end(begun.error().text);
     record_.clear();
     journal::append_step(journal::short_digest(effects_), now, input, record_);
     if (!fits(record_.size())) {
@@ -213,10 +213,10 @@ void JournalFile::before(const node::Node& node, const node::Now& now, const nod
 void JournalFile::after(const node::Node& node, const node::Effects& effects) {
   if (!map_) return;
   sim::add_effects(effects_, effects);
-  if (named_) return;
+  if (is_renamed_) return;
   if (node.phase() == node::Phase::booting || node.phase() == node::Phase::stopped) return;
-  auto named = keep_earlier(path_);
-  if (named) named = take_name();
+  auto named = rotate_old_journals(path_);
+  if (named) named = rename_into_place();
   if (!named) end(named.error().text);
 }
 

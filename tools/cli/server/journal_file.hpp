@@ -14,12 +14,12 @@
 
 #include "core/base/hash.hpp"
 #include "real/os/fd.hpp"
-#include "real/server/step_watcher.hpp"
+#include "real/server/step_observer.hpp"
 #include "tools/cli/server/guarded_map.hpp"
 
 namespace snowflk::host::cli {
 
-class JournalFile final : public real::StepWatcher {
+class JournalFile final : public real::StepObserver {
  public:
   /// `bytes` is the target file size, which a large checkpoint may exceed.
   JournalFile(std::string path, u64 bytes, const node::Options& options);
@@ -36,8 +36,8 @@ class JournalFile final : public real::StepWatcher {
  private:
   /// Creates and maps FILE.new, with space for at least twice `first` bytes.
   real::Result<void> begin(u64 first);
-  real::Result<void> begin_next(const node::Node& node);
-  real::Result<void> take_name();
+  real::Result<void> rotate(const node::Node& node);
+  real::Result<void> rename_into_place();
   void put(Bytes payload);
   void close();
   void end(std::string_view why);
@@ -49,8 +49,8 @@ class JournalFile final : public real::StepWatcher {
   real::Fd file_;
   std::unique_ptr<GuardedMap> map_;  // null once recording has stopped
   u64 used_ = 0;
-  bool named_ = false;                 // the file has been renamed from FILE.new to FILE
-  bool waits_ = false;                 // paused: the file filled up during recovery
+  bool is_renamed_ = false;            // the file has been renamed from FILE.new to FILE
+  bool is_paused_ = false;             // paused: the file filled up during recovery
   Digest effects_;                     // digest of the node's effects since this file began
   std::vector<std::byte> first_head_;  // header record of the first file
   std::vector<std::byte> head_;        // header record of later files

@@ -7,34 +7,34 @@
 #include "real/os/clock.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/status_line.hpp"
-#include "tools/cli/server/ask_node.hpp"
 #include "tools/cli/server/cluster_status.hpp"
+#include "tools/cli/server/node_connection.hpp"
 
 namespace snowflk::host::cli {
 
-using real::NextStep;
-using StepKind = NextStep::Kind;
+using real::PlanStep;
+using StepKind = PlanStep::Kind;
 
-Exit print_plan(real::ClusterContact& contact, Duration timeout, const real::Planner& plan) {
+Exit execute_plan(real::AdminClient& contact, Duration timeout, const real::Planner& plan) {
   Output out;
   StatusLine status;
-  const auto done = real::follow_plan(contact, timeout, plan, [&](const NextStep& step) {
+  const auto done = real::execute_plan(contact, timeout, plan, [&](const PlanStep& step) {
     if (step.kind != StepKind::send) return status.show([&] { return real::printable(step.text); });
     status.clear();
     if (!step.text.empty()) out.line(step.text);
     out.flush();
   });
   status.clear();
-  if (!done) return refuse_for(done.error());
+  if (!done) return report_failure(done.error());
   out.line(*done);
   return out.finish(Exit::pass);
 }
 
-Exit await_member(real::ClusterContact& contact, Duration timeout, NodeId id,
+Exit await_member(real::AdminClient& contact, Duration timeout, NodeId id,
                   const std::string& done) {
   u64 committed = 0;
   Instant caught_up = kNever;
-  const auto plan = [&](const ClusterView& view, const real::Report& leader, u64) -> NextStep {
+  const auto plan = [&](const ClusterView& view, const real::Report& leader, u64) -> PlanStep {
     if (committed == 0) committed = leader.number("commit");
     if (auto wait = real::wait_for_member(id, committed, view, leader)) return *std::move(wait);
     const std::vector<std::string> problems = problems_of(view);
@@ -42,12 +42,12 @@ Exit await_member(real::ClusterContact& contact, Duration timeout, NodeId id,
     // Give the other members a moment to learn of the leader. Report problems that outlast this.
     const Instant now = real::monotonic_now();
     caught_up = std::min(caught_up, now);
-    if (now - caught_up < std::min(timeout / 2, real::kDoubtPatience)) {
+    if (now - caught_up < std::min(timeout / 2, real::kRejectionGracePeriod)) {
       return {StepKind::wait, problems.front(), {}, view.of(id).number("applied")};
     }
     return {StepKind::done, done + "\nthe cluster is not healthy: " + problems.front()};
   };
-  return print_plan(contact, timeout, plan);
+  return execute_plan(contact, timeout, plan);
 }
 
 }  // namespace snowflk::host::cli

@@ -8,41 +8,41 @@
 #include "real/os/clock.hpp"
 #include "sim/host/base/output.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/server/ask_node.hpp"
+#include "tools/cli/server/node_connection.hpp"
 
 namespace snowflk::host::cli {
 namespace {
 
-struct Space {
+struct NodeDiskUsage {
   u64 bytes = 0;
   bool busy = false;  // a snapshot or a merge is in progress
 };
 
-real::Result<Space> ask_for_space(real::ClusterContact& client, const std::string& at) {
+real::Result<NodeDiskUsage> query_disk_usage(real::AdminClient& client, const std::string& at) {
   const auto info = client.call({"INFO", "persistence", "bitcask"});
   if (!info) return std::unexpected{info.error()};
   const real::Report fields = real::info_fields(*info);
   if (info->is_error() || fields.text("bitcask_file_bytes").empty()) {
     return real::fail(at + ": it runs an older version, which cannot merge");
   }
-  return Space{.bytes = fields.number("bitcask_file_bytes"),
-               .busy = fields.text("aof_rewrite_in_progress") == "1"};
+  return NodeDiskUsage{.bytes = fields.number("bitcask_file_bytes"),
+                       .busy = fields.text("aof_rewrite_in_progress") == "1"};
 }
 
 Exit run(const NodeOptions& node) {
   auto client = contact_for(node);
   if (!client) return client.error();
-  const auto before = ask_for_space(*client, node.at);
-  if (!before) return refuse_for(before.error());
-  const auto told = client->call({"BGREWRITEAOF"});
-  if (!told) return refuse_for(told.error());
-  if (told->is_error()) return refuse_for({node.at + ": " + told->text});
-  auto after = ask_for_space(*client, node.at);
+  const auto before = query_disk_usage(*client, node.at);
+  if (!before) return report_failure(before.error());
+  const auto reply = client->call({"BGREWRITEAOF"});
+  if (!reply) return report_failure(reply.error());
+  if (reply->is_error()) return report_failure({node.at + ": " + reply->text});
+  auto after = query_disk_usage(*client, node.at);
   while (after && after->busy) {
     real::sleep_for(milliseconds(50));
-    after = ask_for_space(*client, node.at);
+    after = query_disk_usage(*client, node.at);
   }
-  if (!after) return refuse_for(after.error());
+  if (!after) return report_failure(after.error());
   return print_line(
       fmt::format("files: {} MiB before, {} MiB after", before->bytes >> 20, after->bytes >> 20));
 }

@@ -1,7 +1,7 @@
 // The connection flags of the subcommands that talk to a running node.
 #include <CLI/CLI.hpp>
 
-#include "tools/cli/server/ask_node.hpp"
+#include "tools/cli/server/node_connection.hpp"
 
 namespace snowflk::host::cli {
 

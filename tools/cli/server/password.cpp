@@ -10,7 +10,7 @@
 #include "real/access/users.hpp"
 #include "sim/host/base/output.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/server/ask_node.hpp"
+#include "tools/cli/server/node_connection.hpp"
 #include "tools/cli/server/password_prompt.hpp"
 
 namespace snowflk::host::cli {
@@ -23,19 +23,19 @@ struct PasswordOptions {
 
 Exit print_user(const PasswordOptions& options) {
   if (!real::is_user_name(options.name)) {
-    return refuse(fmt::format("USER: {}", real::kUserNameRule));
+    return fail_with(fmt::format("USER: {}", real::kUserNameRule));
   }
   const auto rights = real::parse_rights(options.rights);
   if (!rights) {
-    return refuse("--rights: expected read, write or admin; each includes those before it");
+    return fail_with("--rights: expected read, write or admin; each includes those before it");
   }
   const auto password = prompt_for_password(fmt::format("New password of {}: ", options.name));
-  if (!password) return refuse_for(password.error());
+  if (!password) return report_failure(password.error());
   if (::isatty(STDIN_FILENO) == 1 && prompt_for_password("Again: ") != *password) {
-    return refuse("the two passwords differ");
+    return fail_with("the two passwords differ");
   }
   const auto hash = real::PasswordHash::make(*password);
-  if (!hash) return refuse_for(hash.error());
+  if (!hash) return report_failure(hash.error());
   return print_line(real::User{.name = options.name, .rights = *rights, .password = *hash}.line());
 }
 

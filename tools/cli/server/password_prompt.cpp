@@ -29,8 +29,8 @@ real::Result<std::string> prompt_for_password(std::string_view prompt) {
     ::tcsetattr(STDIN_FILENO, TCSANOW, &before);
     write_all(STDERR_FILENO, "\n");
   }
-  if (is_interrupted) return real::lasting_failure("no password was given");
-  return real::password_in(line, "standard input");
+  if (is_interrupted) return real::permanent_failure("no password was given");
+  return real::parse_password(line, "standard input");
 }
 
 }  // namespace snowflk::host::cli

@@ -50,11 +50,11 @@ struct ServingProcess {
   ServerSignals signals;
 
   /// Prints a message in the configured log format, regardless of the log level.
-  void tell(const real::Config& config, real::LogLevel level, const std::string& text) {
+  void log_message(const real::Config& config, real::LogLevel level, const std::string& text) {
     if (config.log_format == "json") {
       errors.write(real::json_log_line(level, config.options.self, text) + "\n");
     } else {
-      errors.write(complaint(level == real::LogLevel::warn ? "warning: " + text : text));
+      errors.write(format_error_line(level == real::LogLevel::warn ? "warning: " + text : text));
     }
   }
 };
@@ -68,7 +68,7 @@ bool is_service_variable(std::string_view name, std::string_view value) {
 
 /// Rejects a SNOWFLK_* environment variable that looks like a misspelled setting. Other unknown
 /// ones may belong to other tools, so they are only logged.
-real::Result<void> judge_unknown_variables(const real::Config& config, ServingProcess& process) {
+real::Result<void> check_unknown_variables(const real::Config& config, ServingProcess& process) {
   constexpr std::string_view kPrefix = "SNOWFLK_";
   std::vector<std::string> known;
   for (const auto& key : real::keys()) known.push_back(real::variable_of(key));
@@ -82,7 +82,7 @@ real::Result<void> judge_unknown_variables(const real::Config& config, ServingPr
     const auto near = nearest(name.substr(kPrefix.size()), words);
     const std::string what = fmt::format("unknown variable {}", name.substr(0, 60));
     if (near) return real::fail(fmt::format("{}; did you mean '{}{}'?", what, kPrefix, *near));
-    process.tell(config, real::LogLevel::info, what + ": it is ignored");
+    process.log_message(config, real::LogLevel::info, what + ": it is ignored");
   }
   return {};
 }
@@ -105,20 +105,20 @@ real::Result<void> configure(real::Config& config, const ServeOptions& options,
   }
   config.options.bootstrap = options.bootstrap;
   config.options.trusts_state = options.trusts_state;
-  return judge_unknown_variables(config, process);
+  return check_unknown_variables(config, process);
 }
 
 real::Result<std::unique_ptr<real::Server>> start_server(real::Config config,
                                                          ServerSignals& signals, int samples) {
   const auto descriptors = real::reserve_descriptors(config);
   if (!descriptors) return std::unexpected{descriptors.error()};
-  std::unique_ptr<real::StepWatcher> watcher;
+  std::unique_ptr<real::StepObserver> watcher;
   if (!config.journal.empty()) {
     watcher = std::make_unique<JournalFile>(config.journal, config.journal_bytes, config.options);
   }
   if (samples >= 0) watcher = std::make_unique<StepSampler>(samples, std::move(watcher));
   const auto on_signal = [&signals, may_cut = config.cut_signals](real::Server& server) {
-    signals.pass_on(server, may_cut);
+    signals.dispatch_pending(server, may_cut);
   };
   return real::Server::start(std::move(config), {.descriptors = *descriptors,
                                                  .control = signals.descriptor(),
@@ -127,31 +127,31 @@ real::Result<std::unique_ptr<real::Server>> start_server(real::Config config,
                                                  .on_loaded = [] { notify_systemd("READY=1"); }});
 }
 
-/// Runs the node until it stops. A failure is marked `lasting` if a restart would not help.
+/// Runs the node until it stops. A failure is marked `permanent` if a restart would not help.
 real::Result<void> run_node(real::Config& config, const ServeOptions& options,
                             ServingProcess& process) {
-  using real::lasting_failure;
+  using real::permanent_failure;
   const auto read = configure(config, options, process);
-  if (!read) return lasting_failure(read.error().text);
+  if (!read) return permanent_failure(read.error().text);
   std::string warning;
-  if (auto learned = real::learn_of_cluster(config, warning); !learned) return learned;
-  if (!warning.empty()) process.tell(config, real::LogLevel::warn, warning);
-  if (auto settled = real::settle(config); !settled) return lasting_failure(settled.error().text);
+  if (auto learned = real::discover_cluster(config, warning); !learned) return learned;
+  if (!warning.empty()) process.log_message(config, real::LogLevel::warn, warning);
+  if (auto settled = real::settle(config); !settled) return permanent_failure(settled.error().text);
   std::error_code missing;  // ignored: access errors are reported when the directory is opened
-  const auto place = std::filesystem::status(config.data_dir, missing);
-  if (std::filesystem::exists(place) && !std::filesystem::is_directory(place)) {
-    return lasting_failure(fmt::format("{} is not a directory", config.data_dir));
+  const auto dir_status = std::filesystem::status(config.data_dir, missing);
+  if (std::filesystem::exists(dir_status) && !std::filesystem::is_directory(dir_status)) {
+    return permanent_failure(fmt::format("{} is not a directory", config.data_dir));
   }
-  if (!config.options.bootstrap && place.type() == std::filesystem::file_type::not_found) {
-    return lasting_failure(
+  if (!config.options.bootstrap && dir_status.type() == std::filesystem::file_type::not_found) {
+    return permanent_failure(
         fmt::format("there is no directory {}; {}", config.data_dir, kFirstStartAdvice));
   }
   real::start_log(config.log_level, config.options.self, config.log_format == "json",
                   [&process](std::string_view line) { return process.errors.write(line); });
-  process.signals.allow_for_stop(node::longest_stop(config.options) + seconds(1));
+  process.signals.set_shutdown_timeout(node::shutdown_timeout(config.options) + seconds(1));
   const auto server = start_server(config, process.signals, options.samples);
   if (!server) return std::unexpected{server.error()};
-  time_user_code();
+  start_user_code_watchdog();
   node::Halt end = (*server)->run();
   if (end.kind == node::HaltKind::stopped) return {};
   if (end.reason.ends_with("not told to bootstrap")) {
@@ -169,10 +169,10 @@ Exit serve(const Target& target, const ServeOptions& options) {
   if (!started) return report_error(Exit::environment, started.error().text);
   const auto ended = run_node(config, options, process);
   real::end_log();
-  if (!ended) process.tell(config, real::LogLevel::error, ended.error().text);
+  if (!ended) process.log_message(config, real::LogLevel::error, ended.error().text);
   process.errors.flush(seconds(1));
   if (ended) return Exit::pass;
-  return ended.error().lasting ? Exit::usage : Exit::environment;
+  return ended.error().permanent ? Exit::usage : Exit::environment;
 }
 
 /// The value placeholder for --help. Those of strings are in tools/cli/base/help_table.cpp.

@@ -20,7 +20,7 @@ namespace {
 
 using real::LogLevel;
 
-constexpr Duration kLastMoment = milliseconds(100);
+constexpr Duration kExitGracePeriod = milliseconds(100);
 
 sigset_t signals_of_server() {
   sigset_t set;
@@ -51,7 +51,7 @@ real::Result<void> ServerSignals::start() {
 
 ServerSignals::~ServerSignals() {
   if (!thread_.joinable()) return;
-  is_over_ = true;
+  is_shutting_down_ = true;
   ::pthread_kill(thread_.native_handle(), SIGHUP);
   thread_.join();
 }
@@ -60,11 +60,11 @@ ServerSignals::~ServerSignals() {
 void ServerSignals::watch() {
   for (Instant end = kNever; real::monotonic_now() < end;) {
     const int signal = next_signal(end);
-    if (is_over_) return;
+    if (is_shutting_down_) return;
     if (signal == SIGTERM || signal == SIGINT) {
       const Duration span{stop_ns_};
       if (span == Duration{}) std::_Exit(0);
-      end = std::min(end, real::monotonic_now() + (end == kNever ? span : kLastMoment));
+      end = std::min(end, real::monotonic_now() + (end == kNever ? span : kExitGracePeriod));
       stops_ += 1;
     }
     if (signal == SIGHUP) reloads_ = true;
@@ -72,11 +72,11 @@ void ServerSignals::watch() {
     ::eventfd_write(ready_.get(), 1);
   }
   real::log(LogLevel::warn, "the node has not stopped in time, so the process exits now");
-  real::sleep_for(kLastMoment);  // Let the log writer flush the warning.
+  real::sleep_for(kExitGracePeriod);  // Let the log writer flush the warning.
   std::_Exit(0);
 }
 
-void ServerSignals::pass_on(real::Server& server, bool may_cut) {
+void ServerSignals::dispatch_pending(real::Server& server, bool may_cut) {
   eventfd_t count = 0;
   ::eventfd_read(ready_.get(), &count);
   if (reloads_.exchange(false)) std::ignore = server.reload();  // reload() logs its result.

@@ -25,20 +25,20 @@ class ServerSignals {
   /// Starts the signal thread, and blocks the signals in this thread and all that it creates later.
   real::Result<void> start();
   /// Sets the shutdown timeout. Until this is called, SIGTERM and SIGINT exit immediately.
-  void allow_for_stop(Duration span) { stop_ns_ = span.value; }
+  void set_shutdown_timeout(Duration span) { stop_ns_ = span.value; }
 
   /// An eventfd that is readable while signals are pending.
   [[nodiscard]] int descriptor() const { return ready_.get(); }
   /// Handles the pending signals. `may_cut` (the cut_signals setting) lets SIGUSR1 partition the
   /// node from its peers, and SIGUSR2 heal the partition.
-  void pass_on(real::Server& server, bool may_cut);
+  void dispatch_pending(real::Server& server, bool may_cut);
 
  private:
   void watch();
 
   real::Fd ready_;
   std::atomic<i64> stop_ns_ = 0;
-  std::atomic<bool> is_over_ = false;
+  std::atomic<bool> is_shutting_down_ = false;
   // Pending signals.
   std::atomic<u32> stops_ = 0;
   std::atomic<bool> reloads_ = false;

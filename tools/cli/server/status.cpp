@@ -7,8 +7,8 @@
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/stop_signals.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/server/ask_node.hpp"
 #include "tools/cli/server/cluster_status.hpp"
+#include "tools/cli/server/node_connection.hpp"
 
 namespace snowflk::host::cli {
 namespace {
@@ -19,31 +19,31 @@ struct StatusOptions {
   bool watch = false;
 };
 
-Exit show_cluster(ClusterContact& contact, const StatusOptions& options, Output& out) {
-  auto view = contact.look();
+Exit show_cluster(AdminClient& contact, const StatusOptions& options, Output& out) {
+  auto view = contact.fetch_view();
   // A member that has just started or joined may need a second to reach all others.
   constexpr int kLinkRetries = 6;
-  for (int looks = 0; looks < kLinkRetries && view && lacks_link(*view) && !options.watch;
-       ++looks) {
+  for (int retries = 0; retries < kLinkRetries && view && lacks_link(*view) && !options.watch;
+       ++retries) {
     real::sleep_for(milliseconds(250));
-    view = contact.look();
+    view = contact.fetch_view();
   }
-  if (!view) return refuse_for(view.error());
+  if (!view) return report_failure(view.error());
   if (options.watch && !options.json) out.write(stdout_is_terminal() ? "\x1b[H\x1b[2J" : "\n");
   out.line(options.json ? status_as_json(*view) : status_as_text(*view));
   out.flush();
   return problems_of(*view).empty() ? Exit::pass : Exit::liveness;
 }
 
-Exit watch_cluster(ClusterContact& contact, const StatusOptions& options, Output& out) {
-  constexpr int kPausesPerLook = 10;
+Exit watch_cluster(AdminClient& contact, const StatusOptions& options, Output& out) {
+  constexpr int kSleepsPerRefresh = 10;
   const StopSignals signals;
   for (;;) {
     const Exit last = show_cluster(contact, options, out);
-    if (last == Exit::environment) contact.turn_to_another();
-    for (int pause = 0; pause < kPausesPerLook; ++pause) {
-      if (StopSignals::asked() || out.reader_left() || out.failed()) return last;
-      real::sleep_for(seconds(1) / kPausesPerLook);
+    if (last == Exit::environment) contact.try_next_node();
+    for (int pause = 0; pause < kSleepsPerRefresh; ++pause) {
+      if (StopSignals::asked() || out.pipe_closed() || out.failed()) return last;
+      real::sleep_for(seconds(1) / kSleepsPerRefresh);
     }
   }
 }

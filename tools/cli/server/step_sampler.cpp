@@ -19,7 +19,7 @@ namespace {
 
 using sim::page::Weight;
 
-constexpr Duration kFrameSampleGap = milliseconds(700);
+constexpr Duration kFrameSampleInterval = milliseconds(700);
 constexpr Duration kStateBudgetTime = milliseconds(100);
 constexpr u32 kStateBudget = 100;
 /// State-only samples may fill this much of the socket buffer. The rest is reserved for events.
@@ -37,44 +37,44 @@ bool is_one_of(const node::Event& event) {
 }
 
 bool is_headline(const node::Event& event) {
-  return is_one_of<bitcask::Event, bitcask::RotFound>(event) ||
-         is_one_of<node::NodeEvent, node::CopyReceived, node::SnapshotWanted, node::Repaired,
+  return is_one_of<bitcask::Event, bitcask::CorruptionFound>(event) ||
+         is_one_of<node::NodeEvent, node::RepairDataReceived, node::SnapshotWanted, node::Repaired,
                    node::SnapshotReceived>(event);
 }
 
 /// Describes a step's events. Log appends are only flagged, because a busy node has too many.
-struct StepPhrases {
+struct StepDescription {
   std::string text;
   std::string headline;
   bool appends = false;
 };
 
-StepPhrases phrases_of(const node::Node& node, const node::Effects& effects) {
+StepDescription describe_step_events(const node::Node& node, const node::Effects& effects) {
   const sim::story::Actor actor{.node = node.options().self,
                                 .term = {},
                                 .raft = sim::view_of(node.raft()),
                                 .core = node.raft(),
                                 .state_differs = sim::status_of(node).state_differs};
-  StepPhrases phrases;
+  StepDescription description;
   for (const node::Event& event : effects.events) {
     if (is_one_of<raft::Event, raft::EntriesAppended>(event)) {
-      phrases.appends = true;
+      description.appends = true;
     } else if (node.raft() != nullptr || !is_one_of<node::NodeEvent, node::Started>(event)) {
       const std::string phrase = sim::story::phrase(event, actor, effects.events);
-      add_clause(phrases.text, phrase);
-      if (is_headline(event)) add_clause(phrases.headline, phrase);
+      add_clause(description.text, phrase);
+      if (is_headline(event)) add_clause(description.headline, phrase);
     }
   }
-  return phrases;
+  return description;
 }
 
-std::string phrase_last_entry(const node::Node& node, const raft::Log& log) {
+std::string describe_last_entry(const node::Node& node, const raft::Log& log) {
   const LogIndex last = log.last_index();
   const std::string text = fmt::format("appends entry {}", last.value);
   const bool is_command =
       last >= log.first_index() && log.entry(last).kind == raft::EntryKind::command;
   const auto payload = is_command ? node.store().payload(last) : std::nullopt;
-  return payload ? text + ": " + sim::phrase_payload(node.options().type, *payload) : text;
+  return payload ? text + ": " + sim::format_payload(node.options().type, *payload) : text;
 }
 
 void add_terms(const raft::Log& log, Sample& sample) {
@@ -100,7 +100,7 @@ real::Result<void> StepSampler::open() {
   int type = 0;
   socklen_t size = sizeof type;
   if (::getsockopt(socket_, SOL_SOCKET, SO_TYPE, &type, &size) != 0 || type != SOCK_SEQPACKET) {
-    return real::lasting_failure(
+    return real::permanent_failure(
         fmt::format("{} is only for the nodes that a demo starts", kSamplesFlag));
   }
   return next_ ? next_->open() : real::Result<void>{};
@@ -113,15 +113,15 @@ void StepSampler::before(const node::Node& node, const node::Now& now, const nod
   frame_ = frame == nullptr ? node::FrameReceived{} : *frame;
 }
 
-bool StepSampler::takes_frame(const sim::page::Event& event, bool had_effect) {
+bool StepSampler::should_sample_frame(const sim::page::Event& event, bool had_effect) {
   Instant& next = next_frame_at_[{event.peer, event.message, event.answer, event.entries > 0,
                                   had_effect && event.answer != sim::page::Answer::none}];
   if (now_ < next) return false;
-  next = now_ + kFrameSampleGap;
+  next = now_ + kFrameSampleInterval;
   return true;
 }
 
-bool StepSampler::takes_state() {
+bool StepSampler::should_sample_state() {
   if (now_ >= budget_ends_) {
     budget_ends_ = now_ + kStateBudgetTime;
     budget_ = kStateBudget;
@@ -134,33 +134,35 @@ bool StepSampler::takes_state() {
 
 void StepSampler::after(const node::Node& node, const node::Effects& effects) {
   if (next_) next_->after(node, effects);
-  const StepPhrases phrases = phrases_of(node, effects);
+  const StepDescription description = describe_step_events(node, effects);
   const bool had_effect = !effects.events.empty();
-  sim::page::Event event{.weight = phrases.text.empty() ? Weight::routine : Weight::notable};
+  sim::page::Event event{.weight = description.text.empty() ? Weight::routine : Weight::notable};
   if (!frame_.from.nobody() && !sim::page::is_housekeeping(frame_.frame)) {
     sim::page::Event arrival{.peer = static_cast<u8>(frame_.from.value),
                              .weight = had_effect ? Weight::notable : Weight::quiet};
     sim::page::read_message(frame_.frame, arrival);
-    if (takes_frame(arrival, had_effect) || !phrases.text.empty()) {
+    if (should_sample_frame(arrival, had_effect) || !description.text.empty()) {
       event = std::move(arrival);
       event.text = sim::page::frame_text(frame_.from, frame_.frame);
     }
   }
   const raft::Raft* raft = node.raft();
-  const bool waits = raft != nullptr && raft->role() != raft::Role::leader;
-  const Instant election = waits ? raft->deadline() : kNever;
+  const bool has_election_timer = raft != nullptr && raft->role() != raft::Role::leader;
+  const Instant election = has_election_timer ? raft->deadline() : kNever;
   const bool refuses = node.phase() == node::Phase::refusing;
   const sim::page::NodeFacts row =
       sim::page::facts_of(raft, sim::status_of(node),
-                          refuses ? sim::story::Standing::refusing : sim::standing_of(node));
-  const bool turns = last_.node == 0 || row.standing != last_.row.standing;
+                          refuses ? sim::story::DisplayRole::refusing : sim::standing_of(node));
+  const bool role_changed = last_.node == 0 || row.standing != last_.row.standing;
   const Instant lease = sim::page::lease_end(raft, now_);
   const bool differs = row != last_.row || lease != last_.lease || election != last_.election;
-  if (event.weight == Weight::routine && !turns && !(differs && takes_state())) return;
+  if (event.weight == Weight::routine && !role_changed && !(differs && should_sample_state())) {
+    return;
+  }
 
-  add_clause(event.text, phrases.text);
-  if (phrases.appends && raft != nullptr) {
-    add_clause(event.text, phrase_last_entry(node, raft->log()));
+  add_clause(event.text, description.text);
+  if (description.appends && raft != nullptr) {
+    add_clause(event.text, describe_last_entry(node, raft->log()));
   }
   last_ = {.at = now_,
            .election = election,
@@ -173,7 +175,7 @@ void StepSampler::after(const node::Node& node, const node::Effects& effects) {
            .entries = event.entries,
            .weight = event.weight};
   event.text.copy(last_.text.data(), last_.text.size() - 1);
-  phrases.headline.copy(last_.headline.data(), last_.headline.size() - 1);
+  description.headline.copy(last_.headline.data(), last_.headline.size() - 1);
   if (raft != nullptr) {
     add_terms(raft->log(), last_);
     add_files(node, last_);

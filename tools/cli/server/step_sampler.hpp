@@ -13,7 +13,7 @@
 #include <tuple>
 #include <type_traits>
 
-#include "real/server/step_watcher.hpp"
+#include "real/server/step_observer.hpp"
 #include "sim/page/page_data.hpp"
 
 namespace snowflk::host::cli {
@@ -52,10 +52,10 @@ struct Sample {
 };
 static_assert(std::is_trivially_copyable_v<Sample>);
 
-class StepSampler final : public real::StepWatcher {
+class StepSampler final : public real::StepObserver {
  public:
   /// Forwards all calls to `next`, unless it is null.
-  StepSampler(int socket, std::unique_ptr<real::StepWatcher> next)
+  StepSampler(int socket, std::unique_ptr<real::StepObserver> next)
       : socket_(socket), next_(std::move(next)) {}
 
   real::Result<void> open() override;
@@ -64,12 +64,12 @@ class StepSampler final : public real::StepWatcher {
 
  private:
   /// Rate limiter: true if no similar message was sampled recently.
-  bool takes_frame(const sim::page::Event& event, bool had_effect);
+  bool should_sample_frame(const sim::page::Event& event, bool had_effect);
   /// Rate limiter for samples that carry only a state change.
-  bool takes_state();
+  bool should_sample_state();
 
   int socket_;
-  std::unique_ptr<real::StepWatcher> next_;
+  std::unique_ptr<real::StepObserver> next_;
   Instant now_;
   node::FrameReceived frame_;  // the message received in this step; its sender is 0 if none
   /// The earliest time of the next sample, keyed by peer, message type, response type, whether it

@@ -3,8 +3,8 @@
 
 #include <CLI/CLI.hpp>
 
-#include "sim/host/run/failed_run.hpp"
-#include "tools/cli/base/overwriting.hpp"
+#include "sim/host/run/loaded_run.hpp"
+#include "tools/cli/base/path_conflict.hpp"
 
 namespace snowflk::host::cli {
 
@@ -23,10 +23,10 @@ struct FailureArguments {
   }
 
   /// Checks the paths of --page and of --out, and loads the run.
-  [[nodiscard]] OrExit<FailedRun> load(const Target& target, const std::string& out = {}) const {
-    const auto conflict = overwriting({{"--out", out}, {"--page", page}}, file);
-    if (conflict) return std::unexpected(refuse(*conflict));
-    if (page != "-") return load_failed_run(target, file, seed);
+  [[nodiscard]] OrExit<LoadedRun> load(const Target& target, const std::string& out = {}) const {
+    const auto conflict = find_path_conflict({{"--out", out}, {"--page", page}}, file);
+    if (conflict) return std::unexpected(fail_with(*conflict));
+    if (page != "-") return load_run(target, file, seed);
     return usage_error("--page: expected a file, found -: standard output has the result");
   }
 };

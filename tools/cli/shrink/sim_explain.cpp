@@ -10,12 +10,12 @@
 #include "core/base/quantity.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/summary.hpp"
-#include "sim/host/run/failed_run.hpp"
-#include "sim/host/shrink/explained_page.hpp"
+#include "sim/host/run/loaded_run.hpp"
+#include "sim/host/shrink/explained_report.hpp"
 #include "sim/host/shrink/explained_step.hpp"
-#include "sim/host/shrink/watched_effort.hpp"
+#include "sim/host/shrink/interactive_search_context.hpp"
 #include "sim/search/explain.hpp"
-#include "sim/search/explain_drawn.hpp"
+#include "sim/search/explain_seed.hpp"
 #include "sim/search/shrink_script.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/jobs_option.hpp"
@@ -24,23 +24,23 @@
 namespace snowflk::host::cli {
 namespace {
 
-using sim::search::DrawnExplanation;
 using sim::search::Explanation;
 using sim::search::Failure;
+using sim::search::SeedExplanation;
 
 constexpr std::string_view kStopped = "stopped: by a signal";
 
 /// Returns the table of fault classes, and adds them to `line`.
-std::string describe_classes(const Failure& failure, const DrawnExplanation& explanation,
+std::string describe_classes(const Failure& failure, const SeedExplanation& explanation,
                              bool is_complete, Summary& line) {
   std::string text = fmt::format("{:<20} {}\n", "class of faults", "without it");
   trace::JsonWriter& json = line.json().key("classes").begin_array();
   u64 needed = 0;
   for (const auto& [name, without] : explanation.without) {
-    const std::string_view fate = outcome_without(without, failure);
-    text += fmt::format("{:<20} {}\n", name, fate);
-    json.begin_object().member("class", name).member("without", fate).end_object();
-    if (!without.is_like(failure)) needed += 1;
+    const std::string_view outcome = outcome_without(without, failure);
+    text += fmt::format("{:<20} {}\n", name, outcome);
+    json.begin_object().member("class", name).member("without", outcome).end_object();
+    if (!without.is_same_failure(failure)) needed += 1;
   }
   json.end_array();
   if (!is_complete) return text + '\n';
@@ -62,7 +62,7 @@ std::string describe_classes(const Failure& failure, const DrawnExplanation& exp
 }
 
 /// Returns the table of steps, and adds them to `line`.
-std::string describe_steps(const Loaded& loaded, const Failure& failure,
+std::string describe_steps(const LoadedScenario& loaded, const Failure& failure,
                            const Explanation& explanation, Summary& line) {
   const auto& script = loaded.scenario.script;
   std::string text = fmt::format("{:>4}  {:<16} {}\n", "step", "without it", "what it does");
@@ -71,17 +71,17 @@ std::string describe_steps(const Loaded& loaded, const Failure& failure,
   u64 supporting = 0;
   for (const auto& [at, without] : explanation.without) {
     const std::string step = step_text(loaded, at);
-    const std::string_view fate = outcome_without(without, failure);
+    const std::string_view outcome = outcome_without(without, failure);
     const bool is_fault = sim::search::is_fault(script[at]);
     const bool decides = at == explanation.decided_at;
-    text += fmt::format("{:>4}  {:<16} {}{}{}\n", at + 1, fate, beginning_of(step),
+    text += fmt::format("{:>4}  {:<16} {}{}{}\n", at + 1, outcome, truncate_step_text(step),
                         is_fault ? "   a fault" : "",
                         decides ? "   decides: fails even if all faults stop here" : "");
-    json.begin_object().key("step").raw(step).member("without", fate);
+    json.begin_object().key("step").raw(step).member("without", outcome);
     json.member("fault", is_fault).member("decides", decides).end_object();
     if (is_script_error(without)) {
       supporting += 1;
-    } else if (!without.is_like(failure)) {
+    } else if (!without.is_same_failure(failure)) {
       needed += 1;
     }
   }
@@ -95,7 +95,7 @@ std::string describe_steps(const Loaded& loaded, const Failure& failure,
 }
 
 /// Explains a schedule step by step, and a run with random faults class by class.
-Exit explain_failure(FailedRun failed, const Failure& failure, WatchedEffort& effort,
+Exit explain_failure(LoadedRun failed, const Failure& failure, InteractiveSearchContext& effort,
                      const FailureArguments& arguments) {
   sim::scenario::Scenario& scenario = failed.loaded.scenario;
   const sim::WorldOptions options = sim::scenario::run_options(scenario, failed.seed);
@@ -104,7 +104,8 @@ Exit explain_failure(FailedRun failed, const Failure& failure, WatchedEffort& ef
   line.json().member("property", failure.property).member("sentence", failure.sentence);
   Explanation steps;
   if (scenario.script.empty()) {
-    const DrawnExplanation classes = sim::search::explain_drawn(scenario, options, failure, effort);
+    const SeedExplanation classes =
+        sim::search::explain_seed_failure(scenario, options, failure, effort);
     text += describe_classes(failure, classes, !effort.stopped(), line);
     scenario.story += fmt::format("\nThese faults alone reproduce the failure: {}.",
                                   fmt::join(classes.enough, ", "));
@@ -126,17 +127,17 @@ Exit run(const Target& target, const FailureArguments& arguments) {
   const auto failed = arguments.load(target);
   if (!failed) return failed.error();
   const auto& scenario = failed->loaded.scenario;
-  WatchedEffort effort{target, arguments.jobs};
-  const Failure failure = sim::search::with_finding(
+  InteractiveSearchContext effort{target, arguments.jobs};
+  const Failure failure = sim::search::require_same_message(
       sim::search::first_failure(scenario, failed->seed, effort), scenario);
   effort.clear();
   if (effort.stopped()) {
-    complain(kStopped);
+    print_error(kStopped);
     return Exit::unfinished;
   }
-  if (failure.none()) return refuse(failed->origin() + " passes");
+  if (failure.none()) return fail_with(failed->origin() + " passes");
   if (is_script_error(failure)) {
-    return refuse("this is an error in the scenario: " + failure.sentence);
+    return fail_with("this is an error in the scenario: " + failure.sentence);
   }
   return explain_failure(*failed, failure, effort, arguments);
 }

@@ -7,10 +7,10 @@
 
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/summary.hpp"
-#include "sim/host/run/failed_run.hpp"
-#include "sim/host/shrink/explained_page.hpp"
+#include "sim/host/run/loaded_run.hpp"
+#include "sim/host/shrink/explained_report.hpp"
+#include "sim/host/shrink/interactive_search_context.hpp"
 #include "sim/host/shrink/shrink_run.hpp"
-#include "sim/host/shrink/watched_effort.hpp"
 #include "sim/scenario/run/twice.hpp"
 #include "sim/search/shrink.hpp"
 #include "sim/search/shrink_script.hpp"
@@ -44,13 +44,13 @@ std::string shrink_summary(const ShrunkFile& file, const Failure& failure, bool 
 }
 
 /// Advice for a failure of the scenario's own expectation, as opposed to a built-in check.
-std::string advice_on_claim(const sim::scenario::Scenario& shrunk, const Loaded& original,
-                            const Failure& failure) {
+std::string advice_on_expectation(const sim::scenario::Scenario& shrunk,
+                                  const LoadedScenario& original, const Failure& failure) {
   const bool acts = std::ranges::any_of(shrunk.script, [](const sim::scenario::Step& step) {
     return step.claims().empty() || step.after.value != 0;
   });
   const std::string place =
-      fmt::format("{} in {}", sim::search::place_of_claim(failure), original.name);
+      fmt::format("{} in {}", sim::search::expectation_location(failure), original.name);
   if (acts || original.scenario.script.empty()) {
     return "this is an expectation of the scenario, not a built-in check: if it is wrong, "
            "correct " +
@@ -64,7 +64,7 @@ std::string advice_on_claim(const sim::scenario::Scenario& shrunk, const Loaded&
 }
 
 /// Prints the result. After a signal the file is complete too, and can be shrunk further.
-Exit print_shrunk(const ShrunkFile& file, const FailedRun& original, const Failure& failure,
+Exit print_shrunk(const ShrunkFile& file, const LoadedRun& original, const Failure& failure,
                   bool minimal, u64 runs, bool json) {
   const Exit code = StopSignals::asked() && !minimal ? Exit::unfinished : Exit::pass;
   const std::string summary = shrink_summary(file, failure, minimal, runs, json);
@@ -75,19 +75,19 @@ Exit print_shrunk(const ShrunkFile& file, const FailedRun& original, const Failu
   Output out;
   const auto& [scenario, trial] = *file.last();
   if (code == Exit::unfinished) {
-    out.line(
-        fmt::format("stopped: by a signal (to resume: {})",
-                    sim_command_line(original.loaded.target, "shrink " + shell_word(file.path()))));
+    out.line(fmt::format(
+        "stopped: by a signal (to resume: {})",
+        sim_command_line(original.loaded.target, "shrink " + shell_quote(file.path()))));
   }
   out.line(fmt::format("{} does not hold: {}", failure.property, trial.failure.sentence));
-  if (sim::search::is_of_claim(failure)) {
-    out.line(advice_on_claim(scenario, original.loaded, failure));
+  if (sim::search::is_expectation_failure(failure)) {
+    out.line(advice_on_expectation(scenario, original.loaded, failure));
   } else if (!scenario.recorded) {
     out.line("no recorded schedule reproduces the failure, so the result is an ordinary scenario");
   }
   const std::string twice = fmt::format(" --seeds {0}..{0} --twice 100%", scenario.seed);
   out.line(fmt::format("the smallest scenario with the same failure: {} ({}{})", file.path(),
-                       sim_command_line(original.loaded.target, "run " + shell_word(file.path())),
+                       sim_command_line(original.loaded.target, "run " + shell_quote(file.path())),
                        sim::scenario::needs_two_runs(failure.property) ? twice : ""));
   out.write("shrunk " + summary);
   return out.finish(code);
@@ -96,8 +96,8 @@ Exit print_shrunk(const ShrunkFile& file, const FailedRun& original, const Failu
 Exit run(const Target& target, const ShrinkArguments& arguments) {
   const auto failed = arguments.load(target, arguments.out);
   if (!failed) return failed.error();
-  WatchedEffort effort{target, arguments.jobs};
-  const Failure failure = sim::search::with_finding(
+  InteractiveSearchContext effort{target, arguments.jobs};
+  const Failure failure = sim::search::require_same_message(
       sim::search::first_failure(failed->loaded.scenario, failed->seed, effort),
       failed->loaded.scenario);
   ShrunkFile file{arguments.out.empty() ? shrunk_file_name(*failed) : arguments.out, failure,
@@ -105,21 +105,22 @@ Exit run(const Target& target, const ShrinkArguments& arguments) {
   effort.clear();
   if (effort.stopped()) {
     if (!arguments.page.empty()) {
-      complain("no HTML report was written, because the original run had not finished");
+      print_error("no HTML report was written, because the original run had not finished");
     }
     return print_shrunk(file, *failed, failure, false, effort.runs, arguments.json);
   }
   if (failure.none()) {
     const bool is_control = failed->loaded.scenario.verdict.has_value();
-    return refuse(fmt::format("{} passes{}", failed->origin(),
-                              is_control ? ": remove its \"verdict\" to shrink that failure" : ""));
+    return fail_with(
+        fmt::format("{} passes{}", failed->origin(),
+                    is_control ? ": remove its \"verdict\" to shrink that failure" : ""));
   }
   if (failure.kind == sim::ViolationKind::mistake) {
-    return refuse(fmt::format("{}: {}", failed->loaded.name, failure.sentence));
+    return fail_with(fmt::format("{}: {}", failed->loaded.name, failure.sentence));
   }
   const auto minimal = shrink_into(file, *failed, failure, arguments.runs, effort);
   effort.clear();
-  if (!minimal) return refuse(minimal.error());
+  if (!minimal) return fail_with(minimal.error());
   if (!arguments.page.empty() &&
       !write_shrunk_report(arguments.page, *failed, file, failure, *minimal, effort)) {
     return Exit::environment;

@@ -19,7 +19,7 @@ struct TlcArguments {
   std::string jar;
 };
 
-Exit print_verdict(const TlcLines& lines, const WrongLine& wrong) {
+Exit print_verdict(const TlcLines& lines, const TraceLineError& wrong) {
   if (wrong.sentence.empty()) {
     return print_line(fmt::format("verdict=accepted lines={}", lines.last));
   }
@@ -32,21 +32,21 @@ Exit print_verdict(const TlcLines& lines, const WrongLine& wrong) {
 
 Exit run(const TlcArguments& arguments) {
   const auto trace = read_file(arguments.trace);
-  if (!trace) return refuse(trace.error());
+  if (!trace) return fail_with(trace.error());
   const auto lines = tlc_lines(*trace);
   if (!lines) {
-    const WrongLine& wrong = lines.error();
-    return refuse(fmt::format("{}:{}: {}", arguments.trace, wrong.line, wrong.sentence));
+    const TraceLineError& wrong = lines.error();
+    return fail_with(fmt::format("{}:{}: {}", arguments.trace, wrong.line, wrong.sentence));
   }
   const auto raft = read_file(arguments.raft);
-  if (!raft) return refuse(raft.error());
+  if (!raft) return fail_with(raft.error());
   if (raft->find("MODULE raft ") == std::string::npos) {
-    return refuse(fmt::format("{}: it does not hold the TLA+ module raft", arguments.raft));
+    return fail_with(fmt::format("{}: it does not hold the TLA+ module raft", arguments.raft));
   }
   const auto jar = read_file(arguments.jar);
-  if (!jar) return refuse(jar.error());
+  if (!jar) return fail_with(jar.error());
   if (!jar->starts_with("PK")) {
-    return refuse(fmt::format("{}: it is not a jar file", arguments.jar));
+    return fail_with(fmt::format("{}: it is not a jar file", arguments.jar));
   }
 
   const auto printed = run_tlc(*lines, {.raft = *raft, .jar = arguments.jar});

@@ -24,10 +24,10 @@ constexpr u64 kNumberMax = std::numeric_limits<i32>::max();
 
 // ---- Trace format -----------------------------------------------------------------------------
 
-enum class Form : u8 { number, truth, numbers };
+enum class TlaFieldType : u8 { number, boolean, numbers };
 struct Member {
   std::string_view name;
-  Form form = Form::number;
+  TlaFieldType form = TlaFieldType::number;
 };
 struct MessageType {
   std::string_view name;
@@ -35,15 +35,16 @@ struct MessageType {
 };
 constexpr MessageType kMessageTypes[] = {
     {.name = "RequestVoteRequest", .members = {{{"mterm"}, {"mlastLogTerm"}, {"mlastLogIndex"}}}},
-    {.name = "RequestVoteResponse", .members = {{{"mterm"}, {"mvoteGranted", Form::truth}}}},
+    {.name = "RequestVoteResponse",
+     .members = {{{"mterm"}, {"mvoteGranted", TlaFieldType::boolean}}}},
     {.name = "AppendEntriesRequest",
      .members = {{{"mterm"},
                   {"mprevLogIndex"},
                   {"mprevLogTerm"},
                   {"mcommitIndex"},
-                  {"mentries", Form::numbers}}}},
+                  {"mentries", TlaFieldType::numbers}}}},
     {.name = "AppendEntriesResponse",
-     .members = {{{"mterm"}, {"msuccess", Form::truth}, {"mmatchIndex"}}}}};
+     .members = {{{"mterm"}, {"msuccess", TlaFieldType::boolean}, {"mmatchIndex"}}}}};
 
 constexpr std::string_view kActions[] = {
     "Init",          "Restart",  "UpdateTerm",         "Timeout", "BecomeLeader",
@@ -105,10 +106,15 @@ std::string tla_numbers(const json& value, std::string_view name) {
 // ---- Records ----------------------------------------------------------------------------------
 
 /// Formats a member of `object` as a TLA+ record field, with a leading comma.
-std::string tla_field(const json& object, std::string_view name, Form form = Form::number) {
+std::string tla_field(const json& object, std::string_view name,
+                      TlaFieldType form = TlaFieldType::number) {
   const json& value = required_member(object, name);
-  if (form == Form::number) return fmt::format(", {} |-> {}", name, checked_number(value, name));
-  if (form == Form::numbers) return fmt::format(", {} |-> <<{}>>", name, tla_numbers(value, name));
+  if (form == TlaFieldType::number) {
+    return fmt::format(", {} |-> {}", name, checked_number(value, name));
+  }
+  if (form == TlaFieldType::numbers) {
+    return fmt::format(", {} |-> <<{}>>", name, tla_numbers(value, name));
+  }
   if (value.is_boolean()) return fmt::format(", {} |-> {}", name, value == true ? "TRUE" : "FALSE");
   reject_line("{}: expected true or false, found {}", name, json_text(value));
 }
@@ -152,11 +158,11 @@ std::string tla_variables(const json& line, u64 servers) {
     if (matches->size() != servers) {
       reject_line("matchIndex: expected {} numbers, found {}", servers, json_text(*matches));
     }
-    text += tla_field(line, "matchIndex", Form::numbers);
+    text += tla_field(line, "matchIndex", TlaFieldType::numbers);
   }
   if (!line.contains("logKept") && !line.contains("logAdded")) return text;
   text += tla_field(line, "logKept");
-  return text + tla_field(line, "logAdded", Form::numbers);
+  return text + tla_field(line, "logAdded", TlaFieldType::numbers);
 }
 
 std::string tla_record(const json& line, u64 servers) {
@@ -228,7 +234,7 @@ bool track_message(const json& line, std::set<std::string>& sent) {
 }
 
 /// Advances `out.last` with each accepted line. Returns the first violation, if any.
-WrongLine translate_trace(std::string_view trace, TlcLines& out) {
+TraceLineError translate_trace(std::string_view trace, TlcLines& out) {
   const json servers = servers_in_header(take_trace_line(trace));
   out.module = "---- MODULE snowflk_lines ----\nServers == {" + tla_numbers(servers, "Server") +
                "}\nLines == <<";
@@ -251,12 +257,12 @@ WrongLine translate_trace(std::string_view trace, TlcLines& out) {
 
 }  // namespace
 
-std::expected<TlcLines, WrongLine> tlc_lines(std::string_view trace) {
+std::expected<TlcLines, TraceLineError> tlc_lines(std::string_view trace) {
   TlcLines lines;
   try {
     lines.after = translate_trace(trace, lines);
   } catch (const std::invalid_argument& error) {
-    return std::unexpected{WrongLine{lines.last + 1, "", error.what()}};
+    return std::unexpected{TraceLineError{lines.last + 1, "", error.what()}};
   }
   lines.module += "\n>>\n====\n";
   return lines;

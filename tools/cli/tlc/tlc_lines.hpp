@@ -14,7 +14,7 @@
 namespace snowflk::host::cli {
 
 /// A line of a trace, counted from 1, and what is wrong with it.
-struct WrongLine {
+struct TraceLineError {
   u64 line = 0;
   std::string variable;  // the offending TLA+ variable, if there is one
   std::string sentence;
@@ -22,11 +22,11 @@ struct WrongLine {
 
 struct TlcLines {
   std::string module;
-  u64 last = 0;     // the last line that the module has
-  WrongLine after;  // the violation in line `last` + 1; empty if the trace ends at `last`
+  u64 last = 0;          // the last line that the module has
+  TraceLineError after;  // the violation in line `last` + 1; empty if the trace ends at `last`
 };
 
 /// Returns an error if `trace` is malformed.
-std::expected<TlcLines, WrongLine> tlc_lines(std::string_view trace);
+std::expected<TlcLines, TraceLineError> tlc_lines(std::string_view trace);
 
 }  // namespace snowflk::host::cli

@@ -55,7 +55,7 @@ OrExit<void> prepare(const ScratchDirectory& scratch, const TlcLines& lines,
       {".tlaplus/esc.txt", "NO_STATISTICS\n"}};
   for (const auto& [name, text] : texts) {
     if (const auto problem = write_file(scratch.file(name), text)) {
-      return std::unexpected(refuse(*problem));
+      return std::unexpected(fail_with(*problem));
     }
   }
   return {};
@@ -95,7 +95,7 @@ OrExit<std::string> run_tlc(const TlcLines& lines, const TlcFiles& files) {
   constexpr int kPollMs = 100;
   while (!process->wait(kPollMs)) {
     if (!StopSignals::asked()) continue;
-    complain("stopped before TLC had read the whole trace");
+    print_error("stopped before TLC had read the whole trace");
     return std::unexpected(Exit::unfinished);
   }
   auto printed = read_file(log);
@@ -103,13 +103,13 @@ OrExit<std::string> run_tlc(const TlcLines& lines, const TlcFiles& files) {
   return *std::move(printed);
 }
 
-std::optional<WrongLine> tlc_report(std::string_view printed) {
+std::optional<TraceLineError> tlc_report(std::string_view printed) {
   constexpr std::string_view kMark = "\"snowflk: ";
   const std::size_t start = printed.find(kMark);
   if (start == std::string_view::npos) return std::nullopt;
   std::string_view text = printed.substr(start + kMark.size());
   text = text.substr(0, text.find("\"\n"));
-  WrongLine report;
+  TraceLineError report;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), report.line);
   if (error != std::errc{} || end == text.data() + text.size()) return std::nullopt;
   text.remove_prefix(static_cast<std::size_t>(end - text.data()) + 1);

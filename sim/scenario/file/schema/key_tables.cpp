@@ -54,7 +54,7 @@ std::string meaning_of(const Key& key) {
 }
 
 /// Describes a verb's required and optional arguments. Returns "" if `verb` is not a verb.
-std::string keys_beside(std::string_view verb) {
+std::string describe_verb_arguments(std::string_view verb) {
   std::string text;
   for (const VerbRow& row : verb_rows()) {
     if (row.key.name != verb) continue;
@@ -66,17 +66,17 @@ std::string keys_beside(std::string_view verb) {
   return text;
 }
 
-std::string table_of(const Form& form) {
+std::string table_of(const ObjectSchema& form) {
   std::string table = fmt::format("## {}\n\n| key | value | meaning |\n| --- | --- | --- |\n",
                                   definition_name(form.name));
   for (const Key& key : form.keys) {
     table += fmt::format("| `{}` | {} | {}{} |\n", key.name, type_of(key.shape), meaning_of(key),
-                         &form == &step_form() ? keys_beside(key.name) : "");
+                         &form == &step_form() ? describe_verb_arguments(key.name) : "");
   }
   return table + "\n";
 }
 
-void add_forms(const ValueShape& shape, std::vector<const Form*>& forms) {
+void add_forms(const ValueShape& shape, std::vector<const ObjectSchema*>& forms) {
   if (shape.element != nullptr) add_forms(*shape.element, forms);
   if (shape.form == nullptr || std::ranges::count(forms, shape.form) != 0) return;
   forms.push_back(shape.form);
@@ -95,10 +95,10 @@ std::string definition_name(std::string_view form) {
 }
 
 std::string reference_tables() {
-  std::vector<const Form*> forms;
+  std::vector<const ObjectSchema*> forms;
   add_forms(form_shape(scenario_form()), forms);
   std::string tables;
-  for (const Form* form : forms) tables += table_of(*form);
+  for (const ObjectSchema* form : forms) tables += table_of(*form);
   tables.pop_back();
   return tables;
 }

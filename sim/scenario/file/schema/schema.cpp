@@ -40,7 +40,7 @@ Json list_of(const ValueShape& shape, Definitions& definitions) {
   return Json{{"type", "array"}, {"items", schema_of(*shape.element, definitions)}};
 }
 
-Json object_of(const Form& form, Definitions& definitions) {
+Json object_of(const ObjectSchema& form, Definitions& definitions) {
   Json properties = Json::object();
   Json required = Json::array();
   for (const Key& key : form.keys) {
@@ -64,7 +64,7 @@ void restrict_step(Json& step) {
   one.push_back(Json{{"not", Json{{"anyOf", verbs}}}});
   step["minProperties"] = 1;
   step["oneOf"] = std::move(one);
-  for (const StepKey& key : keys_beside_verbs()) {
+  for (const StepKey& key : argument_keys()) {
     Json may = Json::array();
     for (const VerbRow& row : verb_rows()) {
       if (row.needs.has(key.name) || row.may_have.has(key.name)) may.push_back(needs(row.key.name));
@@ -73,7 +73,7 @@ void restrict_step(Json& step) {
   }
 }
 
-Json reference_to(const Form& form, Definitions& definitions) {
+Json reference_to(const ObjectSchema& form, Definitions& definitions) {
   const std::string name = definition_name(form.name);
   if (!definitions.contains(name)) {
     definitions[name] = nullptr;  // Insert it before the definitions that it refers to.

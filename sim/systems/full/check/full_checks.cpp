@@ -12,23 +12,23 @@
 #include "sim/systems/full/check/node/fresh_reads.hpp"
 #include "sim/systems/full/check/node/leadership.hpp"
 #include "sim/systems/full/check/node/leases.hpp"
-#include "sim/systems/full/check/node/rare_steps.hpp"
-#include "sim/systems/full/check/node/stamp_pace.hpp"
-#include "sim/systems/full/check/node/stamps_never_fall.hpp"
+#include "sim/systems/full/check/node/monotonic_timestamps.hpp"
+#include "sim/systems/full/check/node/probe_sampler.hpp"
+#include "sim/systems/full/check/node/timestamp_pace.hpp"
 #include "sim/systems/full/check/node/true_deadline.hpp"
 #include "sim/systems/full/check/node/true_removal.hpp"
 #include "sim/systems/full/check/state/keydir_matches_map.hpp"
 #include "sim/systems/full/check/state/no_early_expiry.hpp"
 #include "sim/systems/full/check/state/state_digest.hpp"
 #include "sim/systems/full/check/state/true_alarms.hpp"
-#include "sim/systems/full/check/state/typed_rules.hpp"
 #include "sim/systems/full/check/state/typed_states.hpp"
-#include "sim/systems/full/check/storage/comes_back.hpp"
+#include "sim/systems/full/check/state/user_invariant.hpp"
+#include "sim/systems/full/check/storage/crash_recovery.hpp"
 #include "sim/systems/full/check/storage/disk_rules.hpp"
-#include "sim/systems/full/check/storage/kept_for_others.hpp"
 #include "sim/systems/full/check/storage/log_end_recorded.hpp"
 #include "sim/systems/full/check/storage/metadata.hpp"
 #include "sim/systems/full/check/storage/refusals.hpp"
+#include "sim/systems/full/check/storage/retention_limits.hpp"
 #include "sim/systems/full/check/storage/snapshot_rules.hpp"
 #include "sim/systems/full/faults/tampering.hpp"
 #include "sim/systems/full/node/full_node.hpp"
@@ -39,7 +39,7 @@ namespace {
 
 /// Number of power-loss probe variants per world. Kept small so that all of them can be tried at
 /// the end of a shrunk schedule. A variant's remainders modulo 2 and 3 select the extra probes.
-constexpr u64 kPowerCutDraws = 6;
+constexpr u64 kPowerCutVariants = 6;
 
 class FullChecks final : public CoreRaftChecks {
  public:
@@ -60,32 +60,32 @@ class FullChecks final : public CoreRaftChecks {
  protected:
   void check_step(const World& world, const StepView& view) override;
   void check_host(const World& world, const StepRecord& record, const StepView& view) override;
-  void check_replies(const World& world, const PlainRun& plain, bool searches) override;
+  void check_replies(const World& world, const SessionlessRun& plain, bool searches) override;
 
  private:
   void check_events(const StepView& view);
-  void try_power_cut(const World& world, NodeId id, u64 draw);
-  void compare_states(const World& world, const PlainRun& plain);
-  Finding compare_keydirs(const World& world, const PlainRun& plain);
+  void probe_power_cut(const World& world, NodeId id, u64 draw);
+  void compare_states(const World& world, const SessionlessRun& plain);
+  Finding compare_keydirs(const World& world, const SessionlessRun& plain);
 
   BoundedSteps bounded_steps_;
   OrderlyTransfers orderly_transfers_;
-  LeaderHasRoom leader_has_room_;
+  LeaderHasSpace leader_has_space_;
   CleanStops clean_stops_;
   SnapshotRules snapshot_rules_;
-  KeptForOthers kept_for_others_;
-  StampPace stamp_pace_;
+  RetentionLimits retention_limits_;
+  TimestampPace timestamp_pace_;
   NoEarlyExpiry no_early_expiry_;
   TypedStates typed_states_;
   StateDigest state_digest_;
-  StampsNeverFall stamps_never_fall_;
-  TrueAlarms true_alarms_;
-  TrueRemoval true_removal_;
+  MonotonicTimestamps monotonic_timestamps_;
+  NoFalseAlarms no_false_alarms_;
+  NoFalseRemoval no_false_removal_;
   Leases leases_;
   ModelAgrees model_agrees_;
   LogEndRecorded log_end_recorded_;
-  RareSteps rare_steps_;
-  std::set<NodeId> only_voters_;  // nodes that have ever been the only voter
+  ProbeSampler probe_sampler_;
+  std::set<NodeId> sole_voters_;  // nodes that have ever been the only voter
   u32 power_probes_ppm_;
 };
 
@@ -97,16 +97,16 @@ void FullChecks::check_step(const World& /*world*/, const StepView& view) {
     keep(removed_stays_out(view));
   }
   check_leadership(view);
-  keep(leader_has_room_.observe(view));
+  keep(leader_has_space_.observe(view));
   keep(pre_vote_rules_.observe(view));
   keep(clean_stops_.observe(view));
   keep(snapshot_rules_.observe(view));
-  keep(kept_for_others_.observe(view));
-  keep(kept_for_others_.check_permissions(view));
-  keep(stamp_pace_.observe(view));
+  keep(retention_limits_.observe(view));
+  keep(retention_limits_.check_drop_permissions(view));
+  keep(timestamp_pace_.observe(view));
   no_early_expiry_.observe(view);
   if (!view.events.empty()) check_events(view);
-  if (!view.events.empty() || !view.reads.empty()) keep(true_alarms_.observe(view));
+  if (!view.events.empty() || !view.reads.empty()) keep(no_false_alarms_.observe(view));
   keep(refinement_.observe(view));
 }
 
@@ -114,11 +114,11 @@ void FullChecks::check_events(const StepView& view) {
   keep(commit_restriction_.observe(view));
   check_figure3(view);
   if (view.raft != nullptr && view.raft->configuration().is_only_voter(view.node)) {
-    only_voters_.insert(view.node);
+    sole_voters_.insert(view.node);
   }
   keep(typed_states_.observe(view));
   keep(state_digest_.observe(view));
-  keep(stamps_never_fall_.observe(view));
+  keep(monotonic_timestamps_.observe(view));
   keep(contradictions(view));
   committed_log_.observe(view);
 }
@@ -127,41 +127,42 @@ void FullChecks::check_host(const World& world, const StepRecord& record, const 
   const Host& host = world.host(record.node);
   keep(disk_rules(host, *record.effects, checked()));
   keep(hint_copy_is_used(view, host.disk));
-  keep(true_removal_.observe(world, record.node, checked()));
+  keep(no_false_removal_.observe(world, record.node, checked()));
   if (world.options().node.leases) keep(leases_.observe(world, record.node, checked()));
   if (!view.events.empty()) model_agrees_.observe(view, host.disk);
   if (host.node->options().records_log_end) keep(log_end_recorded_.observe(host, view));
-  if (record.stopped) keep(true_halt(host, record));
+  if (record.stopped) keep(check_halt_justified(host, record));
   if (record.stopped || violation()) return;
   keep(vote_is_durable(host, view));
   keep(bounded_steps_.observe_work(view));
-  keep(true_deadline(view));
+  keep(probe_missed_wakeup(view));
   keep(fresh_reads(world, view, {committed_log_.entries().size()}));
-  if (power_probes_ppm_ != 0 && rare_steps_.is_due(view, *record.effects, power_probes_ppm_)) {
-    try_power_cut(world, record.node, mix64(view.event) % kPowerCutDraws);
+  if (power_probes_ppm_ != 0 && probe_sampler_.is_due(view, *record.effects, power_probes_ppm_)) {
+    probe_power_cut(world, record.node, mix64(view.event) % kPowerCutVariants);
   }
   if (!violation()) CoreRaftChecks::check_host(world, record, view);
 }
 
-void FullChecks::try_power_cut(const World& world, NodeId id, u64 draw) {
+void FullChecks::probe_power_cut(const World& world, NodeId id, u64 draw) {
   if (violation()) return;
   const LogIndex applied{committed_log_.entries().size()};
-  if (draw % 3 == 2) keep(ends_in_time(world.host(id), world.now(), draw % 2 == 0, checked()));
-  keep(comes_back(
-      world, id, world.options().seed * kPowerCutDraws + draw,
+  if (draw % 3 == 2) keep(probe_timeouts(world.host(id), world.now(), draw % 2 == 0, checked()));
+  keep(probe_crash_recovery(
+      world, id, world.options().seed * kPowerCutVariants + draw,
       {vote_once_, acknowledged_entries_, state_digest_, model_agrees_, applied, checked()}));
 }
 
 void FullChecks::probe_nodes(const World& world) {
   if (power_probes_ppm_ == 0) return;
   for (const NodeId id : world.nodes()) {
-    for (u64 draw = 0; draw < kPowerCutDraws; ++draw) try_power_cut(world, id, draw);
+    for (u64 draw = 0; draw < kPowerCutVariants; ++draw) probe_power_cut(world, id, draw);
   }
 }
 
-void FullChecks::compare_states(const World& world, const PlainRun& plain) {
+void FullChecks::compare_states(const World& world, const SessionlessRun& plain) {
   checked().note("refusal_without_rot");
-  keep(unexplained_refusal(world, any_has_diverged(world) || true_alarms_.learner_has_more()));
+  keep(
+      unexplained_refusal(world, any_has_diverged(world) || no_false_alarms_.learner_may_differ()));
   if (violation()) return;
   const kv::Service& service = kv::service_of(world.options().type);
   if (service.type() == nullptr) {
@@ -171,11 +172,11 @@ void FullChecks::compare_states(const World& world, const PlainRun& plain) {
   checked().note("equal_states");
   keep(compare_typed_states(world, plain));
   if (service.type()->has_check()) checked().note("invariant");
-  if (!violation()) keep(typed_rules(plain, service));
+  if (!violation()) keep(check_user_invariant(plain, service));
 }
 
 /// Replays the log once: the nodes are visited in the order of their applied index.
-Finding FullChecks::compare_keydirs(const World& world, const PlainRun& plain) {
+Finding FullChecks::compare_keydirs(const World& world, const SessionlessRun& plain) {
   std::vector<NodeId> nodes;
   for (u32 id = 1; id <= world.size(); ++id) {
     const bool runs = world.is_up(NodeId{id}) && full_node(world, NodeId{id}).raft() != nullptr;
@@ -193,47 +194,49 @@ Finding FullChecks::compare_keydirs(const World& world, const PlainRun& plain) {
     checked().note("keydir_matches_map");
     const Instant now{world.now().value};
     // A key that the simulator has tampered with is left to the convergence check.
-    const std::string_view spared = any_has_diverged(world) ? kPlantedKey : std::string_view{};
+    const std::string_view ignored_key = any_has_diverged(world) ? kPlantedKey : std::string_view{};
     // A sole voter may have lost a value and passed the damage marker on in a snapshot.
-    const bool inherits = std::ranges::any_of(only_voters_, [&](NodeId other) {
+    const bool inherits_damage = std::ranges::any_of(sole_voters_, [&](NodeId other) {
       return other != id && was_corrupted(world.host(other));
     });
-    if (Finding finding = keydir_matches_map(world.host(id), replay.map(), now, spared, inherits)) {
+    if (Finding finding =
+            keydir_matches_map(world.host(id), replay.map(), now, ignored_key, inherits_damage)) {
       return finding;
     }
-    if (Finding finding = deadlines_match_model(world.host(id), replay.model())) return finding;
+    if (Finding finding = expiries_match_model(world.host(id), replay.model())) return finding;
   }
   return std::nullopt;
 }
 
 void FullChecks::look(const World& world) {
   if (violation()) return;
-  compare_states(world,
-                 PlainRun{world.history(), committed_log_, world.options(), starting_entries_});
+  compare_states(
+      world, SessionlessRun{world.history(), committed_log_, world.options(), starting_entries_});
 }
 
-void FullChecks::check_replies(const World& world, const PlainRun& plain, bool searches) {
+void FullChecks::check_replies(const World& world, const SessionlessRun& plain, bool searches) {
   const kv::Service& service = kv::service_of(world.options().type);
   if (service.type() != nullptr) {
     checked().note("rebuilt_state");
-    keep(judge_by_type(plain.history(), plain.log(), service));
+    keep(check_against_user_type(plain.history(), plain.log(), service));
     return compare_states(world, plain);
   }
   CoreRaftChecks::check_replies(world, plain, searches);
-  keep(no_early_expiry_.check(plain, world.options().node, stamp_pace_.leaps(), checked()));
+  keep(no_early_expiry_.check(plain, world.options().node, timestamp_pace_.clock_jumps(),
+                              checked()));
   if (!violation()) compare_states(world, plain);
 }
 
 bool FullChecks::exceeds_fault_model(const World& world, const Finding& found) const {
-  if (divergence_must_stay(world)) return true;
+  if (divergence_is_unrepairable(world)) return true;
   if (!found || found->property != "convergence") return false;
   // A new cluster needs all its initial members, so it need not converge if one is lost too early.
-  const auto initial = world.lives().hosts().first(founders_of(world.options()));
-  const auto is_harmed = [](const Host& at) {
-    return at.lasting != LastingFault::none || !at.disk.damages().empty();
+  const auto initial = world.supervisor().hosts().first(initial_member_count(world.options()));
+  const auto is_faulty = [](const Host& at) {
+    return at.lasting != PermanentFault::none || !at.disk.damages().empty();
   };
   return world.options().node.introductions && !std::ranges::all_of(initial, &Host::has_started) &&
-         std::ranges::any_of(initial, is_harmed);
+         std::ranges::any_of(initial, is_faulty);
 }
 
 }  // namespace

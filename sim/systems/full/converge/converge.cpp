@@ -22,9 +22,11 @@ namespace {
 
 /// Waits for the cluster to adopt the newest state machine version. Members announce their versions
 /// over streams, which may take a while to reconnect.
-bool switches_type(RunState& run, VirtualTime limit) {
+bool await_type_switch(RunState& run, VirtualTime limit) {
   const World& world = run.world;
-  if (world.options().safety_only || core_size(world) != world.member_ids().size()) return true;
+  if (world.options().safety_only || participant_count(world) != world.member_ids().size()) {
+    return true;
+  }
   if (world.options().type->newest_version() > 1) run.checks->checked().note("type_switch");
   if (!missing_type_switch(world)) return true;
   while (missing_type_switch(world) && world.now() < limit) {
@@ -39,9 +41,9 @@ bool switches_type(RunState& run, VirtualTime limit) {
 std::optional<SkipReason> reason_to_skip_probes(const RunState& run) {
   const World& world = run.world;
   if (world.options().safety_only) return SkipReason::beyond_bounds;
-  if (core_size(world) != world.member_ids().size()) return SkipReason::members_missing;
+  if (participant_count(world) != world.member_ids().size()) return SkipReason::members_missing;
   if (!why_not_converged(run).empty()) return SkipReason::not_at_rest;
-  if (is_split(world)) return SkipReason::tampered;
+  if (no_state_has_majority(world)) return SkipReason::tampered;
   if (world.options().node.compacts_on_request || !run.manner.runs_probes) {
     return SkipReason::no_feature;
   }
@@ -67,19 +69,19 @@ bool passes_quiescent_probes(RunState& run) {
 bool full_nodes_converge(RunState& run, VirtualTime limit) {
   if (!admit_new_directories(run, limit)) return false;
   if (!await_quiescence(run, limit)) return false;
-  const auto waits_as_copy = [&](NodeId node) {
+  const auto awaits_readmission = [&](NodeId node) {
     const bool is_new = run.world.host(node).rolled_back || run.world.host(node).lost_id ||
-                        node.value > founders_of(run.world.options());
+                        node.value > initial_member_count(run.world.options());
     return is_new && waits_for_replacement(run.world, node);
   };
   // Repeat for nodes that only just detected a rolled-back directory or were only just added.
-  if (std::ranges::any_of(run.world.nodes(), waits_as_copy)) {
+  if (std::ranges::any_of(run.world.nodes(), awaits_readmission)) {
     if (!admit_new_directories(run, limit) || !await_quiescence(run, limit)) return false;
   }
   if (!majority_is_possible(run.world)) {
     return lacks_majority(run);
   }
-  if (!switches_type(run, limit) || !serves_writes(run, limit)) return false;
+  if (!await_type_switch(run, limit) || !serves_writes(run, limit)) return false;
   if (!majority_is_possible(run.world)) return lacks_majority(run);
   if (run.world.options().workload.clients > 0) {
     if (!final_reads(run, limit)) return false;

@@ -20,7 +20,8 @@ bool needs_snapshot(const World& world, NodeId node, NodeId leader) {
 
 bool any_needs_snapshot(const World& world, NodeId leader) {
   return std::ranges::any_of(world.member_ids(), [&](NodeId node) {
-    return world.is_up(node) && !world.is_left_out(node) && needs_snapshot(world, node, leader);
+    return world.is_up(node) && !world.has_permanent_fault(node) &&
+           needs_snapshot(world, node, leader);
   });
 }
 
@@ -29,16 +30,16 @@ std::vector<NodeId> nodes_to_stop(const World& world, NodeId leader) {
   // Nodes that wait for a snapshot may agree with each other, but cannot outvote their leader.
   const bool may_be_outvoted = world.members().holds_for_majority(
       [&](NodeId node) { return node != leader && !needs_snapshot(world, node, leader); });
-  std::vector<NodeId> rare;
+  std::vector<NodeId> diverged_nodes;
   for (const NodeId node : world.member_ids()) {
-    const bool is_wrong = planted_in(world.host(node)) != Planted::right;
-    if (has_rare_state(world, node) && ((node == leader && may_be_outvoted) || is_wrong)) {
-      rare.push_back(node);
+    const bool is_wrong = planted_key_state(world.host(node)) != PlantedKeyState::right;
+    if (has_minority_state(world, node) && ((node == leader && may_be_outvoted) || is_wrong)) {
+      diverged_nodes.push_back(node);
     }
   }
-  const auto stays = [&](NodeId node) { return std::ranges::count(rare, node) == 0; };
-  while (!world.members().holds_for_majority(stays)) rare.pop_back();
-  return rare;
+  const auto stays = [&](NodeId node) { return std::ranges::count(diverged_nodes, node) == 0; };
+  while (!world.members().holds_for_majority(stays)) diverged_nodes.pop_back();
+  return diverged_nodes;
 }
 
 }  // namespace
@@ -46,24 +47,25 @@ std::vector<NodeId> nodes_to_stop(const World& world, NodeId leader) {
 bool resolve_divergence(RunState& run) {
   const World& world = run.world;
   const NodeId leader = world.leader();
-  if (leader.nobody() || !full_node(world, leader).comparison().is_in_doubt()) return true;
-  if (is_split(world) && !any_needs_snapshot(world, leader)) return true;
+  if (leader.nobody() || !full_node(world, leader).comparison().is_state_suspect()) return true;
+  if (no_state_has_majority(world) && !any_needs_snapshot(world, leader)) return true;
   if (why_nodes_not_quiescent(world).empty()) {
     return true;  // A restart would only disturb the clients.
   }
-  const auto rare = is_split(world) ? std::vector<NodeId>{} : nodes_to_stop(world, leader);
-  for (const NodeId node : rare) run.controls().crash(node, CrashKind::process);
+  const auto diverged_nodes =
+      no_state_has_majority(world) ? std::vector<NodeId>{} : nodes_to_stop(world, leader);
+  for (const NodeId node : diverged_nodes) run.controls().crash(node, CrashKind::process);
   // Without a majority, only a restart with --trust-state ends the others' suspicion of divergence.
   for (const NodeId node : world.member_ids()) {
-    if (!world.is_up(node) || !full_node(world, node).comparison().is_in_doubt()) continue;
-    if (std::ranges::find(rare, node) != rare.end()) continue;
+    if (!world.is_up(node) || !full_node(world, node).comparison().is_state_suspect()) continue;
+    if (std::ranges::find(diverged_nodes, node) != diverged_nodes.end()) continue;
     run.controls().crash(node, CrashKind::process);
     if (!run.run_for(milliseconds(1))) return false;  // A node that is still up ignores a restart.
     run.controls().host(node).trusted = true;
     run.controls().restart(node);
   }
   if (!run.run_for(world.options().node.election_timeout_max * 16)) return false;
-  for (const NodeId node : rare) run.controls().restart(node);
+  for (const NodeId node : diverged_nodes) run.controls().restart(node);
   return run.settle();
 }
 

@@ -17,8 +17,10 @@ namespace snowflk::sim {
 namespace {
 
 /// Returns true if a removed node is running and reachable but has not learned of its removal.
-bool misses_its_removal(const World& world, NodeId node) {
-  if (world.members().has(node) || !is_able(world, node) || !world.is_up(node)) return false;
+bool is_unaware_of_removal(const World& world, NodeId node) {
+  if (world.members().has(node) || !can_participate(world, node) || !world.is_up(node)) {
+    return false;
+  }
   const node::Node& former = full_node(world, node);
   return former.phase() == node::Phase::running && !former.directories().is_removed() &&
          former.options().introduces && former.options().version >= raft::kWholeRaftSince;
@@ -28,8 +30,10 @@ bool misses_its_removal(const World& world, NodeId node) {
 bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
   const Host& host = world.host(node);
   if (!world.members().has(node)) return false;
-  if (!full_node(host).is_repairing() || host.misled || world.is_left_out(node)) return false;
-  if (world.is_left_out(leader) || !full_node(world, leader).can_compact()) return false;
+  if (!full_node(host).is_repairing() || host.misled || world.has_permanent_fault(node)) {
+    return false;
+  }
+  if (world.has_permanent_fault(leader) || !full_node(world, leader).can_compact()) return false;
   return !full_node(host).directories().refuses(leader) &&
          !full_node(world, leader).directories().refuses(node);
 }
@@ -37,23 +41,26 @@ bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
 /// A node with a corrupt value abstains from state comparison, unless it is the only member.
 bool abstains(const World& world, NodeId node) {
   if (world.members().ids().size() == 1) return false;
-  return world.host(node).disk.was_harmed() && full_node(world, node).comparison().has_abstained();
+  return world.host(node).disk.was_faulted() &&
+         full_node(world, node).comparison().last_hash_failed();
 }
 
 /// Returns true if a majority has `state`. Nodes with an unusable directory do not count, nor do
 /// wiped nodes that are down.
-bool has_majority(const World& world, Planted state) {
+bool has_majority(const World& world, PlantedKeyState state) {
   return world.members().holds_for_majority([&](NodeId node) {
     const Host& host = world.host(node);
     if (host.given_up || abstains(world, node)) return false;
-    return (world.is_up(node) || !host.wiped) && planted_in(host) == state;
+    return (world.is_up(node) || !host.wiped) && planted_key_state(host) == state;
   });
 }
 
 /// A missing key changes the hash of every keyspace slice, so state comparison stops at the first
 /// slice. That can hide differing values among the nodes that do have the key.
 bool seems_to_have_majority(const World& world, NodeId node) {
-  const auto has_key = [&](NodeId id) { return planted_in(world.host(id)) != Planted::absent; };
+  const auto has_key = [&](NodeId id) {
+    return planted_key_state(world.host(id)) != PlantedKeyState::absent;
+  };
   return has_key(node) && world.members().holds_for_majority(has_key);
 }
 
@@ -67,12 +74,12 @@ class FullRules final : public ConvergenceRules {
   [[nodiscard]] RefusalCause refusal(const World& world, NodeId node) const override {
     return {.reason = refusal_reason(world, node),
             .damages = explaining_damage(world, node),
-            .is_divergence = is_outvoted(world, node) && any_has_diverged(world)};
+            .is_divergence = diverges_from_majority(world, node) && any_has_diverged(world)};
   }
 
   [[nodiscard]] std::string pending_work(const World& world, NodeId node,
                                          NodeId leader) const override {
-    if (misses_its_removal(world, node)) {
+    if (is_unaware_of_removal(world, node)) {
       return fmt::format("n{} does not know of its removal", node.value);
     }
     if (!is_due_for_repair(world, node, leader)) return {};
@@ -81,16 +88,16 @@ class FullRules final : public ConvergenceRules {
 
   [[nodiscard]] std::string state_difference(const World& world, NodeId node,
                                              NodeId leader) const override {
-    if (is_split(world)) {
+    if (no_state_has_majority(world)) {
       const node::Comparison& compared = full_node(world, node).comparison();
-      if (compared.is_in_doubt()) return {};
-      if (compared.is_disputed() && seems_to_have_majority(world, node)) return {};
+      if (compared.is_state_suspect()) return {};
+      if (compared.has_unresolved_divergence() && seems_to_have_majority(world, node)) return {};
       return fmt::format("no state has a majority, but n{} does not say so", node.value);
     }
-    if (planted_in(world.host(node)) == planted_in(world.host(leader))) return {};
+    if (planted_key_state(world.host(node)) == planted_key_state(world.host(leader))) return {};
     // The scrub that would find the corrupt value runs only while all members participate.
-    const bool scrubs = core_size(world) == world.member_ids().size();
-    if (!scrubs && abstains(world, has_rare_state(world, leader) ? leader : node)) return {};
+    const bool scrubs = participant_count(world) == world.member_ids().size();
+    if (!scrubs && abstains(world, has_minority_state(world, leader) ? leader : node)) return {};
     return fmt::format("n{} and the leader have different states", node.value);
   }
 
@@ -134,14 +141,16 @@ const ConvergenceRules& full_convergence_rules() {
   return kRules;
 }
 
-bool has_rare_state(const World& world, NodeId node) {
-  return !has_majority(world, planted_in(world.host(node)));
+bool has_minority_state(const World& world, NodeId node) {
+  return !has_majority(world, planted_key_state(world.host(node)));
 }
 
-bool is_split(const World& world) {
-  constexpr std::array kStates{Planted::right, Planted::wrong, Planted::absent};
-  return any_has_diverged(world) &&
-         std::ranges::none_of(kStates, [&](Planted state) { return has_majority(world, state); });
+bool no_state_has_majority(const World& world) {
+  constexpr std::array kStates{PlantedKeyState::right, PlantedKeyState::wrong,
+                               PlantedKeyState::absent};
+  return any_has_diverged(world) && std::ranges::none_of(kStates, [&](PlantedKeyState state) {
+           return has_majority(world, state);
+         });
 }
 
 }  // namespace snowflk::sim

@@ -18,24 +18,24 @@ bool starts_with_new_directory(const World& world, NodeId node) {
 
 }  // namespace
 
-bool upgrade_given_up(RunState& run) {
-  if (!run.world.healing().may_have_given_up()) return true;
-  i64 newest = -kVersionsAway;
+bool upgrade_abandoned_members(RunState& run) {
+  if (!run.world.healing().may_have_outdated_members()) return true;
+  i64 newest = -kVersionOffsetMax;
   for (const NodeId id : run.world.nodes()) {
     newest = std::max(newest, run.world.host(id).newest_version);
   }
   for (const NodeId id : run.world.nodes()) {
     const bool is_older = run.world.host(id).next_version < newest;
-    if (is_older && !run.world.is_left_out(id)) run.controls().upgrade(id, newest);
+    if (is_older && !run.world.has_permanent_fault(id)) run.controls().upgrade(id, newest);
   }
   return run.settle();
 }
 
-bool end_older_types(RunState& run) {
+bool stop_outdated_state_machines(RunState& run) {
   bool any = false;
   for (const NodeId id : run.world.nodes()) {
     if (!run.world.is_up(id) || !run.world.host(id).runs_older_type(run.world.options())) continue;
-    if (run.world.is_left_out(id)) continue;
+    if (run.world.has_permanent_fault(id)) continue;
     run.controls().upgrade(id, run.world.host(id).next_version);
     any = true;
   }
@@ -45,7 +45,7 @@ bool end_older_types(RunState& run) {
 bool admit_new_directories(RunState& run, VirtualTime limit) {
   constexpr Duration kPause = milliseconds(500);
   for (const NodeId node : run.world.nodes()) {
-    if (run.world.is_left_out(node) || !run.world.members().has(node)) continue;
+    if (run.world.has_permanent_fault(node) || !run.world.members().has(node)) continue;
     while (starts_with_new_directory(run.world, node) && run.world.now() < limit) {
       if (!run.run_for(kPause)) return false;
     }

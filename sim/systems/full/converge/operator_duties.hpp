@@ -8,10 +8,10 @@ namespace snowflk::sim::scenario {
 
 /// Upgrades outdated members if the cluster may have moved to a newer version without them
 /// (RAFT.GIVEUP).
-bool upgrade_given_up(RunState& run);
+bool upgrade_abandoned_members(RunState& run);
 /// Stops the nodes that run an older version of a user-defined state machine. They are restarted
 /// when the faults are healed.
-bool end_older_types(RunState& run);
+bool stop_outdated_state_machines(RunState& run);
 /// Runs `member replace` for each node whose data directory was lost or rolled back. This can
 /// succeed only if the other nodes form a majority.
 bool admit_new_directories(RunState& run, VirtualTime limit);

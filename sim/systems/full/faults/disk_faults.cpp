@@ -8,19 +8,20 @@ namespace snowflk::sim {
 namespace {
 
 /// Makes a random page of a hint file or merged file stale. Returns nullopt if there is none.
-std::optional<DiskBlemished> stale_snapshot(Host& at, Prng& prng) {
-  const bitcask::Manifest& manifest = full_node(at).store().counted();
-  const bool of_hint = prng.chance({1, 2});
-  const auto& files = of_hint ? manifest.hints : manifest.merged;
+std::optional<SectorFaultInjected> make_snapshot_page_stale(Host& at, Prng& prng) {
+  const bitcask::Manifest& manifest = full_node(at).store().durable_manifest();
+  const bool targets_hint = prng.chance({1, 2});
+  const auto& files = targets_hint ? manifest.hints : manifest.merged;
   if (files.empty()) return std::nullopt;
   const bitcask::ManifestFile& file = files[prng.below(files.size())];
-  const auto kind = of_hint ? bitcask::FileKind::hint : bitcask::FileKind::merged;
+  const auto kind = targets_hint ? bitcask::FileKind::hint : bitcask::FileKind::merged;
   const u64 offset = prng.below(file.bytes) / kPageBytes * kPageBytes;
-  return at.disk.blemish_at(SectorFaultKind::stale_read, {kind, file.number}, offset, 0xff, false);
+  return at.disk.inject_sector_fault_at(SectorFaultKind::stale_read, {kind, file.number}, offset,
+                                        0xff, false);
 }
 
 bool stall_lane(World& world, const Fault& fault, StepRecord& record) {
-  const u64 lane = world.faults().place_stream(fault.kind).below(bitcask::kLaneCount + 1);
+  const u64 lane = world.faults().target_stream(fault.kind).below(bitcask::kLaneCount + 1);
   Disk& disk = target_of(world, fault, record).disk;
   if (lane < bitcask::kLaneCount) {
     disk.stall_lane(static_cast<bitcask::Lane>(lane), world.now() + fault.length);
@@ -32,14 +33,14 @@ bool stall_lane(World& world, const Fault& fault, StepRecord& record) {
   return true;
 }
 
-bool order_error(World& world, const Fault& fault, StepRecord& /*record*/) {
-  Prng& prng = world.faults().place_stream(fault.kind);
+bool inject_io_error(World& world, const Fault& fault, StepRecord& /*record*/) {
+  Prng& prng = world.faults().target_stream(fault.kind);
   Disk& disk = world.host(fault.node).disk;
   const auto action =
       static_cast<DiskActionKind>(prng.below(std::variant_size_v<bitcask::DiskAction>));
   const u64 times = 1 + prng.below(4);
   if (prng.chance({2, 3})) {
-    disk.fail_one_place(times);
+    disk.fail_read_repeatedly(times);
   } else {
     disk.fail_next(action);
   }
@@ -62,33 +63,34 @@ void free_disk(World& world, const Fault& fault, StepRecord& record) {
 }
 
 bool flip_bit(World& world, const Fault& fault, StepRecord& record) {
-  const auto rotted =
-      target_of(world, fault, record)
-          .disk.rot(world.faults().rot_stream(), world.faults().options().rot_spares_metadata);
-  if (rotted) record.what = *rotted;
-  return rotted.has_value();
+  const auto flipped = target_of(world, fault, record)
+                           .disk.rot(world.faults().corruption_stream(),
+                                     world.faults().options().rot_spares_metadata);
+  if (flipped) record.what = *flipped;
+  return flipped.has_value();
 }
 
 template <SectorFaultKind kKind>
 bool damage_sector(World& world, const Fault& fault, StepRecord& record) {
   Host& at = target_of(world, fault, record);
-  Prng& prng = world.faults().place_stream(fault.kind);
+  Prng& prng = world.faults().target_stream(fault.kind);
   const FaultOptions& options = world.faults().options();
   const auto damaged = [&] {
     if (kKind == SectorFaultKind::bad_sector && happens(prng, options.bad_sector_meta_ppm)) {
       return at.disk.bad_meta_sector(prng);
     }
     if (kKind == SectorFaultKind::stale_read && happens(prng, options.stale_last_ppm)) {
-      return had_time_for_sync_marker(at, world.now()) ? at.disk.stale_last() : std::nullopt;
+      return had_time_for_sync_marker(at, world.now()) ? at.disk.make_last_page_stale()
+                                                       : std::nullopt;
     }
-    const NodeTimes& node = world.options().node;
+    const NodeSettings& node = world.options().node;
     if (kKind == SectorFaultKind::stale_read && node.repairs && node.compacts &&
         prng.chance({1, 2})) {
-      return stale_snapshot(at, prng);
+      return make_snapshot_page_stale(at, prng);
     }
     const bool wrong_bytes = kKind != SectorFaultKind::bad_sector;
     const bool recent = wrong_bytes && happens(prng, options.recent_pages_ppm);
-    return at.disk.blemish(kKind, prng, recent, options.stale_once);
+    return at.disk.inject_sector_fault(kKind, prng, recent, options.stale_once);
   }();
   if (damaged) record.what = *damaged;
   return damaged.has_value();
@@ -102,7 +104,7 @@ bool lose_file(World& world, const Fault& fault, StepRecord& record) {
     record.what = NodeCrashed{.kind = CrashKind::machine};
     crash_and_restart(world, at, CrashKind::machine, record);
   }
-  Prng& prng = world.faults().place_stream(fault.kind);
+  Prng& prng = world.faults().target_stream(fault.kind);
   const bool ids = happens(prng, world.faults().options().lost_ids_ppm);
   const auto lost = ids ? at.disk.lose_ids(prng) : at.disk.lose_file(prng);
   if (lost) record.what = *lost;
@@ -114,7 +116,7 @@ bool damage_range(World& world, const Fault& fault, StepRecord& record) {
   if (!at.running || !at.has_started) return false;
   record.what = NodeCrashed{.kind = CrashKind::machine};
   crash_and_restart(world, at, CrashKind::machine, record);
-  const auto range = at.disk.draw_range(world.faults().place_stream(fault.kind));
+  const auto range = at.disk.draw_range(world.faults().target_stream(fault.kind));
   if (!range || !is_in_fault_model(at, *range)) return true;
   if (world.faults().options().rot_spares_metadata && is_metadata(range->file)) return true;
   if (at.disk.damage_range(*range)) record.what = *range;
@@ -125,8 +127,9 @@ bool damage_range(World& world, const Fault& fault, StepRecord& record) {
 
 bool had_time_for_sync_marker(const Host& host, VirtualTime now) {
   const VirtualTime since = now - seconds(1);
-  const bool takes_part = host.running && host.node->phase() == node::Phase::running;
-  return takes_part && !host.paused && host.awake_since <= since && host.disk.is_idle_since(since);
+  const bool participates = host.running && host.node->phase() == node::Phase::running;
+  return participates && !host.paused && host.awake_since <= since &&
+         host.disk.is_idle_since(since);
 }
 
 bool is_in_fault_model(const Host& host, const RangeDamaged& range) {
@@ -139,7 +142,7 @@ bool is_in_fault_model(const Host& host, const RangeDamaged& range) {
 std::span<const FaultEffect> disk_faults() {
   static constexpr auto kEffects = std::to_array<FaultEffect>({
       {FaultClass::lane_stall, stall_lane},
-      {FaultClass::io_error, order_error},
+      {FaultClass::io_error, inject_io_error},
       {FaultClass::disk_full, fill_disk, free_disk},
       {FaultClass::rot, flip_bit},
       {FaultClass::bad_sector, damage_sector<SectorFaultKind::bad_sector>},

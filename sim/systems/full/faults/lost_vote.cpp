@@ -4,7 +4,7 @@ namespace snowflk::sim {
 namespace {
 
 // Ways to lose a metadata copy, stored in Fault::nth.
-constexpr u32 kRotten = 0;
+constexpr u32 kBitFlipped = 0;
 constexpr u32 kUnreadable = 1;
 constexpr u32 kFileLost = 2;
 
@@ -12,27 +12,27 @@ constexpr u32 kFileLost = 2;
 
 bool await_vote(World& world, const Fault& fault, StepRecord& /*record*/) {
   constexpr Duration kWait = seconds(4);
-  world.lives().traps().arm(Trap{.node = fault.node,
-                                 .effect = std::string{raft::RequestVoteReply::kName},
-                                 .crash = CrashKind::machine,
-                                 .comes_back = true,
-                                 .until = world.now() + kWait,
-                                 .loses_vote = true});
+  world.supervisor().traps().arm(CrashTrigger{.node = fault.node,
+                                              .effect = std::string{raft::RequestVoteReply::kName},
+                                              .crash = CrashKind::machine,
+                                              .comes_back = true,
+                                              .until = world.now() + kWait,
+                                              .loses_vote = true});
   return false;
 }
 
 void lose_vote(World& world, NodeId node) {
   Faults& faults = world.faults();
-  const bool unreadable = happens(faults.place_stream(FaultClass::lost_vote),
+  const bool unreadable = happens(faults.target_stream(FaultClass::lost_vote),
                                   faults.options().lost_vote_unreadable_ppm);
   const bool with_file =
-      happens(faults.place_stream(FaultClass::lost_vote), faults.options().lost_vote_file_ppm);
+      happens(faults.target_stream(FaultClass::lost_vote), faults.options().lost_vote_file_ppm);
   for (u32 copy = 0; copy < bitcask::kMetaFiles; ++copy) {
     Fault part;
     part.kind = FaultClass::lost_vote;
     part.node = node;
     part.part = copy;
-    part.nth = unreadable ? kUnreadable : kRotten;
+    part.nth = unreadable ? kUnreadable : kBitFlipped;
     if (with_file && copy + 1 == bitcask::kMetaFiles) part.nth = kFileLost;
     world.ongoing().add({.fault = part, .begins = Duration{0}}, Duration{0}, world.present());
   }
@@ -44,7 +44,7 @@ bool lose_vote_copy(World& world, const OngoingFault& ongoing, u64 /*place*/, St
   record.node = at.id;
   const auto slot = at.disk.vote_slot();
   if (!slot) return false;
-  const u64 byte = *slot + world.faults().place_stream(FaultClass::lost_vote).below(64);
+  const u64 byte = *slot + world.faults().target_stream(FaultClass::lost_vote).below(64);
   const bitcask::FileId file{bitcask::FileKind::meta, part.part};
   if (part.nth == kFileLost) {
     // With priority scheduling the node may already have restarted and listed its files.
@@ -53,12 +53,13 @@ bool lose_vote_copy(World& world, const OngoingFault& ongoing, u64 /*place*/, St
     return true;
   }
   if (part.nth == kUnreadable) {
-    const auto damaged = at.disk.blemish_at(SectorFaultKind::bad_sector, file, *slot, 1, false);
+    const auto damaged =
+        at.disk.inject_sector_fault_at(SectorFaultKind::bad_sector, file, *slot, 1, false);
     if (damaged) record.what = *damaged;
     return damaged.has_value();
   }
-  if (!at.disk.rot_at(file, byte)) return false;
-  record.what = DiskRotted{.file = file, .offset = byte};
+  if (!at.disk.flip_bit_at(file, byte)) return false;
+  record.what = DiskBitFlipped{.file = file, .offset = byte};
   return true;
 }
 

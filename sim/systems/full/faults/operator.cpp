@@ -11,15 +11,15 @@ namespace {
 constexpr Duration kOperatorTimeout = seconds(3);
 
 /// Builds a RAFT.CHANGE command and tracks the resulting set of voters.
-class Change {
+class ChangeBuilder {
  public:
-  Change(const World& world, const raft::Configuration& members) : world_(world) {
+  ChangeBuilder(const World& world, const raft::Configuration& members) : world_(world) {
     for (const raft::Member& member : members.members()) {
       if (member.is_voter) voters_.push_back(member.id);
     }
   }
 
-  void say(std::string_view verb, NodeId member) {
+  void add_step(std::string_view verb, NodeId member) {
     append_change(world_, verb, member, words_);
     if (verb == "remove" || verb == "promote") std::erase(voters_, member);
     if (verb == "promote") voters_.push_back(member);
@@ -28,7 +28,7 @@ class Change {
   [[nodiscard]] bool is_empty() const { return words_.size() == 1; }
   /// Returns true if the voters whose disks may be corrupted remain a minority. An empty voter set
   /// passes, because the leader rejects that change anyway.
-  [[nodiscard]] bool is_within_bounds() const {
+  [[nodiscard]] bool is_within_fault_model() const {
     const auto damaged =
         std::ranges::count_if(voters_, [&](NodeId id) { return world_.faults().may_damage(id); });
     return damaged == 0 || static_cast<std::size_t>(damaged) * 2 < voters_.size();
@@ -40,25 +40,27 @@ class Change {
   std::vector<std::string> words_{"RAFT.CHANGE"};
 };
 
-void add_some(const World& world, const raft::Configuration& members, Prng& prng, Change& change) {
+void add_random_nodes(const World& world, const raft::Configuration& members, Prng& prng,
+                      ChangeBuilder& change) {
   for (u32 id = members.highest().value + 1; id <= world.size(); ++id) {
     if (!can_be_added(world, NodeId{id}) || !prng.chance({change.is_empty() ? 4U : 2U, 6})) break;
-    change.say("add", NodeId{id});
+    change.add_step("add", NodeId{id});
   }
 }
 
 /// Removes `first` and random other members, occasionally most of the cluster.
-void remove_some(NodeId first, const raft::Configuration& members, Prng& prng, Change& change) {
-  change.say("remove", first);
+void remove_random_members(NodeId first, const raft::Configuration& members, Prng& prng,
+                           ChangeBuilder& change) {
+  change.add_step("remove", first);
   const Ratio others = prng.chance({1, 3}) ? Ratio{4, 5} : Ratio{1, 5};
   for (const NodeId other : members.ids()) {
-    if (other != first && prng.chance(others)) change.say("remove", other);
+    if (other != first && prng.chance(others)) change.add_step("remove", other);
   }
 }
 
 }  // namespace
 
-void Operator::ask(Prng& prng, const std::vector<std::string>& words) {
+void Operator::send_command(Prng& prng, const std::vector<std::string>& words) {
   const std::vector<NodeId>& members = world_.members().ids();
   const NodeId any = members[prng.below(members.size())];
   const NodeId asked = prng.chance({1, 2}) || world_.leader().nobody() ? any : world_.leader();
@@ -67,61 +69,65 @@ void Operator::ask(Prng& prng, const std::vector<std::string>& words) {
 }
 
 void Operator::change_members(NodeId drawn) {
-  Prng& prng = world_.faults().place_stream(FaultClass::change);
+  Prng& prng = world_.faults().target_stream(FaultClass::change);
   const raft::Configuration members = world_.members().after_joint();
-  const bool stays = members.has(drawn) || prng.chance({1, 8});
-  const NodeId member = stays ? drawn : world_.membership().after(drawn);
-  Change change{world_, members};
-  const bool was_within_bounds = change.is_within_bounds();
+  const bool keeps_drawn = members.has(drawn) || prng.chance({1, 8});
+  const NodeId member = keeps_drawn ? drawn : world_.membership().after(drawn);
+  ChangeBuilder change{world_, members};
+  const bool was_within_fault_model = change.is_within_fault_model();
   for (const raft::Member& learner : members.members()) {
-    if (!learner.is_voter && prng.chance({2, 3})) change.say("promote", learner.id);
+    if (!learner.is_voter && prng.chance({2, 3})) change.add_step("promote", learner.id);
   }
   const bool promotes = !change.is_empty();
-  add_some(world_, members, prng, change);
+  add_random_nodes(world_, members, prng, change);
   // Node ids are not reused, so shrink less often once every node has been a member.
-  const bool is_last = members.ids().size() <= 3 && members.highest().value == world_.size();
-  const u32 alone = is_last ? 1 : 4;
-  const u32 with_others = promotes ? 4 : 0;
-  if (prng.chance({change.is_empty() ? alone : with_others, 8})) {
-    remove_some(member, members, prng, change);
+  const bool has_no_spare_nodes =
+      members.ids().size() <= 3 && members.highest().value == world_.size();
+  const u32 removal_odds_alone = has_no_spare_nodes ? 1 : 4;
+  const u32 removal_odds_combined = promotes ? 4 : 0;
+  if (prng.chance({change.is_empty() ? removal_odds_alone : removal_odds_combined, 8})) {
+    remove_random_members(member, members, prng, change);
   }
   if (change.is_empty() && !prng.chance({1, 3})) return;
-  if (change.is_empty()) change.say("address", member);
-  if (was_within_bounds && !change.is_within_bounds()) return;
+  if (change.is_empty()) change.add_step("address", member);
+  if (was_within_fault_model && !change.is_within_fault_model()) return;
   world_.faults().count(FaultClass::change);
-  ask(prng, change.words());
+  send_command(prng, change.words());
 }
 
 void Operator::transfer(NodeId member) {
-  Prng& prng = world_.faults().place_stream(FaultClass::transfer);
+  Prng& prng = world_.faults().target_stream(FaultClass::transfer);
   world_.faults().count(FaultClass::transfer);
   std::vector<std::string> words{"RAFT.TRANSFER"};
   if (member != world_.leader()) words.push_back(std::to_string(member.value));
-  ask(prng, words);
+  send_command(prng, words);
 }
 
 void Operator::give_command(NodeId member) {
-  Prng& prng = world_.faults().place_stream(FaultClass::command);
+  Prng& prng = world_.faults().target_stream(FaultClass::command);
   world_.faults().count(FaultClass::command);
   // BGREWRITEAOF is the only admin command that the core receives as a dedicated input.
   if (prng.chance({1, 3})) return ScriptControls{world_}.give(member, ScriptedInput::compact);
 
   std::vector<std::string> words;
   const auto word_for = [&](std::string_view name) {
-    const bool is_right = words.size() == 1;  // Later member arguments are random.
+    const bool is_first_argument = words.size() == 1;  // Later member arguments are random.
     const bool mistyped = prng.chance({1, 4});
     if (name == "directory") {
       return std::to_string(directory_of(world_, member) + (mistyped ? 1 : 0));
     }
-    return std::to_string(is_right && !mistyped ? member.value : prng.below(world_.size() + 2));
+    return std::to_string(is_first_argument && !mistyped ? member.value
+                                                         : prng.below(world_.size() + 2));
   };
   draw_call(prng, 3, word_for, words, Caller::admin);
   if (words.front() == "raft.giveup") {
     // Abandoned members are later restarted on the newer version, even in mid-boot. Versions
     // without directory ids cannot handle that: they mark the directory only after the first boot.
-    const auto lacks_ids = [](const Host& at) { return !knows_ids(at.node->options()); };
-    if (std::ranges::any_of(world_.lives().hosts(), lacks_ids)) return;
-    world_.healing().note_given_up();
+    const auto lacks_ids = [](const Host& at) {
+      return !supports_directory_ids(at.node->options());
+    };
+    if (std::ranges::any_of(world_.supervisor().hosts(), lacks_ids)) return;
+    world_.healing().record_outdated_members();
   }
   const NodeId asked{static_cast<u32>(1 + prng.below(world_.size()))};
   const std::vector<std::string_view> call{words.begin(), words.end()};

@@ -18,7 +18,7 @@ class Operator {
 
  private:
   /// Sends a command to the leader or to a random member.
-  void ask(Prng& prng, const std::vector<std::string>& words);
+  void send_command(Prng& prng, const std::vector<std::string>& words);
 
   World& world_;
 };

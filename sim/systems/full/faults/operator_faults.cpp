@@ -16,15 +16,16 @@ namespace {
 /// - The last node is upgraded only when all others run the newer version.
 /// - Incompatible versions may coexist only if `upgrade_ahead_max` is above 1.
 bool may_run(const World& world, const Host& at, i64 version) {
-  if (world.healing().may_have_given_up() && version < at.newest_version) return false;
-  const bool all_talk = std::ranges::all_of(world.lives().hosts(), [&](const Host& other) {
-    return other.id == at.id || understand(version, other.next_version);
-  });
-  if (!all_talk && world.faults().options().upgrade_ahead_max == 1) return false;
-  for (i64 later = 1; later <= kVersionsAway; ++later) {
+  if (world.healing().may_have_outdated_members() && version < at.newest_version) return false;
+  const bool all_compatible =
+      std::ranges::all_of(world.supervisor().hosts(), [&](const Host& other) {
+        return other.id == at.id || versions_compatible(version, other.next_version);
+      });
+  if (!all_compatible && world.faults().options().upgrade_ahead_max == 1) return false;
+  for (i64 later = 1; later <= kVersionOffsetMax; ++later) {
     bool all_had = true;
     bool all_have = true;
-    for (const Host& other : world.lives().hosts()) {
+    for (const Host& other : world.supervisor().hosts()) {
       if (other.id == at.id) continue;
       all_had = all_had && other.newest_version >= later;
       all_have = all_have && other.next_version >= later;
@@ -46,13 +47,13 @@ bool upgrade_node(World& world, const Fault& fault, StepRecord& record) {
   }
   const i64 versions = i64{world.faults().options().upgrade_ahead_max} + 1;
   // A scenario may have set a version outside this range. Then any version in it is a change.
-  const bool among_them = at.version >= 0 && at.version < versions;
-  const i64 version = among_them ? (at.version + fault.nth) % versions : fault.nth - 1;
+  const bool is_in_range = at.version >= 0 && at.version < versions;
+  const i64 version = is_in_range ? (at.version + fault.nth) % versions : fault.nth - 1;
   if (!may_run(world, at, version)) return false;
   // With membership changes, a subset of the nodes may form the cluster and adopt a version.
   if (members_may_change(world.options())) {
     if (version < at.newest_version) return false;
-    world.healing().note_given_up();
+    world.healing().record_outdated_members();
   }
   at.set_next_version(version);
   record.what = NodeUpgraded{.version = version};
@@ -63,7 +64,7 @@ bool upgrade_node(World& world, const Fault& fault, StepRecord& record) {
 /// The health check that a careful operator makes before stopping the next node.
 bool all_follow_one_leader(const World& world) {
   const NodeId leader = world.leader();
-  return !leader.nobody() && std::ranges::all_of(world.lives().hosts(), [&](const Host& at) {
+  return !leader.nobody() && std::ranges::all_of(world.supervisor().hosts(), [&](const Host& at) {
     const raft::Raft* raft = at.running ? at.node->raft() : nullptr;
     return raft != nullptr && raft->leader() == leader;
   });
@@ -90,15 +91,17 @@ bool wipe_directory(World& world, const Fault& fault, StepRecord& record) {
   if (!at.has_started || at.disk.used_bytes() == 0) return false;
   const bool ran = at.running;
   record.stopped = ran;
-  if (ran) world.lives().end(at, CrashKind::process, Unsynced::drawn, world.surroundings());
+  if (ran) {
+    world.supervisor().end(at, CrashKind::process, Unsynced::drawn, world.lifecycle_context());
+  }
   static_cast<void>(at.disk.wipe());
   at.wiped = true;
   at.forgot = true;
   const bool wrong =
-      happens(world.faults().place_stream(fault.kind), world.faults().options().wrong_start_ppm);
-  at.bootstraps = wrong && knows_ids(at.node->options());
+      happens(world.faults().target_stream(fault.kind), world.faults().options().wrong_start_ppm);
+  at.bootstraps = wrong && supports_directory_ids(at.node->options());
   if (at.bootstraps) replace_later(world, fault);
-  if (ran) world.lives().boot_later(at, world.surroundings());
+  if (ran) world.supervisor().boot_later(at, world.lifecycle_context());
   record.what = NodeWiped{};
   return true;
 }
@@ -116,8 +119,8 @@ bool replace_member(World& world, const OngoingFault& part, u64 /*place*/, StepR
 }
 
 // Runs `member replace` for the wrong member or with a mistyped directory id.
-bool order_by_mistake(World& world, const Fault& fault, StepRecord& /*record*/) {
-  const bool mistyped = world.faults().place_stream(fault.kind).chance({1, 2});
+bool issue_wrong_replace(World& world, const Fault& fault, StepRecord& /*record*/) {
+  const bool mistyped = world.faults().target_stream(fault.kind).chance({1, 2});
   const u64 directory = directory_of(world, fault.node) + (mistyped ? 1 : 0);
   const Host& at = world.host(fault.node);
   if (at.wiped || at.rolled_back) return false;  // The command might then be legitimate.
@@ -128,14 +131,15 @@ bool order_by_mistake(World& world, const Fault& fault, StepRecord& /*record*/) 
 }
 
 // Performs the next step of a rollback: copy the directory, restore the copy, or readmit the node.
-bool use_older_copy(World& world, const Fault& fault, StepRecord& record) {
+bool advance_rollback(World& world, const Fault& fault, StepRecord& record) {
   Host& at = target_of(world, fault, record);
   if (waits_for_replacement(world, at.id)) {
     ask_to_replace(world, ScriptControls{world}, at.id, directory_of(world, at.id));
     return false;
   }
   if (!all_follow_one_leader(world) || !is_audited(world, at)) return false;
-  if (!would_notice_copy(world, at) || world.faults().place_stream(fault.kind).chance({1, 4})) {
+  if (!would_detect_rollback(world, at) ||
+      world.faults().target_stream(fault.kind).chance({1, 4})) {
     copy_directory(at);
     record.what = NodeTampered{.how = Tampering::copy};
     return true;
@@ -146,11 +150,11 @@ bool use_older_copy(World& world, const Fault& fault, StepRecord& record) {
   return true;
 }
 
-bool plant_divergence(World& world, const Fault& fault, StepRecord& record) {
+bool inject_divergence(World& world, const Fault& fault, StepRecord& record) {
   constexpr Duration kTimeout = seconds(3);
   Host& at = target_of(world, fault, record);
   if (!at.running || kv::service_of(world.options().type).type() != nullptr) return false;
-  if (planted_in(at) == Planted::absent && !any_has_diverged(world)) {
+  if (planted_key_state(at) == PlantedKeyState::absent && !any_has_diverged(world)) {
     ScriptControls{world}.propose(at.id, kPlantingCommand, kTimeout);
     return false;
   }
@@ -159,7 +163,7 @@ bool plant_divergence(World& world, const Fault& fault, StepRecord& record) {
 }
 
 template <void (Operator::*kAction)(NodeId)>
-bool operate(World& world, const Fault& fault, StepRecord& /*record*/) {
+bool run_operator_action(World& world, const Fault& fault, StepRecord& /*record*/) {
   (Operator{world}.*kAction)(fault.node);
   return false;
 }
@@ -171,12 +175,12 @@ std::span<const FaultEffect> operator_faults() {
       {FaultClass::upgrade, upgrade_node},
       {FaultClass::stop, stop_node},
       {FaultClass::wipe, wipe_directory, nullptr, replace_member},
-      {FaultClass::mistake, order_by_mistake},
-      {FaultClass::roll_back, use_older_copy},
-      {FaultClass::diverge, plant_divergence},
-      {FaultClass::command, operate<&Operator::give_command>},
-      {FaultClass::change, operate<&Operator::change_members>},
-      {FaultClass::transfer, operate<&Operator::transfer>},
+      {FaultClass::mistake, issue_wrong_replace},
+      {FaultClass::roll_back, advance_rollback},
+      {FaultClass::diverge, inject_divergence},
+      {FaultClass::command, run_operator_action<&Operator::give_command>},
+      {FaultClass::change, run_operator_action<&Operator::change_members>},
+      {FaultClass::transfer, run_operator_action<&Operator::transfer>},
   });
   return kEffects;
 }

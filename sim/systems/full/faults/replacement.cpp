@@ -11,7 +11,7 @@ namespace snowflk::sim {
 
 bool waits_for_replacement(const World& world, NodeId node) {
   const Host& host = world.host(node);
-  return world.is_up(node) && host.may_be_stranger() && world.members().has(node) &&
+  return world.is_up(node) && host.may_have_other_directory() && world.members().has(node) &&
          full_node(world, node).phase() == node::Phase::waiting;
 }
 
@@ -26,7 +26,9 @@ bool ask_to_replace(const World& world, ScriptControls controls, NodeId node, u6
   for (const NodeId other : world.nodes()) {
     const bool serves =
         world.is_up(other) && full_node(world, other).phase() == node::Phase::running;
-    if (other == node || !serves || world.is_paused(other) || world.is_left_out(other)) continue;
+    if (other == node || !serves || world.is_paused(other) || world.has_permanent_fault(other)) {
+      continue;
+    }
     if (!world.members().has(other)) continue;
     const std::array<std::string_view, 3> words{"RAFT.REPLACE", member, shown};
     controls.propose(other, words, kTimeout);

@@ -31,10 +31,11 @@ void roll_back(Host& at) {
 bool is_audited(const World& world, const Host& at) {
   const NodeId leader = world.leader();
   if (leader.nobody() || leader == at.id) return false;
-  return audits(at.node->options()) && audits(full_node(world, leader).options());
+  return supports_consistency_checks(at.node->options()) &&
+         supports_consistency_checks(full_node(world, leader).options());
 }
 
-bool would_notice_copy(const World& world, const Host& at) {
+bool would_detect_rollback(const World& world, const Host& at) {
   if (!at.copy || !is_audited(world, at)) return false;
   const raft::Raft& leader = *full_node(world, world.leader()).raft();
   const bool same_term = at.copy->term == leader.hard_state().current_term;
@@ -45,22 +46,23 @@ bool would_notice_copy(const World& world, const Host& at) {
          at.copy->last_index < leader.progress(at.id).match_index;
 }
 
-Planted planted_in(const Host& at) {
+PlantedKeyState planted_key_state(const Host& at) {
   const bitcask::Found found = full_node(at).replica().records().find(as_bytes(kPlantedKey));
-  if (found.where == bitcask::Found::Where::absent) return Planted::absent;
+  if (found.where == bitcask::Found::Where::absent) return PlantedKeyState::absent;
   const bitcask::RecordLocation& place = found.location;
   std::array<std::byte, kPlantedBytes> bytes{};
   at.disk.peek(bitcask::data_file(place.segment), place.offset, bytes);
   const auto record =
-      bitcask::decode_record(bytes, bitcask::place_mask(place.segment, place.offset));
+      bitcask::decode_record(bytes, bitcask::location_mask(place.segment, place.offset));
   // A corrupt record is a separate fault and does not count as divergence.
-  if (!record && !at.disk.damages().empty()) return Planted::right;
-  return record && as_text(record->value) == kRightValue ? Planted::right : Planted::wrong;
+  if (!record && !at.disk.damages().empty()) return PlantedKeyState::right;
+  return record && as_text(record->value) == kRightValue ? PlantedKeyState::right
+                                                         : PlantedKeyState::wrong;
 }
 
 bool diverge(Host& at) {
   if (!at.running || at.node->raft() == nullptr || full_node(at).is_merging()) return false;
-  if (planted_in(at) != Planted::right) return false;
+  if (planted_key_state(at) != PlantedKeyState::right) return false;
   // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): this fault corrupts the node's memory.
   auto& records = const_cast<bitcask::Records&>(full_node(at).replica().records());
   const Bytes key = as_bytes(kPlantedKey);
@@ -76,11 +78,11 @@ bool any_has_diverged(const World& world) {
   return std::ranges::any_of(world.nodes(), [&](NodeId id) { return world.host(id).diverged; });
 }
 
-bool divergence_must_stay(const World& world) {
+bool divergence_is_unrepairable(const World& world) {
   return std::ranges::any_of(world.nodes(), [&](NodeId id) {
     if (!world.host(id).diverged) return false;
     const node::Options healed = node_options(world.options(), id);
-    return !audits(healed) || !healed.repairs || !healed.compacts;
+    return !supports_consistency_checks(healed) || !healed.repairs || !healed.compacts;
   });
 }
 

@@ -23,22 +23,22 @@ bool is_audited(const World& world, const Host& at);
 /// Returns true if the cluster would detect a rollback to the saved copy. An undetected rollback is
 /// outside the fault model (docs/run/SERVER.md), and so is one after which a delayed request could
 /// make the node vote again in a forgotten term.
-bool would_notice_copy(const World& world, const Host& at);
+bool would_detect_rollback(const World& world, const Host& at);
 
 /// The key that divergence faults corrupt.
 inline constexpr std::string_view kPlantedKey = "planted";
 /// Writes the key twice, so that the log holds an overwritten value next to the correct one.
 inline constexpr std::array<std::string_view, 5> kPlantingCommand{"MSET", kPlantedKey, "wrong",
                                                                   kPlantedKey, "right"};
-enum class Planted : u8 { right, wrong, absent };
+enum class PlantedKeyState : u8 { right, wrong, absent };
 /// The node's current or most recent value for `kPlantedKey`.
-Planted planted_in(const Host& at);
+PlantedKeyState planted_key_state(const Host& at);
 /// Points the key at its overwritten value, or deletes the key if a merge has removed that value.
 /// Returns false if the node is down, is merging, or does not have the correct value.
 bool diverge(Host& at);
 /// Returns true if diverge() has changed any node. Snapshots may have spread the change.
 bool any_has_diverged(const World& world);
 /// Returns true if diverge() has changed a node that is not configured to detect and repair that.
-bool divergence_must_stay(const World& world);
+bool divergence_is_unrepairable(const World& world);
 
 }  // namespace snowflk::sim

@@ -10,7 +10,7 @@ namespace snowflk::sim {
 namespace {
 
 /// Gives the node a wrong list of members, which still includes the node itself.
-void mislead(node::Options& options) {
+void misconfigure_members(node::Options& options) {
   const NodeId other{options.self.value == 1 ? 2U : 1U};
   if (options.voters.size() == 1) return options.voters.push_back(NodeId{2});
   if (std::erase(options.voters, other) == 0) options.voters.push_back(other);
@@ -45,7 +45,7 @@ void vary_settings(Prng prng, u32 ppm, node::Options& options) {
   }
 }
 
-node::Options next_options(Host& at, const Surroundings& world) {
+node::Options next_options(Host& at, const LifecycleContext& world) {
   node::Options options = node_options(world.options, at.id);
   vary_settings(stream_of(world.options.seed, u64{at.starts} << 8 | at.id.value, Stream::settings),
                 world.options.node.varied_ppm, options);
@@ -59,8 +59,10 @@ node::Options next_options(Host& at, const Surroundings& world) {
   if (!has_ids(options.version)) {
     options.repairs = options.reserves = options.records_log_end = false;
   }
-  if (at.knows_members() && world.faults.misleads(at.id)) at.misled = at.comes_back = true;
-  if (at.misled) mislead(options);
+  if (at.knows_members() && world.faults.draw_wrong_member_list(at.id)) {
+    at.misled = at.comes_back = true;
+  }
+  if (at.misled) misconfigure_members(options);
   for (u32 turn = at.starts / 2;
        at.starts % 2 == 0 && !world.healed && turn < world.options.node.older_starts; ++turn) {
     if (const kv::Service* older = kv::service_of(options.type).older()) options.type = older;
@@ -72,13 +74,13 @@ node::Options next_options(Host& at, const Surroundings& world) {
 
 void FullNode::prepare_disk(Disk& disk, const WorldOptions& world) const {
   const NodeId id = options().self;
-  if (id.value > world.start.size() || id.value > founders_of(world)) return;
-  put_files(id, world.start[id.value - 1], world, disk);
+  if (id.value > world.start.size() || id.value > initial_member_count(world)) return;
+  preload_directory(id, world.start[id.value - 1], world, disk);
 }
 
-void FullNode::boot(Host& at, const Surroundings& world, BootBuffers& found) {
+void FullNode::boot(Host& at, const LifecycleContext& world, BootBuffers& found) {
   node_ = node::Node{next_options(at, world)};
-  world.streams.poke(at.id, world.present.schedule, world.present.event);
+  world.streams.schedule_reconnects(at.id, world.present.schedule, world.present.event);
   at.disk.list(found.files);
   // Round-trip each id through its file name, which is all that a real driver sees.
   for (bitcask::FoundFile& each : found.files) {
@@ -112,13 +114,13 @@ bool has_damaged_ids(const Disk& disk) {
 std::vector<std::byte> read_ids(const Host& at, const Disk& disk, const WorldOptions& world) {
   std::vector<std::byte> ids = stored_ids(disk);
   if (bitcask::decode_ids(ids) || at.wiped || world.node.introductions) return ids;
-  if (at.id.value > founders_of(world)) return ids;
+  if (at.id.value > initial_member_count(world)) return ids;
   const std::size_t place = at.id.value - 1;
   const i64 version = place < world.versions.size() ? world.versions[place] : 0;
   if (!has_ids(minor_of(world.node.minor, version))) return ids;
   const node::Options& options = at.node->options();
   bitcask::DirectoryIds known =
-      bitcask::agreed_ids({.cluster = options.cluster, .node = at.id}, options.voters);
+      bitcask::bootstrapped_ids({.cluster = options.cluster, .node = at.id}, options.voters);
   if (!has_ids(minor_of(world.node.minor, first_version(world)))) {
     // An older version created the cluster, so each node has yet to learn its peers' ids.
     known.early = true;

@@ -2,8 +2,8 @@
 
 #include <bit>
 
-#include "sim/base/cues.hpp"
-#include "sim/base/frames_seen.hpp"
+#include "sim/base/fault_triggers.hpp"
+#include "sim/base/frame_inspection.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 #include "sim/systems/full/node/node_flags.hpp"
 
@@ -17,7 +17,7 @@ constexpr std::size_t kFirstDiskResult = kFirstFrame + 256;
 constexpr std::size_t kFirstCommand = kFirstDiskResult + 1024;
 
 std::size_t cause_of(const StepRecord& record) {
-  const auto of_disk = [](DiskActionKind action, bitcask::FileId file, bool failed) {
+  const auto disk_cause = [](DiskActionKind action, bitcask::FileId file, bool failed) {
     return kFirstDiskResult + static_cast<std::size_t>(action) * 64 +
            static_cast<std::size_t>(file.kind) * 2 + (failed ? 1 : 0);
   };
@@ -26,27 +26,27 @@ std::size_t cause_of(const StepRecord& record) {
     if (frame != nullptr && !frame->damaged) return kFirstFrame + static_cast<std::size_t>(*kind);
   }
   if (const auto* done = std::get_if<DiskOpFinished>(&record.what)) {
-    return of_disk(done->action, done->file, done->refused);
+    return disk_cause(done->action, done->file, done->refused);
   }
   if (const auto* read = std::get_if<ReadFinished>(&record.what)) {
-    return of_disk(DiskActionKind::read, read->file, read->failed);
+    return disk_cause(DiskActionKind::read, read->file, read->failed);
   }
   return kFirstInput + record.what.index();
 }
 
 class FullCoverage final : public Coverage {
  public:
-  void observe(const World& world, const StepRecord& record, Reached& reached,
-               Report& report) override {
+  void observe(const World& world, const StepRecord& record, CoverageMap& reached,
+               CoverageReport& report) override {
     const node::Node& node = full_node(world, record.node);
     Flags& before = flags_[record.node.value - 1];
     if (record.booted) before = flags_of(node);
-    const auto see = [&](std::size_t cause) {
+    const auto record_input = [&](std::size_t cause) {
       reached.add(Signal::inputs, cause, before, report.states);
     };
-    if (record.stepped || record.stopped) see(cause_of(record));
+    if (record.stepped || record.stopped) record_input(cause_of(record));
     if (!record.stepped || record.stopped) return;
-    for_each_cue(record.node, node.phase(), node.raft(), *record.effects, see);
+    for_each_trigger(record.node, node.phase(), node.raft(), *record.effects, record_input);
     for (const node::Event& event : record.effects->events) {
       const auto* applied = event_if<node::Applied>(event);
       if (applied == nullptr || node.raft() == nullptr || applied->index <= node.store().floor()) {
@@ -54,7 +54,7 @@ class FullCoverage final : public Coverage {
       }
       const Bytes command = node.store().payload(applied->index).value_or(Bytes{});
       // byte 1 is the opcode
-      if (command.size() > 1) see(kFirstCommand + static_cast<std::size_t>(command[1]));
+      if (command.size() > 1) record_input(kFirstCommand + static_cast<std::size_t>(command[1]));
     }
     const Flags after = flags_of(node);
     // Ignore phase changes: they flip most flags at once, and triggers already cover them.

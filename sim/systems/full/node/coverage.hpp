@@ -2,7 +2,7 @@
 // flag that becomes set, with each flag that was set beforehand (see node_flags.hpp).
 #pragma once
 
-#include "sim/hunt/scout.hpp"
+#include "sim/hunt/coverage_run.hpp"
 
 namespace snowflk::sim::hunt {
 

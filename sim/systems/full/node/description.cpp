@@ -13,7 +13,7 @@ NodeActivity activity_of(const node::Node& node) {
 
 std::string shown_value(const node::Node& node, const Disk& disk, const bitcask::Found& found) {
   if (found.where == bitcask::Found::Where::memory) return shown_word(as_text(found.value));
-  if (found.location == bitcask::kDamageMark) return "(damaged)";
+  if (found.location == bitcask::kCorruptValueLocation) return "(damaged)";
   std::vector<std::byte> bytes = disk.bytes_at(found.location);
   const auto record = node.store().check_record(found.location, bytes);
   return record ? shown_word(as_text(record->value)) : "(not readable)";
@@ -21,17 +21,19 @@ std::string shown_value(const node::Node& node, const Disk& disk, const bitcask:
 
 }  // namespace
 
-story::Standing standing_of(const node::Node& node) {
-  using story::Standing;
-  if (node.phase() == node::Phase::waiting) return Standing::waiting;
-  if (node.raft() == nullptr) return Standing::booting;
+story::DisplayRole standing_of(const node::Node& node) {
+  using story::DisplayRole;
+  if (node.phase() == node::Phase::waiting) return DisplayRole::waiting;
+  if (node.raft() == nullptr) return DisplayRole::booting;
   const raft::Member* self = node.members().find(node.options().self);
   // A joining node is not listed until it has the entry that added it.
   const bool learns =
       self == nullptr ? node.options().self > node.members().highest() : !self->votes();
-  if (node.raft()->role() != raft::Role::follower) return story::standing_in(node.raft()->role());
-  if (node.directories().is_removed()) return Standing::removed;
-  return learns ? Standing::learner : Standing::follower;
+  if (node.raft()->role() != raft::Role::follower) {
+    return story::display_role_of(node.raft()->role());
+  }
+  if (node.directories().is_removed()) return DisplayRole::removed;
+  return learns ? DisplayRole::learner : DisplayRole::follower;
 }
 
 NodeStatus status_of(const node::Node& node) {
@@ -74,7 +76,7 @@ std::optional<std::optional<std::string>> FullNode::value_of(const Disk& disk,
   const bitcask::RecordLocation& place = found.location;
   std::vector<std::byte> bytes = disk.bytes_at(place);
   const auto record =
-      bitcask::decode_record(bytes, bitcask::place_mask(place.segment, place.offset));
+      bitcask::decode_record(bytes, bitcask::location_mask(place.segment, place.offset));
   if (!record || as_text(record->key) != key) return std::nullopt;
   return std::string{as_text(record->value)};
 }

@@ -25,7 +25,7 @@ void FullNode::after_step(World& world, const node::Effects& /*effects*/) {
 
 void FullNode::complete_view(StepView& view) const {
   view.state = &node_;
-  if (!view.woken_in_vain || view.raft == nullptr) return;
+  if (!view.deadline_still_due || view.raft == nullptr) return;
   // Progress indicator for SpinningNode: each retry of a merge on a full disk uses a file number.
   view.task = node_.store().next_number();
   // With small per-step limits, a snapshot or merge needs many steps to scan all keys.
@@ -39,7 +39,7 @@ bool FullNode::takes_frame(NodeId from, Bytes frame) const {
   // Since protocol version 5, a peer must send its directory id before any other frame.
   const u16 minor = std::min(wire::frame_minor(frame).value_or(0), options().version);
   const bool must_introduce = options().introduces && minor >= wire::Directories::kSince;
-  if (must_introduce && node_.directories().shown_by(from) == 0) return false;
+  if (must_introduce && node_.directories().announced_id_of(from) == 0) return false;
   return !ignores(from);
 }
 

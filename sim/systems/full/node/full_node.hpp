@@ -18,7 +18,7 @@ class FullNode final : public SimNode {
   void walk(state::Visitor& visitor) const override;
   // Defined in boot.cpp.
   void prepare_disk(Disk& disk, const WorldOptions& world) const override;
-  void boot(Host& at, const Surroundings& world, BootBuffers& found) override;
+  void boot(Host& at, const LifecycleContext& world, BootBuffers& found) override;
 
   void step(const node::Now& now, const node::Input& input, node::Effects& effects) override {
     node_.step(now, input, effects);
@@ -26,9 +26,9 @@ class FullNode final : public SimNode {
   void on_events(World& world, Host& host, std::span<const node::Event> events) override;
   void after_step(World& world, const node::Effects& effects) override;
   void complete_view(StepView& view) const override;
-  [[nodiscard]] bool forge(Impossible kind, NodeId from, Bytes sent,
+  [[nodiscard]] bool forge(ForgedMessage kind, NodeId from, Bytes sent,
                            std::vector<std::byte>& frame) const override {
-    return write_impossible(kind, node_, from, sent, frame);
+    return forge_message(kind, node_, from, sent, frame);
   }
   [[nodiscard]] std::optional<bitcask::RecordLocation> locate(LogIndex index) const override {
     return node_.store().record_location(index, 0, 1);
@@ -72,6 +72,6 @@ inline const node::Node& full_node(const World& world, NodeId id) {
 // The next two functions are also used by the live view of a real cluster.
 NodeStatus status_of(const node::Node& node);
 /// The node's role for display. REQUIRES: it is up and not in Phase::refusing.
-story::Standing standing_of(const node::Node& node);
+story::DisplayRole standing_of(const node::Node& node);
 
 }  // namespace snowflk::sim

@@ -16,7 +16,7 @@ namespace snowflk::sim {
 namespace {
 
 /// All nodes that appear in the journal, including those that joined later, in ascending order.
-std::vector<NodeId> nodes_in(const journal::Recording& journal) {
+std::vector<NodeId> nodes_in(const journal::ParsedJournal& journal) {
   const node::Options& options = journal.head().options;
   std::set<NodeId> nodes{options.voters.begin(), options.voters.end()};
   nodes.insert(options.self);
@@ -32,7 +32,7 @@ std::vector<NodeId> nodes_in(const journal::Recording& journal) {
 }
 
 /// World options that match the recorded node's options.
-WorldOptions options_like(const node::Options& node, u32 hosts) {
+WorldOptions world_options_for(const node::Options& node, u32 hosts) {
   WorldOptions options;
   options.type = node.type;
   options.nodes = hosts;
@@ -46,7 +46,7 @@ WorldOptions options_like(const node::Options& node, u32 hosts) {
   options.node.segment_bytes = node.segment_bytes;
   options.node.batch_bytes_max = node.batch_bytes_max;
   options.node.value_cache_bytes = node.value_cache_bytes;
-  options.node.minor = std::clamp<u32>(node.version, kOldestMinor, wire::kFrameMinor);
+  options.node.minor = std::clamp<u32>(node.version, kOldestProtocolVersion, wire::kFrameMinor);
   options.node.compacts = node.compacts;
   options.node.repairs = node.repairs;
   options.node.reserves = node.reserves;
@@ -58,44 +58,46 @@ WorldOptions options_like(const node::Options& node, u32 hosts) {
 }
 
 /// Converts a node input to a simulator event. The caller fills in details of boots and requests.
-Happening happening_of(const node::Input& input) {
+EventPayload happening_of(const node::Input& input) {
   return std::visit(
       Overloaded{
-          [](const node::Booted&) -> Happening { return NodeBooted{}; },
-          [](const node::DeadlinePassed&) -> Happening { return DeadlineReached{}; },
-          [](const node::FrameReceived& frame) -> Happening {
+          [](const node::Booted&) -> EventPayload { return NodeBooted{}; },
+          [](const node::DeadlinePassed&) -> EventPayload { return DeadlineReached{}; },
+          [](const node::FrameReceived& frame) -> EventPayload {
             const auto size = static_cast<u32>(frame.frame.size());
             return FrameDelivered{
                 .from = frame.from, .channel = node::Channel::stream, .size = size};
           },
-          [](const node::PeerUp& up) -> Happening {
+          [](const node::PeerUp& up) -> EventPayload {
             return StreamUp{.peer = up.peer, .epoch = up.epoch};
           },
-          [](const node::PeerDown& down) -> Happening {
+          [](const node::PeerDown& down) -> EventPayload {
             return StreamDown{.peer = down.peer, .epoch = down.epoch};
           },
-          [](const node::ClientRequest&) -> Happening { return RequestArrived{}; },
-          [](const node::ClientGone& gone) -> Happening {
+          [](const node::ClientRequest&) -> EventPayload { return RequestArrived{}; },
+          [](const node::ClientGone& gone) -> EventPayload {
             return ClientLeft{.client = static_cast<u32>(gone.client.value)};
           },
-          [](const node::DiskDone& done) -> Happening {
+          [](const node::DiskDone& done) -> EventPayload {
             return DiskOpFinished{.lane = done.lane, .sequence = done.up_to, .file = {}};
           },
-          [](const node::DiskRefused& refused) -> Happening {
+          [](const node::DiskRefused& refused) -> EventPayload {
             return DiskOpFinished{.lane = refused.lane,
                                   .sequence = refused.sequence,
                                   .file = {},
                                   .refused = true,
                                   .error = refused.error};
           },
-          [](const node::ReadDone& read) -> Happening {
+          [](const node::ReadDone& read) -> EventPayload {
             return ReadFinished{.file = {}, .failed = !read.bytes.has_value()};
           },
-          [](const node::Stop&) -> Happening { return InputGiven{.input = ScriptedInput::stop}; },
-          [](const node::Compact&) -> Happening {
+          [](const node::Stop&) -> EventPayload {
+            return InputGiven{.input = ScriptedInput::stop};
+          },
+          [](const node::Compact&) -> EventPayload {
             return InputGiven{.input = ScriptedInput::compact};
           },
-          [](const node::Campaign&) -> Happening {
+          [](const node::Campaign&) -> EventPayload {
             return InputGiven{.input = ScriptedInput::campaign};
           },
       },
@@ -116,28 +118,29 @@ class JournalReplay {
  public:
   /// Installs the recorded node in `world` and replaces all scheduled events. Returns false if the
   /// recorded state is corrupt.
-  bool begin(World& world, std::shared_ptr<const journal::Recording> journal);
+  bool begin(World& world, std::shared_ptr<const journal::ParsedJournal> journal);
   /// Implements Replay::step.
   bool operator()(World& world, const Pending& pending, StepRecord& record);
 
  private:
-  void expect_step(World& world, u64 number) const;
+  void schedule_step(World& world, u64 number) const;
 
-  std::shared_ptr<const journal::Recording> journal_;
-  Digest repeated_;                        // digest of all effects replayed so far
+  std::shared_ptr<const journal::ParsedJournal> journal_;
+  Digest effects_digest_;                  // digest of all effects replayed so far
   std::vector<bitcask::FoundFile> files_;  // directory listing of the current step
 };
 
 }  // namespace
 
-std::expected<World, std::string> replay_world(std::shared_ptr<const journal::Recording> journal) {
+std::expected<World, std::string> replay_world(
+    std::shared_ptr<const journal::ParsedJournal> journal) {
   const node::Options& options = journal->head().options;
   if (auto why = node::invalid(options)) return std::unexpected{"its node's options: " + *why};
   std::vector<NodeId> nodes = nodes_in(*journal);
   const bool all_fit = nodes.back().value <= kNodesMax;
-  const WorldOptions around = options_like(options, all_fit ? nodes.back().value : 1);
-  if (auto why = invalid(around)) return std::unexpected{"its node's options: " + *why};
-  World world{around};
+  const WorldOptions world_options = world_options_for(options, all_fit ? nodes.back().value : 1);
+  if (auto why = invalid(world_options)) return std::unexpected{"its node's options: " + *why};
+  World world{world_options};
   if (!all_fit) {
     world.host(NodeId{1}).id = options.self;
     world.replay().numbers = std::move(nodes);
@@ -150,7 +153,7 @@ std::expected<World, std::string> replay_world(std::shared_ptr<const journal::Re
   return world;
 }
 
-bool JournalReplay::begin(World& world, std::shared_ptr<const journal::Recording> journal) {
+bool JournalReplay::begin(World& world, std::shared_ptr<const journal::ParsedJournal> journal) {
   const node::Options& options = journal->head().options;
   world.schedule() = Schedule{world.options().seed};
   journal_ = std::move(journal);
@@ -162,14 +165,14 @@ bool JournalReplay::begin(World& world, std::shared_ptr<const journal::Recording
     at.starts = 1;
   }
   if (journal_->steps() == 0) return true;
-  const journal::Step first = journal_->step(0, files_);
+  const journal::JournalInput first = journal_->step(0, files_);
   at.clock = Clock{first.now.monotonic, 0, Duration{0}};
-  expect_step(world, 0);
+  schedule_step(world, 0);
   return true;
 }
 
 /// Schedules journal step `number` at its recorded time.
-void JournalReplay::expect_step(World& world, u64 number) const {
+void JournalReplay::schedule_step(World& world, u64 number) const {
   if (number >= journal_->steps()) return;
   const NodeId node = journal_->head().options.self;
   std::vector<bitcask::FoundFile> files;
@@ -185,10 +188,10 @@ void JournalReplay::expect_step(World& world, u64 number) const {
 bool JournalReplay::operator()(World& world, const Pending& pending, StepRecord& record) {
   node::Effects& effects = world.buffers().effects;
   if (pending.node == 0) return on_recorded_reply(world, pending, record);
-  const journal::Step step = journal_->step(pending.argument, files_);
+  const journal::JournalInput step = journal_->step(pending.argument, files_);
   Host& at = world.host(record.node);
   if (at.node->phase() == node::Phase::stopped) return false;
-  if (step.before != journal::short_digest(repeated_)) {
+  if (step.before != journal::short_digest(effects_digest_)) {
     world.report(violation_of(
         "journal",
         fmt::format("at or before input {}, the effects of node {} differ from the recorded ones",
@@ -204,18 +207,18 @@ bool JournalReplay::operator()(World& world, const Pending& pending, StepRecord&
     std::get<FrameDelivered>(record.what).is_taken =
         at.node->phase() == node::Phase::running && at.node->takes_frame(frame->from, frame->frame);
   } else if (const auto* read = std::get_if<node::ReadDone>(&step.input)) {
-    if (read->bytes) record.brought = read->bytes->size();
+    if (read->bytes) record.bytes_returned = read->bytes->size();
   } else if (const auto* request = std::get_if<node::ClientRequest>(&step.input)) {
     const u64 client = request->client.value;
     const OperationId operation = world.clients().note_request(
-        client, request->request.value, phrase_payload(world.options().type, request->command),
+        client, request->request.value, format_payload(world.options().type, request->command),
         world.now());
     record.what = RequestArrived{
         .client = static_cast<u32>(client), .operation = operation, .connection = client};
   }
   record.stepped = true;
   at.node->step(step.now, step.input, effects);
-  add_effects(repeated_, effects);
+  add_effects(effects_digest_, effects);
   at.deadline = effects.deadline;
   if (!effects.halt.empty()) {
     at.running = false;
@@ -230,7 +233,7 @@ bool JournalReplay::operator()(World& world, const Pending& pending, StepRecord&
                                         .argument = returned->operation.value,
                                         .kind = EventKind::recorded});
   }
-  expect_step(world, pending.argument + 1);
+  schedule_step(world, pending.argument + 1);
   return true;
 }
 

@@ -12,6 +12,7 @@ namespace snowflk::sim {
 
 /// Builds a world in which the journal's node replays its steps and all other nodes are down.
 /// Returns an error message if the journal's options or state are invalid.
-std::expected<World, std::string> replay_world(std::shared_ptr<const journal::Recording> journal);
+std::expected<World, std::string> replay_world(
+    std::shared_ptr<const journal::ParsedJournal> journal);
 
 }  // namespace snowflk::sim

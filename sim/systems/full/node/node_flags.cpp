@@ -8,22 +8,22 @@ namespace {
 
 /// Types that get no flags, because they hold only data or duplicate other state.
 template <class T>
-constexpr bool kIsData =
+constexpr bool kIsIgnoredType =
     std::is_same_v<T, Prng> || std::is_same_v<T, std::vector<std::byte>> ||
     std::is_same_v<T, bitcask::DiskRead> || std::is_same_v<T, bitcask::FileId> ||
     std::is_same_v<T, bitcask::SegmentHeader> || std::is_same_v<T, bitcask::Manifest> ||
     std::is_same_v<T, bitcask::Recovery> || std::is_same_v<T, bitcask::Meta> ||
-    std::is_same_v<T, bitcask::RecordLocation> || std::is_same_v<T, bitcask::Survey>;
+    std::is_same_v<T, bitcask::RecordLocation> || std::is_same_v<T, bitcask::DamageScan>;
 
 template <class Enum>
-constexpr u32 kLastOf = [] {
-  constexpr u32 kMost = 7;
+constexpr u32 kLastEnumValue = [] {
+  constexpr u32 kEnumValueMax = 7;
   if constexpr (NamedEnum<Enum>) {
-    u32 last = kMost;
+    u32 last = kEnumValueMax;
     while (last > 1 && !is_named(static_cast<Enum>(last))) --last;
     return last;
   }
-  return kMost;
+  return kEnumValueMax;
 }();
 
 /// Appends flags to a bit vector. It is fully inlined, so each bit position is a constant.
@@ -36,14 +36,14 @@ class FlagWriter {
   }
 
   template <class T>
-  void show(const T& value) {
-    if constexpr (kIsData<T>) {
+  void encode(const T& value) {
+    if constexpr (kIsIgnoredType<T>) {
       return;
     } else if constexpr (std::is_same_v<T, Instant>) {
       add(value != kNever && value > Instant{});
     } else if constexpr (std::is_enum_v<T>) {
-      const u32 at = at_ + std::min(static_cast<u32>(value), kLastOf<T>);
-      at_ += kLastOf<T> + 1;
+      const u32 at = at_ + std::min(static_cast<u32>(value), kLastEnumValue<T>);
+      at_ += kLastEnumValue<T> + 1;
       SNOWFLK_ASSERT(at_ < kFlagCount);
       flags_[at / 64] |= u64{1} << (at % 64);
     } else if constexpr (state::Number<T>) {
@@ -57,7 +57,7 @@ class FlagWriter {
       StateAccess::visit(value, [&]<class... Members>(const Members&... members) {
         static constexpr const auto& kList = StateAccess::kList<T, sizeof...(Members)>;
         [&]<std::size_t... kAt>(std::index_sequence<kAt...>) {
-          (this->show_if<kList[kAt].is_state>(members), ...);
+          (this->encode_if<kList[kAt].is_state>(members), ...);
         }(std::index_sequence_for<Members...>{});
       });
     } else if constexpr (requires { value.size(); }) {
@@ -68,8 +68,8 @@ class FlagWriter {
 
  private:
   template <bool kIsState, class T>
-  void show_if(const T& value) {
-    if constexpr (kIsState) show(value);
+  void encode_if(const T& value) {
+    if constexpr (kIsState) encode(value);
   }
 
   Flags flags_{};
@@ -80,17 +80,17 @@ class FlagWriter {
 
 [[gnu::flatten]] Flags flags_of(const node::Node& node) {
   FlagWriter writer;
-  writer.show(node.parts());
+  writer.encode(node.parts());
   const raft::Raft* raft = node.raft();
   if (raft == nullptr) return writer.flags();
-  writer.show(*raft);
-  const std::array places{node.store().snapshot(), raft->configuration_index(),
-                          node.applied_index(),    raft->commit_index(),
-                          node.durable_index(),    raft->log().last_index()};
-  for (std::size_t one = 0; one < places.size(); ++one) {
+  writer.encode(*raft);
+  const std::array indexes{node.store().snapshot(), raft->configuration_index(),
+                           node.applied_index(),    raft->commit_index(),
+                           node.durable_index(),    raft->log().last_index()};
+  for (std::size_t one = 0; one < indexes.size(); ++one) {
     for (std::size_t other = 0; other < one; ++other) {
-      writer.add(places[other] < places[one]);
-      writer.add(places[other] > places[one]);
+      writer.add(indexes[other] < indexes[one]);
+      writer.add(indexes[other] > indexes[one]);
     }
   }
   writer.add(raft->configuration().is_joint());

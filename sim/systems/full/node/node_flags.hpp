@@ -6,7 +6,7 @@
 #include <array>
 
 #include "core/node/node.hpp"
-#include "sim/hunt/reached.hpp"
+#include "sim/hunt/coverage_map.hpp"
 
 namespace snowflk::sim::hunt {
 

@@ -7,7 +7,7 @@
 #include "core/kv/command.hpp"
 #include "core/kv/connection.hpp"
 #include "sim/history/model.hpp"
-#include "sim/systems/full/probes/watched_world.hpp"
+#include "sim/systems/full/probes/probe_world.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -31,31 +31,31 @@ bool may_flush(const History& history) {
 }
 
 /// State shared by the probe's connections.
-struct Counting {
-  WatchedWorld probe;
+struct CounterProbeState {
+  ProbeWorld probe;
   std::set<i64> counts{};  // counter values written by committed transactions
   u64 writers = 0;         // number of transactions that may have committed
-  std::string flaw{};
+  std::string failure{};
 };
 
 class CountingConnection {
  public:
-  CountingConnection(Counting& shared, NodeId node) : shared_(shared), node_(node) {}
+  CountingConnection(CounterProbeState& shared, NodeId node) : shared_(shared), node_(node) {}
 
   void advance() {
     const History& history = shared_.probe.world().history();
-    while (!in_core_.empty()) {
-      const Operation& operation = history.operation(in_core_.front().second);
+    while (!in_flight_.empty()) {
+      const Operation& operation = history.operation(in_flight_.front().second);
       if (operation.outcome == Outcome::pending) break;
-      take_reply(in_core_.front().first,
-                 operation.outcome == Outcome::ok ? history.reply(operation) : "");
-      in_core_.pop_front();
+      on_reply(in_flight_.front().first,
+               operation.outcome == Outcome::ok ? history.reply(operation) : "");
+      in_flight_.pop_front();
     }
-    if (in_core_.empty() && pipeline_.empty()) write_pipeline();
+    if (in_flight_.empty() && pipeline_.empty()) write_pipeline();
     for (; !pipeline_.empty(); pipeline_.pop_front()) {
       const kv::CommandSpec& spec = *kv::command_table().find(as_bytes(pipeline_.front()[0]));
-      const std::string_view last = in_core_.empty() ? "" : in_core_.back().first;
-      if (!last.empty() && !multi_.queues(spec) && !kv::may_follow(last, last != "exec", spec)) {
+      const std::string_view last = in_flight_.empty() ? "" : in_flight_.back().first;
+      if (!last.empty() && !multi_.queues(spec) && !kv::can_pipeline(last, last != "exec", spec)) {
         return;
       }
       execute(spec, pipeline_.front());
@@ -67,9 +67,9 @@ class CountingConnection {
 
   void write_pipeline() {
     if (std::exchange(watches_, false) && seen_) {
-      tried_ = *seen_ + 1;
+      attempted_value_ = *seen_ + 1;
       pipeline_ = {{"multi"},
-                   {"set", kCountedKey, std::to_string(tried_)},
+                   {"set", kCountedKey, std::to_string(attempted_value_)},
                    {"exec"},
                    {"get", kCountedKey},
                    {"wait"}};
@@ -98,7 +98,7 @@ class CountingConnection {
       send(spec, {"snowflk.watch", words[1]}, command);
     } else if (spec.name == "exec") {
       multi_.encoder.finish(kv::Op::exec, command);
-      if (std::exchange(multi_, {}).lacks_watch) return;
+      if (std::exchange(multi_, {}).watch_failed) return;
       shared_.writers += 1;
       send(spec, exec_words_, command);
     } else if (spec.name == "wait") {
@@ -115,18 +115,18 @@ class CountingConnection {
   void send(const kv::CommandSpec& spec, const Words& words,
             const std::vector<std::byte>& command) {
     const std::vector<std::string_view> views{words.begin(), words.end()};
-    std::vector<std::byte> meant;
-    const bool is_valid = kv::encode_command(views, meant).has_value();
+    std::vector<std::byte> expected_bytes;
+    const bool is_valid = kv::encode_command(views, expected_bytes).has_value();
     SNOWFLK_ASSERT(is_valid);
-    if (meant != command) {
+    if (expected_bytes != command) {
       fail(fmt::format("sends other bytes for {} than its client meant", spec.name));
     }
     sent_ = shared_.probe.controls().propose(node_, views, seconds(1), sent_);
-    in_core_.emplace_back(spec.name, *sent_);
+    in_flight_.emplace_back(spec.name, *sent_);
   }
 
   /// `reply` is empty if the request failed.
-  void take_reply(std::string_view name, std::string_view reply) {
+  void on_reply(std::string_view name, std::string_view reply) {
     if (name == "watch") {
       const std::vector<i64> tokens =
           reply.starts_with("*1") ? std::vector{last_number(reply)} : std::vector<i64>{};
@@ -138,11 +138,13 @@ class CountingConnection {
       if (seen_ && *seen_ < written_) fail("does not read its own write");
     } else if (reply.starts_with("*1")) {
       shared_.probe.checked().note("connection_order");
-      written_ = tried_;
+      written_ = attempted_value_;
       if (!shared_.counts.insert(written_).second) fail("overwrites an update in spite of WATCH");
     } else if (reply.ends_with("-1\r\n")) {
-      constexpr u64 kByChance = 2;  // Another key may hash to the same watch slot.
-      if (++aborts_ > --shared_.writers + kByChance) fail("is aborted though nobody else writes");
+      constexpr u64 kSpuriousAbortsMax = 2;  // Another key may hash to the same watch slot.
+      if (++aborts_ > --shared_.writers + kSpuriousAbortsMax) {
+        fail("is aborted though nobody else writes");
+      }
     }
   }
 
@@ -157,7 +159,7 @@ class CountingConnection {
       if (id == node_) continue;
       if (raft->role() == raft::Role::leader) matches.push_back(raft->progress(id).match_index);
       const Host& host = world.host(id);
-      if (host.node->raft() == nullptr || host.disk.was_harmed() ||
+      if (host.node->raft() == nullptr || host.disk.was_faulted() ||
           host.node->durable_index() >= index) {
         holders += 1;
       }
@@ -169,20 +171,20 @@ class CountingConnection {
   }
 
   void fail(const std::string& what) {
-    shared_.flaw = fmt::format("a connection to node {} {}", node_.value, what);
+    shared_.failure = fmt::format("a connection to node {} {}", node_.value, what);
   }
 
-  Counting& shared_;
+  CounterProbeState& shared_;
   NodeId node_;
   kv::Multi multi_;
   Words exec_words_;
   std::deque<Words> pipeline_;
-  std::deque<std::pair<std::string_view, OperationId>> in_core_;
+  std::deque<std::pair<std::string_view, OperationId>> in_flight_;
   std::optional<OperationId> sent_;
   bool watches_ = false;     // the last pipeline was WATCH GET
   std::optional<i64> seen_;  // result of the last GET
   u64 aborts_ = 0;
-  i64 tried_ = 0;
+  i64 attempted_value_ = 0;
   i64 written_ = 0;
 };
 
@@ -195,20 +197,20 @@ Finding check_connections(const World& world, Checks& checks) {
   if (may_flush(world.history())) {
     return checks.checked().skip("connection_order", SkipReason::other_faults);
   }
-  Counting shared{.probe = {world, checks}};
+  CounterProbeState shared{.probe = {world, checks}};
   shared.probe.end_workload();
   const std::vector<NodeId> members = world.member_ids();
   std::deque<CountingConnection> connections;
   for (std::size_t at = 0; at < kConnections; ++at) {
     connections.emplace_back(shared, members[at % members.size()]);
   }
-  for (u64 events = 0; events < kEventsMax && shared.flaw.empty(); ++events) {
+  for (u64 events = 0; events < kEventsMax && shared.failure.empty(); ++events) {
     for (CountingConnection& connection : connections) connection.advance();
     if (!shared.probe.step(world.now() + kLengthMax)) break;
   }
   checks.checked().skip("connection_order", SkipReason::no_answer);
-  if (shared.flaw.empty()) return shared.probe.violation();
-  return violation_of("connection_order", shared.flaw);
+  if (shared.failure.empty()) return shared.probe.violation();
+  return violation_of("connection_order", shared.failure);
 }
 
 }  // namespace snowflk::sim

@@ -24,23 +24,23 @@ u64 disk_work(const QuiescentProbe& probe, NodeId node) {
 
 /// Checks one idle period. Returns false if a delayed write or TimeoutNow message disturbed it, in
 /// which case the caller must retry.
-bool idles(QuiescentProbe& probe, bool expects_write) {
+bool observe_idle_period(QuiescentProbe& probe, bool expects_write) {
   const World& world = probe.world();
   const NodeId leader = world.leader();
   const LogIndex last = full_node(world, world.member_ids().front()).store().last_index();
   const u64 sent = world.links().network().counters().sent;
   std::vector<u64> work;
   for (const NodeId node : world.member_ids()) work.push_back(disk_work(probe, node));
-  const u64 timeouts_now = probe.timeouts_now();
+  const u64 timeout_now_count = probe.timeout_now_count();
   probe.run_for(probe.heartbeat() * kIdleHeartbeats);
-  if (expects_write && probe.timeouts_now() != timeouts_now) {
-    probe.run_for(probe.options().election_timeout_max * 2 + kSettling);
+  if (expects_write && probe.timeout_now_count() != timeout_now_count) {
+    probe.run_for(probe.options().election_timeout_max * 2 + kDiskSettleTime);
     return false;
   }
   probe.expect(world.leader() == leader,
                fmt::format("n{} lost its leadership to n{}", leader.value, world.leader().value));
   if (expects_write && full_node(world, world.member_ids().front()).store().last_index() != last) {
-    probe.run_for(probe.heartbeat() * 2 + kSettling);
+    probe.run_for(probe.heartbeat() * 2 + kDiskSettleTime);
     return false;
   }
   for (const NodeId node : world.member_ids()) {
@@ -48,10 +48,10 @@ bool idles(QuiescentProbe& probe, bool expects_write) {
     probe.expect(done == 0, fmt::format("the disk of n{} did {} operations", node.value, done));
   }
   const u64 messages = world.links().network().counters().sent - sent;
-  const u64 each = probe.options().leases ? 4 : 2;
+  const u64 messages_per_heartbeat = probe.options().leases ? 4 : 2;
   // Even a single-node cluster may receive delayed messages from former members.
   const u64 peers = std::max<u64>(world.member_ids().size(), std::min(world.size(), 2U)) - 1;
-  const u64 needed = static_cast<u64>(kIdleHeartbeats) * each * peers;
+  const u64 needed = static_cast<u64>(kIdleHeartbeats) * messages_per_heartbeat * peers;
   probe.expect(messages <= needed * 2,
                fmt::format("the nodes sent {} messages, and heartbeats need {}", messages, needed));
   return true;
@@ -59,8 +59,8 @@ bool idles(QuiescentProbe& probe, bool expects_write) {
 
 }  // namespace
 
-void idles_cheaply(QuiescentProbe& probe) {
-  if (!idles(probe, true)) idles(probe, false);
+void check_idle_cost(QuiescentProbe& probe) {
+  if (!observe_idle_period(probe, true)) observe_idle_period(probe, false);
 }
 
 }  // namespace snowflk::sim

@@ -6,6 +6,6 @@
 
 namespace snowflk::sim {
 
-void idles_cheaply(QuiescentProbe& probe);
+void check_idle_cost(QuiescentProbe& probe);
 
 }  // namespace snowflk::sim

@@ -16,47 +16,53 @@ constexpr u64 kFilesMax = 6;
 constexpr u64 kSmallHintsBytes = 144 << 10;  // fixed allowance for hint files and their copies
 
 /// The on-disk size of the record in keydir `slot`, or 0 if there is no valid record.
-u64 true_size(const QuiescentProbe& probe, NodeId id, u64 slot) {
+u64 record_size_on_disk(const QuiescentProbe& probe, NodeId id, u64 slot) {
   const World& world = probe.world();
-  if (!bitcask::Records::is_placed(slot)) return 0;
+  if (!bitcask::Records::is_on_disk(slot)) return 0;
   const auto place = bitcask::RecordLocation::unpack(slot);
-  if (place == bitcask::kDamageMark) return 0;
+  if (place == bitcask::kCorruptValueLocation) return 0;
   std::vector<std::byte> bytes = world.host(id).disk.bytes_at(place);
   const auto record = full_node(world, id).store().check_record(place, bytes);
   return record ? record->bytes : 0;
 }
 
-void keeps_its_bound(QuiescentProbe& probe, NodeId id) {
+void check_space_amplification(QuiescentProbe& probe, NodeId id) {
   const World& world = probe.world();
   const node::Node& node = full_node(world, id);
-  const bitcask::Manifest& manifest = node.store().counted();
+  const bitcask::Manifest& manifest = node.store().durable_manifest();
   u64 live = 0;
   u64 keys = 0;
   node.replica().records().keydir().for_each([&](Bytes key, u64 slot) {
-    live += true_size(probe, id, slot);
+    live += record_size_on_disk(probe, id, slot);
     keys += key.size();
   });
-  u64 old = 0;
+  u64 retained_bytes = 0;
   // The simulator may limit merged files to a few records. Their two blocks of header and padding
   // would then dominate, which never happens on a real server, so exclude them.
-  const u64 frame = node.options().bounds.merge_records_max < 64 ? 2 * bitcask::kBlockBytes : 0;
-  for (const auto& file : manifest.merged) old += file.bytes - std::min<u64>(file.bytes, frame);
-  for (const auto& row : manifest.segments) old += row.compacted && !row.doomed ? row.bytes : 0;
-  probe.expect(
-      old <= 3 * live + probe.options().segment_bytes,
-      fmt::format("n{} keeps {} bytes besides its log for {} live bytes", id.value, old, live));
+  const u64 file_overhead =
+      node.options().bounds.merge_records_max < 64 ? 2 * bitcask::kBlockBytes : 0;
+  for (const auto& file : manifest.merged) {
+    retained_bytes += file.bytes - std::min<u64>(file.bytes, file_overhead);
+  }
+  for (const auto& row : manifest.segments) {
+    retained_bytes += row.compacted && !row.doomed ? row.bytes : 0;
+  }
+  probe.expect(retained_bytes <= 3 * live + probe.options().segment_bytes,
+               fmt::format("n{} keeps {} bytes besides its log for {} live bytes", id.value,
+                           retained_bytes, live));
   if (node.is_full()) return;  // It may lack the space to rewrite its hint files.
-  for (const auto& hint : manifest.hints) old += 2 * hint.bytes;
+  for (const auto& hint : manifest.hints) retained_bytes += 2 * hint.bytes;
   std::vector<std::byte> state;
   node.replica().machine().save(state);
   node.replica().sessions().save(state);
   live += keys + state.size();
-  probe.expect(old <= 3 * live + probe.options().segment_bytes + kSmallHintsBytes,
+  probe.expect(retained_bytes <= 3 * live + probe.options().segment_bytes + kSmallHintsBytes,
                fmt::format("n{} keeps {} bytes with its hints and their copies for {} live bytes",
-                           id.value, old, live));
+                           id.value, retained_bytes, live));
 }
 
-void has_copies(QuiescentProbe& probe, NodeId id, std::span<const bitcask::FoundFile> files) {
+void check_hint_copies(QuiescentProbe& probe, NodeId id,
+                       std::span<const bitcask::FoundFile> files) {
   const World& world = probe.world();
   const Disk& disk = world.host(id).disk;
   std::vector<bitcask::ManifestFile> copies;
@@ -67,13 +73,14 @@ void has_copies(QuiescentProbe& probe, NodeId id, std::span<const bitcask::Found
                      disk.bytes_at({bitcask::FileKind::hint, file.number}, 0, size),
                  fmt::format("{} of n{} differs from its hint file", file_name(file), id.value));
   }
-  probe.expect(std::ranges::is_permutation(copies, full_node(world, id).store().counted().hints),
-               fmt::format("n{} does not keep exactly one copy of each hint", id.value));
+  probe.expect(
+      std::ranges::is_permutation(copies, full_node(world, id).store().durable_manifest().hints),
+      fmt::format("n{} does not keep exactly one copy of each hint", id.value));
 }
 
 }  // namespace
 
-void keeps_nothing(QuiescentProbe& probe) {
+void check_no_leftovers(QuiescentProbe& probe) {
   const World& world = probe.world();
   for (const NodeId node : world.member_ids()) {
     const std::size_t held = full_node(world, node).unanswered();
@@ -92,7 +99,7 @@ void keeps_nothing(QuiescentProbe& probe) {
   }
 }
 
-void stays_small(QuiescentProbe& probe, NodeId id) {
+void check_disk_usage(QuiescentProbe& probe, NodeId id) {
   const World& world = probe.world();
   const node::Node& node = full_node(world, id);
   // An I/O error may have aborted a merge or an unlink until the next snapshot or restart.
@@ -106,7 +113,7 @@ void stays_small(QuiescentProbe& probe, NodeId id) {
     return;
   }
   probe.checked().note("space_at_rest");
-  const bitcask::Manifest& manifest = node.store().counted();
+  const bitcask::Manifest& manifest = node.store().durable_manifest();
   std::vector<bitcask::FoundFile> files;
   world.host(id).disk.list(files);
   const auto found = static_cast<std::size_t>(std::ranges::count_if(files, [](const auto& one) {
@@ -115,11 +122,11 @@ void stays_small(QuiescentProbe& probe, NodeId id) {
   const std::size_t listed = manifest.merged.size() + manifest.hints.size();
   probe.expect(found == listed, fmt::format("n{} has {} merged files and hints, and lists {}",
                                             id.value, found, listed));
-  if (probe.options().copies_hints && !node.is_full()) has_copies(probe, id, files);
-  keeps_its_bound(probe, id);
+  if (probe.options().copies_hints && !node.is_full()) check_hint_copies(probe, id, files);
+  check_space_amplification(probe, id);
 }
 
-void gives_space_back(QuiescentProbe& probe) {
+void check_space_reclaimed(QuiescentProbe& probe) {
   const World& world = probe.world();
   constexpr std::size_t kDeletedMax = 256;
   const NodeId asked = world.member_ids().front();
@@ -131,8 +138,8 @@ void gives_space_back(QuiescentProbe& probe) {
       !probe.ask(asked, std::vector<std::string_view>(call.begin(), call.end()))) {
     return;
   }
-  probe.run_for(probe.heartbeat() * 2 + kSettling);
-  for (const NodeId node : world.member_ids()) stays_small(probe, node);
+  probe.run_for(probe.heartbeat() * 2 + kDiskSettleTime);
+  for (const NodeId node : world.member_ids()) check_disk_usage(probe, node);
 }
 
 }  // namespace snowflk::sim

@@ -7,10 +7,10 @@
 namespace snowflk::sim {
 
 /// Checks that no member has a pending request or a stray file.
-void keeps_nothing(QuiescentProbe& probe);
+void check_no_leftovers(QuiescentProbe& probe);
 /// Checks that the directory matches its manifest and that space amplification is bounded.
-void stays_small(QuiescentProbe& probe, NodeId id);
+void check_disk_usage(QuiescentProbe& probe, NodeId id);
 /// Deletes keys and checks that every node reclaims the space.
-void gives_space_back(QuiescentProbe& probe);
+void check_space_reclaimed(QuiescentProbe& probe);
 
 }  // namespace snowflk::sim

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/systems/full/node/full_node.hpp"
-#include "sim/systems/full/node/knowledge.hpp"
+#include "sim/systems/full/node/state_dump.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -14,13 +14,13 @@ using state::Size;
 
 /// The memory limit for the part of the state at `path`. The factors are generous upper bounds on
 /// the bytes per entry, key, request or file.
-Size allowance(std::string_view path, const Size& has, const World& world, NodeId id) {
+Size allowance(std::string_view path, const Size& actual, const World& world, NodeId id) {
   constexpr u64 kKiB = 1024;
   const WorkloadOptions& workload = world.options().workload;
   const node::Node& node = full_node(world, id);
   // Queues keep their peak capacity, which includes requests from clients that timed out.
   const u64 operations = world.history().operations().size();
-  const u64 slots = has.numbers / 16;  // upper bound on the number of queue slots
+  const u64 slots = actual.numbers / 16;  // upper bound on the number of queue slots
   // Estimate the largest record over all nodes: one received in a snapshot is written in chunks.
   u64 record = 0;
   for (const NodeId any : world.nodes()) {
@@ -66,14 +66,15 @@ Finding check_memory(const World& world) {
   for (const NodeId id : world.member_ids()) {
     if (full_node(world, id).raft() == nullptr) continue;
     for (const auto& [path, size] : state::sizes_of(full_node(world, id))) {
-      const Size most = allowance(path, size, world, id);
-      const bool of_numbers = size.numbers > most.numbers;
-      if (!of_numbers && size.buffers <= most.buffers) continue;
+      const Size limit = allowance(path, size, world, id);
+      const bool numbers_exceeded = size.numbers > limit.numbers;
+      if (!numbers_exceeded && size.buffers <= limit.buffers) continue;
       return violation_of(
           "memory",
           fmt::format("while idle, {} of n{} keeps {} bytes of {}, and may keep {}", path, id.value,
-                      of_numbers ? size.numbers : size.buffers, of_numbers ? "numbers" : "buffers",
-                      of_numbers ? most.numbers : most.buffers),
+                      numbers_exceeded ? size.numbers : size.buffers,
+                      numbers_exceeded ? "numbers" : "buffers",
+                      numbers_exceeded ? limit.numbers : limit.buffers),
           path);
     }
   }

@@ -6,11 +6,11 @@
 
 #include "core/node/membership/member_directories.hpp"
 #include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/probes/downgrade.hpp"
 #include "sim/systems/full/probes/idling.hpp"
 #include "sim/systems/full/probes/leftovers.hpp"
-#include "sim/systems/full/probes/little_room.hpp"
+#include "sim/systems/full/probes/low_disk_space.hpp"
 #include "sim/systems/full/probes/memory.hpp"
-#include "sim/systems/full/probes/older_programs.hpp"
 #include "sim/systems/full/probes/quiescent_probe.hpp"
 #include "sim/systems/full/probes/repair_in_place.hpp"
 #include "sim/systems/full/probes/request_cost.hpp"
@@ -21,13 +21,13 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr Duration kReconnecting = seconds(30);
+constexpr Duration kReconnectTimeMax = seconds(30);
 
 /// Waits until `node` accepts a write. It may take a while to notice that a peer lost power and to
 /// reconnect.
 bool serves_again(QuiescentProbe& probe, NodeId node) {
   const World& world = probe.world();
-  const VirtualTime end = world.now() + kReconnecting;
+  const VirtualTime end = world.now() + kReconnectTimeMax;
   while (world.now() < end && !probe.violation()) {
     // A user-defined state machine rejects this write locally, so also check for a leader.
     if (probe.ask(node, kProbeWrite)) {
@@ -39,17 +39,17 @@ bool serves_again(QuiescentProbe& probe, NodeId node) {
   return false;
 }
 
-void finish_requests(QuiescentProbe& probe) {
+void drain_requests(QuiescentProbe& probe) {
   const World& world = probe.world();
   // Stop non-members, which would generate traffic: a node waiting to join keeps sending
   // handshakes, and a node that was down or partitioned may not know that it was removed.
   for (const NodeId node : world.nodes()) {
     const bool is_removed = world.is_up(node) && full_node(world, node).directories().is_removed();
     if (world.members().has(node) || is_removed) continue;
-    if (world.is_left_out(node)) {
+    if (world.has_permanent_fault(node)) {
       probe.controls().crash(node, CrashKind::process);
     } else {
-      probe.controls().leave_out(node, LastingFault::down);
+      probe.controls().leave_out(node, PermanentFault::down);
     }
   }
   for (const NodeId node : world.member_ids()) {
@@ -63,7 +63,7 @@ void finish_requests(QuiescentProbe& probe) {
 
 /// A delayed message from before an upgrade looks like a downgrade, and its sender gets no entries
 /// until it answers the next heartbeat. Wait for such messages to arrive.
-void finish_old_messages(QuiescentProbe& probe) {
+void drain_old_messages(QuiescentProbe& probe) {
   const World& world = probe.world();
   if (world.options().faults.upgrade_every == Duration{0}) return;
   VirtualTime last = world.now();
@@ -76,13 +76,14 @@ void finish_old_messages(QuiescentProbe& probe) {
 void await_state_comparison(QuiescentProbe& probe) {
   const World& world = probe.world();
   // Clearing suspected divergence takes a comparison of all keys and ends with a disk write.
-  const auto is_in_doubt = [&](NodeId id) {
+  const auto is_state_suspect = [&](NodeId id) {
     return full_node(world, id).directories().doubt() != 0;
   };
-  probe.expect(probe.wait(world.options().converge_within,
-                          [&] { return std::ranges::none_of(world.member_ids(), is_in_doubt); }),
-               "a node still suspects that its state has diverged");
-  probe.run_for(kSettling);
+  probe.expect(
+      probe.wait(world.options().converge_within,
+                 [&] { return std::ranges::none_of(world.member_ids(), is_state_suspect); }),
+      "a node still suspects that its state has diverged");
+  probe.run_for(kDiskSettleTime);
 }
 
 }  // namespace
@@ -95,26 +96,26 @@ void skip_quiescent_probes(SkipReason why, CheckedProperties& checked) {
 
 Finding probe_quiescent_cluster(const World& world, Checks& checks) {
   QuiescentProbe probe{world, checks};
-  finish_old_messages(probe);
-  finish_requests(probe);
+  drain_old_messages(probe);
+  drain_requests(probe);
   if (!probe.finding()) probe.keep(check_expiry(probe));
   await_state_comparison(probe);
-  keeps_nothing(probe);
-  keeps_older_programs_out(probe);
-  for (const NodeId node : probe.world().member_ids()) stays_small(probe, node);
-  idles_cheaply(probe);
-  answers_cheaply(probe);
-  keeps_nothing(probe);
+  check_no_leftovers(probe);
+  check_downgrade_rejected(probe);
+  for (const NodeId node : probe.world().member_ids()) check_disk_usage(probe, node);
+  check_idle_cost(probe);
+  check_request_cost(probe);
+  check_no_leftovers(probe);
   if (probe.bounds_apply()) probe.keep(check_scan(probe));
   if (probe.bounds_apply()) {
     probe.checked().note("rest");
     probe.checked().note("memory");
     probe.keep(check_memory(probe.world()));
   }
-  if (probe.bounds_apply()) probe.keep(check_little_room(probe));
+  if (probe.bounds_apply()) probe.keep(check_low_disk_space(probe));
   if (probe.bounds_apply()) probe.keep(check_restart(probe));
   if (probe.bounds_apply()) probe.keep(check_repair_in_place(probe));
-  if (probe.options().compacts) gives_space_back(probe);
+  if (probe.options().compacts) check_space_reclaimed(probe);
   if (probe.found_damage()) skip_quiescent_probes(SkipReason::damaged_disk, probe.checked());
   return probe.finding() ? probe.finding() : probe.violation();
 }

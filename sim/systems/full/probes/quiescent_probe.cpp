@@ -6,14 +6,14 @@ namespace snowflk::sim {
 
 bool QuiescentProbe::ask(NodeId node, std::span<const std::string_view> words) {
   const OperationId asked = controls().propose(node, words, options().request_timeout);
-  return wait(kAnswerMax,
+  return wait(kReplyLatencyMax,
               [&] { return world().history().operation(asked).outcome == Outcome::ok; });
 }
 
 void QuiescentProbe::expect(bool holds, std::string_view otherwise) {
   if (holds || !bounds_apply()) return;
   finding_ = violation_of("rest", fmt::format("the cluster was quiescent, but {}", otherwise));
-  keep_copy(*finding_);
+  save_failed_world(*finding_);
 }
 
 }  // namespace snowflk::sim

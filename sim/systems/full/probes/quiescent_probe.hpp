@@ -6,28 +6,28 @@
 #include <span>
 #include <string_view>
 
-#include "sim/systems/full/probes/watched_world.hpp"
+#include "sim/systems/full/probes/probe_world.hpp"
 
 namespace snowflk::sim {
 
 inline constexpr std::array<std::string_view, 3> kProbeWrite{"SET", "rest", "1"};
 /// The longest that a reply may take when network and disk latencies are minimal.
-inline constexpr Duration kAnswerMax = milliseconds(10);
+inline constexpr Duration kReplyLatencyMax = milliseconds(10);
 /// The time by which all disk activity caused by a write has finished.
-inline constexpr Duration kSettling = milliseconds(200);
+inline constexpr Duration kDiskSettleTime = milliseconds(200);
 
-class QuiescentProbe : public WatchedWorld {
+class QuiescentProbe : public ProbeWorld {
  public:
-  QuiescentProbe(const World& original, Checks& checks) : WatchedWorld(original, checks) {
-    hasten();
+  QuiescentProbe(const World& original, Checks& checks) : ProbeWorld(original, checks) {
+    minimize_latency();
   }
 
-  [[nodiscard]] const NodeTimes& options() const { return world().options().node; }
+  [[nodiscard]] const NodeSettings& options() const { return world().options().node; }
   [[nodiscard]] Duration heartbeat() const { return options().heartbeat_interval; }
   [[nodiscard]] const DiskCounters& disk(NodeId node) const {
     return world().host(node).disk.counters();
   }
-  /// Sends a command. Returns false if it does not succeed within `kAnswerMax`.
+  /// Sends a command. Returns false if it does not succeed within `kReplyLatencyMax`.
   bool ask(NodeId node, std::span<const std::string_view> words);
 
   /// Returns false after a violation, or once a node has found corruption and started a repair.

@@ -15,14 +15,14 @@ namespace {
 constexpr Duration kRepairMax = seconds(10);
 
 /// A byte to corrupt, for which some peer has an intact copy.
-struct Target {
+struct CorruptionTarget {
   bitcask::FileId file;
   u64 offset = 0;
   std::string key;  // the key if the byte is in a value; empty if it is in a log entry
 };
 
 /// Picks a byte of a recent entry that is still in every node's log.
-std::optional<Target> in_entry(const World& world, NodeId id, Prng& prng) {
+std::optional<CorruptionTarget> random_entry_byte(const World& world, NodeId id, Prng& prng) {
   const bitcask::Store& store = full_node(world, id).store();
   const u64 last = store.last_index().value;
   const LogIndex index{last - prng.below(std::min<u64>(last, 32))};
@@ -31,11 +31,11 @@ std::optional<Target> in_entry(const World& world, NodeId id, Prng& prng) {
   const u64 size = full_node(world, id).raft()->log().entry(index).size;
   if (size == 0) return std::nullopt;
   const bitcask::RecordLocation place = store.record_location(index, 0, 1);
-  return Target{bitcask::data_file(place.segment), place.offset + prng.below(size), {}};
+  return CorruptionTarget{bitcask::data_file(place.segment), place.offset + prng.below(size), {}};
 }
 
 /// Picks a byte of a live value whose entry has been compacted out of the log.
-std::optional<Target> in_value(const World& world, NodeId id, Prng& prng) {
+std::optional<CorruptionTarget> random_value_byte(const World& world, NodeId id, Prng& prng) {
   const bitcask::Store& store = full_node(world, id).store();
   const auto is_in_log = [&](u64 segment) {
     return std::ranges::any_of(store.manifest().segments, [&](const auto& row) {
@@ -44,7 +44,9 @@ std::optional<Target> in_value(const World& world, NodeId id, Prng& prng) {
   };
   std::vector<bitcask::RecordLocation> places;
   full_node(world, id).replica().records().keydir().for_each([&](Bytes, u64 slot) {
-    if (!bitcask::Records::is_placed(slot) || slot == bitcask::kDamageMark.pack()) return;
+    if (!bitcask::Records::is_on_disk(slot) || slot == bitcask::kCorruptValueLocation.pack()) {
+      return;
+    }
     const auto place = bitcask::RecordLocation::unpack(slot);
     if (!is_in_log(place.segment)) places.push_back(place);
   });
@@ -55,11 +57,11 @@ std::optional<Target> in_value(const World& world, NodeId id, Prng& prng) {
   const auto record = store.check_record(place, bytes);
   if (!record || record->value.empty() || record->key.empty()) return std::nullopt;
   const auto within = static_cast<u64>(record->value.data() - bytes.data());
-  return Target{file, place.offset + within + prng.below(record->value.size()),
-                std::string{as_text(record->key)}};
+  return CorruptionTarget{file, place.offset + within + prng.below(record->value.size()),
+                          std::string{as_text(record->key)}};
 }
 
-Finding check(WatchedWorld probe, NodeId id, const Target& target) {
+Finding check(ProbeWorld probe, NodeId id, const CorruptionTarget& target) {
   const World& world = probe.world();
   const auto stored = [&] {
     std::byte byte{};
@@ -68,10 +70,10 @@ Finding check(WatchedWorld probe, NodeId id, const Target& target) {
                : std::nullopt;
   };
   const auto runs = [&] { return world.is_up(id) && full_node(world, id).raft() != nullptr; };
-  const auto right = stored();
+  const auto original = stored();
   probe.controls().crash(id, CrashKind::process);
   probe.wait(seconds(1), [&] { return !world.is_up(id); });
-  if (!probe.controls().rot_byte(id, target.file, target.offset)) return std::nullopt;
+  if (!probe.controls().corrupt_byte(id, target.file, target.offset)) return std::nullopt;
   probe.controls().restart(id);
   probe.wait(kRepairMax, [&] { return probe.found_damage() || runs(); });
   if (!target.key.empty() && !probe.found_damage()) {
@@ -82,7 +84,7 @@ Finding check(WatchedWorld probe, NodeId id, const Target& target) {
   if (!probe.found_damage()) return probe.violation();  // The node did not need that byte.
   probe.checked().note("repair_in_place");
   const bool is_repaired =
-      probe.wait(kRepairMax, [&] { return stored() == right; }) && probe.wait(kRepairMax, runs);
+      probe.wait(kRepairMax, [&] { return stored() == original; }) && probe.wait(kRepairMax, runs);
   if (is_repaired || probe.violation()) return probe.violation();
   return violation_of(
       "repair_in_place",
@@ -94,13 +96,13 @@ Finding check(WatchedWorld probe, NodeId id, const Target& target) {
 
 }  // namespace
 
-Finding check_repair_in_place(const WatchedWorld& probe) {
+Finding check_repair_in_place(const ProbeWorld& probe) {
   const World& world = probe.world();
-  const bool all_are_fit = std::ranges::all_of(world.member_ids(), [&](NodeId id) {
+  const bool all_are_healthy = std::ranges::all_of(world.member_ids(), [&](NodeId id) {
     const node::Node& node = full_node(world, id);
     return node.options().repairs && !node.is_full() && world.host(id).disk.damages().empty();
   });
-  if (!all_are_fit) return probe.checked().skip("repair_in_place", SkipReason::damaged_disk);
+  if (!all_are_healthy) return probe.checked().skip("repair_in_place", SkipReason::damaged_disk);
   if (any_has_diverged(world)) return probe.checked().skip("repair_in_place", SkipReason::tampered);
   // Test only one byte on one follower per seed, because a repair costs two restarts.
   Prng prng{world.options().seed, 0, 0};
@@ -108,8 +110,8 @@ Finding check_repair_in_place(const WatchedWorld& probe) {
   if (world.member_ids().size() < 3 || !world.members().can_spare(id)) {
     return probe.checked().skip("repair_in_place", SkipReason::too_few_members);
   }
-  auto target = prng.chance({1, 2}) ? in_value(world, id, prng) : std::nullopt;
-  if (!target) target = in_entry(world, id, prng);
+  auto target = prng.chance({1, 2}) ? random_value_byte(world, id, prng) : std::nullopt;
+  if (!target) target = random_entry_byte(world, id, prng);
   return target ? check(probe, id, *target) : std::nullopt;
 }
 

@@ -3,11 +3,11 @@
 // larger corruption or corruption on the leader.
 #pragma once
 
-#include "sim/systems/full/probes/watched_world.hpp"
+#include "sim/systems/full/probes/probe_world.hpp"
 
 namespace snowflk::sim {
 
 /// REQUIRES: the cluster is quiescent.
-Finding check_repair_in_place(const WatchedWorld& probe);
+Finding check_repair_in_place(const ProbeWorld& probe);
 
 }  // namespace snowflk::sim

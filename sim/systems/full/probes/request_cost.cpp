@@ -15,9 +15,9 @@ namespace {
 /// Limit on the disk writes, and on the syncs, for one SET: its batch, a sync marker and possibly a
 /// new segment.
 constexpr u64 kOperationsPerWriteMax = 6;
-constexpr u64 kWithSnapshotMax = 30;  // syncs if it also triggers a snapshot and a merge
-constexpr u64 kPerSnapshotMax = 20;   // syncs per snapshot if it triggers several
-constexpr u64 kWithMergesMax = 120;   // overall cap on syncs
+constexpr u64 kSyncsWithSnapshotMax = 30;  // syncs if it also triggers a snapshot and a merge
+constexpr u64 kSyncsPerSnapshotMax = 20;   // syncs per snapshot if it triggers several
+constexpr u64 kSyncsWithMergesMax = 120;   // overall cap on syncs
 constexpr std::array<std::string_view, 2> kProbeRead{"GET", "rest"};
 
 bool all_have_applied(const QuiescentProbe& probe) {
@@ -28,12 +28,12 @@ bool all_have_applied(const QuiescentProbe& probe) {
   });
 }
 
-void reads_once(QuiescentProbe& probe, NodeId asked) {
-  probe.expect(probe.ask(asked, kProbeRead),
-               fmt::format("n{} did not answer a read within {}", asked.value, print(kAnswerMax)));
+void check_one_read(QuiescentProbe& probe, NodeId asked) {
+  probe.expect(probe.ask(asked, kProbeRead), fmt::format("n{} did not answer a read within {}",
+                                                         asked.value, print(kReplyLatencyMax)));
 }
 
-void writes_once(QuiescentProbe& probe, NodeId asked) {
+void check_one_write(QuiescentProbe& probe, NodeId asked) {
   const World& world = probe.world();
   std::vector<DiskCounters> before;
   std::vector<u64> snapshots;
@@ -41,40 +41,43 @@ void writes_once(QuiescentProbe& probe, NodeId asked) {
     before.push_back(probe.disk(node));
     snapshots.push_back(full_node(world, node).store().snapshots());
   }
-  probe.expect(probe.ask(asked, kProbeWrite),
-               fmt::format("n{} did not answer a write within {}", asked.value, print(kAnswerMax)));
-  reads_once(probe, world.membership().after(asked));  // That node has not applied the write yet.
-  const Duration timeout = probe.heartbeat() * 2 + kAnswerMax;
+  probe.expect(probe.ask(asked, kProbeWrite), fmt::format("n{} did not answer a write within {}",
+                                                          asked.value, print(kReplyLatencyMax)));
+  check_one_read(probe,
+                 world.membership().after(asked));  // That node has not applied the write yet.
+  const Duration timeout = probe.heartbeat() * 2 + kReplyLatencyMax;
   probe.expect(probe.wait(timeout, [&] { return all_have_applied(probe); }),
                fmt::format("not all nodes applied a write within {}", print(timeout)));
-  probe.run_for(kSettling);
+  probe.run_for(kDiskSettleTime);
   for (const NodeId node : world.member_ids()) {
     const DiskCounters& old = before[world.members().position(node)];
     const u64 writes = probe.disk(node).writes - old.writes;
     const u64 syncs = probe.disk(node).syncs - old.syncs;
     probe.expect(full_node(world, node).store().is_quiet(),
                  fmt::format("the last batch of n{} has no sync marker after {}", node.value,
-                             print(kSettling)));
+                             print(kDiskSettleTime)));
     // A snapshot's write count depends on how much has changed, so only syncs are bounded. Each
     // snapshot may trigger a merge, which triggers another snapshot.
     const u64 taken =
         full_node(world, node).store().snapshots() - snapshots[world.members().position(node)];
-    const u64 allowed = std::clamp(kPerSnapshotMax * taken, kWithSnapshotMax, kWithMergesMax);
+    const u64 allowed =
+        std::clamp(kSyncsPerSnapshotMax * taken, kSyncsWithSnapshotMax, kSyncsWithMergesMax);
     const u64 log_end = probe.options().records_log_end ? 1 : 0;
-    const bool few = probe.options().compacts
-                         ? syncs <= allowed + log_end
-                         : std::max(writes, syncs) <= kOperationsPerWriteMax + log_end;
-    probe.expect(few, fmt::format("n{} needed {} writes and {} syncs of its disk for one SET",
-                                  node.value, writes, syncs));
+    const bool within_limit = probe.options().compacts
+                                  ? syncs <= allowed + log_end
+                                  : std::max(writes, syncs) <= kOperationsPerWriteMax + log_end;
+    probe.expect(within_limit,
+                 fmt::format("n{} needed {} writes and {} syncs of its disk for one SET",
+                             node.value, writes, syncs));
   }
 }
 
 }  // namespace
 
-void answers_cheaply(QuiescentProbe& probe) {
+void check_request_cost(QuiescentProbe& probe) {
   for (const NodeId node : probe.world().member_ids()) {
-    writes_once(probe, node);
-    reads_once(probe, node);
+    check_one_write(probe, node);
+    check_one_read(probe, node);
   }
 }
 

@@ -6,6 +6,6 @@
 
 namespace snowflk::sim {
 
-void answers_cheaply(QuiescentProbe& probe);
+void check_request_cost(QuiescentProbe& probe);
 
 }  // namespace snowflk::sim

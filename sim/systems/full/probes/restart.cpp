@@ -4,7 +4,7 @@
 
 #include "sim/systems/full/faults/tampering.hpp"
 #include "sim/systems/full/node/full_node.hpp"
-#include "sim/systems/full/node/knowledge.hpp"
+#include "sim/systems/full/node/state_dump.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -16,8 +16,8 @@ Finding compare_with_first(const World& world, NodeId id) {
   if (first.applied_index() != other.applied_index() || any_has_diverged(world)) {
     return std::nullopt;
   }
-  const auto difference =
-      state::first_difference(state::shared_knowledge(first), state::shared_knowledge(other));
+  const auto difference = state::first_difference(state::dump_replicated_state(first),
+                                                  state::dump_replicated_state(other));
   if (!difference) return std::nullopt;
   return violation_of(
       "same_knowledge",
@@ -27,7 +27,7 @@ Finding compare_with_first(const World& world, NodeId id) {
 
 }  // namespace
 
-Finding check_restart(const WatchedWorld& probe) {
+Finding check_restart(const ProbeWorld& probe) {
   const World& world = probe.world();
   for (const NodeId id : world.member_ids()) {
     if (Finding finding = compare_with_first(world, id)) return finding;
@@ -39,26 +39,26 @@ Finding check_restart(const WatchedWorld& probe) {
   }
   if (any_has_diverged(world)) return probe.checked().skip("same_knowledge", SkipReason::tampered);
   probe.checked().note("same_knowledge");
-  const std::string before = state::own_knowledge(full_node(world, id));
-  const std::string shared_before = state::shared_knowledge(full_node(world, id));
+  const std::string before = state::dump_persistent_state(full_node(world, id));
+  const std::string shared_before = state::dump_replicated_state(full_node(world, id));
   const LogIndex applied = full_node(world, id).applied_index();
 
   // Isolate the node so that it cannot relearn lost state from its peers.
-  WatchedWorld alone = probe;
-  alone.controls().isolate(id);
-  alone.controls().crash(id, CrashKind::machine);
-  alone.wait(seconds(1), [&] { return !alone.world().is_up(id); });
-  alone.controls().restart(id);
+  ProbeWorld isolated = probe;
+  isolated.controls().isolate(id);
+  isolated.controls().crash(id, CrashKind::machine);
+  isolated.wait(seconds(1), [&] { return !isolated.world().is_up(id); });
+  isolated.controls().restart(id);
   std::optional<LogIndex> started_from;  // The node may take another snapshot while it applies.
-  const bool is_back = alone.wait(seconds(1), [&] {
-    const node::Node& node = full_node(alone.world(), id);
-    if (!alone.world().is_up(id) || node.raft() == nullptr) return false;
+  const bool has_recovered = isolated.wait(seconds(1), [&] {
+    const node::Node& node = full_node(isolated.world(), id);
+    if (!isolated.world().is_up(id) || node.raft() == nullptr) return false;
     if (!started_from) started_from = node.store().snapshot();
     return node.applied_index() >= node.raft()->commit_index();
   });
-  alone.look();
-  if (alone.violation()) return alone.violation();
-  if (!is_back) {
+  isolated.look();
+  if (isolated.violation()) return isolated.violation();
+  if (!has_recovered) {
     return violation_of("same_knowledge",
                         fmt::format("n{} does not start after a power cut while idle", id.value));
   }
@@ -68,10 +68,10 @@ Finding check_restart(const WatchedWorld& probe) {
         fmt::format("n{} had a snapshot up to entry {} while idle, but starts from entry {}",
                     id.value, snapshot.value, started_from.value_or(LogIndex{}).value));
   }
-  const node::Node& node = full_node(alone.world(), id);
-  auto difference = state::first_difference(before, state::own_knowledge(node));
+  const node::Node& node = full_node(isolated.world(), id);
+  auto difference = state::first_difference(before, state::dump_persistent_state(node));
   if (!difference && node.applied_index() == applied) {
-    difference = state::first_difference(shared_before, state::shared_knowledge(node));
+    difference = state::first_difference(shared_before, state::dump_replicated_state(node));
   }
   if (!difference) return std::nullopt;
   return violation_of("same_knowledge",

@@ -13,13 +13,13 @@
 namespace snowflk::sim {
 namespace {
 
-std::string reply_at(WatchedWorld& probe, NodeId node, const std::vector<std::string_view>& words) {
+std::string reply_at(ProbeWorld& probe, NodeId node, const std::vector<std::string_view>& words) {
   return reply_text(probe.reply_to(node, words));
 }
 
 /// Sets a TTL, idles, and restarts all nodes. The restart may extend the TTL by only about a
 /// second. Returns a description of the failure, or an empty string.
-std::string flaw_of_restart(WatchedWorld probe) {
+std::string ttl_failure_after_restart(ProbeWorld probe) {
   const World& world = probe.world();
   const NodeId node = world.member_ids().back();
   if (reply_at(probe, node, {"SET", "lasting", "1", "PX", "60000"}) != "OK") return "";
@@ -27,17 +27,18 @@ std::string flaw_of_restart(WatchedWorld probe) {
   for (const NodeId id : world.member_ids()) probe.controls().crash(id, CrashKind::process);
   probe.run_for(seconds(2));
   for (const NodeId id : world.member_ids()) probe.controls().restart(id);
-  const NodeTimes& options = world.options().node;
-  const auto is_led = [&] {
+  const NodeSettings& options = world.options().node;
+  const auto has_leader = [&] {
     const raft::Raft* raft = world.is_up(node) ? full_node(world, node).raft() : nullptr;
     return raft != nullptr && !raft->leader().nobody();
   };
-  if (!probe.wait(options.election_timeout_max * 4, is_led)) return "";
-  const Duration asking = options.heartbeat_interval * 22;  // The leader polls all clocks.
-  probe.run_for(asking);
+  if (!probe.wait(options.election_timeout_max * 4, has_leader)) return "";
+  const Duration clock_poll_time = options.heartbeat_interval * 22;  // The leader polls all clocks.
+  probe.run_for(clock_poll_time);
   // A node under repair reports no time, so there may be no majority to advance the log's clock.
   if (probe.found_damage()) return "";
-  const i64 counted_ms = (milliseconds(2500) + asking).value / milliseconds(1).value * 95 / 100;
+  const i64 counted_ms =
+      (milliseconds(2500) + clock_poll_time).value / milliseconds(1).value * 95 / 100;
   const i64 left = parse_integer(reply_at(probe, node, {"PTTL", "lasting"})).value_or(0);
   if (const i64 gained = left + counted_ms - 60'000; left > 0 && gained > 1100) {
     return fmt::format("a restart gave a key {} ms more", gained);
@@ -53,14 +54,14 @@ std::string flaw_of_restart(WatchedWorld probe) {
   return lag > 1000 ? fmt::format("after a restart, its time stayed {} ms behind", lag) : "";
 }
 
-std::string flaw_of_expiry(WatchedWorld& probe) {
+std::string expiry_failure(ProbeWorld& probe) {
   const World& world = probe.world();
   const NodeId node = world.member_ids().back();
-  const auto deadlines_of = [&](NodeId id) -> const bitcask::Keydir& {
+  const auto expiring_keys_of = [&](NodeId id) -> const bitcask::Keydir& {
     return full_node(world, id).replica().records().deadlines().keys();
   };
   std::vector<std::string> keys;
-  deadlines_of(node).for_each([&](Bytes key, u64) { keys.emplace_back(as_text(key)); });
+  expiring_keys_of(node).for_each([&](Bytes key, u64) { keys.emplace_back(as_text(key)); });
   if (keys.empty() && world.options().workload.keyspace_ppm == 0) return "";
   for (const std::string& key : keys) reply_at(probe, node, {"PEXPIRE", key, "20"});
   if (reply_at(probe, node, {"SET", "brief", "1", "PX", "400"}) != "OK") {
@@ -80,21 +81,21 @@ std::string flaw_of_expiry(WatchedWorld& probe) {
   if (reply_at(probe, node, {"EXISTS", "brief"}) == "1") return "a key outlived its expiry time";
   const bool is_reaped = probe.wait(seconds(10), [&] {
     return std::ranges::all_of(world.member_ids(),
-                               [&](NodeId id) { return deadlines_of(id).size() == 0; });
+                               [&](NodeId id) { return expiring_keys_of(id).size() == 0; });
   });
   if (!is_reaped) return "a node keeps expired keys";
   probe.checked().note("timely_expiry");
   const u16 version =
       full_node(world, node).versions().in_use(full_node(world, node).applied_index());
-  return version >= wire::ClockProbe::kSince ? flaw_of_restart(probe) : "";
+  return version >= wire::ClockProbe::kSince ? ttl_failure_after_restart(probe) : "";
 }
 
 }  // namespace
 
-Finding check_expiry(WatchedWorld& probe) {
-  const std::string flaw = flaw_of_expiry(probe);
-  if (flaw.empty() || probe.violation() || probe.found_damage()) return std::nullopt;
-  return violation_of("timely_expiry", "the cluster was quiescent, but " + flaw);
+Finding check_expiry(ProbeWorld& probe) {
+  const std::string failure = expiry_failure(probe);
+  if (failure.empty() || probe.violation() || probe.found_damage()) return std::nullopt;
+  return violation_of("timely_expiry", "the cluster was quiescent, but " + failure);
 }
 
 }  // namespace snowflk::sim

@@ -11,7 +11,7 @@
 
 namespace snowflk::sim {
 
-Finding check_scan(WatchedWorld& probe) {
+Finding check_scan(ProbeWorld& probe) {
   const World& world = probe.world();
   if (world.options().workload.keyspace_ppm == 0) return std::nullopt;
   if (any_has_diverged(world)) return probe.checked().skip("whole_scan", SkipReason::tampered);

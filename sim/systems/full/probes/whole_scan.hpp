@@ -2,10 +2,10 @@
 // Does not cover scans with concurrent writes.
 #pragma once
 
-#include "sim/systems/full/probes/watched_world.hpp"
+#include "sim/systems/full/probes/probe_world.hpp"
 
 namespace snowflk::sim {
 
-Finding check_scan(WatchedWorld& probe);
+Finding check_scan(ProbeWorld& probe);
 
 }  // namespace snowflk::sim

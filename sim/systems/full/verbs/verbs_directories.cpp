@@ -30,7 +30,7 @@ bool do_roll_back(RunState& run, const Step& step) {
     if (!run.world.host(node).copy) {
       return run.mistake(step, fmt::format("{} was never copied", run.bindings.print(node)));
     }
-    if (!would_notice_copy(run.world, run.world.host(node))) run.exceeds_model = true;
+    if (!would_detect_rollback(run.world, run.world.host(node))) run.exceeds_model = true;
     run.controls().crash(node, CrashKind::process);
     if (!run.settle()) return false;
     roll_back(run.controls().host(node));

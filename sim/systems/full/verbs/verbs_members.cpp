@@ -18,7 +18,7 @@ namespace {
 using Changes = std::vector<std::pair<std::string, NodeId>>;
 
 /// Parses text such as "promote 4 remove 1". Returns nullopt if it is invalid.
-std::optional<Changes> changes_in(const std::string& text, u32 nodes) {
+std::optional<Changes> parse_member_changes(const std::string& text, u32 nodes) {
   Changes changes;
   std::istringstream words{text};
   for (std::string verb, node; words >> verb;) {
@@ -28,7 +28,9 @@ std::optional<Changes> changes_in(const std::string& text, u32 nodes) {
     if (!is_known || number < 1 || number > nodes) return std::nullopt;
     changes.emplace_back(verb, NodeId{static_cast<u32>(number)});
   }
-  if (changes.empty() || changes.size() > machine::MemberChange::kAtOnceMax) return std::nullopt;
+  if (changes.empty() || changes.size() > machine::MemberChange::kChangesPerCommandMax) {
+    return std::nullopt;
+  }
   return changes;
 }
 
@@ -38,8 +40,8 @@ bool propose_as(RunState& run, const Step& step, std::vector<std::string> words)
   return row_of(Verb::propose).act(run, proposal);
 }
 
-std::optional<ParseError> wrong_change(const StepText& text) {
-  if (changes_in(text.step.args<RequestArgs>().membership_change, text.names.nodes)) {
+std::optional<ParseError> validate_change_step(const StepText& text) {
+  if (parse_member_changes(text.step.args<RequestArgs>().membership_change, text.names.nodes)) {
     return std::nullopt;
   }
   return text.error(
@@ -51,7 +53,7 @@ std::optional<ParseError> wrong_change(const StepText& text) {
 bool do_change(RunState& run, const Step& step) {
   std::vector<std::string> words{"RAFT.CHANGE"};
   for (const auto& [verb, node] :
-       changes_in(step.args<RequestArgs>().membership_change, run.world.size())
+       parse_member_changes(step.args<RequestArgs>().membership_change, run.world.size())
            .value_or(Changes{})) {
     if (verb == "add" && !full_node(run.world, node).directories().has_stored_id()) {
       return run.mistake(step, fmt::format("{} has no directory yet", run.bindings.print(node)));
@@ -67,18 +69,18 @@ bool do_transfer(RunState& run, const Step& step) {
   return propose_as(run, asking, {"RAFT.TRANSFER", std::to_string(node_of(run, step).value)});
 }
 
-std::vector<std::string> words_of_call(const RequestArgs& request, std::string_view session) {
+std::vector<std::string> session_call_words(const RequestArgs& request, std::string_view session) {
   std::vector<std::string> words{"SNOWFLK.CALL", std::string{session}};
   words.insert(words.end(), request.command.begin() + 1, request.command.end());
   return words;
 }
 
-std::optional<ParseError> wrong_call(const StepText& text) {
+std::optional<ParseError> validate_call_step(const StepText& text) {
   const auto& request = text.step.args<RequestArgs>();
   if (request.command.empty() || !is_proposal(text.names, request.command.front())) {
     return text.error("call", "expected the name of the proposal that has opened the session");
   }
-  const std::vector<std::string> words = words_of_call(request, "1");
+  const std::vector<std::string> words = session_call_words(request, "1");
   std::vector<std::byte> payload;
   const auto encoded = kv::service_of(text.names.type).encode(byte_views(words), payload);
   if (encoded) return std::nullopt;
@@ -96,7 +98,7 @@ bool do_call(RunState& run, const Step& step) {
   if (session < 1) {
     return run.mistake(step, fmt::format("\"{}\" has opened no session", request.command.front()));
   }
-  return propose_as(run, step, words_of_call(request, std::to_string(session)));
+  return propose_as(run, step, session_call_words(request, std::to_string(session)));
 }
 
 constexpr std::array kVerbsOfMembers{
@@ -105,7 +107,7 @@ constexpr std::array kVerbsOfMembers{
         "An operator requests a membership change: \"add 4\", or \"promote 4 remove 1\"",
         {.value = field<&RequestArgs::membership_change>,
          .may_have = {"to", "as"},
-         .wrong = wrong_change}),
+         .wrong = validate_change_step}),
     verb_row<RequestArgs>(Verb::transfer, "transfer", kNode, do_transfer,
                           "An operator requests a leadership transfer to this node",
                           {.may_have = {"ask", "as"}}),
@@ -113,7 +115,9 @@ constexpr std::array kVerbsOfMembers{
         Verb::call, "call", kScalars, do_call,
         "A client sends a command in a session. Give the name of the proposal that opened the "
         "session, the call's sequence number, and the command: [\"s\", 1, \"INCR\", \"x\"]",
-        {.value = field<&RequestArgs::command>, .may_have = {"to", "as"}, .wrong = wrong_call}),
+        {.value = field<&RequestArgs::command>,
+         .may_have = {"to", "as"},
+         .wrong = validate_call_step}),
 };
 
 }  // namespace

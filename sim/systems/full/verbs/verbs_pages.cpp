@@ -17,7 +17,7 @@ bool is_misdirected(Verb verb) {
   return verb == Verb::misdirected_read || verb == Verb::misdirected_write;
 }
 
-std::optional<ParseError> wrong_by_file(const StepText& text) {
+std::optional<ParseError> validate_file_target(const StepText& text) {
   if (text.has("entry")) {
     return text.error("entry", fmt::format("\"{}\" takes \"entry\" or \"file\", not both",
                                            name_of(text.step.verb)));
@@ -29,7 +29,7 @@ std::optional<ParseError> wrong_by_file(const StepText& text) {
   return text.lacks("other_file");
 }
 
-std::optional<ParseError> wrong_by_entry(const StepText& text) {
+std::optional<ParseError> validate_entry_target(const StepText& text) {
   if (!text.has("entry")) return text.lacks("entry", "file");
   if (is_misdirected(text.step.verb) && !text.has("other")) return text.lacks("other");
   // Only the "rot" verb can target a byte within an entry; the others affect its whole page.
@@ -41,8 +41,8 @@ std::optional<ParseError> wrong_by_entry(const StepText& text) {
   return std::nullopt;
 }
 
-std::optional<ParseError> wrong_page(const StepText& text) {
-  return text.has("file") ? wrong_by_file(text) : wrong_by_entry(text);
+std::optional<ParseError> validate_page_target(const StepText& text) {
+  return text.has("file") ? validate_file_target(text) : validate_entry_target(text);
 }
 
 std::string describe_page_step(const RunState& run, const Step& step) {
@@ -78,14 +78,14 @@ bool no_such_byte(RunState& run, const Step& step) {
                                        damage.offset, damage.file, other));
 }
 
-bool do_rot(RunState& run, const Step& step) {
+bool do_flip_bit(RunState& run, const Step& step) {
   const auto& damage = step.args<DamageArgs>();
   const NodeId node = node_of(run, step);
   if (!damage.file.empty()) {
-    return run.controls().rot_byte(node, file_named(damage.file), damage.offset) ||
+    return run.controls().corrupt_byte(node, file_named(damage.file), damage.offset) ||
            no_such_byte(run, step);
   }
-  if (run.controls().rot_entry(node, LogIndex{damage.entry}, damage.offset)) return true;
+  if (run.controls().corrupt_entry(node, LogIndex{damage.entry}, damage.offset)) return true;
   return run.mistake(
       step, fmt::format("{} has no durable entry {}{}", print_nodes(run, step), damage.entry,
                         damage.offset == 0 ? " with a payload"
@@ -102,35 +102,35 @@ SectorFaultKind sector_fault_of(Verb verb) {
 
 /// Corruption in a batch without a sync marker can look like a torn write, so it is outside the
 /// fault model.
-bool may_lack_sync_marker(const Host& host, const DiskBlemished& blemish, VirtualTime now) {
-  if (blemish.kind == SectorFaultKind::bad_sector) return false;
-  if (!host.disk.is_unsettled(blemish.file, blemish.offset)) return false;
+bool may_lack_sync_marker(const Host& host, const SectorFaultInjected& fault, VirtualTime now) {
+  if (fault.kind == SectorFaultKind::bad_sector) return false;
+  if (!host.disk.is_unsettled(fault.file, fault.offset)) return false;
   return !had_time_for_sync_marker(host, now) || (host.is_deadline_held() && host.is_due(now));
 }
 
 /// A bad sector affects one sector of the page. The other faults affect the whole page.
 bool do_sector_fault_by_file(RunState& run, const Step& step) {
   const auto& damage = step.args<DamageArgs>();
-  DiskBlemished blemish{.kind = sector_fault_of(step.verb),
-                        .file = file_named(damage.file),
-                        .offset = damage.offset,
-                        .once = damage.once};
+  SectorFaultInjected fault{.kind = sector_fault_of(step.verb),
+                            .file = file_named(damage.file),
+                            .offset = damage.offset,
+                            .once = damage.once};
   if (step.verb == Verb::bad_sector) {
-    blemish.sectors = static_cast<u8>(1U << damage.offset % kPageBytes / kSectorBytes);
+    fault.sectors = static_cast<u8>(1U << damage.offset % kPageBytes / kSectorBytes);
   }
-  if (!damage.other_file.empty()) blemish.other = file_named(damage.other_file);
-  blemish.other_offset = damage.other_offset;
+  if (!damage.other_file.empty()) fault.other = file_named(damage.other_file);
+  fault.other_offset = damage.other_offset;
   const Host& host = run.world.host(node_of(run, step));
-  if (may_lack_sync_marker(host, blemish, run.world.now())) run.exceeds_model = true;
-  return run.controls().blemish_place(node_of(run, step), blemish) || no_such_byte(run, step);
+  if (may_lack_sync_marker(host, fault, run.world.now())) run.exceeds_model = true;
+  return run.controls().replay_page_fault(node_of(run, step), fault) || no_such_byte(run, step);
 }
 
 bool do_sector_fault(RunState& run, const Step& step) {
   const auto& damage = step.args<DamageArgs>();
   if (!damage.file.empty()) return do_sector_fault_by_file(run, step);
-  if (run.controls().blemish_entry(node_of(run, step), sector_fault_of(step.verb),
-                                   LogIndex{damage.entry}, LogIndex{damage.other_entry},
-                                   damage.once)) {
+  if (run.controls().inject_entry_fault(node_of(run, step), sector_fault_of(step.verb),
+                                        LogIndex{damage.entry}, LogIndex{damage.other_entry},
+                                        damage.once)) {
     return true;
   }
   return run.mistake(
@@ -179,44 +179,44 @@ std::string describe_range_step(const RunState& run, const Step& step) {
                      describe_range(range_of(step)));
 }
 
-bool do_mend(RunState& run, const Step& step) {
-  for (const NodeId node : nodes_of(run, step)) run.controls().lift_faults(node);
+bool do_clear_disk_faults(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) run.controls().undo_transient_faults(node);
   return true;
 }
 
 constexpr std::array kVerbsOfPages{
-    verb_row<DamageArgs>(Verb::rot, "rot", kNode, do_rot,
+    verb_row<DamageArgs>(Verb::rot, "rot", kNode, do_flip_bit,
                          "Flips one bit on this node's disk, in a log entry or at a file offset",
                          {.may_have = {"file", "entry", "byte"},
-                          .wrong = wrong_page,
+                          .wrong = validate_page_target,
                           .is_fault = always,
                           .tell = describe_page_step}),
     verb_row<DamageArgs>(
         Verb::bad_sector, "bad_sector", kNode, do_sector_fault,
         "Reads fail on the disk page that holds a log entry, or on the sector at a file offset",
         {.may_have = {"file", "entry", "byte"},
-         .wrong = wrong_page,
+         .wrong = validate_page_target,
          .is_fault = always,
          .tell = describe_page_step}),
     verb_row<DamageArgs>(
         Verb::stale_read, "stale_read", kNode, do_sector_fault,
         "Reads of the disk page at a log entry or file offset return its old contents",
         {.may_have = {"file", "entry", "byte", "once"},
-         .wrong = wrong_page,
+         .wrong = validate_page_target,
          .is_fault = always,
          .tell = describe_page_step}),
     verb_row<DamageArgs>(
         Verb::misdirected_read, "misdirected_read", kNode, do_sector_fault,
         "Reads of the disk page at a log entry or file offset return another page",
         {.may_have = {"file", "entry", "byte", "other", "other_file", "other_byte"},
-         .wrong = wrong_page,
+         .wrong = validate_page_target,
          .is_fault = always,
          .tell = describe_page_step}),
     verb_row<DamageArgs>(
         Verb::misdirected_write, "misdirected_write", kNode, do_sector_fault,
         "The write of the disk page at a log entry or file offset lands on another page",
         {.may_have = {"file", "entry", "byte", "other", "other_file", "other_byte"},
-         .wrong = wrong_page,
+         .wrong = validate_page_target,
          .is_fault = always,
          .tell = describe_page_step}),
     verb_row<DamageArgs>(Verb::lose_file, "lose_file", kNode, do_lose_file,
@@ -240,7 +240,7 @@ constexpr std::array kVerbsOfPages{
         Verb::truncate_file, "truncate_file", kNode, do_damage_range,
         "Cuts the power of this machine if it runs, and truncates a file at a byte offset",
         {.needs = {"file"}, .may_have = {"byte"}, .is_fault = always, .tell = describe_range_step}),
-    verb_row(Verb::mend, "mend", kNodes, do_mend,
+    verb_row(Verb::mend, "mend", kNodes, do_clear_disk_faults,
              "Clears bad sectors and stale or misdirected pages on these nodes, and restores lost "
              "files; bit flips, damaged ranges and wipes are permanent",
              {.story = "disk mended", .needs_effect = true}),

@@ -10,8 +10,8 @@ namespace snowflk::test {
 namespace {
 
 /// Takes the live percentages of 1 MB files. Returns a string with an x for each selected file.
-std::string chosen_of(const std::vector<u64>& percents, bitcask::MergeRules rules = {}) {
-  std::vector<bitcask::FileUse> files(percents.size());
+std::string chosen_of(const std::vector<u64>& percents, bitcask::MergePolicy rules = {}) {
+  std::vector<bitcask::FileUsage> files(percents.size());
   for (std::size_t at = 0; at < files.size(); ++at) {
     files[at] = {.number = at, .bytes = 1'000'000, .live = percents[at] * 10'000, .records = 1};
   }
@@ -19,7 +19,7 @@ std::string chosen_of(const std::vector<u64>& percents, bitcask::MergeRules rule
   bitcask::choose_files(files, rules);
   bitcask::postpone_copies(files, rules);
   std::string marks;
-  for (const bitcask::FileUse& file : files) marks += file.chosen ? 'x' : '.';
+  for (const bitcask::FileUsage& file : files) marks += file.chosen ? 'x' : '.';
   return marks;
 }
 
@@ -37,7 +37,7 @@ TEST_CASE("a busy node copies only when its slack is used up") {
 
 TEST_CASE("an idle node counts hint files too, and merges at 25% dead bytes") {
   const auto chosen = [](u64 hinted, u64 slack) {
-    std::vector<bitcask::FileUse> files{
+    std::vector<bitcask::FileUsage> files{
         {.number = 1, .bytes = 1'000'000, .live = 700'000, .records = 1, .hinted = hinted},
         {.number = 2, .bytes = 1'000'000, .live = 800'000, .records = 1, .hinted = hinted}};
     bitcask::choose_files(files, {.next_number = 3, .slack = slack});
@@ -50,7 +50,7 @@ TEST_CASE("an idle node counts hint files too, and merges at 25% dead bytes") {
 
 TEST_CASE("a small file does not stand in the way of a large one") {
   // The small file is emptier, but its copy would be as large. The other has many tiny records.
-  std::vector<bitcask::FileUse> files{
+  std::vector<bitcask::FileUsage> files{
       {.number = 1, .bytes = 8192, .live = 100, .records = 1},
       {.number = 2, .bytes = 64 << 20, .live = 20 << 20, .records = 600'000}};
   CHECK(bitcask::choose_files(files, {.next_number = 3}) == 600'000);
@@ -63,7 +63,7 @@ TEST_CASE("an old file is merged once it is half dead") {
 }
 
 TEST_CASE("many small files are joined") {
-  const bitcask::MergeRules rules{.small_bytes = 2'000'000};
+  const bitcask::MergePolicy rules{.small_bytes = 2'000'000};
   CHECK(chosen_of(std::vector<u64>(15, 100), rules) == std::string(15, '.'));
   CHECK(chosen_of(std::vector<u64>(16, 100), rules) == std::string(16, 'x'));
 }

@@ -8,7 +8,7 @@ namespace snowflk::bitcask {
 namespace {
 
 FileBytes file_with_ids(u64 generation) {
-  DirectoryIds ids = agreed_ids({ClusterId{7}, NodeId{1}}, {NodeId{1}, NodeId{2}});
+  DirectoryIds ids = bootstrapped_ids({ClusterId{7}, NodeId{1}}, {NodeId{1}, NodeId{2}});
   ids.generation = generation;
   FileBytes bytes(kIdsFileBytes);
   encode_ids(ids, bytes);
@@ -17,7 +17,7 @@ FileBytes file_with_ids(u64 generation) {
 
 /// A record of the maximum size.
 DirectoryIds extended_ids() {
-  DirectoryIds ids = agreed_ids({ClusterId{7}, NodeId{1}}, {NodeId{1}});
+  DirectoryIds ids = bootstrapped_ids({ClusterId{7}, NodeId{1}}, {NodeId{1}});
   for (u32 id = 1; id <= kIdsMax; ++id) ids.founders.push_back(NodeId{id});
   for (u32 id = 1; id <= kKnownDirectoriesMax; ++id) {
     ids.members.push_back({.member = NodeId{id * 2}, .id = id, .is_first = id % 2 == 0});
@@ -31,14 +31,14 @@ DirectoryIds extended_ids() {
 std::optional<DirectoryIds> through_file(const DirectoryIds& ids) {
   FileBytes bytes(kIdsFileBytes);
   encode_ids(ids, bytes);
-  CHECK(std::ranges::all_of(Bytes{bytes}.subspan(kUnitBytes),
+  CHECK(std::ranges::all_of(Bytes{bytes}.subspan(kDiskSectorBytes),
                             [](std::byte it) { return it == std::byte{0}; }));
   return decode_ids(bytes);
 }
 
 TEST_CASE("members, restore and lease promise survive in the first unit of an id file") {
   CHECK(through_file(extended_ids()) == extended_ids());
-  DirectoryIds promised = agreed_ids({ClusterId{7}, NodeId{1}}, {NodeId{1}, NodeId{2}});
+  DirectoryIds promised = bootstrapped_ids({ClusterId{7}, NodeId{1}}, {NodeId{1}, NodeId{2}});
   promised.promise = milliseconds(1);
   CHECK(through_file(promised) == promised);
 }
@@ -62,7 +62,7 @@ TEST_CASE("startup repairs an id file, and a power cut during the repair loses n
   auto files = twins;
   if (harm == "older") files[file] = file_with_ids(2);  // as earlier versions leave it
   if (harm == "missing") files.erase(file);
-  if (harm == "short") files[file].resize(kUnitBytes);
+  if (harm == "short") files[file].resize(kDiskSectorBytes);
   if (harm == "flipped") files[file][20] ^= std::byte{1};
   testing::CrashDisk disk{files};
   DiskRequests requests;
@@ -72,7 +72,7 @@ TEST_CASE("startup repairs an id file, and a power cut during the repair loses n
   while (!writer.confirm({requests, events})) {
     disk.submit(requests);
     requests.clear();
-    CHECK_FALSE(writer.on_done(disk.let_through(Lane::background), {requests, events}));
+    CHECK_FALSE(writer.on_done(disk.execute_next(Lane::background), {requests, events}));
     testing::CrashDisk cut = disk;
     cut.cut(cut.unsynced_names(), [](std::size_t) { return false; });
     CHECK(decode_ids(cut.ids()) == decode_ids(right));
@@ -80,7 +80,7 @@ TEST_CASE("startup repairs an id file, and a power cut during the repair loses n
   disk.cut(0, [](std::size_t) { return false; });
   CHECK(disk.files() == twins);
   REQUIRE(events.size() == (harm == "none" || harm == "older" ? 0U : 1U));
-  for (const Event& event : events) CHECK(std::get<FileMended>(event).number == number);
+  for (const Event& event : events) CHECK(std::get<FileRepaired>(event).number == number);
 }
 
 }  // namespace

@@ -5,7 +5,7 @@
 #include "core/bitcask/format/manifest.hpp"
 #include "core/bitcask/format/meta.hpp"
 #include "core/bitcask/format/record.hpp"
-#include "core/bitcask/recovery/judge.hpp"
+#include "core/bitcask/recovery/log_analysis.hpp"
 #include "core/bitcask/recovery/scan.hpp"
 #include "core/bitcask/testing/memory_disk.hpp"
 #include "tests/catch.hpp"
@@ -91,13 +91,13 @@ TEST_CASE("a record is valid only at its own place") {
   mask_payload(bytes, 3, 8192);
   const Bytes records{bytes};
   const auto at = [&](u64 from, u64 segment, u64 offset) {
-    return decode_record(records.subspan(from), place_mask(segment, offset));
+    return decode_record(records.subspan(from), location_mask(segment, offset));
   };
   CHECK(as_text(at(second, 3, 8192 + second)->value) == "two");
   // The disk returns the older value of the same key in place of the newer one.
-  CHECK(at(kPayloadPrefixBytes, 3, 8192 + second).error() == RecordFault::checksum);
-  CHECK(at(second, 4, 8192 + second).error() == RecordFault::checksum);
-  CHECK(decode_record(records.subspan(second)).error() == RecordFault::checksum);
+  CHECK(at(kPayloadPrefixBytes, 3, 8192 + second).error() == RecordError::checksum);
+  CHECK(at(second, 4, 8192 + second).error() == RecordError::checksum);
+  CHECK(decode_record(records.subspan(second)).error() == RecordError::checksum);
   mask_payload(bytes, 3, 8192);
   CHECK(bytes == plain);
 }
@@ -119,7 +119,8 @@ TEST_CASE("masking twice restores any bytes") {
 TEST_CASE("batches of every size around the boundaries are read back") {
   std::vector<u64> sizes;
   for (u64 at = 0; at <= 5000; at += at < 1200 ? 1 : 37) sizes.push_back(at);
-  for (const u64 edge : {kChecksumsPerUnit * kUnitBytes, 2 * kChecksumsPerUnit * kUnitBytes}) {
+  for (const u64 edge :
+       {kChecksumsPerSector * kDiskSectorBytes, 2 * kChecksumsPerSector * kDiskSectorBytes}) {
     for (u64 at = edge - 1100; at <= edge + 1100; at += 61) sizes.push_back(at);
   }
   for (const u64 size : sizes) {
@@ -129,16 +130,16 @@ TEST_CASE("batches of every size around the boundaries are read back") {
                        .size = static_cast<u32>(size),
                        .crc = crc32c(Bytes{payload}.first(size)),
                        .kind = 2};
-    BatchHeader header{.sequence = 1, .first_index = 9, .term = {1}, .flags = kBatchRehome};
+    BatchHeader header{.sequence = 1, .first_index = 9, .term = {1}, .flags = kRecoveryBatchFlag};
     std::vector<std::byte> bytes;
     encode_batch(header, {.entries = {&row, 1}, .derived = {}, .payloads = payload, .records = {}},
                  {.segment = 0, .offset = 0, .seed = 77}, bytes);
     INFO("payload of " << size);
     REQUIRE(bytes.size() == header.blocks * kBlockBytes);
-    const Bytes head = Bytes{bytes}.first(kUnitBytes);
-    REQUIRE(decode_head(head, 77, 0) == header);
-    CHECK_FALSE(decode_head(head, 78, 0).has_value());
-    CHECK(judge_body(header, bytes, head, 77) == BodyState::intact);
+    const Bytes head = Bytes{bytes}.first(kDiskSectorBytes);
+    REQUIRE(decode_header_sector(head, 77, 0) == header);
+    CHECK_FALSE(decode_header_sector(head, 78, 0).has_value());
+    CHECK(verify_body(header, bytes, head, 77) == BodyState::intact);
     std::vector<EntryRow> entries;
     std::vector<DerivedRow> derived;
     REQUIRE(decode_tables(header, bytes, entries, derived));
@@ -149,7 +150,7 @@ TEST_CASE("batches of every size around the boundaries are read back") {
 
 TEST_CASE("the newest generation of metadata wins, from whichever file it is read") {
   MetaSlots slots;
-  for (auto& file : slots.slots) file.fill(std::unexpected(HeaderFault::blank));
+  for (auto& file : slots.slots) file.fill(std::unexpected(HeaderError::blank));
   CHECK(choose_meta(slots).kind == MetaChoice::Kind::blank);
   FileBytes slot(kMetaSlotBytes);
   const Meta meta{.generation = 6,
@@ -213,7 +214,7 @@ TEST_CASE("an impossibly large number is refused, even under a valid checksum") 
   std::vector<std::byte> batch;
   const auto head_of = [&](BatchHeader header) {
     encode_batch(header, {}, {.segment = 0, .offset = 0, .seed = 9}, batch);
-    return decode_head(Bytes{batch}.first(kUnitBytes), 9, 0).has_value();
+    return decode_header_sector(Bytes{batch}.first(kDiskSectorBytes), 9, 0).has_value();
   };
   const BatchHeader header{.sequence = 2, .term = {1}};
   CHECK(head_of(header));
@@ -234,7 +235,7 @@ TEST_CASE("a file of a newer format version is recognised as newer") {
     store_le<u32>(slot.data() + 4, crc32c(Bytes{slot}.subspan(8, length - 8)));
     const auto read = decode_meta(slot, 0);
     REQUIRE(read.has_value() == (format <= kMetaFormat));
-    if (!read) CHECK(read.error() == HeaderFault::newer);
+    if (!read) CHECK(read.error() == HeaderError::newer);
   }
 }
 
@@ -284,13 +285,13 @@ TEST_CASE("contradictory batches under valid checksums are checked without a cra
           store_le<u32>(batch.data() + field,
                         static_cast<u32>(prng.chance({1, 2}) ? prng.below(4) : prng.next()));
           store_le<u32>(batch.data() + 4,
-                        crc32c(Bytes{batch}.subspan(8, kUnitBytes - 8), checksum_seed));
+                        crc32c(Bytes{batch}.subspan(8, kDiskSectorBytes - 8), checksum_seed));
           const u64 block = 2 + prng.below(14 - batch.size() / kBlockBytes + 1);
           std::copy(batch.begin(), batch.end(),
                     file.begin() + static_cast<std::ptrdiff_t>(block * kBlockBytes));
         }
         SegmentScan scan{
-            .header = segment, .header_copies = 2, .pieces = {}, .entries = {}, .derived = {}};
+            .header = segment, .header_copies = 2, .regions = {}, .entries = {}, .derived = {}};
         SegmentScanner scanner(segment);
         const Bytes log = Bytes{file}.subspan(kSegmentHeaderBytes);
         const u64 cut = prng.below(log.size());
@@ -298,12 +299,12 @@ TEST_CASE("contradictory batches under valid checksums are checked without a cra
         scanner.feed(log.subspan(cut), scan);
         scanner.finish(scan);
         u64 at = kSegmentHeaderBytes;
-        for (const Piece& piece : scan.pieces) {
-          RC_ASSERT(piece.offset == at);
-          at += piece.bytes;
+        for (const SegmentRegion& region : scan.regions) {
+          RC_ASSERT(region.offset == at);
+          at += region.bytes;
         }
         RC_ASSERT(at == segment.bytes);
-        const LogJudgement judgement = judge_log({&scan, 1});
+        const LogAnalysis judgement = analyze_log({&scan, 1});
         BuiltLog built;
         if (!judgement.rot) static_cast<void>(build_log({&scan, 1}, judgement, built));
       },

@@ -44,7 +44,7 @@ TEST_CASE("a snapshot holds the keys that have changed since the one before, and
   records.erase(as_bytes("b"));
   CHECK(frozen_rows(records) ==
         std::map<std::string, u64>{{"a", place_at(1).pack()}, {"b", place_at(2).pack()}});
-  records.thaw();
+  records.release_frozen();
   records.freeze();
   CHECK(frozen_rows(records) == std::map<std::string, u64>{{"a", place_at(3).pack()},
                                                            {"b", bitcask::HintEncoder::kErased}});
@@ -55,9 +55,9 @@ TEST_CASE("a computed value has no location before it is on disk") {
   records.track();
   records.put_computed(LogIndex{5}, 0, as_bytes("n"), as_bytes("6"));
   records.freeze();
-  CHECK(!records.frozen_are_placed());
+  CHECK(!records.frozen_are_on_disk());
   records.derived_durable(LogIndex{5}, 0, place_at(4));
-  CHECK(records.frozen_are_placed());
+  CHECK(records.frozen_are_on_disk());
   CHECK(frozen_rows(records).at("n") == place_at(4).pack());
 }
 

@@ -66,8 +66,8 @@ TEST_CASE("a flipped bit is noticed, or it was in unused bytes") {
   u64 flips = 0;
   Prng prng(5, 0, 0);
   for (const auto& [file, bytes] : expected.files) {
-    for (u64 unit = 0; unit < bytes.size(); unit += kUnitBytes) {
-      const u64 length = std::min<u64>(kUnitBytes, bytes.size() - unit);
+    for (u64 unit = 0; unit < bytes.size(); unit += kDiskSectorBytes) {
+      const u64 length = std::min<u64>(kDiskSectorBytes, bytes.size() - unit);
       const bool written = !all_zero(Bytes{bytes}.subspan(unit, length));
       for (u64 times = 0; times < (written ? 4 : 1); ++times) {
         Files files = expected.files;

@@ -43,8 +43,8 @@ std::string describe(const std::vector<ModelEntry>& log, std::span<const ModelSt
 
 /// Checks that the store recovered one of the `recent` states, and fills `log` with its entries.
 /// Returns an error message, or an empty string.
-std::string judge_opened(StoreRig& rig, std::span<const ModelState> recent,
-                         std::vector<ModelEntry>& log) {
+std::string check_recovered(StoreRig& rig, std::span<const ModelState> recent,
+                            std::vector<ModelEntry>& log) {
   const Recovered& found = rig.store.recovered();
   for (u64 i = 0; i < found.entries.size(); ++i) {
     const auto payload = rig.payload(LogIndex{i + 1});
@@ -63,7 +63,7 @@ std::string judge_opened(StoreRig& rig, std::span<const ModelState> recent,
 
 /// Subsets of `count` unsynced sectors that survive a power cut. For a small count, all subsets.
 /// Otherwise: all, none, all but one or only one at either end, and some random subsets.
-std::vector<std::vector<bool>> kept_sets(std::size_t count, Prng& prng) {
+std::vector<std::vector<bool>> surviving_subsets(std::size_t count, Prng& prng) {
   constexpr std::size_t kAllSetsMax = 6;
   constexpr std::size_t kEnds = 3;
   constexpr int kDrawn = 16;
@@ -212,10 +212,10 @@ class CrashWalk {
     const bool create = std::holds_alternative<Create>(rig_.disk.next(lane).action);
     const bool unlink = std::holds_alternative<Unlink>(rig_.disk.next(lane).action);
     if (create) {
-      rig_.store.on_refused(lane, rig_.disk.refuse(lane), DiskError::no_space, rig_.output());
+      rig_.store.on_disk_error(lane, rig_.disk.refuse(lane), DiskError::no_space, rig_.output());
     } else {
       if (!unlink) failing_disk_ = true;
-      rig_.store.on_refused(lane, rig_.disk.fail_sync(lane), DiskError::io, rig_.output());
+      rig_.store.on_disk_error(lane, rig_.disk.fail_sync(lane), DiskError::io, rig_.output());
     }
   }
 
@@ -246,7 +246,7 @@ class CrashWalk {
     return {};
   }
   std::string cut_in_every_way(testing::CrashDisk& disk) {
-    for (const auto& kept : kept_sets(disk.unsynced_units(), prng_)) {
+    for (const auto& kept : surviving_subsets(disk.unsynced_units(), prng_)) {
       for (std::size_t names = 0; names <= disk.unsynced_names(); ++names) {
         testing::CrashDisk cut = disk;
         cut.cut(names, [&](std::size_t unit) { return kept[unit]; });
@@ -262,7 +262,7 @@ class CrashWalk {
     again.settle();
     if (again.store.state() != StoreState::ready) return "does not open: " + again.store.reason();
     std::vector<ModelEntry> log;
-    return judge_opened(again, std::span{states_}.subspan(floor_), log);
+    return check_recovered(again, std::span{states_}.subspan(floor_), log);
   }
 
   std::string crash() {
@@ -281,7 +281,7 @@ class CrashWalk {
     const Recovered& found = rig_.store.recovered();
     std::vector<ModelEntry> log;
     const auto recent = std::span{states_}.subspan(floor_);
-    if (auto wrong = judge_opened(rig_, recent, log); !wrong.empty()) return wrong;
+    if (auto wrong = check_recovered(rig_, recent, log); !wrong.empty()) return wrong;
     states_ = {{.ticket = 0, .log = log, .term = found.term.value, .vote = found.vote.value}};
     floor_ = 0;
     return {};

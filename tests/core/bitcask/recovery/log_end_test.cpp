@@ -35,7 +35,7 @@ class RecordingStore : public testing::StoreRig {
   }
   Files write_and_idle(int entries) {
     write(entries);
-    wait(Store::kWitnessAfter);
+    wait(Store::kSyncMarkerDelay);
     return disk.files();
   }
   LogEndRecord recorded() {
@@ -64,7 +64,7 @@ TEST_CASE("zeros from any sector to the end of an idle log lose no entry silentl
   RecordingStore original;
   const auto intact = original.write_and_idle(entries);
   const LogEndRecord end = original.recorded();
-  for (u64 offset = 0; offset < testing::kRigSegmentBytes; offset += kUnitBytes) {
+  for (u64 offset = 0; offset < testing::kRigSegmentBytes; offset += kDiskSectorBytes) {
     CAPTURE(entries, offset);
     auto files = intact;
     RecordingStore::zero_from(files.at({FileKind::segment, end.segment}), offset);
@@ -159,7 +159,8 @@ TEST_CASE("a record for which the disk has no space is retried, and an I/O error
   rig.flush();
   if (GENERATE(false, true)) rig.step(Lane::background);  // The sync fails, and not the write.
   const DiskError error = GENERATE(DiskError::no_space, DiskError::io);
-  rig.store.on_refused(Lane::background, rig.disk.fail_sync(Lane::background), error, rig.output());
+  rig.store.on_disk_error(Lane::background, rig.disk.fail_sync(Lane::background), error,
+                          rig.output());
   rig.settle();
   REQUIRE(rig.is_ready() == (error == DiskError::no_space));
   if (error == DiskError::io) return;

@@ -16,13 +16,13 @@ using node::Phase;
 /// Longer than the interval between two state comparisons.
 constexpr Duration kRound = seconds(4);
 
-struct Audited {
+struct AuditFixture {
   BenchCluster cluster;
   u32 leader = cluster.elect();
   u32 follower = leader % 3 + 1;
   u32 third = follower % 3 + 1;
 
-  explicit Audited(u32 nodes = 3)
+  explicit AuditFixture(u32 nodes = 3)
       : cluster{nodes, 64ULL << 10, [](Host& host) { host.options.value_cache_bytes = 0; }} {
     cluster.run(milliseconds(100));
     REQUIRE(cluster.ask(leader, {"MSET", "k", "wrong", "k", "right"}) == "+OK");
@@ -74,7 +74,7 @@ struct Audited {
 };
 
 TEST_CASE("members confirm their states soon after startup, and write nothing for it") {
-  Audited at;
+  AuditFixture at;
   const LogIndex last = at.cluster.node(at.leader).store().last_index();
   at.cluster.restart(at.follower);
   at.cluster.run(milliseconds(500));
@@ -84,7 +84,7 @@ TEST_CASE("members confirm their states soon after startup, and write nothing fo
 }
 
 TEST_CASE("a follower whose state differs is rebuilt") {
-  Audited at;
+  AuditFixture at;
   at.diverge(at.follower);
   REQUIRE(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("wrong"));
   at.cluster.run(kRound);
@@ -98,7 +98,7 @@ TEST_CASE("a follower whose state differs is rebuilt") {
 }
 
 TEST_CASE("a follower whose state differs does not participate, also after a restart") {
-  Audited at;
+  AuditFixture at;
   at.diverge(at.follower);
   Host& host = at.cluster.host(at.follower);
   at.cluster.run(milliseconds(100));
@@ -112,7 +112,7 @@ TEST_CASE("a follower whose state differs does not participate, also after a res
 }
 
 TEST_CASE("if the leader's state differs, all say so, keep serving, and nothing is overwritten") {
-  Audited at;
+  AuditFixture at;
   at.diverge(at.leader);
   at.cluster.run(kRound);
   for (const u32 id : {1U, 2U, 3U}) {
@@ -129,7 +129,7 @@ TEST_CASE("if the leader's state differs, all say so, keep serving, and nothing 
 }
 
 TEST_CASE("a leader whose state no majority confirms sends no snapshot") {
-  Audited at;
+  AuditFixture at;
   at.dispute_while_third_is_behind();
   at.cluster.host(at.third).cut_off = false;
   at.cluster.run(kRound * 2);
@@ -148,7 +148,7 @@ TEST_CASE("a leader whose state no majority confirms sends no snapshot") {
 }
 
 TEST_CASE("a node that suspects divergence sends no snapshot after a restart") {
-  Audited at;
+  AuditFixture at;
   at.add_keys(GENERATE(0U, 7U) + 1);
   at.dispute_while_third_is_behind();
   at.cluster.host(at.follower).cut_off = true;
@@ -160,7 +160,7 @@ TEST_CASE("a node that suspects divergence sends no snapshot after a restart") {
 }
 
 TEST_CASE("a persisted suspicion of divergence clears when a majority agrees on all keys") {
-  Audited at;
+  AuditFixture at;
   at.add_keys(7);
   at.cluster.host(at.third).cut_off = true;
   at.diverge(at.leader);
@@ -170,16 +170,16 @@ TEST_CASE("a persisted suspicion of divergence clears when a majority agrees on 
   at.cluster.host(at.leader).cut_off = true;
   at.cluster.restart(at.follower);
   at.cluster.run(milliseconds(100));
-  REQUIRE(at.cluster.node(at.follower).comparison().is_in_doubt());
+  REQUIRE(at.cluster.node(at.follower).comparison().is_state_suspect());
   at.cluster.host(at.third).cut_off = false;
   at.cluster.run(kRound);
   at.cluster.restart(at.follower);
   at.cluster.run(milliseconds(100));
-  CHECK(!at.cluster.node(at.follower).comparison().is_in_doubt());
+  CHECK(!at.cluster.node(at.follower).comparison().is_state_suspect());
 }
 
 TEST_CASE("a suspected divergence persists while the store grows, and while members miss rounds") {
-  Audited at;
+  AuditFixture at;
   at.diverge(at.leader);
   at.cluster.run(kRound);
   const auto ends = [&] { return at.agreement(at.leader) != Agreement::leader_differs; };
@@ -188,11 +188,11 @@ TEST_CASE("a suspected divergence persists while the store grows, and while memb
   CHECK(!at.until(kRound * 2, ends));
   at.cluster.host(at.third).cut_off = true;
   CHECK(!at.until(kRound * 2, ends));
-  CHECK(at.cluster.node(at.leader).comparison().is_in_doubt());
+  CHECK(at.cluster.node(at.leader).comparison().is_state_suspect());
 }
 
 TEST_CASE("a diverged former leader is audited on the affected keys when it returns") {
-  Audited at;
+  AuditFixture at;
   at.diverge(at.leader);
   at.cluster.run(kRound);
   at.add_keys(15);
@@ -206,7 +206,7 @@ TEST_CASE("a diverged former leader is audited on the affected keys when it retu
 }
 
 TEST_CASE("a divergence revealed by a reply persists after an election") {
-  Audited at;
+  AuditFixture at;
   at.add_keys(31);
   at.diverge(at.leader);
   REQUIRE(at.cluster.ask(at.leader, {"SET", "k", "new", "NX", "GET"}) == bulk("wrong"));
@@ -256,8 +256,9 @@ TEST_CASE("chosen keys do not enlarge the slice of a routine comparison") {
     options.voters = {NodeId{1}, NodeId{2}, NodeId{3}};
     node::Comparison comparison{options};
     comparison.resume(doubt);
-    comparison.lead(Instant{0}, Term{1}, LogIndex{1}, keys);
-    const auto question = comparison.lead(Instant{0} + kRound, Term{1}, LogIndex{1}, keys);
+    comparison.maybe_start_round(Instant{0}, Term{1}, LogIndex{1}, keys);
+    const auto question =
+        comparison.maybe_start_round(Instant{0} + kRound, Term{1}, LogIndex{1}, keys);
     REQUIRE(question.has_value());
     u64 count = 0;
     keys.for_each_in_range(node::Slice{question->slice}.range(), [&](Bytes, u64) { ++count; });
@@ -296,7 +297,7 @@ TEST_CASE("replies that differed before protocol version 5 are not state diverge
 }
 
 TEST_CASE("a suspected divergence in replies alone ends with the next election") {
-  Audited at;
+  AuditFixture at;
   for (const u32 id : {at.leader, at.follower}) {
     // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): as if it had given other replies.
     auto& replica = const_cast<machine::Replica&>(at.cluster.node(id).replica());
@@ -315,19 +316,19 @@ TEST_CASE("a suspected divergence in replies alone ends with the next election")
 }
 
 TEST_CASE("a member that has applied later entries gives no hash for an earlier one") {
-  Audited at;
+  AuditFixture at;
   node::Comparison comparison{at.cluster.host(at.follower).options};
   const node::Node& follower = at.cluster.node(at.follower);
   bitcask::DiskRequests requests;
   std::vector<bitcask::Event> events;
-  comparison.on_question(NodeId{at.leader}, {.index = follower.applied_index().previous()});
+  comparison.on_hash_request(NodeId{at.leader}, {.index = follower.applied_index().previous()});
   comparison.on_applied(follower.replica(), follower.store(), {requests, events});
   const auto answer = comparison.take_answer();
   CHECK((answer && answer->hash == 0));
 }
 
 TEST_CASE("successive comparisons cover the values of all keys") {
-  Audited at;
+  AuditFixture at;
   at.add_keys(3);
   at.cluster.run(milliseconds(100));
   at.diverge(at.follower);
@@ -340,7 +341,7 @@ TEST_CASE("successive comparisons cover the values of all keys") {
 }
 
 TEST_CASE("a follower on an older copy gives up its id for good, and catches up once admitted") {
-  Audited at;
+  AuditFixture at;
   Host& host = at.cluster.host(at.follower);
   const MemoryDisk copy = host.disk;
   const u64 old_id = host.node->directories().own();
@@ -364,7 +365,7 @@ TEST_CASE("a follower on an older copy gives up its id for good, and catches up 
   at.cluster.run(seconds(2));
   CHECK(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("newer"));
   CHECK(host.node->raft()->hard_state().current_term > before);
-  CHECK(events_of<node::OlderCopy>(host) == 1);
+  CHECK(events_of<node::RollbackDetected>(host) == 1);
 
   // The cluster has since replaced the directory ID in this copy.
   host.disk = copy;
@@ -377,7 +378,7 @@ TEST_CASE("a follower on an older copy gives up its id for good, and catches up 
 }
 
 TEST_CASE("an older copy without its ids catches up once admitted") {
-  Audited at;
+  AuditFixture at;
   Host& host = at.cluster.host(at.follower);
   const MemoryDisk copy = host.disk;
   REQUIRE(at.cluster.ask(at.leader, {"SET", "k", "newer"}) == "+OK");
@@ -393,7 +394,7 @@ TEST_CASE("an older copy without its ids catches up once admitted") {
 }
 
 TEST_CASE("a late message from a former leader does not mark a directory as stale") {
-  Audited at;
+  AuditFixture at;
   const raft::Raft& raft = *at.cluster.node(at.follower).raft();
   const Term former = raft.hard_state().current_term;
   at.cluster.step(at.third, node::Campaign{});
@@ -411,7 +412,7 @@ TEST_CASE("a late message from a former leader does not mark a directory as stal
 }
 
 TEST_CASE("pipelined writes of any size wait for the next leader when the leader stops") {
-  Audited at;
+  AuditFixture at;
   at.cluster.step(at.leader, node::Stop{});
   const std::string large(100'000, 'v');
   const std::array asked{at.cluster.request(at.follower, {"SET", "n", large}),

@@ -130,7 +130,7 @@ TEST_CASE("a merge that does not fit is done in smaller ones") {
   erase(1, 6);
   cluster.step(1, node::Compact{});
   cluster.run(seconds(3));
-  const bitcask::Manifest& manifest = cluster.node(1).store().counted();
+  const bitcask::Manifest& manifest = cluster.node(1).store().durable_manifest();
   u64 bytes = 0;
   for (const auto& file : manifest.merged) bytes += file.bytes;
   for (const auto& row : manifest.segments) bytes += row.compacted && !row.doomed ? row.bytes : 0;
@@ -224,8 +224,8 @@ struct OneSmallDisk {
 TEST_CASE_METHOD(OneSmallDisk, "a leader keeps nothing for a follower that has no space") {
   write(600, 150);
   cluster.run(seconds(1));
-  CHECK(events_of<node::MemberLacksRoom>(cluster.host(leader)) > 0);
-  CHECK(given_up(cluster.host(leader), node::Hindrance::no_room) == 1);
+  CHECK(events_of<node::MemberOutOfSpace>(cluster.host(leader)) > 0);
+  CHECK(given_up(cluster.host(leader), node::SnapshotAbortReason::no_room) == 1);
   const u64 sent = cluster.host(leader).sent["install_snapshot"];
   write(150, 150);
   cluster.run(seconds(3));
@@ -250,10 +250,10 @@ TEST_CASE_METHOD(OneSmallDisk, "a leader gives up a snapshot install before its 
   REQUIRE(cluster.node(leader).is_installing());
   // The bound alone would allow 7 MB more.
   cluster.host(leader).disk.set_capacity(cluster.host(leader).disk.used() + (6ULL << 20));
-  const auto changes = events_of<node::RoomChanged>(cluster.host(leader));
+  const auto changes = events_of<node::DiskFullChanged>(cluster.host(leader));
   write(400, 20);
-  CHECK(given_up(cluster.host(leader), node::Hindrance::own_room) == 1);
-  CHECK(events_of<node::RoomChanged>(cluster.host(leader)) == changes);
+  CHECK(given_up(cluster.host(leader), node::SnapshotAbortReason::own_room) == 1);
+  CHECK(events_of<node::DiskFullChanged>(cluster.host(leader)) == changes);
 }
 
 TEST_CASE("a snapshot install continues while the log holds many entries that wait for it") {
@@ -273,7 +273,7 @@ TEST_CASE("a snapshot install continues while the log holds many entries that wa
   REQUIRE(cluster.node(leader).store().sealed_segments() > 12);
   cluster.host(behind).cut_off = false;
   cluster.run(seconds(3));
-  CHECK(given_up(cluster.host(leader), node::Hindrance::too_slow) == 0);
+  CHECK(given_up(cluster.host(leader), node::SnapshotAbortReason::too_slow) == 0);
   CHECK(cluster.ask(leader, {"SET", "k", "last"}) == "+OK");
 }
 
@@ -315,16 +315,16 @@ TEST_CASE_METHOD(OneSmallDisk, "a follower keeps its data while the majority nee
   cluster.host(small).cut_off = false;
   cluster.host(third).cut_off = true;
   cluster.run(seconds(2));
-  REQUIRE(events_of<node::MemberLacksRoom>(cluster.host(leader)) > 0);
+  REQUIRE(events_of<node::MemberOutOfSpace>(cluster.host(leader)) > 0);
   REQUIRE(drops() == 0);
 
   // A majority that holds only what the follower has too may have dropped the rest since.
   std::vector<std::byte> frame;
   const raft::Log& log = cluster.node(small).raft()->log();
   wire::encode({.cluster = ClusterId{7}, .self = NodeId{leader}},
-               wire::Behind{.held_index = log.last_index(),
-                            .held_term = log.last_term(),
-                            .bytes = cluster.node(leader).store().stored_bytes()},
+               wire::FollowerBehind{.held_index = log.last_index(),
+                                    .held_term = log.last_term(),
+                                    .bytes = cluster.node(leader).store().stored_bytes()},
                frame);
   for (int i = 0; i < 20; ++i) {
     cluster.step(small, node::FrameReceived{.from = NodeId{leader}, .frame = frame});

@@ -7,8 +7,8 @@ namespace snowflk::test {
 namespace {
 
 /// Nodes 1 to 3 are a cluster. Nodes 4 and 5 wait to join it.
-struct Growing {
-  explicit Growing(bool leases = false)
+struct MembershipFixture {
+  explicit MembershipFixture(bool leases = false)
       : cluster(5, 64ULL << 10, [&](Host& host) {
           host.options.voters.resize(3);
           host.options.joins = host.options.self > NodeId{3};
@@ -54,7 +54,7 @@ struct Growing {
 };
 
 TEST_CASE("a joining node waits until it is added, serves as a learner, and becomes a voter") {
-  Growing at;
+  MembershipFixture at;
   CHECK(at.cluster.node(4).phase() == node::Phase::waiting);
   REQUIRE(at.add(4) == "+OK");
   CHECK(at.cluster.ask(4, {"INCR", "n"}) == ":1");
@@ -68,7 +68,7 @@ TEST_CASE("a joining node waits until it is added, serves as a learner, and beco
 }
 
 TEST_CASE("an invalid change is refused with its reason, and a repeated one does no harm") {
-  Growing at;
+  MembershipFixture at;
   REQUIRE(at.add(5) == "+OK");
   const raft::Configuration members = at.cluster.node(at.leader).members();
   CHECK(at.add(5) == "+OK");
@@ -83,7 +83,7 @@ TEST_CASE("an invalid change is refused with its reason, and a repeated one does
 }
 
 TEST_CASE("startup finds the configuration in the log, committed or not") {
-  Growing at;
+  MembershipFixture at;
   REQUIRE(at.add(4) == "+OK");
   at.boot_alone(at.follower);
   CHECK(at.cluster.node(at.follower).members() == at.cluster.node(at.leader).members());
@@ -96,7 +96,7 @@ TEST_CASE("startup finds the configuration in the log, committed or not") {
 }
 
 TEST_CASE("a snapshot carries the configuration, to a joining node and across a restart") {
-  Growing at;
+  MembershipFixture at;
   at.cluster.host(4).cut_off = true;
   REQUIRE(at.add(4) == "+OK");
   at.compact(at.leader);
@@ -111,7 +111,7 @@ TEST_CASE("a snapshot carries the configuration, to a joining node and across a 
 }
 
 TEST_CASE("a joining node is not removed by the configurations from before it came") {
-  Growing at;
+  MembershipFixture at;
   REQUIRE(at.add(4) == "+OK");
   REQUIRE(at.add(5) == "+OK");
   CHECK(at.cluster.ask(5, {"GET", "n"}) == bulk("0"));
@@ -147,7 +147,7 @@ TEST_CASE("a node that has replaced a lost disk does not campaign with the initi
 }
 
 TEST_CASE("a removed node learns that, and tells its clients, also after startup") {
-  Growing at;
+  MembershipFixture at;
   const u32 removed = GENERATE(false, true) ? at.leader : at.follower;
   REQUIRE(at.change({"remove", std::to_string(removed)}) == "+OK");
   at.cluster.run(seconds(1));
@@ -160,7 +160,7 @@ TEST_CASE("a removed node learns that, and tells its clients, also after startup
 }
 
 TEST_CASE("a voter keeps its lease promise across a restart") {
-  Growing at{true};
+  MembershipFixture at{true};
   at.cluster.run(milliseconds(200));
   at.cluster.host(at.leader).cut_off = true;
   const auto read = at.cluster.request(at.leader, {"GET", "n"});
@@ -175,7 +175,7 @@ TEST_CASE("a voter keeps its lease promise across a restart") {
 }
 
 TEST_CASE("a snapshot carries the sessions, so a call is repeated by no later leader") {
-  Growing at;
+  MembershipFixture at;
   const std::string session = at.cluster.ask(at.follower, {"SNOWFLK.SESSION", "OPEN"}).substr(1);
   const std::vector<std::string_view> call{"SNOWFLK.CALL", session, "1", "INCR", "n"};
   REQUIRE(at.cluster.ask(at.follower, call) == ":1");

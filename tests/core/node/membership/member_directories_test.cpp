@@ -25,7 +25,7 @@ struct Members {
     std::optional<bitcask::DirectoryIds> found;
     if (disk != disks.end()) found = disk->second;
     directories.open(found, 1000 * id + starts);
-    if (early) directories.is_early();
+    if (early) directories.mark_legacy();
     starts += 1;
     store(id);
   }
@@ -37,7 +37,8 @@ struct Members {
   }
   void tell(u32 from, u32 to) {
     std::vector<std::byte> scratch;
-    const auto said = Introduced::of(NodeId{from}, members.at(from).directories(Term{5}, scratch));
+    const auto said =
+        PeerHandshake::of(NodeId{from}, members.at(from).directories(Term{5}, scratch));
     REQUIRE(said.has_value());
     members.at(to).hear(*said);
     store(to);

@@ -10,9 +10,10 @@ namespace {
 using Call = std::vector<std::string_view>;
 
 /// A node that keeps no values in memory. It has the keys "victim" and "other".
-class LoneNode {
+class SingleNodeFixture {
  public:
-  LoneNode() : cluster{1, 64ULL << 10, [](Host& host) { host.options.value_cache_bytes = 0; }} {
+  SingleNodeFixture()
+      : cluster{1, 64ULL << 10, [](Host& host) { host.options.value_cache_bytes = 0; }} {
     cluster.elect();
     REQUIRE(ask({"MSET", "victim", "41", "other", "fine"}) == "+OK");
   }
@@ -52,7 +53,7 @@ class LoneNode {
   BenchCluster cluster;
 };
 
-TEST_CASE_METHOD(LoneNode, "commands that need a damaged value fail, and are not logged") {
+TEST_CASE_METHOD(SingleNodeFixture, "commands that need a damaged value fail, and are not logged") {
   age();
   const bitcask::RecordLocation damaged = place();
   damage(damaged);
@@ -92,7 +93,8 @@ TEST_CASE_METHOD(LoneNode, "commands that need a damaged value fail, and are not
   }
 }
 
-TEST_CASE_METHOD(LoneNode, "pipelined writes to a damaged key take effect in their order") {
+TEST_CASE_METHOD(SingleNodeFixture,
+                 "pipelined writes to a damaged key take effect in their order") {
   age();
   damage(place());
   cluster.host(1).disk_stopped = true;
@@ -110,7 +112,7 @@ TEST_CASE_METHOD(LoneNode, "pipelined writes to a damaged key take effect in the
   CHECK(ask({"GET", "victim"}) == bulk("20"));
 }
 
-TEST_CASE_METHOD(LoneNode, "a merge keeps a damaged value marked, also after a restart") {
+TEST_CASE_METHOD(SingleNodeFixture, "a merge keeps a damaged value marked, also after a restart") {
   age();
   const bitcask::RecordLocation damaged = place();
   damage(damaged, GENERATE(as<u64>{}, 0, 4, 17, 22));
@@ -125,7 +127,7 @@ TEST_CASE_METHOD(LoneNode, "a merge keeps a damaged value marked, also after a r
   CHECK(ask({"GET", "victim"}) == bulk("new"));
 }
 
-TEST_CASE_METHOD(LoneNode, "a replay without a value leaves its key right or damaged") {
+TEST_CASE_METHOD(SingleNodeFixture, "a replay without a value leaves its key right or damaged") {
   struct Replayed {
     Call command;
     std::string value;  // empty: damaged
@@ -148,12 +150,13 @@ TEST_CASE_METHOD(LoneNode, "a replay without a value leaves its key right or dam
   damage(old);
   restart();
   CHECK(ask({"GET", "later"}) == bulk("1"));
-  CHECK(events_of<node::ValueLacked>(cluster.host(1)) == 1);
+  CHECK(events_of<node::CorruptValueSkipped>(cluster.host(1)) == 1);
   if (replayed.value.empty()) return check_only_the_victim_fails();
   CHECK(ask({"GET", "victim"}) == replayed.value);
 }
 
-TEST_CASE_METHOD(LoneNode, "a computed value that was not written yet is damaged with its source") {
+TEST_CASE_METHOD(SingleNodeFixture,
+                 "a computed value that was not written yet is damaged with its source") {
   age();
   const bitcask::RecordLocation old = place();
   REQUIRE(ask({"INCR", "victim"}) == ":42");
@@ -166,7 +169,7 @@ TEST_CASE_METHOD(LoneNode, "a computed value that was not written yet is damaged
   check_only_the_victim_fails();
 }
 
-TEST_CASE_METHOD(LoneNode,
+TEST_CASE_METHOD(SingleNodeFixture,
                  "a value that is found damaged in the log does not stop the next start") {
   cluster.run(milliseconds(GENERATE(0, 100)));
   damage(place());
@@ -184,7 +187,8 @@ TEST_CASE("a snapshot brings the mark of a damaged value to a follower") {
   cluster.host(away).cut_off = true;
   for (const u32 id : {leader, away % 3 + 1}) {  // as after a restore
     const bitcask::Records& records = cluster.node(id).replica().records();
-    const_cast<bitcask::Records&>(records).put_unread(as_bytes("victim"), bitcask::kDamageMark);
+    const_cast<bitcask::Records&>(records).put_uncached(as_bytes("victim"),
+                                                        bitcask::kCorruptValueLocation);
   }
   cluster.run(seconds(2));
   for (int i = 0; i < 8; ++i) cluster.ask(leader, {"SET", "filler", std::string(38'000, 'f')});

@@ -80,7 +80,7 @@ std::string_view after_corruption(BenchCluster cluster, u32 pattern) {
 TEST_CASE("the corruption matrix") {
   const BenchCluster intact = with_values(4);
   std::map<std::string_view, u32> counts;
-  for (u32 pattern = 0; pattern < 4096; pattern += testing::cases_of(61, 1, 1)) {
+  for (u32 pattern = 0; pattern < 4096; pattern += testing::iteration_count(61, 1, 1)) {
     CAPTURE(pattern);
     const bool no_copy_is_left = (pattern & pattern >> 4 & pattern >> 8) != 0;
     const std::string_view outcome = after_corruption(intact, pattern);
@@ -114,7 +114,7 @@ TEST_CASE("a flipped bit anywhere in a batch is patched without a snapshot") {
   const auto place = intact.node(2).replica().records().find(as_bytes("key1")).location;
   const bitcask::FileId file = bitcask::data_file(place.segment);
   const u64 batch = place.offset / bitcask::kBlockBytes * bitcask::kBlockBytes;
-  for (u64 at = 512; at < 4096 - 512; at += testing::cases_of(101, 3, 1)) {
+  for (u64 at = 512; at < 4096 - 512; at += testing::iteration_count(101, 3, 1)) {
     CAPTURE(at);
     BenchCluster cluster = intact;
     cluster.host(2).disk.contents().at(file)[batch + at] ^= std::byte{1} << at % 8;
@@ -136,7 +136,7 @@ TEST_CASE("a damaged batch that shows up in the place of another is not patched 
   std::fill_n(batch, bitcask::kBlockBytes, std::byte{0});
   cluster.restart(2);
   cluster.run(seconds(2));
-  CHECK(events_of<node::CopyReceived>(cluster.host(2)) == 0);
+  CHECK(events_of<node::RepairDataReceived>(cluster.host(2)) == 0);
   check_values(cluster, 2, 4);
 }
 
@@ -175,7 +175,7 @@ TEST_CASE("the scrub finds a damaged record in a merged file, and a peer has its
   REQUIRE(bitcask::data_file(place.segment).kind == FileKind::merged);
   (&stored_value(cluster, 2, 3))[GENERATE(-1, 0)] ^= std::byte{1};  // in the key, or in the value
   cluster.run(seconds(4));
-  CHECK(events_of<node::CopyReceived>(cluster.host(2)) == 1);
+  CHECK(events_of<node::RepairDataReceived>(cluster.host(2)) == 1);
   CHECK(sent_by_all(cluster, "rebuild") == 0);
   CHECK(cluster.node(2).scrubs() > 0);
   check_values(cluster, 2, 80);
@@ -213,7 +213,8 @@ TEST_CASE("a leader sends no snapshot from a hint that hides some of its rows") 
   for (u32 i = 0; i < 80; ++i) cluster.ask(leader, {"SET", key_number(i), value_number(i)});
   cluster.run(seconds(1));
   for (auto& [file, bytes] : cluster.host(leader).disk.contents()) {
-    const bool is_last = file.number == cluster.node(leader).store().counted().hints.back().number;
+    const bool is_last =
+        file.number == cluster.node(leader).store().durable_manifest().hints.back().number;
     if (file.kind == FileKind::hint && !is_last) {
       bytes[6] = std::byte{1};  // the first chunk's length
     }
@@ -279,14 +280,14 @@ TEST_CASE("a leader of an earlier term rebuilds nobody") {
 
 TEST_CASE("random damage to the blocks of one node loses nothing") {
   const BenchCluster intact = with_values(60, 3, seconds(1));
-  for (u32 seed = 1; seed <= testing::cases_of(10, 300, 5000); ++seed) {
+  for (u32 seed = 1; seed <= testing::iteration_count(10, 300, 5000); ++seed) {
     CAPTURE(seed);
     Prng random{seed, 0, 0};
     BenchCluster cluster = intact;
     const u32 node = 1 + seed % 3;
     for (auto& [file, bytes] : cluster.host(node).disk.contents()) {
       if (file == bitcask::FileId{FileKind::meta, 0} || !random.chance({1, 4})) continue;
-      const u64 size = random.chance({1, 2}) ? bitcask::kUnitBytes : bitcask::kBlockBytes;
+      const u64 size = random.chance({1, 2}) ? bitcask::kDiskSectorBytes : bitcask::kBlockBytes;
       const u64 from = random.below(bytes.size()) / size * size;
       const u64 mask = random.chance({1, 2}) ? 0xff : 0;
       for (u64 at = from; at < std::min<u64>(from + size, bytes.size()); ++at) {

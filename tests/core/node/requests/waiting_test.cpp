@@ -107,11 +107,11 @@ TEST_CASE("refused commands of a client are sent again in order, once all later 
   const ForwardId later = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
   std::vector<ForwardId> again;
   const auto into = [&](const Forwarded& it) { again.push_back(it.id); };
-  CHECK_FALSE(forwards.has_others(client(10), NodeId{2}, 1));
+  CHECK_FALSE(forwards.would_reorder(client(10), NodeId{2}, 1));
   forwards.refused(first, into);
   CHECK(again.empty());
-  CHECK(forwards.has_others(client(10), NodeId{2}, 1));
-  CHECK_FALSE(forwards.has_others(client(20), NodeId{2}, 1));
+  CHECK(forwards.would_reorder(client(10), NodeId{2}, 1));
+  CHECK_FALSE(forwards.would_reorder(client(20), NodeId{2}, 1));
   forwards.refused(later, into);
   CHECK(again == std::vector{first, later});
   CHECK(forwards.size() == 1);
@@ -127,7 +127,7 @@ TEST_CASE("a refused command stays while any later one of its client is unanswer
   forwards.refused(first, into);
   forwards.refused(last, into);
   CHECK(again == std::vector{last});
-  CHECK(forwards.has_others(client(10), NodeId{2}, 1));  // So the last one is parked.
+  CHECK(forwards.would_reorder(client(10), NodeId{2}, 1));  // So the last one is parked.
   forwards.refused(middle, into);
   CHECK(again == std::vector{last, first, middle});
 }
@@ -149,13 +149,13 @@ TEST_CASE("a command is not sent again if a later one of its client may have bee
 TEST_CASE("a client's command goes to another leader only when its earlier ones are answered") {
   Forwards forwards;
   const ForwardId first = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
-  CHECK(forwards.has_others(client(10), NodeId{3}, 1));
-  CHECK(forwards.has_others(client(10), NodeId{2}, 2));
-  CHECK_FALSE(forwards.has_others(client(20), NodeId{3}, 1));
+  CHECK(forwards.would_reorder(client(10), NodeId{3}, 1));
+  CHECK(forwards.would_reorder(client(10), NodeId{2}, 2));
+  CHECK_FALSE(forwards.would_reorder(client(20), NodeId{3}, 1));
   forwards.add(NodeId{3}, 1, client(20), {}, Instant{100});
-  CHECK(forwards.has_others(client(20), NodeId{2}, 1));
+  CHECK(forwards.would_reorder(client(20), NodeId{2}, 1));
   CHECK(takes_answer(forwards, NodeId{2}, first));
-  CHECK_FALSE(forwards.has_others(client(10), NodeId{3}, 1));
+  CHECK_FALSE(forwards.would_reorder(client(10), NodeId{3}, 1));
 }
 
 TEST_CASE("a command that was refused twice waits before the later ones of its client") {
@@ -249,12 +249,12 @@ TEST_CASE("reads that arrive during a round wait for the next one") {
   Reads reads;
   reads.add(client(1), {}, Instant{100});
   CHECK(reads.round_due());
-  reads.round_asked(raft::ReadId{7}, Instant{10});
+  reads.on_round_sent(raft::ReadId{7}, Instant{10});
   reads.add(client(2), {}, Instant{100});
   CHECK_FALSE(reads.round_due());
-  reads.round_answered({.read = raft::ReadId{6}, .index = LogIndex{9}, .confirmed = true});
+  reads.on_round_result({.read = raft::ReadId{6}, .index = LogIndex{9}, .confirmed = true});
   CHECK(reads.first_ready(LogIndex{9}) == nullptr);  // Nobody waits for this answer.
-  reads.round_answered({.read = raft::ReadId{7}, .index = LogIndex{9}, .confirmed = true});
+  reads.on_round_result({.read = raft::ReadId{7}, .index = LogIndex{9}, .confirmed = true});
   CHECK(reads.first_ready(LogIndex{8}) == nullptr);
   REQUIRE(reads.first_ready(LogIndex{9}) != nullptr);
   CHECK(reads.first_ready(LogIndex{9})->origin.is_client(ClientId{1}));
@@ -266,32 +266,32 @@ TEST_CASE("reads that arrive during a round wait for the next one") {
 TEST_CASE("a round that is lost or not confirmed is asked for again") {
   Reads reads;
   reads.add(client(1), {}, Instant{100});
-  reads.round_asked(raft::ReadId{1}, Instant{10});
-  reads.round_answered({.read = raft::ReadId{1}, .index = LogIndex{}, .confirmed = false});
+  reads.on_round_sent(raft::ReadId{1}, Instant{10});
+  reads.on_round_result({.read = raft::ReadId{1}, .index = LogIndex{}, .confirmed = false});
   CHECK(reads.round_due());
-  reads.round_asked(raft::ReadId{2}, Instant{10});
+  reads.on_round_sent(raft::ReadId{2}, Instant{10});
   CHECK_FALSE(reads.round_overdue(Instant{9}));
   CHECK(reads.deadline() == Instant{10});
   CHECK(reads.round_overdue(Instant{10}));
-  reads.round_asked(raft::ReadId{3}, Instant{20});
-  reads.round_answered({.read = raft::ReadId{1}, .index = LogIndex{4}, .confirmed = true});
+  reads.on_round_sent(raft::ReadId{3}, Instant{20});
+  reads.on_round_result({.read = raft::ReadId{1}, .index = LogIndex{4}, .confirmed = true});
   CHECK(reads.first_ready(LogIndex{9}) == nullptr);  // The answer is to an earlier round.
-  reads.round_answered({.read = raft::ReadId{3}, .index = LogIndex{5}, .confirmed = true});
+  reads.on_round_result({.read = raft::ReadId{3}, .index = LogIndex{5}, .confirmed = true});
   CHECK(reads.first_ready(LogIndex{9}) != nullptr);
 }
 
 TEST_CASE("a late reply to a read round's first request still serves its reads") {
   Reads reads;
   reads.add(client(1), {}, Instant{100});
-  reads.round_asked(raft::ReadId{1}, Instant{10});
+  reads.on_round_sent(raft::ReadId{1}, Instant{10});
   reads.add(client(2), {}, Instant{100});
-  reads.round_asked(raft::ReadId{2}, Instant{20});
-  reads.round_answered({.read = raft::ReadId{1}, .index = LogIndex{5}, .confirmed = true});
+  reads.on_round_sent(raft::ReadId{2}, Instant{20});
+  reads.on_round_result({.read = raft::ReadId{1}, .index = LogIndex{5}, .confirmed = true});
   REQUIRE(reads.first_ready(LogIndex{5}) != nullptr);
   reads.pop_ready();
   // The second read arrived after the ReadIndex request.
   CHECK(reads.first_ready(LogIndex{5}) == nullptr);
-  reads.round_answered({.read = raft::ReadId{2}, .index = LogIndex{5}, .confirmed = true});
+  reads.on_round_result({.read = raft::ReadId{2}, .index = LogIndex{5}, .confirmed = true});
   CHECK(reads.first_ready(LogIndex{5}) == nullptr);
   CHECK(reads.round_due());
 }

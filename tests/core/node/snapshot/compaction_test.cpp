@@ -179,7 +179,7 @@ struct HalfInstalled {
     const auto merged = std::ranges::count_if(
         cluster.host(away).disk.files(),
         [](const auto& found) { return found.file.kind == bitcask::FileKind::merged; });
-    CHECK(merged == std::ssize(cluster.node(away).store().counted().merged));
+    CHECK(merged == std::ssize(cluster.node(away).store().durable_manifest().merged));
   }
   /// Restarts the leader until `wanted` leads.
   void elect(u32 wanted) {
@@ -250,7 +250,7 @@ TEST_CASE_METHOD(HalfInstalled, "a snapshot install that is slower than the clie
   // The retained log may reach the snapshot size plus eight segments, plus the two that trigger a
   // snapshot.
   CHECK(most <= 2 * before + 10 * kSmallSegment);
-  CHECK(given_up(cluster.host(leader), node::Hindrance::too_slow) == 1);
+  CHECK(given_up(cluster.host(leader), node::SnapshotAbortReason::too_slow) == 1);
   CHECK(!cluster.node(leader).is_installing());
   CHECK(cluster.node(leader).file_bytes() == cluster.host(leader).disk.used());
   CHECK(cluster.node(leader).laggards().of({away}).lacks_since < WallTime{4'000});
@@ -287,7 +287,7 @@ TEST_CASE_METHOD(HalfInstalled, "a leader keeps nothing for a follower that is s
   cluster.host(away).cut_off = true;
   for (int i = 0; i < 100; ++i) overwrite(i);
   cluster.run(seconds(3));
-  CHECK(given_up(cluster.host(leader), node::Hindrance::silent) == 1);
+  CHECK(given_up(cluster.host(leader), node::SnapshotAbortReason::silent) == 1);
   CHECK(!cluster.node(leader).is_installing());
   CHECK(cluster.node(leader).store().sealed_segments() == 1);
 }

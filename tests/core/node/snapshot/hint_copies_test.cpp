@@ -54,7 +54,7 @@ TEST_CASE("nodes that lose all their hints rebuild them without a peer") {
     CAPTURE(nodes, harm);
     for (u32 node = 1; node <= nodes; ++node) {
       auto& disk = cluster.host(node).disk.contents();
-      for (const auto& hint : cluster.node(node).store().counted().hints) {
+      for (const auto& hint : cluster.node(node).store().durable_manifest().hints) {
         const bitcask::FileId file{bitcask::FileKind::hint, hint.number};
         if (harm == "removed") disk.erase(file);
         if (harm == "flipped") disk.at(file)[20] ^= std::byte{1};
@@ -76,7 +76,7 @@ TEST_CASE("a node keeps one copy of each hint, and no other") {
   BenchCluster cluster = with_copied_hints(1);
   Host& host = cluster.host(1);
   CHECK(each_hint_equals_its_copy(host));
-  const u64 first = cluster.node(1).store().counted().hints.front().number;
+  const u64 first = cluster.node(1).store().durable_manifest().hints.front().number;
   host.disk.contents().at({bitcask::FileKind::hint_copy, first}).resize(100);
   host.disk.contents()[{bitcask::FileKind::hint_copy, 5000}].resize(4096);
   cluster.restart(1);
@@ -91,7 +91,7 @@ TEST_CASE("startup repairs the copy of a hint, and says so") {
     CAPTURE(harm);
     auto& disk = host.disk.contents();
     const bitcask::FileId copy{bitcask::FileKind::hint_copy,
-                               cluster.node(1).store().counted().hints.front().number};
+                               cluster.node(1).store().durable_manifest().hints.front().number};
     const auto is_used = [](std::byte byte) { return byte != std::byte{0}; };
     auto& bytes = disk.at(copy);
     if (harm == "flipped") bytes[20] ^= std::byte{1};
@@ -103,7 +103,7 @@ TEST_CASE("startup repairs the copy of a hint, and says so") {
     cluster.run(seconds(1));
     CHECK(each_hint_equals_its_copy(host));
     const auto told = std::ranges::count_if(host.events, [&](const node::Event& event) {
-      const auto* mended = std::get_if<bitcask::FileMended>(std::get_if<bitcask::Event>(&event));
+      const auto* mended = std::get_if<bitcask::FileRepaired>(std::get_if<bitcask::Event>(&event));
       return mended != nullptr && bitcask::FileId{mended->kind, mended->number} == copy;
     });
     CHECK(told == (harm == "none" ? 0 : 1));
@@ -118,7 +118,7 @@ TEST_CASE("a part of a copy does not count after a crash") {
   bitcask::Store store = cluster.node(1).store();
   bitcask::DiskRequests disk;
   std::vector<bitcask::Event> events;
-  bitcask::HintCopies{}.go_on(host.disk.files(), true, store, {disk, events});
+  bitcask::HintCopies{}.make_progress(host.disk.files(), true, store, {disk, events});
   REQUIRE(disk.operations().size() == 1);
   const auto create = std::get<bitcask::Create>(disk.operations().front().action);
   host.disk.contents()[create.file].resize(create.size);
@@ -133,7 +133,7 @@ TEST_CASE("a hint that has lost its last chunks hides no keys") {
   BenchCluster cluster = with_copied_hints(1);
   auto& disk = cluster.host(1).disk.contents();
   const auto first_hint = [&](bitcask::FileKind kind) {
-    return bitcask::FileId{kind, cluster.node(1).store().counted().hints.front().number};
+    return bitcask::FileId{kind, cluster.node(1).store().durable_manifest().hints.front().number};
   };
   disk.erase(first_hint(bitcask::FileKind::hint));  // The next one has all keys.
   cluster.restart(1);

@@ -9,7 +9,7 @@ namespace snowflk::node {
 namespace {
 
 void write_checkpoint(testing::StoreRig& rig, u64 next_part, bool synced) {
-  const bitcask::FileId file{bitcask::FileKind::hint, rig.store.take_number()};
+  const bitcask::FileId file{bitcask::FileKind::hint, rig.store.allocate_file_number()};
   const InstallCheckpoint checkpoint{
       .from = {2}, .index = {9}, .term = {1}, .next_part = next_part};
   std::vector<std::byte> bytes;
@@ -27,12 +27,12 @@ u64 resumed_part(testing::StoreRig& rig) {
   rig.settle();
   CheckpointSearch search;
   search.begin(rig.store.recovered().unlisted);
-  auto found = search.go_on(rig.store, rig.output());
+  auto found = search.make_progress(rig.store, rig.output());
   while (search.active()) {
     const bitcask::DiskRead read = rig.requests.reads().back();
     rig.requests.clear();
     search.on_read(read.id, rig.disk.read(read), rig.output());
-    found = search.go_on(rig.store, rig.output());
+    found = search.make_progress(rig.store, rig.output());
   }
   rig.settle();
   return found ? found->next_part : 0;

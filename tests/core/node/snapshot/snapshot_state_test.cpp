@@ -6,21 +6,22 @@
 namespace snowflk::node {
 namespace {
 
-std::vector<std::byte> bytes_of_rest(const SnapshotRest& rest) {
+std::vector<std::byte> bytes_of_rest(const SnapshotExtension& rest) {
   std::vector<std::byte> bytes;
-  append_rest(rest.configured ? &*rest.configured : nullptr, rest.table, rest.sessions,
-              rest.deadlines, bytes);
+  append_extension(rest.configured ? &*rest.configured : nullptr, rest.table, rest.sessions,
+                   rest.deadlines, bytes);
   return bytes;
 }
 
-SnapshotRest rest_with_everything() {
+SnapshotExtension rest_with_everything() {
   const auto members = raft::Configuration::of(
       {{.id = {1}, .is_voter = true}, {.id = {4}, .directory = 7, .address = "host:1"}}, NodeId{4});
   REQUIRE(members);
-  SnapshotRest rest{.configured = raft::Configured{.index = LogIndex{5}, .configuration = *members},
-                    .table = {.as_of = LogIndex{5},
-                              .as_of_term = Term{2},
-                              .rows = {{.member = {1}, .id = 3}, {.member = {4}, .id = 7}}}};
+  SnapshotExtension rest{
+      .configured = raft::Configured{.index = LogIndex{5}, .configuration = *members},
+      .table = {.as_of = LogIndex{5},
+                .as_of_term = Term{2},
+                .rows = {{.member = {1}, .id = 3}, {.member = {4}, .id = 7}}}};
   const machine::SessionBounds bounds{.sessions = 4, .bytes = 100, .idle_ms = 1000};
   const u64 session = rest.sessions.open(bounds, LogIndex{6}, WallTime{10});
   static_cast<void>(rest.sessions.open(bounds, LogIndex{7}, WallTime{11}));
@@ -33,19 +34,19 @@ TEST_CASE("the rest of a snapshot is refused, or read as it is, whatever byte is
   state.index = LogIndex{9};
   state.as_of = LogIndex{5};
   const std::vector<std::byte> good = bytes_of_rest(rest_with_everything());
-  REQUIRE(decode_rest(state, good));
+  REQUIRE(decode_extension(state, good));
   for (std::size_t at = 0; at < good.size(); ++at) {
     CAPTURE(at);
-    CHECK(!decode_rest(state, Bytes{good}.first(std::max<std::size_t>(at, 1))));
+    CHECK(!decode_extension(state, Bytes{good}.first(std::max<std::size_t>(at, 1))));
     for (const unsigned bits : {0x00U, 0x01U, 0x80U, 0xffU}) {
       std::vector<std::byte> changed = good;
       changed[at] ^= static_cast<std::byte>(bits);
-      const auto rest = decode_rest(state, changed);
+      const auto rest = decode_extension(state, changed);
       CHECK((!rest || bytes_of_rest(*rest) == changed));
     }
   }
   state.index = LogIndex{4};
-  CHECK(!decode_rest(state, good));  // The configuration is newer than the snapshot.
+  CHECK(!decode_extension(state, good));  // The configuration is newer than the snapshot.
 }
 
 }  // namespace

@@ -99,7 +99,7 @@ class Shops {
     REQUIRE(cluster.node(node).store().snapshot() == cluster.node(node).applied_index());
   }
   /// Cuts `other` off until its next start, and writes until it needs a snapshot.
-  void leave_behind(int count, std::size_t bytes) {
+  void force_snapshot_transfers(int count, std::size_t bytes) {
     cluster.host(other).cut_off = true;
     cluster.step(leader, node::PeerDown{.peer = NodeId{other}, .epoch = 1});
     cluster.run(seconds(2));
@@ -157,7 +157,7 @@ TEST_CASE("a replica that has started from a snapshot meets the bound where the 
 TEST_CASE(
     "a state above 8 MiB is refused before protocol version 5, and sent in parts from then on") {
   Shops shops{3, 4};
-  shops.leave_behind(9, 1'000'000);
+  shops.force_snapshot_transfers(9, 1'000'000);
   shops.restart_as<shop_first::Shop>(shops.other, 4);
   const std::string member = "member " + std::to_string(shops.other);
   CHECK(shops.cluster.node(shops.leader).refused_install().starts_with(member + " needs a snap"));
@@ -247,7 +247,7 @@ TEST_CASE("a snapshot of protocol version 4 is read by position, and the upgrade
 
   shops.cluster.host(1).options.version = 5;
   shops.cluster.restart(1);
-  while (events_of<node::VersionBegun>(shops.cluster.host(1)) < 2) {
+  while (events_of<node::VersionActivated>(shops.cluster.host(1)) < 2) {
     shops.cluster.run(milliseconds(1));
   }
   shops.cluster.run(milliseconds(5));
@@ -257,7 +257,7 @@ TEST_CASE("a snapshot of protocol version 4 is read by position, and the upgrade
 
 TEST_CASE("a snapshot install of other fields is refused, and the follower keeps its data") {
   Shops shops{3, 5};
-  shops.leave_behind(8, 200'000);
+  shops.force_snapshot_transfers(8, 200'000);
   shops.restart_as<shop_narrowed::Shop>(shops.other);
   const node::Node& follower = shops.cluster.node(shops.other);
   CHECK(follower.refused_install().contains("is refused: its Shop has the field 'deliveries'"));

@@ -3,7 +3,7 @@
 
 #include "core/base/hash.hpp"
 #include "core/kv/command.hpp"
-#include "sim/check/clients/judge_history.hpp"
+#include "sim/check/clients/client_history.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/history/history_builder.hpp"
 
@@ -45,11 +45,11 @@ struct Run {
   }
   /// The combined result of the log-order check and the linearizability search.
   [[nodiscard]] std::string both(const LinearLimits& limits = {}) const {
-    const Finding finding = judge_history(h.history(), log, 0, limits).finding;
+    const Finding finding = check_client_history(h.history(), log, 0, limits).finding;
     return finding ? finding->property + ": " + finding->sentence : "";
   }
   [[nodiscard]] std::string sentence(u64 starting_entries = 0) const {
-    const Finding finding = judge_by_log(h.history(), log, starting_entries);
+    const Finding finding = check_against_log(h.history(), log, starting_entries);
     return finding ? finding->property + ": " + finding->sentence : "";
   }
 };
@@ -85,7 +85,7 @@ TEST_CASE("an acknowledged write without a committed entry is lost") {
 TEST_CASE("writes of one client take effect in the order in which it sent them") {
   Run run;
   const OperationId first = run.h.invoke(1, "SET x 1");
-  const OperationId second = run.h.invoke(1 + kProcessStep, "SET y 1");
+  const OperationId second = run.h.invoke(1 + kProcessIdStride, "SET y 1");
   const OperationId other = run.h.invoke(2, "SET z 1");
   for (const std::string_view command : {"SET z 1", "SET y 1", "SET x 1"}) run.applies(command);
   for (const OperationId id : {first, second, other}) run.h.ok(id, "OK");
@@ -237,8 +237,8 @@ TEST_CASE("if the checkers disagree, both verdicts are reported") {
   Run fine;
   fine.done(1, "SET x 1", "OK");
   CHECK(fine.both().empty());
-  CHECK_FALSE(judge_history(fine.h.history(), fine.log, 0, {}).search_was_cut);
-  CHECK(judge_history(fine.h.history(), fine.log, 0, {.steps_max = 0}).search_was_cut);
+  CHECK_FALSE(check_client_history(fine.h.history(), fine.log, 0, {}).search_was_cut);
+  CHECK(check_client_history(fine.h.history(), fine.log, 0, {.steps_max = 0}).search_was_cut);
 }
 
 TEST_CASE("messages show a reply in readable form") {

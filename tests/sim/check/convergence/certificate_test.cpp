@@ -29,10 +29,10 @@ void restart_after_power_cut(CheckedRun& run, NodeId node) {
 }
 
 /// Flips a bit in entry 2 on all nodes but `one`, so that they report corruption.
-void spoil_all_but(CheckedRun& run, NodeId one) {
+void corrupt_all_but(CheckedRun& run, NodeId one) {
   for (const NodeId node : run.world.nodes()) {
     if (node == one) continue;
-    REQUIRE(ScriptControls{run.world}.rot_entry(node, LogIndex{2}));
+    REQUIRE(ScriptControls{run.world}.corrupt_entry(node, LogIndex{2}));
     restart_after_power_cut(run, node);
     REQUIRE(refuses(run.world, node));
   }
@@ -42,7 +42,7 @@ void spoil_all_but(CheckedRun& run, NodeId one) {
 CheckedRun two_of_three_refuse() {
   CheckedRun run{small_world()};
   REQUIRE(run.run_for(seconds(3)));
-  spoil_all_but(run, NodeId{3});
+  corrupt_all_but(run, NodeId{3});
   return run;
 }
 
@@ -56,7 +56,7 @@ TEST_CASE("corruption exempts a node that refuses to serve, and enough of them a
     return why_invalid(certify(run.world, committed), run.world, committed);
   };
   CHECK(why() == "the other 3 of 3 nodes are a majority");
-  REQUIRE(ScriptControls{run.world}.rot_entry(NodeId{1}, LogIndex{2}));
+  REQUIRE(ScriptControls{run.world}.corrupt_entry(NodeId{1}, LogIndex{2}));
   restart_after_power_cut(run, NodeId{1});
   CHECK(refuses(run.world, NodeId{1}));
   CHECK_FALSE(unexplained_refusal(run.world, false));
@@ -90,8 +90,8 @@ TEST_CASE("damage elsewhere on the disk gives no exemption") {
   CHECK_FALSE(why());
 
   // The location must match, not just the disk: corrupt metadata does not explain a corrupt log.
-  REQUIRE(ScriptControls{run.world}.rot_byte(NodeId{1}, bitcask::FileId{bitcask::FileKind::meta, 0},
-                                             0));
+  REQUIRE(ScriptControls{run.world}.corrupt_byte(NodeId{1},
+                                                 bitcask::FileId{bitcask::FileKind::meta, 0}, 0));
   CHECK(explaining_damage(run.world, NodeId{1}) == std::vector<DiskDamage>{real});
 }
 
@@ -136,8 +136,8 @@ TEST_CASE("every claim of a certificate is checked against the world") {
 TEST_CASE("a certificate also claims which nodes are left out, and that is checked too") {
   CheckedRun run{small_world()};
   REQUIRE(run.run_for(seconds(3)));
-  spoil_all_but(run, NodeId{3});
-  ScriptControls{run.world}.leave_out(NodeId{3}, LastingFault::deaf);
+  corrupt_all_but(run, NodeId{3});
+  ScriptControls{run.world}.leave_out(NodeId{3}, PermanentFault::deaf);
   REQUIRE(run.run_for(Duration{0}));
   const Certificate certificate = certify(run.world, committed_log_of(*run.checks));
   const auto why = [&](auto change) {
@@ -148,7 +148,7 @@ TEST_CASE("a certificate also claims which nodes are left out, and that is check
   REQUIRE(certificate.left_out.size() == 1);
   CHECK(certificate.holders.empty());
   CHECK(why([](Certificate&) {}) == "valid");
-  CHECK(why([](Certificate& c) { c.left_out[0].fault = LastingFault::mute; }) ==
+  CHECK(why([](Certificate& c) { c.left_out[0].fault = PermanentFault::mute; }) ==
         "it is not true that n3 is no longer heard by its peers");
   CHECK(why([](Certificate& c) { c.left_out[0].node = NodeId{1}; }) ==
         "n1 refuses, so it does not count as left out");
@@ -166,7 +166,7 @@ TEST_CASE("a certificate names the first committed entry that no participating n
   const NodeId behind{run.world.leader() == NodeId{3} ? 2U : 3U};
   ScriptControls{run.world}.isolate(behind);
   REQUIRE(run.run_for(seconds(1)));
-  spoil_all_but(run, behind);
+  corrupt_all_but(run, behind);
   const CommittedLog& committed = committed_log_of(*run.checks);
   const LogIndex held = full_node(run.world, behind).raft()->log().last_index();
   Certificate certificate = certify(run.world, committed);
@@ -207,12 +207,12 @@ TEST_CASE("a flipped bit is recorded with its file") {
   CheckedRun run{small_world()};
   REQUIRE(run.run_for(seconds(1)));
   CHECK(run.world.host(NodeId{1}).disk.damages().empty());
-  REQUIRE(ScriptControls{run.world}.rot_entry(NodeId{1}, LogIndex{2}));
+  REQUIRE(ScriptControls{run.world}.corrupt_entry(NodeId{1}, LogIndex{2}));
   const std::vector<DiskDamage> damages = run.world.host(NodeId{1}).disk.damages();
   REQUIRE(damages.size() == 1);
-  CHECK(damages[0].kind == DamageKind::turned_bit);
+  CHECK(damages[0].kind == DamageKind::flipped_bit);
   CHECK(damages[0].file.kind == bitcask::FileKind::segment);
-  CHECK(phrase_damages(damages).ends_with(": a flipped bit"));
+  CHECK(format_damages(damages).ends_with(": a flipped bit"));
 }
 
 TEST_CASE("no false alarm if a segment loses its first batch, or an unlisted file comes back") {

@@ -16,13 +16,13 @@ WorldOptions rolling() {
 }
 
 /// Feeds the checker a simulated shutdown of node 2.
-class Stopping {
+class ShutdownFixture {
  public:
-  explicit Stopping(const WorldOptions& options = rolling()) : check_(options) {
+  explicit ShutdownFixture(const WorldOptions& options = rolling()) : check_(options) {
     view_.node = NodeId{2};
     view_.undisturbed = true;
   }
-  Stopping& is_told_to_stop() {
+  ShutdownFixture& is_told_to_stop() {
     view_.told_to_stop = true;
     static_cast<void>(check_.observe(view_));
     view_.told_to_stop = false;
@@ -54,17 +54,17 @@ class Stopping {
 
 TEST_CASE("a stopping node may abandon requests only after its shutdown timeout") {
   // Four times the longest election timeout of 300 ms.
-  CHECK(Stopping{}.is_told_to_stop().ends(milliseconds(1199), 0).empty());
-  CHECK(Stopping{}.is_told_to_stop().ends(milliseconds(1200), 3).empty());
-  CHECK(Stopping{}.is_told_to_stop().ends(milliseconds(1199), 3) ==
+  CHECK(ShutdownFixture{}.is_told_to_stop().ends(milliseconds(1199), 0).empty());
+  CHECK(ShutdownFixture{}.is_told_to_stop().ends(milliseconds(1200), 3).empty());
+  CHECK(ShutdownFixture{}.is_told_to_stop().ends(milliseconds(1199), 3) ==
         "node 2 was told to stop, and exited at 0.000000 s without an answer to 3 accepted "
         "requests, though it had more time");
-  CHECK(Stopping{}.ends(milliseconds(1), 3).empty());  // Nobody told it to stop.
+  CHECK(ShutdownFixture{}.ends(milliseconds(1), 3).empty());  // Nobody told it to stop.
 }
 
 TEST_CASE("where nodes are only stopped one by one, no outcome is unknown") {
-  CHECK(!Stopping{}.answers(machine::ErrorKind::unknown).empty());
-  CHECK(Stopping{}.answers(machine::ErrorKind::refused).empty());
+  CHECK(!ShutdownFixture{}.answers(machine::ErrorKind::unknown).empty());
+  CHECK(ShutdownFixture{}.answers(machine::ErrorKind::refused).empty());
   WorldOptions crashes = rolling();
   crashes.faults.process_crash_every = seconds(1);
   WorldOptions losses = rolling();
@@ -76,7 +76,7 @@ TEST_CASE("where nodes are only stopped one by one, no outcome is unknown") {
   WorldOptions hasty = rolling();
   hasty.node.request_timeout = seconds(2);
   for (const WorldOptions& others : {crashes, losses, together, slow, hasty}) {
-    CHECK(Stopping{others}.answers(machine::ErrorKind::unknown).empty());
+    CHECK(ShutdownFixture{others}.answers(machine::ErrorKind::unknown).empty());
   }
 }
 

@@ -13,7 +13,7 @@ struct Node {
   Node() { view.node = NodeId{2}; }
   void step(Duration later, bool in_vain) {
     view.at = view.at + later;
-    view.woken_in_vain = in_vain;
+    view.deadline_still_due = in_vain;
     if (Finding finding = check.observe(view); !found) found = std::move(finding);
   }
 };

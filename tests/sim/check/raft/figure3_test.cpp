@@ -4,7 +4,7 @@
 #include "sim/check/raft/leader_append_only.hpp"
 #include "sim/check/raft/leader_completeness.hpp"
 #include "sim/check/raft/log_matching.hpp"
-#include "sim/check/raft/promises_kept.hpp"
+#include "sim/check/raft/persistent_state.hpp"
 #include "sim/check/raft/state_machine_safety.hpp"
 #include "sim/systems/core_raft/figure2_rules.hpp"
 #include "sim/systems/full/check/state/state_digest.hpp"

@@ -146,7 +146,7 @@ class Script {
     view.at = Instant{++now_};
     view.events = events;
     view.sends = sends_;
-    view.heard_from = NodeId{from};
+    view.received_from = NodeId{from};
     view.heard = heard;
     view.term = Term{after.term};
     view.voted_for = NodeId{after.vote};

@@ -46,7 +46,7 @@ class Watched {
     std::vector<std::byte> frame;
     wire::encode(kSender, message, frame);
     view_.heard = frame;
-    view_.heard_from = NodeId{1};
+    view_.received_from = NodeId{1};
     view_.clock = view_.clock + later;
     view_.term = after;
     if (after == term) view_.role = raft::Role::follower;

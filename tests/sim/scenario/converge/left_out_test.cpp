@@ -16,13 +16,13 @@ namespace {
 class Last final : public Watcher {
  public:
   void event(const World&, const StepRecord& record) override {
-    const auto* out = std::get_if<NodeLeftOut>(&record.what);
+    const auto* out = std::get_if<NodeFailedPermanently>(&record.what);
     if (out != nullptr) left_out.push_back({.node = record.node, .fault = out->fault});
   }
   void say(const World&, std::string_view text) override { said.emplace_back(text); }
   void ended(const World& world) override { last.emplace(world); }
   std::optional<World> last;
-  std::vector<LeftOut> left_out;
+  std::vector<FaultyNode> left_out;
   std::vector<std::string> said;
 };
 
@@ -42,7 +42,7 @@ Scenario leader_left_out(std::string_view how, const std::string& more = {}) {
 
 NodeId left_out(const World& world) {
   for (const NodeId node : world.nodes()) {
-    if (world.is_left_out(node)) return node;
+    if (world.has_permanent_fault(node)) return node;
   }
   return {};
 }
@@ -91,8 +91,10 @@ TEST_CASE("clients leave a node that is left out, even if they have used no othe
 
 TEST_CASE("if all nodes are left out, clients may ask any of them") {
   World world{WorldOptions{}};
-  for (const NodeId node : world.nodes()) ScriptControls{world}.leave_out(node, LastingFault::deaf);
-  while (world.step_ordered()) {
+  for (const NodeId node : world.nodes()) {
+    ScriptControls{world}.leave_out(node, PermanentFault::deaf);
+  }
+  while (world.step_scripted()) {
   }
   world.heal();
   while (world.step(VirtualTime{seconds(8).value})) {
@@ -181,7 +183,7 @@ TEST_CASE("the leader is left out more often than any other node") {
     World world{options};
     while (world.leader().nobody() && world.step()) {
     }
-    const std::vector<LeftOut> drawn = world.system().draw_left_out(world);
+    const std::vector<FaultyNode> drawn = world.system().choose_permanent_faults(world);
     REQUIRE_FALSE(drawn.empty());
     first_leads += drawn.front().node == world.leader() ? 1U : 0U;
   }
@@ -199,15 +201,17 @@ TEST_CASE("a node with a good disk is not left out if a majority needs it") {
     while (world.step(VirtualTime{seconds(2).value})) {
     }
     for (const u32 id : {1U, 2U}) {
-      REQUIRE(ScriptControls{world}.rot_byte(NodeId{id},
-                                             bitcask::FileId{bitcask::FileKind::meta, 0}, 0));
+      REQUIRE(ScriptControls{world}.corrupt_byte(NodeId{id},
+                                                 bitcask::FileId{bitcask::FileKind::meta, 0}, 0));
     }
-    for (const LeftOut& out : world.system().draw_left_out(world)) CHECK(out.node <= NodeId{2});
+    for (const FaultyNode& out : world.system().choose_permanent_faults(world)) {
+      CHECK(out.node <= NodeId{2});
+    }
   }
 }
 
 TEST_CASE("seeds draw every lasting fault, and leave out only a minority") {
-  std::set<LastingFault> kinds;
+  std::set<PermanentFault> kinds;
   const Scenario scenario =
       scenario_of(R"("swarm": true, "nodes": 5, "faults": {"left_out_max": 2})");
   const Scenario without =
@@ -217,12 +221,12 @@ TEST_CASE("seeds draw every lasting fault, and leave out only a minority") {
     Last last;
     CHECK_FALSE(run_of(scenario, last, seed).violation);
     CHECK(last.left_out.size() <= 2);
-    for (const LeftOut& out : last.left_out) kinds.insert(out.fault);
+    for (const FaultyNode& out : last.left_out) kinds.insert(out.fault);
     Last none;
     CHECK_FALSE(run_of(without, none, seed).violation);
     CHECK(none.left_out.empty());
   }
-  CHECK(kinds.size() == kLastingFaultCount);
+  CHECK(kinds.size() == kPermanentFaultCount);
   CHECK_FALSE(parse(R"({"story": "s", "nodes": 4, "faults": {"left_out_max": 2}})"));
 }
 

@@ -8,7 +8,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-LedgerCounts counts_of(const std::string& members) {
+FaultCoverageCounts counts_of(const std::string& members) {
   const auto scenario = parse(R"({"story": "s", )" + members + "}");
   if (!scenario) FAIL(describe("s", scenario.error()));
   Ledger ledger;
@@ -17,22 +17,22 @@ LedgerCounts counts_of(const std::string& members) {
   return ledger.counts();
 }
 
-bool lacks(const LedgerCounts& counts, const std::string& pair) {
+bool lacks(const FaultCoverageCounts& counts, const std::string& pair) {
   const auto never = never_hit(counts);
   return std::ranges::find(never, pair) != never.end();
 }
 
 TEST_CASE("empty fault coverage lacks every pair that a swarm can generate") {
-  CHECK(never_hit(LedgerCounts{}).size() == expected_pairs() + 2 * all_marks().size());
-  CHECK(lacks(LedgerCounts{}, "wipe x rotation"));
-  CHECK(!lacks(LedgerCounts{}, "lying_sync x rest"));  // never generated randomly
+  CHECK(never_hit(FaultCoverageCounts{}).size() == expected_pairs() + 2 * all_marks().size());
+  CHECK(lacks(FaultCoverageCounts{}, "wipe x rotation"));
+  CHECK(!lacks(FaultCoverageCounts{}, "lying_sync x rest"));  // never generated randomly
 }
 
 TEST_CASE("a crash is counted in the phase in which it came") {
-  const LedgerCounts early = counts_of(R"("script": [{"crash": 1}, {"run": "10ms"}])");
+  const FaultCoverageCounts early = counts_of(R"("script": [{"crash": 1}, {"run": "10ms"}])");
   CHECK(!lacks(early, "process_crash x election"));
   CHECK(lacks(early, "process_crash x rest"));
-  const LedgerCounts late = counts_of(R"("script": [{"until": "leader", "as": "a"},
+  const FaultCoverageCounts late = counts_of(R"("script": [{"until": "leader", "as": "a"},
     {"run": "1s"}, {"until": "idle"}, {"power_cut": 1}, {"run": "1ms"}])");
   CHECK(lacks(late, "process_crash x rest"));
   CHECK(!lacks(late, "machine_crash x rest"));
@@ -40,7 +40,7 @@ TEST_CASE("a crash is counted in the phase in which it came") {
 }
 
 TEST_CASE("fault coverage includes the faults that links count themselves") {
-  const LedgerCounts counts =
+  const FaultCoverageCounts counts =
       counts_of(R"("duration": "3s", "network": {"loss": "20%"}, "workload": {"operations": 100})");
   CHECK(!lacks(counts, "loss x election"));
   CHECK(!lacks(counts, "loss x replication"));
@@ -48,10 +48,10 @@ TEST_CASE("fault coverage includes the faults that links count themselves") {
 }
 
 TEST_CASE("fault coverage has zeros for what was never hit, and can be summed") {
-  LedgerCounts counts = counts_of(R"("script": [{"crash": 1}, {"run": "10ms"}])");
-  const LedgerCounts copy = counts;
+  FaultCoverageCounts counts = counts_of(R"("script": [{"crash": 1}, {"run": "10ms"}])");
+  const FaultCoverageCounts copy = counts;
   const auto row = ledger_row(counts);
-  const auto ways = ledger_ways();
+  const auto ways = coverage_case_names();
   REQUIRE(row.size() == ways.size());
   std::vector<std::string> zeros;
   for (std::size_t at = 0; at < ways.size(); ++at) {

@@ -45,7 +45,7 @@ TEST_CASE("the tables of docs/reference/SCENARIO_KEYS.md are made from the parse
   CHECK(read(kDocument) == text);
 }
 
-void check_meanings(const Form& form) {
+void check_meanings(const ObjectSchema& form) {
   for (const Key& key : form.keys) {
     INFO(form.name << " " << key.name);
     CHECK(!key.means.empty());
@@ -73,7 +73,7 @@ TEST_CASE("the keys of a verb are different members of a step") {
     std::vector<StepMember> members{row.key.member(step)};
     for (const auto& names : {row.needs, row.may_have}) {
       for (const std::string_view name : names) {
-        const StepMember member = key_beside_verb(name).member(step);
+        const StepMember member = argument_key(name).member(step);
         INFO(name);
         CHECK(std::ranges::find(members, member) == members.end());
         members.push_back(member);

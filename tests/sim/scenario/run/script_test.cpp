@@ -27,7 +27,7 @@ bool passes(const std::string& members) {
 }
 
 /// Whether the run fails with a scenario error whose message ends in `with`.
-bool is_mistake(const std::string& members, std::string_view with) {
+bool is_scenario_error(const std::string& members, std::string_view with) {
   const RunResult result = run_of(members);
   if (!result.violation) return false;
   UNSCOPED_INFO(result.violation->sentence);
@@ -52,18 +52,18 @@ class Counter final : public Watcher {
 };
 
 TEST_CASE("an impossible step is an error, not a violation by the core") {
-  CHECK(is_mistake(with_leader(R"({"deliver": "request_vote"})"),
-                   "no such message waits: deliver request_vote"));
-  CHECK(is_mistake(with_leader(R"({"hold_disk": 2}, {"finish": 2})"),
-                   "no disk operation of n2 waits"));
-  CHECK(is_mistake(with_leader(R"({"rot": 2, "entry": 9})"),
-                   "n2 has no durable entry 9 with a payload"));
-  CHECK(is_mistake(with_leader(R"({"crash": 2}, {"campaign": 2})"),
-                   "n2 is down: it has no election timeout"));
-  CHECK(is_mistake(with_leader(R"({"restart": 2})"), "n2 is up"));
-  CHECK(is_mistake(with_leader(R"({"crash": 2}, {"pause": 2})"), "n2 is down"));
-  CHECK(is_mistake(with_leader(R"({"pause": [2, 2]})"), "n2 is paused already"));
-  CHECK(is_mistake(with_leader(R"({"resume": 2})"), "n2 is not paused"));
+  CHECK(is_scenario_error(with_leader(R"({"deliver": "request_vote"})"),
+                          "no such message waits: deliver request_vote"));
+  CHECK(is_scenario_error(with_leader(R"({"hold_disk": 2}, {"finish": 2})"),
+                          "no disk operation of n2 waits"));
+  CHECK(is_scenario_error(with_leader(R"({"rot": 2, "entry": 9})"),
+                          "n2 has no durable entry 9 with a payload"));
+  CHECK(is_scenario_error(with_leader(R"({"crash": 2}, {"campaign": 2})"),
+                          "n2 is down: it has no election timeout"));
+  CHECK(is_scenario_error(with_leader(R"({"restart": 2})"), "n2 is up"));
+  CHECK(is_scenario_error(with_leader(R"({"crash": 2}, {"pause": 2})"), "n2 is down"));
+  CHECK(is_scenario_error(with_leader(R"({"pause": [2, 2]})"), "n2 is paused already"));
+  CHECK(is_scenario_error(with_leader(R"({"resume": 2})"), "n2 is not paused"));
   CHECK(passes(R"("script": [{"pause": 2}, {"pause": "all"}, {"resume": "all"},
                              {"crash": 1}, {"restart": "all"}])"));
 }
@@ -74,7 +74,7 @@ TEST_CASE("a node that is told to stop goes down, and can be restarted") {
     {"stop": 1}, {"until": {"role": {"1": "down"}}}, {"run": "3s"},
     {"expect": {"role": {"1": "down"}, "reply": {"w": "OK"}, "events_min": {"stepped_down": 1}}},
     {"restart": 1}, {"until": {"value_at": {"1": {"x": 1}}}})")));
-  CHECK(is_mistake(with_leader(R"({"crash": 2}, {"stop": 2})"), "n2 is down"));
+  CHECK(is_scenario_error(with_leader(R"({"crash": 2}, {"stop": 2})"), "n2 is down"));
   CHECK(passes(R"("script": [{"run": "1s"}, {"crash": 1}, {"stop": "all"}, {"run": "1s"},
     {"expect": {"role": {"1": "down", "2": "down", "3": "down"}}}])"));
   // It starts again after the script, like every node that is down.
@@ -87,22 +87,23 @@ TEST_CASE("a script can start an election without a pre-vote") {
     {"expect": {"role": {"2": "candidate"}, "term": {"2": 2},
                 "events_max": {"pre_vote_started": 1}}},
     {"until": {"role": {"2": "leader"}}})")));
-  CHECK(
-      is_mistake(with_leader(R"({"campaign": 1, "pre_vote": false})"), "n1 (first) leads already"));
+  CHECK(is_scenario_error(with_leader(R"({"campaign": 1, "pre_vote": false})"),
+                          "n1 (first) leads already"));
 }
 
 TEST_CASE("a crash or a failure that a script expects and that never comes is an error") {
-  CHECK(is_mistake(R"("script": [{"crash": 2, "at": "before forward"}])",
-                   "this never happened: will be killed before its next forward: n2"));
-  CHECK(is_mistake(R"("script": [{"run": "1s"}, {"fail": 1, "operation": "unlink"}])",
-                   "this never happened: the next unlink of n1 will fail"));
+  CHECK(is_scenario_error(R"("script": [{"crash": 2, "at": "before forward"}])",
+                          "this never happened: will be killed before its next forward: n2"));
+  CHECK(is_scenario_error(R"("script": [{"run": "1s"}, {"fail": 1, "operation": "unlink"}])",
+                          "this never happened: the next unlink of n1 will fail"));
 }
 
 TEST_CASE("all nodes are started before the first step") {
   CHECK(
       passes(R"("script": [{"crash": "all"}, {"expect": {"role": {"1": "down", "2": "down"}}}])"));
   CHECK(passes(R"("script": [{"pause": "all"}, {"expect": {"role": {"1": "paused"}}}])"));
-  CHECK(is_mistake(R"("script": [{"campaign": 1}])", "n1 is booting: it has no election timeout"));
+  CHECK(is_scenario_error(R"("script": [{"campaign": 1}])",
+                          "n1 is booting: it has no election timeout"));
 }
 
 TEST_CASE("consecutive steps can finish one disk operation each") {
@@ -111,9 +112,9 @@ TEST_CASE("consecutive steps can finish one disk operation each") {
 }
 
 TEST_CASE("a disk operation that has begun before the hold does not wait") {
-  CHECK(is_mistake(with_leader(R"({"propose": ["SET", "x", 1], "to": 1},
+  CHECK(is_scenario_error(with_leader(R"({"propose": ["SET", "x", 1], "to": 1},
     {"until": {"last_index": {"1": 2}}}, {"hold_disk": 1}, {"finish": 1})"),
-                   "no disk operation of n1 (first) waits"));
+                          "no disk operation of n1 (first) waits"));
 }
 
 TEST_CASE("a power cut takes what a dead process has left in the page cache") {
@@ -214,18 +215,20 @@ TEST_CASE("a vote that is requested twice is counted once") {
 }
 
 TEST_CASE("manual network and disk faults report what they cannot do") {
-  CHECK(is_mistake(with_leader(R"({"ring": "all"})"), "a ring needs all nodes, and at least four"));
-  CHECK(is_mistake(R"("nodes": 4, "script": [{"ring": [1, 2, 3, 3]}])", "n3 is in the ring twice"));
-  CHECK(
-      is_mistake(R"("nodes": 2, "script": [{"bridge": 1}])", "a bridge needs three nodes or more"));
-  CHECK(is_mistake(with_leader(R"({"bad_sector": 2, "entry": 9})"),
-                   "n2 has no durable entry 9 with a payload"));
-  CHECK(is_mistake(with_leader(R"({"misdirected_read": 2, "entry": 1, "other": 9})"),
-                   "n2 has no durable entry 1 or 9 with a payload"));
-  CHECK(is_mistake(with_leader(R"({"stale_read": 2, "entry": 1})"),
-                   "n2 has no durable entry 1 with a payload"));
-  CHECK(is_mistake(with_leader(R"({"lose_file": 2, "file": "seg-00000000000000ff.log"})"),
-                   "n2 has no file seg-00000000000000ff.log"));
+  CHECK(is_scenario_error(with_leader(R"({"ring": "all"})"),
+                          "a ring needs all nodes, and at least four"));
+  CHECK(is_scenario_error(R"("nodes": 4, "script": [{"ring": [1, 2, 3, 3]}])",
+                          "n3 is in the ring twice"));
+  CHECK(is_scenario_error(R"("nodes": 2, "script": [{"bridge": 1}])",
+                          "a bridge needs three nodes or more"));
+  CHECK(is_scenario_error(with_leader(R"({"bad_sector": 2, "entry": 9})"),
+                          "n2 has no durable entry 9 with a payload"));
+  CHECK(is_scenario_error(with_leader(R"({"misdirected_read": 2, "entry": 1, "other": 9})"),
+                          "n2 has no durable entry 1 or 9 with a payload"));
+  CHECK(is_scenario_error(with_leader(R"({"stale_read": 2, "entry": 1})"),
+                          "n2 has no durable entry 1 with a payload"));
+  CHECK(is_scenario_error(with_leader(R"({"lose_file": 2, "file": "seg-00000000000000ff.log"})"),
+                          "n2 has no file seg-00000000000000ff.log"));
 }
 
 TEST_CASE("a wiped node does not start, and the others continue without it") {

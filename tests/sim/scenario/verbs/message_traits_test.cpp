@@ -24,16 +24,16 @@ constexpr const char* kElected = R"({"campaign": 1}, {"deliver": "pre_vote", "li
 
 TEST_CASE("a vote is chosen by its answer, not by its place") {
   // n3 has voted for itself, so it rejects n1. Its reply comes first.
-  const std::string two_answers = R"({"campaign": 1, "pre_vote": false},
+  const std::string nondeterministic_output = R"({"campaign": 1, "pre_vote": false},
     {"campaign": 3, "pre_vote": false}, {"deliver": "request_vote", "link": "1->3"},
     {"deliver": "request_vote", "link": "1->2"}, )";
-  CHECK(fault_after(two_answers + R"({"deliver": "request_vote_reply", "link": "*->1"},
+  CHECK(fault_after(nondeterministic_output + R"({"deliver": "request_vote_reply", "link": "*->1"},
                                   {"expect": {"role": {"1": "candidate"}}})")
             .empty());
-  CHECK(fault_after(two_answers + R"({"deliver": "request_vote_reply", "granted": true},
+  CHECK(fault_after(nondeterministic_output + R"({"deliver": "request_vote_reply", "granted": true},
                                   {"expect": {"role": {"1": "leader"}}})")
             .empty());
-  CHECK(fault_after(two_answers + R"({"drop": "any", "granted": false},
+  CHECK(fault_after(nondeterministic_output + R"({"drop": "any", "granted": false},
                                   {"deliver": "request_vote_reply", "link": "*->1"},
                                   {"expect": {"role": {"1": "leader"}}})")
             .empty());

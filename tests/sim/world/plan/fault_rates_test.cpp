@@ -108,7 +108,7 @@ struct Effects {
 };
 
 void note_effects(Effects& effects, const StepRecord& record) {
-  if (std::holds_alternative<DiskRotted>(record.what)) effects.rotten_bits += 1;
+  if (std::holds_alternative<DiskBitFlipped>(record.what)) effects.rotten_bits += 1;
   if (!record.stepped) return;
   for (const node::Event& event : record.effects->events) {
     if (const auto* of_raft = std::get_if<raft::Event>(&event)) {

@@ -34,7 +34,7 @@ std::vector<std::string> drawn(u64 seed, const FaultOptions& options, FaultClass
     const Pending pending = schedule.pop();
     const auto kind = static_cast<FaultClass>(pending.argument);
     for (u32 draw = 0; draw < draws_more; ++draw) {
-      static_cast<void>(faults.place_stream(left_out).next());
+      static_cast<void>(faults.target_stream(left_out).next());
     }
     const auto fault = faults.draw(pending.argument, NodeId{3}, schedule);
     REQUIRE(fault);
@@ -76,7 +76,7 @@ TEST_CASE("disk damage hits only a minority of the nodes") {
   std::vector<bool> damaged(kNodes + 1);
   for (int at = 0; at < 3000; ++at) {
     const auto fault = faults.draw(schedule.pop().argument, NodeId{1}, schedule);
-    if (row_of(fault->kind).hits == Hits::damaged_node) damaged[fault->node.value] = true;
+    if (row_of(fault->kind).hits == FaultTarget::damaged_node) damaged[fault->node.value] = true;
   }
   CHECK(std::ranges::count(damaged, true) == 2);
 }

@@ -1,4 +1,4 @@
-// A recorded run in the columnar format of sim/page/columns.hpp. Columns are typed arrays,
+// A recorded run in the columnar format of sim/page/report_collector.hpp. Columns are typed arrays,
 // which keeps runs of a million events compact. Events are numbered from 1.
 import { inflated } from '../base/packing.ts';
 

@@ -14,12 +14,12 @@ bool is_error(Bytes reply) {
 
 /// The size of all replies, and the size without the last one. Errors do not count: they are short,
 /// and a node that loses leadership sends them all at once.
-struct Replied {
+struct ReplyBytes {
   u64 bytes = 0;
   u64 before_last = 0;
 };
-Replied replied(const StepView& view) {
-  Replied sum;
+ReplyBytes count_reply_bytes(const StepView& view) {
+  ReplyBytes sum;
   for (const node::Reply& reply : view.replies) {
     if (is_error(reply.reply)) continue;
     sum.before_last = sum.bytes;
@@ -35,7 +35,7 @@ Finding BoundedSteps::observe(const StepView& view) const {
   view.note_checked("bounded_steps");
   u32 applies = 0;
   for_each_event(view, [&](const node::Applied&) { applies += 1; });
-  const Replied replies = replied(view);
+  const ReplyBytes replies = count_reply_bytes(view);
   if (applies > applies_max_) {
     return violation_in(view, "bounded_steps",
                         fmt::format("applied {} entries in one step, more than its bound of {}",
@@ -57,7 +57,7 @@ Finding BoundedSteps::observe(const StepView& view) const {
 }
 
 Finding BoundedSteps::observe_work(const StepView& view) {
-  Spent& spent = spent_[view.node.value - 1];
+  BudgetUsage& spent = spent_[view.node.value - 1];
   if (view.heard.empty()) spent = {};
   const node::Options& options = view.state->options();
   if (view.log == nullptr || options.version < 6) return std::nullopt;
@@ -70,7 +70,7 @@ Finding BoundedSteps::observe_work(const StepView& view) {
     if (entry.kind == raft::EntryKind::command) spent.applied_bytes += entry.size;
   };
   for_each_event(view, count);
-  spent.derived_bytes = view.state->store().derived_load();
+  spent.derived_bytes = view.state->store().buffered_derived_bytes();
   if (reached == nullptr) return std::nullopt;
   return violation_in(
       view, "bounded_steps",

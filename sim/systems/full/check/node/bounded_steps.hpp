@@ -13,7 +13,7 @@ namespace snowflk::sim {
 
 class BoundedSteps {
  public:
-  explicit BoundedSteps(const NodeTimes& node)
+  explicit BoundedSteps(const NodeSettings& node)
       : applies_max_(node.applies_per_step_max), reply_bytes_max_(node.reply_bytes_per_step_max) {}
 
   [[nodiscard]] Finding observe(const StepView& view) const;
@@ -22,11 +22,11 @@ class BoundedSteps {
   Finding observe_work(const StepView& view);
 
  private:
-  struct Spent {
+  struct BudgetUsage {
     u64 applied_bytes = 0;  // since the last input other than a message
     u64 derived_bytes = 0;
   };
-  std::array<Spent, kNodesMax> spent_{};
+  std::array<BudgetUsage, kNodesMax> spent_{};
   u64 applies_max_;
   u64 reply_bytes_max_;
 };

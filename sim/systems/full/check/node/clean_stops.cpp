@@ -6,97 +6,100 @@
 
 #include "core/machine/reply.hpp"
 #include "core/node/node.hpp"
-#include "sim/base/frames_seen.hpp"
+#include "sim/base/frame_inspection.hpp"
 
 namespace snowflk::sim {
 namespace {
 
 /// A random delay is at most this many times its mean (sim/base/random.hpp).
-constexpr i64 kLongestTail = 44;
+constexpr i64 kDelayTailFactorMax = 44;
 
 /// Returns true if the world's only faults are rolling restarts and short message delays.
 bool has_only_stops(const WorldOptions& options) {
   if (!options.faults.stop_one_by_one || options.faults.stop_every == Duration{0}) return false;
-  bool others = false;
+  bool has_other_faults = false;
   for (const FaultRow& row : kFaultRows) {
-    others |= row.kind != FaultClass::stop && options.faults.*row.every != Duration{0};
+    has_other_faults |= row.kind != FaultClass::stop && options.faults.*row.every != Duration{0};
   }
-  others |= options.faults.left_out_max != 0;
+  has_other_faults |= options.faults.left_out_max != 0;
   const NetworkOptions& network = options.network;
   const DiskOptions& disk = options.disk;
   for (const u32 share :
        {network.loss_ppm, network.flip_ppm, network.tail_ppm, network.impossible_ppm,
         network.queue_max, disk.write_error_ppm, disk.sync_error_ppm, disk.read_error_ppm}) {
-    others |= share != 0;
+    has_other_faults |= share != 0;
   }
   // The request timeout must outlast the elections that the restarts cause.
   const Duration elections = options.node.election_timeout_max * 8;
   // A stopping leader lingers for one heartbeat after learning of its successor. That must be
   // enough for the other nodes to learn of it too, and for their forwarded requests to arrive.
-  const Duration slowest = network.delay_min + network.delay_mean * kLongestTail;
-  const bool quick = slowest * 2 <= options.node.heartbeat_interval;
+  const Duration slowest = network.delay_min + network.delay_mean * kDelayTailFactorMax;
+  const bool network_is_fast = slowest * 2 <= options.node.heartbeat_interval;
   // A node that cannot queue a request until there is a new leader returns an error instead.
   const u64 requests = u64{options.workload.clients} * options.workload.pipeline;
-  others |= options.node.parked_requests_max < requests;
-  return !others && quick && disk.capacity_bytes == 0 && options.node.request_timeout >= elections;
+  has_other_faults |= options.node.parked_requests_max < requests;
+  return !has_other_faults && network_is_fast && disk.capacity_bytes == 0 &&
+         options.node.request_timeout >= elections;
 }
 
-Violation unanswered(const std::string& sentence) { return violation_of("clean_stops", sentence); }
+Violation shutdown_violation(const std::string& sentence) {
+  return violation_of("clean_stops", sentence);
+}
 
 }  // namespace
 
 CleanStops::CleanStops(const WorldOptions& options)
     : grace_(options.node.election_timeout_max * 4),
       only_stops_(has_only_stops(options)),
-      told_(options.nodes),
-      handed_over_(options.nodes) {}
+      stop_requested_at_(options.nodes),
+      stepped_down_at_(options.nodes) {}
 
 Finding CleanStops::observe(const StepView& view) {
-  if (view.booted) told_[view.node.value - 1].reset();
-  if (view.told_to_stop) told_[view.node.value - 1] = view.clock;
+  if (view.booted) stop_requested_at_[view.node.value - 1].reset();
+  if (view.told_to_stop) stop_requested_at_[view.node.value - 1] = view.clock;
   only_stops_ &= view.undisturbed;
   // A binary that is too old for its log exits unprompted, which looks like a crash to its peers.
-  only_stops_ &= view.halt.empty() || told_[view.node.value - 1].has_value();
+  only_stops_ &= view.halt.empty() || stop_requested_at_[view.node.value - 1].has_value();
   if (only_stops_ && !view.replies.empty()) {
-    if (Finding finding = answers(view)) return finding;
+    if (Finding finding = check_client_errors(view)) return finding;
   }
-  if (!told_[view.node.value - 1]) return std::nullopt;
+  if (!stop_requested_at_[view.node.value - 1]) return std::nullopt;
   view.note_checked("clean_stops");
   if (view.state != nullptr) grace_ = view.state->options().election_timeout_max * 4;
-  if (Finding finding = steps_down(view)) return finding;
-  if (view.halt.empty()) return stays(view);
-  Finding finding = halts(view);
-  if (!finding && only_stops_) finding = lingers(view);
-  handed_over_[view.node.value - 1].reset();
-  told_[view.node.value - 1].reset();
+  if (Finding finding = check_step_down(view)) return finding;
+  if (view.halt.empty()) return check_stop_deadline(view);
+  Finding finding = check_exit(view);
+  if (!finding && only_stops_) finding = check_lingers_after_transfer(view);
+  stepped_down_at_[view.node.value - 1].reset();
+  stop_requested_at_[view.node.value - 1].reset();
   return finding;
 }
 
-Finding CleanStops::steps_down(const StepView& view) {
+Finding CleanStops::check_step_down(const StepView& view) {
   bool stops = false;
   for_each_event(view, [&](const raft::SteppedDown& event) {
     stops = event.reason == raft::StepDownReason::stopping;
   });
-  if (stops) handed_over_[view.node.value - 1] = view.clock;
+  if (stops) stepped_down_at_[view.node.value - 1] = view.clock;
   if (!stops || view.state == nullptr || view.state->proposed() == 0) return std::nullopt;
-  return unanswered(fmt::format(
+  return shutdown_violation(fmt::format(
       "node {} was told to stop, and gave up its leadership at {} before it had committed {} "
       "accepted commands",
       view.node.value, text_of(view.at), view.state->proposed()));
 }
 
-Finding CleanStops::stays(const StepView& view) const {
-  if (view.deadline <= *told_[view.node.value - 1] + grace_) return std::nullopt;
-  return unanswered(
+Finding CleanStops::check_stop_deadline(const StepView& view) const {
+  if (view.deadline <= *stop_requested_at_[view.node.value - 1] + grace_) return std::nullopt;
+  return shutdown_violation(
       fmt::format("node {} was told to stop, but at {} it plans to run on past its deadline",
                   view.node.value, text_of(view.at)));
 }
 
-Finding CleanStops::halts(const StepView& view) const {
+Finding CleanStops::check_exit(const StepView& view) const {
   const node::Halt& halt = view.halt.front();
-  const bool in_time = view.clock - *told_[view.node.value - 1] < grace_;
+  const bool in_time = view.clock - *stop_requested_at_[view.node.value - 1] < grace_;
   if (halt.kind != node::HaltKind::stopped || halt.given_up == 0 || !in_time) return std::nullopt;
-  return unanswered(
+  return shutdown_violation(
       fmt::format("node {} was told to stop, and exited at {} without an answer to {} accepted "
                   "requests, though "
                   "it had more time",
@@ -105,33 +108,35 @@ Finding CleanStops::halts(const StepView& view) const {
 
 /// The old leader must not exit as soon as it learns of its successor: other nodes may still be
 /// forwarding requests to it.
-Finding CleanStops::lingers(const StepView& view) const {
+Finding CleanStops::check_lingers_after_transfer(const StepView& view) const {
   const std::size_t at = view.node.value - 1;
-  if (!handed_over_[at] || view.clock - *told_[at] >= grace_ / 2) return std::nullopt;
+  if (!stepped_down_at_[at] || view.clock - *stop_requested_at_[at] >= grace_ / 2) {
+    return std::nullopt;
+  }
   if (!has_event<raft::LeaderFollowed>(view.events)) return std::nullopt;
-  return unanswered(
+  return shutdown_violation(
       fmt::format("node {} gave up its leadership at {} by its clock, and exited as soon as it "
                   "heard of the next leader",
-                  view.node.value, text_of(*handed_over_[at])));
+                  view.node.value, text_of(*stepped_down_at_[at])));
 }
 
-Finding CleanStops::answers(const StepView& view) const {
+Finding CleanStops::check_client_errors(const StepView& view) const {
   for (const node::Reply& reply : view.replies) {
     const auto decoded = machine::decode_reply(reply.reply);
     if (!decoded || decoded->head().kind != machine::ReplyKind::error) continue;
     // Relaying a "no leader" error is allowed if this node is stopping too, or if the leader has
     // answered a later command from the same client, since a retry would then reorder them.
-    const bool passes_on = peek_kind(view.heard) == wire::kKindOf<wire::ForwardReply> &&
-                           as_text(view.heard).contains(machine::kNoLeaderText) &&
-                           !told_[view.node.value - 1];
-    if (passes_on && as_text(decoded->head().bytes) == machine::kNoLeaderText) {
-      return unanswered(
+    const bool relays_error = peek_kind(view.heard) == wire::kKindOf<wire::ForwardReply> &&
+                              as_text(view.heard).contains(machine::kNoLeaderText) &&
+                              !stop_requested_at_[view.node.value - 1];
+    if (relays_error && as_text(decoded->head().bytes) == machine::kNoLeaderText) {
+      return shutdown_violation(
           fmt::format("node {} passed the refusal of a former leader on to a client at {}, and did "
                       "not wait for the next leader",
                       view.node.value, text_of(view.at)));
     }
     if (decoded->head().error != machine::ErrorKind::unknown) continue;
-    return unanswered(
+    return shutdown_violation(
         fmt::format("node {} could not tell a client the outcome of a command at {}, though nodes "
                     "were only stopped and started one by one",
                     view.node.value, text_of(view.at)));

@@ -18,17 +18,17 @@ class CleanStops {
   Finding observe(const StepView& view);
 
  private:
-  [[nodiscard]] Finding steps_down(const StepView& view);
-  [[nodiscard]] Finding lingers(const StepView& view) const;
-  [[nodiscard]] Finding stays(const StepView& view) const;
-  [[nodiscard]] Finding halts(const StepView& view) const;
-  [[nodiscard]] Finding answers(const StepView& view) const;
+  [[nodiscard]] Finding check_step_down(const StepView& view);
+  [[nodiscard]] Finding check_lingers_after_transfer(const StepView& view) const;
+  [[nodiscard]] Finding check_stop_deadline(const StepView& view) const;
+  [[nodiscard]] Finding check_exit(const StepView& view) const;
+  [[nodiscard]] Finding check_client_errors(const StepView& view) const;
 
   Duration grace_;
   bool only_stops_ = false;  // true if graceful stops are the only faults
   // When each node was asked to stop, on its own clock. Indexed by id - 1.
-  std::vector<std::optional<Instant>> told_;
-  std::vector<std::optional<Instant>> handed_over_;  // when each node then stepped down
+  std::vector<std::optional<Instant>> stop_requested_at_;
+  std::vector<std::optional<Instant>> stepped_down_at_;  // when each node then stepped down
 };
 
 }  // namespace snowflk::sim

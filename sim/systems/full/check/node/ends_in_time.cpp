@@ -9,7 +9,7 @@ namespace snowflk::sim {
 namespace {
 
 /// Describes the failure if the node's current wait never ended. Null if it is not waiting.
-const char* open_work(const node::Node& node, bool reads) {
+const char* unfinished_work(const node::Node& node, bool reads) {
   if (node.unanswered() != 0) return "never answer a request";
   const raft::Raft* raft = node.raft();
   if (raft == nullptr || raft->role() != raft::Role::leader) return nullptr;
@@ -19,13 +19,14 @@ const char* open_work(const node::Node& node, bool reads) {
 }
 
 /// Steps an isolated copy of the node. Returns a failure description, or null if it finishes.
-const char* wait_alone(const Host& host, node::Now now, bool stops, CheckedProperties& checked) {
+const char* run_on_timers_only(const Host& host, node::Now now, bool stops,
+                               CheckedProperties& checked) {
   constexpr u64 kStepsMax = 100'000;
   node::Node copy = full_node(host);
   const node::Options& options = copy.options();
   const Duration waits =
       options.park_timeout + options.request_timeout * 2 + options.election_timeout_max * 4;
-  const Instant limit = now.monotonic + (stops ? longest_stop(options) : waits);
+  const Instant limit = now.monotonic + (stops ? shutdown_timeout(options) : waits);
   node::Effects effects;
   const auto step = [&](const node::Input& input) {
     copy.step(now, input, effects);
@@ -33,14 +34,14 @@ const char* wait_alone(const Host& host, node::Now now, bool stops, CheckedPrope
   };
   step(stops ? node::Input{node::Stop{}} : node::DeadlinePassed{});
   for (u64 steps = 0; effects.halt.empty(); ++steps) {
-    const char* open = stops ? "not stop in time" : open_work(copy, host.disk.is_reading());
-    const Instant asked = effects.deadline;
-    if (open == nullptr || asked > limit || steps == kStepsMax) return open;
+    const char* open = stops ? "not stop in time" : unfinished_work(copy, host.disk.is_reading());
+    const Instant wake_at = effects.deadline;
+    if (open == nullptr || wake_at > limit || steps == kStepsMax) return open;
     // Wake the node early to detect a timeout that fires before its requested deadline. Allow one
     // heartbeat of slack, because a leader checks some timeouts only when it sends heartbeats.
-    const Instant early = asked - options.heartbeat_interval;
-    const bool is_early = asked > now.monotonic + options.heartbeat_interval;
-    now.monotonic = is_early ? early : std::max(now.monotonic, asked);
+    const Instant early = wake_at - options.heartbeat_interval;
+    const bool is_early = wake_at > now.monotonic + options.heartbeat_interval;
+    now.monotonic = is_early ? early : std::max(now.monotonic, wake_at);
     step(node::DeadlinePassed{});
     if (is_early && effects.replies.size() + effects.halt.size() != 0) {
       return "sleep past a timeout";
@@ -51,16 +52,16 @@ const char* wait_alone(const Host& host, node::Now now, bool stops, CheckedPrope
 
 }  // namespace
 
-Finding ends_in_time(const Host& host, VirtualTime at, bool stops, CheckedProperties& checked) {
+Finding probe_timeouts(const Host& host, VirtualTime at, bool stops, CheckedProperties& checked) {
   if (!host.running || host.paused) return std::nullopt;
-  if (open_work(full_node(host), host.disk.is_reading()) == nullptr) return std::nullopt;
+  if (unfinished_work(full_node(host), host.disk.is_reading()) == nullptr) return std::nullopt;
   checked.note("ends_in_time");
-  const char* flaw = wait_alone(host, host.clock.now(at), stops, checked);
-  if (flaw == nullptr) return std::nullopt;
+  const char* failure = run_on_timers_only(host, host.clock.now(at), stops, checked);
+  if (failure == nullptr) return std::nullopt;
   return violation_of("ends_in_time",
                       fmt::format("node {} would {}, if its peers and its disk fell silent at {}",
-                                  host.id.value, flaw, text_of(Instant{at.value})),
-                      flaw);
+                                  host.id.value, failure, text_of(Instant{at.value})),
+                      failure);
 }
 
 }  // namespace snowflk::sim

@@ -9,6 +9,6 @@
 namespace snowflk::sim {
 
 /// If `stops` is set, the copy is asked to shut down and must exit in time. REQUIRES: a full node.
-Finding ends_in_time(const Host& host, VirtualTime at, bool stops, CheckedProperties& checked);
+Finding probe_timeouts(const Host& host, VirtualTime at, bool stops, CheckedProperties& checked);
 
 }  // namespace snowflk::sim

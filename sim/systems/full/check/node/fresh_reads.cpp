@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "core/kv/command.hpp"
-#include "sim/systems/core_raft/drawn_step.hpp"
+#include "sim/systems/core_raft/step_sampling.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
@@ -35,7 +35,7 @@ Finding fresh_reads(const World& world, const StepView& view, LogIndex applied) 
   if (view.raft->leader().nobody() || world.options().type != &kv::key_value_type()) return {};
   const bool is_suspect = view.role == raft::Role::leader || view.state->unanswered() != 0;
   const u64 steps_per_probe = is_suspect ? 32 : 256;
-  if (!is_drawn_for_copy(view, steps_per_probe)) return std::nullopt;
+  if (!is_sampled_for_probe(view, steps_per_probe)) return std::nullopt;
   view.note_checked("fresh_reads");
   std::vector<std::byte> read;
   const bool is_valid =

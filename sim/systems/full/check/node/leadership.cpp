@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/node/node.hpp"
-#include "sim/base/frames_seen.hpp"
+#include "sim/base/frame_inspection.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -28,7 +28,7 @@ Finding OrderlyTransfers::observe(const StepView& view) {
         view, "orderly_transfers",
         "transfers leadership to node " + text_of(target) + ", which lacks entries of its log");
   }
-  Instant& begun = begun_[view.node.value - 1];
+  Instant& started_at = transfer_started_at_[view.node.value - 1];
   bool appends = false;
   for_each_event(
       view,
@@ -37,9 +37,9 @@ Finding OrderlyTransfers::observe(const StepView& view) {
       },
       [&](const raft::TransferBegun&) {
         appends = false;
-        begun = view.clock;
+        started_at = view.clock;
       });
-  if (view.deadline > begun + raft.options().election_timeout_max) {
+  if (view.deadline > started_at + raft.options().election_timeout_max) {
     return violation_in(view, "orderly_transfers",
                         "does not abort its leadership transfer in time");
   }
@@ -68,7 +68,7 @@ Finding removed_stays_out(const StepView& view) {
 
 // A leader may run out of space while building a batch at the very end of a step, so it is given
 // one more step to react.
-Finding LeaderHasRoom::observe(const StepView& view) {
+Finding LeaderHasSpace::observe(const StepView& view) {
   const raft::Raft* raft = view.raft;
   const bool leads = raft != nullptr && raft->role() == raft::Role::leader;
   const bool full = leads && view.state->store().out_of_space(kFreeBytesMin) &&

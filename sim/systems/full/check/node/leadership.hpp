@@ -15,14 +15,15 @@ class OrderlyTransfers {
   Finding observe(const StepView& view);
 
  private:
-  std::array<Instant, kNodesMax> begun_{};  // start of each node's last transfer, on its own clock
+  std::array<Instant, kNodesMax>
+      transfer_started_at_{};  // start of each node's last transfer, on its own clock
 };
 
 /// Checks that neither a learner nor a node that knows it was removed requests votes.
 Finding removed_stays_out(const StepView& view);
 
 /// Checks that a leader steps down when its disk is full, unless it is the only voter.
-class LeaderHasRoom {
+class LeaderHasSpace {
  public:
   Finding observe(const StepView& view);
 

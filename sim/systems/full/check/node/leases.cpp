@@ -14,7 +14,8 @@ namespace {
 
 /// Returns true if `voter` withholds its vote for as long as `leader` assumes, given constant clock
 /// rates. A voter whose data directory was wiped or rolled back is exempt.
-bool keeps_promise(const Host& voter, const raft::Raft& as, const Host& leader, VirtualTime now) {
+bool honors_lease_grant(const Host& voter, const raft::Raft& voter_raft, const Host& leader,
+                        VirtualTime now) {
   const raft::Raft& raft = *leader.node->raft();
   if (!raft.configuration().votes(voter.id) || voter.rolled_back) return true;
   if (full_node(leader).directories().table().id_of(voter.id) !=
@@ -22,7 +23,7 @@ bool keeps_promise(const Host& voter, const raft::Raft& as, const Host& leader, 
     return true;
   }
   const VirtualTime end = leader.clock.when(raft.progress(voter.id).promised_until, now);
-  return end == now || as.is_promised(voter.clock.monotonic({end.value - 1}));
+  return end == now || voter_raft.is_promised(voter.clock.monotonic({end.value - 1}));
 }
 
 i64 larger_drift(const Host& one, const Host& other) {
@@ -33,38 +34,39 @@ i64 larger_drift(const Host& one, const Host& other) {
 Finding check_lease(const Host& holder, const Host& other, VirtualTime now, i64 drift_ppm_max,
                     CheckedProperties& checked) {
   checked.note("exclusive_lease");
-  const raft::Raft& held = *holder.node->raft();
+  const raft::Raft& holder_raft = *holder.node->raft();
   const raft::Raft& raft = *other.node->raft();
-  const auto wrong = [&](ViolatedProperty property, const std::string& what) {
+  const auto lease_violation = [&](ViolatedProperty property, const std::string& what) {
     return violation_of(
-        property, fmt::format("node {} {}, while node {} has a lease in term {} (at {})",
-                              other.id.value, what, holder.id.value,
-                              held.hard_state().current_term.value, text_of(Instant{now.value})));
+        property,
+        fmt::format("node {} {}, while node {} has a lease in term {} (at {})", other.id.value,
+                    what, holder.id.value, holder_raft.hard_state().current_term.value,
+                    text_of(Instant{now.value})));
   };
   const Term term = raft.hard_state().current_term;
-  if (raft.role() == raft::Role::leader && term > held.hard_state().current_term) {
-    return wrong("exclusive_lease", fmt::format("leads term {}", term.value));
+  if (raft.role() == raft::Role::leader && term > holder_raft.hard_state().current_term) {
+    return lease_violation("exclusive_lease", fmt::format("leads term {}", term.value));
   }
-  if (raft.commit_index() > held.commit_index()) {
-    return wrong("exclusive_lease", "knows of more committed entries");
+  if (raft.commit_index() > holder_raft.commit_index()) {
+    return lease_violation("exclusive_lease", "knows of more committed entries");
   }
   if (larger_drift(holder, other) > drift_ppm_max) {
     return checked.skip("promised_lease", SkipReason::beyond_bounds);
   }
   checked.note("promised_lease");
-  if (keeps_promise(other, raft, holder, now)) return std::nullopt;
-  return wrong("promised_lease", "will be free to vote too early");
+  if (honors_lease_grant(other, raft, holder, now)) return std::nullopt;
+  return lease_violation("promised_lease", "will be free to vote too early");
 }
 
 }  // namespace
 
-bool breaks_a_lease(const World& world, const Host& voter, const raft::Raft& as) {
+bool breaks_a_lease(const World& world, const Host& voter, const raft::Raft& voter_raft) {
   const NodeId id = world.leader();
   if (id.nobody() || id == voter.id) return false;
   const Host& leader = world.host(id);
   return leader.node->raft()->has_lease(leader.clock.monotonic(world.now())) &&
          larger_drift(leader, voter) <= world.options().node.lease_drift_ppm &&
-         !keeps_promise(voter, as, leader, world.now());
+         !honors_lease_grant(voter, voter_raft, leader, world.now());
 }
 
 Finding Leases::observe(const World& world, NodeId stepped, CheckedProperties& checked) {

@@ -10,8 +10,8 @@ namespace snowflk::sim {
 class World;
 struct Host;
 
-/// Returns true if `voter`, in Raft state `as`, could vote before its lease grant expires.
-bool breaks_a_lease(const World& world, const Host& voter, const raft::Raft& as);
+/// Returns true if `voter`, in Raft state `voter_raft`, could vote before its lease grant expires.
+bool breaks_a_lease(const World& world, const Host& voter, const raft::Raft& voter_raft);
 
 class Leases {
  public:

@@ -5,13 +5,13 @@
 #include "core/base/hash.hpp"
 #include "core/node/node.hpp"
 #include "sim/base/user/user_frame.hpp"
-#include "sim/systems/core_raft/drawn_step.hpp"
+#include "sim/systems/core_raft/step_sampling.hpp"
 
 namespace snowflk::sim {
 namespace {
 
 /// Describes the step's effects. Empty if it had none.
-std::string work_in(const node::Effects& effects) {
+std::string describe_effects(const node::Effects& effects) {
   if (!effects.sends.empty()) return fmt::format("sends {}", frame_name(effects.sends[0].frame));
   if (!effects.replies.empty()) return "answers a client";
   if (!effects.disk.empty() || !effects.reads.empty()) return "uses its disk";
@@ -20,10 +20,10 @@ std::string work_in(const node::Effects& effects) {
 
 }  // namespace
 
-Finding true_deadline(const StepView& view) {
+Finding probe_missed_wakeup(const StepView& view) {
   if (view.state == nullptr || !view.halt.empty() || view.deadline <= view.clock) return {};
   constexpr u64 kStepsPerWakeProbe = 128;
-  if (!is_drawn_for_copy(view, kStepsPerWakeProbe)) return std::nullopt;
+  if (!is_sampled_for_probe(view, kStepsPerWakeProbe)) return std::nullopt;
   view.note_checked("true_deadline");
   // A merge takes several steps before its first effect.
   constexpr int kStepsMax = 100;
@@ -31,7 +31,7 @@ Finding true_deadline(const StepView& view) {
   node::Effects effects;
   for (int step = 0; step < kStepsMax; ++step) {
     copy.step({.monotonic = view.clock, .wall = view.wall}, node::DeadlinePassed{}, effects);
-    if (const std::string work = work_in(effects); !work.empty()) {
+    if (const std::string work = describe_effects(effects); !work.empty()) {
       return violation_of("true_deadline",
                           fmt::format("node {} does not ask to be woken at {}, but if it "
                                       "is, it {}",

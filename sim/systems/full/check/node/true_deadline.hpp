@@ -8,6 +8,6 @@
 namespace snowflk::sim {
 
 /// On sampled steps, gives a copy of the node a spurious wake-up, which must have no effect.
-Finding true_deadline(const StepView& view);
+Finding probe_missed_wakeup(const StepView& view);
 
 }  // namespace snowflk::sim

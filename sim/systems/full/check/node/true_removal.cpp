@@ -8,7 +8,7 @@
 
 namespace snowflk::sim {
 
-Finding TrueRemoval::observe(const World& world, NodeId stepped, CheckedProperties& checked) {
+Finding NoFalseRemoval::observe(const World& world, NodeId stepped, CheckedProperties& checked) {
   // Node ids are never reused, so a node listed in a later configuration was not removed.
   const node::MemberDirectories& directories = full_node(world, stepped).directories();
   if (directories.is_removed()) checked.note("true_removal");
@@ -21,7 +21,7 @@ Finding TrueRemoval::observe(const World& world, NodeId stepped, CheckedProperti
             stepped.value, index_.value, text_of(Instant{world.now().value})));
   }
   if (members_ == 0 || index_ != world.membership().index()) {
-    members_ = ~world.membership().outsiders(world.lives().hosts());
+    members_ = ~world.membership().outsiders(world.supervisor().hosts());
     index_ = world.membership().index();
   }
   return std::nullopt;

@@ -8,7 +8,7 @@ namespace snowflk::sim {
 
 class World;
 
-class TrueRemoval {
+class NoFalseRemoval {
  public:
   /// Call after every step of a full node.
   Finding observe(const World& world, NodeId stepped, CheckedProperties& checked);

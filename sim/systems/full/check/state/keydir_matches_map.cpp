@@ -6,44 +6,46 @@
 namespace snowflk::sim {
 namespace {
 
-class Comparison {
+class KeydirComparison {
  public:
-  Comparison(const Host& host, const Model::Map& map, Instant at, std::string_view spared,
-             bool inherits_marks)
+  KeydirComparison(const Host& host, const Model::Map& map, Instant at,
+                   std::string_view ignored_key, bool inherits_damage)
       : host_(host),
         map_(map),
         at_(at),
-        spared_(spared),
-        may_mark_(inherits_marks || was_corrupted(host)) {}
+        ignored_key_(ignored_key),
+        allows_damage_marks_(inherits_damage || was_corrupted(host)) {}
 
   Finding run() {
     const bitcask::Records& records = full_node(host_).replica().records();
     records.for_each([&](Bytes key, const bitcask::Found& found) {
-      if (!finding_ && counts(as_text(key))) check(as_text(key), found);
+      if (!finding_ && is_compared(as_text(key))) check(as_text(key), found);
     });
     if (finding_) return finding_;
     for (const auto& [key, value] : map_) {
       const auto found = records.find(as_bytes(key));
-      if (found.where == bitcask::Found::Where::absent && counts(key)) {
-        return wrong(key, "has no value");
+      if (found.where == bitcask::Found::Where::absent && is_compared(key)) {
+        return key_violation(key, "has no value");
       }
     }
     return std::nullopt;
   }
 
  private:
-  [[nodiscard]] bool counts(std::string_view key) const {
-    return spared_.empty() || key != spared_;
+  [[nodiscard]] bool is_compared(std::string_view key) const {
+    return ignored_key_.empty() || key != ignored_key_;
   }
 
   void check(std::string_view key, const bitcask::Found& found) {
     const auto expected = map_.find(key);
     if (expected == map_.end()) {
-      finding_ = wrong(key, "has a value");
+      finding_ = key_violation(key, "has a value");
     } else if (found.where == bitcask::Found::Where::memory) {
-      if (as_text(found.value) != expected->second) finding_ = wrong(key, "has another value");
-    } else if (found.location == bitcask::kDamageMark) {
-      if (!may_mark_) finding_ = wrong(key, "is marked as damaged");
+      if (as_text(found.value) != expected->second) {
+        finding_ = key_violation(key, "has another value");
+      }
+    } else if (found.location == bitcask::kCorruptValueLocation) {
+      if (!allows_damage_marks_) finding_ = key_violation(key, "is marked as damaged");
     } else {
       check_file(key, found.location, expected->second);
     }
@@ -67,13 +69,16 @@ class Comparison {
       return;
     }
     if (!good) {
-      finding_ = wrong(key, "points to byte " + std::to_string(location.offset) + " of " +
-                                bitcask::file_name(read.file) + ", which is not its record");
+      finding_ =
+          key_violation(key, "points to byte " + std::to_string(location.offset) + " of " +
+                                 bitcask::file_name(read.file) + ", which is not its record");
     }
-    if (good && as_text(record->value) != expected) finding_ = wrong(key, "has another value");
+    if (good && as_text(record->value) != expected) {
+      finding_ = key_violation(key, "has another value");
+    }
   }
 
-  [[nodiscard]] Violation wrong(std::string_view key, std::string_view what) const {
+  [[nodiscard]] Violation key_violation(std::string_view key, std::string_view what) const {
     const auto expected = map_.find(key);
     std::string sentence = "node " + text_of(host_.id) + ": key " + quoted(key, 40) + " ";
     sentence += what;
@@ -87,8 +92,8 @@ class Comparison {
   const Host& host_;
   const Model::Map& map_;
   Instant at_;
-  std::string_view spared_;
-  bool may_mark_;
+  std::string_view ignored_key_;
+  bool allows_damage_marks_;
   Finding finding_;
   std::vector<std::byte> bytes_;
 };
@@ -96,12 +101,12 @@ class Comparison {
 }  // namespace
 
 Finding keydir_matches_map(const Host& host, const Model::Map& map, Instant at,
-                           std::string_view spared, bool inherits_marks) {
-  return Comparison{host, map, at, spared, inherits_marks}.run();
+                           std::string_view ignored_key, bool inherits_damage) {
+  return KeydirComparison{host, map, at, ignored_key, inherits_damage}.run();
 }
 
-Finding deadlines_match_model(const Host& host, const Model& model) {
-  const bitcask::Deadlines& deadlines = full_node(host).replica().records().deadlines();
+Finding expiries_match_model(const Host& host, const Model& model) {
+  const bitcask::ExpiryTable& deadlines = full_node(host).replica().records().deadlines();
   for (const auto& [key, value] : model.map()) {
     const i64 deadline = deadlines.of(as_bytes(key)).value;
     if (deadline == model.deadline(key)) continue;
@@ -123,7 +128,7 @@ bool has_lost_value(const Host& host, std::string_view key) {
   const bitcask::Found found = full_node(host).replica().records().find(as_bytes(key));
   if (found.where != bitcask::Found::Where::file) return false;
   const bitcask::RecordLocation& place = found.location;
-  if (place == bitcask::kDamageMark) return true;
+  if (place == bitcask::kCorruptValueLocation) return true;
   std::vector<std::byte> bytes = host.disk.bytes_at(place);
   return !full_node(host).store().check_record(place, bytes);
 }

@@ -13,10 +13,10 @@
 namespace snowflk::sim {
 
 /// `map` is the expected state at the node's applied index, and `at` is used in the message. The
-/// key `spared`, if not empty, is skipped. Set `inherits_marks` if the node may have received
+/// key `ignored_key`, if not empty, is skipped. Set `inherits_damage` if the node may have received
 /// damage markers in another node's snapshot.
 Finding keydir_matches_map(const Host& host, const Model::Map& map, Instant at,
-                           std::string_view spared = {}, bool inherits_marks = false);
+                           std::string_view ignored_key = {}, bool inherits_damage = false);
 
 /// Returns true if the host's disk was ever corrupted or a read hit a sector fault.
 bool was_corrupted(const Host& host);
@@ -25,6 +25,6 @@ bool was_corrupted(const Host& host);
 bool has_lost_value(const Host& host, std::string_view key);
 
 /// Checks that each key's expiry time matches the model.
-Finding deadlines_match_model(const Host& host, const Model& model);
+Finding expiries_match_model(const Host& host, const Model& model);
 
 }  // namespace snowflk::sim

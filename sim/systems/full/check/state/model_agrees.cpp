@@ -14,55 +14,56 @@ namespace {
 
 using Sample = ModelAgrees::Sample;
 
-u64 sum_of_key(Bytes key, i64 deadline) { return hash64(key, static_cast<u64>(deadline)); }
-u64 sum_of_value(Bytes key, Bytes value) { return hash64(value, hash64(key, 0)); }
+u64 key_checksum(Bytes key, i64 deadline) { return hash64(key, static_cast<u64>(deadline)); }
+u64 value_checksum(Bytes key, Bytes value) { return hash64(value, hash64(key, 0)); }
 
 /// Returns a checksum of all values, or nullopt if one is marked as damaged.
-std::optional<u64> sum_of_values(const node::Node& node, const Disk& disk) {
+std::optional<u64> values_checksum(const node::Node& node, const Disk& disk) {
   u64 sum = 0;
-  bool is_whole = true;
+  bool all_readable = true;
   std::vector<std::byte> bytes;
   node.replica().records().for_each([&](Bytes key, const bitcask::Found& found) {
     if (found.where == bitcask::Found::Where::memory) {
-      sum += sum_of_value(key, found.value);
-    } else if (const auto& place = found.location; place == bitcask::kDamageMark) {
-      is_whole = false;
+      sum += value_checksum(key, found.value);
+    } else if (const auto& place = found.location; place == bitcask::kCorruptValueLocation) {
+      all_readable = false;
     } else {
       bytes.resize(place.length);
       bytes.resize(disk.peek(bitcask::data_file(place.segment), place.offset, bytes));
       if (const auto record = node.store().check_record(place, bytes)) {
-        sum += sum_of_value(record->key, record->value);
+        sum += value_checksum(record->key, record->value);
       }
     }
   });
-  return is_whole ? std::optional{sum} : std::nullopt;
+  return all_readable ? std::optional{sum} : std::nullopt;
 }
 
-Sample sample_of(const node::Node& node, const Disk& disk, Instant at, bool is_deep) {
+Sample sample_of(const node::Node& node, const Disk& disk, Instant at, bool includes_values) {
   const machine::Replica& replica = node.replica();
   Sample sample{.node = node.options().self,
                 .at = at,
                 .index = replica.applied().value,
                 .sessions = {replica.sessions().size(), replica.sessions().bytes()}};
   replica.records().for_each([&](Bytes key, const auto&) {
-    sample.keys += sum_of_key(key, replica.records().deadlines().of(key).value);
+    sample.keys += key_checksum(key, replica.records().deadlines().of(key).value);
   });
-  if (is_deep && !disk.was_harmed()) sample.values = sum_of_values(node, disk);
-  if (is_deep) replica.machine().save(sample.watches);
+  if (includes_values && !disk.was_faulted()) sample.values = values_checksum(node, disk);
+  if (includes_values) replica.machine().save(sample.watches);
   return sample;
 }
 
 /// The model's checksums, updated incrementally from the keys that each entry changes.
-class ModelSums {
+class ModelChecksums {
  public:
   void update(const Model& model) {
     for (const std::string& key : model.changed()) {
-      auto& [of_key, of_value] = parts_[key];
+      auto& [key_sum, value_sum] = parts_[key];
       const auto value = model.find(key);
-      keys_ -= std::exchange(of_key, value ? sum_of_key(as_bytes(key), model.deadline(key)) : 0);
-      values_ -= std::exchange(of_value, value ? sum_of_value(as_bytes(key), as_bytes(*value)) : 0);
-      keys_ += of_key;
-      values_ += of_value;
+      keys_ -= std::exchange(key_sum, value ? key_checksum(as_bytes(key), model.deadline(key)) : 0);
+      values_ -=
+          std::exchange(value_sum, value ? value_checksum(as_bytes(key), as_bytes(*value)) : 0);
+      keys_ += key_sum;
+      values_ += value_sum;
     }
   }
   [[nodiscard]] u64 keys() const { return keys_; }
@@ -77,13 +78,13 @@ class ModelSums {
 /// For a sample of keys, checks that the node's watch table and the model agree on whether the key
 /// changed in the last 1, 2, 4, ... entries.
 bool watches_agree(const Sample& sample, const Model& model) {
-  constexpr u64 kKeysAsked = 16;
+  constexpr u64 kWatchKeysSampled = 16;
   if (sample.watches.empty()) return true;
   kv::WatchTable table;
   if (!table.load(sample.watches)) return false;
   u64 place = sample.index;
   for (const auto& [key, value] : model.map()) {
-    if (place++ % (1 + model.size() / kKeysAsked) != 0) continue;
+    if (place++ % (1 + model.size() / kWatchKeysSampled) != 0) continue;
     for (u64 back = 1; back < sample.index; back *= 2) {
       const LogIndex since{sample.index - back};
       const bool changed = table.since(since, as_bytes(key)) != kv::WatchTable::Changed::no;
@@ -94,8 +95,8 @@ bool watches_agree(const Sample& sample, const Model& model) {
 }
 
 /// Names the part of the state that differs from the model, or returns null.
-const char* differing_part(const Sample& sample, const ModelSums& sums, const Model& model,
-                           const PlainRun& run) {
+const char* differing_part(const Sample& sample, const ModelChecksums& sums, const Model& model,
+                           const SessionlessRun& run) {
   if (sample.keys != sums.keys()) return "keys or deadlines";
   if (sample.values && sample.values != sums.values()) return "values";
   if (sample.sessions != run.sessions_after(sample.index)) return "sessions";
@@ -111,32 +112,33 @@ void ModelAgrees::observe(const StepView& view, const Disk& disk) {
   for_each_event(
       view, [&](const node::Applied&) { applies = true; },
       [&](const node::Restored&) { restores = true; },
-      [&](const node::ValueLacked&) { ended_by_ = SkipReason::lost_value; });
-  if (view.any_diverged) ended_by_ = SkipReason::tampered;
-  if (ended_by_ || view.raft == nullptr || !view.halt.empty() || (!applies && !restores)) return;
+      [&](const node::CorruptValueSkipped&) { skip_reason_ = SkipReason::lost_value; });
+  if (view.any_diverged) skip_reason_ = SkipReason::tampered;
+  if (skip_reason_ || view.raft == nullptr || !view.halt.empty() || (!applies && !restores)) return;
   constexpr u64 kKeysPerSample = 8;
-  constexpr u64 kSamplesPerDeepOne = 32;
+  constexpr u64 kSamplesPerFullSample = 32;
   const u64 one_in = 1 + view.state->replica().records().keydir().size() / kKeysPerSample;
   const u64 drawn = mix64(view.applied.value << 8 | view.node.value);
   if (!restores && drawn % one_in != 0) return;
-  samples_.push_back(
-      sample_of(*view.state, disk, view.at, restores || drawn / one_in % kSamplesPerDeepOne == 0));
+  samples_.push_back(sample_of(*view.state, disk, view.at,
+                               restores || drawn / one_in % kSamplesPerFullSample == 0));
 }
 
 void ModelAgrees::observe_probe(const node::Node& node, const Disk& disk, Instant at) {
-  if (ended_by_ || node.options().type != &kv::key_value_type()) return;
-  samples_.emplace_back(sample_of(node, disk, at, true)).of_probe = true;
+  if (skip_reason_ || node.options().type != &kv::key_value_type()) return;
+  samples_.emplace_back(sample_of(node, disk, at, true)).from_probe = true;
 }
 
-Finding ModelAgrees::check(const PlainRun& run, u64 starting_entries, CheckedProperties& checked) {
+Finding ModelAgrees::check(const SessionlessRun& run, u64 starting_entries,
+                           CheckedProperties& checked) {
   std::vector<Sample> samples = std::exchange(samples_, {});
-  if (ended_by_) checked.skip("model_agrees", *ended_by_);
+  if (skip_reason_) checked.skip("model_agrees", *skip_reason_);
   if (samples.empty()) return std::nullopt;
   std::ranges::sort(samples, {}, [](const Sample& one) {
-    return std::tuple{one.index, one.at, one.node, one.of_probe};
+    return std::tuple{one.index, one.at, one.node, one.from_probe};
   });
   LogReplay replay{run.history(), starting_entries};
-  ModelSums sums;
+  ModelChecksums sums;
   for (const Sample& sample : samples) {
     for (; replay.size() < sample.index; sums.update(replay.model())) {
       // The history checker reports an entry that no client has sent.
@@ -149,7 +151,7 @@ Finding ModelAgrees::check(const PlainRun& run, u64 starting_entries, CheckedPro
         "model_agrees",
         fmt::format("after entry {}, node {} has {} that differ from a replay of the log ({} {})",
                     sample.index, sample.node.value, part,
-                    sample.of_probe ? "if its power fails at" : "seen at", text_of(sample.at)),
+                    sample.from_probe ? "if its power fails at" : "seen at", text_of(sample.at)),
         part);
   }
   return std::nullopt;

@@ -9,7 +9,7 @@
 
 #include <vector>
 
-#include "sim/check/clients/plain_run.hpp"
+#include "sim/check/clients/sessionless_run.hpp"
 
 namespace snowflk::sim {
 
@@ -22,22 +22,22 @@ class ModelAgrees {
   /// Samples the state, including values, that `node` recovered in a power-loss probe.
   void observe_probe(const node::Node& node, const Disk& disk, Instant at);
   /// Checks and discards the collected samples.
-  Finding check(const PlainRun& run, u64 starting_entries, CheckedProperties& checked);
+  Finding check(const SessionlessRun& run, u64 starting_entries, CheckedProperties& checked);
 
   struct Sample {
     NodeId node;
     Instant at;
     u64 index = 0;
-    bool of_probe = false;
+    bool from_probe = false;
     u64 keys = 0;  // checksum of the keys and their expiry times
     std::optional<u64> values{};
-    PlainRun::SessionCount sessions{};
+    SessionlessRun::SessionCount sessions{};
     std::vector<std::byte> watches{};  // in snapshot encoding; empty if not sampled
   };
 
  private:
   std::vector<Sample> samples_;
-  std::optional<SkipReason> ended_by_;
+  std::optional<SkipReason> skip_reason_;
 };
 
 }  // namespace snowflk::sim

@@ -18,14 +18,14 @@ i64 drift_over(Duration span) { return whole_ms(span) * kDriftPpmMax / 1'000'000
 /// The reading of a clock with maximum drift at simulator time `at`.
 i64 fastest_ms(Instant at) { return whole_ms(at - Instant{}) + drift_over(at - Instant{}); }
 
-struct AskedSpan {
+struct RequestedTtl {
   Instant at;  // invocation time of the first request with this payload
   i64 ms = INT64_MAX;
 };
 
 /// The shortest relative TTL in each write request, keyed by payload hash.
-std::map<u64, AskedSpan> asked_spans(const History& history) {
-  std::map<u64, AskedSpan> spans;
+std::map<u64, RequestedTtl> requested_ttls(const History& history) {
+  std::map<u64, RequestedTtl> ttls;
   std::vector<std::string_view> words;
   std::vector<std::byte> payload;
   for (const Operation& operation : history.operations()) {
@@ -34,38 +34,39 @@ std::map<u64, AskedSpan> asked_spans(const History& history) {
     if (!kv::encode_command(words, payload)) continue;
     for (const kv::CommandView& part : kv::decode_command(payload)->parts()) {
       if (is_read_only(part) || !part.has(kv::kFromNow) || part.operand() <= 0) continue;
-      AskedSpan& span =
-          spans.emplace(hash64(payload, 0), AskedSpan{operation.invoked_at}).first->second;
+      RequestedTtl& span =
+          ttls.emplace(hash64(payload, 0), RequestedTtl{operation.invoked_at}).first->second;
       span.ms = std::min(span.ms, part.operand());
     }
   }
-  return spans;
+  return ttls;
 }
 
 }  // namespace
 
 void NoEarlyExpiry::observe(const StepView& view) {
   if (view.state == nullptr || view.node.value > kNodesMax) return;
-  const i64 true_time = kWorldBeganMs + whole_ms(view.at - Instant{});
+  const i64 true_time = kWorldEpochMs + whole_ms(view.at - Instant{});
   i64& error = errors_[view.node.value - 1];
   error = std::max(error, std::abs(view.wall.value - true_time));
   if (view.role != raft::Role::leader) return;
-  has_deadlines_ |= view.state->replica().records().deadlines().keys().size() != 0;
-  const auto rightness = [&](NodeId id) {
+  has_expiring_keys_ |= view.state->replica().records().deadlines().keys().size() != 0;
+  const auto negated_error = [&](NodeId id) {
     return id.value > kNodesMax ? 0 : -errors_[id.value - 1];
   };
-  majority_error_ = std::max(majority_error_, -view.state->members().majority_reached(rightness));
+  majority_error_ =
+      std::max(majority_error_, -view.state->members().majority_reached(negated_error));
 }
 
-Finding NoEarlyExpiry::check(const PlainRun& run, const NodeTimes& options, Duration leaps,
-                             CheckedProperties& checked) const {
-  if (!has_deadlines_ || !options.agrees_on_time) return std::nullopt;
-  constexpr i64 kSpareMs = 10 + 5;  // documented tolerance plus rounding
-  const i64 allowed = kSpareMs + 2 * majority_error_ + drift_over(options.heartbeat_interval * 80) +
-                      whole_ms(leaps);
-  const std::map<u64, AskedSpan> spans = asked_spans(run.history());
+Finding NoEarlyExpiry::check(const SessionlessRun& run, const NodeSettings& options,
+                             Duration clock_jumps, CheckedProperties& checked) const {
+  if (!has_expiring_keys_ || !options.agrees_on_time) return std::nullopt;
+  constexpr i64 kToleranceMs = 10 + 5;  // documented tolerance plus rounding
+  const i64 allowed = kToleranceMs + 2 * majority_error_ +
+                      drift_over(options.heartbeat_interval * 80) + whole_ms(clock_jumps);
+  const std::map<u64, RequestedTtl> ttls = requested_ttls(run.history());
   i64 lead_max = INT64_MAX;  // how far a timestamp may lead the fastest clock
-  u64 given_in = 0;
+  u64 ttl_entry_index = 0;
   u64 index = 0;
   for (const CommittedEntry& entry : run.log().entries()) {
     index += 1;
@@ -73,10 +74,10 @@ Finding NoEarlyExpiry::check(const PlainRun& run, const NodeTimes& options, Dura
       return violation_of(
           "no_early_expiry",
           fmt::format("entry {} set a TTL, and by entry {} the log's clock has run {} ms too far",
-                      given_in, index, lead - lead_max));
+                      ttl_entry_index, index, lead - lead_max));
     }
-    const auto span = spans.find(entry.payload_hash);
-    if (span == spans.end()) continue;
+    const auto span = ttls.find(entry.payload_hash);
+    if (span == ttls.end()) continue;
     if (entry.version < wire::ClockProbe::kSince) {
       checked.skip("no_early_expiry", SkipReason::older_release);
       continue;
@@ -85,7 +86,7 @@ Finding NoEarlyExpiry::check(const PlainRun& run, const NodeTimes& options, Dura
     // The tolerance also includes 1% of the TTL.
     const i64 lead =
         entry.time.value - fastest_ms(span->second.at) + span->second.ms / 100 + allowed;
-    if (lead < lead_max) given_in = index;
+    if (lead < lead_max) ttl_entry_index = index;
     lead_max = std::min(lead_max, lead);
   }
   return std::nullopt;

@@ -8,21 +8,21 @@
 
 #include <array>
 
-#include "sim/check/clients/plain_run.hpp"
+#include "sim/check/clients/sessionless_run.hpp"
 
 namespace snowflk::sim {
 
 class NoEarlyExpiry {
  public:
   void observe(const StepView& view);
-  /// `leaps` is the total of the scripted monotonic clock jumps.
-  [[nodiscard]] Finding check(const PlainRun& run, const NodeTimes& options, Duration leaps,
-                              CheckedProperties& checked) const;
+  /// `clock_jumps` is the total of the scripted monotonic clock jumps.
+  [[nodiscard]] Finding check(const SessionlessRun& run, const NodeSettings& options,
+                              Duration clock_jumps, CheckedProperties& checked) const;
 
  private:
   std::array<i64, kNodesMax> errors_{};  // max wall clock error in ms, indexed by id - 1
   i64 majority_error_ = 0;
-  bool has_deadlines_ = false;
+  bool has_expiring_keys_ = false;
 };
 
 }  // namespace snowflk::sim

@@ -28,7 +28,7 @@ Finding StateDigest::observe(const StepView& view) {
       [&](const node::Restored& restored) {
         keep_first(compare(view, restored.index, restored.digest));
       },
-      [&](const node::ValueLacked&) {
+      [&](const node::CorruptValueSkipped&) {
         if (view.state != nullptr && view.state->members().is_only_voter(view.node)) {
           lacked_value_ = true;
         }

@@ -1,14 +1,14 @@
 #include "sim/systems/full/check/state/true_alarms.hpp"
 
 #include "core/base/describe.hpp"
-#include "sim/base/frames_seen.hpp"
+#include "sim/base/frame_inspection.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 #include "sim/world/nodes/host.hpp"
 
 namespace snowflk::sim {
 namespace {
 
-bool votes_alone_with_learners(const StepView& view) {
+bool is_sole_voter_with_learners(const StepView& view) {
   if (view.raft == nullptr) return false;
   const raft::Configuration& members = view.raft->configuration();
   return members.is_only_voter(view.node) && members.ids().size() > 1;
@@ -24,57 +24,60 @@ bool may_be_replaced(const StepView& view) {
 
 /// Reading a hint file's backup copy indicates corruption only during recovery. A running node
 /// scrubs the copies routinely, even in the step in which it shuts Raft down.
-bool has_not_run(const StepView& view) {
+bool is_still_recovering(const StepView& view) {
   return view.log == nullptr && view.halt.empty() &&
          (view.state == nullptr || !view.state->is_installing());
 }
 
 }  // namespace
 
-Finding TrueAlarms::observe(const StepView& view) {
-  std::string claim;
+Finding NoFalseAlarms::observe(const StepView& view) {
+  std::string alarm;
   // Without this check, automatic repair would mask a node that corrupts its own files.
-  const bool may_find_damage = view.disk_harmed || view.any_diverged;
+  const bool may_find_damage = view.disk_faulted || view.any_diverged;
   if (!may_find_damage) view.note_checked("true_alarms");
   for_each_event(
       view,
       [&](const node::StatesCompared& event) {
-        if (view.any_diverged || learner_has_more_) return;
-        claim = "that states differ after entry " + std::to_string(event.index.value);
+        if (view.any_diverged || learner_may_differ_) return;
+        alarm = "that states differ after entry " + std::to_string(event.index.value);
       },
-      [&](const node::OlderCopy&) {
+      [&](const node::RollbackDetected&) {
         if (view.rolled_back || may_be_replaced(view)) return;
-        claim = "that its directory is an older copy";
+        alarm = "that its directory is an older copy";
       },
-      [&](const bitcask::RotFound& event) {
-        learner_has_more_ |= votes_alone_with_learners(view);
+      [&](const bitcask::CorruptionFound& event) {
+        learner_may_differ_ |= is_sole_voter_with_learners(view);
         if (may_find_damage) return;
-        claim = "damage in file " + std::to_string(event.segment);
+        alarm = "damage in file " + std::to_string(event.segment);
       },
       [&](const node::SnapshotDamaged&) {
-        if (!may_find_damage) claim = "that its snapshot is damaged";
+        if (!may_find_damage) alarm = "that its snapshot is damaged";
       });
   for (const bitcask::DiskRead& read : view.reads) {
-    const bool falls_back = read.file.kind == bitcask::FileKind::hint_copy && has_not_run(view);
-    if (falls_back && !may_find_damage) claim = "that it needs the backup copy of a hint file";
+    const bool falls_back =
+        read.file.kind == bitcask::FileKind::hint_copy && is_still_recovering(view);
+    if (falls_back && !may_find_damage) alarm = "that it needs the backup copy of a hint file";
   }
-  if (claim.empty()) return std::nullopt;
+  if (alarm.empty()) return std::nullopt;
   return violation_of("true_alarms", "node " + text_of(view.node) + " reported at " +
-                                         text_of(view.at) + " " + claim +
+                                         text_of(view.at) + " " + alarm +
                                          ", but no fault can have caused that");
 }
 
-Finding true_halt(const Host& host, const StepRecord& record) {
+Finding check_halt_justified(const Host& host, const StepRecord& record) {
   const std::vector<node::Halt>& halt = record.effects->halt;
   if (halt.empty() || halt.front().kind != node::HaltKind::disk_failed) return std::nullopt;
   const Disk& disk = host.disk;
   if (!disk.damages().empty() || disk.counters().blemished_reads != 0) return std::nullopt;
   // Recovery tries every copy of the metadata first, so the failure may be from an earlier step.
-  if (full_node(host).store().disk_failed() && disk.was_harmed()) return std::nullopt;
+  if (full_node(host).store().disk_failed() && disk.was_faulted()) return std::nullopt;
   const auto* done = std::get_if<DiskOpFinished>(&record.what);
   const auto* read = std::get_if<ReadFinished>(&record.what);
   if (done != nullptr && done->refused) return std::nullopt;
-  if (read != nullptr && disk.has(read->file) && record.brought < read->length) return std::nullopt;
+  if (read != nullptr && disk.has(read->file) && record.bytes_returned < read->length) {
+    return std::nullopt;
+  }
   return violation_of("true_alarms",
                       "node " + text_of(host.id) + " halted at " +
                           text_of(Instant{record.at.value}) +

@@ -7,19 +7,19 @@
 
 namespace snowflk::sim {
 
-class TrueAlarms {
+class NoFalseAlarms {
  public:
   Finding observe(const StepView& view);
-  [[nodiscard]] bool learner_has_more() const { return learner_has_more_; }
+  [[nodiscard]] bool learner_may_differ() const { return learner_may_differ_; }
 
  private:
-  bool learner_has_more_ = false;  // The sole voter lost a value that a learner may still have.
+  bool learner_may_differ_ = false;  // The sole voter lost a value that a learner may still have.
 };
 
 struct Host;
 struct StepRecord;
 
 /// Checks that a node halts with a disk error only if its disk actually failed.
-Finding true_halt(const Host& host, const StepRecord& record);
+Finding check_halt_justified(const Host& host, const StepRecord& record);
 
 }  // namespace snowflk::sim

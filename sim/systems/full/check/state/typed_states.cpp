@@ -14,18 +14,18 @@ namespace snowflk::sim {
 namespace {
 
 /// Describes the first differing field, e.g. ": field total is 5 on node 1, and 6 on node 2".
-/// `at_there` and `at_here` label the two states.
-std::string difference(const AnyMachine& there, const std::string& at_there, const AnyMachine& here,
-                       const std::string& at_here) {
+/// `reference_label` and `actual_label` label the two states.
+std::string difference(const AnyMachine& reference, const std::string& reference_label,
+                       const AnyMachine& actual, const std::string& actual_label) {
   constexpr std::size_t kShown = 60;
   std::vector<std::string> a;
   std::vector<std::string> b;
-  there.show(a);
-  here.show(b);
+  reference.show(a);
+  actual.show(b);
   for (std::size_t at = 0; at + 1 < a.size(); at += 2) {
     if (a[at + 1] == b[at + 1]) continue;
     return fmt::format(": field {} is {} {}, and {} {}", a[at], a[at + 1].substr(0, kShown),
-                       at_there, b[at + 1].substr(0, kShown), at_here);
+                       reference_label, b[at + 1].substr(0, kShown), actual_label);
   }
   return ": the fields look equal, but their elements are stored in another order";
 }
@@ -49,7 +49,7 @@ Finding TypedStates::observe(const StepView& view) {
   const u64 index = view.applied.value;
   if (machine == nullptr || index == 0) return std::nullopt;
   seen_.resize(kSeenMax);
-  Seen& seen = seen_[index % kSeenMax];
+  SavedState& seen = seen_[index % kSeenMax];
   if (seen.index > index) return std::nullopt;
   std::string saved;
   machine->save(saved);
@@ -58,21 +58,23 @@ Finding TypedStates::observe(const StepView& view) {
     return std::nullopt;
   }
   if (seen.saved == saved) return std::nullopt;
-  const auto there = machine->clone();
-  const bool loaded = there->load(seen.saved);
+  const auto reference = machine->clone();
+  const bool loaded = reference->load(seen.saved);
   // A node applies an entry again when it has restarted.
-  const bool again = seen.node == view.node;
-  const std::string first = "on node " + text_of(seen.node) + (again ? " before its restart" : "");
-  const std::string second = again ? "after the restart" : "on node " + text_of(view.node);
-  const std::string whose =
-      again ? fmt::format("the states of node {} before and after a restart", view.node.value)
-            : fmt::format("replicas {} and {}", seen.node.value, view.node.value);
-  return violation_of("equal_states",
-                      whose + " differ after " + entry_text(*view.state, view.applied) +
-                          (loaded ? difference(*there, first, *machine, second) : std::string{}));
+  const bool same_node = seen.node == view.node;
+  const std::string first =
+      "on node " + text_of(seen.node) + (same_node ? " before its restart" : "");
+  const std::string second = same_node ? "after the restart" : "on node " + text_of(view.node);
+  const std::string subject =
+      same_node ? fmt::format("the states of node {} before and after a restart", view.node.value)
+                : fmt::format("replicas {} and {}", seen.node.value, view.node.value);
+  return violation_of(
+      "equal_states",
+      subject + " differ after " + entry_text(*view.state, view.applied) +
+          (loaded ? difference(*reference, first, *machine, second) : std::string{}));
 }
 
-Finding compare_typed_states(const World& world, const PlainRun& plain) {
+Finding compare_typed_states(const World& world, const SessionlessRun& plain) {
   const CommittedLog& log = plain.log();
   TypedReplay replay{plain.history(), kv::service_of(world.options().type),
                      TypedReplay::States::kept};
@@ -81,24 +83,24 @@ Finding compare_typed_states(const World& world, const PlainRun& plain) {
     if (!world.is_up(NodeId{id}) || node.raft() == nullptr) continue;
     const u64 applied = node.applied_index().value;
     if (!replay.advance_to(log, applied)) return std::nullopt;  // The history checker reports it.
-    const AnyMachine& there = replay.state_after(applied);
-    if (const auto* const records = there.records()) {
+    const AnyMachine& reference = replay.state_after(applied);
+    if (const auto* const records = reference.records()) {
       const Model::Map map{records->begin(), records->end()};
       const Instant now{world.now().value};
       if (Finding finding = keydir_matches_map(world.host(NodeId{id}), map, now)) return finding;
       continue;
     }
-    const AnyMachine& here = *node.replica().machine().typed();
+    const AnyMachine& actual = *node.replica().machine().typed();
     std::string expected;
     std::string saved;
-    there.save(expected);
-    here.save(saved);
+    reference.save(expected);
+    actual.save(saved);
     if (expected == saved) continue;
     return violation_of("equal_states",
                         "replica " + std::to_string(id) +
                             " differs from a replay of its log after " +
                             entry_text(node, node.applied_index()) +
-                            difference(there, "in the replay", here, "on the replica") +
+                            difference(reference, "in the replay", actual, "on the replica") +
                             ". Does apply() depend on an address, a clock or a random number?");
   }
   return std::nullopt;

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/base/step_view.hpp"
-#include "sim/check/clients/plain_run.hpp"
+#include "sim/check/clients/sessionless_run.hpp"
 #include "snowflk/any_machine.hpp"
 
 namespace snowflk::sim {
@@ -19,16 +19,16 @@ class TypedStates {
   Finding observe(const StepView& view);
 
  private:
-  struct Seen {
+  struct SavedState {
     u64 index = 0;  // 0 if the slot is unused
     NodeId node;    // first node to end a step at this index
     std::string saved;
   };
   static constexpr std::size_t kSeenMax = 256;  // number of recent indexes remembered
-  std::vector<Seen> seen_;
+  std::vector<SavedState> seen_;
 };
 
 /// Compares each node with a replay of the log.
-Finding compare_typed_states(const World& world, const PlainRun& plain);
+Finding compare_typed_states(const World& world, const SessionlessRun& plain);
 
 }  // namespace snowflk::sim

@@ -11,7 +11,7 @@ Finding disk_rules(const Host& host, const node::Effects& effects, CheckedProper
     if (Finding finding = whole_snapshot(host, checked)) return finding;
   }
   for (const bitcask::DiskOp& op : effects.disk) {
-    for (const auto check : {metadata_in_turn, id_stored_twice, patch_restores}) {
+    for (const auto check : {check_metadata_write_order, id_stored_twice, check_repair_write}) {
       if (Finding finding = check(host, op, checked)) return finding;
     }
   }

@@ -18,7 +18,7 @@ std::vector<bitcask::FoundFile> files_of_kind(const Disk& disk, FileKind kind) {
   return files;
 }
 
-std::vector<std::byte> whole_file(const Disk& disk, FileId file) {
+std::vector<std::byte> read_entire_file(const Disk& disk, FileId file) {
   for (const auto& [other, size] : files_of_kind(disk, file.kind)) {
     if (other == file) return disk.bytes_at(file, 0, size);
   }
@@ -26,7 +26,7 @@ std::vector<std::byte> whole_file(const Disk& disk, FileId file) {
 }
 
 /// Picks an offset near a change in byte value, to avoid the padding that fills most of a file.
-u64 draw_used_place(Bytes bytes, Prng& prng) {
+u64 draw_used_offset(Bytes bytes, Prng& prng) {
   const Bytes rest = bytes.subspan(prng.below(bytes.size()) >> prng.below(4));
   const auto found = std::ranges::adjacent_find(rest, std::ranges::not_equal_to{});
   const u64 edge = found == rest.end() ? 0 : static_cast<u64>(&*found - bytes.data());
@@ -43,41 +43,43 @@ FileId draw_file(const Disk& disk, Prng& prng) {
   }
 }
 
-std::optional<FileId> twin_of(const Disk& disk, FileId file) {
-  FileId twin = file;
-  if (file.kind == FileKind::meta || file.kind == FileKind::ids) twin.number = 1 - file.number;
-  if (file.kind == FileKind::hint) twin.kind = FileKind::hint_copy;
-  if (file.kind == FileKind::hint_copy) twin.kind = FileKind::hint;
-  if (twin == file || whole_file(disk, twin) != whole_file(disk, file)) return std::nullopt;
-  return twin;
+std::optional<FileId> redundant_copy_of(const Disk& disk, FileId file) {
+  FileId copy = file;
+  if (file.kind == FileKind::meta || file.kind == FileKind::ids) copy.number = 1 - file.number;
+  if (file.kind == FileKind::hint) copy.kind = FileKind::hint_copy;
+  if (file.kind == FileKind::hint_copy) copy.kind = FileKind::hint;
+  if (copy == file || read_entire_file(disk, copy) != read_entire_file(disk, file)) {
+    return std::nullopt;
+  }
+  return copy;
 }
 
 std::string damage_file(FileId file, Prng& prng, Disk& disk) {
   const std::string name = bitcask::file_name(file);
-  std::vector<std::byte> bytes = whole_file(disk, file);
-  const u64 die = prng.below(6);
-  if (die == 0 || bytes.empty()) {
+  std::vector<std::byte> bytes = read_entire_file(disk, file);
+  const u64 damage_choice = prng.below(6);
+  if (damage_choice == 0 || bytes.empty()) {
     disk.lose_file(file);
     return name + " is lost";
   }
-  const u64 place = draw_used_place(bytes, prng);
+  const u64 offset = draw_used_offset(bytes, prng);
   const auto others = files_of_kind(disk, file.kind);
   const FileId other = others[prng.below(others.size())].file;
   std::string how;
-  if (die == 1) {
-    bytes.resize(prng.chance({1, 2}) ? place : place / kPageBytes * kPageBytes);
+  if (damage_choice == 1) {
+    bytes.resize(prng.chance({1, 2}) ? offset : offset / kPageBytes * kPageBytes);
     how = fmt::format("is truncated to {} bytes", bytes.size());
-  } else if (die == 2 && other != file) {
-    bytes = whole_file(disk, other);
+  } else if (damage_choice == 2 && other != file) {
+    bytes = read_entire_file(disk, other);
     how = "gets the bytes of " + bitcask::file_name(other);
-  } else if (die == 3 && file.kind != FileKind::segment) {
+  } else if (damage_choice == 3 && file.kind != FileKind::segment) {
     // Excludes segments: a zeroed log tail looks as if it was never written
     // (docs/build-on/FORMAT.md).
-    std::ranges::fill(MutableBytes{bytes}.subspan(place), std::byte{0});
-    how = fmt::format("is zeroed from byte {} on", place);
+    std::ranges::fill(MutableBytes{bytes}.subspan(offset), std::byte{0});
+    how = fmt::format("is zeroed from byte {} on", offset);
   } else {
-    bytes[place] ^= std::byte{1} << prng.below(8);
-    how = fmt::format("has a wrong bit in byte {}", place);
+    bytes[offset] ^= std::byte{1} << prng.below(8);
+    how = fmt::format("has a wrong bit in byte {}", offset);
   }
   disk.lose_file(file);
   disk.put(file, bytes);

@@ -12,7 +12,7 @@ namespace snowflk::sim {
 bitcask::FileId draw_file(const Disk& disk, Prng& prng);
 
 /// Returns the node's redundant copy of `file`, if it exists and is identical.
-std::optional<bitcask::FileId> twin_of(const Disk& disk, bitcask::FileId file);
+std::optional<bitcask::FileId> redundant_copy_of(const Disk& disk, bitcask::FileId file);
 
 /// Corrupts `file` in a random way and returns a description, such as "meta.0 is lost".
 /// REQUIRES: the disk has just lost power.

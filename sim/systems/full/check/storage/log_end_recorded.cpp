@@ -12,7 +12,7 @@ namespace {
 
 constexpr Duration kLogEndLagMax = seconds(1);
 
-std::optional<SkipReason> reason_to_lack_record(const Disk& disk) {
+std::optional<SkipReason> log_end_skip_reason(const Disk& disk) {
   const DiskCounters& counters = disk.counters();
   if (counters.lies != 0) return SkipReason::beyond_bounds;
   if (std::ranges::count(disk.damages(), bitcask::kLogEndFile, &DiskDamage::file) != 0) {
@@ -48,7 +48,9 @@ Finding LogEndRecorded::observe(const Host& host, const StepView& view) {
   const node::Node& node = full_node(host);
   Progress& progress = nodes_[host.id];
   if (view.booted) progress = {};
-  if (view.told_to_stop) progress.stop_deadline = view.clock + node::longest_stop(node.options());
+  if (view.told_to_stop) {
+    progress.stop_deadline = view.clock + node::shutdown_timeout(node.options());
+  }
   const bool shuts_down = !view.halt.empty() && view.halt.front().kind == node::HaltKind::stopped &&
                           view.clock < progress.stop_deadline && node.refusing_reason().empty();
   if (node.phase() != node::Phase::running && !shuts_down) {
@@ -70,7 +72,7 @@ Finding LogEndRecorded::observe(const Host& host, const StepView& view) {
     view.note_checked("log_end_recorded");
     return std::nullopt;
   }
-  if (const auto why = reason_to_lack_record(host.disk)) {
+  if (const auto why = log_end_skip_reason(host.disk)) {
     return view.skip("log_end_recorded", *why);
   }
   return violation_of(

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "core/node/membership/member_directories.hpp"
-#include "sim/check/raft/promises_kept.hpp"
+#include "sim/check/raft/persistent_state.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 
 namespace snowflk::sim {
@@ -13,7 +13,7 @@ namespace {
 bool is_intact(const Disk& disk) { return disk.counters().lies == 0 && disk.damages().empty(); }
 
 auto meta_in(const Disk& disk, bitcask::FileId file, u64 slot, u16 format) {
-  std::array<std::byte, bitcask::kUnitBytes> bytes{};
+  std::array<std::byte, bitcask::kDiskSectorBytes> bytes{};
   disk.peek(file, slot * bitcask::kMetaSlotBytes, bytes);
   return bitcask::decode_meta(bytes, slot, format);
 }
@@ -42,7 +42,8 @@ Finding vote_is_durable(const Host& host, const StepView& view) {
   return std::nullopt;
 }
 
-Finding metadata_in_turn(const Host& host, const bitcask::DiskOp& op, CheckedProperties& checked) {
+Finding check_metadata_write_order(const Host& host, const bitcask::DiskOp& op,
+                                   CheckedProperties& checked) {
   const auto* write = std::get_if<bitcask::Write>(&op.action);
   if (write == nullptr || write->file.kind != bitcask::FileKind::meta) return std::nullopt;
   const Disk& disk = host.disk;
@@ -66,9 +67,11 @@ Finding id_stored_twice(const Host& host, const bitcask::DiskOp& op, CheckedProp
   const Disk& disk = host.disk;
   const bitcask::FileId first{bitcask::FileKind::ids, 0};
   const bitcask::FileId second{bitcask::FileKind::ids, 1};
-  if (host.node->raft() == nullptr || !node::knows_ids(host.node->options())) return std::nullopt;
+  if (host.node->raft() == nullptr || !node::supports_directory_ids(host.node->options())) {
+    return std::nullopt;
+  }
   if (!is_intact(disk)) return checked.skip("id_stored_twice", SkipReason::damaged_disk);
-  if (host.node->options().first_version < kOldestMinor) checked.note("id_stored_twice");
+  if (host.node->options().first_version < kOldestProtocolVersion) checked.note("id_stored_twice");
   if (disk.has(first) == disk.has(second)) return std::nullopt;
   const auto ids = bitcask::decode_ids(
       disk.bytes_at(disk.has(first) ? first : second, 0, bitcask::kIdsFileBytes));
@@ -87,7 +90,7 @@ bool is_too_new_for(const Host& host, u16 version) {
     for (u64 slot = 0; slot < 2; ++slot) {
       const auto meta =
           meta_in(host.disk, {bitcask::FileKind::meta, file}, slot, node::meta_format_of(version));
-      if (!meta && meta.error() == bitcask::HeaderFault::newer) return true;
+      if (!meta && meta.error() == bitcask::HeaderError::newer) return true;
     }
   }
   return false;

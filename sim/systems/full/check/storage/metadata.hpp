@@ -9,7 +9,8 @@ namespace snowflk::sim {
 
 /// Checks that a metadata generation is written only after the previous one is durable. Otherwise
 /// recovery might be unable to tell which is newest. `op` is the operation being issued.
-Finding metadata_in_turn(const Host& host, const bitcask::DiskOp& op, CheckedProperties& checked);
+Finding check_metadata_write_order(const Host& host, const bitcask::DiskOp& op,
+                                   CheckedProperties& checked);
 
 /// Checks that a vote is durable before it is sent.
 Finding vote_is_durable(const Host& host, const StepView& view);

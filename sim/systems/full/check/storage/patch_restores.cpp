@@ -5,23 +5,24 @@
 
 namespace snowflk::sim {
 
-Finding patch_restores(const Host& host, const bitcask::DiskOp& op, CheckedProperties& checked) {
+Finding check_repair_write(const Host& host, const bitcask::DiskOp& op,
+                           CheckedProperties& checked) {
   if (full_node(host).store().survey() == nullptr || op.lane != bitcask::Lane::log) {
     return std::nullopt;
   }
   const auto* write = std::get_if<bitcask::Write>(&op.action);
   if (write == nullptr || write->file.kind == bitcask::FileKind::meta) return std::nullopt;
   checked.note("patch_restores");
-  std::vector<std::byte> held(write->bytes.size());
-  host.disk.peek(write->file, write->offset, held);
+  std::vector<std::byte> on_disk(write->bytes.size());
+  host.disk.peek(write->file, write->offset, on_disk);
   const std::vector<DiskDamage> damages = host.disk.damages();
-  for (u64 at = 0; at < held.size(); ++at) {
-    if (held[at] == write->bytes[at] || held[at] == std::byte{0}) {
+  for (u64 at = 0; at < on_disk.size(); ++at) {
+    if (on_disk[at] == write->bytes[at] || on_disk[at] == std::byte{0}) {
       continue;  // A torn write leaves zeros.
     }
     const u64 offset = write->offset + at;
     const auto covers = [&](const DiskDamage& damage) {
-      const bool changed = damage.kind == DamageKind::turned_bit ||
+      const bool changed = damage.kind == DamageKind::flipped_bit ||
                            damage.kind == DamageKind::garbage || damage.kind == DamageKind::range;
       return changed && damage.file == write->file && damage.offset <= offset &&
              offset < damage.offset + damage.bytes;

@@ -8,6 +8,6 @@
 namespace snowflk::sim {
 
 /// `op` is the disk operation being issued.
-Finding patch_restores(const Host& host, const bitcask::DiskOp& op, CheckedProperties& checked);
+Finding check_repair_write(const Host& host, const bitcask::DiskOp& op, CheckedProperties& checked);
 
 }  // namespace snowflk::sim

@@ -18,10 +18,10 @@ using bitcask::FileKind;
 
 /// Returns true if the recovery rule reports missing data, which may have been in any segment
 /// before the reported one.
-bool misses_something(std::string_view rule) {
+bool reports_missing_data(std::string_view rule) {
   namespace rules = bitcask::rules;
-  constexpr std::array kRules{rules::kSequence, rules::kChain, rules::kKeptMissing, rules::kGap,
-                              rules::kCommitFloor};
+  constexpr std::array kRules{rules::kSequence, rules::kChain, rules::kRetainedBatchMissing,
+                              rules::kGap, rules::kCommittedEntryMissing};
   return std::ranges::find(kRules, rule) != kRules.end();
 }
 
@@ -49,19 +49,19 @@ bool makes_meta_look_old(bitcask::FileId lost, const Disk& disk) {
 }
 
 /// Returns true if two one-time stale faults overlap the reported range, so a retry may fail too.
-bool was_stale_twice(const bitcask::Rot& rot, const Disk& disk) {
-  const auto is_there = [&](const DiskDamage& damage) {
+bool was_stale_twice(const bitcask::Corruption& rot, const Disk& disk) {
+  const auto overlaps = [&](const DiskDamage& damage) {
     return damage.kind == DamageKind::stale_once && damage.file == rot.file &&
            damage.offset + damage.bytes > rot.offset &&
            (rot.bytes == 0 || damage.offset < rot.offset + rot.bytes);
   };
-  return std::ranges::count_if(disk.damages(), is_there) >= 2;
+  return std::ranges::count_if(disk.damages(), overlaps) >= 2;
 }
 
 /// Returns true if `damage` can explain the reported corruption, or a metadata failure if that
 /// report is null. Compares files rather than offsets, because a lost or misplaced batch header
 /// changes how the rest of its segment is parsed.
-bool explains(const DiskDamage& damage, const bitcask::Rot* rot, const Disk& disk) {
+bool explains(const DiskDamage& damage, const bitcask::Corruption* rot, const Disk& disk) {
   if (damage.kind == DamageKind::wiped) return true;
   if (damage.kind == DamageKind::rolled_back) return rot == nullptr;
   if (rot == nullptr) {
@@ -69,36 +69,38 @@ bool explains(const DiskDamage& damage, const bitcask::Rot* rot, const Disk& dis
            (damage.kind == DamageKind::lost_file && makes_meta_look_old(damage.file, disk));
   }
   // A single stale read is no justification for a running node, which must retry the read.
-  const bool served = rot->rule == bitcask::rules::kReadBack;
-  if (served && damage.kind == DamageKind::stale_once && !was_stale_twice(*rot, disk)) return false;
+  const bool found_on_read = rot->rule == bitcask::rules::kReadBack;
+  if (found_on_read && damage.kind == DamageKind::stale_once && !was_stale_twice(*rot, disk)) {
+    return false;
+  }
   if (damage.file == rot->file) return true;
   if (damage.kind == DamageKind::lost_file && damage.file == bitcask::kDroppedManifest) {
     return rot->rule == bitcask::rules::kManifest && !disk.has(rot->file);  // It was renamed.
   }
-  if (rot->rule == bitcask::rules::kWitnessedLost &&
+  if (rot->rule == bitcask::rules::kDurableBatchLost &&
       is_next_segment(damage.file, rot->file, disk)) {
     return true;  // The loss is reported at the end of the preceding segment.
   }
-  return misses_something(rot->rule) && damage.file.kind == FileKind::segment &&
+  return reports_missing_data(rot->rule) && damage.file.kind == FileKind::segment &&
          damage.file.number < rot->file.number;
 }
 
 /// Since protocol version 5, a sole voter must keep serving its other keys when a value outside the
 /// log is corrupt. Returns true if it refuses instead.
-bool stops_for_a_value(const node::Node& node) {
+bool refuses_over_single_value(const node::Node& node) {
   if (!node.members().is_only_voter(node.options().self) || node.options().version < 5) {
     return false;
   }
-  const bitcask::Survey* survey = node.store().survey();
+  const bitcask::DamageScan* survey = node.store().survey();
   return survey != nullptr && survey->log_is_intact && !survey->rot_is_in_log &&
          node.store().rot()->bytes != 0;
 }
 
 /// The pre-repair scan deletes merged files that no snapshot lists yet, which can erase the
 /// corruption that the node reported. Returns that scan's result if so, otherwise null.
-const bitcask::Survey* survey_after_removal(const Host& host) {
+const bitcask::DamageScan* survey_after_removal(const Host& host) {
   const bitcask::Store& store = full_node(host).store();
-  const bitcask::Rot* rot = store.rot();
+  const bitcask::Corruption* rot = store.rot();
   const bool is_removed = rot != nullptr && rot->rule == bitcask::rules::kReadBack &&
                           rot->file.kind == FileKind::merged && !host.disk.has(rot->file);
   return is_removed ? store.survey() : nullptr;
@@ -109,11 +111,12 @@ const bitcask::Survey* survey_after_removal(const Host& host) {
 bool refuses(const World& world, NodeId node) {
   const Host& host = world.host(node);
   // The cluster has a different data directory on record for this node.
-  const bool stranger = host.may_be_stranger() && host.node->phase() == node::Phase::waiting;
-  const bool is_over =
+  const bool has_unknown_directory =
+      host.may_have_other_directory() && host.node->phase() == node::Phase::waiting;
+  const bool is_repaired =
       host.mended || full_node(host).store().installed();  // The damaged files may be gone.
-  const bool found_rot = host.node->phase() == node::Phase::refusing && !is_over;
-  return host.given_up || stranger || found_rot;
+  const bool found_corruption = host.node->phase() == node::Phase::refusing && !is_repaired;
+  return host.given_up || has_unknown_directory || found_corruption;
 }
 
 std::string refusal_reason(const World& world, NodeId node) {
@@ -124,36 +127,36 @@ std::string refusal_reason(const World& world, NodeId node) {
 
 std::vector<DiskDamage> explaining_damage(const World& world, NodeId node) {
   const Host& host = world.host(node);
-  const bitcask::Rot* rot = full_node(host).store().rot();
+  const bitcask::Corruption* rot = full_node(host).store().rot();
   if (rot != nullptr && rot->rule == bitcask::rules::kDropped) {
     return {DiskDamage{.kind = DamageKind::dropped, .file = rot->file}};
   }
-  if (stops_for_a_value(full_node(host))) return {};
+  if (refuses_over_single_value(full_node(host))) return {};
   std::vector<DiskDamage> damages = host.disk.damages();
-  const bitcask::Survey* survey = survey_after_removal(host);
+  const bitcask::DamageScan* survey = survey_after_removal(host);
   std::erase_if(damages, [&](const DiskDamage& damage) {
     if (survey != nullptr && !survey->log_is_intact && damage.file.kind == FileKind::segment) {
       return false;
     }
-    const bool took_id = host.lost_id && rot == nullptr && damage.file.kind == FileKind::ids;
-    return !took_id && !explains(damage, rot, host.disk);
+    const bool caused_id_loss = host.lost_id && rot == nullptr && damage.file.kind == FileKind::ids;
+    return !caused_id_loss && !explains(damage, rot, host.disk);
   });
   return damages;
 }
 
-bool is_outvoted(const World& world, NodeId node) {
-  const bitcask::Rot* rot = full_node(world, node).store().rot();
+bool diverges_from_majority(const World& world, NodeId node) {
+  const bitcask::Corruption* rot = full_node(world, node).store().rot();
   return rot != nullptr && rot->rule == bitcask::rules::kStateDiffers;
 }
 
 Finding unexplained_refusal(const World& world, bool states_may_differ) {
   for (u32 id = 1; id <= world.size(); ++id) {
     if (!refuses(world, NodeId{id}) || !explaining_damage(world, NodeId{id}).empty()) continue;
-    const bitcask::Rot* rot = full_node(world, NodeId{id}).store().rot();
+    const bitcask::Corruption* rot = full_node(world, NodeId{id}).store().rot();
     // With an intact log the node restarts soon; if not, the convergence check fails.
-    const bitcask::Survey* survey = survey_after_removal(world.host(NodeId{id}));
+    const bitcask::DamageScan* survey = survey_after_removal(world.host(NodeId{id}));
     if (survey != nullptr && survey->log_is_intact) continue;
-    if (is_outvoted(world, NodeId{id}) && states_may_differ) continue;
+    if (diverges_from_majority(world, NodeId{id}) && states_may_differ) continue;
     return violation_of(
         "refusal_without_rot",
         fmt::format("node {} reported corruption at a place where the simulator injected none: "

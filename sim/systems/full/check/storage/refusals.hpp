@@ -18,7 +18,7 @@ bool refuses(const World& world, NodeId node);
 /// The reason that the node reported. REQUIRES: refuses(world, node).
 std::string refusal_reason(const World& world, NodeId node);
 /// Returns true if the node refuses because its state differs from the majority's.
-bool is_outvoted(const World& world, NodeId node);
+bool diverges_from_majority(const World& world, NodeId node);
 
 /// The injected damage that could have caused the node's refusal. Empty if the refusal is
 /// unjustified. REQUIRES: refuses(world, node).

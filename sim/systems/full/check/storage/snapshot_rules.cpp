@@ -7,7 +7,7 @@
 #include <utility>
 #include "core/node/node.hpp"
 #include "core/node/snapshot/snapshot_sender.hpp"
-#include "sim/base/frames_seen.hpp"
+#include "sim/base/frame_inspection.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -24,8 +24,8 @@ Violation broken_rule(const StepView& view, ViolatedProperty property, std::stri
 
 template <class T>
 std::optional<T> message_if(Bytes frame) {
-  const bool is_it = peek_kind(frame) == static_cast<wire::FrameKind>(T::kFrameKind);
-  return is_it ? message_in<T>(frame) : std::nullopt;
+  const bool kind_matches = peek_kind(frame) == static_cast<wire::FrameKind>(T::kFrameKind);
+  return kind_matches ? message_in<T>(frame) : std::nullopt;
 }
 
 Finding check_snapshot_reply(const StepView& view, Bytes frame) {
@@ -58,7 +58,7 @@ Finding hint_copy_is_used(const StepView& view, const Disk& disk) {
   for (const bitcask::DiskRead& read : view.reads) {
     if (read.file.kind == bitcask::FileKind::hint_copy) view.note_checked("hint_copy_is_used");
   }
-  const bitcask::Rot* rot = view.state->store().rot();
+  const bitcask::Corruption* rot = view.state->store().rot();
   if (rot == nullptr || rot->file.kind != bitcask::FileKind::hint) return std::nullopt;
   const bool begins = has_event<node::Refusing>(view.events);
   const bitcask::FileId copy{bitcask::FileKind::hint_copy, rot->file.number};
@@ -84,21 +84,23 @@ Finding SnapshotRules::observe(const StepView& view) {
     if (Finding finding = check_snapshot_reply(view, send.frame)) return finding;
   }
   if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
-  SinceStart& since = nodes_[view.node.value - 1];
-  if (Finding found = view.events.empty() ? std::nullopt : after_events(view, since)) return found;
-  Finding finding = keeps_log_for_followers(view, since);
-  if (!node.raft()->leader().nobody() || node.is_full() || node.was_told_to_merge()) {
-    since.may_drop = true;
+  RetentionState& retention = nodes_[view.node.value - 1];
+  if (Finding found = view.events.empty() ? std::nullopt : after_events(view, retention)) {
+    return found;
+  }
+  Finding finding = keeps_log_for_followers(view, retention);
+  if (!node.raft()->leader().nobody() || node.is_full() || node.manual_compaction_pending()) {
+    retention.may_drop = true;
   }
   return finding;
 }
 
-Finding SnapshotRules::after_events(const StepView& view, SinceStart& since) {
+Finding SnapshotRules::after_events(const StepView& view, RetentionState& retention) {
   const bitcask::Store& store = view.state->store();
   const node::Options& options = view.state->options();
   bool taken = false;
   for_each_event(
-      view, [&](const node::Started&) { since = {.floor = store.floor()}; },
+      view, [&](const node::Started&) { retention = {.floor = store.floor()}; },
       [&](const node::SnapshotTaken&) { taken = true; });
   if (!taken) return std::nullopt;
   view.note_checked("log_as_listed");
@@ -109,39 +111,41 @@ Finding SnapshotRules::after_events(const StepView& view, SinceStart& since) {
                        "counts more segments in its log than its manifest lists");
   }
   const bool must_keep =
-      options.repairs && view.state->members().ids().size() > 1 && !since.may_drop;
+      options.repairs && view.state->members().ids().size() > 1 && !retention.may_drop;
   if (must_keep) view.note_checked("log_kept_for_repairs");
-  if (must_keep && store.floor() > since.floor && store.sealed_segments() < kSealedForRepairs) {
+  if (must_keep && store.floor() > retention.floor && store.sealed_segments() < kSealedForRepairs) {
     return broken_rule(view, "log_kept_for_repairs", "has dropped entries before it knew a leader");
   }
   return std::nullopt;
 }
 
-Finding SnapshotRules::keeps_log_for_followers(const StepView& view, SinceStart& since) {
+Finding SnapshotRules::keeps_log_for_followers(const StepView& view, RetentionState& retention) {
   const node::Node& node = *view.state;
   const std::size_t sealed = node.store().sealed_segments();
-  const bool sends_part = std::ranges::any_of(view.sends, [](const node::Send& send) {
+  const bool sends_chunk = std::ranges::any_of(view.sends, [](const node::Send& send) {
     return message_if<wire::InstallSnapshot>(send.frame).has_value() ||
            message_if<wire::InstallState>(send.frame).has_value();
   });
-  if (sends_part || sealed < since.sealed_for_install) since.sealed_for_install = sealed;
+  if (sends_chunk || sealed < retention.sealed_for_install) retention.sealed_for_install = sealed;
   if (node.snapshot_sender().active()) {
     const u64 filled = node.snapshot_sender().bytes() / node.store().segment_bytes();
-    since.sealed_for_install = std::min<std::size_t>(since.sealed_for_install, filled);
+    retention.sealed_for_install = std::min<std::size_t>(retention.sealed_for_install, filled);
   }
-  if (message_if<wire::NoRoom>(view.heard)) since.no_room_at[view.heard_from] = view.clock;
+  if (message_if<wire::NoDiskSpace>(view.heard)) {
+    retention.disk_full_at[view.received_from] = view.clock;
+  }
   const LogIndex floor = node.store().manifest().start.last_index;
-  const LogIndex before = std::exchange(since.next_floor, floor);
+  const LogIndex before = std::exchange(retention.next_floor, floor);
   // The step itself may have sealed a segment.
-  const bool is_long = sealed >= kSealedForFollower + since.sealed_for_install;
+  const bool is_long = sealed >= kSealedForFollower + retention.sealed_for_install;
   if (floor == before || is_long || view.role != raft::Role::leader) return std::nullopt;
   if (node.options().compacts_on_request) return std::nullopt;
-  if (node.is_short_of_room()) return view.skip("log_kept_for_followers", SkipReason::little_room);
+  if (node.is_low_on_space()) return view.skip("log_kept_for_followers", SkipReason::little_room);
   view.note_checked("log_kept_for_followers");
   for (const NodeId voter : node.members().ids()) {
-    const auto said = since.no_room_at.find(voter);
-    if (said != since.no_room_at.end() &&
-        view.clock - said->second < node.options().election_timeout_max) {
+    const auto reported = retention.disk_full_at.find(voter);
+    if (reported != retention.disk_full_at.end() &&
+        view.clock - reported->second < node.options().election_timeout_max) {
       continue;
     }
     const raft::Progress& progress = node.raft()->progress(voter);

@@ -16,18 +16,18 @@ class SnapshotRules {
   Finding observe(const StepView& view);
 
  private:
-  struct SinceStart {
+  struct RetentionState {
     LogIndex floor;
     bool may_drop = false;  // has seen a leader, a merge request or a full disk
     LogIndex next_floor{};  // log floor in the manifest being written
     // fewest sealed segments since the last snapshot chunk was sent
     std::size_t sealed_for_install = 0;
-    std::map<NodeId, Instant> no_room_at{};  // when each follower last reported a full disk
+    std::map<NodeId, Instant> disk_full_at{};  // when each follower last reported a full disk
   };
-  static Finding after_events(const StepView& view, SinceStart& since);
-  static Finding keeps_log_for_followers(const StepView& view, SinceStart& since);
+  static Finding after_events(const StepView& view, RetentionState& retention);
+  static Finding keeps_log_for_followers(const StepView& view, RetentionState& retention);
 
-  std::vector<SinceStart> nodes_;
+  std::vector<RetentionState> nodes_;
 };
 
 /// Checks that a node reports a corrupt hint file only if the backup copy is unusable too.

@@ -24,11 +24,12 @@ bool lists_data(const bitcask::Manifest& manifest, bitcask::FileId file) {
 /// written again once the node has learned its size.
 bool is_large(u64 slot) {
   const auto place = bitcask::RecordLocation::unpack(slot);
-  return place != bitcask::kDamageMark && place.length > bitcask::RecordLocation::kUnsizedLength;
+  return place != bitcask::kCorruptValueLocation &&
+         place.length > bitcask::RecordLocation::kUnsizedLength;
 }
 
 /// Describes what is wrong with the snapshot, or returns an empty string.
-std::string flaw_of(const bitcask::Manifest& manifest, const Disk& disk) {
+std::string snapshot_defect(const bitcask::Manifest& manifest, const Disk& disk) {
   bitcask::Keydir keys;
   std::optional<bitcask::FileId> repeated_in;
   for (const bitcask::ManifestFile& hint : manifest.hints) {
@@ -41,8 +42,8 @@ std::string flaw_of(const bitcask::Manifest& manifest, const Disk& disk) {
       // The first hint file may repeat a row if a keydir table was split while it was written.
       if (before == place && is_large(place) && hint != manifest.hints.front()) repeated_in = file;
     };
-    const bool is_whole = decoder.feed(bytes, take, [](Bytes) {}) && decoder.at_end();
-    if (!is_whole || disk.is_unsynced(file, 0)) {
+    const bool is_complete = decoder.feed(bytes, take, [](Bytes) {}) && decoder.at_end();
+    if (!is_complete || disk.is_unsynced(file, 0)) {
       return file_name(file) + " is incomplete or not durable";
     }
   }
@@ -50,19 +51,19 @@ std::string flaw_of(const bitcask::Manifest& manifest, const Disk& disk) {
     return fmt::format("its hints have {} of {} keys", keys.size(), manifest.key_count.keys);
   }
   if (repeated_in) return file_name(*repeated_in) + " repeats a row, so an install sends it twice";
-  std::string flaw;
+  std::string defect;
   keys.for_each([&](Bytes, u64 slot) {
     const auto place = bitcask::RecordLocation::unpack(slot);
     const bitcask::FileId file = bitcask::data_file(place.segment);
-    if (place == bitcask::kDamageMark) return;
+    if (place == bitcask::kCorruptValueLocation) return;
     if (!lists_data(manifest, file)) {
-      flaw = "a key points into " + file_name(file) + ", which it does not list";
+      defect = "a key points into " + file_name(file) + ", which it does not list";
     }
     if (disk.is_unsynced(file, place.offset)) {
-      flaw = "a value in " + file_name(file) + " is not durable";
+      defect = "a value in " + file_name(file) + " is not durable";
     }
   });
-  return flaw;
+  return defect;
 }
 
 }  // namespace
@@ -72,12 +73,12 @@ Finding whole_snapshot(const Host& host, CheckedProperties& checked) {
     return checked.skip("whole_snapshot", SkipReason::damaged_disk);
   }
   checked.note("whole_snapshot");
-  const bitcask::Manifest& manifest = full_node(host).store().counted();
-  const std::string flaw = flaw_of(manifest, host.disk);
-  if (flaw.empty()) return std::nullopt;
+  const bitcask::Manifest& manifest = full_node(host).store().durable_manifest();
+  const std::string defect = snapshot_defect(manifest, host.disk);
+  if (defect.empty()) return std::nullopt;
   return violation_of("whole_snapshot",
                       fmt::format("node {} has taken a snapshot up to entry {}, but {}",
-                                  host.id.value, manifest.snapshot.value, flaw));
+                                  host.id.value, manifest.snapshot.value, defect));
 }
 
 }  // namespace snowflk::sim

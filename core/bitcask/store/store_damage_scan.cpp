@@ -1,0 +1,147 @@
+// Store: rescanning a corrupt directory, and replacing its contents with a peer's snapshot.
+#include <algorithm>
+#include <utility>
+
+#include "core/bitcask/store/store.hpp"
+
+namespace snowflk::bitcask {
+namespace {
+
+/// Whether batch `sequence` is provably the first of its segment.
+bool begins_segment(const Recovery& recovery, std::size_t segment, u64 sequence) {
+  const Incarnation incarnation = recovery.scans()[segment].header.incarnation;
+  const LogStart& start = recovery.manifest().start;
+  if (sequence == 1 + (incarnation == start.incarnation ? start.sequence : 0)) return true;
+  const auto precedes = [&](const SegmentRegion& region) {
+    return region.has_header() && region.header.sequence + 1 == sequence;
+  };
+  return std::ranges::any_of(std::span{recovery.scans()}.first(segment), [&](const auto& scan) {
+    return scan.header.incarnation == incarnation && std::ranges::any_of(scan.regions, precedes);
+  });
+}
+
+/// Whether the batch is provably at its original offset. A header records its segment but not its
+/// offset, so only an unbroken run of batches from the start of the segment rules out a misdirected
+/// read. Repairing at the wrong offset would overwrite another batch.
+bool is_at_original_offset(const Recovery& recovery, const ClassifiedRegion& classified) {
+  const auto row =
+      std::span{recovery.scans()[classified.segment].regions}.first(classified.region + 1);
+  const auto breaks = [](const SegmentRegion& first, const SegmentRegion& second) {
+    return !first.has_header() || !second.has_header() ||
+           first.header.sequence + 1 != second.header.sequence;
+  };
+  if (std::ranges::adjacent_find(row, breaks) != row.end()) return false;
+  return begins_segment(recovery, classified.segment, row.front().header.sequence);
+}
+
+std::vector<BatchExtent> extents_of(const Recovery& recovery) {
+  std::vector<BatchExtent> batches;
+  for (const ClassifiedRegion& classified : recovery.analysis().regions) {
+    const SegmentScan& scan = recovery.scans()[classified.segment];
+    const SegmentRegion& region = scan.regions[classified.region];
+    const bool damaged = classified.classification.verdict == Verdict::rotten;
+    if (!region.has_header() || (!damaged && region.header.count == 0)) continue;
+    batches.push_back({.segment = scan.header.segment,
+                       .offset = region.offset,
+                       .bytes = region.bytes,
+                       .seed = segment_seed(scan.header),
+                       .sequence = region.header.sequence,
+                       .first = {region.header.first_index},
+                       .count = region.header.count,
+                       .damaged = damaged && is_at_original_offset(recovery, classified)});
+  }
+  return batches;
+}
+
+/// Builds a manifest of all data files present, for install() to remove. The real one may be lost.
+Manifest manifest_of_all_files(const Recovery& recovery, const std::vector<NodeId>& members) {
+  const Meta& meta = recovery.meta();
+  Manifest all{
+      .generation = meta.manifest, .identity = meta.identity, .members = members, .segments = {}};
+  for (const auto& [file, size] : recovery.files()) {
+    if (file.number == 0 || file.number >= kMergedBit) continue;
+    if (file.kind == FileKind::segment) {
+      all.segments.push_back({.segment = file.number, .incarnation = meta.incarnation});
+      all.segments.back().bytes = size;
+    }
+    if (file.kind == FileKind::merged) all.merged.push_back({file.number, size});
+    if (file.kind == FileKind::hint) all.hints.push_back({file.number, size});
+  }
+  return all;
+}
+
+}  // namespace
+
+void Store::refuse_dropped() {
+  state_ = StoreState::refusing;
+  survey_.reset();
+  rot_ = dropped_data();
+  reason_ = corruption_message(*rot_);
+}
+
+BatchId Store::synced() const {
+  if (writer_.durable_batch() == 0) return options_.synced;
+  return {.incarnation = writer_.segment().incarnation, .sequence = writer_.durable_batch()};
+}
+
+void Store::begin_damage_scan(std::span<const FoundFile> files, Output out) {
+  SNOWFLK_ASSERT(state_ == StoreState::refusing);
+  options_.first_number = std::max(options_.first_number, next_number());
+  options_.bootstrap = false;
+  options_.synced = synced();
+  Store fresh{options_};
+  fresh.state_ = StoreState::refusing;
+  fresh.reason_ = std::move(reason_);
+  fresh.rot_ = std::move(rot_);
+  fresh.surveying_ = true;
+  *this = std::move(fresh);
+  open(files, out);
+}
+
+void Store::end_damage_scan() {
+  const Manifest& listed = recovery_.manifest();
+  const FileId rotten = rot_->file;
+  const bool scanned = std::ranges::any_of(recovery_.scans(), [&](const SegmentScan& scan) {
+    return FileId{FileKind::segment, scan.header.segment} == rotten;
+  });
+  // The snapshot does not need an unlisted merged file, because the merge's inputs still exist.
+  const bool is_unlisted_merge_output =
+      rotten.kind == FileKind::merged &&
+      std::ranges::count(listed.merged, rotten.number, &ManifestFile::number) == 0;
+  survey_ = DamageScan{
+      .meta = recovery_.meta(),
+      .missing_meta = recovery_.missing_meta(),
+      .hiding_meta = recovery_.hiding_meta(),
+      .log_is_intact = recovery_.step() == RecoveryStep::done,
+      .rot_is_in_log = scanned || is_unlisted_merge_output || rot_->rule != rules::kReadBack,
+      .batches = extents_of(recovery_)};
+  const u64 last_hint = listed.hints.empty() ? 0 : listed.hints.back().number;
+  rotation_.start(manifest_of_all_files(recovery_, options_.members),
+                  std::max(recovery_.next_segment(), last_hint + 1));
+  // A metadata copy that is unreadable now may point to a later manifest after a restart.
+  const auto is_later = [&](const FoundFile& found) {
+    return found.file.kind == FileKind::manifest && found.file.number > listed.generation;
+  };
+  const bool may_be_old =
+      recovery_.faulty_meta() != 0 && std::ranges::any_of(recovery_.files(), is_later);
+  const bool is_last = listed.generation != 0 && !may_be_old;
+  // Discard the partial snapshot that an interrupted repair may have left. No manifest lists it.
+  for (const auto& [file, size] : recovery_.files()) {
+    const bool is_snapshot_file = file.kind == FileKind::merged || file.kind == FileKind::hint;
+    if (is_last && is_snapshot_file && file.number > last_hint) rotation_.discard(file);
+  }
+  recovery_ = Recovery{};
+  surveying_ = false;
+}
+
+void Store::replace(const SnapshotEdit& snapshot, Term term, Output out) {
+  SNOWFLK_ASSERT(survey_.has_value());
+  rotation_.set_missing_meta(survey_->missing_meta);
+  install(snapshot, out);
+  // Keep the term and vote, unless the snapshot has a later term.
+  meta_.start(survey_->meta, survey_->missing_meta, out);
+  meta_.erase_next_slot(survey_->hiding_meta, out);
+  if (term > survey_->meta.term) meta_.set_hard_state(term, NodeId{}, 0);
+}
+
+}  // namespace snowflk::bitcask

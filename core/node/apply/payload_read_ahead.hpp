@@ -1,0 +1,53 @@
+// Read-ahead for the payloads of committed entries that are waiting to be applied.
+//
+// Needed after a restart, and when unapplied entries no longer fit in the entry cache. With a large
+// backlog, adjacent entries are coalesced into one disk read.
+#pragma once
+
+#include <optional>
+
+#include "core/base/ring.hpp"
+#include "core/base/state.hpp"
+#include "core/bitcask/store/store.hpp"
+#include "core/node/apply/value_loader.hpp"
+
+namespace snowflk::node {
+
+class PayloadReadAhead {
+ public:
+  /// Returns the payload of `index`, valid until the next call. If it is not in memory, returns
+  /// nullopt and starts reading from `index` up to at most `last`.
+  std::optional<Bytes> payload(LogIndex index, LogIndex last, const bitcask::Store& store,
+                               bitcask::Output out);
+  /// Handles a completed disk read. Returns `not_mine` if another component issued it.
+  bitcask::ReadStatus on_read(bitcask::DiskReadId id,
+                              std::expected<Bytes, bitcask::DiskError> bytes,
+                              const bitcask::Store& store, bitcask::Output out);
+  /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
+  [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
+  /// Discards the buffered payloads up to `index`, which has been applied.
+  void applied(LogIndex index);
+
+ private:
+  void ask(LogIndex first, LogIndex last, const bitcask::Store& store, bitcask::Output out);
+  bitcask::ReadStatus take(std::size_t at, std::expected<Bytes, bitcask::DiskError> bytes,
+                           const bitcask::Store& store, bitcask::Output out);
+
+  /// Larger buffers are freed after use. Log replay fills every slot, and slots are never freed.
+  static constexpr std::size_t kKeptBytesMax = 256;
+  struct BufferedPayload {
+    LogIndex index;
+    bitcask::DiskReadId id;
+    bitcask::ReadRetries tries;
+    bool arrived = false;
+    u64 offset = 0;  // payload offset within the coalesced read
+    std::vector<std::byte> payload;
+    void release() { release_if_large(payload, kKeptBytesMax); }
+    SNOWFLK_STATE(index, id, tries, arrived, offset, payload);
+  };
+  Ring<BufferedPayload> ahead_;  // consecutive indexes
+  bitcask::RecordLocation rotten_;
+  SNOWFLK_STATE(ahead_, rotten_);
+};
+
+}  // namespace snowflk::node

@@ -1,0 +1,65 @@
+// Issues the disk reads for one command's values and verifies their checksums.
+#include "core/node/apply/value_loader.hpp"
+
+#include <set>
+
+namespace snowflk::node {
+
+std::string corrupt_value_error(const bitcask::RecordLocation& location) {
+  std::string text = "MISCONF the value of a key is damaged";
+  if (location != bitcask::kCorruptValueLocation) {
+    text += " (" + bitcask::file_name(bitcask::data_file(location.segment)) + " at offset " +
+            std::to_string(location.offset) + ")";
+  }
+  return text + ": delete or overwrite the key";
+}
+
+std::optional<bitcask::RecordLocation> ValueLoader::damaged() const {
+  for (const bitcask::RecordLocation& location : wanted_) {
+    if (is_damaged(location)) return location;
+  }
+  return std::nullopt;
+}
+
+void ValueLoader::ask(const bitcask::Store& store, bitcask::Output out) {
+  std::set<bitcask::RecordLocation> in_flight;
+  for (const auto& [id, asked] : asked_) in_flight.insert(asked.location);
+  for (const bitcask::RecordLocation& location : wanted_) {
+    if (is_damaged(location) || !in_flight.insert(location).second) continue;
+    asked_[store.read_record(location, out)] = {.location = location, .tries = {}};
+    bytes_ += location.length;
+  }
+}
+
+bitcask::ReadStatus ValueLoader::on_read(bitcask::DiskReadId id,
+                                         std::expected<Bytes, bitcask::DiskError> bytes,
+                                         const bitcask::Store& store, bitcask::Records& records,
+                                         bitcask::Output out) {
+  const auto found = asked_.extract(id);
+  if (found.empty()) return bitcask::ReadStatus::not_mine;
+  PendingValueRead* const asked = &found.mapped();
+
+  const bitcask::RecordLocation location = asked->location;
+  const auto record =
+      bytes ? store.check_record(location, *bytes) : std::unexpected{bitcask::ReadFault::too_short};
+  if (record) {
+    operands_.add(location, record->value);
+    records.remember(location, record->value);
+    return bitcask::ReadStatus::taken;
+  }
+  if (store.was_merged(location)) {
+    // A merge has moved the record. The command is retried and requests the new location.
+    return bitcask::ReadStatus::taken;
+  }
+  const bitcask::ReadVerdict verdict = asked->tries.missed(record.error());
+  if (verdict == bitcask::ReadVerdict::again) {
+    asked_[store.read_record(location, out)] = *asked;
+    return bitcask::ReadStatus::taken;
+  }
+  rotten_ = location;
+  if (verdict == bitcask::ReadVerdict::failed) return bitcask::ReadStatus::failed;
+  operands_.add_damaged(location);
+  return bitcask::ReadStatus::rot;
+}
+
+}  // namespace snowflk::node

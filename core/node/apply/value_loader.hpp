@@ -1,0 +1,71 @@
+// Fetches the values that one command needs from the log.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/base/state.hpp"
+#include "core/bitcask/store/read_retries.hpp"
+#include "core/bitcask/store/store.hpp"
+#include "core/machine/machine.hpp"
+
+namespace snowflk::node {
+
+/// Returns the error message for a command that needs the corrupt value at `location`.
+std::string corrupt_value_error(const bitcask::RecordLocation& location);
+
+/// Reusable across commands: call `clear()` between them.
+class ValueLoader {
+ public:
+  /// Returns the values loaded so far, for one attempt to execute the command.
+  machine::LoadedValues given() {
+    wanted_.clear();
+    return {operands_, wanted_};
+  }
+  /// Returns the location of a corrupt value that the last attempt requested, if any.
+  [[nodiscard]] std::optional<bitcask::RecordLocation> damaged() const;
+  /// Whether the value at `location` is known to be corrupt.
+  [[nodiscard]] bool is_damaged(const bitcask::RecordLocation& location) const {
+    return operands_.is_damaged(location);
+  }
+  [[nodiscard]] bool is_reading() const { return !asked_.empty(); }
+  /// Whether several reads are still in flight. Callers then postpone the retry, because rerunning
+  /// the command after every read would take quadratic time.
+  [[nodiscard]] bool has_multiple_reads_pending() const { return asked_.size() > 1; }
+  /// Total size of the records requested from disk.
+  [[nodiscard]] u64 bytes() const { return bytes_; }
+  /// Starts disk reads for the values that the last attempt was missing.
+  void ask(const bitcask::Store& store, bitcask::Output out);
+  /// Handles a completed disk read. Returns `not_mine` if another component issued it.
+  /// `records` may cache the value.
+  bitcask::ReadStatus on_read(bitcask::DiskReadId id,
+                              std::expected<Bytes, bitcask::DiskError> bytes,
+                              const bitcask::Store& store, bitcask::Records& records,
+                              bitcask::Output out);
+
+  /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
+  [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
+  void clear() {
+    operands_.clear();
+    asked_.clear();
+    bytes_ = 0;
+  }
+
+ private:
+  struct PendingValueRead {
+    bitcask::RecordLocation location;
+    bitcask::ReadRetries tries;
+    SNOWFLK_STATE(location, tries);
+  };
+
+  bitcask::Operands operands_;
+  std::map<bitcask::DiskReadId, PendingValueRead> asked_;
+  u64 bytes_ = 0;
+  std::vector<bitcask::RecordLocation> wanted_;
+  bitcask::RecordLocation rotten_;
+  SNOWFLK_STATE(operands_, asked_, bytes_, SNOWFLK_NOT_STATE(wanted_), rotten_);
+};
+
+}  // namespace snowflk::node

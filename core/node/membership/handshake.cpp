@@ -1,0 +1,187 @@
+// The handshake ("introduction") in which members exchange their data directory ids.
+#include "core/node/api/part_options.hpp"
+#include "core/node/membership/membership.hpp"
+
+#include <algorithm>
+
+namespace snowflk::node {
+
+Membership::Membership(const Options& options)
+    : self_(options.self),
+      founders_(options.voters),
+      members_(options.voters),
+      directories_({.cluster = options.cluster, .node = options.self}, options.voters,
+                   options.joins),
+      versions_(options.voters, options.self, options.version, options.first_version),
+      type_versions_(options) {}
+
+void Membership::open(const Options& options, const Booted& input) {
+  if (!supports_directory_ids(options)) return directories_.disable_id_checks();
+  ids_writer_.open(input.files, input.ids);
+  directories_.open(bitcask::decode_ids(input.ids), public_entropy(options, input.entropy));
+  if (options.trusts_state) directories_.set_suspect_slice(0);
+}
+
+/// The handshake is resent periodically: a peer forgets one that arrives before its `PeerUp`.
+void Membership::wait_for_cluster(const Context& context) {
+  SNOWFLK_ASSERT(context.phase == Phase::waiting);
+  introduce_at_ = context.now + context.options.election_timeout_max;
+  send_handshake_to_all(context);
+}
+
+/// Sends the known directory ids to `to`. Without a stream, they are sent when one is established.
+void Membership::send_handshake(const Context& context, NodeId to) {
+  const bool damaged = context.phase == Phase::refusing;
+  if (context.phase != Phase::running && context.phase != Phase::waiting && !damaged) return;
+  if (!supports_directory_ids(context.options) || !directories_.has_stored_id()) return;
+  if (context.phase == Phase::waiting && directories_.begun()) {
+    return;  // Raft has not started, so there is no term to report yet.
+  }
+  const Term term = context.raft ? context.term() : Term{};
+  const bool asks = directories_.announced_id_of(to) == 0;
+  if (context.options.version >= wire::Directories::kSince) {
+    wire::Directories peer_message = directories_.directories(term, introduction_);
+    peer_message.damaged = damaged;
+    peer_message.asks = asks;
+    context.send(to, peer_message);
+    if (!asks && versions_.of(to) >= wire::Directories::kSince) return;
+  }
+  // Older versions would mistake a corrupt node's term for the current term.
+  if (damaged) return;
+  if (const auto peer_message = directories_.introduction(term, introduction_)) {
+    context.send(to, *peer_message);
+  }
+}
+
+void Membership::send_handshake_to_all(const Context& context) {
+  const bool all = context.phase == Phase::waiting || context.options.introduces;
+  context.peers().for_each_connected([&](NodeId peer) {
+    if (all || directories_.waits(peer)) send_handshake(context, peer);
+  });
+}
+
+void Membership::on_peer_up(const Context& context, NodeId peer) {
+  directories_.forget(peer);
+  if (context.phase == Phase::waiting || context.options.introduces) send_handshake(context, peer);
+  type_versions_.forget(peer);
+  type_versions_.send_handshake(context, peer);
+}
+
+/// Any node may connect, so drop all state about non-members to bound memory.
+void Membership::on_peer_down(NodeId peer) {
+  type_versions_.forget(peer);
+  if (members_.has(peer) || directories_.table().find(peer) != nullptr) return;
+  directories_.forget(peer);
+  versions_.forget_non_member(peer);
+}
+
+std::optional<PeerHandshake> Membership::decode_handshake(const Context& context,
+                                                          const wire::Frame& frame) const {
+  if (const auto* peer_message = std::get_if<wire::Directories>(&frame.body)) {
+    return PeerHandshake::of(frame.from, *peer_message);
+  }
+  const auto* peer_message = std::get_if<wire::Introduction>(&frame.body);
+  const bool has_both = std::min(frame.minor, context.options.version) >= wire::Directories::kSince;
+  if (peer_message == nullptr || has_both) return std::nullopt;
+  return PeerHandshake::of(frame.from, *peer_message, founders_.ids());
+}
+
+bool Membership::on_directory_handshake(const Context& context, const PeerHandshake& peer_message,
+                                        bool asks) {
+  if (context.phase == Phase::running && supports_consistency_checks(context.options) &&
+      directories_.is_replaced(peer_message)) {
+    return false;
+  }
+  const NodeId from = peer_message.from;
+  if (context.phase == Phase::refusing) {
+    if (directories_.begun()) directories_.hear(peer_message);
+    if (asks && peer_message.begun && !peer_message.damaged) send_handshake(context, from);
+    return true;
+  }
+  const bool refused = directories_.begun() && directories_.refuses(from);
+  const bool removed = directories_.is_removed();
+  const NodeId refused_by = directories_.refused_by();
+  const bool answers = directories_.hear(peer_message) || (asks && peer_message.begun);
+  const bool newly_refused = directories_.begun() && directories_.refuses(from) && !refused;
+  if (newly_refused) context.emit(MemberRefused{.member = from});
+  if (directories_.is_removed() && !removed) context.emit(Removed{});
+  if (!directories_.refused_by().nobody() && refused_by.nobody()) {
+    context.emit(DirectoryRejected{.by = directories_.refused_by()});
+  }
+  // Resend to a member that has missed a directory replacement. It may still have been booting when
+  // the first handshake arrived.
+  const bool is_behind = newly_refused || (peer_message.begun &&
+                                           peer_message.table.as_of < directories_.stored_as_of());
+  if (answers || (is_behind && supports_consistency_checks(context.options))) {
+    send_handshake(context, from);
+  }
+  return true;
+}
+
+/// The peer's handshake may have been dropped while this node was booting. Forwarded commands do
+/// not affect any quorum, so they are accepted without one.
+bool Membership::awaits_handshake(const Context& context, const wire::Frame& frame) {
+  if (!context.options.introduces || directories_.announced_id_of(frame.from) != 0) return false;
+  if (std::min(frame.minor, context.options.version) < wire::Directories::kSince) return false;
+  if (std::holds_alternative<wire::Forward>(frame.body) ||
+      std::holds_alternative<wire::ForwardReply>(frame.body) ||
+      std::holds_alternative<wire::Introduction>(frame.body)) {
+    return false;
+  }
+  if (context.now >= ask_at_) {
+    ask_at_ = context.now + context.options.heartbeat_interval;
+    send_handshake(context, frame.from);
+  }
+  return true;
+}
+
+/// A rejection that suggests lost entries may just be a delayed message. Only the follower can
+/// tell.
+void Membership::probe_for_rollback(const Context& context, NodeId from,
+                                    const raft::AppendEntriesReply& reply) const {
+  const Term term = context.term();
+  if (reply.success || reply.term != term || !context.leads()) return;
+  if (!members_.has(from)) return;
+  if (!supports_consistency_checks(context.options) ||
+      versions_.of(from) < wire::Acknowledged::kSince) {
+    return;
+  }
+  const LogIndex match = context.raft->progress(from).match_index;
+  if (match == LogIndex{} || (reply.conflict_index >= match && reply.match_index > match)) return;
+  context.send(from,
+               wire::Acknowledged{
+                   .term = term, .index = match, .entry_term = context.raft->log().term_at(match)});
+}
+
+/// Only a leader of a later term could have truncated the acknowledged entry, so this check is
+/// valid however long the message was delayed.
+bool Membership::proves_rollback(const Context& context, const wire::Acknowledged& peer_message) {
+  if (peer_message.term < context.term()) return false;
+  return !context.has_entry(peer_message.index, peer_message.entry_term);
+}
+
+bool Membership::can_replace(const machine::AdminCommand& command) const {
+  const i64 number = command.operands[0];
+  const i64 directory = command.operands[1];
+  if (number < 1 || number > UINT32_MAX || directory <= 0) return false;
+  const NodeId member{static_cast<u32>(number)};
+  return members_.has(member) && directories_.refuses(member) &&
+         directories_.announced_id_of(member) == static_cast<u64>(directory);
+}
+
+void Membership::store_ids(const Context& context) {
+  const Phase phase = context.phase;
+  const bool must_write_ids = phase != Phase::stopped && directories_.must_persist_exclusion();
+  if (phase != Phase::running && phase != Phase::waiting && !must_write_ids) return;
+  if (!supports_directory_ids(context.options) || ids_writer_.busy()) return;
+  if (const auto ids = directories_.unwritten()) ids_writer_.write(*ids, context.out());
+}
+
+bool Membership::on_done(const Context& context, u64 up_to) {
+  if (!ids_writer_.on_done(up_to, context.out())) return false;
+  directories_.written();
+  if (directories_.has_stored_id()) context.store.set_has_ids();
+  return true;
+}
+
+}  // namespace snowflk::node

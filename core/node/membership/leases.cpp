@@ -1,0 +1,30 @@
+// A voter that grants a lease promises not to vote for a while (core/raft/lease.cpp). To honour
+// this across a crash, the node persists the lease duration and withholds its vote for that long
+// whenever Raft starts.
+#include <algorithm>
+
+#include "core/node/membership/membership.hpp"
+
+namespace snowflk::node {
+
+/// Older versions cannot read an ids file with a lease duration, so wait until the log excludes
+/// them.
+void Membership::raise_lease_duration(const Context& context, Duration asked) {
+  if (versions_.needed() < raft::kWholeRaftSince) return;
+  const Duration promise = std::min(asked, context.options.election_timeout_min);
+  directories_.set_lease_duration(std::max(directories_.promise(), promise));
+}
+
+void Membership::allow_leases(const Context& context, raft::Raft& raft) {
+  const Options& options = context.options;
+  if (options.leases && uses(raft, raft::kWholeRaftSince)) raft.use_leases();
+  if (directories_.promise() == Duration{}) return;
+  // Lower a duration left over from a run with longer timeouts, once it has elapsed.
+  if (directories_.promise() > options.election_timeout_min && !raft.is_promised(context.now)) {
+    directories_.set_lease_duration(options.election_timeout_min);
+  }
+  raft.allow_promises(
+      std::min(directories_.durable_lease_duration(), options.election_timeout_min));
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,83 @@
+// Limits how much log a leader retains for lagging followers.
+#include <algorithm>
+
+#include "core/base/assert.hpp"
+#include "core/node/snapshot/catch_up.hpp"
+
+namespace snowflk::node {
+namespace {
+
+/// A follower that lags by more sealed segments than this gets a snapshot.
+constexpr std::size_t kFollowerLagSegmentsMax = 8;
+/// Limit on the retained log when disk space is low, as a multiple of the reserve size.
+constexpr u64 kLowSpaceRetentionFactor = 2;
+
+/// How many sealed segments have entries after `index`.
+std::size_t sealed_after(const bitcask::Store& store, LogIndex index) {
+  return store.sealed_segments() - store.compactable_segments(index, 0);
+}
+
+}  // namespace
+
+void CatchUp::cancel() {
+  sender_ = SnapshotSender{};
+  helped_segments_ = 0;
+}
+
+/// Unapplied entries do not count towards the limit. They cannot be compacted anyway, and may need
+/// this very follower in order to commit.
+bool CatchUp::may_keep_log_after(const Context& context, const DiskSpace& disk_space,
+                                 LogIndex index) const {
+  const bitcask::Store& store = context.store;
+  const std::size_t sealed = sealed_after(store, index);
+  const std::size_t unapplied = std::min(sealed, sealed_after(store, context.replica.applied()));
+  if (!disk_space.is_low) return sealed - unapplied <= kFollowerLagSegmentsMax + helped_segments_;
+  const u64 bytes = store.bytes_of_sealed(sealed) - store.bytes_of_sealed(unapplied);
+  return sealed - unapplied <= kFollowerLagSegmentsMax &&
+         bytes <= kLowSpaceRetentionFactor * disk_space.reserve_bytes;
+}
+
+LogIndex CatchUp::kept_after(const Context& context, const DiskSpace& disk_space) const {
+  SNOWFLK_ASSERT(context.phase == Phase::running);
+  LogIndex after = context.replica.applied();
+  if (sender_.active()) after = std::min(after, sender_.index());
+  if (!context.leads()) return after;
+  for (const NodeId voter : context.members.ids()) {
+    const raft::Progress& progress = context.raft->progress(voter);
+    if (progress.match_index >= after || progress.state == raft::ProgressState::snapshot) continue;
+    const bool answers =
+        context.now - progress.last_contact < context.options.election_timeout_max * 2;
+    const bool has_space = context.now >= laggards_.of(voter).no_log_until;
+    if (answers && has_space && may_keep_log_after(context, disk_space, progress.match_index)) {
+      after = progress.match_index;
+    }
+  }
+  return after;
+}
+
+bool CatchUp::keeps_files(const Context& context, const DiskSpace& disk_space) {
+  const bitcask::Store& store = context.store;
+  if (sender_.active()) helped_segments_ = sender_.bytes() / store.segment_bytes();
+  helped_segments_ = std::min(helped_segments_, store.sealed_segments());
+  if (sender_.active()) return true;
+  return store.sealed_segments() > 2 && sealed_after(store, kept_after(context, disk_space)) >=
+                                            sealed_after(store, context.replica.applied()) + 2;
+}
+
+/// The log after the snapshot is retained during a transfer, or the follower would need one
+/// snapshot after another. If it grows by more than the snapshot's size, the follower cannot keep
+/// up with the write rate.
+void CatchUp::enforce_retention_limit(const Context& context, const DiskSpace& disk_space) {
+  if (!sender_.active()) return;
+  const bool is_stuck = laggards_.is_stuck(context.now, context.store.is_quiet());
+  if (is_stuck && !context.store.has_pinned_obsolete_files()) {
+    return;  // Giving up would free nothing.
+  }
+  if (!may_keep_log_after(context, disk_space, sender_.index()) ||
+      (disk_space.is_low && context.store.has_pinned_obsolete_files())) {
+    abort_snapshot_send(
+        context, disk_space.is_low ? SnapshotAbortReason::own_room : SnapshotAbortReason::too_slow);
+  }
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,44 @@
+// Measures how long a follower has been stalled for lack of disk space.
+#pragma once
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/state.hpp"
+#include "core/base/types.hpp"
+
+namespace snowflk::node {
+
+class OutOfSpaceTimer {
+ public:
+  /// The follower's progress.
+  struct Position {
+    LogIndex last;  // last log index
+    u64 part = 0;   // next snapshot chunk
+    SNOWFLK_STATE(last, part);
+    friend bool operator==(const Position&, const Position&) = default;
+  };
+
+  /// Called when a leader's message finds the node out of space. Returns how long it has been stuck
+  /// at `position`. A silence longer than `gap` resets the timer, because the message may be stale.
+  Duration lasts(Instant now, const Position& position, Duration gap) {
+    if (since_ == kNever || position != position_ || now - seen_at_ > gap) since_ = now;
+    position_ = position;
+    seen_at_ = now;
+    return now - since_;
+  }
+  /// Resets the timer, because the node is freeing space by other means.
+  void end() { since_ = kNever; }
+  /// Whether to restart the transfer for a snapshot of size `bytes`: only if it is the smallest
+  /// yet.
+  bool tries(u64 bytes) { return bytes < std::exchange(tried_, std::min(tried_, bytes)); }
+
+ private:
+  Position position_;
+  Instant since_ = kNever;
+  Instant seen_at_;
+  u64 tried_ = UINT64_MAX;
+  SNOWFLK_STATE(position_, since_, seen_at_, tried_);
+};
+
+}  // namespace snowflk::node

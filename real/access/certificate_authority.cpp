@@ -1,0 +1,190 @@
+#include "real/access/certificate_authority.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "real/access/openssl.hpp"
+#include "real/os/clock.hpp"
+
+namespace snowflk::real {
+namespace {
+
+constexpr int kCaValidityDays = 3650;
+constexpr std::size_t kCommonNameBytesMax = 64;
+
+struct KeyPair {
+  openssl::Owned<X509> certificate;
+  openssl::Owned<EVP_PKEY> key;
+};
+using Extensions = std::vector<std::pair<int, std::string>>;
+
+/// Pass a null `signer` for a self-signed certificate.
+Result<KeyPair> make_key_pair(const std::string& subject, int days, Extensions extensions,
+                              const KeyPair* signer) {
+  KeyPair made{openssl::Owned<X509>{X509_new()},
+               openssl::Owned<EVP_PKEY>{EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256")}};
+  if (signer == nullptr) signer = &made;
+  X509* const it = made.certificate.get();
+  // Backdate the certificate by a day, because other machines' clocks may be behind.
+  bool good =
+      it != nullptr && made.key && X509_set_version(it, X509_VERSION_3) == 1 &&
+      ASN1_INTEGER_set_uint64(X509_get_serialNumber(it), entropy() | 1U) == 1 &&
+      X509_time_adj_ex(X509_getm_notBefore(it), std::min(days, 0) - 1, 0, nullptr) != nullptr &&
+      X509_time_adj_ex(X509_getm_notAfter(it), days, 0, nullptr) != nullptr &&
+      X509_NAME_add_entry_by_NID(X509_get_subject_name(it), NID_commonName, MBSTRING_ASC,
+                                 reinterpret_cast<const u8*>(subject.c_str()), -1, -1, 0) == 1 &&
+      X509_set_issuer_name(it, X509_get_subject_name(signer->certificate.get())) == 1 &&
+      X509_set_pubkey(it, made.key.get()) == 1;
+  X509V3_CTX context{};
+  X509V3_set_ctx(&context, signer->certificate.get(), it, nullptr, nullptr, 0);
+  extensions.emplace_back(NID_subject_key_identifier, "hash");
+  for (const auto& [id, value] : extensions) {
+    const openssl::Owned<X509_EXTENSION> extension{
+        good ? X509V3_EXT_conf_nid(nullptr, &context, id, value.c_str()) : nullptr};
+    good = extension && X509_add_ext(it, extension.get(), -1) == 1;
+  }
+  if (good && X509_sign(it, signer->key.get(), EVP_sha256()) > 0) return made;
+  return permanent_failure("cannot create the certificate " + subject + ": " +
+                           openssl::take_error());
+}
+
+/// Writes and syncs a temporary file next to `path`, and returns its name.
+template <class Write>
+Result<std::string> write_temp_file(const std::string& path, mode_t mode, Write write) {
+  std::string name = path + ".XXXXXX";
+  const Fd fd{::mkostemp(name.data(), O_CLOEXEC)};
+  if (!fd.open()) return fail_errno("write " + path);
+  const openssl::Owned<BIO> file{BIO_new_fd(fd.get(), BIO_NOCLOSE)};
+  if (write(file.get()) == 1 && ::fchmod(fd.get(), mode) == 0 && ::fsync(fd.get()) == 0) {
+    return name;
+  }
+  const Failure failure = system_failure("write " + path);
+  ::unlink(name.c_str());
+  return std::unexpected{failure};
+}
+
+/// Both files are complete before either replaces an old one.
+Result<void> save_key_pair(const KeyPair& pair, const TlsFiles& files) {
+  const auto key = write_temp_file(files.key, 0600, [&](BIO* file) {
+    return PEM_write_bio_PrivateKey(file, pair.key.get(), nullptr, nullptr, 0, nullptr, nullptr);
+  });
+  if (!key) return std::unexpected{key.error()};
+  const auto cert = write_temp_file(files.cert, 0644, [&](BIO* file) {
+    return PEM_write_bio_X509(file, pair.certificate.get());
+  });
+  if (cert && ::rename(key->c_str(), files.key.c_str()) == 0 &&
+      ::rename(cert->c_str(), files.cert.c_str()) == 0) {
+    return {};
+  }
+  const Failure failure =
+      cert ? system_failure("replace " + files.cert + " and its key") : cert.error();
+  ::unlink(key->c_str());
+  if (cert) ::unlink(cert->c_str());
+  return std::unexpected{failure};
+}
+
+/// During a CA rotation, ca.crt may hold several CAs. Returns the one that matches ca.key.
+Result<KeyPair> read_ca(const std::string& directory) {
+  const TlsFiles files = certificate_paths(directory, "ca");
+  auto certificates = openssl::read_certificates(files.cert);
+  if (!certificates) return std::unexpected{certificates.error()};
+  auto key = openssl::read_private_key(files.key);
+  if (!key) return std::unexpected{key.error()};
+  for (auto& certificate : *certificates) {
+    if (X509_check_private_key(certificate.get(), key->get()) != 1) continue;
+    return KeyPair{std::move(certificate), std::move(*key)};
+  }
+  return permanent_failure(files.key + " is not the key of " + files.cert);
+}
+
+std::string alternative_names(PeerName peer, const std::vector<std::string>& hosts) {
+  std::set<std::string> all{"localhost", "127.0.0.1", "::1"};
+  all.insert(hosts.begin(), hosts.end());
+  std::string names = "URI:" + uri_of(peer);
+  for (const std::string& host : all) names += (is_numeric(host) ? ",IP:" : ",DNS:") + host;
+  return names;
+}
+
+bool is_simple_name(std::string_view name, std::size_t bytes_max) {
+  const auto is_simple = [](unsigned char c) {
+    return c < 128 && (std::isalnum(c) != 0 || c == '-' || c == '.' || c == '_');
+  };
+  return !name.empty() && name.size() <= bytes_max && std::ranges::all_of(name, is_simple);
+}
+
+}  // namespace
+
+CertificateRequest CertificateRequest::for_node(PeerName peer) {
+  return {.name = fmt::format("node{}", peer.node.value), .peer = peer};
+}
+
+Result<void> CertificateRequest::check() const {
+  if (!is_simple_name(name, kCommonNameBytesMax)) {
+    return permanent_failure(fmt::format(
+        "'{:.80}' is not a name of up to {} letters, digits and -._", name, kCommonNameBytesMax));
+  }
+  for (const std::string& host : hosts) {
+    if (is_numeric(host) || is_simple_name(host, kHostBytesMax)) continue;
+    return permanent_failure(fmt::format("'{:.80}' is not a host name or an IP address", host));
+  }
+  return {};
+}
+
+TlsFiles certificate_paths(const std::string& directory, const std::string& name) {
+  const std::filesystem::path base{directory};
+  return {.cert = base / (name + ".crt"), .key = base / (name + ".key"), .ca = base / "ca.crt"};
+}
+
+std::optional<CertificateRequest> read_certificate_request(const std::string& directory,
+                                                           const std::string& name) {
+  const auto read = openssl::read_certificates(certificate_paths(directory, name).cert);
+  if (!read) return std::nullopt;
+  auto names = openssl::subject_alt_names(read->front().get());
+  return CertificateRequest{.name = name, .peer = names.peer, .hosts = std::move(names.hosts)};
+}
+
+Result<bool> create_ca(const std::string& directory) {
+  if (auto ready = openssl::load(); !ready) return std::unexpected{ready.error()};
+  std::error_code error;
+  std::filesystem::create_directories(directory, error);
+  if (error) return fail_errno("make " + directory, error.value());
+  const TlsFiles files = certificate_paths(directory, "ca");
+  if (std::filesystem::exists(files.cert, error) || std::filesystem::exists(files.key, error)) {
+    return false;
+  }
+  const auto made =
+      make_key_pair(fmt::format("snowflk authority {:016x}", entropy()), kCaValidityDays,
+                    {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
+                     {NID_key_usage, "critical,keyCertSign,cRLSign"}},
+                    nullptr);
+  if (!made) return std::unexpected{made.error()};
+  if (auto saved = save_key_pair(*made, files); !saved) return std::unexpected{saved.error()};
+  return true;
+}
+
+Result<TlsFiles> issue_certificate(const std::string& directory,
+                                   const CertificateRequest& request) {
+  if (auto checked = request.check(); !checked) return std::unexpected{checked.error()};
+  const auto authority = read_ca(directory);
+  if (!authority) return std::unexpected{authority.error()};
+  Extensions extensions{{NID_basic_constraints, "critical,CA:FALSE"},
+                        {NID_key_usage, "critical,digitalSignature"},
+                        {NID_ext_key_usage, request.peer ? "serverAuth,clientAuth" : "clientAuth"},
+                        {NID_authority_key_identifier, "keyid"}};
+  if (request.peer) {
+    extensions.emplace_back(NID_subject_alt_name, alternative_names(*request.peer, request.hosts));
+  }
+  const auto made = make_key_pair(request.name, request.days, std::move(extensions), &*authority);
+  if (!made) return std::unexpected{made.error()};
+  TlsFiles files = certificate_paths(directory, request.name);
+  if (auto saved = save_key_pair(*made, files); !saved) return std::unexpected{saved.error()};
+  return files;
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,190 @@
+// The peer handshake: TLS, hello, replicated type check, and resolving duplicate connections.
+#include <algorithm>
+#include <system_error>
+
+#include "core/typed/description.hpp"
+#include "real/os/log.hpp"
+#include "real/peers/links.hpp"
+
+namespace snowflk::real {
+
+void Links::on_listener(Instant now) {
+  // Accept one per loop iteration, so that a member can finish its handshake before a connection
+  // flood evicts it.
+  auto fd = port_.accept(now);
+  if (!fd || cut_off_ || !evict_pending_handshake(now)) return;  // Dropping `fd` closes it.
+  Link* const link = adopt(std::move(*fd), false, now);
+  if (link != nullptr && config_.tls_peers != TlsMode::off) {
+    link->stream.offer_tls(*secrets_.tls, true);
+  }
+}
+
+/// At the limit, evicts the oldest incomplete handshake, so that idle connections cannot lock
+/// members out.
+bool Links::evict_pending_handshake(Instant now) {
+  const auto is_in_handshake = [](const auto& entry) {
+    return !entry.second.dialled && entry.second.state != LinkState::up;
+  };
+  const auto awaiting_hello = static_cast<u64>(std::ranges::count_if(links_, is_in_handshake));
+  if (awaiting_hello + count_unlisted() < config_.limits.non_member_connections_max) return true;
+  if (awaiting_hello == 0) return false;
+  links_.erase(std::ranges::find_if(links_, is_in_handshake));
+  limited_log_.log(
+      LogLevel::warn, now, "crowded",
+      "too many connections to the peer port: closing one with an incomplete handshake");
+  return true;
+}
+
+/// Enforces the tls_peers setting. Called before reading frames during the handshake.
+void Links::check_tls(Link& link) {
+  const TlsSession* const tls = link.stream.tls();
+  const Bytes unread = link.stream.input.unread();
+  if (tls != nullptr && !tls->failure().empty()) return refuse_tls(link, tls->failure());
+  if (!link.stream.is_plain() || unread.empty()) return;
+  if (requires_tls(config_.tls_peers)) return refuse_tls(link, "it does not use TLS");
+  if (unread.front() == kTlsFirstByte) end(link, "it uses TLS, but tls_peers is off at this node");
+}
+
+void Links::check_certificate(Link& link, NodeId from) {
+  if (link.stream.is_plain()) return;
+  if (link.stream.is_distrusted()) return refuse_tls(link, kDistrustedText);
+  const PeerName claimed{sender_.cluster, from};
+  const auto named = link.stream.tls()->peer();
+  if (named == claimed) return;
+  refuse_tls(link, fmt::format("it says that it is {}, but its certificate names {}",
+                               text_of(claimed), text_of(named)));
+}
+
+void Links::refuse_tls(Link& link, std::string_view why) {
+  handshakes_refused_ += 1;
+  end(link, why);
+}
+
+void Links::on_connected(Link& link) {
+  const int error = connect_error(link.stream.fd());
+  if (error != 0) return end(link, std::generic_category().message(error));
+  link.state = LinkState::awaiting_hello;
+  const bool tries_plain = std::exchange(find_peer(link.peer)->tries_plain, false);
+  if (config_.tls_peers != TlsMode::off && !tries_plain) link.stream.start_tls(*secrets_.tls);
+  send_hello(link, link.peer);
+}
+
+void Links::send_hello(Link& link, NodeId to) {
+  const wire::Hello hello{.to = to, .members = wire::members_hash(config_.options.voters)};
+  wire::encode(sender_, hello, link.stream.output.back());
+  const AnyType* const type = config_.service().type();
+  if (type == nullptr) return;
+  const std::string own = typed::describe(*type, type_version_);
+  wire::encode(sender_, wire::ReplicatedTypeInfo{.type = as_bytes(own)}, link.stream.output.back());
+}
+
+void Links::on_hello(Link& link, Bytes bytes) {
+  const auto frame = wire::decode(sender_.cluster, bytes);
+  if (!frame) return end(link, fault_text(frame.error()));
+  if (link.state == LinkState::up || link.state == LinkState::awaiting_type) {
+    return end(link, "it sent a second hello");
+  }
+  const NodeId from = frame->from;
+  check_certificate(link, from);
+  if (!link.close_reason.empty()) return;
+  if (from.nobody() || from == self_) return end(link, "it has no node id, or the id of this node");
+  const auto& hello = std::get<wire::Hello>(frame->body);
+  if (hello.to != self_) return end(link, "its hello is for another node");
+  if (hello.members != wire::members_hash(config_.options.voters)) {
+    return end(link, "it is configured with different initial members");
+  }
+  if (link.dialled && link.peer != from) return end(link, "another node answers at its address");
+  link.peer = from;
+  link.minor = frame->minor;
+  if (const auto why = rejection_reason(link, from); !why.empty()) return end(link, why);
+  if (!link.dialled) send_hello(link, from);
+  if (config_.service().type() == nullptr) return establish(link);
+  link.state = LinkState::awaiting_type;
+}
+
+/// Handles the frame after the hello, if either side replicates a user-defined type.
+void Links::on_type(Link& link, Bytes bytes) {
+  const auto frame = wire::decode(sender_.cluster, bytes);
+  const auto* message = frame ? std::get_if<wire::ReplicatedTypeInfo>(&frame->body) : nullptr;
+  const std::string theirs{message != nullptr ? as_text(message->type) : std::string_view{}};
+  // Allow other versions of the same type. A node halts if the log needs a version that it lacks.
+  const AnyType* const own = config_.service().type();
+  const auto differs = typed::type_mismatch(own, theirs, typed::Growth::refused);
+  if (differs && !typed::is_other_version(own, theirs)) return end(link, *differs);
+  if (link.state != LinkState::awaiting_type) {
+    return end(link, "it announced its replicated type twice");
+  }
+  if (const auto why = rejection_reason(link, link.peer); !why.empty()) return end(link, why);
+  establish(link);
+}
+
+/// Returns why `link` must not become the link to `from`, or empty if it may.
+std::string_view Links::rejection_reason(const Link& link, NodeId from) const {
+  const auto dialled_by_higher_id = [&](const Link& it) { return it.dialled == (from < self_); };
+  if (const Link* older = link_to(from)) {
+    if (!older->close_reason.empty() || !dialled_by_higher_id(*older) ||
+        dialled_by_higher_id(link)) {
+      return {};
+    }
+    return "the node with the higher id has opened a connection too";
+  }
+  const auto peer = std::ranges::find(peers_, from, &Peer::id);
+  if (peer != peers_.end() && peer->listed) return {};
+  if (count_unlisted() < config_.limits.non_member_connections_max / 2) return {};
+  return "too many non-member nodes are connected";
+}
+
+/// Logs the new link and detects duplicate node ids. A restarted node replaces its link once, but
+/// two nodes with the same id keep replacing each other's.
+void Links::note_new_link(Peer& peer, const Link& link) {
+  const Instant now = link.last_received;
+  const std::string from = remote_name(link.stream.fd());
+  if (const Link* older = link_to(peer.id); older != nullptr && older->close_reason.empty()) {
+    peer.takeovers = now < peer.duplicate_id_until ? peer.takeovers + 1 : 1;
+    constexpr Duration kTakeoverWindow = seconds(3);
+    peer.duplicate_id_until = now + kTakeoverWindow;
+    if (peer.has_duplicate_id(now)) {
+      return limited_log_.log(
+          LogLevel::error, now, "contested",
+          fmt::format("two nodes have the id {}, and keep replacing each other's "
+                      "connection: {} and {}. Stop one of them",
+                      peer.id.value, remote_name(older->stream.fd()), from));
+    }
+  }
+  const std::string line = fmt::format("peer {} is up ({}){}", peer.id.value, from,
+                                       link.stream.is_plain() ? "" : " with TLS");
+  peer.listed ? log(LogLevel::info, "{}", line) : limited_log_.log(LogLevel::info, now, "up", line);
+}
+
+std::vector<NodeId> Links::duplicate_ids(Instant now) const {
+  std::vector<NodeId> ids;
+  for (const Peer& peer : peers_) {
+    if (peer.has_duplicate_id(now)) ids.push_back(peer.id);
+  }
+  return ids;
+}
+
+void Links::establish(Link& link) {
+  Peer& peer = find_or_add(link.peer);
+  note_new_link(peer, link);
+  if (peer.dialled == link.number) peer.dialled = 0;
+  if (const auto older = links_.find(peer.link); older != links_.end()) {
+    // The peer restarted, so the old connection is half-open. The core gets PeerDown for it before
+    // PeerUp for the new one.
+    end(older->second, "the peer has opened a new connection");
+    if (older->second.epoch != 0) {
+      target_.step(node::PeerDown{.peer = peer.id, .epoch = older->second.epoch});
+      older->second.epoch = 0;
+    }
+  }
+  link.state = LinkState::up;
+  link.epoch = ++peer.last_epoch;
+  peer.link = link.number;
+  peer.backoff = Duration{0};
+  peer.failures = 0;
+  peer.last_tls_error.clear();
+  peer.tries_plain = false;
+  target_.step(node::PeerUp{.peer = peer.id, .epoch = link.epoch});
+}
+
+}  // namespace snowflk::real

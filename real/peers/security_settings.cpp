@@ -1,0 +1,82 @@
+#include "real/peers/security_settings.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+
+namespace snowflk::real {
+namespace {
+
+int strength_of_login(std::string_view rights) {
+  const auto granted = parse_rights(rights);
+  return granted ? -static_cast<int>(*granted) : 1;
+}
+
+int strength_of_tls(std::string_view mode) {
+  if (mode == name_of(TlsMode::mutual)) return 2;
+  return mode == name_of(TlsMode::on) ? 1 : 0;
+}
+
+struct SecuritySetting {
+  std::string_view line;  // field name in the report
+  int (*strength)(std::string_view value);
+  std::string_view message_format;  // format string; takes the node's value and the others' value
+};
+constexpr std::array kSecuritySettings{
+    SecuritySetting{"anonymous", strength_of_login,
+                    "its rights for clients without a login are {}, not {}: see users_file"},
+    SecuritySetting{"tls_clients", strength_of_tls, "its tls_clients is {}, not {}"},
+    SecuritySetting{"tls_peers", strength_of_tls, "its tls_peers is {}, not {}"},
+    SecuritySetting{"users", [](std::string_view) { return 0; },
+                    "it has different users, rights or passwords: see users_file"},
+};
+
+std::vector<std::string_view> values_of(const SecuritySetting& setting,
+                                        std::span<const Report> members) {
+  std::vector<std::string_view> values;
+  for (const Report& member : members) {
+    if (!member.text(setting.line).empty()) values.push_back(member.text(setting.line));
+  }
+  return values;
+}
+
+}  // namespace
+
+Report security_settings_of(const Config& config, const Users& users) {
+  Report report;
+  report.add("tls_peers", name_of(std::min(config.tls_peers, TlsMode::on)));
+  if (!config.listen_clients.given()) return report;
+  const SharedUser anonymous = users.anonymous();
+  report.add("anonymous", anonymous ? name_of(anonymous->rights) : "none");
+  report.add("tls_clients", name_of(config.tls_clients));
+  report.add("users", users.digest());
+  return report;
+}
+
+std::string describe_weaker_security(const Report& node, std::span<const Report> members) {
+  for (const SecuritySetting& setting : kSecuritySettings) {
+    const std::string_view own = node.text(setting.line);
+    const std::vector<std::string_view> values = values_of(setting, members);
+    if (own.empty() || values.empty()) continue;
+    const std::string_view weakest = std::ranges::min(values, {}, setting.strength);
+    if (setting.strength(own) >= setting.strength(weakest)) continue;
+    return fmt::format(fmt::runtime(setting.message_format), own, weakest);
+  }
+  return {};
+}
+
+std::string describe_security_mismatch(const Report& node, std::span<const Report> members) {
+  for (const SecuritySetting& setting : kSecuritySettings) {
+    const std::string_view own = node.text(setting.line);
+    const std::vector<std::string_view> values = values_of(setting, members);
+    if (own.empty() || values.empty()) continue;
+    const std::string_view usual = std::ranges::max(values, {}, [&](std::string_view value) {
+      return std::pair{std::ranges::count(values, value), setting.strength(value)};
+    });
+    if (own != usual) return fmt::format(fmt::runtime(setting.message_format), own, usual);
+  }
+  return {};
+}
+
+}  // namespace snowflk::real

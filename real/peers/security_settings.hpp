@@ -1,0 +1,24 @@
+// Compares the security settings (authentication and TLS) in nodes' status reports. Any member
+// accepts any command, so a cluster is only as secure as its weakest member.
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "real/access/users.hpp"
+#include "real/config/config.hpp"
+#include "real/peers/status_report.hpp"
+
+namespace snowflk::real {
+
+/// This node's security settings as report fields. Client settings are omitted if there is no
+/// client port.
+Report security_settings_of(const Config& config, const Users& users);
+
+/// Describes a setting in which `node` is weaker than all `members`, or returns an empty string.
+/// Unreported settings are not compared.
+std::string describe_weaker_security(const Report& node, std::span<const Report> members);
+/// Describes a setting in which `node` differs from most `members`, or returns an empty string.
+std::string describe_security_mismatch(const Report& node, std::span<const Report> members);
+
+}  // namespace snowflk::real

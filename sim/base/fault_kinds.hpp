@@ -1,0 +1,62 @@
+// Fault enumerations shared by event records and fault injection.
+#pragma once
+
+#include <string_view>
+
+#include "core/base/describe.hpp"
+#include "core/base/types.hpp"
+
+namespace snowflk::sim {
+
+/// Topologies of partial network partitions (sim/network/network_shapes.hpp).
+enum class NetworkShape : u8 {
+  bridge,      // two halves that do not see each other, and one node that sees both
+  ring,        // each node sees its two neighbours
+  one_friend,  // one node, such as the leader, sees a single other; the others see each other
+};
+inline constexpr unsigned kShapeCount = 3;
+SNOWFLK_NAMES(NetworkShape, bridge, ring, one_friend);
+
+/// Ways in which a disk sector can fail (sim/disk/sector_faults.hpp).
+SNOWFLK_ENUM(SectorFaultKind,
+             bad_sector,        // a latent sector error: reads fail until it is written again
+             stale_read,        // reads return the data from before the last write
+             misdirected_read,  // reads return the data of another location
+             misdirected_write  // the last write went to another location
+);
+
+/// What happens to a contiguous range of a file (sim/disk/disk_ranges.cpp).
+SNOWFLK_ENUM(RangeFault, zeroed,
+             stale,     // it holds what its blocks held before they were last written
+             truncated  // the file ends where the range begins
+);
+
+/// A permanent node fault, which persists after all other faults are healed.
+enum class PermanentFault : u8 {
+  none,
+  down,          // the process has exited and is never restarted
+  isolated,      // no message passes between it and its peers
+  deaf,          // it gets no message from its peers
+  mute,          // its peers get no message from it
+  frozen,        // its process is paused; its connections stay open
+  disk_full,     // its disk has no space
+  disk_stalled,  // its disk completes no operation
+};
+inline constexpr unsigned kPermanentFaultCount = 7;  // without `none`
+SNOWFLK_NAMES(PermanentFault, none, down, isolated, deaf, mute, frozen, disk_full, disk_stalled);
+/// Describes the fault as a verb phrase that follows a node name.
+constexpr std::string_view phrase_of(PermanentFault fault) {
+  switch (fault) {
+    case PermanentFault::none: return "takes part";
+    case PermanentFault::down: return "is down for good";
+    case PermanentFault::isolated: return "is cut off for good";
+    case PermanentFault::deaf: return "no longer hears its peers";
+    case PermanentFault::mute: return "is no longer heard by its peers";
+    case PermanentFault::frozen: return "is frozen for good";
+    case PermanentFault::disk_full: return "has no disk space left";
+    case PermanentFault::disk_stalled: return "has a disk that no longer completes anything";
+  }
+  return "?";
+}
+
+}  // namespace snowflk::sim

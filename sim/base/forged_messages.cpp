@@ -1,0 +1,110 @@
+#include "sim/base/forged_messages.hpp"
+
+#include "core/node/membership/member_directories.hpp"
+#include "core/node/membership/versions.hpp"
+#include "core/node/node.hpp"
+#include "sim/base/frame_inspection.hpp"
+#include "sim/base/versions.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+using raft::Raft;
+
+/// An AppendEntries from a second leader of the term whose leader the node already knows.
+bool forge_second_leader(const Raft& raft, wire::Sender sender, std::vector<std::byte>& frame) {
+  if (raft.leader().nobody() || raft.leader() == sender.self) return false;
+  raft::AppendEntries heartbeat;
+  heartbeat.term = raft.hard_state().current_term;
+  wire::encode(sender, raft::Message{heartbeat}, frame);
+  return true;
+}
+
+/// An AppendEntries for the next term that would overwrite the last committed entry.
+bool forge_committed_overwrite(const Raft& raft, wire::Sender sender,
+                               std::vector<std::byte>& frame) {
+  const LogIndex last = raft.commit_index();
+  if (last <= raft.log().first_index()) return false;
+  const LogIndex before{last.value - 1};
+  const Term term = raft.hard_state().current_term.next();
+  wire::Entry entry;
+  entry.info = {.term = term, .size = 0, .kind = raft::EntryKind::no_op};
+  const raft::AppendEntries message{.term = term,
+                                    .prev_log_index = before,
+                                    .prev_log_term = raft.log().term_at(before),
+                                    .leader_commit = before,
+                                    .entry_count = 1};
+  wire::encode(sender, message, {&entry, 1}, frame);
+  return true;
+}
+
+/// A reply in which the sender acknowledges entries that were never sent to it.
+void forge_unsolicited_reply(const Raft& raft, wire::Sender sender, std::vector<std::byte>& frame) {
+  const Term current = raft.hard_state().current_term;
+  const bool leads = raft.role() == raft::Role::leader;
+  raft::AppendEntriesReply reply;
+  reply.term = leads ? current : current.next();
+  reply.success = true;
+  reply.match_index = raft.log().last_index().next();
+  wire::encode(sender, raft::Message{reply}, frame);
+}
+
+}  // namespace
+
+std::optional<raft::Contradiction> contradiction_in(ForgedMessage kind) {
+  switch (kind) {
+    case ForgedMessage::none:
+    case ForgedMessage::distant_version: return std::nullopt;
+    case ForgedMessage::second_leader_of_a_term:
+      return raft::Contradiction::second_leader_of_a_term;
+    case ForgedMessage::lacks_a_committed_entry:
+      return raft::Contradiction::lacks_a_committed_entry;
+    case ForgedMessage::answers_what_was_not_asked:
+      return raft::Contradiction::answers_what_was_not_asked;
+    case ForgedMessage::leaps_in_terms: return raft::Contradiction::leaps_in_terms;
+  }
+  return std::nullopt;
+}
+
+bool forge_message(ForgedMessage kind, const node::Node& receiver, NodeId from, Bytes sent,
+                   std::vector<std::byte>& frame) {
+  if (receiver.raft() == nullptr) return false;
+  if (receiver.directories().refuses(from) || receiver.versions().refuses(from)) return false;
+  // This frame may be the first to show that its sender is too old.
+  if (wire::frame_minor(sent) < receiver.versions().needed()) return false;
+  const bool awaits_handshake = receiver.options().introduces &&
+                                receiver.directories().announced_id_of(from) == 0 &&
+                                std::min(wire::frame_minor(sent).value_or(0),
+                                         receiver.options().version) >= wire::Directories::kSince;
+  if (awaits_handshake && contradiction_in(kind)) return false;  // It ignores the frame.
+  // A node that is out of space ignores new entries, so it would not detect the conflict.
+  const bool needs_space = kind == ForgedMessage::lacks_a_committed_entry;
+  if (needs_space && (receiver.is_full() || !receiver.store().can_append(0))) return false;
+  return forge_message(kind, receiver.raft(), receiver.options().version, from, sent, frame);
+}
+
+bool forge_message(ForgedMessage kind, const Raft* raft, u16 own, NodeId from, Bytes sent,
+                   std::vector<std::byte>& frame) {
+  frame.clear();
+  const auto minor = wire::frame_minor(sent);
+  if (raft == nullptr || !minor) return false;
+  if (!versions_compatible(*minor, own)) return false;  // It is refused anyway.
+  wire::Sender sender{.cluster = peek_cluster(sent), .self = from, .minor = *minor};
+  raft::RequestVote request;
+  request.term = raft->hard_state().current_term.next();
+  switch (kind) {
+    case ForgedMessage::none: return false;
+    case ForgedMessage::second_leader_of_a_term: return forge_second_leader(*raft, sender, frame);
+    case ForgedMessage::lacks_a_committed_entry:
+      return forge_committed_overwrite(*raft, sender, frame);
+    case ForgedMessage::answers_what_was_not_asked:
+      forge_unsolicited_reply(*raft, sender, frame);
+      return true;
+    case ForgedMessage::leaps_in_terms: request.term.value += Raft::kTermLeapMax; break;
+    case ForgedMessage::distant_version: sender.minor = minor_of(own, 2); break;
+  }
+  wire::encode(sender, raft::Message{request}, frame);
+  return true;
+}
+
+}  // namespace snowflk::sim

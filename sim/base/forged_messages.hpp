@@ -1,0 +1,51 @@
+// Forges messages that violate the protocol, as a buggy node or one that lost its state might send.
+//
+// The receiver must reject such a message without acting on it. The `contradictions` checker
+// verifies this.
+#pragma once
+
+#include <array>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "core/base/describe.hpp"
+#include "core/base/types.hpp"
+#include "core/raft/raft.hpp"
+
+namespace snowflk::node {
+class Node;
+}
+
+namespace snowflk::sim {
+
+enum class ForgedMessage : u8 {
+  none,
+  second_leader_of_a_term,  // this and the next three mirror raft::Contradiction
+  lacks_a_committed_entry,
+  answers_what_was_not_asked,
+  leaps_in_terms,
+  distant_version,  // two protocol versions ahead of the receiver
+};
+inline constexpr u64 kForgedMessageKinds = 5;  // excluding `none`
+SNOWFLK_NAMES(ForgedMessage, none, second_leader_of_a_term, lacks_a_committed_entry,
+              answers_what_was_not_asked, leaps_in_terms, distant_version);
+/// The names, without `none`.
+inline constexpr auto kForgedMessageNames = [] {
+  std::array<std::string_view, kForgedMessageKinds> words;
+  for (u64 at = 0; at < words.size(); ++at) words[at] = name_of(static_cast<ForgedMessage>(at + 1));
+  return words;
+}();
+
+/// The reason for which Raft must reject the message, or nullopt if it never reaches Raft.
+std::optional<raft::Contradiction> contradiction_in(ForgedMessage kind);
+
+/// Writes a forged replacement for `sent` into `frame`. Returns false if the receiver's current
+/// state allows no forged message of this kind.
+bool forge_message(ForgedMessage kind, const node::Node& receiver, NodeId from, Bytes sent,
+                   std::vector<std::byte>& frame);
+/// Overload for a Raft without storage limits. `own` is the receiver's protocol version.
+bool forge_message(ForgedMessage kind, const raft::Raft* raft, u16 own, NodeId from, Bytes sent,
+                   std::vector<std::byte>& frame);
+
+}  // namespace snowflk::sim

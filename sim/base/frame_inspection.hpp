@@ -1,0 +1,77 @@
+// Parses sent frames, so that checkers need not trust the events that a node reports.
+#pragma once
+
+#include <optional>
+
+#include "core/base/crc32c.hpp"
+#include "core/base/hash.hpp"
+#include "core/wire/frame.hpp"
+
+namespace snowflk::sim {
+
+inline constexpr std::size_t kClusterOffset = 8;
+inline constexpr std::size_t kKindOffset = 16;
+static_assert(kKindOffset + 4 <= wire::kFrameHeaderBytes);
+
+/// The kind of the frame in `bytes`; nothing if they are too short. For skipping frames cheaply.
+inline std::optional<wire::FrameKind> peek_kind(Bytes bytes) {
+  if (bytes.size() < wire::kFrameHeaderBytes) return std::nullopt;
+  return static_cast<wire::FrameKind>(bytes[kKindOffset]);
+}
+
+/// The cluster id in the frame's header. REQUIRES: peek_kind() returns its kind.
+inline ClusterId peek_cluster(Bytes bytes) {
+  return ClusterId{load_le64(bytes.data() + kClusterOffset)};
+}
+
+/// Computes the checksum that the frame header should contain.
+inline u32 expected_checksum(Bytes frame) {
+  return crc32c(frame.subspan(wire::kFrameHeaderBytes), crc32c(frame.first(wire::kFrameCrcOffset)));
+}
+
+/// The message of type `T` in a frame of that kind; nothing if the frame is damaged.
+template <class T>
+std::optional<T> message_in(Bytes bytes) {
+  const auto frame = wire::decode(peek_cluster(bytes), bytes, wire::frame_minor(bytes).value_or(0));
+  if (!frame) return std::nullopt;
+  const T* message = std::get_if<T>(&frame->body);
+  return message == nullptr ? std::nullopt : std::optional<T>{*message};
+}
+
+/// The fields of a message as they stand in its frame, without validation: for frames that have
+/// been validated elsewhere or have just been made. Nothing: the frame is too short.
+template <class T>
+[[gnu::flatten]] std::optional<T> fields_in(Bytes frame) {
+  if (frame.size() < wire::kFrameHeaderBytes) return std::nullopt;
+  trace::Reader reader(frame.subspan(wire::kFrameHeaderBytes));
+  T message;
+  reader.read(message);
+  return reader.ok() ? std::optional<T>{message} : std::nullopt;
+}
+
+/// The request in a RequestVote or a TransferVote, without validation; nothing for other frames.
+inline std::optional<raft::RequestVote> vote_request_in(Bytes frame) {
+  const auto kind = peek_kind(frame);
+  if (kind == wire::kKindOf<raft::RequestVote>) return fields_in<raft::RequestVote>(frame);
+  if (kind != wire::kKindOf<raft::TransferVote>) return std::nullopt;
+  const auto transfer_vote = fields_in<raft::TransferVote>(frame);
+  return transfer_vote ? std::optional{transfer_vote->request()} : std::nullopt;
+}
+
+/// The terms of the entries in an AppendEntries frame, also without validation.
+class EntryTerms {
+ public:
+  explicit EntryTerms(Bytes frame)
+      : rows_(frame.size() < kRowsOffset ? Bytes{} : frame.subspan(kRowsOffset)) {}
+  [[nodiscard]] Term operator[](u32 i) const {
+    SNOWFLK_ASSERT((i + 1ULL) * wire::kEntryRowBytes <= rows_.size());
+    return trace::loaded<Term>(rows_.data() + i * wire::kEntryRowBytes);
+  }
+
+ private:
+  static constexpr std::size_t kRowsOffset =
+      wire::kFrameHeaderBytes + trace::kEncodedSize<raft::AppendEntries>;
+  Bytes rows_;
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,45 @@
+// Rewrites a run's history and committed log to remove client sessions and admin commands, which
+// the history and state checkers do not understand.
+//
+// A reference model of sessions decides which session entries were executed. Those become plain
+// commands, and the rest (e.g. deduplicated retries) become no-ops.
+#pragma once
+
+#include <optional>
+
+#include "sim/base/history.hpp"
+#include "sim/base/options.hpp"
+#include "sim/check/clients/committed_log.hpp"
+
+namespace snowflk::sim {
+
+/// The history and the log must outlive this object.
+class SessionlessRun {
+ public:
+  /// See LogReplay for `starting_entries`.
+  SessionlessRun(const History& history, const CommittedLog& log, const WorldOptions& options,
+                 u64 starting_entries);
+
+  [[nodiscard]] const History& history() const { return history_ ? *history_ : recorded_; }
+  [[nodiscard]] const CommittedLog& log() const { return log_ ? *log_ : committed_; }
+  /// An `exactly_once` violation, if retries of the same session call got different replies.
+  [[nodiscard]] const Finding& finding() const { return finding_; }
+  /// The number of open sessions and the total size in bytes of their cached replies.
+  using SessionCount = std::pair<u64, u64>;
+  [[nodiscard]] SessionCount sessions_after(u64 entries) const {
+    return sessions_.empty() ? SessionCount{} : sessions_[entries];
+  }
+  [[nodiscard]] bool has_calls() const {
+    return std::ranges::any_of(sessions_, [](const SessionCount& one) { return one.second != 0; });
+  }
+
+ private:
+  std::vector<SessionCount> sessions_;
+  const History& recorded_;
+  const CommittedLog& committed_;
+  std::optional<History> history_;
+  std::optional<CommittedLog> log_;
+  Finding finding_;
+};
+
+}  // namespace snowflk::sim

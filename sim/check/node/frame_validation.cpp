@@ -1,0 +1,64 @@
+#include "sim/check/node/frame_validation.hpp"
+
+#include <optional>
+#include <string>
+
+#include "sim/base/versions.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+std::string text_of_fault(std::optional<wire::FrameFault> fault) {
+  return fault ? "refused it (" + std::string{name_of(*fault)} + ")" : "accepted it";
+}
+
+/// The violation, if the node accepted or refused the frame wrongly.
+std::optional<Violation> check_frame_verdict(NodeId node, const FrameDelivered& frame,
+                                             std::optional<wire::FrameFault> fault) {
+  if (!frame.damaged && !frame.foreign && !fault) return std::nullopt;
+  const std::string reader = "node " + std::to_string(node.value);
+  const std::string sender = "node " + std::to_string(frame.from.value);
+  if (frame.damaged) {
+    if (fault) return std::nullopt;
+    return violation_of("damaged_frame", reader + " accepted a frame from " + sender +
+                                             " in which a bit was flipped on the way");
+  }
+  const auto make_violation = [&](ViolatedProperty property, const std::string& what,
+                                  const char* then = "") {
+    return violation_of(property, sender + " sent " + reader + " a frame " + what + ", and " +
+                                      reader + " " + text_of_fault(fault) + then);
+  };
+  if (!versions_compatible(frame.ahead, 0)) {
+    if (fault == wire::FrameFault::version) return std::nullopt;
+    return make_violation({"foreign_frame", ViolationKind::safety},
+                          "whose version differs from the reader's by more than one");
+  }
+  if (frame.foreign) {
+    const std::string unknown_kind = "of a kind that the reader does not know";
+    if (fault != wire::FrameFault::kind) {
+      return make_violation({"foreign_frame", ViolationKind::safety}, unknown_kind);
+    }
+    if (frame.channel == node::Channel::datagram || !wire::must_close_stream(*fault)) {
+      return std::nullopt;
+    }
+    return make_violation({"foreign_frame", ViolationKind::liveness}, unknown_kind,
+                          " and closed the stream");
+  }
+  if (fault != wire::FrameFault::version && fault != wire::FrameFault::kind) return std::nullopt;
+  return make_violation({"foreign_frame", ViolationKind::liveness},
+                        "whose version differs from the reader's by one at most");
+}
+
+}  // namespace
+
+Finding check_frame_validation(const StepRecord& record, CheckedProperties& checked) {
+  const auto* frame = std::get_if<FrameDelivered>(&record.what);
+  if (frame == nullptr || !frame->is_read) return std::nullopt;
+  if (frame->damaged) checked.note("damaged_frame");
+  if (frame->ahead != 0) checked.note("foreign_frame");
+  const bool is_plain = !frame->damaged && !frame->foreign && frame->ahead == 0;
+  if (is_plain && frame->channel != node::Channel::stream) return std::nullopt;
+  return check_frame_verdict(record.node, *frame, frame_rejection(record.effects->events));
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,46 @@
+// The `coup` fault, a forced leader change: a leader is deposed and later re-elected, so that logs
+// diverge and it receives stale replies from its earlier term.
+//
+// 1. Partition a minority that includes the leader, until another node is elected.
+// 2. Reconnect all but one follower of that minority. The old leader's entries that reached only
+// this follower are overwritten.
+// 3. Once both leaders' logs end in the same term, isolate the new leader so that the old one wins.
+//
+// The follower's replies to the old leader are delayed until the end. With fewer than five nodes,
+// the minority is the leader alone.
+#pragma once
+
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+
+/// Exists only while handling one event. Between events, its state is kept in an `OngoingFault`.
+class ForcedLeaderChange {
+ public:
+  /// Does nothing if there is no leader or there are fewer than three nodes.
+  static bool begin(World& world, const Fault& fault, StepRecord& record);
+  static bool next_part(World& world, const OngoingFault& ongoing, u64 place, StepRecord& record) {
+    return ForcedLeaderChange{world, ongoing, place}.advance(record);
+  }
+
+ private:
+  ForcedLeaderChange(World& world, const OngoingFault& ongoing, u64 place)
+      : world_(world), fault_(ongoing.fault), cut_(ongoing.cut), fault_index_(place) {}
+  /// Starts the next phase if the current one is complete. Returns true if any link changed.
+  bool advance(StepRecord& record);
+
+  enum Phase : u8 { waits, deposed, back, again };  // stored in fault_.part
+  static u32 poll_budget(Phase part);
+  [[nodiscard]] Phase part() const { return static_cast<Phase>(fault_.part); }
+  [[nodiscard]] bool is_over() const;
+  [[nodiscard]] std::vector<Cut> cuts() const;
+  void begin_part(Phase part);
+  void schedule_poll();
+
+  World& world_;
+  Fault fault_;  // `nth` counts the polls left in the current phase
+  u64 cut_;
+  u64 fault_index_;  // index in OngoingFaults
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,119 @@
+#include "sim/host/explore/explore_checkpoint.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/target.hpp"
+#include "sim/host/run/run_report.hpp"
+
+namespace snowflk::host {
+
+using Json = nlohmann::ordered_json;
+
+const Json& CheckpointFields::exchange(std::string_view key, Json value) {
+  if (to_ != nullptr) return (*to_)[std::string{key}] = std::move(value);
+  static const Json kMissing;
+  return from_->contains(key) ? from_->at(std::string{key}) : kMissing;
+}
+
+u64 CheckpointFields::number_at(std::string_view key, u64 value, u64 low, u64 high) {
+  const Json& member = exchange(key, value);
+  const bool whole = member.is_number_unsigned();
+  const u64 number = whole ? member.get<u64>() : low;
+  const bool good = whole && low <= number && number <= high;
+  expect(good, key, fmt::format("a whole number from {} to {}", low, high));
+  return good ? number : value;
+}
+
+void CheckpointFields::text(std::string_view key, std::string& value) {
+  const Json& member = exchange(key, value);
+  expect(member.is_string(), key, "a text");
+  if (member.is_string()) value = member.get<std::string>();
+}
+
+void CheckpointFields::pairs(std::string_view key, std::map<u64, u64>& value) {
+  std::vector<u64> flat;
+  for (const auto& [first, second] : value) flat.insert(flat.end(), {first, second});
+  const Json& list = exchange(key, flat);
+  const bool good = list.is_array() && std::ranges::all_of(list, &Json::is_number_unsigned);
+  expect(good, key, "a list of whole numbers");
+  for (std::size_t at = 0; good && at + 1 < list.size(); at += 2) {
+    value[list[at].get<u64>()] = list[at + 1].get<u64>();
+  }
+}
+
+void CheckpointFields::expect(bool holds, std::string_view key, std::string_view what) {
+  if (!holds && first_error_.empty()) {
+    first_error_ = fmt::format("{}: $.{}: expected {}", path_, key, what);
+  }
+}
+
+Json identity_of_search(std::string_view strategy, const LoadedScenario& loaded) {
+  return Json{{"strategy", strategy},
+              {"build", program_id(loaded.target)},
+              {"scenario", loaded.name},
+              {"scenario_text", loaded.text}};
+}
+
+void report_occupied(const std::string& path, bool by_this_search) {
+  const char* const content =
+      by_this_search
+          ? "this search already: continue it with --resume, or remove the file to begin again"
+          : "another search or something else: choose another --save FILE, or resume that search "
+            "with --resume";
+  print_error(fmt::format("{}: the file holds {}", path, content));
+}
+
+bool may_save_at(const std::string& path, const Json& identity) {
+  std::error_code error;
+  if (path == "none" || !std::filesystem::exists(path, error)) return true;
+  const auto text = read_file(path);
+  const Json kept = text ? Json::parse(*text, nullptr, false) : Json{};
+  const auto members = identity.items();
+  const bool same = kept.is_object() && std::ranges::all_of(members, [&](const auto& member) {
+                      const auto at = kept.find(member.key());
+                      return at != kept.end() && *at == member.value();
+                    });
+  report_occupied(path, same);
+  return false;
+}
+
+std::string dump_json(const Json& value) {
+  return value.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+std::string resume_line(const Target& target, std::string_view strategy, const std::string& path) {
+  const std::string words = fmt::format("explore --{} --resume {}", strategy, shell_quote(path));
+  return "to resume: " + sim_command_line(target, words) + '\n';
+}
+
+void remove_saved_search(const std::string& path) {
+  std::error_code error;
+  if (path != "none") std::filesystem::remove(path, error);
+}
+
+OrExit<Json> load_saved_search(const Target& target, const std::string& path,
+                               std::string_view strategy) {
+  const auto text = read_file(path);
+  if (!text) return std::unexpected(fail_with(text.error()));
+  Json state = Json::parse(*text, nullptr, false);
+  std::string saved_strategy;
+  std::string build;
+  CheckpointFields members{path, state};
+  members.text("strategy", saved_strategy);
+  members.text("build", build);
+  if (saved_strategy != strategy) {
+    return usage_error("{}: this file does not hold a search by --{}", path, strategy);
+  }
+  if (build != program_id(target)) {
+    return usage_error("{}: it was saved by build {:.100}, and this is {}", path, build,
+                       program_id(target));
+  }
+  return state;
+}
+
+}  // namespace snowflk::host

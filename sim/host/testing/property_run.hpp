@@ -1,0 +1,21 @@
+// Runs a seed and calls a user's property with a RunView after each event.
+#pragma once
+
+#include "sim/host/run/run_report.hpp"
+#include "snowflk/testing.hpp"
+
+namespace snowflk::host {
+
+/// Runs one seed in this process, until the property throws.
+CompletedRun run_with_property(const LoadedScenario& loaded, u64 seed, const SimProperty& property);
+
+/// Like run_with_property(), but for the caller's process: no watchdog and no result.
+void rerun_with_property(const sim::scenario::Scenario& scenario, u64 seed,
+                         const SimProperty& property);
+
+/// A framework's assertion terminates the process in the middle of a run. If `crash` is one in a
+/// property, this returns a property that throws its message at the same event, which gives a
+/// complete result. Otherwise it returns an empty function.
+SimProperty throwing_equivalent(const std::string& crash);
+
+}  // namespace snowflk::host

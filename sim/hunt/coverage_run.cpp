@@ -1,0 +1,135 @@
+#include "sim/hunt/coverage_run.hpp"
+
+#include "core/base/maybe.hpp"
+#include "sim/base/user/node_failure.hpp"
+#include "sim/scenario/run/twice.hpp"
+#include "sim/trace_file/trace_file.hpp"
+
+namespace snowflk::sim::hunt {
+namespace {
+
+u64 order_of(auto one, auto other) { return one < other ? 0 : one == other ? 1 : 2; }
+
+/// Encodes how two nodes' terms and logs compare, and whether `other` leads, in [0, 54).
+u64 relation_of(const RaftView& own, const RaftView& other) {
+  const LogIndex common = std::min(own.log->last_index(), other.log->last_index());
+  const u64 logs = order_of(own.log->last_index(), other.log->last_index());
+  const u64 last_terms = order_of(own.log->term_at(common), other.log->term_at(common));
+  return ((order_of(own.term, other.term) * 3 + logs) * 3 + last_terms) * 2 +
+         (other.role == raft::Role::leader ? 1 : 0);
+}
+
+class CoverageWatcher final : public scenario::Watcher {
+ public:
+  CoverageWatcher(const System& system, CoverageMap& reached, CoverageReport& report)
+      : coverage_(system.make_coverage()), reached_(reached), report_(report) {}
+
+  void event(const World& world, const StepRecord& record) override {
+    constexpr std::size_t kForkCandidatesMax = 16;
+    if (record.node.nobody()) return;
+    report_.work += work_of(*record.effects);
+    if (coverage_) coverage_->observe(world, record, reached_, report_);
+    if (!record.effects->events.empty()) record_cluster_coverage(world, record);
+    // Once a run finds new code coverage, which is rarer, only such steps become fork points.
+    if (known_code_ == 0 && !code_coverage_sink.found.empty()) report_.moments.clear();
+    const bool is_new_code = std::exchange(known_code_, code_coverage_sink.found.size()) !=
+                             code_coverage_sink.found.size();
+    const bool is_new = std::exchange(known_, report_.states.size()) != report_.states.size();
+    if (!(known_code_ != 0 ? is_new_code : is_new) || world.healed()) return;
+    if (report_.moments.size() == kForkCandidatesMax) {
+      report_.moments.erase(report_.moments.begin());
+    }
+    report_.moments.push_back({record.event.value, record.node.value,
+                               static_cast<u32>(record.at.value / milliseconds(1).value)});
+  }
+
+ private:
+  /// Covers the step's Raft events combined with each pair of peer relations (`relation_of()`).
+  void record_cluster_coverage(const World& world, const StepRecord& record) {
+    const auto own = world.raft(record.node);
+    u64 events = 0;
+    for (const node::Event& event : record.effects->events) {
+      if (const auto* of_raft = std::get_if<raft::Event>(&event)) {
+        events |= u64{1} << of_raft->index();
+      }
+    }
+    if (!own || events == 0) return;
+    u64 relations = 0;
+    for (u32 id = 1; id <= world.size(); ++id) {
+      const auto other = id == record.node.value ? std::nullopt : world.raft(NodeId{id});
+      if (other) relations |= u64{1} << relation_of(*own, *other);
+    }
+    const u64 step = mix64(events * 4 + static_cast<u64>(own->role));
+    for (; relations != 0; relations &= relations - 1) {
+      for (u64 rest = relations; rest != 0; rest &= rest - 1) {
+        const int two = std::countr_zero(relations) * 64 + std::countr_zero(rest);
+        reached_.add(CoverageMap::state_of(Signal::cluster, step + static_cast<u64>(two)),
+                     report_.states);
+      }
+    }
+  }
+
+  std::unique_ptr<Coverage> coverage_;
+  CoverageMap& reached_;
+  CoverageReport& report_;
+  std::size_t known_ = 0;
+  std::size_t known_code_ = 0;
+};
+
+void record_coverage_point(const Mark& mark, bool holds) {
+  record_code_coverage(hash64(as_bytes(std::string_view{mark.condition}), holds ? 1 : 0));
+}
+
+}  // namespace
+
+// Expensive checks run only on a sample of worlds, because the bugs that they find occur in many.
+CoverageReport run_with_coverage(const HuntTarget& subject, const Recipe& recipe,
+                                 CoverageMap& reached, bool with_digest) {
+  constexpr u64 kStartupWork = 200;
+  const WorldOptions options = options_of(subject, recipe);
+  scenario::Scenario world;
+  world.type = subject.type;
+  world.swarm = true;
+  world.user_code = subject.user_code;
+  world.deviations.forks = recipe.forks;
+  const u64 recipe_hash = hash64(as_bytes(print(recipe)), 0);
+  const SearchTuning tuning = options.system->tuning();
+  const bool twice = recipe_hash % tuning.runs_per_determinism_check == 0;
+  const scenario::RunSettings light{
+      .searches_history = false, .runs_probes = recipe_hash % 4 == 0, .keeps_digest = with_digest};
+  CoverageReport report;
+  CoverageWatcher watcher{*options.system, reached, report};
+  code_coverage_sink = {.reached = &reached, .class_offset = recipe_hash % 4 << 20};
+  const CoverageHandler before = set_coverage_handler(record_coverage_point);
+  auto result = run_in(world, options, &watcher, nullptr, twice ? scenario::kFirstOfTwo : light);
+  set_coverage_handler(before);
+  code_coverage_sink.reached = nullptr;
+  report.states.insert(report.states.end(), code_coverage_sink.found.begin(),
+                       code_coverage_sink.found.end());
+  if (with_digest) report.digest = hash64(as_bytes(trace_file::print(result.digest)), 0);
+  for (const u32 state : report.states) reached.erase(state);
+  report.work = (report.work + result.judged.work() + kStartupWork) * (twice ? 3 : 1) /
+                tuning.steps_per_work_unit;
+  report.violation = result.violation;
+  report.named = result.reached;
+  if (twice && !report.violation) {
+    report.violation =
+        difference_of(result, run_in(world, options, nullptr, nullptr, scenario::kSecondOfTwo));
+  }
+  // Starting processes is slow, so only half of the repeated runs are also isolated.
+  if (!report.violation && result.isolation != Isolation::none &&
+      recipe_hash % (u64{2} * tuning.runs_per_determinism_check) == 0) {
+    report.violation =
+        check_global_state(result, run_in(world, options, nullptr, nullptr, scenario::kIsolated));
+  }
+  report.evidence = std::move(result.evidence);
+  // A nondeterministic failure cannot be shrunk, so the nondeterminism is reported instead.
+  if (tuning.repeats_failures && result.violation && result.violation->rule != kHangs) {
+    const auto first = run_in(world, options, nullptr, nullptr, scenario::kFirstOfTwo);
+    const auto second = run_in(world, options, nullptr, nullptr, scenario::kSecondOfTwo);
+    if (first.digest != second.digest) report.violation = difference_of(first, second);
+  }
+  return report;
+}
+
+}  // namespace snowflk::sim::hunt

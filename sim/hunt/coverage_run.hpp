@@ -1,0 +1,71 @@
+// Runs one world of a hunt and reports its new coverage.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/check/checks.hpp"
+#include "sim/hunt/coverage_map.hpp"
+#include "sim/hunt/recipe.hpp"
+#include "sim/scenario/run/evidence.hpp"
+
+namespace snowflk::sim::hunt {
+
+/// A step in the fault phase that found new coverage, and so a candidate fork point.
+struct ForkCandidate {
+  u64 event = 0;
+  u32 node = 0;
+  u32 ms = 0;
+  SNOWFLK_STATE(event, node, ms);
+};
+
+struct CoverageReport {
+  std::optional<Violation> violation;
+  u64 work = 0;  // in the unit of work_of()
+  u64 digest = 0;
+  std::vector<u32> states;
+  std::vector<ForkCandidate> moments;  // the last few steps that found new coverage
+  StateCounts named;                   // coverage states reported by a user's store
+  scenario::Evidence evidence;
+  SNOWFLK_STATE(violation, work, digest, states, moments, named, evidence);
+};
+
+/// A system's own coverage signal. It lives for one run.
+class Coverage : public Polymorphic {
+ public:
+  /// After each event of a node. Adds new states to `reached` and to the report.
+  virtual void observe(const World& world, const StepRecord& record, CoverageMap& reached,
+                       CoverageReport& report) = 0;
+};
+
+/// Runs `recipe`. Uses `reached` as scratch space and restores it before returning.
+CoverageReport run_with_coverage(const HuntTarget& subject, const Recipe& recipe,
+                                 CoverageMap& reached, bool with_digest);
+
+/// Collects code coverage from coverage points and compiler instrumentation.
+struct CodeCoverageSink {
+  CoverageMap* reached = nullptr;  // null outside a hunt run
+  std::vector<u32> found{};
+  /// Worlds are hashed into four buckets with separate code coverage. This keeps several worlds per
+  /// code location, because executing buggy code does not always expose the bug.
+  u64 class_offset = 0;
+};
+// NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables): the calls take no argument.
+inline CodeCoverageSink code_coverage_sink;
+
+// Disables collection meanwhile, because growing the vector may run instrumented code.
+[[gnu::noinline]] inline void record_new_code_coverage(u32 state) {
+  CoverageMap* const reached = std::exchange(code_coverage_sink.reached, nullptr);
+  reached->add(state, code_coverage_sink.found);
+  code_coverage_sink.reached = reached;
+}
+
+inline void record_code_coverage(u64 place) {
+  const u32 state =
+      CoverageMap::state_of(Signal::code, place % (1 << 20) + code_coverage_sink.class_offset);
+  if (code_coverage_sink.reached != nullptr && !code_coverage_sink.reached->has(state)) {
+    record_new_code_coverage(state);
+  }
+}
+
+}  // namespace snowflk::sim::hunt

@@ -1,0 +1,245 @@
+#include "sim/page/report_collector.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "sim/base/step_view.hpp"
+#include "sim/page/event_text.hpp"
+#include "sim/page/node_facts.hpp"
+#include "sim/story/actor.hpp"
+#include "sim/story/entries.hpp"
+#include "sim/story/phrases.hpp"
+
+namespace snowflk::sim::page {
+namespace {
+
+/// Only this many entries show their command, or a long log would dominate the report's size.
+constexpr u64 kCommandsShown = 1000;
+
+static_assert(std::variant_size_v<EventPayload> < kFault);
+
+/// The names of a variant's alternatives, in order.
+template <class... T>
+std::vector<std::string_view> names_of(std::type_identity<std::variant<T...>>) {
+  return {T::kName...};
+}
+
+u8 kind_of(const EventPayload& what) {
+  const bool is_fault = !std::holds_alternative<NodeResumed>(what) && !story::phrase(what).empty();
+  return static_cast<u8>(what.index() | (is_fault ? kFault : 0U));
+}
+
+Weight weight_of(const StepRecord& record, const Event& event) {
+  if ((event.kind & kFault) != 0 || event.text.contains("prints: ")) return Weight::notable;
+  if (event.peer == 0) {
+    const bool begins = record.booted || std::holds_alternative<Healed>(record.what);
+    return event.text.empty() && !begins ? Weight::routine : Weight::notable;
+  }
+  if (!record.effects->events.empty() || event.answer == Answer::refused) return Weight::notable;
+  return is_housekeeping(record.bytes) ? Weight::routine : Weight::quiet;
+}
+
+}  // namespace
+
+ReportCollector::ReportCollector(const ReportCollector& other, const scenario::Scenario& scenario,
+                                 std::size_t steps_done)
+    : scenario_(scenario),
+      data_(other.data_),
+      seen_(other.seen_),
+      next_step_(steps_done),
+      messages_(other.messages_),
+      calls_(other.calls_) {}
+
+void ReportCollector::event(const World& world, const StepRecord& record) {
+  if (const auto& numbers = world.replay().numbers; !numbers.empty() && data_.events() == 0) {
+    data_ = PageData{numbers};
+    seen_.resize(numbers.size() + 1);
+  }
+  Event event{.microseconds = static_cast<u64>(record.at.value) / 1000,
+              .node = data_.lane(record.node),
+              .kind = kind_of(record.what),
+              .text = event_text(world, record)};
+  if (record.cause.value != 0) event.before = number(record.event.value - record.cause.value);
+  if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
+    event.peer = data_.lane(frame->from);
+    read_message(record.bytes, event);
+  }
+  event.weight = weight_of(record, event);
+  if (record.stepped && !event.text.contains("prints: ")) {
+    if (const auto is_notable = world.host(record.node).node->notes(record).is_notable) {
+      event.weight = *is_notable ? Weight::notable : std::max(event.weight, Weight::quiet);
+    }
+  }
+  data_.add(event);
+  messages_.observe(world, record, event, data_);
+  record_call(record);
+  if (!record.node.nobody()) {
+    record_log(world, record);
+    record_node(world, record.node);
+    DirectoryView& directory = seen_[data_.lane(record.node)].directory;
+    if (directory.observe(world.host(record.node), record)) record_files(world, record.node);
+  }
+  const bool heals = std::holds_alternative<Healed>(record.what);
+  if ((event.kind & kFault) != 0 || heals || record.booted || record.stopped) record_world(world);
+}
+
+void ReportCollector::say(const World& world, std::string_view text) {
+  touched(world);
+  const auto& script = scenario_.script;
+  while (next_step_ < script.size() && script[next_step_].note.empty()) next_step_ += 1;
+  NoteKind kind = NoteKind::remark;
+  if (next_step_ < script.size() && script[next_step_].note == text) {
+    kind = script[next_step_].verb == scenario::Verb::expect ? NoteKind::claim : NoteKind::passage;
+    next_step_ += 1;
+  }
+  data_.add_note(text, kind, static_cast<u64>(world.now().value) / 1000);
+}
+
+void ReportCollector::touched(const World& world) {
+  data_.end_event();
+  record_world(world);
+  messages_.update_holds(world, data_);
+}
+
+void ReportCollector::ended(const World& world) {
+  if (!shows_copy_) touched(world);
+  messages_.end(world, data_);
+  for (const OperationId id : world.system().blamed_operations(world.history())) {
+    if (id.value < calls_.size()) calls_[id.value].named = 1;
+  }
+}
+
+/// Records a failed probe as a single event that shows the final state of the probed copy.
+void ReportCollector::failed_in_probe(const World* copy) {
+  failed_in_probe_ = true;
+  shows_copy_ = copy != nullptr;
+  if (copy == nullptr) return;
+  data_.add({.microseconds = static_cast<u64>(copy->now().value) / 1000,
+             .kind = std::variant_size_v<EventPayload>,
+             .text = "the probe on a copy of the cluster led to this state"});
+  record_world(*copy);
+  for (const NodeId node : copy->nodes()) record_entries(*copy, node, {}, LogIndex{UINT32_MAX});
+}
+
+void ReportCollector::record_world(const World& world) {
+  if (world.healed()) data_.set_healing();
+  record_links(world);
+  for (const NodeId node : world.nodes()) {
+    if (world.host(node).starts == 0) continue;
+    record_node(world, node);
+    record_files(world, node);
+  }
+}
+
+void ReportCollector::record_timer(const World& world, NodeId node) {
+  const Host& host = world.host(node);
+  const auto raft = host.node->view();
+  const bool waits = host.running && raft && raft->role != raft::Role::leader;
+  const Instant timer =
+      host.node->raft() != nullptr ? host.node->raft()->deadline() : host.deadline;
+  const Instant election = waits ? timer : kNever;
+  if (std::exchange(seen_[data_.lane(node)].election, election) == election) return;
+  const Duration left = host.clock.when(election, world.now()) - world.now();
+  data_.set_timer(data_.lane(node), election == kNever ? 0 : static_cast<u64>(left.value) / 1000);
+}
+
+void ReportCollector::record_files(const World& world, NodeId node) {
+  data_.set_files(data_.lane(node), seen_[data_.lane(node)].directory.files(world.host(node)));
+}
+
+void ReportCollector::record_node(const World& world, NodeId node) {
+  const u8 lane = data_.lane(node);
+  const NodeFacts facts = facts_of(world, node, data_);
+  data_.set_node(lane, facts);
+  record_timer(world, node);
+  const std::array<u32, 3> keys_version{facts.applied, facts.keys, facts.standing};
+  // A node without Raft has no applied index to signal a change, so always reread its keys.
+  if (std::exchange(seen_[lane].keys_version, keys_version) != keys_version || !world.raft(node)) {
+    data_.set_keys(lane, keys_of(world.host(node)));
+  }
+}
+
+void ReportCollector::record_entries(const World& world, NodeId node, LogIndex first,
+                                     LogIndex last) {
+  const story::Actor actor = story::actor_of(world, node);
+  if (!actor.raft) return;
+  const raft::Log& log = *actor.raft->log;
+  last = std::min(last, log.last_index());
+  for (LogIndex index = std::max(first, log.first_index()); index <= last; index = index.next()) {
+    const u32 term = number(log.term_at(index).value);
+    if (index.value > kCommandsShown) {
+      data_.set_entry(data_.lane(node), number(index.value), term);
+    } else {
+      data_.set_command(data_.lane(node), number(index.value), term,
+                        story::phrase_entry(actor, index));
+    }
+  }
+}
+
+void ReportCollector::record_log(const World& world, const StepRecord& record) {
+  const auto raft = world.raft(record.node);
+  if (!raft) return;
+  const raft::Log& log = *raft->log;
+  const auto note = [&](LogIndex first, LogIndex last) {
+    record_entries(world, record.node, first, last);
+  };
+  if (!std::exchange(seen_[data_.lane(record.node)].has_log, true)) {
+    return note(log.first_index(), log.last_index());
+  }
+  for (const node::Event& event : record.effects->events) {
+    if (event_if<node::Started>(event) != nullptr) note(log.first_index(), log.last_index());
+    const auto* appended = event_if<raft::EntriesAppended>(event);
+    if (appended != nullptr) note(appended->first, appended->first + (appended->count - 1));
+  }
+}
+
+void ReportCollector::record_links(const World& world) {
+  for (u32 from = 1; from <= world.size(); ++from) {
+    u16 to = 0;
+    for (u32 other = 1; other <= world.size(); ++other) {
+      if (other == from) continue;
+      const bool open =
+          world.links().network().link(NodeId{from}, NodeId{other}) == LinkState::open;
+      if (!open) to = static_cast<u16>(to | 1U << (other - 1));
+    }
+    data_.set_cut(from, to);
+  }
+}
+
+/// Records client operations. A scripted one has no Invoked event, so it starts when its request
+/// arrives.
+void ReportCollector::record_call(const StepRecord& record) {
+  const auto begun = [&](OperationId id, u32 client) -> CallRow& {
+    if (calls_.size() <= id.value) calls_.resize(id.value + 1);
+    CallRow& call = calls_[id.value];
+    if (call.invoked == 0) call = {.invoked = data_.events(), .client = client};
+    return call;
+  };
+  if (const auto* invoked = std::get_if<Invoked>(&record.what)) {
+    begun(invoked->operation, invoked->client);
+  } else if (const auto* request = std::get_if<RequestArrived>(&record.what)) {
+    begun(request->operation, request->client);
+  } else if (const auto* returned = std::get_if<Returned>(&record.what)) {
+    CallRow& call = begun(returned->operation, returned->client);
+    call.returned = data_.events();
+    call.outcome = static_cast<u8>(returned->outcome);
+  }
+}
+
+std::string ReportCollector::finish(std::string_view about) {
+  messages_.finish(data_);
+  data_.set_calls(std::move(calls_));
+  std::vector<std::string_view> messages = message_names();
+  const auto own = scenario_.system().own_messages(scenario_.user_code);
+  messages.insert(messages.end(), own.begin(), own.end());
+  std::vector<std::string_view> kinds = names_of(std::type_identity<EventPayload>{});
+  kinds.emplace_back("trial");
+  std::string members{about};
+  // Tells the viewer not to draw terms and logs.
+  if (!scenario_.system().has_properties(PropertyFamily::raft)) members += R"(,"store":true)";
+  if (failed_in_probe_) members += R"(,"in_trial":true)";
+  return data_.pack(members, {.kinds = kinds, .messages = messages});
+}
+
+}  // namespace snowflk::sim::page

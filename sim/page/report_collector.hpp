@@ -1,0 +1,64 @@
+// Observes a simulator run and collects the data for its HTML report.
+#pragma once
+
+#include <array>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/page/directory_view.hpp"
+#include "sim/page/messages.hpp"
+#include "sim/page/page_data.hpp"
+#include "sim/scenario/run/run.hpp"
+
+namespace snowflk::sim::page {
+
+class ReportCollector : public scenario::Watcher {
+ public:
+  /// `scenario` must outlive this object. The notes on its script steps become captions.
+  ReportCollector(const scenario::Scenario& scenario, u32 nodes)
+      : scenario_(scenario), data_(nodes), seen_(nodes + 1) {}
+  /// Copies `other` to continue with `scenario`, which shares its first `steps_done` script steps.
+  ReportCollector(const ReportCollector& other, const scenario::Scenario& scenario,
+                  std::size_t steps_done);
+
+  void event(const World& world, const StepRecord& record) override;
+  void say(const World& world, std::string_view text) override;
+  void touched(const World& world) override;
+  void failed_in_probe(const World* copy) override;
+  void ended(const World& world) override;
+  [[nodiscard]] const PageData& data() const { return data_; }
+
+  /// Returns the serialized report data; see PageData::pack().
+  [[nodiscard]] std::string finish(std::string_view about);
+
+ private:
+  /// What has been recorded about a node so far.
+  struct NodeTracking {
+    Instant election = kNever;
+    bool has_log = false;  // initial log recorded; in a journal replay the node has no start event
+    // applied index, key count and role when the keys were last read
+    std::array<u32, 3> keys_version{};
+    DirectoryView directory;
+  };
+
+  void record_world(const World& world);
+  void record_timer(const World& world, NodeId node);
+  void record_files(const World& world, NodeId node);
+  void record_node(const World& world, NodeId node);
+  void record_log(const World& world, const StepRecord& record);
+  void record_entries(const World& world, NodeId node, LogIndex first, LogIndex last);
+  void record_links(const World& world);
+  void record_call(const StepRecord& record);
+
+  const scenario::Scenario& scenario_;
+  PageData data_;
+  std::vector<NodeTracking> seen_;  // indexed by PageData::lane()
+  std::size_t next_step_ = 0;       // first script step whose note has not been recorded yet
+  MessageTracker messages_;
+  std::vector<CallRow> calls_;  // indexed by operation id
+  bool failed_in_probe_ = false;
+  bool shows_copy_ = false;
+};
+
+}  // namespace snowflk::sim::page

@@ -1,0 +1,45 @@
+// Evaluates a scenario's expectations against the simulated cluster.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "sim/scenario/run/tally.hpp"
+#include "sim/scenario/scenario.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim::scenario {
+
+/// The nodes and proposals that a script has named.
+class Bindings {
+ public:
+  void name_node(std::string_view name, NodeId node);
+  void name_reply(std::string_view name, OperationId id) { replies_.emplace(name, id); }
+  /// Resolves a node reference. REQUIRES: it is a valid node id or a bound name.
+  [[nodiscard]] NodeId node(const NodeRef& reference) const;
+  /// Returns the proposal with this name. REQUIRES: the name is bound.
+  [[nodiscard]] OperationId reply(std::string_view name) const;
+  /// Formats a node with its most recent name, if any: "n2 (old)".
+  [[nodiscard]] std::string print(NodeId node) const;
+  [[nodiscard]] bool has_reply(std::string_view name) const { return replies_.contains(name); }
+
+ private:
+  std::vector<std::pair<std::string, NodeId>> nodes_;
+  std::map<std::string, OperationId, std::less<>> replies_;
+};
+
+/// The role or state of `node`: one of kRoleWords.
+std::string_view role_of(const World& world, NodeId node);
+
+/// Returns the value of `key` in the state machine of `node`, or nullopt if it is unreadable.
+std::optional<Scalar> stored_value(const World& world, NodeId node, std::string_view key);
+
+/// Returns a failure message, or nullopt if the expectation holds.
+std::optional<std::string> broken(const ScenarioExpectation& claim, const World& world,
+                                  const Tally& tally, const Bindings& bindings);
+
+}  // namespace snowflk::sim::scenario

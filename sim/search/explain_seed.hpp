@@ -1,0 +1,32 @@
+// Explains why a seed fails: which fault classes are necessary, and when the failure becomes
+// inevitable.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "sim/search/attempt.hpp"
+
+namespace snowflk::sim::search {
+
+/// The result of a run with one fault class disabled.
+struct FaultRemovalResult {
+  std::string_view name;
+  Failure failure;  // none: it passes
+};
+
+struct SeedExplanation {
+  std::vector<FaultRemovalResult> without;  // one result per enabled fault class
+  std::vector<std::string_view> enough;     // fault classes that suffice to reproduce the failure
+  /// The failure occurs if faults are injected for this long, but not for a millisecond less. 0 if
+  /// it occurs even without a fault injection phase.
+  Duration decided_at;
+};
+
+/// If the search is stopped, only the first classes have a result.
+/// REQUIRES: running `scenario` with `options` reproduces `failure`.
+SeedExplanation explain_seed_failure(const scenario::Scenario& scenario,
+                                     const WorldOptions& options, const Failure& failure,
+                                     SearchContext& effort);
+
+}  // namespace snowflk::sim::search

@@ -1,0 +1,48 @@
+// The smallest failing recording found so far, and the shrinker's run budget. Each pass offers
+// candidates, and the first one that reproduces the failure replaces the current recording.
+#pragma once
+
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "sim/search/shrink.hpp"
+
+namespace snowflk::sim::search {
+
+class ShrinkState {
+ public:
+  /// All arguments except `recording` must outlive this object.
+  ShrinkState(RecordedRun recording, const Failure& failure, const ShrinkOptions& options,
+              SearchContext& effort);
+
+  const RecordedRun& operator*() const { return recording_; }
+  const RecordedRun* operator->() const { return &recording_; }
+  [[nodiscard]] std::size_t size() const { return recording_.scenario.script.size(); }
+  [[nodiscard]] const Failure& failure() const { return failure_; }
+  [[nodiscard]] u64 runs() const { return effort_.runs - runs_before_; }
+  [[nodiscard]] bool exhausted() const { return runs() >= options_.runs_max || !effort_.goes_on(); }
+
+  /// Sets the pass name shown in progress reports.
+  void begin(std::string_view pass) const;
+  /// Adopts the first of `count` candidates that reproduces the failure, and returns its index.
+  std::optional<u64> adopt_first(u64 count, const std::function<RecordedRun(u64)>& make);
+  /// Runs a pass over `candidates`. Returns true if one was adopted.
+  bool attempt(std::string_view pass, const std::vector<RecordedRun>& candidates);
+  /// Like attempt(), but skips candidates that are not shorter. For rewrites that also add steps.
+  void attempt_smaller(std::string_view pass, std::vector<RecordedRun> candidates);
+  /// Removes the steps after the failure, and skipped steps, whose only effect was their wait.
+  /// `trial` is the result of running the current recording.
+  void prune(const AttemptResult& trial);
+
+ private:
+  void adopt(RecordedRun&& smaller);
+
+  RecordedRun recording_;
+  const Failure& failure_;
+  const ShrinkOptions& options_;
+  SearchContext& effort_;
+  u64 runs_before_;  // runs used before this shrinker started
+};
+
+}  // namespace snowflk::sim::search

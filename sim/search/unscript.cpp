@@ -1,0 +1,131 @@
+#include "sim/search/unscript.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/search/rewrites.hpp"
+#include "sim/search/step_helpers.hpp"
+
+namespace snowflk::sim::search {
+namespace {
+
+/// The order of a disk's operations usually matters only within some interval. Lets them complete
+/// automatically before and after it.
+void unscript_disk_partly(ShrinkState& best, u32 node) {
+  constexpr u64 kFinishStepsMin = 8;
+  constexpr std::size_t kPositionsMax = 64;
+  if (count_finishes(*best, node) < kFinishStepsMin) return;
+  constexpr std::size_t kStepsRunMax = 32'000;  // step budget: long schedules try fewer positions
+  const std::size_t places = std::clamp<std::size_t>(kStepsRunMax / best.size(), 4, kPositionsMax);
+  const std::size_t stride = best.size() / places + 1;
+  std::vector<RecordedRun> later;
+  for (std::size_t from = best.size(); from > stride; from -= stride) {
+    later.push_back(with_disk_held_from(*best, node, from - 1));
+  }
+  best.attempt_smaller("partly unscripted disk operations", std::move(later));
+  if (best.exhausted()) return;
+  std::vector<RecordedRun> sooner;
+  for (std::size_t from = 1; from < best.size(); from += stride) {
+    sooner.push_back(with_disk_released_from(*best, node, from));
+  }
+  best.attempt_smaller("partly unscripted disk operations", std::move(sooner));
+}
+
+bool can_unscript(const ShrinkState& best) {
+  if (best.size() <= kReadableStepsMax) return false;
+  if (!best->options.system->tuning().shrinks_order) return false;
+  return !best->scenario.by_hand.empty() || count_steps(*best, scenario::Verb::by_hand) != 0;
+}
+
+}  // namespace
+
+void unscript_reads(ShrinkState& best) {
+  if (!is_scripted_from_start(*best, "reads")) return;
+  best.attempt("unscripted disk reads", {with_automatic_reads(*best)});
+}
+
+void unscript_streams(ShrinkState& best) {
+  if (!is_scripted_from_start(*best, "streams")) return;
+  best.attempt("unscripted peer connections", {with_automatic_streams(*best)});
+}
+
+void unscript_disks(ShrinkState& best) {
+  if (!drives_disks(*best)) return;
+  if (best.attempt("disks",
+                   {with_automatic_disks(*best, false), with_automatic_disks(*best, true)})) {
+    return;
+  }
+  for (u32 node = 1; node <= best->scenario.nodes && !best.exhausted(); ++node) {
+    if (count_finishes(*best, node) == 0) continue;
+    if (best.attempt("disks", {with_automatic_disk(*best, node, false),
+                               with_automatic_disk(*best, node, true)})) {
+      continue;
+    }
+    unscript_disk_partly(best, node);
+  }
+}
+
+void unscript_timers(ShrinkState& best) {
+  constexpr u64 kWakeStepsMin = 16;
+  const bool is_stuck = best.failure().kind == ViolationKind::liveness;
+  if (!is_stuck && !best->options.system->tuning().shrinks_timers) return;
+  if (count_steps(*best, scenario::Verb::wake) < kWakeStepsMin) return;
+  std::vector<RecordedRun> candidates{with_timers_from(*best, 0)};
+  for (std::size_t from = 1; from < best.size(); from *= 2) {
+    candidates.push_back(with_timers_from(*best, from));
+  }
+  best.attempt_smaller("timers", std::move(candidates));
+}
+
+// Without scripted elections the seed decides who becomes leader, so try several seeds.
+bool unscript_all(ShrinkState& best) {
+  constexpr u64 kSeeds = 8;
+  if (!can_unscript(best)) return false;
+  best.begin("only commands and faults");
+  const RecordedRun all_up = with_only_commands_and_faults(*best);
+  const RecordedRun some_down = with_only_commands_and_faults(with_silent_nodes_down(*best));
+  const bool differ = some_down.scenario.script.size() != all_up.scenario.script.size();
+  const auto make = [&](u64 index) {
+    RecordedRun candidate = without_sessions(index < 2 * kSeeds ? all_up : some_down);
+    if (index >= kSeeds) {
+      candidate = with_requests_to_leader(candidate, 0, candidate.scenario.script.size());
+    }
+    if (index % kSeeds != 0) candidate.options.seed = candidate.scenario.seed = index;
+    return candidate;
+  };
+  return best.adopt_first((differ ? 3 : 2) * kSeeds, make).has_value();
+}
+
+void unscript_prefix(ShrinkState& best) {
+  for (const std::string_view what : {"messages", "reads"}) {
+    if (!can_unscript(best)) return;
+    std::vector<RecordedRun> candidates;
+    for (std::size_t exact = 0; exact < best.size() * 3 / 4;
+         exact = std::max(exact * 3 / 2, exact + 2)) {
+      candidates.push_back(with_unscripted_prefix(*best, what, best.size() - exact));
+    }
+    best.attempt_smaller("unscripted first steps", std::move(candidates));
+  }
+}
+
+void unscript_suffix(ShrinkState& best) {
+  if (!can_unscript(best)) return;
+  const std::size_t least = std::max<std::size_t>(best.size() / 32, 4);
+  std::vector<RecordedRun> candidates;
+  for (std::size_t freed = best.size() * 7 / 8; freed > least; freed = freed * 2 / 3) {
+    candidates.push_back(with_unscripted_suffix(*best, best.size() - freed));
+  }
+  best.attempt_smaller("unscripted last steps", std::move(candidates));
+}
+
+// Try the last few positions: a fault may have to interrupt the compaction.
+void insert_compaction(ShrinkState& best) {
+  constexpr u64 kPositions = 8;
+  const NodeSettings& node = best->options.node;
+  if (best.size() <= kReadableStepsMax || !node.compacts || node.compacts_on_request) return;
+  best.begin("forced compaction");
+  best.adopt_first(kPositions,
+                   [&](u64 index) { return with_compaction(*best, best.size() - index); });
+}
+
+}  // namespace snowflk::sim::search

@@ -1,0 +1,79 @@
+// Aggregates events that are too frequent to print individually in a run with many operations:
+// commands, log entries, clock jumps and failed reads. Each count is printed as one summary line
+// ahead of a later regular line.
+#pragma once
+
+#include <array>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/types.hpp"
+#include "sim/base/history.hpp"
+#include "sim/base/virtual_time.hpp"
+#include "sim/story/actor.hpp"
+
+namespace snowflk::sim::story {
+
+/// A summary line, with the time and node of the last event that it covers.
+struct SummaryLine {
+  VirtualTime at;
+  Actor actor;
+  std::string text;
+};
+
+class EventSummary {
+ public:
+  /// Counts a command that a client sent (Outcome::pending), or that ended with `outcome`.
+  void outcome(VirtualTime at, Outcome outcome);
+  void clock_jump(VirtualTime at, NodeId node) { jumps_.add(at, node); }
+  void failed_read(VirtualTime at, NodeId node) { failed_reads_.add(at, node); }
+  /// The leader appended, or committed, the entries from `first` to `last`. REQUIRES:
+  /// matches_leader(leader).
+  void append(VirtualTime at, const Actor& leader, LogIndex first, LogIndex last);
+  void commit(VirtualTime at, const Actor& leader, LogIndex first, LogIndex last);
+  /// Returns true unless entries from a different leader or term are still waiting to be printed.
+  [[nodiscard]] bool matches_leader(const Actor& leader) const;
+
+  /// Removes and returns the summary lines that are due at `now`, in time order. Unless `all` is
+  /// set, client, clock and disk counts are held until they span one second.
+  std::vector<SummaryLine> take(VirtualTime now, bool all);
+
+ private:
+  struct Range {
+    LogIndex first;
+    LogIndex last;
+    [[nodiscard]] bool empty() const { return last.value == 0; }
+  };
+  /// The times of the first and the last event that are counted.
+  struct Span {
+    std::optional<VirtualTime> since;
+    VirtualTime last;
+    void add(VirtualTime at);
+    [[nodiscard]] bool is_due(VirtualTime now, bool all) const;
+  };
+  /// How often one type of minor fault occurred, and on which nodes.
+  struct Faults {
+    Span span;
+    u64 count = 0;
+    u32 nodes = 0;  // bitmask; bit 0 is node 1
+    void add(VirtualTime at, NodeId node);
+  };
+  void widen(Range& range, VirtualTime at, const Actor& leader, Range more);
+  [[nodiscard]] std::string phrase_leader() const;
+  [[nodiscard]] std::string phrase_clients() const;
+  static void take_faults(Faults& faults, std::string_view one, std::string_view many,
+                          VirtualTime now, bool all, std::vector<SummaryLine>& lines);
+
+  Actor leader_;
+  VirtualTime leader_at_;
+  Range appends_;
+  Range commits_;
+  Span clients_;
+  std::array<u64, 4> outcomes_{};  // indexed by Outcome; `pending` counts requests sent
+  Faults jumps_;
+  Faults failed_reads_;
+};
+
+}  // namespace snowflk::sim::story

@@ -1,0 +1,28 @@
+// Describes the outcome of a client operation, including why it failed.
+//
+// The history does not store the error with which a node rejects a request, so this class records
+// it when the node sends the reply.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/base/history.hpp"
+#include "sim/base/record.hpp"
+
+namespace snowflk::sim::story {
+
+class ReplyTracker {
+ public:
+  /// REQUIRES: it is called for every event of the run.
+  void observe(const StepRecord& record);
+  /// Describes the outcome, such as "client 1 gets OK for SET x 1".
+  [[nodiscard]] std::string phrase(const Returned& returned, const History& history) const;
+
+ private:
+  std::map<u64, std::vector<OperationId>> arrived_;  // by connection, in the order of requests
+  std::map<OperationId, std::string> errors_;
+};
+
+}  // namespace snowflk::sim::story

@@ -1,0 +1,51 @@
+#include "sim/systems/core_raft/campaigns_on_timeout.hpp"
+
+#include <utility>
+
+#include "core/node/membership/member_directories.hpp"
+#include "core/node/node.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+bool must_campaign(const node::Node& node, Instant now) {
+  const raft::Raft& raft = *node.raft();
+  const node::DirectoryTable& table = node.directories().table();
+  const bool lacks_admission = std::pair{raft.log().last_term(), raft.log().last_index()} <
+                               std::pair{table.as_of_term, table.as_of};
+  if (raft.is_promised(now) || lacks_admission || node.directories().is_removed()) return false;
+  const bitcask::Store& store = node.store();
+  if (node.is_full() || store.out_of_space(node.options().segment_bytes)) return false;
+  if (store.durable_ticket() < store.ticket() || !node.disk_is_settled()) return false;
+  const NodeId self = raft.options().self;
+  if (raft.configuration().votes(self)) return true;
+  if (!raft.is_changing()) return false;
+  const raft::Configured* before = raft.log().configured_at(raft.configuration_index().previous());
+  return before != nullptr && before->configuration.votes(self);
+}
+
+}  // namespace
+
+Finding CampaignsOnTimeout::observe(const StepView& view) {
+  if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
+  Timer& timer = nodes_[view.node.value - 1];
+  const raft::Raft* raft = view.raft;
+  timer.is_stopping = (timer.is_stopping || view.told_to_stop) && view.halt.empty();
+  const bool follows = raft != nullptr && raft->role() == raft::Role::follower;
+  const Instant now = follows ? raft->deadline() : kNever;
+  const Instant before = std::exchange(timer.deadline, now);
+  if (raft != nullptr && !follows && before <= view.clock) view.note_checked("stands_at_timeout");
+  const bool timer_was_rearmed = follows && before <= view.clock && now != before;
+  if (!timer_was_rearmed || !view.heard.empty() || timer.is_stopping || view.disk_reads) {
+    return std::nullopt;
+  }
+  // The timer predates the restart.
+  if (has_event<node::Started>(view.events)) return std::nullopt;
+  if (view.state != nullptr && !must_campaign(*view.state, view.clock)) {
+    return view.skip("stands_at_timeout", SkipReason::busy_node);
+  }
+  return violation_in(view, "stands_at_timeout",
+                      "lets its election timer expire without campaigning");
+}
+
+}  // namespace snowflk::sim

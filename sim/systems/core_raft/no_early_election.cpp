@@ -1,0 +1,49 @@
+#include "sim/systems/core_raft/no_early_election.hpp"
+
+#include <fmt/format.h>
+
+#include "core/base/describe.hpp"
+
+namespace snowflk::sim {
+
+Finding NoEarlyElection::observe(const StepView& view, bool leader_heard) {
+  if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
+  Finding finding;
+  bool refused = false;
+  for_each_event(
+      view, [&](const node::Started&) { nodes_[view.node.value - 1].reset(); },
+      [&](const raft::VoteGranted&) { reset(view, Reason::vote_granted); },
+      [&](const raft::PreVoteStarted&) {
+        finding = check_pre_vote_start(view);
+        reset(view, Reason::votes_asked);
+      },
+      [&](const raft::ElectionStarted&) { reset(view, Reason::votes_asked); },
+      [&](const raft::MessageRefused&) { refused = true; });
+  if (!refused && leader_heard) reset(view, Reason::leader_heard);
+  return finding;
+}
+
+void NoEarlyElection::reset(const StepView& view, Reason reason) {
+  nodes_[view.node.value - 1] = TimerReset{.clock = view.clock, .reason = reason};
+}
+
+Finding NoEarlyElection::check_pre_vote_start(const StepView& view) const {
+  const auto& since = nodes_[view.node.value - 1];
+  if (since) view.note_checked("election_patience");
+  if (!since || view.clock - since->clock >= timeout_min_) return std::nullopt;
+  const auto what = [&] {
+    switch (since->reason) {
+      case Reason::leader_heard: return "it heard its leader";
+      case Reason::vote_granted: return "it voted for another";
+      case Reason::votes_asked: return "it last asked";
+    }
+    return "";
+  }();
+  return violation_of("election_patience",
+                      fmt::format("node {} asks for votes {} us after {}, by its own clock; its "
+                                  "election timeout is {} us at least (seen at {})",
+                                  text_of(view.node), (view.clock - since->clock).value / 1'000,
+                                  what, timeout_min_.value / 1'000, text_of(view.at)));
+}
+
+}  // namespace snowflk::sim

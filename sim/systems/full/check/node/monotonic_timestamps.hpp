@@ -1,0 +1,19 @@
+// Property "stamps_never_fall": timestamps in the committed log never decrease, whatever the
+// leaders' clocks do. Key expiry relies on this. Does not verify their accuracy; see
+// `TimestampPace`.
+#pragma once
+
+#include "sim/base/step_view.hpp"
+
+namespace snowflk::sim {
+
+class MonotonicTimestamps {
+ public:
+  Finding observe(const StepView& view);
+
+ private:
+  LogIndex checked_;  // the last entry that any node has applied
+  WallTime last_;     // its timestamp
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,42 @@
+// Property "stamp_pace": entry timestamps advance at least as fast as the leader's monotonic clock,
+// and run no further ahead than a majority of the wall clocks ever have. Not checked unless all
+// nodes have `agrees_on_time` enabled.
+#pragma once
+
+#include <array>
+#include <map>
+#include <optional>
+
+#include "sim/base/options.hpp"
+#include "sim/base/step_view.hpp"
+
+namespace snowflk::sim {
+
+class TimestampPace {
+ public:
+  Finding observe(const StepView& view);
+  [[nodiscard]] Duration clock_jumps() const { return clock_jumps_; }
+
+ private:
+  struct NodeClockState {
+    i64 wall_lead_ms = 0;  // max ms by which its wall clock led a clock with maximum drift
+    Term term;             // with `index`: its last entry as leader
+    LogIndex index;
+    i64 base = 0;  // max of (timestamp - monotonic clock) in that term
+  };
+  struct ClockSample {
+    Instant at;
+    Instant clock;
+  };
+  void record_clock_jump(const StepView& view);
+
+  std::map<NodeId, NodeClockState> nodes_;
+  // Each node's clock at its last step, indexed by id - 1.
+  std::array<std::optional<ClockSample>, kNodesMax> readings_;
+  Duration clock_jumps_;  // total of the scripted monotonic clock jumps
+  i64 majority_lead_ms_ = 0;
+  i64 earliest_wall_ = INT64_MAX;
+  bool applies_ = true;
+};
+
+}  // namespace snowflk::sim

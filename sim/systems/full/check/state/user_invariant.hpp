@@ -1,0 +1,14 @@
+// Checks a user-defined state machine's invariant: its check() must pass after every committed
+// entry.
+#pragma once
+
+#include "core/kv/service.hpp"
+#include "sim/check/clients/sessionless_run.hpp"
+
+namespace snowflk::sim {
+
+/// Runs on a replay of the log rather than on the replicas, which apply several entries per step.
+/// REQUIRES: the service runs a user-defined state machine.
+Finding check_user_invariant(const SessionlessRun& plain, const kv::Service& service);
+
+}  // namespace snowflk::sim

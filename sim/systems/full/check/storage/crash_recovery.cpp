@@ -1,0 +1,223 @@
+#include "sim/systems/full/check/storage/crash_recovery.hpp"
+
+#include <fmt/format.h>
+
+#include "core/bitcask/recovery/classify.hpp"
+#include "core/node/membership/member_directories.hpp"
+#include "sim/systems/full/check/node/leases.hpp"
+#include "sim/systems/full/check/storage/file_damage.hpp"
+#include "sim/systems/full/check/storage/isolated_node.hpp"
+#include "sim/systems/full/faults/tampering.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/node/state_dump.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+std::optional<SkipReason> reason_to_skip_host(const World& world, const Host& host) {
+  const node::Phase phase = host.node->phase();
+  const bool participates = phase == node::Phase::running || phase == node::Phase::booting;
+  if (!host.has_started || host.forgot || host.misled || !host.running || !participates) {
+    return SkipReason::no_case;
+  }
+  if (host.runs_older_type(world.options())) return SkipReason::older_release;
+  if (host.rolled_back || any_has_diverged(world)) return SkipReason::tampered;
+  if (host.disk.is_lying() || host.disk.counters().lies != 0) return SkipReason::beyond_bounds;
+  if (!host.disk.damages().empty()) return SkipReason::damaged_disk;
+  return std::nullopt;
+}
+
+/// Crashes and restarts the node, interrupting recovery up to twice. Returns the number of
+/// interrupted recoveries.
+u64 crash_and_start(Prng prng, IsolatedNode& start) {
+  constexpr Unsynced kUnsyncedOutcomes[] = {Unsynced::drawn, Unsynced::drawn, Unsynced::lost,
+                                            Unsynced::kept};
+  constexpr u64 kRecoveryOperationsMax = 24;
+  const u64 extra_crashes = prng.chance({1, 2}) ? 0 : 1 + prng.below(2);
+  for (u64 left = extra_crashes; left > 0; --left) {
+    const CrashKind kind = prng.chance({1, 2}) ? CrashKind::machine : CrashKind::process;
+    const Unsynced unsynced_outcome = kUnsyncedOutcomes[prng.below(std::size(kUnsyncedOutcomes))];
+    start.disk().crash(kind, unsynced_outcome);
+    start.start(1 + prng.below(kRecoveryOperationsMax));
+  }
+  start.disk().crash(CrashKind::machine,
+                     kUnsyncedOutcomes[prng.below(std::size(kUnsyncedOutcomes))]);
+  start.start();
+  return extra_crashes;
+}
+
+/// Describes why recovery failed. Empty if the node is running or had dropped its data to free
+/// space. `was_damaged` is needed because recovery may already have deleted the corrupt file.
+std::string recovery_failure(const IsolatedNode& start, bool was_damaged = false) {
+  const node::Node& node = start.node();
+  const bitcask::Corruption* rot = node.store().rot();
+  if (!start.halt().empty()) return "it halts: " + start.halt();
+  if (rot != nullptr && rot->rule == bitcask::rules::kDropped) return "";
+  if (rot != nullptr) return fmt::format("it refuses: {}", node.refusing_reason());
+  if (node.raft() == nullptr) return "it does not start";
+  if (has_event<node::SnapshotDamaged>(start.events()) && !was_damaged &&
+      start.disk().damages().empty()) {
+    return "it needs the backup copy of a hint file";
+  }
+  return node.applied_index() < node.raft()->commit_index() ? "it does not apply its log" : "";
+}
+
+std::string lost_durable_state(const World& world, const Host& host, const IsolatedNode& start,
+                               const RecoveryExpectations& expectations) {
+  const node::Node& node = start.node();
+  if (node.raft() == nullptr) return "";
+  StepView view;
+  view.node = host.id;
+  view.at = Instant{world.now().value};
+  view.events = start.events();
+  view.term = node.raft()->hard_state().current_term;
+  view.voted_for = node.raft()->hard_state().voted_for;
+  view.log = &node.raft()->log();
+  view.state = &node;
+  Finding finding = VoteOnce{expectations.votes}.observe(view);
+  if (!finding) finding = AcknowledgedEntries{expectations.entries}.observe(view);
+  if (!finding) finding = StateDigest{expectations.digests}.observe(view);
+  if (finding) return finding->sentence;
+  if (view.log->last_index() < host.node->applied_index()) {
+    return "it lacks an entry that it has applied";
+  }
+  // A node that lost both id files has a new identity, so no member counts its vote.
+  const bool has_new_identity = !start.disk().damages().empty() &&
+                                node.directories().own() != full_node(host).directories().own();
+  if (!has_new_identity && breaks_a_lease(world, host, *node.raft())) {
+    return "it is free to vote during a lease";
+  }
+  // A single voter may commit more in the probe than in the run.
+  if (node.applied_index() <= expectations.applied &&
+      !has_event<node::CorruptValueSkipped>(start.events())) {
+    expectations.model.observe_probe(node, start.disk(), view.at);
+  }
+  return "";
+}
+
+/// If the node had no pending disk operations, its recovered state must equal its state before the
+/// crash. Describes the first difference, if any.
+std::string changed_node_state(const node::Node& before, const node::Node& after) {
+  if (before.raft() == nullptr || after.raft() == nullptr || !before.disk_is_settled() ||
+      before.store().durable_ticket() < before.store().ticket() ||
+      before.applied_index() != after.applied_index()) {
+    return "";
+  }
+  const auto knowledge = [](const node::Node& node) {
+    return state::dump_persistent_state(node) + state::dump_replicated_state(node);
+  };
+  const auto difference = state::first_difference(knowledge(before), knowledge(after));
+  if (!difference) return "";
+  return fmt::format("{} changes from {} to {}", difference->part, difference->a, difference->b);
+}
+
+Finding unnoticed_damage(const World& world, const Host& host, const std::string& failure,
+                         const std::string& damage) {
+  if (failure.empty()) return std::nullopt;
+  return violation_of(
+      "damage_is_noticed",
+      fmt::format("if node {} crashes at {} and starts with damage, {} ({})", host.id.value,
+                  text_of(Instant{world.now().value}), failure, damage));
+}
+
+// Corrupts one file. If it has a redundant copy, the node must start and repair it, so that it also
+// survives losing the copy next. Otherwise the node may refuse to run, but must not run with
+// acknowledged state missing.
+Finding probe_damaged_file(const World& world, const Host& host, u64 draw,
+                           const RecoveryExpectations& expectations) {
+  expectations.checked.note("damage_is_noticed");
+  IsolatedNode start{host, world.options(), world.now(), draw};
+  Prng prng{draw, 2, 0};
+  Disk& disk = start.disk();
+  disk.crash(CrashKind::machine, Unsynced::drawn);
+  const bitcask::FileId file = draw_file(disk, prng);
+  auto redundant_copy = redundant_copy_of(disk, file);
+  std::string damage = damage_file(file, prng, disk);
+  if (redundant_copy && prng.chance({1, 4})) {
+    damage += ", " + damage_file(*std::exchange(redundant_copy, std::nullopt), prng, disk);
+  }
+  const auto failure_after_restart = [&] {
+    start.start();
+    const std::string failure = redundant_copy ? recovery_failure(start) : "";
+    return failure.empty() ? lost_durable_state(world, host, start, expectations) : failure;
+  };
+  std::string failure = failure_after_restart();
+  if (failure.empty() && redundant_copy && supports_consistency_checks(host.node->options()) &&
+      start.run_background_work()) {
+    disk.crash(CrashKind::machine, Unsynced::drawn);
+    damage += ", it starts, " + damage_file(*redundant_copy, prng, disk);
+    failure = failure_after_restart();
+  }
+  expectations.checked.add_work(start.work());
+  return unnoticed_damage(world, host, failure, damage);
+}
+
+// Like `probe_damaged_file`, but corrupts a byte range. Corruption of LOG_END or the space reserve
+// file must not prevent the node from starting.
+Finding probe_damaged_range(const World& world, const Host& host, u64 draw,
+                            const RecoveryExpectations& expectations) {
+  IsolatedNode start{host, world.options(), world.now(), draw};
+  Prng prng{draw, 3, 0};
+  Disk& disk = start.disk();
+  disk.crash(CrashKind::machine, Unsynced::drawn);
+  const auto range = disk.draw_range(prng);
+  if (!range || !disk.is_detectable(*range, full_node(host).directories().own())) {
+    return std::nullopt;
+  }
+  expectations.checked.note("damage_is_noticed");
+  const bool must_start = redundant_copy_of(disk, range->file) ||
+                          range->file == bitcask::kLogEndFile ||
+                          range->file.kind == bitcask::FileKind::reserve;
+  disk.damage_range(*range);
+  start.start();
+  expectations.checked.add_work(start.work());
+  std::string failure = must_start ? recovery_failure(start, true) : "";
+  if (failure.empty()) failure = lost_durable_state(world, host, start, expectations);
+  return unnoticed_damage(world, host, failure, describe_range(*range));
+}
+
+}  // namespace
+
+Finding probe_crash_recovery(const World& world, NodeId id, u64 draw,
+                             const RecoveryExpectations& expectations) {
+  const Host& host = world.host(id);
+  if (const auto why = reason_to_skip_host(world, host)) {
+    expectations.checked.skip("damage_is_noticed", *why);
+    return expectations.checked.skip("comes_back", *why);
+  }
+  expectations.checked.note("comes_back");
+  IsolatedNode start{host, world.options(), world.now(), draw};
+  // Sometimes finish a snapshot or merge first, which persists any incorrect in-memory state.
+  const bool compacts_first = draw % 3 == 0 && full_node(host).can_compact() && !host.paused &&
+                              !full_node(host).is_installing() &&
+                              !world.supervisor().crash_is_triggered();
+  if (compacts_first && !start.finish_work(world.schedule(), draw % 2 == 0)) {
+    return violation_of(
+        {"comes_back", ViolationKind::liveness},
+        fmt::format(
+            "node {} would never finish a snapshot or a merge, with a healthy disk from {} on",
+            id.value, text_of(Instant{world.now().value})));
+  }
+  const u64 extra_crashes = crash_and_start(Prng{draw, 1, 0}, start);
+  expectations.checked.add_work(start.work());
+  std::string failure = recovery_failure(start);
+  if (failure.empty()) failure = lost_durable_state(world, host, start, expectations);
+  if (failure.empty() && !compacts_first) {
+    failure = changed_node_state(full_node(host), start.node());
+  }
+  if (failure.empty()) {
+    if (draw % 3 == 2 && host.node->raft() != nullptr && host.node->options().records_log_end) {
+      return probe_damaged_range(world, host, draw, expectations);
+    }
+    const bool damages = draw % 3 == 1 && host.node->raft() != nullptr;
+    return damages ? probe_damaged_file(world, host, draw, expectations) : std::nullopt;
+  }
+  return violation_of("comes_back",
+                      fmt::format("if node {} {} at {}{}, {}", id.value,
+                                  compacts_first ? "compacts and then crashes" : "crashes",
+                                  text_of(Instant{world.now().value}),
+                                  extra_crashes == 0 ? "" : " and again while it starts", failure));
+}
+
+}  // namespace snowflk::sim

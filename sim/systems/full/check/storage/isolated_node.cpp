@@ -1,0 +1,120 @@
+#include "sim/systems/full/check/storage/isolated_node.hpp"
+
+#include "sim/base/step_view.hpp"
+#include "sim/systems/full/node/boot.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+#include "sim/world/nodes/supervisor.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr u64 kIsolatedStepsMax = 1'000'000;  // guards against livelock
+
+}  // namespace
+
+IsolatedNode::IsolatedNode(const Host& host, const WorldOptions& world, VirtualTime now, u64 draw)
+    : host_(host),
+      world_(world),
+      now_(host.clock.now(now)),
+      prng_(draw, 0, 0),
+      disk_(host.disk),
+      options_(host.node->options()),
+      node_(options_) {
+  options_.bootstrap = false;
+  disk_.fork(draw);
+  disk_.set_options({.queued_counts_as_in_flight = disk_.options().queued_counts_as_in_flight});
+  disk_.set_full(false);
+  disk_.clear_scripted_faults();
+  disk_.stall_until({});
+  disk_.stall_reads({});
+}
+
+void IsolatedNode::step(const node::Input& input) {
+  node_.step(now_, input, effects_);
+  work_ += work_of(effects_);
+  events_.insert(events_.end(), effects_.events.begin(), effects_.events.end());
+  for (const bitcask::DiskOp& op : effects_.disk) disk_.issue(op, schedule_, 0, {});
+  for (const bitcask::DiskRead& read : effects_.reads) disk_.issue(read, schedule_, 0, {});
+  if (!effects_.halt.empty()) halt_ = effects_.halt.front().reason;
+}
+
+void IsolatedNode::release_disk() {
+  disk_.hold(bitcask::Lane::log, false, schedule_, 0);
+  disk_.hold(bitcask::Lane::background, false, schedule_, 0);
+  disk_.hold_reads(false, schedule_);
+}
+
+bool IsolatedNode::step_disk() {
+  const Pending next = schedule_.pop();
+  if (next.kind == EventKind::read_done) {
+    const Disk::Read read = disk_.finish_read(next.argument);
+    step(node::ReadDone{read.asked.id, read.bytes});
+    return false;
+  }
+  const auto done = disk_.finish(static_cast<bitcask::Lane>(next.argument), schedule_, 0);
+  if (!done) return false;
+  step(done->refused ? node::Input{node::DiskRefused{done->lane, done->sequence, done->error}}
+                     : node::DiskDone{done->lane, done->sequence});
+  return true;
+}
+
+bool IsolatedNode::finish_work(const Schedule& schedule, bool compacts) {
+  node_ = full_node(host_);
+  for (Pending pending : schedule.in_order()) {
+    const bool is_own = pending.node == host_.id.value && pending.incarnation == host_.starts;
+    pending.at = {};
+    if (is_own && (pending.kind == EventKind::disk_done || pending.kind == EventKind::read_done)) {
+      schedule_.push(pending);
+    }
+  }
+  release_disk();
+  step(compacts ? node::Input{node::Compact{}} : node::DeadlinePassed{});
+  return run_background_work();
+}
+
+bool IsolatedNode::run_background_work() {
+  constexpr Duration kIdleMax = seconds(2);
+  Instant worked_at = now_.monotonic;
+  for (u64 steps = 0; steps < kIsolatedStepsMax; ++steps) {
+    // A halt is acceptable: a shutdown request or disk error may predate the copy.
+    if (!std::exchange(halt_, {}).empty() || node_.raft() == nullptr) return true;
+    if (!schedule_.empty()) {
+      if (step_disk()) worked_at = now_.monotonic;
+      continue;
+    }
+    if (effects_.deadline > now_.monotonic) {
+      if (!node_.is_compacting()) return true;
+      if (effects_.deadline > worked_at + kIdleMax) return false;
+      now_.monotonic = effects_.deadline;
+    }
+    step(node::DeadlinePassed{});
+  }
+  return false;
+}
+
+bool IsolatedNode::recovery_finished() const {
+  if (!halt_.empty() || node_.phase() == node::Phase::refusing) return true;
+  return node_.raft() != nullptr && node_.applied_index() >= node_.raft()->commit_index();
+}
+
+void IsolatedNode::start(u64 operations_max) {
+  schedule_ = Schedule{prng_.next()};
+  release_disk();
+  events_.clear();
+  node_ = node::Node{options_};
+  std::vector<bitcask::FoundFile> files;
+  disk_.list(files);
+  step(node::Booted{prng_.next(), files,
+                    has_damaged_ids(disk_) ? stored_ids(disk_) : read_ids(host_, disk_, world_)});
+  for (u64 steps = 0; steps < kIsolatedStepsMax && operations_max != 0 && !recovery_finished();
+       ++steps) {
+    if (!schedule_.empty()) {
+      if (step_disk()) operations_max -= 1;
+    } else {
+      if (effects_.deadline > now_.monotonic) return;
+      step(node::DeadlinePassed{});
+    }
+  }
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,58 @@
+// Runs a copy of a node on a copy of its disk, with no peers and no new disk faults.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/world/nodes/host.hpp"
+
+namespace snowflk::sim {
+
+/// The host and the options must outlive this object.
+class IsolatedNode {
+ public:
+  /// `draw` seeds the choice of which unsynced data survives a crash.
+  IsolatedNode(const Host& host, const WorldOptions& world, VirtualTime now, u64 draw);
+
+  /// Runs from the node's current state until no snapshot or merge is in progress, first requesting
+  /// both if `compacts` is set. Pending disk events are copied from the world's `schedule`. Returns
+  /// false if the work is stuck.
+  /// REQUIRES: the node is running, and no other method has been called.
+  bool finish_work(const Schedule& schedule, bool compacts);
+  /// Boots the node and runs it until it has applied all entries known to be committed, or until
+  /// `operations_max` disk operations have completed. REQUIRES: the disk has just crashed.
+  void start(u64 operations_max = UINT64_MAX);
+  /// Like finish_work(), but for use after start().
+  bool run_background_work();
+
+  [[nodiscard]] const node::Node& node() const { return node_; }
+  [[nodiscard]] const Disk& disk() const { return disk_; }
+  Disk& disk() { return disk_; }
+  /// The events emitted since the last start().
+  [[nodiscard]] const std::vector<node::Event>& events() const { return events_; }
+  /// The reason the node halted, or an empty string.
+  [[nodiscard]] const std::string& halt() const { return halt_; }
+  [[nodiscard]] u64 work() const { return work_; }
+
+ private:
+  void step(const node::Input& input);
+  void release_disk();
+  /// Processes the next disk event. Returns true if it completed an operation other than a read.
+  bool step_disk();
+  [[nodiscard]] bool recovery_finished() const;
+
+  const Host& host_;
+  const WorldOptions& world_;
+  node::Now now_;
+  Prng prng_;
+  Disk disk_;
+  node::Options options_;
+  node::Node node_;
+  Schedule schedule_;
+  node::Effects effects_;
+  std::vector<node::Event> events_;
+  std::string halt_;
+  u64 work_ = 0;
+};
+
+}  // namespace snowflk::sim

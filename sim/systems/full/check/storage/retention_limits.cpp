@@ -1,0 +1,167 @@
+#include "sim/systems/full/check/storage/retention_limits.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/node/node.hpp"
+#include "core/node/snapshot/snapshot_sender.hpp"
+#include "sim/base/frame_inspection.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// Sealed segments that a node may retain for its followers (docs/run/STORAGE.md).
+constexpr std::size_t kRetainedSegmentsMax = 8;
+/// Slack: one sealed segment does not trigger a snapshot, and this step may have sealed another.
+constexpr std::size_t kSealedBeforeSnapshot = 2;
+
+Violation retention_violation(const StepView& view, std::string_view what) {
+  return violation_of("kept_for_others", fmt::format("node {} keeps {} (seen at {})",
+                                                     view.node.value, what, text_of(view.at)));
+}
+
+bool is_listed_in(const bitcask::Manifest& manifest, bitcask::FileId file) {
+  if (file.kind == bitcask::FileKind::segment) {
+    return std::ranges::none_of(manifest.segments, [&](const bitcask::ManifestSegment& row) {
+      return row.segment == file.number && row.doomed;
+    });
+  }
+  const auto& listed = file.kind == bitcask::FileKind::merged ? manifest.merged : manifest.hints;
+  return std::ranges::count(listed, file.number, &bitcask::ManifestFile::number) != 0;
+}
+
+}  // namespace
+
+Finding RetentionLimits::observe(const StepView& view) {
+  if (view.state == nullptr || !view.state->options().compacts) return std::nullopt;
+  const node::Node& node = *view.state;
+  members_.resize(std::max<std::size_t>(members_.size(), view.node.value));
+  Member& member = members_[view.node.value - 1];
+  bool drops = false;
+  bool writes = false;
+  for_each_event(
+      view,
+      [&](const node::Started&) {
+        member.sent = {};
+        member.has_dropped = false;
+      },
+      [&](const node::DataDropped&) { drops = true; },
+      [&](const bitcask::BatchWritten&) { writes = true; });
+  if (drops) {
+    member.has_dropped = true;
+    view.note_checked("drop_leaves_majority");
+    return check_drop(view);
+  }
+  member.durable = std::max(member.durable, node.durable_index());
+  if (node.raft() == nullptr) return std::nullopt;
+  if (view.role == raft::Role::leader && (newest_.configuration.ids().empty() ||
+                                          newest_.index != node.raft()->configuration_index())) {
+    newest_ = {.index = node.raft()->configuration_index(), .configuration = node.members()};
+  }
+  member.committed = std::max(member.committed, view.commit);
+
+  const bitcask::Store& store = node.store();
+  const LogIndex sends = node.snapshot_sender().index();
+  if (sends != member.sends && sends != LogIndex{}) {
+    u64 older = 0;
+    u64 log = 0;
+    for (const auto& row : store.durable_manifest().segments) {
+      if (!row.doomed) (row.compacted ? older : log) += row.bytes;
+    }
+    for (const auto& file : store.durable_manifest().merged) older += file.bytes;
+    for (const auto& hint : store.durable_manifest().hints) older += hint.bytes;
+    member.sent = {.segments = std::max(member.sent.segments, older / store.segment_bytes()),
+                   .bytes = std::max(member.sent.bytes, older + log)};
+  }
+  member.sends = sends;
+  // Skip while a snapshot or merge is in progress, since it is about to free space.
+  if (!node.can_compact() || node.is_compacting() || !store.can_edit()) return std::nullopt;
+  // A batch written at the end of a step may start a new segment and so allow compaction. The node
+  // notices that in a later step, at the latest when the batch is durable.
+  if (Finding finding = writes ? std::nullopt : check_log(view, member)) return finding;
+  return check_files(view, member);
+}
+
+Finding RetentionLimits::check_log(const StepView& view, const Member& member) {
+  const node::Node& node = *view.state;
+  if (node.options().compacts_on_request) return std::nullopt;
+  // Until the node knows a leader, the log_kept_for_repairs rule may prevent any compaction.
+  if (node.options().repairs && node.raft()->leader().nobody()) return std::nullopt;
+  view.note_checked("kept_for_others");
+  const std::size_t applied = node.store().compactable_segments(view.applied, 0);
+  const u64 for_install = node.is_low_on_space() ? 0 : member.sent.segments;
+  const u64 bound = kRetainedSegmentsMax + for_install + kSealedBeforeSnapshot;
+  // Each restart seals a segment, and no snapshot is possible before an entry is applied.
+  if (applied <= bound || view.applied == LogIndex{}) return std::nullopt;
+  return retention_violation(
+      view,
+      fmt::format("{} segments of applied entries in its log, and may keep {}", applied, bound));
+}
+
+Finding RetentionLimits::check_files(const StepView& view, Member& member) {
+  const node::Node& node = *view.state;
+  const bitcask::Manifest& manifest = node.store().durable_manifest();
+  if (member.sends == LogIndex{} || !node.disk_is_settled() ||
+      node.files().size() == member.files) {
+    return std::nullopt;
+  }
+  member.files = node.files().size();
+  u64 obsolete_bytes = 0;
+  for (const auto& [file, size] : node.files()) {
+    // A newer merged file is not obsolete: it may be waiting for the next snapshot to list it.
+    const bool is_older = file.number < manifest.hints.back().number;
+    const bool has_data =
+        bitcask::is_numbered(file.kind) && file.kind != bitcask::FileKind::hint_copy;
+    if (has_data && is_older && !is_listed_in(manifest, file)) obsolete_bytes += size;
+  }
+  if (obsolete_bytes <= member.sent.bytes) return std::nullopt;
+  return retention_violation(view, fmt::format("{} obsolete bytes, for a snapshot of {} bytes",
+                                               obsolete_bytes, member.sent.bytes));
+}
+
+/// A wire::FollowerBehind message with `held_index` set permits the follower to drop its data.
+Finding RetentionLimits::check_drop_permissions(const StepView& view) const {
+  if (view.role != raft::Role::leader) return std::nullopt;
+  for (const node::Send& send : view.sends) {
+    if (peek_kind(send.frame) != wire::kKindOf<wire::FollowerBehind>) continue;
+    const auto permission = fields_in<wire::FollowerBehind>(send.frame);
+    if (!permission || permission->held_index == LogIndex{}) continue;
+    view.note_checked("drop_leaves_majority");
+    const auto holds = [&](NodeId id) {
+      if (id == send.to || id.value > members_.size()) return false;
+      const Duration silence = view.clock - view.raft->progress(id).last_contact;
+      const bool is_responsive =
+          id == view.node || silence < view.state->options().election_timeout_min;
+      return is_responsive && members_[id.value - 1].durable >= permission->held_index;
+    };
+    if (view.state->members().holds_for_majority(holds)) continue;
+    return violation_of("drop_leaves_majority",
+                        fmt::format("node {} lets node {} drop its data at {}, but no "
+                                    "majority of others answers and has entry {}",
+                                    view.node.value, send.to.value, text_of(view.at),
+                                    permission->held_index.value));
+  }
+  return std::nullopt;
+}
+
+Finding RetentionLimits::check_drop(const StepView& view) const {
+  const LogIndex committed = members_[view.node.value - 1].committed;
+  const auto holds = [&](const Member& other) {
+    return !other.has_dropped && other.durable >= committed;
+  };
+  const auto holders = std::ranges::count_if(members_, holds);
+  // Use the leader's configuration, which the lagging node may not have received yet.
+  if (newest_.configuration.ids().empty() ||
+      newest_.configuration.holds_for_majority([&](NodeId id) {
+        return id.value <= members_.size() && holds(members_[id.value - 1]);
+      })) {
+    return std::nullopt;
+  }
+  return violation_of(
+      "drop_leaves_majority",
+      fmt::format("node {} drops its data, and only {} others have entry {} (seen at {})",
+                  view.node.value, holders, committed.value, text_of(view.at)));
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,40 @@
+// Property "kept_for_others": the log and obsolete files that a node retains for lagging followers
+// are bounded. Property "drop_leaves_majority": a follower drops its data to free space only if a
+// majority still has it (docs/run/STORAGE.md). Minimum retention is checked by SnapshotRules.
+#pragma once
+
+#include <vector>
+
+#include "sim/base/step_view.hpp"
+
+namespace snowflk::sim {
+
+class RetentionLimits {
+ public:
+  Finding observe(const StepView& view);
+  /// Checks the leader's side of a data drop. Call after observe(). REQUIRES: a full node.
+  [[nodiscard]] Finding check_drop_permissions(const StepView& view) const;
+
+ private:
+  /// The node's disk usage when it began sending a snapshot (the maximum since its last restart).
+  struct SnapshotSize {
+    u64 segments = 0;  // size of the files outside the log, in segments
+    u64 bytes = 0;     // size of all files in the manifest
+  };
+  struct Member {
+    SnapshotSize sent;
+    LogIndex sends;            // index of the snapshot being sent, or 0
+    std::size_t files = 0;     // file count at the last check
+    LogIndex committed;        // highest commit index so far
+    LogIndex durable;          // highest durable index so far
+    bool has_dropped = false;  // has dropped its data and not yet restarted
+  };
+  static Finding check_log(const StepView& view, const Member& member);
+  static Finding check_files(const StepView& view, Member& member);
+  [[nodiscard]] Finding check_drop(const StepView& view) const;
+
+  raft::Configured newest_;  // configuration of the most recent leader
+  std::vector<Member> members_;
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,23 @@
+#include "sim/systems/full/probes/downgrade.hpp"
+
+#include <fmt/format.h>
+
+#include "core/node/membership/versions.hpp"
+#include "sim/systems/full/check/storage/metadata.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+
+namespace snowflk::sim {
+
+void check_downgrade_rejected(QuiescentProbe& probe) {
+  const World& world = probe.world();
+  for (const NodeId node : world.member_ids()) {
+    const Host& host = world.host(node);
+    const u16 version =
+        full_node(host).versions().last_activation_at(host.node->applied_index()).second;
+    if (version == 0 || !host.disk.damages().empty()) continue;
+    probe.expect(is_too_new_for(host, static_cast<u16>(version - 1)),
+                 fmt::format("an earlier version would open the directory of n{}", node.value));
+  }
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,202 @@
+#include "sim/systems/full/probes/low_disk_space.hpp"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "core/bitcask/compaction/merge_choice.hpp"
+#include "core/node/membership/versions.hpp"
+#include "sim/base/pinned_bounds.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// Effectively unlimited free space, in units of half the space reserve.
+constexpr u64 kAmpleSpace = 1'000;
+
+/// The size of the node's space reserve file, or 0 if it has none.
+u64 reserve_of(const node::Node& node) {
+  u64 bytes = 0;
+  for (const auto& [file, size] : node.files()) {
+    if (file.kind == bitcask::FileKind::reserve && file.number == size) bytes = size;
+  }
+  return bytes;
+}
+
+/// The newest segment that has been or is being compacted out of the Raft log, or 0.
+u64 last_compacted(const node::Node& node) {
+  u64 last = 0;
+  for (const auto& row : node.store().manifest().segments) {
+    if (row.compacted) last = row.segment;
+  }
+  return last;
+}
+
+class FullDiskProbe {
+ public:
+  /// Limits each disk's free space to `half_reserves` times half the space reserve.
+  FullDiskProbe(const ProbeWorld& probe, u64 half_reserves) : probe_(probe) {
+    for (const NodeId id : world_.member_ids()) {
+      reserve_ = std::min(reserve_, reserve_of(full_node(world_, id)));
+    }
+    for (const NodeId id : world_.member_ids()) {
+      probe_.controls().limit_free_space(id, reserve_ * half_reserves / 2);
+    }
+  }
+
+  /// Fills one follower's disk so that it falls behind, then deletes most of the data. The follower
+  /// must catch up, even though the remaining data is larger than its space reserve.
+  Finding check_follower_catches_up() {
+    const NodeId behind = world_.membership().after(world_.leader());
+    const std::string value(50'000, 'v');
+    std::vector<std::string> deletion{"DEL"};
+    const auto write = [&](u64 bytes) {
+      for (u64 sent = 0; sent < bytes; sent += value.size()) {
+        deletion.push_back("filler" + std::to_string(deletion.size()));
+        send_command({"SET", deletion.back(), value}, milliseconds(5));
+      }
+    };
+    const u64 reserve = reserve_of(full_node(world_, behind));
+    write(reserve + reserve / 4);
+    const auto kept_keys = std::ssize(deletion) - 1;
+    write(2 * (reserve + world_.options().node.segment_bytes) +
+          full_node(world_, behind).file_bytes() / 4);
+    run_for(milliseconds(200));
+    probe_.controls().limit_free_space(behind, 0);
+    write(2 * reserve);
+    deletion.erase(deletion.begin() + 1, deletion.begin() + 1 + kept_keys);
+    if (!send_command(deletion, seconds(1))) {
+      return make_violation("one full follower has stopped a deletion");
+    }
+    const LogIndex deleted = full_node(world_, world_.leader()).applied_index();
+    for (int waited = 0; waited < 30; ++waited) {
+      if (full_node(world_, behind).applied_index() >= deleted) return probe_.violation();
+      for (const NodeId id : world_.member_ids()) {
+        probe_.controls().give(id, ScriptedInput::compact);
+      }
+      run_for(world_.options().node.election_timeout_max * 3);
+    }
+    return make_violation(
+        fmt::format("n{} stays behind, though its keys were deleted", behind.value));
+  }
+
+  Finding check_merge() {
+    std::vector<std::string> call{"DEL", "rest"};
+    u64 seen = 0;
+    full_node(world_, world_.leader()).replica().records().keydir().for_each([&](Bytes key, u64) {
+      seen += 1;
+      if (seen % 4 == 0 && seen <= 1024) call.emplace_back(as_text(key));
+    });
+    send_command(call, seconds(1));
+    for (const NodeId id : world_.member_ids()) probe_.controls().give(id, ScriptedInput::compact);
+    // A segment that leaves the log after the compaction need not be merged.
+    std::map<NodeId, u64> last_segment;
+    const auto all_are_done = [&] {
+      bool done = true;
+      for (const NodeId id : world_.member_ids()) {
+        const node::Node& node = full_node(world_, id);
+        if (node.manual_compaction_pending() || !last_segment.contains(id)) {
+          last_segment[id] = last_compacted(node);
+        }
+        done = done && !node.is_compacting();
+      }
+      return done;
+    };
+    const VirtualTime earliest = world_.now() + seconds(2);
+    // With small per-merge limits, one compaction is split into many merges.
+    probe_.wait(seconds(22), [&] { return all_are_done() && world_.now() >= earliest; });
+    for (const NodeId id : world_.member_ids()) {
+      if (has_cheap_merge(full_node(world_, id), last_segment[id])) {
+        return make_violation(
+            fmt::format("n{} skipped a merge for which it had enough disk space", id.value));
+      }
+    }
+    return probe_.violation();
+  }
+
+  /// Deletes a nonexistent key until the log entries exceed the space reserve. Deletions must still
+  /// succeed afterwards.
+  Finding check_deletions() {
+    const std::vector<std::string> call{"DEL", std::string(3'000, '-')};
+    for (u64 sent = 0; sent < 2 * reserve_; sent += call.back().size()) {
+      send_command(call, microseconds(10));
+    }
+    run_for(world_.options().node.request_timeout + seconds(2));
+    for (int tried = 0; tried < 10; ++tried) {
+      if (send_command({"DEL", "rest"}, seconds(1))) return probe_.violation();
+    }
+    return make_violation("deletions have stopped the cluster");
+  }
+
+ private:
+  [[nodiscard]] Violation make_violation(std::string_view what) const {
+    if (probe_.violation()) return *probe_.violation();
+    return violation_of("little_room", fmt::format("on nearly full disks, {}", what));
+  }
+
+  /// Returns true if merging some segment would fit in the free space and reclaim at least a third
+  /// of its size.
+  [[nodiscard]] bool has_cheap_merge(const node::Node& node, u64 last_segment) const {
+    std::map<u64, u64> live;
+    node.replica().records().keydir().for_each([&](Bytes, u64 slot) {
+      if (!bitcask::Records::is_on_disk(slot)) return;
+      const auto place = bitcask::RecordLocation::unpack(slot);
+      live[place.segment] += place.length;
+    });
+    return std::ranges::any_of(node.store().durable_manifest().segments, [&](const auto& row) {
+      const u64 copied = bitcask::merged_file_size(live[row.segment]);
+      if (!row.compacted || row.doomed || row.segment > last_segment) return false;
+      return copied <= reserve_ / 2 && 3 * copied <= 2 * row.bytes;
+    });
+  }
+
+  void run_for(Duration span) { probe_.run_for(span); }
+
+  /// Sends a command, runs for `span`, and returns true if the command succeeded.
+  bool send_command(const std::vector<std::string>& call, Duration span) {
+    const std::vector<std::string_view> words{call.begin(), call.end()};
+    const NodeId to = world_.leader().nobody() ? world_.member_ids().front() : world_.leader();
+    const OperationId asked =
+        probe_.controls().propose(to, words, world_.options().node.request_timeout);
+    run_for(span);
+    return world_.history().operation(asked).outcome == Outcome::ok;
+  }
+
+  ProbeWorld probe_;
+  const World& world_ = probe_.world();
+  u64 reserve_ = UINT64_MAX;  // smallest space reserve of any member
+};
+
+}  // namespace
+
+Finding check_low_disk_space(const ProbeWorld& probe) {
+  const World& world = probe.world();
+  const DiskOptions& disk = world.options().disk;
+  const bool were_small = disk.capacity_bytes != 0 || disk.weak_capacity_bytes != 0;
+  if (!were_small || world.leader().nobody()) return std::nullopt;
+  const bool all_are_healthy = std::ranges::all_of(world.member_ids(), [&](NodeId id) {
+    return full_node(world, id).can_compact() && reserve_of(full_node(world, id)) != 0 &&
+           world.host(id).disk.damages().empty();
+  });
+  if (!all_are_healthy) return probe.checked().skip("little_room", SkipReason::damaged_disk);
+  probe.checked().note("little_room");
+  if (Finding finding = FullDiskProbe{probe, 1}.check_merge()) return finding;
+  if (Finding finding = FullDiskProbe{probe, 0}.check_deletions()) return finding;
+  const node::Node& leader = full_node(world, world.leader());
+  const bool can_drop =
+      world.members().can_spare(world.membership().after(world.leader())) &&
+      world.member_ids().size() >= 3 && world.options().node.repairs &&
+      leader.versions().in_use(leader.applied_index()) >= wire::kSinceOf<wire::FollowerBehind>;
+  // The probe does not wait for its writes, so a low limit on uncommitted bytes would reject most.
+  const bool accepts_all_writes =
+      world.options().node.uncommitted_bytes_max == kDefaultNodeLimits.uncommitted_bytes_max;
+  return can_drop && accepts_all_writes
+             ? FullDiskProbe{probe, kAmpleSpace}.check_follower_catches_up()
+             : std::nullopt;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,39 @@
+#include "sim/systems/full/probes/probe_world.hpp"
+
+#include "sim/base/frame_inspection.hpp"
+
+namespace snowflk::sim {
+
+bool ProbeWorld::step(VirtualTime end) {
+  if (violation()) return false;
+  const auto record = world_.step(end);
+  if (!record || !record->stepped) return record.has_value();
+  checked().add_work(work_of(*record->effects));
+  const StepView view = checks_->observe(world_, *record);
+  if (violation()) save_failed_world(*violation());
+  if (peek_kind(view.heard) == wire::kKindOf<raft::TimeoutNow>) timeout_now_count_ += 1;
+  const auto note = [&] { found_damage_ |= !world_.host(view.node).disk.damages().empty(); };
+  for_each_event(
+      view, [&](const node::Refusing&) { note(); }, [&](const node::SnapshotDamaged&) { note(); });
+  return true;
+}
+
+void ProbeWorld::save_failed_world(const Violation& violation) const {
+  run_checks_->failed_copy() = {std::make_shared<World>(world_), violation.sentence};
+}
+
+void ProbeWorld::run_for(Duration span) {
+  const VirtualTime end = world_.now() + span;
+  while (step(end)) {
+  }
+}
+
+std::string ProbeWorld::reply_to(NodeId node, const std::vector<std::string_view>& words) {
+  const History& history = world().history();
+  const Duration timeout = world().options().node.request_timeout;
+  const OperationId id = controls().propose(node, words, timeout);
+  wait(timeout, [&] { return history.operation(id).outcome != Outcome::pending; });
+  return std::string{history.reply(history.operation(id))};
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,153 @@
+#include "sim/timeline/world_summary.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/story/actor.hpp"
+#include "sim/world/state.hpp"
+
+namespace snowflk::sim::timeline {
+namespace {
+
+std::string disk_faults_of(const Host& host) {
+  std::vector<std::string> faults;
+  const auto add = [&](bool is_present, const std::string& what) {
+    if (is_present) faults.push_back(what);
+  };
+  const DiskCounters& counters = host.disk.counters();
+  add(host.disk_full, "full");
+  add(host.lasting == PermanentFault::disk_stalled, "permanently stalled");
+  add(counters.blemishes != 0, fmt::format("{} sector faults", counters.blemishes));
+  add(counters.lost_files != 0, fmt::format("{} files lost", counters.lost_files));
+  add(counters.damaged_ranges != 0, fmt::format("{} ranges damaged", counters.damaged_ranges));
+  add(counters.rotted != 0, fmt::format("{} bits flipped", counters.rotted));
+  add(counters.wipes != 0, fmt::format("wiped {} times", counters.wipes));
+  add(counters.lies != 0, fmt::format("{} syncs ignored", counters.lies));
+  return fmt::format("{}", fmt::join(faults, ", "));
+}
+
+std::string background_tasks_of(const NodeActivity& activity) {
+  std::vector<std::string_view> chores;
+  if (activity.snapshotting) chores.emplace_back("snapshot");
+  if (activity.merging) chores.emplace_back("merge");
+  if (activity.installing) chores.emplace_back("install");
+  if (activity.repairing) chores.emplace_back("repair");
+  return fmt::format("{}", fmt::join(chores, ", "));
+}
+
+NodeSummary summarize_node(const World& world, NodeId id) {
+  const Host& host = world.host(id);
+  NodeSummary scene;
+  scene.node = id;
+  scene.standing = story::name_of(story::actor_of(world, id).standing);
+  scene.starts = host.starts;
+  scene.version = host.version;
+  if (const auto raft = host.node->view()) {
+    scene.term = raft->term;
+    scene.vote = raft->vote;
+    scene.leader = raft->leader;
+    scene.log_first = raft->log->first_index();
+    scene.log_last = raft->log->last_index();
+    scene.last_term = raft->log->last_term();
+    scene.commit = raft->commit;
+    scene.durable = host.node->durable_index();
+  }
+  scene.applied = host.node->applied_index();
+  const raft::Raft* raft = host.node->raft();
+  if (raft != nullptr && raft->configuration_index() != LogIndex{}) {
+    scene.members = text_of(raft->configuration());
+  }
+  const NodeStatus status = host.node->status();
+  scene.refuses = status.refusal;
+  scene.snapshot = status.snapshot;
+  if (host.running) scene.chores = background_tasks_of(status.activity);
+  scene.clock = host.clock.monotonic(world.now());
+  scene.deadline = host.running ? host.deadline : kNever;
+  scene.drift_ppm = host.clock.drift_ppm();
+  scene.wall_offset =
+      milliseconds(host.clock.wall_error(world.now()).value / milliseconds(1).value);
+  std::vector<bitcask::FoundFile> files;
+  host.disk.list(files);
+  scene.files = files.size();
+  scene.disk_bytes = host.disk.used_bytes();
+  scene.waiting_log = host.disk.tasks(bitcask::Lane::log).size();
+  scene.waiting_background = host.disk.tasks(bitcask::Lane::background).size();
+  scene.disk_faults = disk_faults_of(host);
+  return scene;
+}
+
+std::string message_text(const Message& message) {
+  if (message.lost) return {};
+  return fmt::format("{} n{} -> n{}{}", frame_name(message.bytes), message.from.value,
+                     message.to.value, message.damaged ? ", damaged" : "");
+}
+
+/// Describes a scheduled message, request, reply or node start. Returns "" for other events.
+std::string text_of(const World& world, const Pending& pending) {
+  if (pending.kind == EventKind::boot) return fmt::format("start of n{}", pending.node);
+  if (pending.kind == EventKind::datagram) {
+    return message_text(world.links().network().message(pending.argument));
+  }
+  if (pending.kind == EventKind::stream_message) {
+    return message_text(world.links().streams().message(pending.argument));
+  }
+  const bool asks = pending.kind == EventKind::client_request;
+  if (!asks && pending.kind != EventKind::client_reply) return {};
+  const Clients::ClientMessage& parcel = world.clients().parcel(pending.argument);
+  return fmt::format("{} of client {}, operation {}", asks ? "request" : "reply", parcel.client,
+                     parcel.operation.value);
+}
+
+std::string words_of(const History& history, const Operation& operation) {
+  constexpr std::size_t kShownMax = 60;
+  std::string text;
+  for (u32 at = 0; at < operation.word_count && text.size() < kShownMax; ++at) {
+    if (at != 0) text += ' ';
+    text += history.word(operation, at);
+  }
+  if (text.size() > kShownMax) text = text.substr(0, kShownMax) + "...";
+  return text;
+}
+
+}  // namespace
+
+WorldSummary summarize_world(const World& world) {
+  WorldSummary scene;
+  scene.event = world.counters().events;
+  scene.at = world.now();
+  scene.healed = world.healed();
+  for (const NodeId id : world.nodes()) {
+    scene.nodes.push_back(summarize_node(world, id));
+    for (const NodeId to : world.nodes()) {
+      if (id == to || world.links().network().link(id, to) == LinkState::open) continue;
+      scene.links.push_back(LinkSummary{.from = id,
+                                        .to = to,
+                                        .state = name_of(world.links().network().link(id, to)),
+                                        .held = world.links().network().held(id, to)});
+    }
+  }
+  for (const HeldMessage& held : world.links().holds().messages()) {
+    scene.in_flight.push_back(InFlightItem{
+        .due = kEndOfTime,
+        .what = fmt::format("{} n{} -> n{}", held.kind, held.from.value, held.to.value),
+        .cause = held.cause});
+  }
+  for (const Pending& pending : world.schedule().in_order()) {
+    std::string what = text_of(world, pending);
+    if (what.empty()) continue;
+    scene.in_flight.push_back(
+        InFlightItem{.due = pending.at, .what = std::move(what), .cause = pending.cause});
+  }
+  const History& history = world.history();
+  for (const Operation& operation : history.operations()) {
+    if (operation.outcome != Outcome::pending) continue;
+    scene.clients.push_back(ClientSummary{.client = operation.process % kProcessIdStride,
+                                          .asks = words_of(history, operation),
+                                          .since = operation.invoked_at});
+  }
+  scene.answered = world.clients().answered();
+  scene.digest = world.digest();
+  scene.state = state::digest_of(world);
+  return scene;
+}
+
+}  // namespace snowflk::sim::timeline

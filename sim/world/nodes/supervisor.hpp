@@ -1,0 +1,93 @@
+// Node lifecycle: boot, halt, crash and restart.
+//
+// Owns the hosts and the crash triggers, and restarts nodes as a process supervisor would.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/base/state.hpp"
+#include "sim/clients/clients.hpp"
+#include "sim/network/streams.hpp"
+#include "sim/world/nodes/host.hpp"
+#include "sim/world/nodes/membership.hpp"
+#include "sim/world/plan/crash_triggers.hpp"
+#include "sim/world/plan/faults.hpp"
+
+namespace snowflk::sim {
+
+struct WorldCounters {
+  u64 events = 0;  // all events
+  u64 inputs = 0;  // events that were an input to a node
+  u64 crashes = 0;
+  u64 boots = 0;
+  u64 halts = 0;
+  SNOWFLK_STATE(events, inputs, crashes, boots, halts);
+};
+
+/// References to the parts of a world that starting or stopping a node needs. Valid for one call.
+struct LifecycleContext {
+  const WorldOptions& options;
+  const Membership& membership;
+  bool healed = false;
+  EventContext present;
+  Streams& streams;
+  Clients& clients;
+  Faults& faults;
+  WorldCounters& counters;
+};
+
+class NodeSupervisor {
+ public:
+  explicit NodeSupervisor(std::vector<Host> hosts) : hosts_(std::move(hosts)) {}
+  void fork(u64 number);
+
+  /// Indexed by node id - 1.
+  [[nodiscard]] std::span<const Host> hosts() const { return hosts_; }
+  [[nodiscard]] std::span<Host> hosts() { return hosts_; }
+
+  /// Starts the node's process and returns its first input, which is valid until the next boot.
+  node::Booted boot(Host& at, const LifecycleContext& world);
+  /// Kills the node's process without scheduling a restart.
+  void end(Host& at, CrashKind kind, Unsynced unsynced, const LifecycleContext& world);
+  /// Handles a voluntary exit, and schedules a restart if one can succeed.
+  void halt(Host& at, node::HaltKind kind, const LifecycleContext& world);
+
+  // ---- The supervisor ------------------------------------------------------------------------
+
+  /// Schedules a restart after `down` or a random delay, unless the node rejected its data
+  /// directory.
+  void boot_later(const Host& at, const LifecycleContext& world,
+                  std::optional<Duration> down = {}) const;
+  /// Disables automatic restarts until faults are healed.
+  void disable_auto_restart() { restarts_ = false; }
+
+  // ---- Crash triggers ------------------------------------------------------------------------
+
+  [[nodiscard]] const CrashTriggers& traps() const { return traps_; }
+  [[nodiscard]] CrashTriggers& traps() { return traps_; }
+  /// Fires any crash trigger for `effect` of event `by`. Returns true if the crash precedes it.
+  bool fire_crash_trigger(const Host& at, std::string_view effect, EventId by, VirtualTime now);
+  /// Whether a crash trigger has fired. If so, the crash is the next event.
+  [[nodiscard]] bool crash_is_triggered() const { return fired_.has_value(); }
+  /// The event that fired the crash trigger.
+  [[nodiscard]] EventId triggering_event() const { return sprung_by_; }
+  void set_triggering_event(EventId event) { sprung_by_ = event; }
+  /// Crashes the node whose trigger fired, and returns the trigger. REQUIRES:
+  /// `crash_is_triggered()`.
+  CrashTrigger execute_triggered_crash(const LifecycleContext& world);
+
+ private:
+  std::vector<Host> hosts_;
+  bool restarts_ = true;
+  CrashTriggers traps_;
+  std::optional<CrashTrigger> fired_;
+  EventId sprung_by_;
+  BootBuffers found_;  // storage for the latest node::Booted input
+  SNOWFLK_STATE(hosts_, restarts_, traps_, fired_, sprung_by_, SNOWFLK_NOT_STATE(found_));
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,93 @@
+// Pending crashes: scheduled for a time, or armed as a trigger on an effect such as a sync.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/state.hpp"
+#include "sim/base/record.hpp"
+
+namespace snowflk::sim {
+
+/// A scheduled crash or upgrade. It fits into the argument of its event.
+struct ScheduledCrash {
+  CrashKind kind = CrashKind::process;
+  Unsynced unsynced = Unsynced::drawn;
+  bool comes_back = true;    // restart automatically
+  u8 under_way = kAllLanes;  // disk queues whose first operation is in flight
+  // For an upgrade: the version of the next start. A stopped node can be upgraded too.
+  std::optional<i64> version = std::nullopt;
+
+  [[nodiscard]] u64 packed() const {
+    const u64 upgrade = version ? static_cast<u64>(*version + kVersionShift) : 0;
+    return static_cast<u64>(kind) | static_cast<u64>(unsynced) << 8 | u64{!comes_back} << 16 |
+           u64{under_way} << 17 | upgrade << 25;
+  }
+  static ScheduledCrash unpacked(u64 word) {
+    ScheduledCrash order{.kind = static_cast<CrashKind>(word & 0xff),
+                         .unsynced = static_cast<Unsynced>(word >> 8 & 0xff),
+                         .comes_back = (word >> 16 & 1) == 0,
+                         .under_way = static_cast<u8>(word >> 17)};
+    if (const u64 upgrade = word >> 25; upgrade != 0) {
+      order.version = static_cast<i64>(upgrade) - kVersionShift;
+    }
+    return order;
+  }
+
+ private:
+  static constexpr i64 kVersionShift = 8;  // so that 0 means: no upgrade
+};
+
+/// The number of effects at which a random fault may crash a node: disk actions, frames and client
+/// replies. They are chosen by index, so extending the list needs a new generator version.
+inline constexpr u32 kEffectCount = 21;
+/// REQUIRES: number < kEffectCount.
+std::string_view effect_name(u32 number);
+
+/// A crash trigger: crashes `node` at the `nth` occurrence of `effect` after it is armed.
+struct CrashTrigger {
+  NodeId node;
+  std::string effect;  // a disk action ("sync"), a frame ("request_vote_reply"), or "reply"
+  u32 nth = 1;
+  bool before = false;  // crash before the effect instead of after it
+  CrashKind crash = CrashKind::process;
+  Unsynced unsynced = Unsynced::drawn;  // for a power failure
+  std::string kept = {};                // surviving data for Unsynced::chosen (Disk::choose)
+  bool comes_back = false;              // restart automatically; set by random faults
+  VirtualTime until = kEndOfTime;       // when the trigger expires
+  bool loses_vote = false;              // fire only while there is a stored vote to destroy
+  SNOWFLK_STATE(node, effect, nth, before, crash, unsynced, kept, comes_back, until, loses_vote);
+  friend bool operator==(const CrashTrigger&, const CrashTrigger&) = default;
+};
+
+class CrashTriggers {
+ public:
+  void arm(const CrashTrigger& trap) { traps_.push_back(trap); }
+  [[nodiscard]] bool empty() const { return traps_.empty(); }
+  void remove_trigger(const CrashTrigger& trap) { std::erase(traps_, trap); }
+  [[nodiscard]] bool is_armed(const CrashTrigger& trap) const {
+    return std::ranges::find(traps_, trap) != traps_.end();
+  }
+  /// Whether `node` has a crash trigger armed by a `lost_vote` fault.
+  [[nodiscard]] bool has_lost_vote_trigger(NodeId node) const {
+    return std::ranges::any_of(
+        traps_, [&](const CrashTrigger& trap) { return trap.loses_vote && trap.node == node; });
+  }
+  /// Call when `node` is about to perform `effect`. Removes and returns any trigger that fires.
+  std::optional<CrashTrigger> fire(NodeId node, std::string_view effect, bool has_stored_vote,
+                                   VirtualTime now);
+  void disarm_random() {
+    std::erase_if(traps_, [](const CrashTrigger& trap) { return trap.comes_back; });
+  }
+  /// Removes all crash triggers.
+  void disarm() { traps_.clear(); }
+
+ private:
+  std::vector<CrashTrigger> traps_;
+  SNOWFLK_STATE(traps_);
+};
+
+}  // namespace snowflk::sim

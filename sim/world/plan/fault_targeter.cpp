@@ -1,0 +1,48 @@
+#include "sim/world/plan/fault_targeter.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/base/fault_triggers.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// A trigger reaches its maximum firing probability after this long without occurring.
+constexpr Duration kRareAfter = seconds(2);
+
+}  // namespace
+
+bool FaultTargeter::observe(NodeId node, node::Phase phase, const raft::Raft* raft,
+                            const node::Effects& effects, VirtualTime now) {
+  for_each_trigger(node, phase, raft, effects,
+                   [&](std::size_t trigger) { record_trigger(trigger, node, now, kRareAfter); });
+  if (node != target_ || steps_left_-- > 0) return false;
+  target_ = {};
+  return true;
+}
+
+void FaultTargeter::observe_named_trigger(std::string_view name, NodeId node, VirtualTime now) {
+  constexpr u64 kNamedCues = 1024;
+  // A shorter threshold: the user declared this state rare, and runs of a user's store are short.
+  constexpr Duration kNamedRareAfter = milliseconds(50);
+  record_trigger(static_cast<u32>(hash64(as_bytes(name), 0) % kNamedCues), node, now,
+                 kNamedRareAfter);
+}
+
+// The probability grows quadratically with the time since the trigger last occurred.
+void FaultTargeter::record_trigger(std::size_t trigger, NodeId node, VirtualTime now,
+                                   Duration rare_after) {
+  if (seen_.size() <= trigger) seen_.resize(trigger + 1);
+  const Duration pause = std::min(now - std::exchange(seen_[trigger], now), rare_after);
+  if (loaded_ == 0 || !target_.nobody()) return;
+  const auto hundredths = static_cast<u32>(pause.value * 100 / rare_after.value);
+  if (hundredths == 0) return;
+  if (!happens(random_, hundredths * hundredths * 25)) return;  // at most one in four
+  loaded_ -= 1;
+  target_ = node;
+  const u64 most = u64{1} << random_.below(4);
+  steps_left_ = random_.below(most);
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,229 @@
+#include "tools/cli/demo/monitor_client.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+
+#include "real/os/clock.hpp"
+
+namespace snowflk::host::cli {
+namespace {
+
+constexpr Duration kLoadInterval = milliseconds(10);
+constexpr std::size_t kLoadKeys = 1000;
+constexpr std::size_t kPanelKeysMax = 100;
+constexpr std::size_t kBuckets = 120;
+/// The request timeout before trying another node. An outage this long is reported even if the
+/// leader has not changed.
+constexpr Duration kMonitorTimeout = seconds(1);
+/// How long to probe after a fault, and how long an outage is attributed to a new leader.
+constexpr Duration kOutageWindow = seconds(2);
+constexpr Duration kRecordedCallInterval = seconds(1);
+
+WriteTracker::Found found_in(const wire::RespValue& value) {
+  return value.kind == wire::RespValue::Kind::null ? WriteTracker::Found{} : value.text;
+}
+
+}  // namespace
+
+std::string describe_failover(const FailoverSummary& recovered) {
+  std::string text = fmt::format("n{} leads term {}.", recovered.leader.value, recovered.term);
+  if (recovered.outage) {
+    const i64 time = recovered.outage->value / 1'000'000;
+    text =
+        fmt::format("n{} leads; for {} {}.", recovered.leader.value,
+                    time < 10'000 ? fmt::format("{} ms", time) : fmt::format("{} s", time / 1000),
+                    recovered.measured_writes ? "no write was acknowledged" : "no node answered");
+  }
+  if (recovered.checked != 0) {
+    text += fmt::format(" {} acknowledged {} read back, {} lost.", recovered.checked,
+                        recovered.checked == 1 ? "write" : "writes", recovered.lost);
+  }
+  if (recovered.changed != 0) {
+    text += fmt::format(" {} {} another value than this page wrote.", recovered.changed,
+                        recovered.changed == 1 ? "key has" : "keys have");
+  }
+  return text;
+}
+
+MonitorClient::MonitorClient(ClusterRecorder& recorder, bool has_keys,
+                             std::function<void(const FailoverSummary&)> on_recovery)
+    : recorder_(recorder),
+      has_keys_(has_keys),
+      on_recovery_(std::move(on_recovery)),
+      tracker_(kLoadKeys),
+      buckets_(kBuckets + 1),
+      bucket_ends_(real::monotonic_now() + kBucket),
+      thread_([this](const std::stop_token& stop) { work(stop); }) {}
+
+// ---- Called from other threads ----------------------------------------------------------------
+
+void MonitorClient::set_load(bool on) {
+  const std::lock_guard lock{mutex_};
+  if (!load_ && !probing_) last_reply_at_ = real::monotonic_now();
+  load_ = on;
+}
+
+void MonitorClient::expect_outage() {
+  const std::lock_guard lock{mutex_};
+  const Instant now = real::monotonic_now();
+  if (!load_ && !probing_) last_reply_at_ = now;
+  probing_ = has_keys_;
+  probe_until_ = now + kOutageWindow;
+}
+
+void MonitorClient::expect(const std::string& key, const WriteTracker::Found& value) {
+  const std::lock_guard lock{mutex_};
+  panel_writes_.erase(key);
+  if (!value) return;
+  if (panel_writes_.size() == kPanelKeysMax) panel_writes_.erase(panel_writes_.begin());
+  panel_writes_[key] = *value;
+}
+
+MonitorClient::Status MonitorClient::status() {
+  const std::lock_guard lock{mutex_};
+  const Instant now = real::monotonic_now();
+  rotate_buckets(now);
+  return {.load = load_,
+          .outage = load_ || probing_ ? now - last_reply_at_ : Duration{},
+          .buckets = {buckets_.begin(), buckets_.end() - 1},
+          .recovered = recovered_};
+}
+
+void MonitorClient::rotate_buckets(Instant now) {
+  for (; bucket_ends_ <= now; bucket_ends_ = bucket_ends_ + kBucket) {
+    buckets_.pop_front();
+    buckets_.push_back(0);
+  }
+}
+
+// ---- Client thread ----------------------------------------------------------------------------
+
+void MonitorClient::work(const std::stop_token& stop) {
+  for (Instant next = real::monotonic_now(); !stop.stop_requested();) {
+    next = std::max(next + kLoadInterval, real::monotonic_now());
+    real::sleep_for(std::max(Duration{}, next - real::monotonic_now()));
+    std::unique_lock lock{mutex_};
+    const bool writes = load_;
+    const bool is_active = load_ || probing_;
+    lock.unlock();
+    // Attribute a reply to a leader only if it was already leader before the request.
+    const auto leader = recorder_.leader();
+    if (is_active) {
+      if (!connect(leader) || !(writes ? write() : read())) continue;
+      record_reply(writes);
+    }
+    if (!leader || recorder_.leader().value_or(NodeView{}).term != leader->term) continue;
+    if (leader->term > reported_term_ || longest_outage_ >= kMonitorTimeout) report(*leader);
+  }
+}
+
+/// Connects to each new leader, and after a failure to the next node in round-robin order.
+bool MonitorClient::connect(const std::optional<NodeView>& leader) {
+  std::optional<NodeView> node;
+  if (leader && leader->term > followed_term_) {
+    followed_term_ = leader->term;
+    node = leader;
+  } else if (connection_) {
+    return true;
+  } else {
+    const std::vector<NodeView> nodes = recorder_.nodes();
+    if (nodes.empty()) return false;
+    const auto next = std::ranges::upper_bound(nodes, connected_node_, {}, &NodeView::id);
+    node = next == nodes.end() ? nodes.front() : *next;
+  }
+  connected_node_ = node->id;
+  connection_.reset();
+  if (auto made = connect_to_node(*node)) connection_.emplace(std::move(*made));
+  return connection_.has_value();
+}
+
+NodeAnswer MonitorClient::call(std::span<const std::string_view> words, bool is_shown) {
+  if (!connection_) return real::fail("there is no connection");
+  NodeAnswer answer =
+      is_shown ? recorded_call(recorder_, 0, connected_node_, *connection_, words, kMonitorTimeout)
+               : connection_->call(words, kMonitorTimeout);
+  if (outcome_of(answer) != sim::Outcome::ok) connection_.reset();
+  return answer;
+}
+
+bool MonitorClient::write() {
+  const Instant now = real::monotonic_now();
+  const bool is_shown = now >= next_recorded_at_;
+  if (is_shown) next_recorded_at_ = now + kRecordedCallInterval;
+  const WriteTracker::Write write = tracker_.next();
+  const NodeAnswer answer =
+      call(std::array<std::string_view, 3>{"GETSET", write.key, write.value}, is_shown);
+  const sim::Outcome outcome = outcome_of(answer);
+  if (outcome == sim::Outcome::ok) tracker_.acknowledged(write, found_in(*answer));
+  if (outcome == sim::Outcome::unknown) tracker_.unknown(write);
+  return outcome == sim::Outcome::ok;
+}
+
+bool MonitorClient::read() {
+  return outcome_of(call(std::array<std::string_view, 2>{"EXISTS", "load:0"}, false)) ==
+         sim::Outcome::ok;
+}
+
+void MonitorClient::record_reply(bool is_write) {
+  const std::lock_guard lock{mutex_};
+  const Instant now = real::monotonic_now();
+  const Duration outage = now - std::exchange(last_reply_at_, now);
+  if (outage > longest_outage_ || now > longest_outage_end_ + kOutageWindow) {
+    longest_outage_ = outage;
+    longest_outage_end_ = now;
+  }
+  if (now >= probe_until_) probing_ = false;
+  rotate_buckets(now);
+  if (is_write) buckets_.back() += 1;
+}
+
+/// Reads back the acknowledged writes. Returns false if the cluster did not reply.
+bool MonitorClient::read_back(FailoverSummary& recovered) {
+  const std::vector<std::string> keys = tracker_.keys();
+  std::unique_lock lock{mutex_};
+  const auto panel_writes = panel_writes_;
+  lock.unlock();
+  std::vector<std::string_view> words{"MGET"};
+  words.insert(words.end(), keys.begin(), keys.end());
+  for (const auto& [key, value] : panel_writes) words.emplace_back(key);
+  if (words.size() > 1) {
+    if (!connect(recorder_.leader())) return false;
+    const NodeAnswer answer = call(words, false);
+    if (!answer || answer->items.size() != words.size() - 1) return false;
+    auto item = answer->items.begin();
+    for (const std::string& key : keys) tracker_.read_back(key, found_in(*item++));
+    lock.lock();
+    for (const auto& [key, value] : panel_writes) {
+      const bool is_there = found_in(*item++) == value;
+      const auto now = panel_writes_.find(key);
+      if (is_there) recovered.checked += 1;
+      if (!is_there && now != panel_writes_.end() && now->second == value) recovered.changed += 1;
+    }
+  }
+  recovered.checked += tracker_.checked();
+  recovered.lost = tracker_.lost();
+  return true;
+}
+
+void MonitorClient::report(const NodeView& leader) {
+  FailoverSummary recovered{.leader = leader.id, .term = leader.term};
+  if (real::monotonic_now() <= longest_outage_end_ + kOutageWindow ||
+      longest_outage_ >= kMonitorTimeout) {
+    recovered.outage = longest_outage_;
+  }
+  if (!read_back(recovered)) return;
+  reported_term_ = leader.term;
+  longest_outage_ = {};
+  longest_outage_end_ = kLongAgo;
+  std::unique_lock lock{mutex_};
+  recovered.measured_writes = load_;
+  probing_ = false;
+  if (recovered.outage) recovered_ = describe_failover(recovered);
+  lock.unlock();
+  recorder_.announce(describe_failover(recovered));
+  if (recovered.outage) on_recovery_(recovered);
+}
+
+}  // namespace snowflk::host::cli
