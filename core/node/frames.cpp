@@ -67,6 +67,18 @@ void Parts::on_directory_handshake(const Context& context, const PeerHandshake& 
   update_phase(context);
 }
 
+constexpr Overloaded kIgnoredWhileRunning{
+    [](const wire::RepairReply&) {},  // Late replies: the repair is over.
+    [](const wire::RebuildReply&) {},
+    [](const wire::Hello&) {},  // The driver's transport handles Hello and Ping.
+    [](const wire::Ping&) {},
+    [](const wire::Introduction&) {},
+    [](const wire::Directories&) {},
+    [](const wire::Report&) {},
+    [](const wire::ReplicatedTypeInfo&) {},
+    [](const wire::TypeVersion&) {},
+};
+
 void Parts::on_message(const Context& context, NodeId from, const wire::Body& body) {
   SNOWFLK_ASSERT(phase_ == Phase::running && from != options_.self);
   LogClock& clock = replicator_.clock();
@@ -98,9 +110,7 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
           step_down(context, raft::StepDownReason::newer_term);
         }
       },
-      [&](const wire::DiskSpaceStatus& disk_space) {
-        record_peer_disk_status(context, from, disk_space);
-      },
+      [&](const wire::DiskSpaceStatus& space) { record_peer_disk_status(context, from, space); },
       [&](const wire::Compare& question) { auditor_.on_hash_request(context, from, question); },
       [&](const wire::CompareReply& reply) { auditor_.on_reply(context.now, from, reply); },
       [&](const wire::ComparisonResult& table) {
@@ -111,20 +121,10 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
         if (Membership::proves_rollback(context, peer_message)) discard_directory_id(context, from);
       },
       [&](const wire::FollowerBehind& notice) { on_behind(context, from, notice); },
-      [&](const wire::NoDiskSpace& peer_message) {
-        catch_up_.on_no_room(context, from, peer_message);
-      },
+      [&](const wire::NoDiskSpace& notice) { catch_up_.on_no_room(context, from, notice); },
       [&](const wire::ClockReading& it) { clock.voters().on_reading(context, from, it); },
       [&](const wire::ClockProbe& it) { clock.voters().on_probe(context, from, it); },
-      [](const wire::RepairReply&) {},  // Late replies: the repair is over.
-      [](const wire::RebuildReply&) {},
-      [](const wire::Hello&) {},  // The driver's transport handles Hello and Ping.
-      [](const wire::Ping&) {},
-      [](const wire::Introduction&) {},
-      [](const wire::Directories&) {},
-      [](const wire::Report&) {},
-      [](const wire::ReplicatedTypeInfo&) {},
-      [](const wire::TypeVersion&) {},
+      kIgnoredWhileRunning,
       [&]<class Message>(const Message& message) {
         if constexpr (std::is_same_v<Message, raft::TimeoutNow>) {
           if (!is_fit_to_lead(context)) return;

@@ -15,16 +15,16 @@ constexpr Duration kCallTimeout = seconds(10);
 constexpr Duration kReportTimeout = milliseconds(500);
 constexpr std::size_t kContactsMax = 64;
 
-bool can_report(const Report& node) {
+bool can_report(const StatusReport& node) {
   return node.number("connected") != 0 && node.number("minor") >= wire::Report::kSince;
 }
 
 /// Discards reports older than `age`. Returns true if every node that can report has a fresh one.
-bool drop_stale_reports(std::vector<Report>& nodes, Duration age) {
+bool drop_stale_reports(std::vector<StatusReport>& nodes, Duration age) {
   bool all_fresh = true;
-  for (Report& node : nodes) {
+  for (StatusReport& node : nodes) {
     const bool is_old = node.number("age_us") > static_cast<u64>(age.value / 1000);
-    if (is_old) node = Report{node.lines().substr(0, node.lines().find("\nage_us:"))};
+    if (is_old) node = StatusReport{node.lines().substr(0, node.lines().find("\nage_us:"))};
     if (can_report(node) && node.text("state").empty()) all_fresh = false;
   }
   return all_fresh;
@@ -32,28 +32,29 @@ bool drop_stale_reports(std::vector<Report>& nodes, Duration age) {
 
 }  // namespace
 
-const Report& ClusterView::of(NodeId id) const {
-  static const Report kNone;
-  const auto found = std::ranges::find(nodes, id, [](const Report& node) { return node.id("id"); });
+const StatusReport& ClusterView::of(NodeId id) const {
+  static const StatusReport kNone;
+  const auto found =
+      std::ranges::find(nodes, id, [](const StatusReport& node) { return node.id("id"); });
   return found == nodes.end() ? kNone : *found;
 }
 
-const Report* ClusterView::leader() const {
-  const Report* found = nullptr;
-  for (const Report& node : nodes) {
+const StatusReport* ClusterView::leader() const {
+  const StatusReport* found = nullptr;
+  for (const StatusReport& node : nodes) {
     if (node.text("role") != "leader") continue;
     if (found == nullptr || node.number("term") > found->number("term")) found = &node;
   }
   return found;
 }
 
-const Report& ClusterView::most_up_to_date() const {
-  if (const Report* current_leader = leader()) return *current_leader;
-  const auto freshness = [](const Report& node) {
+const StatusReport& ClusterView::most_up_to_date() const {
+  if (const StatusReport* current_leader = leader()) return *current_leader;
+  const auto freshness = [](const StatusReport& node) {
     return std::tuple{node.number("configuration"), node.number("commit"), node.number("highest")};
   };
-  const Report* best = &of(cluster.id("asked"));
-  for (const Report& node : nodes) {
+  const StatusReport* best = &of(cluster.id("asked"));
+  for (const StatusReport& node : nodes) {
     if (freshness(node) > freshness(*best)) best = &node;
   }
   return *best;
@@ -62,14 +63,14 @@ const Report& ClusterView::most_up_to_date() const {
 std::vector<NodeId> ClusterView::members() const {
   std::vector<NodeId> ids = most_up_to_date().ids("members");
   if (!ids.empty()) return ids;
-  for (const Report& node : nodes) {
+  for (const StatusReport& node : nodes) {
     if (node.number("member") != 0) ids.push_back(node.id("id"));
   }
   return ids;
 }
 
-std::vector<Report> ClusterView::members_except(NodeId id) const {
-  std::vector<Report> reports;
+std::vector<StatusReport> ClusterView::members_except(NodeId id) const {
+  std::vector<StatusReport> reports;
   for (const NodeId member : members()) {
     if (member != id) reports.push_back(of(member));
   }
@@ -79,7 +80,7 @@ std::vector<Report> ClusterView::members_except(NodeId id) const {
 std::vector<NodeId> ClusterView::joining_nodes() const {
   const std::vector<NodeId> listed = members();
   std::vector<NodeId> ids;
-  for (const Report& node : nodes) {
+  for (const StatusReport& node : nodes) {
     const bool is_member = std::ranges::find(listed, node.id("id")) != listed.end();
     if (!is_member && node.text("state") == "waiting") ids.push_back(node.id("id"));
   }
@@ -134,7 +135,7 @@ Result<ClusterView> AdminClient::ask(std::span<const std::string> words) {
                         true);
   }
   ClusterView view{
-      .type = answer->items[0].text, .cluster = Report{answer->items[1].text}, .nodes = {}};
+      .type = answer->items[0].text, .cluster = StatusReport{answer->items[1].text}, .nodes = {}};
   for (const wire::RespValue& item : std::span{answer->items}.subspan(2)) {
     view.nodes.emplace_back(item.text);
   }

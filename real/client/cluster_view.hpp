@@ -16,19 +16,19 @@ namespace snowflk::real {
 
 struct ClusterView {
   std::string type;  // describes the replicated type (core/typed/description.hpp)
-  Report cluster;
+  StatusReport cluster;
   /// The members and the other connected nodes. One that has not answered has no `state`.
-  std::vector<Report> nodes;
+  std::vector<StatusReport> nodes;
 
   /// Empty if the node that was asked does not know `id`.
-  [[nodiscard]] const Report& of(NodeId id) const;
+  [[nodiscard]] const StatusReport& of(NodeId id) const;
   /// Returns null if no responding node is the leader.
-  [[nodiscard]] const Report* leader() const;
+  [[nodiscard]] const StatusReport* leader() const;
   /// The leader; or else the node with the latest configuration.
-  [[nodiscard]] const Report& most_up_to_date() const;
+  [[nodiscard]] const StatusReport& most_up_to_date() const;
   [[nodiscard]] std::vector<NodeId> members() const;
   /// The reports of the members, except that of `id`.
-  [[nodiscard]] std::vector<Report> members_except(NodeId id) const;
+  [[nodiscard]] std::vector<StatusReport> members_except(NodeId id) const;
   /// The joining nodes: connected non-members that are waiting to be added.
   [[nodiscard]] std::vector<NodeId> joining_nodes() const;
   /// The advertised addresses of `id`, or nullopt if unknown.
@@ -75,8 +75,8 @@ class AdminClient {
 };
 
 /// The "name:value" lines of a reply to INFO.
-inline Report info_fields(const wire::RespValue& info) {
-  return Report{with_lf_endings(info.text)};
+inline StatusReport info_fields(const wire::RespValue& info) {
+  return StatusReport{with_lf_endings(info.text)};
 }
 
 }  // namespace snowflk::real

@@ -94,7 +94,7 @@ Result<void> assign_node_id(Config& config, const ClusterView& view, AdminClient
         "node {} is already running: stop it, or {}", self.value,
         config.tls.cert.empty() ? "leave node_id out" : "issue a certificate for a new node id"));
   }
-  const Report& known = view.most_up_to_date();
+  const StatusReport& known = view.most_up_to_date();
   if (known.lists("members", self)) return {};
   const Address own = own_addresses(config).address;
   for (const Member& member : config.discovered_members) {

@@ -270,12 +270,12 @@ std::size_t LocalCluster::majority() const {
   return static_cast<std::size_t>(std::ranges::count(nodes_, false, &LocalNode::removed)) / 2 + 1;
 }
 
-Report LocalCluster::status(LocalNode& node, Duration timeout) {
+StatusReport LocalCluster::status(LocalNode& node, Duration timeout) {
   if (!node.running()) return {};
   auto client = RespClient::connect({.host = "127.0.0.1", .port = node.port}, timeout, node.access);
   if (!client) return {};
   const auto info = client->call({"INFO", "replication", "raft"}, timeout);
-  return info && !info->is_error() ? info_fields(*info) : Report{};
+  return info && !info->is_error() ? info_fields(*info) : StatusReport{};
 }
 
 LocalNode* LocalCluster::wait_for_leader(Duration timeout, const std::function<bool()>& give_up) {
@@ -286,7 +286,7 @@ LocalNode* LocalCluster::wait_for_leader(Duration timeout, const std::function<b
     u64 term = 0;
     std::map<std::pair<NodeId, u64>, std::size_t> supporters;  // by leader and term
     for (auto& node : nodes_) {
-      const Report info = status(node, kStatusTimeout);
+      const StatusReport info = status(node, kStatusTimeout);
       const u64 node_term = info.number("raft_current_term");
       supporters[{info.id("raft_leader_id"), node_term}] += 1;
       if (info.text("role") == "master" && node_term >= term) {

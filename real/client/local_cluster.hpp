@@ -74,7 +74,7 @@ class LocalCluster {
   void remove_files();
 
   /// The replication and Raft fields of INFO. Empty if `node` does not answer in time.
-  static Report status(LocalNode& node, Duration timeout);
+  static StatusReport status(LocalNode& node, Duration timeout);
   /// Waits until a node leads and a majority follows it. Null after `timeout`, or once `give_up`
   /// returns true.
   LocalNode* wait_for_leader(Duration timeout, const std::function<bool()>& give_up = {});

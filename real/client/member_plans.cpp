@@ -47,7 +47,7 @@ PlanStep plan_step(const Result<ClusterView>& view, AdminClient& contact, const 
   if (protocol_version != 0 && protocol_version < raft::kWholeRaftSince) {
     return {StepKind::tentative_refusal, "not all members know this command: upgrade them first"};
   }
-  const Report* leader = view ? view->leader() : nullptr;
+  const StatusReport* leader = view ? view->leader() : nullptr;
   if (leader == nullptr) {
     contact.try_next_node();
     return {StepKind::wait, view ? "there is no leader" : view.error().text};
@@ -98,7 +98,7 @@ class PlanTimeout {
 // ---- Membership changes ----------------------------------------------------------------------
 
 /// Keeps the `ids` that are in the leader's list `name` (if `listed`) or not in it (otherwise).
-std::vector<NodeId> filter_by_list(std::vector<NodeId> ids, const Report& leader,
+std::vector<NodeId> filter_by_list(std::vector<NodeId> ids, const StatusReport& leader,
                                    std::string_view name, bool listed) {
   std::erase_if(ids, [&](NodeId id) { return leader.lists(name, id) != listed; });
   return ids;
@@ -152,7 +152,7 @@ std::optional<PlanStep> check_address_unused(const Member& member,
 
 /// The same change records the initial members' addresses, so that later members can reach them.
 PlanStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId>& removed,
-                      const ClusterView& view, const Report& leader) {
+                      const ClusterView& view, const StatusReport& leader) {
   if (auto tentative_refusal = check_joining_nodes(added, view, leader.id("highest"))) {
     return *std::move(tentative_refusal);
   }
@@ -182,7 +182,7 @@ PlanStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId
   return step;
 }
 
-std::string members_text(const Report& leader) {
+std::string members_text(const StatusReport& leader) {
   std::string text = "voters: " + std::string{leader.text("voters")};
   const auto learners = filter_by_list(leader.ids("members"), leader, "voters", false);
   if (!learners.empty()) text += "; learners: " + join_ids(learners);
@@ -205,7 +205,7 @@ PlanStep change_voters(const std::vector<NodeId>& promoted, const std::vector<No
 
 /// Returns an id in `wanted` that is not a member, if any. Ids to remove are accepted up to the
 /// highest ever used, because an earlier run of this command may have removed them.
-NodeId unknown_member(const WantedMembers& wanted, const Report& leader) {
+NodeId unknown_member(const WantedMembers& wanted, const StatusReport& leader) {
   for (const NodeId id : wanted.removed) {
     if (id > leader.id("highest")) return id;
   }
@@ -215,8 +215,8 @@ NodeId unknown_member(const WantedMembers& wanted, const Report& leader) {
   return {};
 }
 
-PlanStep plan_change(const WantedMembers& wanted, const ClusterView& view, const Report& leader,
-                     u64 accepted) {
+PlanStep plan_change(const WantedMembers& wanted, const ClusterView& view,
+                     const StatusReport& leader, u64 accepted) {
   if (const NodeId id = unknown_member(wanted, leader); !id.nobody()) {
     return {StepKind::refuse, "there is no " + node::text_of({id})};
   }
@@ -269,8 +269,8 @@ Result<std::string> execute_plan(AdminClient& contact, Duration timeout, const P
 }
 
 std::optional<PlanStep> wait_for_member(NodeId id, u64 index, const ClusterView& view,
-                                        const Report& leader) {
-  const Report& node = view.of(id);
+                                        const StatusReport& leader) {
+  const StatusReport& node = view.of(id);
   if (node.text("state") == "running" && node.number("applied") >= index) return std::nullopt;
   const std::string name = node::text_of({id});
   if (node.text("state").empty()) {
@@ -295,7 +295,7 @@ std::optional<std::string> weak_security_error(NodeId id, const ClusterView& vie
 Planner plan_members(const WantedMembers& wanted) { return std::bind_front(plan_change, wanted); }
 
 Planner plan_transfer(NodeId target) {
-  return [target, first = NodeId{}](const ClusterView& view, const Report& leader,
+  return [target, first = NodeId{}](const ClusterView& view, const StatusReport& leader,
                                     u64 accepted) mutable -> PlanStep {
     const NodeId current_leader = leader.id("id");
     if (first.nobody()) first = current_leader;

@@ -32,7 +32,8 @@ struct PlanStep {
 };
 
 /// Computes the next step. `accepted` counts the plan's commands that the cluster has accepted.
-using Planner = std::function<PlanStep(const ClusterView&, const Report& leader, u64 accepted)>;
+using Planner =
+    std::function<PlanStep(const ClusterView&, const StatusReport& leader, u64 accepted)>;
 
 /// The requested membership change. All lists are in ascending order.
 struct WantedMembers {
@@ -50,7 +51,7 @@ Planner plan_members(const WantedMembers& wanted);
 Planner plan_transfer(NodeId target);
 /// Returns a `wait` step, or nullopt once `id` has applied the entry at `index`.
 std::optional<PlanStep> wait_for_member(NodeId id, u64 index, const ClusterView& view,
-                                        const Report& leader);
+                                        const StatusReport& leader);
 
 /// Executes `plan`, passing each step but the last to `show`, and returns the last step's message.
 /// Fails after `timeout` without progress. A rejected plan is a permanent failure.

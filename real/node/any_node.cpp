@@ -86,7 +86,7 @@ struct AnyNode::State {
   wire::RespValue reports() {
     using Kind = wire::RespValue::Kind;
     wire::RespValue answer{.kind = Kind::array, .text = {}, .items = {{}}};
-    for (const real::Report& report : thread.cluster_reports()) {
+    for (const real::StatusReport& report : thread.cluster_reports()) {
       answer.items.push_back(
           {.kind = Kind::bulk, .text = std::string{report.lines()}, .items = {}});
     }

@@ -20,7 +20,7 @@ constexpr std::string_view kBootstrapAdvice =
 
 snowflk::NodeStatus status_for_user(const Server& server, NodeId self) {
   const NodeStatus node = server.status();
-  const Report report = server.report();
+  const StatusReport report = server.report();
   snowflk::NodeStatus status{.id = self.value,
                              .state = std::string{node.state()},
                              .commit_index = node.commit_index.value,
@@ -109,8 +109,8 @@ snowflk::NodeStatus NodeThread::status() {
   return last_status_;
 }
 
-std::vector<Report> NodeThread::cluster_reports() {
-  std::vector<Report> reports;
+std::vector<StatusReport> NodeThread::cluster_reports() {
+  std::vector<StatusReport> reports;
   if (run_on_server([&](Server& server) { reports = server.cluster_reports(false); })) {
     return reports;
   }

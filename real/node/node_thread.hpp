@@ -39,7 +39,7 @@ class NodeThread final : private InProcessClient {
   /// The current status, or the final one if the node has stopped.
   snowflk::NodeStatus status();
   /// See `StatusSource::cluster_reports`. Throws Unavailable if the node has stopped.
-  std::vector<Report> cluster_reports();
+  std::vector<StatusReport> cluster_reports();
   /// See AnyNode::reload().
   void reload();
 

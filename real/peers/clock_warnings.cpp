@@ -11,11 +11,11 @@ constexpr i64 kLogTimeAheadWarnMs = 1000;
 constexpr i64 kClockSkewWarnMs =
     400;  // With default timeouts, a skew of 500 ms can get writes rejected.
 
-WallTime time_in(const Report& node, std::string_view line) {
+WallTime time_in(const StatusReport& node, std::string_view line) {
   return {static_cast<i64>(std::min<u64>(node.number(line), INT64_MAX / 4))};
 }
 
-i64 estimated_wall_ms(const Report& node) {
+i64 estimated_wall_ms(const StatusReport& node) {
   return time_in(node, "wall_ms").value + time_in(node, "age_us").value / 1000;
 }
 
@@ -29,11 +29,11 @@ std::string log_time_warning(WallTime timestamp, WallTime wall) {
       (timestamp.value - wall.value) / 1000);
 }
 
-std::string clock_skew_warning(const Report& node, std::span<const Report> members) {
+std::string clock_skew_warning(const StatusReport& node, std::span<const StatusReport> members) {
   if (node.number("wall_ms") == 0) return {};
   int agreeing = 0;  // members that agree, minus those that disagree
-  const Report* other = nullptr;
-  for (const Report& member : members) {
+  const StatusReport* other = nullptr;
+  for (const StatusReport& member : members) {
     if (member.number("wall_ms") == 0) continue;
     const bool agrees =
         std::abs(estimated_wall_ms(member) - estimated_wall_ms(node)) <= kClockSkewWarnMs;

@@ -86,7 +86,9 @@ class Links {
 
   // ---- Reports -------------------------------------------------------------------------------
   /// Sets the function that builds this node's status report when a peer requests it.
-  void set_report_provider(std::function<Report()> describe) { describe_ = std::move(describe); }
+  void set_report_provider(std::function<StatusReport()> describe) {
+    describe_ = std::move(describe);
+  }
   void ask_for_report(NodeId peer);
   void ask_for_reports();
   /// The peers whose links are up, listed or not, ascending.
@@ -187,7 +189,7 @@ class Links {
   u64 last_number_ = 0;
   u64 dropped_epoch_max_ = 0;  // highest epoch of any dropped peer, so that epochs are not reused
   DialPolicy dialling_ = DialPolicy::lower_ids;
-  std::function<Report()> describe_;
+  std::function<StatusReport()> describe_;
   std::vector<Peer> peers_;  // sorted by id
   std::map<u64, Link> links_;
   std::vector<u64> closing_;  // scratch list of links to close

@@ -82,13 +82,13 @@ void Links::on_report(Link& link, Bytes bytes) {
   if (!frame) return end(link, fault_text(frame.error()));
   const auto& message = std::get<wire::Report>(frame->body);
   if (!message.asks) {
-    link.report = Report{as_text(message.text)};
+    link.report = StatusReport{as_text(message.text)};
     link.reported = link.last_received;
     link.report_pending = false;
     return;
   }
   if (!describe_ || link.waiting() > 2 * config_.limits.peer_backlog_bytes_max) return;
-  const Report own = describe_();
+  const StatusReport own = describe_();
   const std::string_view text = own.lines().substr(0, wire::Report::kTextBytesMax);
   wire::encode(sender_, wire::Report{.text = as_bytes(text)}, link.stream.output.back());
 }

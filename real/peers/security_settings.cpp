@@ -33,9 +33,9 @@ constexpr std::array kSecuritySettings{
 };
 
 std::vector<std::string_view> values_of(const SecuritySetting& setting,
-                                        std::span<const Report> members) {
+                                        std::span<const StatusReport> members) {
   std::vector<std::string_view> values;
-  for (const Report& member : members) {
+  for (const StatusReport& member : members) {
     if (!member.text(setting.line).empty()) values.push_back(member.text(setting.line));
   }
   return values;
@@ -43,8 +43,8 @@ std::vector<std::string_view> values_of(const SecuritySetting& setting,
 
 }  // namespace
 
-Report security_settings_of(const Config& config, const Users& users) {
-  Report report;
+StatusReport security_settings_of(const Config& config, const Users& users) {
+  StatusReport report;
   report.add("tls_peers", name_of(std::min(config.tls_peers, TlsMode::on)));
   if (!config.listen_clients.given()) return report;
   const SharedUser anonymous = users.anonymous();
@@ -54,7 +54,8 @@ Report security_settings_of(const Config& config, const Users& users) {
   return report;
 }
 
-std::string describe_weaker_security(const Report& node, std::span<const Report> members) {
+std::string describe_weaker_security(const StatusReport& node,
+                                     std::span<const StatusReport> members) {
   for (const SecuritySetting& setting : kSecuritySettings) {
     const std::string_view own = node.text(setting.line);
     const std::vector<std::string_view> values = values_of(setting, members);
@@ -66,7 +67,8 @@ std::string describe_weaker_security(const Report& node, std::span<const Report>
   return {};
 }
 
-std::string describe_security_mismatch(const Report& node, std::span<const Report> members) {
+std::string describe_security_mismatch(const StatusReport& node,
+                                       std::span<const StatusReport> members) {
   for (const SecuritySetting& setting : kSecuritySettings) {
     const std::string_view own = node.text(setting.line);
     const std::vector<std::string_view> values = values_of(setting, members);

@@ -13,12 +13,14 @@ namespace snowflk::real {
 
 /// This node's security settings as report fields. Client settings are omitted if there is no
 /// client port.
-Report security_settings_of(const Config& config, const Users& users);
+StatusReport security_settings_of(const Config& config, const Users& users);
 
 /// Describes a setting in which `node` is weaker than all `members`, or returns an empty string.
 /// Unreported settings are not compared.
-std::string describe_weaker_security(const Report& node, std::span<const Report> members);
+std::string describe_weaker_security(const StatusReport& node,
+                                     std::span<const StatusReport> members);
 /// Describes a setting in which `node` differs from most `members`, or returns an empty string.
-std::string describe_security_mismatch(const Report& node, std::span<const Report> members);
+std::string describe_security_mismatch(const StatusReport& node,
+                                       std::span<const StatusReport> members);
 
 }  // namespace snowflk::real

@@ -17,18 +17,20 @@ std::string printable(std::string_view text) {
   return shown;
 }
 
-Report::Report(std::string_view lines) {
+StatusReport::StatusReport(std::string_view lines) {
   while (!lines.empty()) lines_.append(printable(take_field(lines, '\n'))).append("\n");
 }
 
-void Report::add(std::string_view name, std::string_view value) {
+void StatusReport::add(std::string_view name, std::string_view value) {
   lines_.append(name).append(":");
   lines_.append(printable(value.substr(0, kReportedBytesMax))).append("\n");
 }
 
-void Report::add(std::string_view name, std::span<const NodeId> ids) { add(name, join_ids(ids)); }
+void StatusReport::add(std::string_view name, std::span<const NodeId> ids) {
+  add(name, join_ids(ids));
+}
 
-std::string_view Report::text(std::string_view name) const {
+std::string_view StatusReport::text(std::string_view name) const {
   for (std::string_view rest = lines_; !rest.empty();) {
     std::string_view line = take_field(rest, '\n');
     if (take_field(line, ':') == name) return line;
@@ -36,11 +38,15 @@ std::string_view Report::text(std::string_view name) const {
   return {};
 }
 
-u64 Report::number(std::string_view name) const { return parse_int<u64>(text(name)).value_or(0); }
+u64 StatusReport::number(std::string_view name) const {
+  return parse_int<u64>(text(name)).value_or(0);
+}
 
-NodeId Report::id(std::string_view name) const { return {parse_int<u32>(text(name)).value_or(0)}; }
+NodeId StatusReport::id(std::string_view name) const {
+  return {parse_int<u32>(text(name)).value_or(0)};
+}
 
-std::vector<NodeId> Report::ids(std::string_view name) const {
+std::vector<NodeId> StatusReport::ids(std::string_view name) const {
   std::vector<NodeId> found;
   for (std::string_view rest = text(name); !rest.empty();) {
     const NodeId id{parse_int<u32>(take_field(rest, ',')).value_or(0)};
@@ -49,7 +55,7 @@ std::vector<NodeId> Report::ids(std::string_view name) const {
   return found;
 }
 
-bool Report::lists(std::string_view name, NodeId node) const {
+bool StatusReport::lists(std::string_view name, NodeId node) const {
   const std::vector<NodeId> listed = ids(name);
   return std::ranges::find(listed, node) != listed.end();
 }

@@ -16,17 +16,17 @@ namespace snowflk::real {
 /// `text` with a question mark for each byte that is not printable ASCII.
 std::string printable(std::string_view text);
 
-class Report {
+class StatusReport {
  public:
-  Report() = default;
+  StatusReport() = default;
   /// Accepts arbitrary bytes, and replaces unprintable ones.
-  explicit Report(std::string_view lines);
+  explicit StatusReport(std::string_view lines);
 
   /// Appends a field, truncating a long value.
   void add(std::string_view name, std::string_view value);
   void add(std::string_view name, u64 value) { add(name, std::to_string(value)); }
   void add(std::string_view name, std::span<const NodeId> ids);
-  void append(const Report& other) { lines_ += other.lines_; }
+  void append(const StatusReport& other) { lines_ += other.lines_; }
 
   [[nodiscard]] std::string_view lines() const { return lines_; }
   /// The value in the first line of this name; empty if there is none.

@@ -237,12 +237,12 @@ void execute_raft_status(Call& call) {
   const bool offers = call.args.size() == 2 && is_word(call.args[1], "newcomer");
   if (call.args.size() > 1 && !offers) return answer_error(call, kv::syntax_error().text);
   if (call.server.node.loading) return answer_error(call, machine::kLoadingText);
-  const std::vector<Report> reports = call.server.source.cluster_reports(offers);
+  const std::vector<StatusReport> reports = call.server.source.cluster_reports(offers);
   wire::append_array(call.out, 1 + reports.size());
   const AnyType* const type = call.server.config.service().type();
   wire::append_bulk(call.out,
                     type != nullptr ? typed::describe(*type, call.server.node.type_version) : "");
-  for (const Report& report : reports) wire::append_bulk(call.out, report.lines());
+  for (const StatusReport& report : reports) wire::append_bulk(call.out, report.lines());
 }
 
 constexpr std::size_t kLocalCommandArgsMax = 1024;

@@ -104,7 +104,7 @@ class StatusSource {
   /// Returns a cluster report followed by the latest report of each node, and requests fresh ones.
   /// With `reserve_node_id`, the cluster report includes a node id that is briefly reserved for a
   /// joining node.
-  virtual std::vector<Report> cluster_reports(bool reserve_node_id) = 0;
+  virtual std::vector<StatusReport> cluster_reports(bool reserve_node_id) = 0;
 
  protected:
   StatusSource() = default;

@@ -65,14 +65,14 @@ class Server final : private StepTarget, public StatusSource {
 
   // ---- Status reporting (server_status.cpp) --------------------------------------------------
   [[nodiscard]] NodeStatus status() const override;
-  [[nodiscard]] Report report() const;
-  std::vector<Report> cluster_reports(bool reserve_node_id) override;
+  [[nodiscard]] StatusReport report() const;
+  std::vector<StatusReport> cluster_reports(bool reserve_node_id) override;
 
  private:
   Server(Config config, ServerEnvironment environment, Poller poller);
   void step(const node::Input& input) override;
   [[nodiscard]] u64 stored_bytes(Bytes key) const override;
-  [[nodiscard]] Report report_of(NodeId id) const;
+  [[nodiscard]] StatusReport report_of(NodeId id) const;
   [[nodiscard]] MetricsSnapshot metrics_snapshot() const;
 
   Result<void> open_all();

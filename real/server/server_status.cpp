@@ -35,7 +35,7 @@ std::string_view own_problem(const NodeStatus& node) {
   return node.disk_full ? "its disk is full" : "";
 }
 
-void add_configuration(const raft::Raft& raft, Report& report) {
+void add_configuration(const raft::Raft& raft, StatusReport& report) {
   using raft::Member;
   const raft::Configuration& members = raft.configuration();
   report.add("configuration", raft.configuration_index().value);
@@ -154,9 +154,9 @@ MetricsSnapshot Server::metrics_snapshot() const {
   return read;
 }
 
-Report Server::report() const {
+StatusReport Server::report() const {
   const NodeStatus node = status();
-  Report report;
+  StatusReport report;
   report.add("state", node.state());
   report.add("program", SNOWFLK_VERSION);
   report.add("directory", node_.directories().own());
@@ -194,13 +194,13 @@ Report Server::report() const {
 
 /// Our own fields about `id`, followed by its latest report. For duplicate names the first line
 /// wins.
-Report Server::report_of(NodeId id) const {
+StatusReport Server::report_of(NodeId id) const {
   const bool is_self = id == config_.options.self;
   const Link* link = links_->link_to(id);
   const auto members = roster_.members();
   const auto member = std::ranges::find(members, id, &Member::id);
   const bool is_member = member != members.end();
-  Report report;
+  StatusReport report;
   report.add("id", id.value);
   report.add("member", is_member ? 1U : 0U);
   report.add("address", is_member ? addresses_of(*member) : "");
@@ -218,12 +218,12 @@ Report Server::report_of(NodeId id) const {
   return report;
 }
 
-std::vector<Report> Server::cluster_reports(bool reserve_node_id) {
+std::vector<StatusReport> Server::cluster_reports(bool reserve_node_id) {
   links_->ask_for_reports();
   std::set<NodeId> ids{config_.options.self};
   for (const NodeId id : links_->connected()) ids.insert(id);
   for (const Member& member : roster_.members()) ids.insert(member.id);
-  std::vector<Report> reports(1);
+  std::vector<StatusReport> reports(1);
   reports[0].add("cluster", config_.options.cluster.value);
   reports[0].add("asked", config_.options.self.value);
   reports[0].add("founders", config_.options.voters);

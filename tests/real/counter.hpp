@@ -22,7 +22,7 @@ struct Healthy final : StatusSource {
     status.members = members;
     return status;
   }
-  std::vector<Report> cluster_reports(bool /*offers_number*/) override { return {}; }
+  std::vector<StatusReport> cluster_reports(bool /*reserve_node_id*/) override { return {}; }
   std::vector<Member> members;
 };
 

@@ -345,7 +345,7 @@ TEST_CASE("a peer's report comes when it is asked for, and the core does not see
   const auto ports = three_ports();
   Station one{NodeId{1}, ports};
   Station two{NodeId{2}, ports};
-  two.links->set_report_provider([] { return Report{"term:7"}; });
+  two.links->set_report_provider([] { return StatusReport{"term:7"}; });
   const auto turn = [&] {
     one.links->ask_for_reports();
     one.turn();

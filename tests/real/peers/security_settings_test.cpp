@@ -7,8 +7,8 @@
 namespace snowflk::real::test {
 namespace {
 
-Report guarded_by(const std::string& users, TlsMode clients = TlsMode::on,
-                  TlsMode peers = TlsMode::on) {
+StatusReport guarded_by(const std::string& users, TlsMode clients = TlsMode::on,
+                        TlsMode peers = TlsMode::on) {
   Config config;
   config.listen_clients = {"127.0.0.1", 1};
   config.tls_clients = clients;
@@ -20,7 +20,7 @@ Report guarded_by(const std::string& users, TlsMode clients = TlsMode::on,
 TEST_CASE("a node's security is too weak only if every member's is stricter") {
   const std::string readers = kThreeUsers + "default read nopass";
   const std::vector members{guarded_by(kThreeUsers, TlsMode::mutual), guarded_by(readers),
-                            Report{}};
+                            StatusReport{}};
   CHECK(describe_weaker_security(guarded_by(""), members)
             .contains("without a login are admin, not read"));
   CHECK(describe_weaker_security(guarded_by(readers, TlsMode::optional), members)
@@ -29,7 +29,7 @@ TEST_CASE("a node's security is too weak only if every member's is stricter") {
             .contains("tls_peers"));
   CHECK(describe_weaker_security(guarded_by(readers), members).empty());
   // An earlier version reports nothing.
-  CHECK(describe_weaker_security(Report{}, members).empty());
+  CHECK(describe_weaker_security(StatusReport{}, members).empty());
   CHECK(describe_weaker_security(guarded_by(""), std::span{members}.last(1)).empty());
 }
 

@@ -6,10 +6,10 @@
 namespace snowflk::real {
 
 TEST_CASE("a report gives back what was added, and the first line of a name counts") {
-  Report report;
+  StatusReport report;
   report.add("term", 7U);
   report.add("voters", std::vector{NodeId{1}, NodeId{3}});
-  report.append(Report{"term:8\nat:host:1"});
+  report.append(StatusReport{"term:8\nat:host:1"});
   CHECK(report.number("term") == 7);
   CHECK(report.text("at") == "host:1");
   CHECK(report.lists("voters", NodeId{3}));
@@ -18,7 +18,7 @@ TEST_CASE("a report gives back what was added, and the first line of a name coun
 }
 
 TEST_CASE("a report has no control characters, and a value begins no line") {
-  Report report{"state:\x1b[2J\xff\r\nterm:99999999999999999999\nvoters:,x,4294967296,2"};
+  StatusReport report{"state:\x1b[2J\xff\r\nterm:99999999999999999999\nvoters:,x,4294967296,2"};
   report.add("problem", "a\nrole:leader");
   CHECK(report.text("state") == "?[2J??");
   CHECK(report.number("term") == 0);

@@ -33,8 +33,8 @@ struct Desk final : StatusSource {
     sessions[5].address = "127.0.0.1:40000";
   }
   [[nodiscard]] NodeStatus status() const override { return node; }
-  std::vector<Report> cluster_reports(bool reserve_node_id) override {
-    return {Report{reserve_node_id ? "offered:4" : "asked:2"}};
+  std::vector<StatusReport> cluster_reports(bool reserve_node_id) override {
+    return {StatusReport{reserve_node_id ? "offered:4" : "asked:2"}};
   }
   Session& session() { return sessions[5]; }
 

@@ -14,7 +14,7 @@ namespace {
 std::string role_of(real::LocalNode& node) {
   constexpr Duration kRoleQueryTimeout = milliseconds(300);
   if (!node.running()) return "ended";
-  const real::Report info = real::LocalCluster::status(node, kRoleQueryTimeout);
+  const real::StatusReport info = real::LocalCluster::status(node, kRoleQueryTimeout);
   if (info.lines().empty()) return "no answer";
   return info.text("role") == "master" ? "leader" : "follower";
 }

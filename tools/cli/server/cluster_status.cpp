@@ -14,7 +14,7 @@
 namespace snowflk::host::cli {
 namespace {
 
-using real::Report;
+using real::StatusReport;
 using StatusJson = nlohmann::ordered_json;
 
 constexpr std::array kStatusColumns{"node", "seat",    "role", "term",  "commit", "applied",
@@ -27,7 +27,7 @@ bool is_among(const std::vector<NodeId>& ids, NodeId id) {
 
 /// A leader that runs an old release sends no status report, so fall back on its followers' view.
 NodeId leader_of(const ClusterView& view) {
-  if (const Report* leader = view.leader()) return leader->id("id");
+  if (const StatusReport* leader = view.leader()) return leader->id("id");
   const NodeId named = view.most_up_to_date().id("leader");
   const u64 minor = view.of(named).number("minor");
   return minor != 0 && minor < wire::Report::kSince ? named : NodeId{};
@@ -37,7 +37,7 @@ std::string_view membership_of(const ClusterView& view, NodeId id) {
   if (!is_among(view.members(), id)) {
     return is_among(view.joining_nodes(), id) ? "newcomer" : "none";
   }
-  const Report& known = view.most_up_to_date();
+  const StatusReport& known = view.most_up_to_date();
   if (known.text("voters").empty()) return "member";
   const bool is_outgoing = known.lists("outgoing", id);
   if (!known.lists("voters", id)) return is_outgoing ? "leaving" : "learner";
@@ -45,7 +45,7 @@ std::string_view membership_of(const ClusterView& view, NodeId id) {
 }
 
 std::string_view role_of(const ClusterView& view, NodeId id) {
-  const Report& node = view.of(id);
+  const StatusReport& node = view.of(id);
   if (node.number("connected") == 0) return "down";
   if (node.text("state") == "running") return node.text("role");
   if (!node.text("state").empty()) return node.text("state");
@@ -54,7 +54,7 @@ std::string_view role_of(const ClusterView& view, NodeId id) {
 
 /// Returns a running member that `node` is not connected to, or a null id. Considers only lower
 /// ids, so each pair is reported once. Old releases do not report their connections.
-NodeId missing_link(const ClusterView& view, const Report& node) {
+NodeId missing_link(const ClusterView& view, const StatusReport& node) {
   if (node.text("linked").empty() || node.text("state") != "running") return {};
   for (const NodeId other : view.members()) {
     if (other >= node.id("id") || view.of(other).text("state") != "running") continue;
@@ -65,16 +65,18 @@ NodeId missing_link(const ClusterView& view, const Report& node) {
 
 /// Describes the first problem found with member `id`. Empty if it is healthy.
 std::string problem_of_member(const ClusterView& view, NodeId id) {
-  const Report& node = view.of(id);
+  const StatusReport& node = view.of(id);
   if (std::ranges::any_of(view.nodes,
-                          [&](const Report& it) { return it.lists("contested", id); })) {
+                          [&](const StatusReport& it) { return it.lists("contested", id); })) {
     return "two nodes claim this id. The other members' logs show their addresses";
   }
   if (node.number("connected") == 0) {
     return fmt::format("it is down, or node {} cannot reach it", view.cluster.number("asked"));
   }
   if (!node.text("problem").empty()) return std::string{node.text("problem")};
-  const auto is_newer = [&](const Report& it) { return it.number("minor") > node.number("minor"); };
+  const auto is_newer = [&](const StatusReport& it) {
+    return it.number("minor") > node.number("minor");
+  };
   if (std::ranges::any_of(view.nodes, is_newer)) return "it runs an older version";
   if (node.text("state").empty()) return "it is connected, but does not answer";
   const NodeId leader = leader_of(view);
@@ -91,8 +93,8 @@ std::string problem_of_member(const ClusterView& view, NodeId id) {
 /// a rolling change.
 std::vector<std::string> warnings_in(const ClusterView& view) {
   std::vector<std::string> warnings;
-  const std::vector<Report> members = view.members_except({});
-  for (const Report& node : members) {
+  const std::vector<StatusReport> members = view.members_except({});
+  for (const StatusReport& node : members) {
     const auto warn = [&](std::string_view what) {
       if (!what.empty()) warnings.push_back(fmt::format("member {}: {}", node.number("id"), what));
     };
@@ -106,7 +108,7 @@ std::vector<std::string> warnings_in(const ClusterView& view) {
 
 /// Describes the problem of a connected non-member, if any. It does not affect cluster health.
 std::string problem_of_non_member(const ClusterView& view, NodeId id) {
-  const Report& node = view.of(id);
+  const StatusReport& node = view.of(id);
   if (node.text("state") == "waiting" && id <= view.most_up_to_date().id("highest")) {
     return "its id is too low for a joining node. Start it with --join on an empty directory";
   }
@@ -115,7 +117,7 @@ std::string problem_of_non_member(const ClusterView& view, NodeId id) {
 
 std::vector<NodeId> shown_nodes(const ClusterView& view) {
   std::vector<NodeId> ids = view.members();
-  for (const Report& node : view.nodes) {
+  for (const StatusReport& node : view.nodes) {
     const NodeId id = node.id("id");
     if (node.number("connected") != 0 && !is_among(ids, id)) ids.push_back(id);
   }
@@ -125,7 +127,7 @@ std::vector<NodeId> shown_nodes(const ClusterView& view) {
 
 /// The status row of one node. Unknown fields are null.
 StatusJson row_of(const ClusterView& view, NodeId id) {
-  const Report& node = view.of(id);
+  const StatusReport& node = view.of(id);
   const auto number = [&](std::string_view name) {
     return node.text(name).empty() ? StatusJson{} : StatusJson(node.number(name));
   };
@@ -195,7 +197,7 @@ std::vector<std::string> problems_of(const ClusterView& view) {
   }
   std::set<std::string_view> reported;  // Deduplicates problems that several members report.
   for (const NodeId id : view.members()) {
-    const Report& node = view.of(id);
+    const StatusReport& node = view.of(id);
     for (const std::string_view note : {node.text("membership"), node.text("divergence")}) {
       if (note.empty() || note == node.text("problem")) continue;
       if (!reported.insert(note).second) continue;

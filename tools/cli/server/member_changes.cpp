@@ -34,7 +34,8 @@ Exit await_member(real::AdminClient& contact, Duration timeout, NodeId id,
                   const std::string& done) {
   u64 committed = 0;
   Instant caught_up = kNever;
-  const auto plan = [&](const ClusterView& view, const real::Report& leader, u64) -> PlanStep {
+  const auto plan = [&](const ClusterView& view, const real::StatusReport& leader,
+                        u64) -> PlanStep {
     if (committed == 0) committed = leader.number("commit");
     if (auto wait = real::wait_for_member(id, committed, view, leader)) return *std::move(wait);
     const std::vector<std::string> problems = problems_of(view);

@@ -21,7 +21,7 @@ struct NodeDiskUsage {
 real::Result<NodeDiskUsage> query_disk_usage(real::AdminClient& client, const std::string& at) {
   const auto info = client.call({"INFO", "persistence", "bitcask"});
   if (!info) return std::unexpected{info.error()};
-  const real::Report fields = real::info_fields(*info);
+  const real::StatusReport fields = real::info_fields(*info);
   if (info->is_error() || fields.text("bitcask_file_bytes").empty()) {
     return real::fail(at + ": it runs an older version, which cannot merge");
   }
