@@ -69,7 +69,7 @@ Result<std::string> write_temp_file(const std::string& path, mode_t mode, Write 
   return std::unexpected{failure};
 }
 
-/// Both files are complete before either replaces an old one.
+/// Writes the key and the certificate to temporary files, and renames them once both are complete.
 Result<void> save_key_pair(const KeyPair& pair, const TlsFiles& files) {
   const auto key = write_temp_file(files.key, 0600, [&](BIO* file) {
     return PEM_write_bio_PrivateKey(file, pair.key.get(), nullptr, nullptr, 0, nullptr, nullptr);

@@ -26,7 +26,7 @@ struct AlternativeNames {
   std::optional<PeerName> peer;  // set only if the certificate names exactly one node
   std::vector<std::string> hosts;
 };
-/// `certificate` may be null.
+/// Returns the subject alternative names of `certificate`, or none if it is null.
 AlternativeNames subject_alt_names(const X509* certificate);
 
 /// Returns the reason for this thread's last OpenSSL failure, and clears its error queue.
@@ -34,7 +34,7 @@ std::string take_error();
 
 /// All certificates in a PEM file, at least one.
 Result<std::vector<Owned<X509>>> read_certificates(const std::string& path);
-/// Never asks for a passphrase.
+/// Reads a PEM private key. An encrypted key is an error: there is no passphrase prompt.
 Result<Owned<EVP_PKEY>> read_private_key(const std::string& path);
 
 }  // namespace snowflk::real::openssl

@@ -59,7 +59,8 @@ Result<void> load();
 enum class Symbol : u8 { SNOWFLK_OPENSSL_FUNCTIONS(SNOWFLK_ENUMERATOR) };
 #undef SNOWFLK_ENUMERATOR
 
-/// REQUIRES: load() succeeds.
+/// Returns the address of an OpenSSL function, loading the library if needed. Aborts if it cannot
+/// be loaded.
 void* address_of(Symbol symbol);
 
 template <class Pointer>

@@ -19,7 +19,7 @@ struct PeerName {
 std::string uri_of(PeerName name);
 /// Accepts only what uri_of() writes.
 std::optional<PeerName> parse_peer_name(std::string_view uri);
-/// "node 2 of cluster 7", or "no node".
+/// Formats `name` for messages: "node 2 of cluster 7", or "no node" for nullopt.
 std::string text_of(const std::optional<PeerName>& name);
 
 }  // namespace snowflk::real

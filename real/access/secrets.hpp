@@ -18,7 +18,8 @@ struct Secrets {
 
   /// Loads the users and the certificates. If either fails to load, it keeps its previous value.
   Result<void> read(const Config& config);
-  /// "3 users, and a certificate that ends at 2030-01-31T12:00:00Z"; empty if there are none.
+  /// Describes the loaded users and the certificate's expiry for the log. Empty if neither is
+  /// configured.
   [[nodiscard]] std::string summary(const Config& config) const;
 };
 

@@ -80,7 +80,8 @@ bool is_same_ca(const X509* a, const X509* b) {
 bool expect_host(SSL* ssl, std::string host) {
   if (host.empty()) return true;
   if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(ssl), host.c_str()) == 1) return true;
-  // Otherwise a client certificate could impersonate a host through its common name.
+  // Match only subject alternative names, so that a client certificate cannot impersonate a host
+  // through its common name.
   SSL_set_hostflags(ssl, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
   return SSL_set1_host(ssl, host.c_str()) == 1 &&
          SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, host.data()) == 1;
@@ -141,7 +142,7 @@ std::string TlsContext::why_untrusted() const {
 
 // ---- Sessions --------------------------------------------------------------------------------
 
-/// OpenSSL reads from received_ and writes to wire_ through this.
+/// Creates a BIO through which OpenSSL reads from `received_` and writes to `wire_`.
 BIO* TlsSession::make_bio() {
   static const BIO_METHOD* const kMethod = [] {
     BIO_METHOD* method = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "snowflk");

@@ -40,7 +40,7 @@ class DataDirectory {
   [[nodiscard]] const std::string& path() const { return path_; }
   /// Returns nothing if the file does not exist.
   [[nodiscard]] std::optional<u64> size_of(bitcask::FileId file) const;
-  /// Returns fewer bytes at the end of the file. They are valid until the next read.
+  /// Reads a range of `file`. The result is short at end of file, and valid until the next read.
   std::expected<Bytes, bitcask::DiskError> read(bitcask::FileId file, u64 offset, u64 length);
   /// Calls visit(offset, bytes) for each chunk of a range. Stops and returns false if a read fails
   /// or `visit` returns false.
@@ -70,7 +70,7 @@ class DataDirectory {
 
  private:
   struct File {
-    Fd fd;  // may be closed
+    Fd fd;  // closed if the open file limit was reached; read() then reopens the file
     u64 size = 0;
   };
   std::string path_;

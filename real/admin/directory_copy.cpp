@@ -211,7 +211,7 @@ class Copier {
     write_file({bitcask::FileKind::manifest, manifest.generation}, bytes);
     perform(bitcask::SyncDirectory{});
     meta.manifest_crc = bitcask::manifest_crc(bytes);
-    meta.generation = 1;  // The first generation needs no predecessor.
+    meta.generation = 1;  // Metadata generation 1 is valid without an older slot.
     bytes.assign(bitcask::kMetaBytes, std::byte{0});
     bitcask::encode_meta(meta, MutableBytes{bytes}.subspan(bitcask::meta_slot_offset(1)));
     for (u64 number = 0; number < bitcask::kMetaFiles; ++number) {
@@ -264,7 +264,8 @@ class Copier {
     write_metadata();
   }
 
-  /// With `mark_corrupt`, it marks corrupt values and verifies the copy again.
+  /// Verifies the copy by running recovery on it and reading all live records. With `mark_corrupt`,
+  /// marks corrupt values as lost and then verifies again.
   void verify(bool mark_corrupt) {
     if (error_) return;
     auto copied = DataDirectory::open(to_.path());

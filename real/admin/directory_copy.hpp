@@ -35,7 +35,7 @@ struct CopyStats {
   u64 files = 0;
   u64 bytes = 0;
   LogIndex last_index;
-  u64 corrupt_values = 0;  // The copy marks them as corrupt.
+  u64 corrupt_values = 0;  // values that the copy marks as lost to corruption
 };
 
 /// Writes, syncs and verifies the copy. `to` must be new or empty, and stays empty after a failure.

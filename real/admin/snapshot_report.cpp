@@ -56,7 +56,7 @@ class SnapshotChecker {
     Bytes key;
   };
 
-  /// A row may be applied twice, from the hint and from its copy. The later one wins.
+  /// Loads a hint file and its redundant copy into `keys_`. Records an error if neither is intact.
   void check_hint(const bitcask::ManifestFile& hint) {
     const bool intact = read_hint(bitcask::FileKind::hint, hint);
     const bool has_copy =

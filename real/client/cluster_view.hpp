@@ -20,7 +20,7 @@ struct ClusterView {
   /// The members and the other connected nodes. One that has not answered has no `state`.
   std::vector<StatusReport> nodes;
 
-  /// Empty if the node that was asked does not know `id`.
+  /// The status report of node `id`. Empty if the queried node does not know `id`.
   [[nodiscard]] const StatusReport& of(NodeId id) const;
   /// Returns null if no responding node is the leader.
   [[nodiscard]] const StatusReport* leader() const;

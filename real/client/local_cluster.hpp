@@ -40,10 +40,10 @@ struct LocalNode {
   NodeId id;
   u16 port = 0;
   u16 peer_port = 0;
-  std::string config;     // path
-  std::string log;        // path
-  std::string data;       // path
-  std::string journal;    // path
+  std::string config;     // path of the configuration file
+  std::string log;        // path of the log output
+  std::string data;       // path of the data directory
+  std::string journal;    // path of the input journal
   bool joins = false;     // joins an existing cluster instead of bootstrapping
   bool removed = false;   // was removed from the cluster
   std::string authority;  // path of the CA certificate; empty without TLS

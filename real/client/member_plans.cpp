@@ -150,7 +150,8 @@ std::optional<PlanStep> check_address_unused(const Member& member,
   return std::nullopt;
 }
 
-/// The same change records the initial members' addresses, so that later members can reach them.
+/// Plans the membership change that adds `added` as learners. That change also records the initial
+/// members' addresses, so that later members can reach them.
 PlanStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId>& removed,
                       const ClusterView& view, const StatusReport& leader) {
   if (auto tentative_refusal = check_joining_nodes(added, view, leader.id("highest"))) {

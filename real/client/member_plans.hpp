@@ -20,7 +20,7 @@ struct PlanStep {
     done,
     send,
     wait,
-    // Rejected if the condition persists. A node may just be starting, or the leader be new.
+    // Becomes `refuse` if the cause persists. It may be transient, e.g. while a node is starting.
     tentative_refusal,
     refuse,
     fail,
@@ -37,9 +37,9 @@ using Planner =
 
 /// The requested membership change. All lists are in ascending order.
 struct WantedMembers {
-  std::vector<NodeId> added{};  // They become learners first.
+  std::vector<NodeId> added{};  // nodes to add as learners
   std::vector<NodeId> promoted{};
-  std::vector<NodeId> removed{};  // in the same change as the promotions
+  std::vector<NodeId> removed{};  // members to remove, in the same change as the promotions
   std::optional<Member> moved{};
   bool allows_weaker = false;  // Admit nodes whose security settings are weaker than the members'.
 };

@@ -103,7 +103,7 @@ class EndpointRotation {
  private:
   std::vector<real::Address> addresses_;
   std::size_t address_ = 0;
-  std::vector<real::Endpoint> endpoints_;  // of the current address; empty until it is resolved
+  std::vector<real::Endpoint> endpoints_;  // the current address's IPs; empty until resolved
   std::size_t endpoint_ = 0;
 };
 
@@ -300,7 +300,7 @@ struct AnyClient::State {
     throw Unavailable{shape.name + ": " + why};
   }
 
-  /// If this fails, the session expires later.
+  /// Best effort: a session that cannot be closed expires later.
   void close_session() {
     if (!connection || !session.is_open()) return;
     std::ignore = connection->call({"SNOWFLK.SESSION", "CLOSE", session.id}, kNextNodeDelay);

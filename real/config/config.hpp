@@ -29,7 +29,7 @@ struct Address {
   [[nodiscard]] bool is_loopback() const {
     return host == "localhost" || host == "::1" || host.starts_with("127.");
   }
-  /// Whether another node can connect to it.
+  /// Whether another node can connect to this address.
   [[nodiscard]] bool can_be_dialled() const { return given() && !is_wildcard() && port != 0; }
   friend bool operator==(const Address&, const Address&) = default;
 };
@@ -95,7 +95,7 @@ struct JoinAnswer;
 using JoinQuery = std::function<Result<JoinAnswer>()>;
 
 struct Config {
-  /// What the node replicates.
+  /// The replicated state machine: the key-value store or a user-defined type.
   [[nodiscard]] const kv::Service& service() const { return kv::service_of(options.type); }
 
   node::Options options = server_options();
@@ -145,7 +145,7 @@ using Slot = std::variant<ClusterId*, NodeId*, std::vector<Member>*, Address*, s
 
 struct Key {
   std::string_view name;
-  std::string_view meaning;  // for --help
+  std::string_view meaning;  // description shown by --help
   Slot (*slot)(Config&);
 };
 

@@ -177,7 +177,7 @@ Result<void> check_rules(const Config& config) {
   return {};
 }
 
-/// Names a key that is missing and has no default.
+/// Fails if a required key is not set.
 Result<void> find_missing(const Config& config) {
   if (config.options.cluster.value == 0 && !config.given("cluster_id")) {
     return fail("cluster_id is missing: set it to the same positive integer on all nodes");

@@ -159,7 +159,8 @@ Result<Directory> Directory::open(const std::string& path, bool create, Duration
   }
   const auto locked = directory.lock(timeout);
   if (locked) return directory;
-  if (locked.error().error != 0) directory.undo_open();  // Otherwise another server may use it.
+  // No errno: another server may be using it.
+  if (locked.error().error != 0) directory.undo_open();
   return std::unexpected{locked.error()};
 }
 

@@ -12,7 +12,8 @@
 
 namespace snowflk::real {
 
-/// This empty file marks a backup. It lacks later votes and entries, so no node may start on it.
+/// An empty file that marks a directory as a backup. A backup lacks later votes and log entries, so
+/// no node may start on it.
 inline constexpr const char* kBackupMarkerFile = "BACKUP";
 
 /// The directory contents that a node needs to boot.
@@ -36,7 +37,7 @@ class Directory {
   static Result<Directory> open_to_read(const std::string& path);
 
   [[nodiscard]] bool is_read_only() const { return is_read_only_; }
-  /// The flags with which its files are opened.
+  /// The open() flags for files in this directory.
   [[nodiscard]] int open_flags() const;
   [[nodiscard]] int fd() const { return directory_.get(); }
   [[nodiscard]] const std::string& path() const { return path_; }

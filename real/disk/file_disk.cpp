@@ -29,7 +29,7 @@ unsigned at(bitcask::Lane lane) { return static_cast<unsigned>(lane); }
 
 void signal_eventfd(int eventfd) {
   const int result = ::eventfd_write(eventfd, 1);
-  // If the counter is full, the write fails, but the descriptor is readable all the same.
+  // EAGAIN means that the eventfd's counter is full, so the eventfd is already readable.
   SNOWFLK_ASSERT(result == 0 || errno == EAGAIN);
 }
 

@@ -33,7 +33,7 @@ bool is_unreadable(int error);
 /// Reads until `into` is full or the file ends. Returns how many bytes, or the errno.
 std::expected<std::size_t, int> read_whole(int fd, MutableBytes into, u64 offset);
 
-/// "cannot read DIRECTORY/FILE at byte OFFSET: ", and the system's text for `error`.
+/// Builds the failure "cannot read <path> at byte <offset>: <strerror(error)>".
 Failure read_failure(const std::string& directory, bitcask::FileId file, u64 offset, int error);
 
 /// An LRU cache of open files that executes disk operations. Not thread-safe.

@@ -27,7 +27,7 @@ Result<void> write_type(const Directory& directory, const std::string& text) {
 
 namespace {
 
-/// Empty if there is no such file.
+/// Returns the contents of TYPE, or an empty string if the file does not exist.
 Result<std::string> read_type_file(const std::string& directory) {
   const std::string path = directory + "/" + kTypeFile;
   const Fd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};

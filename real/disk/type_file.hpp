@@ -23,7 +23,7 @@ inline constexpr const char* kTypeFile = "TYPE";
 /// unreadable.
 std::string read_type(const std::string& path);
 
-/// Replaces the description (core/typed/description.hpp) atomically and durably.
+/// Writes the type description `text` (core/typed/description.hpp) to TYPE, atomically and durably.
 Result<void> write_type(const Directory& directory, const std::string& text);
 
 /// Checks that the directory holds some version of `type` (null means the key-value store). In a

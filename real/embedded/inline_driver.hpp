@@ -83,7 +83,7 @@ class InlineDriver {
 
   Directory directory_;
   FileTable files_;
-  Overlay overlay_;  // It stays empty unless the directory is read-only.
+  Overlay overlay_;  // buffers writes in memory if the directory is read-only
   MappedFiles mapped_;
   node::Node node_;
   node::Effects effects_;

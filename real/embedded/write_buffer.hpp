@@ -25,7 +25,7 @@ class WriteBuffer {
   [[nodiscard]] bool empty() const { return spans_.empty(); }
   /// Whether `change` can be part of the same command.
   [[nodiscard]] bool can_add(const Change& change) const;
-  /// REQUIRES: takes(change); its key and value are within the machine's limits.
+  /// REQUIRES: can_add(change), and the key and value are within the size limits.
   void add(const Change& change);
   /// The last change of `key`; borrowed until the next add().
   std::optional<Change> find(Bytes key);

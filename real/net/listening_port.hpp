@@ -42,12 +42,12 @@ class ListeningPort {
 
   /// Whether the host is a name that resolves only to loopback addresses.
   [[nodiscard]] bool is_loopback_only_name() const { return loopback_only_name_; }
-  /// Whether it listens on any non-loopback address.
+  /// Whether the port is bound to any non-loopback address.
   [[nodiscard]] bool is_exposed() const { return exposed_; }
   /// Rebinds to the wildcard address. On failure, tries to restore the previous sockets.
   Result<void> rebind_to_wildcard();
 
-  /// "127.0.0.1:7001, [::1]:7001"
+  /// The bound addresses, e.g. "127.0.0.1:7001, [::1]:7001".
   [[nodiscard]] std::string text() const;
 
  private:

@@ -20,7 +20,8 @@ Result<Resolver> Resolver::start(Poller& poller) {
 void Resolver::Results::add(ResolvedHost host) {
   const std::lock_guard lock{mutex};
   found.push_back(std::move(host));
-  // If the counter is full, the write fails, but the descriptor is readable all the same.
+  // The write fails only if the eventfd's counter is full, and then the eventfd is already
+  // readable.
   ::eventfd_write(ready.get(), 1);
 }
 

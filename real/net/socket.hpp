@@ -24,7 +24,7 @@ class Endpoint {
   /// Starts a non-blocking connect to this address.
   [[nodiscard]] Result<Fd> dial() const;
 
-  /// Whether only this machine can reach it.
+  /// Whether this is a loopback address.
   [[nodiscard]] bool is_loopback() const;
   /// The numeric form, e.g. "127.0.0.1:7001".
   [[nodiscard]] std::string numeric_text() const;

@@ -44,8 +44,8 @@ class Stream {
   /// the stream. Set `connecting` if a connect is still in progress.
   static Result<Stream> adopt(Fd fd, Poller& poller, Token token, bool connecting);
 
-  // To use TLS, call one of the next two before any I/O. `context` must outlive the stream, and may
-  // be reloaded.
+  // To use TLS, call `start_tls` or `offer_tls` before any I/O. `context` must outlive the stream,
+  // and may be reloaded.
   /// Starts a client handshake. `output` is held back until it completes.
   void start_tls(const TlsContext& context);
   /// Server side: detects TLS from the first byte received. To require TLS, check is_plain().
@@ -56,7 +56,7 @@ class Stream {
   [[nodiscard]] bool is_handshaking() const {
     return !is_plain() && !(tls_ && tls_->is_established());
   }
-  /// Null until a handshake has begun.
+  /// The TLS session, or null until a handshake has begun.
   [[nodiscard]] const TlsSession* tls() const { return tls_.get(); }
   [[nodiscard]] bool is_distrusted() const { return tls_ && tls_->is_distrusted_by(*context_); }
   /// Sends a TLS close_notify, if that is possible without blocking.

@@ -71,7 +71,7 @@ struct AnyNode::State {
     if (is_counted.exchange(false)) count_of_nodes() -= 1;
   }
 
-  /// Throws CommandError.
+  /// Encodes a command and its arguments for the core. Throws CommandError if they are invalid.
   [[nodiscard]] std::vector<std::byte> encode(std::string_view name,
                                               std::span<const std::string> words) const {
     std::vector<Bytes> args{as_bytes(name)};

@@ -39,7 +39,7 @@ class CallbackThread {
   void finish();
 
  private:
-  /// The thread keeps this alive, because a callback may destroy its node.
+  /// State shared with the thread, which keeps it alive because a callback may destroy its node.
   struct Shared {
     std::size_t bytes_max = 0;
     decltype(NodeConfig::log) log;

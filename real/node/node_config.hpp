@@ -6,7 +6,8 @@
 
 namespace snowflk::real {
 
-/// Reads all keys. Throws std::invalid_argument.
+/// Merges the configuration file, the settings map and the fields of `given`; later sources win.
+/// Throws std::invalid_argument for an invalid value.
 Config read_node_config(const NodeConfig& given, const kv::Service& service);
 /// Completes `config` from the directory and the cluster, and checks it. Throws as the constructor
 /// of a Node does.

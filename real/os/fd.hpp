@@ -31,7 +31,7 @@ inline std::unexpected<Failure> permanent_failure(std::string text) {
   return fail(std::move(text), true);
 }
 
-/// "cannot WHAT: ", and the system's text for `error`.
+/// Builds the failure "cannot <what>: <strerror(error)>".
 inline Failure system_failure(std::string_view what, int error = errno) {
   return {.text = "cannot " + std::string{what} + ": " + std::generic_category().message(error),
           .error = error};

@@ -16,7 +16,7 @@ struct ProcessExit {
   int exit_code = 0;
   int signal = 0;  // the terminating signal, or 0 for a normal exit
 };
-/// "with exit code 2", "by signal 9".
+/// Formats an exit status, e.g. "with exit code 2" or "by signal 9".
 std::string text_of(ProcessExit end);
 
 /// Optional settings for a child process.

@@ -33,7 +33,7 @@ inline bool is_graphic(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
 }
 
-/// "1,2,3"
+/// Joins node ids with commas, e.g. "1,2,3".
 inline std::string join_ids(std::span<const NodeId> ids) {
   std::string text;
   for (const NodeId id : ids) text += (text.empty() ? "" : ",") + std::to_string(id.value);

@@ -8,7 +8,7 @@
 namespace snowflk::real {
 namespace {
 
-constexpr u64 kReservedMemberLinks = 8;  // Further links use the descriptor budget for non-members.
+constexpr u64 kReservedMemberLinks = 8;  // member links; any more count as non-members
 
 }  // namespace
 
@@ -133,7 +133,7 @@ bool Links::settle(Instant now) {
   return stepped;
 }
 
-/// Returns true if it passed PeerDown to the core.
+/// Closes a link and schedules a reconnect. Returns true if it passed PeerDown to the core.
 bool Links::close(u64 number, Instant now) {
   const auto found = links_.find(number);
   const Link& link = found->second;

@@ -91,7 +91,7 @@ class Links {
   }
   void ask_for_report(NodeId peer);
   void ask_for_reports();
-  /// The peers whose links are up, listed or not, ascending.
+  /// The sorted ids of all connected peers, including non-members.
   [[nodiscard]] std::vector<NodeId> connected() const;
   /// Node ids that two nodes appear to be using at the same time.
   [[nodiscard]] std::vector<NodeId> duplicate_ids(Instant now) const;

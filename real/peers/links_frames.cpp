@@ -11,8 +11,9 @@ namespace {
 
 constexpr std::size_t kInputMax = 2 * std::size_t{wire::kFrameBytesMax};
 
-/// Whether a frame is short, and an election or a reply may wait for it. A heartbeat is not urgent:
-/// if it overtook entries, the follower would refuse it, and the leader would send them all again.
+/// Whether a frame may overtake queued ones: true for short frames on which an election or a reply
+/// may wait. A heartbeat is not urgent: if it overtook entries, the follower would reject it, and
+/// the leader would resend them all.
 bool is_urgent(const node::Send& send) {
   if (send.channel != node::Channel::datagram) return false;
   const auto kind = wire::frame_kind(send.frame);

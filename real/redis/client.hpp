@@ -91,7 +91,7 @@ class Client {
   bool draining = false;          // read no more; close when all replies are sent
   bool input_ended = false;       // EOF was received
   bool broken = false;            // the connection is dead in both directions
-  bool scheduled = false;         // it is in the list of clients with work to do
+  bool scheduled = false;         // queued in `Clients::scheduled_`
   bool memory_blocked = false;    // blocked until other clients use less memory
   bool awaits_handshake = false;  // TLS handshake input is waiting to be processed
   bool awaits_login = false;      // a password check is in progress
@@ -101,7 +101,7 @@ class Client {
   Instant unauthenticated_since = kNever;
   Instant stalled_since = kNever;  // when sending replies last made progress; kNever if none wait
   Instant last_progress;           // time of the last request or successful send
-  MemoryUse accounted_memory;      // its share of the total in Clients
+  MemoryUse accounted_memory;      // this client's share of `Clients::memory_`
   std::string close_reason;        // why the connection will be closed; empty otherwise
 
  private:

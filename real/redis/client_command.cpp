@@ -33,7 +33,7 @@ std::string client_info_line(const Session& session, Instant now) {
       session.library_version);
 }
 
-/// LIST [TYPE type] [ID id …]: one of the two, or neither.
+/// CLIENT LIST [TYPE type | ID id ...]
 void list(Call& call) {
   std::vector<u64> only;
   bool none = false;
@@ -84,7 +84,7 @@ void accept_switch(Call& call) {
   answer_error(call, kv::syntax_error().text);
 }
 
-/// OFF and SKIP get no reply themselves.
+/// CLIENT REPLY ON|OFF|SKIP. Only ON is acknowledged.
 void set_replies(Call& call) {
   if (is_word(call.args[2], "on")) {
     call.session.replies = ReplyMode::on;

@@ -315,7 +315,7 @@ bool Clients::settle(node::Now now) {
     time_slice_end_ = std::min(end, started_at + kClientRoundBudget / std::ssize(serving_));
     if (next != serving_.begin() && started_at >= end) {
       scheduled_.insert(scheduled_.begin(), next,
-                        serving_.end());  // They come first in the next call.
+                        serving_.end());  // Unserved clients go first in the next call.
       break;
     }
     const u64 id = *next;
@@ -332,7 +332,7 @@ bool Clients::settle(node::Now now) {
       continue;
     }
     watch(client);
-    // It was blocked or preempted, but can now continue.
+    // Reschedule a throttled client that has capacity again.
     if (client.throttled && has_capacity(client)) schedule(client);
   }
   measure_rate(now.monotonic);

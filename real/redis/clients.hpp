@@ -64,7 +64,7 @@ class Clients {
   /// Call when the peer port was rebound to the wildcard address. Rebinds the client port too if it
   /// uses the same loopback-only host name.
   void rebind_to_wildcard();
-  /// New clients wait until `end`.
+  /// Pauses accepting connections until `end`.
   void hold_until(Instant end) { port_.pause_until(end); }
 
  private:
@@ -156,9 +156,10 @@ class Clients {
   u64 measured_commands_ = 0;
   MemoryUse memory_;  // total over all clients
   std::vector<u64> memory_blocked_;
-  u64 rank_base_ = 0;       // grows over time, so that large requests do not starve
-  u64 submitted_ = 0;       // requests that have gone to the core
-  u64 predicts_until_ = 0;  // Every reply is predicted until submitted_ reaches this.
+  u64 rank_base_ = 0;  // grows over time, so that large requests do not starve
+  u64 submitted_ = 0;  // requests that have gone to the core
+  // Every reply's size is predicted until `submitted_` reaches this count.
+  u64 predicts_until_ = 0;
   std::map<std::string_view, u64> last_replies_;  // last reply size, by command name
   std::set<u64> polling_;  // the clients whose WAIT is tried again at poll_at_
   Instant poll_at_ = kNever;
@@ -168,7 +169,7 @@ class Clients {
   std::vector<u64> scheduled_;
   std::vector<u64> serving_;        // the clients being served in this iteration
   std::vector<std::byte> command_;  // scratch: borrowed by the core for one step
-  std::vector<std::byte> resp_;     // scratch
+  std::vector<std::byte> resp_;     // scratch buffer for encoding a RESP reply
 };
 
 }  // namespace snowflk::real

@@ -131,8 +131,8 @@ bool Clients::is_half_full() const {
   return memory_.unsent + memory_.reserved >= config_.limits.client_bytes_max / 2;
 }
 
-/// Also limits predicted reply bytes: the core serves reads in order, and small reads must not
-/// queue behind many large ones.
+/// Whether new requests are limited to a fair share: half the memory is in use, or many large
+/// replies are expected. The latter keeps small reads from queueing behind large ones in the core.
 bool Clients::has_memory_pressure() const {
   return is_half_full() || memory_.predicted >= kPredictedBytesMax;
 }

@@ -24,9 +24,9 @@ inline constexpr std::string_view kRedisVersion = "7.2.0";
 inline constexpr std::string_view kBadClientNameText =
     "ERR Client names cannot contain spaces, newlines or special characters.";
 
-/// One call of a command.
+/// The arguments, context and results of one command invocation.
 struct Call {
-  std::span<const Bytes> args;  // at least one
+  std::span<const Bytes> args;  // the command name, then its arguments
   Session& session;
   const ServerView& server;
   std::vector<std::byte>& out;       // the reply is appended here
@@ -66,7 +66,7 @@ void answer_error(Call& call, std::string_view text);
 /// "ERR wrong number of arguments for 'client|id' command".
 void answer_wrong_arity(Call& call, std::string_view subcommand);
 void answer_lines(Call& call, std::span<const std::string_view> lines);
-/// An array of bulk strings.
+/// Replies with an array of bulk strings.
 void answer_strings(Call& call, std::initializer_list<std::string_view> strings);
 using ReplyFields = std::vector<std::pair<std::string, std::string>>;
 void answer_fields(Call& call, const ReplyFields& fields);

@@ -67,9 +67,9 @@ class Logins {
   const Users& users_;
   Queues queues_;
   std::map<u64, Queues::iterator> queue_of_;  // by client
-  // Every queue is in exactly one of the next four members.
+  // Every queue is in exactly one of `new_`, `to_hash_`, `hashing_` and `paused_`.
   std::vector<Queues::iterator> new_;
-  std::multimap<std::string, Queues::iterator> to_hash_;  // by name
+  std::multimap<std::string, Queues::iterator> to_hash_;  // keyed by user name
   std::optional<Hashing> hashing_;
   std::multimap<Instant, Queues::iterator> paused_;
 

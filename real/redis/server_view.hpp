@@ -83,12 +83,12 @@ struct NodeStatus {
   EventCounts event_counts;
   u64 scrubs = 0;
   bool repairing = false;
-  bool installing = false;  // it sends or receives a snapshot
+  bool installing = false;  // a snapshot is being sent or received
   bool disk_full = false;
   u64 peers_up = 0;
   u64 peers_with_tls = 0;
   u64 frames_skipped = 0;                 // frames of unknown kinds that were skipped
-  std::vector<FollowerStatus> followers;  // only if this node leads
+  std::vector<FollowerStatus> followers;  // empty unless this node is the leader
 
   /// The phase, or "removed" or "cut_off" if that applies to a running node.
   [[nodiscard]] std::string_view state() const {

@@ -38,9 +38,9 @@ struct Session {
   int fd = -1;
   Instant since;
   Instant last_active;             // when the client last sent data
-  std::string_view last = "NULL";  // its last command, from the command table
+  std::string_view last = "NULL";  // name of the client's last command
 
-  SharedUser user;       // null: it has not logged in
+  SharedUser user;       // null until the client has logged in
   bool has_tls = false;  // the TLS handshake is complete
 
   wire::Protocol protocol = wire::Protocol::resp2;
@@ -76,7 +76,7 @@ struct Counters {
   u64 errors = 0;
   u64 writes = 0;          // submitted to the core
   u64 writes_failed = 0;   // rejected by a node, or with an unknown outcome
-  Histogram read_latency;  // only with listen_metrics
+  Histogram read_latency;  // recorded only if listen_metrics is set
   Histogram write_latency;
   u64 input_bytes = 0;
   u64 output_bytes = 0;

@@ -44,8 +44,8 @@ void execute_exec(Call& call) {
         call, abort_transaction(session, "NOPERM a transaction needs the right to write"));
   }
   if (transaction.watch_failed) return wire::append_null_array(call.out, session.protocol);
-  // An older leader can evaluate TTL in a transaction only through a log entry, so send it as a
-  // write.
+  // Clusters that predate read-only transactions can evaluate TTL in a transaction only through a
+  // log entry, so send them the transaction as a write.
   const bool is_known = call.server.node.version >= kv::spec_of(kv::Op::exec_ro).since;
   call.only_reads = !transaction.encoder.writes() && (is_known || !may_write);
   transaction.encoder.finish(call.only_reads ? kv::Op::exec_ro : kv::Op::exec, call.core_command);

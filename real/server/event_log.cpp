@@ -30,7 +30,7 @@ Level level_of(const node::NodeEvent& event) {
             node::SnapshotSendAborted, node::MemberOutOfSpace, node::Removed, node::DataDropped>{},
       LogAt<Level::error, node::RollbackDetected, node::SnapshotDamaged,
             node::CorruptValueSkipped>{},
-      // Links logs the first skipped frame of a link.
+      // Skipped frames are only `debug` here, because `Links` logs the first one per connection.
       [](const node::FrameRejected& e) {
         return wire::must_close_stream(e.fault) ? Level::warn : Level::debug;
       }};

@@ -27,7 +27,7 @@ std::string version_note(const node::Node& node) {
          " an older version: new commands wait until all members are upgraded";
 }
 
-/// Why the cluster does not use the newest version of a user's type.
+/// Explains why the cluster has not activated the newest version of its user-defined state machine.
 std::string type_note(const node::Node& node) {
   const u32 newest = node.options().type->newest_version();
   const u32 used = node.replica().machine().type_version();

@@ -51,7 +51,7 @@ void Roster::set_discovered_members(std::vector<Member> discovered_members) {
   if (discovered_members == discovered_) return;
   discovered_ = std::move(discovered_members);
   discovered_changed_ = true;
-  // A remembered address must not hide a newer one.
+  // Overwrite the cached addresses, which would otherwise take precedence over the new ones.
   for (Member& member : listed_) {
     const auto found = std::ranges::find(discovered_, member.id, &Member::id);
     if (found != discovered_.end() && found->address.given()) member = *found;

@@ -61,7 +61,8 @@ Result<std::unique_ptr<Server>> Server::start(Config config, ServerEnvironment e
   return server;
 }
 
-/// The TYPE file is written last, because undo_start() cannot undo that.
+/// Loads the secrets, and opens the data directory and the ports. The TYPE file is written last,
+/// because undo_start() cannot remove it.
 Result<void> Server::open_all() {
   if (auto read = secrets_.read(config_); !read) return read;
   if (auto added = poller_.add(environment_.control, {.source = Source::control}); !added) {
@@ -292,7 +293,7 @@ void Server::finish_iteration() {
     unfinished_ = clients_->settle(now_);
     if (more_requests_follow_) {
       step(node::DeadlinePassed{});
-      unfinished_ = true;  // There may be replies.
+      unfinished_ = true;  // The step may have produced replies to send.
     }
     if (environment_.in_process_client != nullptr) {
       environment_.in_process_client->settle(node_, *this, now_.monotonic);

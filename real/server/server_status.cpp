@@ -192,8 +192,8 @@ StatusReport Server::report() const {
   return report;
 }
 
-/// Our own fields about `id`, followed by its latest report. For duplicate names the first line
-/// wins.
+/// Returns what this node knows about node `id`, followed by the latest report from `id`. If a
+/// field appears in both, readers use the first.
 StatusReport Server::report_of(NodeId id) const {
   const bool is_self = id == config_.options.self;
   const Link* link = links_->link_to(id);
