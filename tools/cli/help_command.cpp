@@ -42,7 +42,7 @@ std::string as_plain_text(std::string tables) {
   return text;
 }
 
-/// Empty unless `words` name a topic or a property.
+/// Returns the help for the topic or property that `words` name, or an empty string.
 std::string topic_text(const std::vector<std::string>& words, bool as_markdown) {
   if (words.empty() || words.size() > 2) return {};
   const std::string rule = property_help(words.front());

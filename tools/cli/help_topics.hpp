@@ -9,7 +9,8 @@ namespace snowflk::host::cli {
 /// The Markdown tables of the topic "scenario" or "checks". Empty for any other word.
 std::string topic_tables(std::string_view topic);
 
-/// The table `name` of these tables, or else their rows of that name. Empty if there is neither.
+/// Extracts the table titled `name` from `tables`, or else all rows called `name`. Empty if nothing
+/// matches.
 std::string part_of_tables(const std::string& tables, std::string_view name);
 
 /// Suggests the table or row name closest to `word`, or else lists the tables.

@@ -57,7 +57,7 @@ namespace snowflk {
 int run_program(const AnyType& type, int argc, char** argv) {
   if (argc > 0) host::set_program_name(argv[0]);
   if (const auto wrong = typed::invalid(type)) return static_cast<int>(host::fail_with(*wrong));
-  // One process may run the programs of several types, one after the other.
+  // Not static: one process may call run_program() for several state machine types in turn.
   const host::UserCode code{type};
   return host::cli::run_command(code.target(), host::cli::all_commands(), argc, argv);
 }

@@ -18,7 +18,8 @@ struct FormatSignature {
 };
 constexpr std::size_t kSignatureBytes = 1024;
 
-/// Histories are not listed, because one of a real system looks like a simulated one.
+/// Formats that a rerun can regenerate. Client histories are excluded, because a real system's
+/// history cannot be distinguished from a simulated one.
 constexpr FormatSignature kReproducibleFormats[] = {
     {R"({"schema":"snowflk.trace/)"},
     {R"({"schema":"snowflk.chain/)"},

@@ -23,7 +23,8 @@ bool needs_backup(const std::string& path, Backup backup, std::optional<std::str
 /// errno.
 int make_backup(const std::string& path);
 
-/// From now on this thread replaces `path` without a backup, as it does with each checkpoint.
+/// From now on, this thread replaces `path` without a backup. Used for files that it has written
+/// itself, such as checkpoints.
 void skip_future_backups(const std::string& path);
 
 }  // namespace snowflk::host

@@ -1,5 +1,5 @@
-// Alone in its file, so that a new commit recompiles only this file. Each build defines the text
-// with cmake/build_id.cmake.
+// build_id() has its own file, so that a new commit recompiles nothing else. cmake/build_id.cmake
+// defines SNOWFLK_BUILD_ID.
 #include "sim/host/base/build_id.hpp"
 
 namespace snowflk::host {

@@ -22,7 +22,7 @@ constexpr std::string_view kBuildTools =
     "bazel cabal cargo clojure dotnet dune go gradle gradlew java lein make mix mvn npm pnpm "
     "rebar3 sbt stack swift yarn zig";
 constexpr std::string_view kGeneratedDirectories = "_build build node_modules obj target venv";
-/// Importing a directory loads these without naming them.
+/// Modules that are loaded implicitly when their directory is imported.
 constexpr std::string_view kImplicitModules = "__init__ __main__ index";
 /// Programs here are not hashed: system interpreters may differ between the machines of a campaign.
 constexpr std::string_view kSystemDirectories = "/bin /sbin /usr/bin /usr/sbin";
@@ -91,7 +91,8 @@ class CodeFinder {
     if (is_new) unread_.insert(*file);
   }
 
-  /// Only a program of the command itself is read. Scripts name many that they never run.
+  /// Adds the executable `name` from PATH. Only programs in the command itself are scanned for
+  /// further files, because scripts mention many programs that they never run.
   void add_program(const std::string& name, bool follows) {
     for (const std::string& directory : search_path_) {
       const fs::path path = fs::path{directory} / name;
@@ -167,7 +168,8 @@ class CodeFinder {
     add_mentioned(text, directories);
   }
 
-  /// The visible entries, sorted, so that the limit has the same effect on every machine.
+  /// Lists the non-hidden entries, sorted so that `kListingsMax` cuts the search off at the same
+  /// point on every machine.
   std::set<fs::directory_entry> list(const fs::path& directory) {
     std::set<fs::directory_entry> entries;
     if (++listings_ > kListingsMax) return entries;

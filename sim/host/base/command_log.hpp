@@ -22,7 +22,7 @@ struct CommandLog {
   std::string summary;
 };
 
-/// Receives what the following functions report. It may be null.
+/// This thread's command log, to which the functions below append. May be null.
 using CurrentLog = Current<CommandLog*>;
 
 // warn() and report_inconclusive() also print to standard error.
@@ -32,7 +32,8 @@ void report_inconclusive(const std::string& reason);
 void log_failure(CommandLog::Failure failure);
 void log_summary(const std::string& line);
 
-/// A JUnit XML report with a test case for each failure. Without one, the command is the only case.
+/// Returns a JUnit XML report with one test case per failure, or a single case for the whole
+/// command if nothing failed.
 std::string junit_report(const CommandLog& log, std::string_view command, Exit exit,
                          u64 elapsed_ms);
 

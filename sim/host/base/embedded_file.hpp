@@ -10,9 +10,9 @@ struct EmbeddedFile {
   std::string_view path;  // "replication/figure8.json"
   std::string_view text;
 
-  /// "replication"
+  /// The directory part of `path`, such as "replication".
   [[nodiscard]] std::string_view folder() const { return path.substr(0, path.rfind('/')); }
-  /// "figure8"
+  /// The file name without its extension, such as "figure8".
   [[nodiscard]] std::string_view stem() const {
     return path.substr(0, path.rfind('.')).substr(path.rfind('/') + 1);
   }

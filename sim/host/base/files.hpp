@@ -15,9 +15,9 @@ struct FileError {
   Exit exit = Exit::usage;  // usage: the path is wrong; environment: reading or writing failed
   std::string message;      // "PATH: what is wrong"
 };
-/// "PATH: the text of the errno `error`"
+/// Returns an error with the message "PATH: description of the errno".
 FileError make_io_error(const std::string& path, int error, Exit exit = Exit::environment);
-/// "PATH:LINE: message"
+/// Returns a usage error with the message "PATH:LINE: message".
 FileError make_line_error(const std::string& path, std::uint64_t line, std::string_view message);
 
 /// Prints the problem and returns its exit code.

@@ -40,7 +40,7 @@ class Output {
   bool failed_ = false;
 };
 
-/// The program as one types it: "snowflk", or the name of a program that replicates a user's type.
+/// The executable's name for messages: "snowflk", or that of a user's program built on the library.
 std::string_view program_name();
 /// Takes the name from the last component of `path`, which is argv[0].
 void set_program_name(std::string_view path);

@@ -17,7 +17,7 @@ inline std::string_view take_line(std::string_view& rest) {
   return line;
 }
 
-/// Accepts only digits.
+/// Parses an unsigned integer. Rejects signs, spaces and trailing text.
 inline std::optional<u64> parse_number(std::string_view text, int base = 10) {
   u64 number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base);
@@ -25,7 +25,7 @@ inline std::optional<u64> parse_number(std::string_view text, int base = 10) {
   return number;
 }
 
-/// Reads exactly 16 digits.
+/// Parses exactly 16 hexadecimal digits.
 inline std::optional<u64> parse_hex(std::string_view text) {
   return text.size() == 16 ? parse_number(text, 16) : std::nullopt;
 }

@@ -13,7 +13,7 @@ class ScratchDirectory {
   ScratchDirectory(const ScratchDirectory&) = delete;
   ScratchDirectory& operator=(const ScratchDirectory&) = delete;
   ~ScratchDirectory();
-  /// Returns false, after printing why, if it cannot be made.
+  /// Creates the directory. Prints an error and returns false on failure.
   bool make();
   [[nodiscard]] std::string file(std::string_view name) const;
 

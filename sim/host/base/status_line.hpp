@@ -14,7 +14,7 @@ class StatusLine {
   StatusLine& operator=(const StatusLine&) = delete;
   ~StatusLine() { clear(); }
 
-  /// Shows what `text` returns, but at most ten times a second, unless it is the `last` one.
+  /// Displays the result of `text`. Updates are limited to ten per second unless `last` is set.
   void show(const std::function<std::string()>& text, bool last = false);
   /// Erases the line before other output, and resets the rate limit.
   void clear();
@@ -28,7 +28,7 @@ class StatusLine {
   Clock::time_point last_;
 };
 
-/// "45s", "12m 5s", "3h 20m".
+/// Formats a duration: "45s", "12m 5s", "3h 20m".
 std::string time_text(std::chrono::duration<long double> time);
 
 }  // namespace snowflk::host

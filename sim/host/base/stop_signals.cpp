@@ -23,7 +23,7 @@ constexpr int kGracePeriodMs = 1500;
 struct StopState {
   volatile std::sig_atomic_t requested_at_ms =
       0;              // now_ms() at the first signal; 0: none has arrived
-  int instances = 0;  // of StopSignals
+  int instances = 0;  // the number of live StopSignals objects
   bool has_time_limit = true;
   bool exits_when_idle = false;  // A signal without any StopSignals exits with Exit::unfinished.
 };

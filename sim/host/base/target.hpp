@@ -22,7 +22,7 @@ struct TargetKind {
   RequiredTarget level;
   std::string_view (*name)(const Target&);
   std::string (*id_suffix)(const Target&);  // see program_id()
-  std::string_view description;             // of the program, with {} for the name
+  std::string_view description;             // the first line of --help; {} is the target's name
   std::string_view mode_help{};             // replaces the help of --mode
   std::string_view scenario_name{};         // in the testing API; empty: the target's name
 };
@@ -35,7 +35,7 @@ struct Target {
   const AnyProtocol* user_code = nullptr;     // a user's Raft or store, in place of our nodes
   std::vector<std::string> node_arguments{};  // --node and its options; empty: no external program
 
-  /// Null for the key-value store.
+  /// The user-defined state machine, or null for the built-in key-value store.
   [[nodiscard]] const AnyType* user_type() const { return service->type(); }
   [[nodiscard]] std::string_view name() const { return kind->name(*this); }
   [[nodiscard]] bool provides(RequiredTarget needs) const { return needs <= kind->level; }

@@ -31,7 +31,7 @@ class UserCode {
   const Target* previous_ = watch(&target_);
 };
 
-/// The user's code that is running: "the command: add 5", "check(), after entry 5". Empty: unknown.
+/// Describes the running user callback, such as "the command: add 5". Empty if unknown.
 std::string running_callback();
 
 /// Starts a watchdog that reports a user callback after 10 seconds of CPU time and ends the

@@ -15,7 +15,7 @@ std::string_view viewer_page();
 /// instead.
 std::string embed_run_in_html(const std::string& run, std::string_view page = viewer_page());
 
-/// `page` with a second run, which is taken from the page `other`.
+/// Returns the HTML report `page` with the run of the report `other` added for comparison.
 std::string with_second_run(std::string page, std::string_view other);
 
 }  // namespace snowflk::host

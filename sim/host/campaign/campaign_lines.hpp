@@ -53,7 +53,7 @@ struct ShardTotals {
   std::vector<u64> ledger = {};  // fault coverage counts; empty without --ledger or runs
   Evidence evidence = {};        // empty in the files of releases before 0.4
   static constexpr std::string_view kName = "so_far";
-  /// The counts that every format has.
+  /// The fields common to all format versions.
   SNOWFLK_FIELDS(ShardTotals, ran, passed, failed, twice, events, wall_ns);
   friend bool operator==(const ShardTotals&, const ShardTotals&) = default;
 };

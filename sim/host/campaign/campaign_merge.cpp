@@ -59,7 +59,7 @@ bool MergedResults::add_counters(const ShardHeader& of, const std::vector<std::s
   const auto rank = [](const ShardHeader& begin) {
     return std::pair{shard_header_line(begin.identity, 0), begin.started_unix_s};
   };
-  if (rank(of) < rank(known.of)) known.of = of;  // the same in any order of merging
+  if (rank(of) < rank(known.of)) known.of = of;  // independent of merge order
   return known.names == counters;
 }
 
@@ -73,7 +73,7 @@ void MergedResults::add(const SampleFailure& failure) {
   const auto before = place == kept.begin() ? place : std::prev(place);
   const auto is_same_run = [&](const SampleFailure& each) { return same_run(each, failure); };
   if (place != kept.end() && is_same_run(*place)) {
-    *place = failure;  // The same run, whose file has a path that sorts first.
+    *place = failure;  // A duplicate run: keep the copy whose trace path sorts first.
     return;
   }
   if (before != kept.end() && is_same_run(*before)) return;

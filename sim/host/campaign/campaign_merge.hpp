@@ -71,7 +71,7 @@ struct CampaignTotals {
   u64 not_run = 0;                          // seeds, including those of missing shards
   ShardTotals totals;                       // `digests` is unused
   PartlyCheckedSeeds partly_checked;        // truncated to `kPartlyCheckedPerShard`
-  std::vector<std::string> never;           // its fault coverage counters that are zero
+  std::vector<std::string> never;           // names of the coverage counters that are zero
 };
 
 /// The totals, the shard counts and `not_run` of all `campaigns` together.

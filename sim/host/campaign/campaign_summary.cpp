@@ -24,7 +24,8 @@ std::string format_failure_kinds(const MergedResults& merged) {
   return lines;
 }
 
-/// Whether the two differ only in their build. A shard that one lacks may be in the other.
+/// Whether two campaigns differ only in their build, in which case a shard missing from one may
+/// have been run as part of the other.
 bool differs_only_in_build(const ShardIdentity& a, const ShardIdentity& b) {
   ShardIdentity other = b;
   other.build = a.build;

@@ -34,15 +34,15 @@ class CheckpointFields {
   CheckpointFields(std::string path, const nlohmann::ordered_json& object)
       : path_(std::move(path)), from_(&object) {}
 
-  /// A whole number from `low` to `high`.
+  /// Reads or writes an integer in the range [low, high].
   template <std::unsigned_integral N>
   void number(std::string_view key, N& value, u64 low, u64 high) {
     value = static_cast<N>(number_at(key, value, low, high));
   }
-  /// A counter.
+  /// Reads or writes a counter.
   void count(std::string_view key, u64& value) { number(key, value, 0, kCountMax); }
   void text(std::string_view key, std::string& value);
-  /// A flat list: key, value, key, value ...
+  /// Reads or writes a map as a flat list: key, value, key, value ...
   void pairs(std::string_view key, std::map<u64, u64>& value);
   /// The error message for the first invalid field, or empty.
   [[nodiscard]] const std::string& first_error() const { return first_error_; }

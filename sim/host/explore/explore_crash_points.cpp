@@ -22,7 +22,7 @@ struct CrashCount {
   std::string_view name;
   u64 CrashCounts::* value;
 };
-/// What is counted, in the order in which it is printed.
+/// The summary's counters, in output order.
 constexpr std::array kCrashCounts{CrashCount{"points", &CrashCounts::points},
                                   CrashCount{"forks", &CrashCounts::forks},
                                   CrashCount{"events", &CrashCounts::events},

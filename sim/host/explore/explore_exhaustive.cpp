@@ -34,8 +34,8 @@ using sim::exhaustive::ReplayStep;
 using sim::exhaustive::Search;
 using Clock = std::chrono::steady_clock;
 
-/// A running search is saved for the first time after kSaveEvery. Saving it takes at most
-/// 1/kSearchSaveShare of the time.
+/// Checkpoints are at least `kSaveEvery` apart, and take at most 1/`kSearchToCheckpointRatio` of
+/// the time.
 constexpr std::chrono::seconds kSaveEvery{1};
 constexpr int kSearchToCheckpointRatio = 25;
 
@@ -105,7 +105,8 @@ std::vector<std::byte> identity_of(const Bounds& bounds) {
   return bytes;
 }
 
-/// Whether a search with these bounds may be saved in `path`. Prints why not.
+/// Returns true unless a checkpoint would overwrite an existing file, which is reported as an
+/// error.
 bool may_save(const Bounds& bounds, const std::string& path) {
   std::error_code error;
   if (path == "none" || !std::filesystem::exists(path, error)) return true;
@@ -132,7 +133,7 @@ class ExhaustiveMonitor {
     save_if_due(progress);
     return !StopSignals::asked() && !is_budget_spent();
   }
-  /// Whether the budget is spent, if there is one.
+  /// Whether the CPU time budget is exhausted. Always false without a budget.
   [[nodiscard]] bool is_budget_spent() const {
     return budget_ && std::chrono::nanoseconds{cpu_time_ns()} >= *budget_;
   }

@@ -94,7 +94,7 @@ class PriorityStrategy final : public Strategy {
   PriorityArguments arguments_;
   std::optional<Duration> window_;
   u64 events_ = 0;
-  u32 nodes_ = 0;  // of the largest world
+  u32 nodes_ = 0;  // the largest cluster size so far
 };
 
 }  // namespace

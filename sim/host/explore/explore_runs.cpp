@@ -32,7 +32,7 @@ namespace {
 constexpr std::string_view kShortWorlds =
     R"({"story": "A short random world.", "swarm": true, "duration": "4s"})";
 
-/// Later seeds must not overflow.
+/// Leaves headroom, so that incrementing the seed cannot overflow.
 constexpr u64 kFirstSeedMax = INT64_MAX / 2;
 constexpr u64 kItemsMax = INT64_MAX;
 
@@ -325,7 +325,7 @@ class Exploration {
   const SamplingArguments* runs_;
   const SearchArguments* search_;
   ExploreState explored_;
-  Evidence earlier_evidence_;  // of a resumed search
+  Evidence earlier_evidence_;  // loaded from the checkpoint
   std::string failing_run_json_;
   u64 cpu_ns_ = 0;    // including earlier processes
   u64 saved_at_ = 0;  // the driver's CPU time when the search was last saved

@@ -25,13 +25,13 @@ struct SamplingArguments {
   std::string seed;         // empty: the default seed
   std::string found = ".";  // the directory for failing scenarios
   u64 runs_max = 0;         // 0: no limit
-  sim::Scope scope{};       // only its time scale
+  sim::Scope scope{};       // Only `time_scale` is used.
 };
 
 /// The scenario being explored, and the search's position.
 struct ExploreState {
   LoadedScenario loaded;
-  u64 seed = 1;  // the seed, or the first of them
+  u64 seed = 1;  // the only seed, or the first seed of an endless strategy
   u64 next = 0;  // the first item that has not been tried
 };
 
@@ -66,7 +66,7 @@ using BeforeRunCallback = std::function<void(const std::string& members)>;
 class Strategy {
  public:
   struct Traits {
-    std::string_view name;         // of its option, without the dashes
+    std::string_view name;         // its command-line flag, without the dashes
     std::string_view file_suffix;  // the suffix of its scenario file names
     bool endless;
   };
@@ -82,8 +82,8 @@ class Strategy {
   /// Saves or loads the progress counters.
   virtual void progress(CheckpointFields& members) = 0;
 
-  /// Before the first item. Returns an exit code, after printing why, if these runs cannot be
-  /// explored.
+  /// Called before the first item. Prints an error and returns an exit code if the strategy cannot
+  /// explore this scenario.
   virtual std::optional<Exit> prepare(const ExploreState& explored) = 0;
   /// How many items there are. Not called for an endless strategy.
   [[nodiscard]] virtual u64 items() const { return 0; }
@@ -99,7 +99,7 @@ class Strategy {
   /// Adds up what an item returned, in the order of items.
   virtual void count(const ItemResult& result) = 0;
 
-  // What is printed at the end.
+  // These format the final report.
   [[nodiscard]] virtual std::string headline(const ExploreState& explored) const = 0;
   virtual void summarize(const ExploreState& explored, const ExploreOutcome& end,
                          Summary& line) const = 0;

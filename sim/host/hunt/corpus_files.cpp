@@ -78,7 +78,7 @@ bool CorpusWriter::save(const Corpus& worlds) {
   if (added_.empty()) return true;
   const std::string text = corpus_text(added_);
   const std::string path = fmt::format("{}/{:016x}.corpus", directory_, hash64(as_bytes(text), 0));
-  std::error_code ignored;  // A leftover checkpoint only repeats worlds.
+  std::error_code ignored;  // A leftover checkpoint is harmless: it only has duplicates.
   if (path == path_ && std::filesystem::exists(path, ignored)) return true;
   if (!save_file(path, text)) return false;
   if (path != path_) std::filesystem::remove(std::exchange(path_, path), ignored);

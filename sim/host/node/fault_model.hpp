@@ -6,7 +6,7 @@
 
 namespace snowflk::host::program {
 
-/// Throws WrongLine.
+/// Throws NodeProtocolError if `fault_model` is invalid.
 stores::Survives parse_fault_model(const Json& fault_model);
 
 }  // namespace snowflk::host::program

@@ -26,7 +26,7 @@ class LineProcess {
 
   /// False once the child was killed, and in a fork of its parent.
   [[nodiscard]] bool is_usable() const;
-  /// The next exchange() sends this.
+  /// The buffer that the next exchange() writes to the child's standard input.
   std::string& input() { return input_; }
   /// Sends the input, waits for a newline, and returns all output without the final newline. The
   /// result is valid until the next call. On error, kills the child and throws NodeFailure.

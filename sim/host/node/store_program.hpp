@@ -6,7 +6,7 @@
 
 namespace snowflk::host::program {
 
-/// Throws WrongLine.
+/// Throws NodeProtocolError if `greeting` is invalid.
 AnyStore parse_store_greeting(const Json& greeting);
 
 }  // namespace snowflk::host::program

@@ -35,7 +35,8 @@ std::string describe_message_body(std::string_view /*name*/, std::string_view by
 
 void renew_process() { node_program_instance()->renew(); }
 
-/// Starting a process can cost as much as a whole run, and the first restarts show global state.
+/// Gives only the first few node starts their own process. That is enough to expose global state,
+/// and spawning a process can cost as much as a whole run.
 void isolate_nodes(bool enabled) {
   constexpr u32 kIsolatedStarts = 12;
   node_program_instance()->isolate_starts(enabled ? kIsolatedStarts : 0);

@@ -10,8 +10,8 @@ namespace snowflk::host {
 
 struct ProgramOptions {
   std::string command;             // for /bin/sh
-  std::string directory;           // in which it runs; empty: the current one
-  std::string timeout_text;        // as it was typed; empty: not given
+  std::string directory;           // the working directory; empty: inherited
+  std::string timeout_text;        // the value of --node-timeout, or empty
   Duration timeout = seconds(10);  // for each line, in real time
   bool process_per_start = false;
 };

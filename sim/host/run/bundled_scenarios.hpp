@@ -10,10 +10,11 @@
 
 namespace snowflk::host {
 
-/// They are ordered by topic. sim/host/CMakeLists.txt writes the definition.
+/// The bundled scenarios, ordered by topic. sim/host/CMakeLists.txt generates the definition.
 std::span<const EmbeddedFile> bundled_scenarios();
 
-/// False if the program replicates a user's type, and the scenario needs the key-value store.
+/// Returns false if the scenario needs the key-value store but the target is a user-defined state
+/// machine.
 bool can_run(const Target& target, const EmbeddedFile& bundled);
 
 /// Reads the file `name`. If there is none, returns the bundled scenario of that name.

@@ -25,9 +25,9 @@ class RunFile : public sim::scenario::Watcher {
   RunFile& operator=(const RunFile&) = delete;
   ~RunFile() override;
 
-  /// Before the first event of this run.
+  /// Called before the run's first event.
   virtual void begin(const LoadedScenario& /*loaded*/, u64 /*seed*/) {}
-  /// After the run, with its verdict.
+  /// Called after the run, with its verdict.
   virtual void finish(const CompletedRun& /*run*/) {}
 
   /// Writes what is left in the buffer. Returns false, after printing why, if any write failed.
@@ -42,7 +42,7 @@ class RunFile : public sim::scenario::Watcher {
 
  private:
   std::string path_;
-  int descriptor_ = -1;  // of a streamed file
+  int descriptor_ = -1;  // open only in streamed mode
   int error_;            // the errno of the first failure, or 0
   std::string buffer_;
 };

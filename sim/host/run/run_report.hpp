@@ -20,7 +20,7 @@ struct CompletedRun {
   sim::scenario::RunResult result;
   u64 wall_ns = 0;
   bool twice = false;                        // the seed was run twice
-  std::optional<sim::Violation> difference;  // between the two runs
+  std::optional<sim::Violation> difference;  // set if the two runs differ
   std::string usual_causes;                  // a hint on common causes of nondeterminism
   std::string crash;                         // the assertion or signal that ended the run
   std::optional<sim::scenario::FaultCoverageCounts> ledger;  // fault coverage, with --ledger

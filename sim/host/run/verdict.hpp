@@ -13,7 +13,7 @@ using sim::scenario::Evidence;
 
 struct Assessment {
   std::string inconclusive{};           // the reason if nothing was tested; otherwise empty
-  std::vector<std::string> warnings{};  // Each says what to change.
+  std::vector<std::string> warnings{};  // Each warning suggests a remedy.
 };
 
 /// Assesses runs that have all passed.

@@ -120,7 +120,7 @@ void SearchDriver::run_seeds(sim::SeedRange seeds, u32 rerun_ppm, const RunSeed&
     run.twice = is_run_twice(run.result.seed, rerun_ppm);
     const bool more = take(run);
     record(run);
-    // After a hang, every further seed may take as long.
+    // Stop after a hang, because every further seed might also run until the timeout.
     return more && !has_enough_failures() && !hangs(run);
   };
   const auto status = [&, resumed = summary_.runs()] {

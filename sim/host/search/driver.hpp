@@ -47,12 +47,12 @@ struct SearchSummary {
   u64 cpu_ns = 0;  // only with SearchPolicy::cpu_budget
 
   Evidence evidence{};
-  // Only run_seeds() counts the rest.
+  // Only run_seeds() updates the fields below.
   u64 twice = 0;  // runs that were repeated and compared
   u64 events = 0;
-  u64 not_run = 0;                          // seeds of this shard
-  std::map<std::string, u64> traces{};      // that were written, by signature_of()
-  std::vector<sim::AnswerCount> answers{};  // of the runs that passed
+  u64 not_run = 0;                          // this shard's remaining seeds
+  std::map<std::string, u64> traces{};      // trace files written, by signature_of()
+  std::vector<sim::AnswerCount> answers{};  // reply counts of the passing runs
 
   [[nodiscard]] u64 runs() const { return passed + failed; }
 };

@@ -20,9 +20,9 @@ struct SearchPolicy {
   bool json_summary = true;
   /// The printed paths of failure files are normalized: "x.json" instead of "./x.json".
   bool normalizes_paths = false;
-  /// How many failures leave a trace.
+  /// The maximum number of failure traces to write.
   u64 traces_max = 0;
-  /// That limit applies to each kind of failure, and the traces are named by their seed alone.
+  /// Applies `traces_max` per kind of failure, and names each trace by its seed alone.
   bool traces_by_kind = false;
   /// Assertions and crashes leave a trace too.
   bool traces_crashes = false;

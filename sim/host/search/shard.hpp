@@ -18,7 +18,7 @@ struct Shard {
   u64 count = 1;  // index < count
   friend bool operator==(const Shard&, const Shard&) = default;
 };
-/// "0/4".
+/// Formats a shard as "index/count".
 std::string print(const Shard& shard);
 std::expected<Shard, std::string> parse_shard(std::string_view text);
 

@@ -9,8 +9,8 @@ namespace snowflk::host {
 /// deterministic. It is abandoned with a warning if it takes much longer than `budget`.
 sim::Scope with_time_scale(const Target& target, sim::Scope scope, Budget budget);
 
-/// with_scope() and with_time_scale() for the built-in scenario of a search. A user's file gets no
-/// measured scale, so that it keeps its meaning.
+/// Applies with_scope() and with_time_scale() to the built-in swarm scenario. User-written
+/// scenarios are never rescaled automatically, since that would change their meaning.
 OrExit<LoadedScenario> with_scope_and_time_scale(OrExit<LoadedScenario> swarm,
                                                  const sim::Scope& scope, Budget budget);
 

@@ -16,7 +16,7 @@ constexpr std::string_view kPropertyAtEvent = "your property, after event ";
 
 class HostLog final : public RunView::Log {
  public:
-  /// Null: the node is down.
+  /// Selects the node whose log is exposed. `host` is null if the node is down.
   void show(const sim::World& world, const sim::Host* host) {
     world_ = &world;
     host_ = host;

@@ -13,9 +13,9 @@ CompletedRun run_with_property(const LoadedScenario& loaded, u64 seed, const Sim
 void rerun_with_property(const sim::scenario::Scenario& scenario, u64 seed,
                          const SimProperty& property);
 
-/// A framework's assertion terminates the process in the middle of a run. If `crash` is one in a
-/// property, this returns a property that throws its message at the same event, which gives a
-/// complete result. Otherwise it returns an empty function.
+/// A test framework's assertion terminates the process in mid-run. If `crash` describes such an
+/// assertion inside a property, returns a property that throws the same message at the same event,
+/// so that a rerun yields a complete result. Otherwise returns an empty function.
 SimProperty throwing_equivalent(const std::string& crash);
 
 }  // namespace snowflk::host

@@ -86,7 +86,7 @@ std::string text_with_seed(const LoadedRun& run) {
   return sim::scenario::json_of(file) + "\n";
 }
 
-/// The error says why there is no smaller scenario.
+/// Shrinks the failed run. On failure, returns the reason why it could not be shrunk.
 std::expected<SimResult, std::string> shrunk_result(const TestCall& call, const LoadedRun& failed,
                                                     SimResult result) {
   sim::search::SearchContext effort;

@@ -118,7 +118,7 @@ SimResult execute(const TestCall& call) {
   SimResult result = found || !has_verdict(found) ? found : with_counterexample(call, found);
   for (const std::string& warning : found.warnings) warn(warning);
   report_assertion(result);
-  // This comes last, because it changes what the callbacks have captured.
+  // The in-process rerun comes last, because it mutates state captured by the user's callbacks.
   if (has_verdict(found) && has_framework_without_adapter() && !repeat_in_caller(call, found) &&
       found) {
     return result_of("environment", "the scenario cannot be loaded again, to check its assertions");

@@ -142,8 +142,8 @@ void do_work(const std::function<std::string(u64)>& work, u64 seed) {
 
 struct Worker {
   pid_t process = -1;
-  int seeds = -1;    // we write
-  int results = -1;  // we read
+  int seeds = -1;    // the socket on which the parent sends seeds
+  int results = -1;  // the pipe from which the parent reads results
   std::optional<u64> seed;
 };
 

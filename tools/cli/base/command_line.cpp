@@ -44,7 +44,7 @@ void add_shared_options(const Subcommand& command, CLI::App& added,
   }
 }
 
-/// Adding all commands takes milliseconds, so it adds only the named one if that is enough.
+/// Registers only the selected subcommand if possible, because registering all takes milliseconds.
 void add_commands(const Target& target, CLI::App& root, Subcommands commands,
                   std::span<const std::string> words, Action& action,
                   std::vector<Wrapper>& wrappers) {

@@ -20,7 +20,7 @@ struct Subcommand {
   AddOptions* add_options = nullptr;
   bool has_verdict = false;  // It takes --strict and --junit.
 };
-/// In the order of --help.
+/// The subcommands, in the order in which --help lists them.
 using Subcommands = std::span<const Subcommand>;
 
 constexpr Subcommand sim_command(std::string_view name, AddCommand* add,

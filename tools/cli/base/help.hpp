@@ -11,9 +11,9 @@
 namespace snowflk::host::cli {
 
 std::vector<const CLI::App*> subcommands_of(const CLI::App& command);
-/// Null if `command` has none of that name.
+/// Returns the subcommand called `name`, or null.
 const CLI::App* subcommand_named(const CLI::App& command, std::string_view name);
-/// "snowflk sim campaign run"
+/// The command with all its parents, such as "snowflk sim campaign run".
 std::string full_command_name(const CLI::App& command);
 
 /// Adds the examples, exit codes and value names of help_table.hpp. Call once, before printing

@@ -8,7 +8,7 @@
 
 namespace snowflk::host::cli {
 
-/// It takes 1 to `most`, or "all" for the cores that this process may use.
+/// Adds --jobs, which accepts 1 to `most`, or "all" for usable_cores().
 void add_jobs_option(CLI::App& command, u32& jobs, const std::string& help, u32 most = 1024);
 
 /// The cores that this process may run on, or fewer if a control group limits its CPU time, as a

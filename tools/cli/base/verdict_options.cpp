@@ -15,7 +15,7 @@ struct VerdictOptions {
   std::string junit;
 };
 
-/// "sim run figure8"
+/// The JUnit test suite name, such as "sim run figure8".
 std::string suite_name(const CLI::App& command) {
   std::string name = command.get_name();
   for (const CLI::App* at = command.get_parent(); at->get_parent() != nullptr;

@@ -11,7 +11,8 @@ namespace {
 /// Whether some reply depends on a write that was acknowledged before its request was sent. Without
 /// one, a store that loses every write passes.
 bool observes_a_write(const sim::LinearProblem& problem) {
-  std::vector<u64> first_write(problem.key_count, sim::kNoEvent);  // when it returned, by key
+  // Per key, the event at which its earliest write completed.
+  std::vector<u64> first_write(problem.key_count, sim::kNoEvent);
   for (const sim::LinearOperation& operation : problem.operations) {
     if (operation.part != sim::Participation::required) continue;
     const bool observes =
@@ -25,7 +26,7 @@ bool observes_a_write(const sim::LinearProblem& problem) {
   return false;
 }
 
-/// Whether nine in ten writes give their key the value of the previous write.
+/// Whether more than 90 % of the overwrites store the value that the key already has.
 bool repeats_values(const sim::LinearProblem& problem) {
   std::vector<sim::ValueId> last(problem.key_count, sim::kAbsent);
   u64 overwrites = 0;

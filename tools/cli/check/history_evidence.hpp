@@ -1,4 +1,4 @@
-// Whether a linearizable history had any chance of showing a violation.
+// Detects vacuous passes: histories that are linearizable only because they could not show a bug.
 #pragma once
 
 #include "sim/base/history.hpp"

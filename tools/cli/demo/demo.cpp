@@ -294,7 +294,7 @@ Exit demo(const Target& target, const DemoOptions& options) {
        .tls = options.tls});
   std::error_code ignored;
   if (!cluster) {
-    // Succeeds only if it is empty.
+    // remove() deletes the directory only if it is empty.
     if (demo_dir->made) std::filesystem::remove(demo_dir->path, ignored);
     return environment_error(cluster.error());
   }

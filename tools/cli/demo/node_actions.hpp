@@ -25,7 +25,7 @@ class NodeActions {
 
   /// Whether `word` names an action on a single node, such as "kill".
   static bool is_node_action(std::string_view word);
-  /// REQUIRES: knows(word).
+  /// Runs the action named `word` on `node`. REQUIRES: is_node_action(word).
   void act(std::string_view word, real::LocalNode& node);
   void add_member();
   /// Reports each child process that has exited since the last call.

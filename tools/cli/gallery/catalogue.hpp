@@ -21,12 +21,12 @@ struct CatalogueEntry {
 
 struct Catalogue {
   std::vector<CatalogueEntry> listed;
-  /// The bundled scenarios that cannot run with the program's type.
+  /// The bundled scenarios that cannot run with the user-defined state machine under test.
   std::vector<std::string_view> omitted;
 };
 
 Catalogue bundled_catalogue(const Target& target);
-/// The scenarios that a user has named. None of them is a lesson.
+/// Builds a catalogue, without lessons, from the scenario files on the command line.
 OrExit<Catalogue> catalogue_of(const Target& target, const std::vector<std::string>& files);
 
 /// The heading of the scenario's group: "The course", "Replication".

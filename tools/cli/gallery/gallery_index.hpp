@@ -18,7 +18,7 @@ struct GalleryPage {
 /// Percent-encodes a file name, so that it is a relative URL whatever it contains.
 std::string file_url(std::string_view file);
 
-/// `omitted` is a sentence for the end of the index, or empty.
+/// Returns the HTML of the index. `omitted` is an optional footer note about skipped scenarios.
 std::string gallery_index(const std::vector<GalleryPage>& pages, std::string_view omitted,
                           bool has_playground);
 

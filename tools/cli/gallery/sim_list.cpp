@@ -16,7 +16,7 @@
 namespace snowflk::host::cli {
 namespace {
 
-/// As many whole sentences as fit into `columns`, or else as many words.
+/// Truncates `story` to `columns`, at a sentence boundary if possible and otherwise between words.
 std::string truncate_description(const std::string& story, std::size_t columns) {
   if (story.size() <= columns) return story;
   const std::size_t stop = story.rfind(". ", columns - 1);
@@ -26,7 +26,7 @@ std::string truncate_description(const std::string& story, std::size_t columns) 
 
 void print_list(const Target& target, const Catalogue& catalogue, Output& out) {
   constexpr std::size_t kColumns = 100;
-  std::map<std::string, std::size_t> widths;  // of the names under each heading
+  std::map<std::string, std::size_t> widths;  // the longest scenario name under each heading
   for (const CatalogueEntry& listed : catalogue.listed) {
     std::size_t& width = widths[heading_of(listed)];
     width = std::max(width, listed.loaded.name.size());

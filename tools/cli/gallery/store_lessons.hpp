@@ -12,7 +12,7 @@ class StoreLessons {
  public:
   /// Adds the lessons. Prints an error and returns false if they cannot run.
   bool add_to(Catalogue& catalogue);
-  /// Calls `use` while the program of the lesson runs.
+  /// Starts the lesson's example store, and calls `use` with its loaded scenario.
   Exit with(const CatalogueEntry& lesson,
             const std::function<Exit(const LoadedScenario&)>& use) const;
 

@@ -77,10 +77,10 @@ constexpr long times_sine(long length, long degrees) {
 }
 static_assert(times_sine(58, 72) == 55 && times_sine(58, 210) == -29 && times_sine(58, 450) == 58);
 
-/// n1 is at the top, and the others follow clockwise.
+/// Draws the nodes in a ring, clockwise from n1 at the top.
 std::string draw_ring(const sim::World& world, long middle, bool is_alone) {
   const long ring_radius = is_alone ? 58 : 52;
-  // An odd ring has no node at the bottom, so it can move down.
+  // With an odd number of nodes none is at the bottom, so shift the ring down to centre it.
   const long centre = kHeight / 2 + (world.size() % 2 == 0 ? 0 : 54 / world.size());
   const auto place = [&](NodeId node) {
     const long degrees = 360L * (node.value - 1) / world.size();
@@ -99,7 +99,7 @@ std::string draw_ring(const sim::World& world, long middle, bool is_alone) {
   return links + nodes;
 }
 
-/// A box is an entry, with its term. It is pale until the node knows that it is committed.
+/// Draws each log entry as a box with its term. Entries above the commit index are pale.
 std::string draw_log(const Thumbnail::Log& log, Point start, long pitch) {
   const auto box = [&](u64 first, u64 count, std::string_view style, std::string_view fill) {
     return fmt::format(R"(<rect class="{}" x="{}" y="{}" width="{}" height="{}" rx="3" )"

@@ -26,7 +26,7 @@ struct BisectSide {
   std::string binary;                // a build of snowflk
   std::string file;                  // a trace, a chain file or a scenario
   std::vector<std::string> options;  // --node and --seed
-  std::string prefix;                // of the paths of its temporary files
+  std::string prefix;                // the path prefix of its temporary files
   bool perturbs_memory = false;      // exposes reads of uninitialized memory
   /// Polled a few times a second. If it returns false, the run ends with Exit::unfinished.
   std::function<bool()> keep_waiting;

@@ -11,7 +11,8 @@
 
 namespace snowflk::host::cli {
 
-/// `run` must show all events of the run to the watcher that it gets.
+/// Prints the events that contain all `words`. `run` executes the run with the given watcher
+/// attached.
 Exit find_events(std::string_view words, const std::function<void(sim::scenario::Watcher*)>& run);
 
 }  // namespace snowflk::host::cli

@@ -51,7 +51,7 @@ std::expected<OpenedJournal, std::string> open_journal(const Target& target,
   return OpenedJournal{.world = std::move(*world), .is_intact = !(*recording)->damage()};
 }
 
-/// Repeats all inputs.
+/// Replays the journal's inputs until they run out or the node diverges.
 CompletedRun repeat(sim::World& world, const std::string& file, sim::scenario::Watcher* watcher) {
   CompletedRun run;
   while (const auto record = world.step()) {
@@ -66,7 +66,7 @@ CompletedRun repeat(sim::World& world, const std::string& file, sim::scenario::W
   return run;
 }
 
-/// `is_intact`: all of the file was read.
+/// Prints the replay's verdict. `is_intact` is false if the journal was corrupt or truncated.
 Exit verdict(const ReplayArguments& replay_options, const CompletedRun& run, bool is_intact) {
   const bool differs = run.result.violation.has_value();
   const std::string sentence =

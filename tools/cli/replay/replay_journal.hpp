@@ -7,7 +7,7 @@
 
 namespace snowflk::host::cli {
 
-/// Whether the file begins as a journal does.
+/// Whether the file starts with the journal's magic bytes.
 bool is_journal(const std::string& file);
 
 /// Feeds the recorded inputs to a node, and compares its effects with the recorded ones.

@@ -39,10 +39,10 @@ struct BisectArguments {
 };
 
 struct BisectResult {
-  u64 events = 0;  // of A, as far as it was recorded
+  u64 events = 0;  // the number of recorded events in run A
   std::optional<Divergence> parting;
   std::optional<Difference> difference;
-  std::string note;  // why the finding is not more exact
+  std::string note;  // why the divergence could not be narrowed down further
 };
 
 class Bisection {
@@ -112,8 +112,8 @@ class Bisection {
     return narrow_down(finding);
   }
 
-  /// For runs that end in an assertion. Their last checkpoint may be long before it, so this
-  /// compares every event.
+  /// Compares every event. Needed if both runs end in an assertion failure, which may come long
+  /// after their last checkpoint.
   OrExit<BisectResult> compare_all_events() const {
     const auto both = run_both(fmt::format("1..{}", UINT64_MAX));
     if (!both) return std::unexpected(both.error());

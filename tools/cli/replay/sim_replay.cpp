@@ -113,7 +113,7 @@ Exit diverged(const Target& target, const RunIdentity& identity, const std::stri
                       Exit::diverged);
 }
 
-/// Prints the result of a replay. `difference` is empty if it went as recorded.
+/// Prints the result of a replay. `difference` is empty if the replay matched the recording.
 Exit report_replay(const LoadedScenario& loaded, const RunIdentity& identity,
                    const CompletedRun& run, const std::string& difference, bool json) {
   if (!difference.empty()) return diverged(loaded.target, identity, difference);
@@ -140,7 +140,7 @@ std::string trace_difference(const Target& target, const RunIdentity& identity,
                      ending->verdict, ending->digest);
 }
 
-/// Repeats the run of a chain file and compares the digests, because it has no events.
+/// Replays a chain file. Only digests are compared, because the file contains no events.
 Exit replay_chain(const Target& target, const std::string& file, std::string_view text, bool json) {
   const auto recorded = sim::chain::parse_run_file(text);
   if (!recorded) return fail_with(fmt::format("{}: {}", file, recorded.error()));

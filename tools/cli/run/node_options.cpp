@@ -1,4 +1,4 @@
-// The option --node, and those that go with it.
+// The options for testing an external program: --node, --node-timeout and --process-per-start.
 #include <memory>
 
 #include <CLI/CLI.hpp>

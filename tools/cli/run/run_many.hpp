@@ -31,7 +31,7 @@ struct SeedsArguments {
 void add_seeds_options(CLI::App& command, SeedsArguments& arguments);
 
 void add_scope_options(CLI::App& command, sim::Scope& scope);
-/// One of those options.
+/// Adds only --time-scale, which add_scope_options() also includes.
 CLI::Option* add_time_scale_option(CLI::App& command, sim::Scope& scope);
 
 /// Which random worlds to run.

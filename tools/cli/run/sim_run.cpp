@@ -176,7 +176,7 @@ Exit run_one(const LoadedScenario& loaded, u64 seed, const SimRunArguments& argu
     print_error(
         "--history: the file lacks the writes of \"start\", so sim check may need --initial");
   }
-  // In a process of its own, so that a crash becomes a JSON object too.
+  // Run in a worker process, so that a crash is also reported as a JSON object.
   if (arguments.json && !wants_files(arguments)) {
     return run_many(loaded, sim::SeedRange{.first = seed, .last = seed}, arguments);
   }

@@ -71,7 +71,7 @@ real::Failure unwritable_journal(const std::string& path) {
   return {"cannot write to " + path + ": its disk is full, or has failed"};
 }
 
-/// Does nothing if there is no such file.
+/// Renames a journal file. A missing source file is not an error.
 real::Result<void> rename_journal(const std::string& from, const std::string& to) {
   if (std::rename(from.c_str(), to.c_str()) == 0 || errno == ENOENT) return {};
   return real::fail_errno("rename " + from + " to " + to);

@@ -175,7 +175,7 @@ Exit serve(const Target& target, const ServeOptions& options) {
   return ended.error().permanent ? Exit::usage : Exit::environment;
 }
 
-/// The value placeholder for --help. Those of strings are in tools/cli/base/help_table.cpp.
+/// The value placeholder for --help. String settings get theirs from tools/cli/base/help_table.cpp.
 std::string value_name_of(const real::Slot& slot) {
   return std::visit(
       Overloaded{[](std::vector<real::Member>*) { return "N=HOST:PORT,..."; },

@@ -18,7 +18,8 @@
 
 namespace snowflk::host::cli {
 
-/// The option of `serve` that names the socket's descriptor.
+/// The hidden `serve` option with which the demo passes each node the file descriptor of the socket
+/// to send samples to.
 inline constexpr const char* kSamplesFlag = "--samples-fd";
 
 /// The first log index of a run of entries with the same term.

@@ -49,7 +49,7 @@ constexpr MessageType kMessageTypes[] = {
 constexpr std::string_view kActions[] = {
     "Init",          "Restart",  "UpdateTerm",         "Timeout", "BecomeLeader",
     "ClientRequest", "StepDown", "AdvanceCommitIndex", "Send"};
-/// HandleRequestVoteRequest takes a RequestVoteRequest, and so on.
+/// An action that receives a message is named "Handle" plus the message type.
 constexpr std::string_view kHandle = "Handle";
 constexpr std::string_view kStates[] = {"Follower", "Candidate", "Leader"};
 
@@ -95,7 +95,7 @@ std::string name_member(const json& line, std::string_view name) {
   return value.get<std::string>();
 }
 
-/// "1, 2, 3"
+/// Formats a JSON array of integers as a comma-separated list.
 std::string tla_numbers(const json& value, std::string_view name) {
   if (!value.is_array()) reject_line("{}: expected numbers, found {}", name, json_text(value));
   std::vector<u64> numbers;
@@ -141,7 +141,7 @@ std::string tla_message(const json& line, u64 from, u64 to, std::string_view exp
   return text + "]";
 }
 
-/// The variables after the action.
+/// Formats the server's TLA+ variables after the action as record fields.
 std::string tla_variables(const json& line, u64 servers) {
   std::string text = tla_field(line, "currentTerm");
   const u64 vote = checked_number(required_member(line, "votedFor"), "votedFor", servers);

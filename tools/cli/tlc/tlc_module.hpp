@@ -5,9 +5,9 @@
 
 namespace snowflk::host {
 
-/// snowflk_trace.tla
+/// The contents of snowflk_trace.tla.
 std::string_view tlc_module();
-/// snowflk_trace.cfg
+/// The contents of snowflk_trace.cfg.
 std::string_view tlc_settings();
 
 }  // namespace snowflk::host

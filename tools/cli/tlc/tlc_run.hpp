@@ -15,8 +15,8 @@ struct TlcFiles {
   std::string jar;        // the path of tla2tools.jar
 };
 
-/// Returns what TLC printed about `lines`. If it could not run, or a signal ended the command,
-/// prints why.
+/// Runs TLC on `lines` and returns its output. Prints an error if TLC cannot be started or a signal
+/// interrupts it.
 OrExit<std::string> run_tlc(const TlcLines& lines, const TlcFiles& files);
 
 /// Extracts the rejected line from TLC's output. An empty message means that all lines were
