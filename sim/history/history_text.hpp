@@ -15,20 +15,19 @@
 namespace snowflk::sim {
 
 struct InputError {
-  u64 line = 0;      // from 1
+  u64 line = 0;      // 1-based line number
   std::string what;  // the error message: "expected ..."
 };
 
 SNOWFLK_ENUM(
     HistoryFormat,
-    ndjson,    // ours: one JSON object per event, one event per line
+    ndjson,    // snowflk's own format: one JSON event per line
     knossos,   // Jepsen's and Knossos' EDN: {:process 0, :type :invoke, :f :write, :value 1}
-    porcupine  // the key-value logs of Porcupine: {:process 0, :type :invoke, :f :put, :key "x",
-               // ...}
+    porcupine  // Porcupine's key-value logs: {:process 0, :type :invoke, :f :put, :key "x", ...}
 );
 
-/// The lines that hold no event of a client, such as the other messages of a log. Blank lines and
-/// events of the nemesis do not count.
+/// Counts the lines that hold no client event, such as unrelated log messages. Blank lines and
+/// Jepsen nemesis events are not counted.
 struct SkippedLines {
   u64 count = 0;
   u64 first = 0;  // 1-based number of the first skipped line

@@ -42,15 +42,15 @@ class ValueTable {
   std::vector<char> arena_;
   std::vector<u64> ends_;    // value `id` is arena_[ends_[id - 1], ends_[id])
   std::vector<u64> hashes_;  // by value id
-  std::vector<u32> slots_;   // open addressing; zero is free
+  std::vector<u32> slots_;   // open-addressing hash table of value ids; 0 is an empty slot
 };
 
 /// How a search treats an operation.
 enum class Participation : u8 {
-  required,  // it took effect between its invocation and its return
-  optional,  // it took effect after its invocation, or never: its outcome is unknown
-  repeated,  // it may take effect any number of times between invocation and return, or never
-  left_out,  // the search ignores it
+  required,  // took effect between its invocation and its return
+  optional,  // unknown outcome: took effect after its invocation, or never
+  repeated,  // may take effect zero or more times between invocation and return
+  left_out,  // ignored by the search
 };
 /// Returns true if a linearization may omit the operation and ignore its reply.
 constexpr bool may_be_omitted(Participation part) {
@@ -60,8 +60,8 @@ constexpr bool may_be_omitted(Participation part) {
 struct LinearOperation {
   Command command;
   OperationId id;
-  u64 invoked = 0;   // event numbers
-  u64 returned = 0;  // kNoEvent if the outcome is unknown
+  u64 invoked = 0;   // event number of the invocation
+  u64 returned = 0;  // event number of the return; kNoEvent if the outcome is unknown
   std::string_view reply;
   u32 first_cell = 0;  // index of the first of its keys in LinearProblem::cells
   Participation part = Participation::left_out;

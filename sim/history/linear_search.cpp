@@ -177,7 +177,8 @@ void LinearSearch::set_up(std::span<const u32> members, std::span<const Particip
   std::ranges::sort(repeatable_returns_);
 }
 
-/// Calls are already in order. Few operations overlap, so a small heap holds the returns.
+/// Links all calls and returns in event order. Calls are already sorted. Few operations overlap, so
+/// a small heap orders the returns.
 void LinearSearch::merge_events() {
   struct Return {
     u64 event;
@@ -246,7 +247,8 @@ bool LinearSearch::first_visit() {
   return true;
 }
 
-/// The operation that returns first must come before all that are invoked later.
+/// Returns the list entry of the earliest remaining return. Its operation must be linearized before
+/// all that are invoked later.
 u32 LinearSearch::first_return() const {
   u32 at = entries_[kHead].next;
   while (entries_[at].is_call) at = entries_[at].next;

@@ -94,7 +94,7 @@ void LinearSearch::link_identical_ops() {
   previous_identical_.assign(optional_.size(), kNone);
   for (u32 place = 0; place < optional_.size(); ++place) {
     if (parts_[optional_[place]] == Participation::repeated) {
-      continue;  // can be used any number of times
+      continue;  // A repeatable operation is never used up, so it needs no ordering.
     }
     keys.push_back(words_key(operation(optional_[place]), place));
   }

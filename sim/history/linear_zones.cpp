@@ -101,7 +101,7 @@ class ZoneFinder {
     return zone;
   }
 
-  /// All uses in [begin, end) belong to one key.
+  /// Looks for a conflict among the accesses [begin, end), which all belong to one key.
   std::vector<OperationId> find_in_key(std::size_t begin, std::size_t end) {
     forward_.clear();
     backward_.clear();

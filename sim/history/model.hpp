@@ -44,7 +44,7 @@ enum class Verb : u8 {
   msetnx,
   give_up,
   txn,          // a Jepsen-style transaction of reads and writes, from imported histories
-  of_keyspace,  // This and `refused` are implemented in keyspace_model.hpp.
+  of_keyspace,  // implemented in keyspace_model.hpp, as is `refused` (invalid arguments)
   refused,
 };
 std::string_view name_of(Verb verb);
@@ -54,9 +54,9 @@ enum class SetWhen : u8 { always, absent, present, equal };
 /// A parsed command with a valid argument count. It does not own `words`.
 struct Command {
   static constexpr u8 kReads = 1;
-  static constexpr u8 kTouchesAllKeys = 2;  // It sees or changes keys that it does not name.
-  static constexpr u8 kMaySetExpiry = 4;    // It may set a key's TTL.
-  static constexpr u8 kNeedsTime = 8;       // Its effect depends on the current time.
+  static constexpr u8 kTouchesAllKeys = 2;  // The command accesses keys that it does not name.
+  static constexpr u8 kMaySetExpiry = 4;    // The command may set a key's TTL.
+  static constexpr u8 kNeedsTime = 8;       // The command's effect depends on the current time.
   static constexpr u8 kWatches = 16;
 
   Verb verb = Verb::get;
@@ -73,12 +73,13 @@ struct Command {
   std::string_view recorded;  // The observed reply; the model picks it if several are valid.
 
   [[nodiscard]] bool has(u8 trait) const { return (traits & trait) != 0; }
-  /// Returns true if run() can execute it without keyspace_model.hpp, provided no key has a TTL.
+  /// Returns true if run() can execute the command without keyspace_model.hpp, provided no key has
+  /// a TTL.
   [[nodiscard]] bool is_simple() const { return verb < Verb::of_keyspace && expiry_argument == 0; }
   [[nodiscard]] std::size_t key_count() const;
   /// Returns the command's key at index `at`. REQUIRES: at < key_count().
   [[nodiscard]] std::string_view key(std::size_t at) const;
-  /// Whether it can never change the state.
+  /// Returns true if the command never changes the state.
   [[nodiscard]] bool reads_only() const { return has(kReads); }
 };
 

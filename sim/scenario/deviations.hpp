@@ -44,7 +44,7 @@ struct Deviations {
 /// Reads the deviations of a scenario file. REQUIRES: `file` fits scenario_form().
 std::expected<Deviations, ParseError> parse_deviations(const Value& file);
 
-/// The trap that causes the crash. It must be armed right before the event of the crash point.
+/// Returns the trigger that causes the crash. Arm it right before the crash point's event.
 CrashTrigger trap_of(const CrashPoint& point);
 
 /// Each overload serializes one top-level member of a scenario, such as `"crash_point": {...}`.

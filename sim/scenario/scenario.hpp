@@ -20,14 +20,14 @@
 namespace snowflk::sim::scenario {
 
 struct Scenario {
-  const machine::Type* type = &kv::key_value_type();  // what the nodes replicate
+  const machine::Type* type = &kv::key_value_type();  // the replicated state machine
   const AnyProtocol* user_code = nullptr;  // a user's Raft or store; implies mode `protocol`
   Scope scope;
   std::string story;
   u32 nodes = 3;
   u64 seed = 1;
-  bool swarm = false;       // the seed draws the options that the file does not set
-  Mode mode = Mode::swarm;  // what a swarm draws; `protocol` holds without a swarm too
+  bool swarm = false;       // generate the options that the file does not set from the seed
+  Mode mode = Mode::swarm;  // the generator's mode; `protocol` also applies without a swarm
   u32 generator = kGeneratorVersion;
   bool heal = true;                  // in the end all faults stop, and the cluster must converge
   bool recorded = false;             // the script is a recorded schedule, or a part of one
@@ -37,14 +37,14 @@ struct Scenario {
   std::vector<std::string> by_hand;  // the manually scheduled event kinds
   std::vector<StartingLog> start;
   std::vector<Step> compacted;  // These steps make the snapshots of `start`, before the script.
-  std::vector<i64> versions;    // by id - 1; may be shorter than the cluster
+  std::vector<i64> versions;    // release offset per node (id - 1); may omit trailing nodes
   std::vector<Step> script;
   Deviations deviations;
   std::vector<ScenarioExpectation> expect;
   std::optional<ViolationKind> verdict;  // the expected violation; nullopt: must pass
   std::string property;                  // the property expected to fail; empty for any
   Value file;                            // the validated JSON, read by options_of()
-  u64 hash = 0;                          // of the file's bytes
+  u64 hash = 0;                          // hash of the file's bytes
 
   [[nodiscard]] const System& system() const { return system_of(user_code, mode); }
   /// Whether automatically scheduled events run to quiescence after each step.

@@ -91,7 +91,7 @@ struct Step {
   /// Changes the verb, and resets the arguments to the defaults of the new one.
   void set_verb(Verb next);
 
-  /// The arguments, or null if those of the verb have another type.
+  /// Returns the step's arguments, or null if their type is not `Args`.
   template <class Args>
   [[nodiscard]] Args* args_if() {
     return std::any_cast<Args>(&args_);
@@ -101,7 +101,7 @@ struct Step {
     return std::any_cast<Args>(&args_);
   }
 
-  /// REQUIRES: the arguments of the verb have this type.
+  /// Returns the step's arguments. REQUIRES: their type is `Args`.
   template <class Args>
   [[nodiscard]] Args& args() {
     return checked(args_if<Args>());
@@ -125,7 +125,7 @@ struct Step {
   std::vector<LinkRef> links;
 
   Duration after;          // the delay before the step
-  VirtualTime not_before;  // the recorded time; only in memory, a file has `after` instead
+  VirtualTime not_before;  // absolute start time; not serialized (files use `after`)
   std::string note;
   std::string path;  // JSON path, such as $.script[3]
   u32 line = 0;

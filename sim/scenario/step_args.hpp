@@ -35,7 +35,7 @@ struct RedrawArgs {
 /// Arguments of "propose", "call", "change", "transfer" and "give_up".
 struct RequestArgs {
   std::vector<std::string> command = {};
-  std::string name = {};  // later steps refer to the request by it
+  std::string name = {};  // the name by which later steps refer to the request
   u64 client = 0;
   std::string membership_change = {};
   std::vector<NodeRef> transfer_via = {};
@@ -48,7 +48,7 @@ struct RequestArgs {
 
 /// Arguments of "deliver", "drop", "duplicate", "hold", "intercept" and "release".
 struct MessageArgs {
-  // Which messages match.
+  // Message filters.
   std::string type = {};
   u64 sent_in = 0;
   std::optional<u64> term = {};
@@ -60,10 +60,10 @@ struct MessageArgs {
   u64 number = 1;
   bool newest = false;
   bool all = false;
-  u64 frame = 0;    // only in memory: frame_hash() of the recorded message
+  u64 frame = 0;    // frame_hash() of the recorded message; not serialized
   u64 ordinal = 0;  // fallback for `frame`: sequence number per message type and link
 
-  // How they are corrupted.
+  // Corruption to apply to the selected messages.
   std::optional<u64> flipped_bit = {};
   std::string impossible = {};
 };
@@ -99,7 +99,7 @@ struct CompactArgs {
 };
 
 struct WakeArgs {
-  bool if_due = false;  // only in memory: skip the step unless the deadline has passed
+  bool if_due = false;  // skip the step unless the node's timer is due; not serialized
 };
 
 inline constexpr i64 kNanosecondsPerMs = milliseconds(1).value;
@@ -129,10 +129,10 @@ struct FailArgs {
   std::string operation = {};
   std::string file = {};
   u64 offset = 0;
-  u64 length = 0;  // of a short read; 0: the read fails
+  u64 length = 0;  // bytes that a short read returns; 0 makes the read fail
 };
 
-/// The verbs that corrupt stored data, at an offset in a file or in a log entry.
+/// Arguments of the verbs that corrupt stored data, at an offset in a file or in a log entry.
 struct DamageArgs {
   std::string file = {};
   u64 entry = 0;

@@ -41,7 +41,7 @@ struct Failure {
 /// The result of running one candidate.
 struct AttemptResult {
   Failure failure;
-  u64 events = 0;  // this and the next two are 0 or empty after an assertion
+  u64 events = 0;  // After a failed assertion or a crash, only `failure` is set.
   std::size_t steps_done = 0;
   std::vector<std::size_t> passed_over;  // script steps that were skipped
   SNOWFLK_STATE(failure, events, steps_done, passed_over);

@@ -12,7 +12,7 @@ namespace snowflk::sim::search {
 /// The result of a run without one of its steps.
 struct StepRemovalResult {
   std::size_t step = 0;
-  Failure failure;  // none: it passes
+  Failure failure;  // empty if the run passes without the step
 };
 
 struct Explanation {
@@ -22,7 +22,8 @@ struct Explanation {
   std::size_t decided_at = SIZE_MAX;
 };
 
-/// If the search is stopped, only the first steps have a result.
+/// Reruns `recording` without each step, and with healing after each step. If the search is
+/// stopped, only the first steps have a result.
 /// REQUIRES: `recording` fails like `failure`.
 Explanation explain(const RecordedRun& recording, const Failure& failure, SearchContext& effort);
 

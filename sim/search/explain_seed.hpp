@@ -12,7 +12,7 @@ namespace snowflk::sim::search {
 /// The result of a run with one fault class disabled.
 struct FaultRemovalResult {
   std::string_view name;
-  Failure failure;  // none: it passes
+  Failure failure;  // empty if the run passes without the fault class
 };
 
 struct SeedExplanation {
@@ -23,7 +23,8 @@ struct SeedExplanation {
   Duration decided_at;
 };
 
-/// If the search is stopped, only the first classes have a result.
+/// Reruns the seed without each fault class, and with shorter fault injection. If the search is
+/// stopped, only the first classes have a result.
 /// REQUIRES: running `scenario` with `options` reproduces `failure`.
 SeedExplanation explain_seed_failure(const scenario::Scenario& scenario,
                                      const WorldOptions& options, const Failure& failure,

@@ -71,7 +71,7 @@ u64 node_feature(const World& world, NodeId node, const ClusterMaxima& highest) 
 /// A state to fork from.
 struct ForkCandidate {
   std::shared_ptr<const RunState> run;
-  std::vector<ForkPoint> forks;  // the forks that led to it
+  std::vector<ForkPoint> forks;  // the forks that led to this state
   u64 feature = 0;
   u64 forked = 0;
 };

@@ -19,7 +19,7 @@ namespace snowflk::sim::search {
 /// How often runs have reached each feature.
 using FeatureCounts = std::map<u64, u64>;
 
-/// REQUIRES: the world is between two events.
+/// Hashes the world's coarse state into a feature. REQUIRES: the world is between two events.
 u64 feature_of(const World& world);
 
 struct ForkLimits {

@@ -79,7 +79,7 @@ std::vector<RecordedRun> coarser_within(const RecordedRun& recording, std::size_
 RecordedRun with_short_arguments(RecordedRun recording, std::size_t from, std::size_t to,
                                  std::size_t bytes);
 
-/// Clients send their commands without a session.
+/// Strips the session prefix from all client commands.
 RecordedRun without_sessions(RecordedRun recording);
 /// Removes the command at `at`, and decrements the log index in the WATCH tokens of later
 /// transactions. Returns nullopt if that step is not a command or no token follows.
@@ -129,10 +129,10 @@ RecordedRun with_nothing_in_flight(RecordedRun recording);
 
 /// Replaces upgrades with crashes, so that nodes restart with the same version.
 RecordedRun without_upgrades(RecordedRun recording);
-/// All nodes start in the version of this build.
+/// Clears the nodes' initial version offsets, so that all start on the same release.
 RecordedRun without_starting_versions(RecordedRun recording);
 
-/// In steps [from, to) clients send their commands to the leader.
+/// Sends the client commands in steps [from, to) to the current leader.
 RecordedRun with_requests_to_leader(RecordedRun recording, std::size_t from, std::size_t to);
 
 /// Replaces the `wake` step at `at` with an election timeout. REQUIRES: step `at` is a `wake`.

@@ -28,7 +28,7 @@ struct ShrinkResult {
   bool minimal = false;  // no single step can be removed; false if the search stopped early
 };
 
-/// If the search is stopped, the smallest recording so far is the result.
+/// Minimizes `recording`. If the search is stopped, returns the smallest recording so far.
 /// REQUIRES: `recording` fails like `failure`.
 ShrinkResult shrink(const RecordedRun& recording, const Failure& failure,
                     const ShrinkOptions& options, SearchContext& effort);

@@ -19,7 +19,8 @@ std::string expectation_location(const Failure& failure);
 /// Almost any expectation fails in some way once the steps before it are removed.
 Failure require_same_message(Failure failure, const scenario::Scenario& scenario);
 
-/// Write the result with scenario::write_world().
+/// Minimizes the scenario's options, script and expectations. Serialize the result with
+/// scenario::write_world().
 /// REQUIRES: `original` fails like `failure`.
 ShrinkResult shrink_script(const RecordedRun& original, Failure failure,
                            const ShrinkOptions& options, SearchContext& effort);

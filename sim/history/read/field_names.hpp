@@ -1,7 +1,7 @@
 // Finds the fields of an event that may be a misnamed key, value or reply.
 //
-// Recorders add fields of their own, so an unknown field is reported only if a needed one is
-// absent.
+// Tools that record histories add their own fields, so an unknown field is reported only if a
+// required field is absent.
 #pragma once
 
 #include <string>

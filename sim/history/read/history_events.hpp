@@ -70,7 +70,7 @@ class HistoryEvents {
  private:
   struct Timestamp {
     i64 time = 0;
-    u64 line = 0;  // 0: none
+    u64 line = 0;  // 0 if no timestamp was seen
   };
   struct Running {
     OperationId id;

@@ -343,7 +343,7 @@ std::expected<History, InputError> read_events(const Json& array, std::span<cons
   return events.take();
 }
 
-/// `syntax` describes what the text should have been.
+/// Formats a JSON parse error. `syntax` describes the expected input.
 std::string json_error_text(const ExactJsonError& error, std::string_view syntax) {
   using Kind = ExactJsonError::Kind;
   const std::string token = error.token.substr(0, 40);

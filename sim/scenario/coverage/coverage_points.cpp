@@ -28,7 +28,7 @@ void note(const Mark& mark, bool holds) {
   ways = static_cast<u8>(ways | (holds ? kWentTrue : kWentFalse));
 }
 
-/// Removes what a build puts before "core/": "../../core/raft/raft.cpp".
+/// Strips the build's path prefix: "../../core/raft/raft.cpp" becomes "core/raft/raft.cpp".
 std::string_view in_tree(std::string_view file) {
   return file.substr(std::min(file.rfind("core/"), file.size()));
 }

@@ -14,7 +14,7 @@ namespace snowflk::sim::scenario {
 /// All coverage points in this binary. The index in this span identifies each.
 std::span<const Mark> all_marks();
 
-/// Set once a coverage point's condition has been false, or true.
+/// Outcome bits: a coverage point's condition has been seen false, or seen true.
 inline constexpr u8 kWentFalse = 1;
 inline constexpr u8 kWentTrue = 2;
 /// The order of the outcomes in reports.

@@ -54,10 +54,10 @@ Phases phases_of(const World& world, NodeId id) {
   return phases;
 }
 
-/// Whether a fault of this class can hit this phase, and often enough to ask for it:
-/// - A node that reads or repairs its directory has no Raft and sends no datagram.
+/// Returns true if this fault class hits this phase often enough for coverage to require the pair:
+/// - During recovery or repair, a node does not run Raft and sends no datagrams.
 /// - Only a follower is rolled back, and only while all nodes follow one leader.
-/// - A divergence is planted only in a node that has a Raft and does not merge.
+/// - A divergence is injected only into a node that runs Raft and is not merging.
 /// - A forced leader change needs an uncommitted entry and a write error needs a write, so neither
 ///   hits an idle node.
 /// - Lost votes are so rare that they are expected only during elections.
@@ -78,7 +78,7 @@ bool is_expected_pair(std::string_view fault, ProtocolPhase phase) {
   return !of_writes || phase != ProtocolPhase::rest;
 }
 
-/// Ordinary swarms never inject these two, which are outside the fault model.
+/// Returns false for faults outside the fault model, which ordinary swarms never inject.
 bool is_drawn(std::string_view fault) { return fault != "garbage" && fault != "lying_sync"; }
 
 template <class Visit>

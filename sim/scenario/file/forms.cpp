@@ -20,7 +20,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-// The keys of options are the fields of the structs in sim/base/options.hpp.
+// The option keys are derived from the struct fields in sim/base/options.hpp.
 
 template <class Member>
 constexpr ValueShape shape_of(std::string_view field) {

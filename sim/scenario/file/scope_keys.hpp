@@ -8,10 +8,12 @@
 
 namespace snowflk::sim::scenario {
 
-/// Parses these keys. REQUIRES: `file` matches the schema, and `scenario.mode` is set.
+/// Parses the scope keys into `scenario.scope`. REQUIRES: `file` matches the schema, and
+/// `scenario.mode` is set.
 std::optional<ParseError> add_scope(const Value& file, Scenario& scenario);
 
-/// Each key with its value as JSON, which is empty for the default. `user_code` may be null.
+/// Returns each scope key with its JSON value, or with "" if it has the default value. `user_code`
+/// may be null.
 std::vector<std::pair<std::string_view, std::string>> scope_members(const Scope& scope,
                                                                     const AnyProtocol* user_code);
 

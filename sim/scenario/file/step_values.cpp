@@ -11,7 +11,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-// ---- From a file ------------------------------------------------------------------------------
+// ---- Parsing ----
 
 bool is_link(const Value& value) {
   return value.kind == ValueKind::text && parse_link(value.text).has_value();
@@ -38,7 +38,7 @@ bool takes_links_too(const StepKey& key) {
   return key.shape.element != nullptr && key.shape.element->kind == Kind::place;
 }
 
-// ---- To a file --------------------------------------------------------------------------------
+// ---- Serialization ----
 
 std::string list_or_one(const std::vector<std::string>& items) {
   if (items.size() == 1) return items[0];

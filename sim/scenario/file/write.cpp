@@ -18,7 +18,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-/// The members of an object, in the order in which they are added.
+/// Builds a JSON object, keeping its members in insertion order.
 class Members {
  public:
   /// `value` is JSON; if it is empty, the member is omitted.

@@ -15,7 +15,7 @@ void add_fields(const Counts& more, Counts& sum) {
       [&](const auto&... field) { ((sum.*field.member += more.*field.member), ...); });
 }
 
-/// The result is safe to print in a `key=value` word.
+/// Returns the command's name for statistics. The name is safe to print in `key=value` output.
 std::string operation_kind(std::span<const Bytes> words) {
   constexpr std::size_t kNameBytesMax = 40;
   std::string name{words.empty() ? "" : as_text(words[0])};
@@ -75,7 +75,7 @@ std::map<std::string, OperationCounts> count_operations(const History& history, 
     words.clear();
     for (const std::string_view text : texts) words.push_back(as_bytes(text));
     const std::string kind = operation_kind(kv::without_session(words));
-    if (kind.starts_with("RAFT.")) continue;  // an operator's command
+    if (kind.starts_with("RAFT.")) continue;  // Admin commands are not client operations.
     OperationCounts& counts = kinds[kind];
     if (operation.invoked_event < faults_end) counts.sent_in_faults += 1;
     if (operation.outcome != Outcome::ok) continue;

@@ -13,7 +13,7 @@
 
 namespace snowflk::sim::scenario {
 
-/// "In faults" means before the faults stopped.
+/// Client operation counts. The `_in_faults` fields cover only the fault injection phase.
 struct OperationCounts {
   u64 answered = 0;
   u64 sent_in_faults = 0;
@@ -27,19 +27,19 @@ struct OperationCounts {
 /// What one run exercised, or the sum over many runs.
 struct Evidence {
   u64 runs = 0;
-  u64 random_runs = 0;         // drawn by the generator, without a script
-  u64 client_runs = 0;         // with a workload whose answers are checked
-  u64 crash_planned_runs = 0;  // with random crashes enabled
-  u64 crash_runs = 0;          // those of them in which a node crashed
-  u64 waived_runs = 0;         // violated a waived property
-  u64 excused_runs = 0;        // provably could not converge
-  u64 undecided_runs = 0;      // The search for a linearization reached its limit.
-  u64 unchecked_runs = 0;      // undecided, and no log could check the history instead
+  u64 random_runs = 0;         // randomly generated runs without a script
+  u64 client_runs = 0;         // runs with a workload whose replies are checked
+  u64 crash_planned_runs = 0;  // runs with random crashes enabled
+  u64 crash_runs = 0;          // runs with random crashes enabled in which a node crashed
+  u64 waived_runs = 0;         // runs that violated a waived property
+  u64 excused_runs = 0;        // runs that provably could not converge
+  u64 undecided_runs = 0;      // runs whose linearizability search hit its limit
+  u64 unchecked_runs = 0;      // undecided runs without a log to check the history against
   u64 elections_won = 0;
   u64 skipped_steps = 0;
   std::map<std::string, OperationCounts> operations{};  // by command name
   std::map<std::string, u64> faults{};                  // by fired_name()
-  Warnings warnings{};                                  // about single runs
+  Warnings warnings{};                                  // warnings from individual runs
 
   void add(const Evidence& other);
   [[nodiscard]] OperationCounts all_operations() const;
@@ -55,11 +55,13 @@ struct Evidence {
   friend bool operator==(const Evidence&, const Evidence&) = default;
 };
 
-/// `faults_end` is the number of history events before the faults stopped.
+/// Counts operations by command name. `faults_end` is the number of history events before the
+/// faults stopped.
 std::map<std::string, OperationCounts> count_operations(const History& history, u64 faults_end);
 
 struct RunState;
-/// `missed` is that of RunResult. REQUIRES: the run has finished.
+/// Summarizes what `run` exercised. See RunResult::missed for `missed`. REQUIRES: the run has
+/// finished.
 Evidence evidence_of(RunState& run, const std::string& missed);
 
 }  // namespace snowflk::sim::scenario

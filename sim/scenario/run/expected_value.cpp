@@ -12,12 +12,13 @@ bool has_items(const Value& value) {
   return value.kind == ValueKind::list || value.kind == ValueKind::object;
 }
 
-/// REQUIRES: !has_items(value).
+/// Converts a scalar JSON value to a string, or null to nullopt. REQUIRES: !has_items(value).
 Scalar plain_text(const Value& value) {
   return value.kind == ValueKind::boolean ? json_of(value) : scalar(value);
 }
 
-/// Whether both have the same elements or keys, and `fits` accepts each pair of values.
+/// Returns true if two lists or objects have the same size and keys, and `fits` accepts each pair
+/// of values.
 template <class Fits>
 bool items_fit(const Value& expected, const Value& found, const Fits& fits) {
   if (expected.kind != found.kind || expected.items.size() != found.items.size()) return false;
@@ -90,7 +91,7 @@ std::optional<std::string> reply_mismatch(const Value& expected, std::string_vie
   Value found = value_of_reply(parser.reply());
   if (expected.kind == ValueKind::object) found = as_struct(found);
   if (found.kind == ValueKind::list && !has_items(expected)) {
-    // A number in place of a list is its length.
+    // An expected number matches a list reply of that length.
     if (plain_text(expected) == fmt::format("{}", found.items.size())) return std::nullopt;
   }
   // At the top level, null matches only a nil reply, not the string "null".

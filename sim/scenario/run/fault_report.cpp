@@ -10,7 +10,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-/// Three digits are enough to tell worlds apart.
+/// Formats a duration with at most about three significant digits, such as "8.2s".
 std::string rounded(Duration span) {
   constexpr i64 kMicro = 1'000;
   constexpr i64 kMilli = 1'000'000;
@@ -27,7 +27,7 @@ std::string strength(std::string_view field, u64 number) {
 }
 std::string strength(std::string_view, Duration span) { return rounded(span); }
 
-/// Adds the options that bring faults and differ from their defaults.
+/// Appends each fault-enabling option that differs from its default to `faults`.
 template <class Options>
 void add(const Options& options, std::vector<DrawnFault>& faults) {
   const Options defaults;

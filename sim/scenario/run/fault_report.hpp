@@ -62,7 +62,7 @@ std::vector<DrawnFault> drawn_faults(const WorldOptions& options);
 
 /// Formats the generated options: "nodes=5 chaos=8.2s delay=1ms+2ms ... loss=12.3%".
 std::string format_generated_options(const WorldOptions& options);
-/// Adds the counts of one run to those of others.
+/// Adds one run's fault counts to `sum`.
 void add_fired(const FiredFaults& run, FiredFaults& sum);
 /// Formats the non-zero counts: "loss=120 process_crash=3".
 std::string format_fault_counts(const FiredFaults& fired);

@@ -126,7 +126,7 @@ void RunState::take_deviations() {
   arm(trap_of(*point));
 }
 
-// Checks whether the crash point fired, and disarms its trap, which applies to a single event.
+// Checks whether the crash point fired, and disarms its trigger, which applies to a single event.
 void RunState::look_for_crash(const StepRecord& record) {
   if (world.supervisor().crash_is_triggered()) return;
   if (std::holds_alternative<NodeCrashed>(record.what)) {

@@ -26,8 +26,8 @@ class Watcher : public Polymorphic {
   virtual void event(const World&, const StepRecord&) {}
   /// Called with a line of narration for a script step or a new phase.
   virtual void say(const World&, std::string_view /*text*/) {}
-  /// Called before an event if the script or the healing changed the world since the last one.
-  /// Between two such calls only the world's own steps changed it.
+  /// Called before an event if the script or the healing phase modified the world since the
+  /// previous event. Between two such calls, only simulated events modify the world.
   virtual void touched(const World&) {}
   /// A probe on a copy of the world failed. `copy` is that world, or null if it is unavailable.
   virtual void failed_in_probe(const World* /*copy*/) {}
@@ -80,14 +80,14 @@ struct RunResult {
   Digest digest;
   std::optional<Digest> state;       // digest of the final state, if requested
   FiredFaults faults{};              // occurrences of each kind of fault
-  std::vector<AnswerCount> answers;  // for each command of a user's type
+  std::vector<AnswerCount> answers;  // reply counts per command of a user-defined state machine
   std::size_t steps_done = 0;        // script steps executed, including a failed one
   /// The run went outside the fault model, so a correct cluster need not survive it.
   bool exceeds_model = false;
   // Only for recorded schedules:
-  std::vector<std::size_t> steps_passed_over;  // skipped: they found nothing to act on
+  std::vector<std::size_t> steps_passed_over;  // steps skipped for having nothing to act on
   std::vector<VirtualTime> steps_began;        // when each step began, before its wait
-  std::vector<PickedMessage> picked;           // by steps that act on one message, in order
+  std::vector<PickedMessage> picked;           // the message that each single-message step selected
   std::string waived;                          // the first waived property that did not hold
   StateCounts reached;                         // coverage points hit by a user's store
   std::vector<UserCall> calls;                 // calls into the user's code, if `with_state`
@@ -101,7 +101,8 @@ struct RunResult {
 /// Returns a run's options: the file's settings on top of the defaults or generated values.
 WorldOptions run_options(const Scenario& scenario, u64 seed);
 
-/// Prime, so that copying the world does not align with periodic behaviour.
+/// The number of events between copies of the world in a determinism check. It is prime, so that
+/// copying does not align with periodic behaviour.
 inline constexpr u64 kEventsPerCopy = 499;
 
 /// Execution settings. They must not affect the simulated events.
@@ -112,12 +113,12 @@ struct RunSettings {
   bool runs_probes = true;       // false: skip the probes on copies of the cluster
   bool keeps_digest = true;
   bool copies_to_deviate = false;  // copy the world at each fork or crash point, as a search does
-  bool isolates_nodes = false;     // to expose a user's global variables; see Isolation
+  bool isolates_nodes = false;     // isolate nodes to expose global variables in user code
 };
 
 /// Runs `scenario` with `seed`. `watcher` may be null.
 RunResult run(const Scenario& scenario, u64 seed, Watcher* watcher, const RunSettings& manner = {});
-/// The same, with `options` in place of the scenario's own.
+/// Like run(), but uses `options` instead of the scenario's options.
 RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher* watcher,
                  Explorer* explorer = nullptr, const RunSettings& manner = {});
 

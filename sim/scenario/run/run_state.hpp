@@ -54,7 +54,7 @@ struct RunParts {
 
   // Progress through the forks and the crash point:
   std::size_t forks_done = 0;
-  std::optional<CrashTrigger> crash_trap;  // set for the next event
+  std::optional<CrashTrigger> crash_trap;  // the crash trigger armed for the next event
   bool crash_point_reached = false;  // the crash point was reached; now the cluster must converge
 
   RunParts(const Scenario& of, const WorldOptions& options, Watcher* by)
@@ -63,7 +63,7 @@ struct RunParts {
   }
 };
 
-/// Copyable: a copy continues independently of the original.
+/// A run in progress, including its world. A copy continues independently of the original.
 struct RunState : RunParts {
  private:
   World world_;
@@ -152,7 +152,7 @@ void print_logs(RunState& run, std::span<const NodeId> nodes);
 bool run_until_quiescent(RunState& run);
 /// Checks the expectations now. Returns false on a violation.
 bool check_expectations(RunState& run, std::span<const ScenarioExpectation> claims);
-/// Whether all proposals of the script have their answers.
+/// Returns true if no request sent by the script is still pending.
 bool all_answered(const RunState& run);
 /// Fails the run and returns false if a deferred crash or disk failure never fired.
 bool check_deferred_faults_fired(RunState& run);

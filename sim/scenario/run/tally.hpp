@@ -26,8 +26,8 @@ class Tally {
   [[nodiscard]] TermLeaders term_with_most_leaders() const;
 
  private:
-  std::vector<u64> counts_;     // by the order of event_words(), and then by node id
-  std::map<u64, u32> leaders_;  // by term: a bit for each leader, id - 1
+  std::vector<u64> counts_;     // indexed by position in event_words(), then by node id
+  std::map<u64, u32> leaders_;  // per term: a bitmask of its leaders (bit = node id - 1)
 };
 
 }  // namespace snowflk::sim::scenario

@@ -22,7 +22,7 @@ std::optional<Violation> difference_of(const RunResult& first, const RunResult& 
 /// differ. Returns a violation if the run has passed only because of state that survives crashes.
 std::optional<Violation> check_global_state(RunResult& run, const RunResult& isolated);
 
-/// Whether only a second run shows that `property` does not hold.
+/// Returns true if a violation of `property` is detected only by comparing two runs.
 bool needs_two_runs(std::string_view property);
 
 }  // namespace snowflk::sim::scenario

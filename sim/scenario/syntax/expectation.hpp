@@ -17,11 +17,11 @@ enum class Subject : u8 {
   role_not,              // the role of `node` is none of `words`
   term,                  // the current term of `node` is `number`
   term_min,              // the current term of `node` is `number` or more
-  vote,                  // `node` voted for `other` in its current term; number 0: for nobody
-  follows,               // `node` takes `other` for its leader; number 0: nobody
+  vote,                  // `node` voted for `other` (0 for nobody) in its current term
+  follows,               // the leader known to `node` is `other` (0 for nobody)
   members,               // the configuration of `node` is `text`, or `text` is "removed"
   voters,                // the voters of `node`, the new ones during a change, are `nodes`
-  joint,                 // `number` 1: the configuration of `node` is joint; 0: it is not
+  joint,                 // the configuration of `node` is joint if and only if `number` is 1
   leases,                // `number` nodes have a lease now
   log,                   // the entries of `node` have these `terms`
   first_index,           // the log of `node` begins at `number`
@@ -36,17 +36,17 @@ enum class Subject : u8 {
   state_at,              // the field `word` is `expected` on `node`
   reply,                 // the reply to the proposal `word` is `expected`
   outcome,               // the outcome of the proposal `word` is `text`
-  leader,                // `other` leads the latest term; number 0 and no name: nobody leads
+  leader,                // `other` (0 for nobody) is the leader of the latest term
   leaders,               // `number` nodes lead now
-  logs_equal,            // `number` 1: all nodes that are up have equal logs; 0: they have not
-  term_max,              // `node` is in no later term than `number`; no node is if none is named
+  logs_equal,            // all running members have equal logs if and only if `number` is 1
+  term_max,              // the term of `node`, or of every node if unset, is at most `number`
   leaders_per_term_max,  // no term had more leaders than `number`
   elections_max,         // all nodes together started at most `number` elections so far
   leaderships_max,       // nodes became leader at most `number` times so far
   events_min,            // the event `word` happened at least `number` times so far
   events_max,            // the event `word` happened at most `number` times so far
-  events_min_at,         // as events_min, at `node`
-  events_max_at,         // as events_max, at `node`; the last subject
+  events_min_at,         // like events_min, but counts only events at `node`
+  events_max_at,         // like events_max, but only at `node`; must stay the last enumerator
 };
 std::string_view name_of(Subject subject);
 
@@ -63,7 +63,7 @@ struct ScenarioExpectation {
   u64 number = 0;
   std::vector<u64> terms;
   std::vector<std::string> words;
-  std::string path;  // where it is in the file
+  std::string path;  // JSON path of the expectation in the scenario file
   u32 line = 0;
 };
 

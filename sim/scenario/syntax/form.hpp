@@ -18,28 +18,28 @@ namespace snowflk::sim::scenario {
 
 enum class Kind : u8 {
   text,
-  file,    // the name of a file of a node
-  digits,  // 0 and 1: "0110"
+  file,    // the name of a file in a node's data directory
+  digits,  // a string of binary digits, such as "0110"
   boolean,
-  integer,    // low to high
+  integer,    // an integer in [`low`, `high`]
   duration,   // "500ms"
   share,      // a fraction in whole millionths: "1/400", "0.25", "25%"
   word,       // one of `words`
   scalar,     // a stored value: a string, an integer or null
   any,        // any JSON: a reply, or a field of a state
-  node,       // 1 to the number of nodes, or a name that an earlier "as" gave
+  node,       // a node id, or a node name defined by an earlier "as"
   voter,      // a node, or 0 for nobody
   member,     // a node, or "all"
   place,      // a node, a link, or "all"
   link,       // "1->2", "old<->3", "*->2"
   form,       // an object with the keys of `form`
-  list,       // of `element`
+  list,       // a list of `element`
   some,       // one `element`, or a list of them
-  by_node,    // an object: node to `element`
-  of_all,     // one `element` for all nodes, or an object: node to `element`
-  by_name,    // an object: any name to `element`
-  by_field,   // an object: a field of the state of a user's type, to `element`
-  by_reply,   // an object: the name that a "propose" was given, to `element`
+  by_node,    // a map from node to `element`
+  of_all,     // one `element` for all nodes, or a map from node to `element`
+  by_name,    // a map from any name to `element`
+  by_field,   // a map from a user-defined state machine's field name to `element`
+  by_reply,   // a map from a proposal's name to `element`
   condition,  // one of `words`, or an object with the keys of `form`
 };
 
@@ -73,8 +73,8 @@ struct Names {
   u32 nodes = 9;
   std::vector<std::string> of_nodes;
   std::vector<std::string> of_replies;
-  const machine::Type* type = &kv::key_value_type();  // whose commands a script proposes
-  std::span<const std::string> own_messages{};  // a user's message types; empty for core/wire's
+  const machine::Type* type = &kv::key_value_type();  // the state machine under test
+  std::span<const std::string> own_messages{};        // user-defined message types, if any
 };
 
 /// Validates `value`, located at `path`. Returns the first error, or nullopt.

@@ -15,8 +15,8 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-/// Removes the start of a message of nlohmann's: "[json.exception.parse_error.101] parse error at
-/// line 1, column 2: ".
+/// Strips the prefix from a nlohmann error message: "[json.exception.parse_error.101] parse error
+/// at line 1, column 2: ".
 std::string_view after_preamble(std::string_view message) {
   if (const auto bracket = message.find("] "); bracket != std::string_view::npos) {
     message.remove_prefix(bracket + 2);

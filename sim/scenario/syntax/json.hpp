@@ -37,8 +37,8 @@ struct Value {
   bool boolean = false;
   i64 integer = 0;
   std::string text;               // a string, or the source text of a non-integer number
-  std::vector<std::string> keys;  // of an object: keys[i] names items[i]; all different
-  std::vector<Value> items;       // of a list or an object
+  std::vector<std::string> keys;  // an object's unique keys; keys[i] names items[i]
+  std::vector<Value> items;       // a list's elements or an object's values
 
   /// The member `key` of an object; null if there is none.
   [[nodiscard]] const Value* find(std::string_view key) const;

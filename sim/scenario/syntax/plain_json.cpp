@@ -67,7 +67,7 @@ std::expected<std::string, ParseError> plain_json(std::string_view file) {
   char* comma = nullptr;  // the previous token, if it is a comma
   for (std::size_t at = 0; at < text.size(); ++at) {
     const std::size_t comment = comment_size(std::string_view{text}.substr(at));
-    if (comment == std::string_view::npos) break;  // The parser reports it.
+    if (comment == std::string_view::npos) break;  // The parser reports the unterminated comment.
     std::replace_if(&text[at], &text[at + comment], [](char c) { return c != '\n'; }, ' ');
     if (std::string_view{" \t\r\n"}.contains(text[at])) continue;
     if ((text[at] == '}' || text[at] == ']') && comma != nullptr) *comma = ' ';

@@ -1,4 +1,4 @@
-// Shapes of values that several tables of a scenario file share.
+// Value types (shapes) shared by the schema tables for scenario files.
 #pragma once
 
 #include <array>

@@ -13,13 +13,13 @@ namespace snowflk::sim::scenario {
 
 /// A node by number, or by the name that an earlier step gave it.
 struct NodeRef {
-  u32 number = 0;    // 0: by name
+  u32 number = 0;    // the node id, or 0 if `name` is used
   std::string name;  // "*": any node (links only)
   friend bool operator==(const NodeRef&, const NodeRef&) = default;
 };
 std::string print(const NodeRef& node);
 
-/// One direction between two nodes.
+/// A one-way link between two nodes.
 struct LinkRef {
   NodeRef from;
   NodeRef to;

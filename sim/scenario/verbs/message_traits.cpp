@@ -42,7 +42,7 @@ Traits traits_of(const M& m) {
 /// The scenario keys of the message filters.
 constexpr std::string_view kTraitKeys[] = {"term", "last_entry", "entries", "granted"};
 
-/// Whether messages of type `word` can have the trait. "any" stands for all types.
+/// Returns true if the filter `key` applies to messages of type `word`. "any" stands for all types.
 bool may_have(std::string_view word, std::string_view key) {
   if (word == "any") return true;
   bool may = false;

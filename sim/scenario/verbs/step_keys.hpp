@@ -49,7 +49,7 @@ struct StepKey {
 std::span<const StepKey> keys_of_every_step();
 /// The keys that are arguments of verbs.
 std::span<const StepKey> argument_keys();
-/// REQUIRES: argument_keys() has one of this name.
+/// Looks up an argument key. REQUIRES: argument_keys() contains `name`.
 const StepKey& argument_key(std::string_view name);
 
 }  // namespace snowflk::sim::scenario

@@ -21,9 +21,9 @@ namespace snowflk::sim::scenario {
 
 /// The input to a verb's validation function.
 struct StepText {
-  const Value& value;  // the object in the file
+  const Value& value;  // the step's JSON object
   const Step& step;
-  const Names& names;  // given by earlier steps
+  const Names& names;  // names defined by earlier steps
 
   [[nodiscard]] bool has(std::string_view key) const { return value.find(key) != nullptr; }
   /// An error at this key, or at the step if it has no such key.
@@ -37,7 +37,7 @@ inline bool is_proposal(const Names& names, std::string_view name) {
   return std::ranges::find(names.of_replies, name) != names.of_replies.end();
 }
 
-/// The names of a few keys.
+/// A fixed-capacity list of key names.
 class KeyNames {
  public:
   constexpr KeyNames() = default;
@@ -101,7 +101,7 @@ constexpr VerbRow verb_row(Verb verb, std::string_view name, const ValueShape& s
 
 /// A row for each Verb except `none`, by topic.
 const std::vector<VerbRow>& verb_rows();
-/// REQUIRES: verb is not none.
+/// Returns the table row that defines `verb`. REQUIRES: verb is not none.
 const VerbRow& row_of(Verb verb);
 
 /// Returns the story line to print before `step`, or "" for none.
@@ -109,7 +109,7 @@ std::string step_story_line(const RunState& run, const Step& step);
 
 /// The nodes that `step` names, in its order; "all" is every node.
 std::vector<NodeId> nodes_of(const RunState& run, const Step& step);
-/// Each pair, from and to, that the links of `step` name.
+/// Resolves the links of `step` to (sender, receiver) pairs.
 std::vector<std::pair<NodeId, NodeId>> links_of(const RunState& run, const Step& step);
 /// The first node that `step` names.
 NodeId node_of(const RunState& run, const Step& step);

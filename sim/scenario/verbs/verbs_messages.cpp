@@ -47,7 +47,7 @@ bool do_propose(RunState& run, const Step& step) {
   const History& history = run.world.history();
   const Operation& asked = history.operation(operation);
   const std::string command = story::phrase_command(history, asked);
-  SNOWFLK_ASSERT(asked.outcome == Outcome::pending);  // The parser has checked the words.
+  SNOWFLK_ASSERT(asked.outcome == Outcome::pending);  // The parser validated the command.
   run.say(fmt::format("client {} sends {}: {}", asked.process % kProcessIdStride,
                       run.bindings.print(to), command));
   return true;
@@ -87,7 +87,7 @@ u64 find_recorded_message(const RunState& run, const MessageArgs& wanted,
   for (const HeldMessage& message : run.world.links().holds().messages()) {
     if (!std::ranges::binary_search(numbers, message.number)) continue;
     if (!counted && message.ordinal == wanted.ordinal) counted = message.number;
-    // A message of an earlier stream can no longer arrive.
+    // Prefer a later connection: a message sent on an earlier one can no longer arrive.
     if (equal != nullptr && message.epoch <= equal->epoch) continue;
     if (frame_hash(message.bytes) == wanted.frame) equal = &message;
   }

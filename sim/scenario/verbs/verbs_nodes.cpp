@@ -85,7 +85,7 @@ bool do_upgrade(RunState& run, const Step& step) {
   return true;
 }
 
-// ---- Processes stop, start and pause ------------------------------------------------------------
+// ---- Stopping, restarting and pausing processes ----
 
 /// Why the process of `node` cannot be stopped, started, paused or resumed; empty if it can.
 std::string_view process_state_error(const World& world, Verb verb, NodeId node) {
@@ -120,7 +120,7 @@ bool do_process(RunState& run, const Step& step) {
   return true;
 }
 
-// ---- Faults that last -------------------------------------------------------------------------
+// ---- Permanent faults ----
 
 /// A node can have only one permanent fault.
 bool do_leave_out(RunState& run, const Step& step) {
@@ -142,7 +142,7 @@ std::string describe_leave_out_step(const RunState& run, const Step& step) {
                      print_nodes(run, step));
 }
 
-// ---- Deadlines and clocks ---------------------------------------------------------------------
+// ---- Timers and clocks ----
 
 std::string describe_campaign_step(const RunState& run, const Step& step) {
   if (!run.world.system().reports_election_timeouts()) {
@@ -175,7 +175,7 @@ bool do_campaign(RunState& run, const Step& step) {
     run.controls().give(node, ScriptedInput::campaign);
     return run.settle() && report_campaign_outcome();
   }
-  // Other deadlines of the node may come first.
+  // Fire timers repeatedly, because others may be due before the election or heartbeat timer.
   const bool leads = role == "leader";
   const auto heartbeat = [&] {
     const Host& host = run.world.host(node);

@@ -27,7 +27,7 @@ struct Bounds {
   u8 nodes = 3;
   u32 terms = 2;       // highest term in which an election may start
   u32 entries = 2;     // how many commands clients propose in total
-  u32 crashes = 0;     // in total, not per node
+  u32 crashes = 0;     // total crashes over all nodes
   u32 drops = 0;       // lost messages, not counting those to a node that is down
   u32 duplicates = 0;  // messages that arrive twice
   u32 overtakes = 0;   // reorderings: messages that arrive before an earlier one on their link

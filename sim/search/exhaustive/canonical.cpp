@@ -142,7 +142,7 @@ void CanonicalEncoder::put_node(const ModelState& world, u8 id) {
       for (const u8 last : peer.inflight) put(last);
     }
   }
-  if (node.crashes == 0) return;  // It cannot crash again, so its disk state is never read.
+  if (node.crashes == 0) return;  // The node cannot crash again, so its disk is never read.
   put(node.now.commit);
   if (node.has_unsynced != 0) put_persistent(node.stored);
 }

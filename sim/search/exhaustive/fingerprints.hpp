@@ -14,7 +14,7 @@ namespace snowflk::sim::exhaustive {
 
 struct Fingerprint {
   u64 high = 0;
-  u64 low = 0;  // zero: a free slot
+  u64 low = 0;  // zero marks an empty hash table slot
   friend bool operator==(const Fingerprint&, const Fingerprint&) = default;
 };
 Fingerprint fingerprint_of(std::span<const u8> bytes);
@@ -29,7 +29,7 @@ class Fingerprints {
   [[nodiscard]] bool contains(const Fingerprint& fingerprint) const {
     return shards_[shard_of(fingerprint)].contains(fingerprint);
   }
-  /// Returns whether it was new.
+  /// Inserts the fingerprint. Returns false if it was already present.
   bool insert(const Fingerprint& fingerprint) {
     return shards_[shard_of(fingerprint)].insert(fingerprint);
   }

@@ -130,7 +130,7 @@ struct ModelState {
   using Link = InlineVector<ModelMessage, kLinkMax>;
   std::array<std::array<Link, kNodesMax>, kNodesMax> links{};  // [from][to], oldest message first
 
-  u8 joining_nodes = 0;  // as in Bounds
+  u8 joining_nodes = 0;  // number of nodes that start as non-members
   /// Every distinct configuration that a leader has appended.
   InlineVector<ModelConfiguration, kConfigurationsMax> configurations;
 

@@ -200,7 +200,7 @@ void Script::campaign(const ReplayStep& step) {
     }
   }
   advance_time(action.steps_down ? kQuorumLossWaitMs : kStickinessWaitMs);
-  if (action.steps_down) emit({{"campaign", action.node + 1}});  // It steps down first.
+  if (action.steps_down) emit({{"campaign", action.node + 1}});  // The leader steps down.
   time_out(action.node);
   settle();
   for (u32 asked = 0; asked < nodes_; ++asked) {

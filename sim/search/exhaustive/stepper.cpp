@@ -113,7 +113,7 @@ bool Stepper::campaign(ModelState& world, const Action& action) {
     if ((u32{action.asked} >> id & 1U) == 0) continue;
     ModelNode& asked = world.nodes[id];
     if (asked.has_unsynced != 0) {
-      return false;  // Its reply waits for a write that is never durable.
+      return false;  // The voter's reply would wait for a write that is never synced.
     }
     if (role_of(asked) == Role::leader && asked.now.term < term) step_down(world, id);
     asked.down = 0;
@@ -123,7 +123,7 @@ bool Stepper::campaign(ModelState& world, const Action& action) {
   if (action.steps_down) raft.on_deadline(kNow + timeout, output_);
   const Instant now = kNow + timeout * 2;
   raft.on_deadline(now, output_);
-  if (raft.role() == Role::follower) return false;  // It is not eligible to campaign.
+  if (raft.role() == Role::follower) return false;  // The node is not eligible to campaign.
   std::vector<raft::Outgoing> pre_vote_requests;    // Pre-vote requests; a sole voter sends none.
   if (raft.role() == Role::pre_candidate) pre_vote_requests.swap(output_.messages);
   for (const raft::Outgoing& pre_vote_request : pre_vote_requests) {
@@ -163,7 +163,7 @@ bool Stepper::receive(ModelState& world, const Action& action) {
   if (action.steps_down) {
     now = kNow + raft.options().election_timeout_max;
     raft.on_deadline(now, output_);
-    if (raft.role() == Role::leader) return false;  // It is the only voter.
+    if (raft.role() == Role::leader) return false;  // A sole voter never steps down.
   }
   entries_.clear();
   configurations_.clear();
