@@ -68,7 +68,7 @@ void Parts::on_directory_handshake(const Context& context, const PeerHandshake& 
 }
 
 constexpr Overloaded kIgnoredWhileRunning{
-    [](const wire::RepairReply&) {},  // Late replies: the repair is over.
+    [](const wire::RepairReply&) {},  // Late replies to a finished repair.
     [](const wire::RebuildReply&) {},
     [](const wire::Hello&) {},  // The driver's transport handles Hello and Ping.
     [](const wire::Ping&) {},

@@ -107,7 +107,7 @@ void Parts::on(const Context& context, const DiskDone& input) {
     if (membership_.on_done(context, input.up_to)) {
       const bool waited = phase_ == Phase::waiting;
       update_phase(context);
-      // If that started the node, start() has already announced the directory ids.
+      // If update_phase() started the node, start() has already announced the directory ids.
       if (!waited || phase_ != Phase::running) membership_.send_handshake_to_all(context);
     }
     compactor_.on_done(context, input.up_to);
@@ -130,7 +130,8 @@ void Parts::on(const Context& context, const DiskRefused& input) {
   const bool in_background = input.lane == bitcask::Lane::background;
   if (in_background && disk_.on_disk_error(input.sequence)) return;
   const bool no_room = in_background && input.error == bitcask::DiskError::no_space;
-  if (is_repairing() && store_.survey() == nullptr && !no_room) {  // The store would ignore it.
+  // In this state the store ignores disk errors, so halt here.
+  if (is_repairing() && store_.survey() == nullptr && !no_room) {
     return fail("the disk failed before a repair could begin");
   }
   if (in_background && membership_.owns(input.sequence)) {

@@ -251,7 +251,7 @@ void Parts::receive_snapshot(const Context& context) {
   if (phase_ == Phase::running) phase_ = Phase::booting;
   raft_.reset();
   replicator_.cancel();
-  requests_.fail_proposals(context);  // A snapshot does not reveal their outcomes.
+  requests_.fail_proposals(context);  // A snapshot does not reveal the proposals' outcomes.
   catch_up_.end_install(store_);
 }
 
@@ -305,7 +305,7 @@ void Parts::flush(const Context& context) {
   const bool awaited = awaits_derived_flush(context);
   store_.flush(context.now, raft_->commit_index(), context.out());
   if (awaited && !awaits_derived_flush(context)) more_work_ = true;
-  if (had_space && disk_.out_of_space(context)) more_work_ = true;  // A leader steps down.
+  if (had_space && disk_.out_of_space(context)) more_work_ = true;  // A leader must step down.
   // Writing a batch frees append capacity. A sealed segment or a sync marker may trigger a
   // snapshot.
   if (disk_.awaits_space() && outbox_.disk().operations().size() != operations) more_work_ = true;

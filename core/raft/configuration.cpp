@@ -8,7 +8,7 @@
 namespace snowflk::raft {
 namespace {
 
-// A payload is a Head, and then a Row for each member.
+// A configuration entry's payload is a `Head`, followed by one `Row` per member.
 struct Head {
   static constexpr std::string_view kName = "configuration";
   NodeId highest;

@@ -51,7 +51,7 @@ class Configuration {
   void encode(std::vector<std::byte>& out) const;
   [[nodiscard]] u32 encoded_bytes() const;
 
-  // Both are sorted by node id.
+  // members() and ids() are sorted by node id.
   [[nodiscard]] const std::vector<Member>& members() const { return members_; }
   [[nodiscard]] const std::vector<NodeId>& ids() const { return ids_; }
   /// The highest id that a member has ever had.
@@ -82,13 +82,13 @@ class Configuration {
     return (voters_ | outgoing_) == 1U << position(node);
   }
 
-  /// The highest value that a quorum has reached, where reached(position) is a voter's value.
+  /// The highest value that a quorum has reached, where `reached(position)` is a voter's value.
   template <class Reached>
   [[nodiscard]] auto majority_at(Reached reached) const {
     const auto of_voters = reached_among(voters_, reached);
     return is_joint() ? std::min(of_voters, reached_among(outgoing_, reached)) : of_voters;
   }
-  /// Like majority_at(), but calls reached(id).
+  /// Like majority_at(), but calls `reached(id)`.
   template <class Reached>
   [[nodiscard]] auto majority_reached(Reached reached) const {
     return majority_at([&](std::size_t at) { return reached(ids_[at]); });

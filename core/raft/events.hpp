@@ -36,7 +36,7 @@ struct BecameLeader {
 SNOWFLK_ENUM(StepDownReason, newer_term, lost_quorum, stopping, disk_full, disk_stalled, removed);
 struct SteppedDown {
   static constexpr std::string_view kName = "stepped_down";
-  Term term;  // the term that it led
+  Term term;  // the term in which the server was leader
   StepDownReason reason = StepDownReason::newer_term;
   SNOWFLK_FIELDS(SteppedDown, term, reason);
 };

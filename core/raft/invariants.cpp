@@ -101,9 +101,8 @@ void Raft::check_reads() const {
   SNOWFLK_ASSERT(read_round_wanted_ == (round > read_round_));
 }
 
-/// Looks only at uncommitted entries and at the newest ones, since only those change. Terms are
-/// checked only after a change of the log: a check after each step made this the most expensive
-/// function of the core.
+/// Checks only the uncommitted and the newest entries, since the others do not change. Checking the
+/// terms is expensive, so it is done only after the log has changed.
 void Raft::check_log() const {
   if (log_.changes() != seen_.log_changes) check_terms();
   u64 uncommitted = 0;

@@ -37,8 +37,8 @@ class Log {
   [[nodiscard]] LogIndex last_index() const { return floor_index_ + entries_.size(); }
   [[nodiscard]] Term last_term() const { return term_at(last_index()); }
 
-  /// The term of the entry at `index`, also if it was compacted away; 0 at index 0. REQUIRES:
-  /// index <= last_index().
+  /// The term of the entry at `index`, even if it was compacted; 0 at index 0.
+  /// REQUIRES: index <= last_index().
   [[nodiscard]] Term term_at(LogIndex index) const {
     SNOWFLK_ASSERT(index <= last_index());
     return index > floor_index_ ? entry(index).term : compacted_term_at(index);
@@ -79,7 +79,7 @@ class Log {
   [[nodiscard]] const std::vector<Configured>& configurations() const { return configurations_; }
   /// Returns the latest configuration at or before `index`, or null if there is none.
   [[nodiscard]] const Configured* configured_at(LogIndex index) const;
-  /// Drops `from` and all after it. REQUIRES: first_index() <= from <= last_index().
+  /// Removes the entries from `from` on. REQUIRES: first_index() <= from <= last_index().
   void truncate(LogIndex from);
   /// Drops the entries up to `upto`, except for their terms. No effect if they are gone already.
   /// REQUIRES: upto <= last_index().

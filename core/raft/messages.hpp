@@ -185,7 +185,7 @@ struct ReadRound {
   [[nodiscard]] constexpr bool is_possible() const { return term.value > 0; }
 };
 
-/// The follower knew no term newer than `term` when it sent this.
+/// Acknowledges a `ReadRound`: when it replied, the follower knew no term newer than `term`.
 struct ReadRoundReply {
   static constexpr std::string_view kName = "read_round_reply";
   static constexpr u8 kFrameKind = 12;

@@ -118,10 +118,10 @@ class Raft {
   void postpone_election(Instant now) { reset_election_deadline(now); }
   /// Drops the log's entries up to `upto`, except for their terms (§7). REQUIRES: they are applied.
   void compact(LogIndex upto);
-  /// Tells the leader that `from` may have installed a snapshot at `index`. Probing resumes after
-  /// it.
+  /// Tells the leader that `from` may have installed a snapshot at `index`. The leader resumes
+  /// probing from the next index.
   void on_snapshot(NodeId from, LogIndex index, Output& out);
-  /// A leader becomes a follower and keeps its term. No effect on others.
+  /// Makes a leader a follower in the same term. No effect in other roles.
   void step_down(Instant now, StepDownReason reason, Output& out);
 
   // ---- Membership ----------------------------------------------------------------------------
@@ -159,7 +159,7 @@ class Raft {
   /// Starts a leadership transfer to `target`, which is aborted after an election timeout.
   /// REQUIRES: this server is the leader; `target` is another node that remains a voter.
   void transfer(Instant now, NodeId target, Output& out);
-  /// Aborts the leadership transfer. REQUIRES: one is in progress.
+  /// Aborts the leadership transfer. REQUIRES: a transfer is in progress.
   void give_up_transfer(Instant now, Output& out);
   /// The target of the current leadership transfer, or NodeId{} if there is none.
   [[nodiscard]] NodeId transferee() const { return transferee_; }
@@ -193,6 +193,7 @@ class Raft {
   void allow_promises(Duration longest) { promise_max_ = longest; }
   /// Prevents this server from voting or campaigning before `until`.
   void keep_promise(Instant until) { promised_until_ = std::max(promised_until_, until); }
+  /// Whether a lease that this server granted still prevents it from voting or campaigning.
   [[nodiscard]] bool is_promised(Instant now) const { return now < promised_until_; }
 
   // ---- State ---------------------------------------------------------------------------------
@@ -356,9 +357,9 @@ class Raft {
   Instant election_deadline_;
   Instant leader_heard_at_;
   u64 uncommitted_bytes_ = 0;
-  TermRun required_;  // see require_entry()
-  Instant promised_until_ = kLongAgo;
-  Duration promise_max_;
+  TermRun required_;                   // see require_entry()
+  Instant promised_until_ = kLongAgo;  // expiry of the lease that this server granted
+  Duration promise_max_;               // the longest lease that this server may grant
 
   // "Volatile state on leaders"; one for each member, in the order of the configuration.
   std::vector<Progress> progress_;

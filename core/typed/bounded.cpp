@@ -39,8 +39,8 @@ BoundedState::BoundedState(const BoundedState& other)
       bytes_since_measured_(other.bytes_since_measured_),
       rejections_(other.rejections_) {}
 
-/// Older snapshots lack the counters, so replicas may disagree on them. Measuring at this entry
-/// brings them back in sync.
+/// Older snapshots lack the size counters, so replicas may disagree on them. All replicas measure
+/// the state at the version entry, which brings the counters back in sync.
 void BoundedState::begin_version(u16 version) {
   if (saves_full_state_ || version < machine::kFullStateMinVersion) return;
   saves_full_state_ = true;

@@ -18,15 +18,16 @@
 
 namespace snowflk::typed {
 
-/// Describes `version`, or the nearest one that `type` has. Each line ends with a newline.
+/// Returns the text schema of `type` at `version`, clamped to the supported versions. Each line
+/// ends with a newline.
 std::string describe(const AnyType& type, u32 version = UINT32_MAX);
 /// Parses the type version from a description.
 u32 version_in(std::string_view description);
 /// Truncates `text` to 1,000 bytes and replaces control characters with spaces.
 std::string one_line(std::string_view text);
 
-/// Whether our type may extend the other with appended commands or fields. An extended type can
-/// still read the other's log.
+/// Whether the local type may have more trailing commands or fields than the type it is compared
+/// with. Such a type can still read the other type's log.
 enum class Growth : u8 { refused, allowed };
 
 /// Compares our description `own` with `other`. Returns an error message if they are incompatible.

@@ -448,7 +448,8 @@ std::string phrase(const AnyType& type, const Call& call) {
 
 bool apply(VersionedState& machine, const Call& call, const Context& context,
            std::vector<std::byte>& reply, RunningCommand* running) {
-  if (call.needs > machine.version()) return false;  // Leaders reject it until the upgrade.
+  // The leader rejects such commands before an upgrade.
+  if (call.needs > machine.version()) return false;
   const RunningScope current{{.call = &call, .index = context.index}, running};
   ReplyAnswer answer{reply};
   if (!machine.apply(call.command, call.fields, context, answer)) return false;
@@ -482,7 +483,7 @@ std::optional<std::string> invalid(const AnyType& type) {
     });
     if (!plain) return what + " needs a name of lower-case letters, digits, '_', '.' and '-'";
     const kv::CommandSpec* const known = kv::command_table().find(as_bytes(shape.name));
-    // These server commands were added later, so existing types may already use their names.
+    // Overridable server commands are newer, so existing user types may already use their names.
     const bool is_overridable = known != nullptr && (known->flags & kv::kOverridable) != 0;
     if (known != nullptr && TypedService::is_builtin(*known) && !is_overridable) {
       return what + " has the name of a built-in command: give it a command_name";

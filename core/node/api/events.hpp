@@ -36,7 +36,8 @@ struct FrameRejected {
   FrameFault fault = FrameFault::too_short;
   SNOWFLK_FIELDS(FrameRejected, from, fault);
 };
-/// The node detected corruption. It does not vote, campaign or serve until it is repaired.
+/// The node detected corruption or divergence. It does not vote, campaign or serve until it is
+/// repaired.
 struct Refusing {
   static constexpr std::string_view kName = "refusing";
   static constexpr auto fields() { return field_list(); }

@@ -23,15 +23,16 @@ struct Options {
   NodeId self;
   /// The 1 to 9 initial members, in ascending order. Includes `self` unless `joins` is set.
   std::vector<NodeId> voters;
-  bool joins = false;         // with a new directory, join an existing cluster
+  bool joins = false;         // if the data directory is new, join an existing cluster
   bool bootstrap = false;     // allow starting from an empty directory
   bool trusts_state = false;  // clear a suspected divergence at startup (comparison.hpp)
   Duration election_timeout_min = milliseconds(150);  // range recommended in §9.3
   Duration election_timeout_max = milliseconds(300);
   Duration heartbeat_interval = milliseconds(50);
-  Duration park_timeout = milliseconds(600);      // how long a request waits for a leader
-  Duration scrub_interval = seconds(3600);        // pause between scrubs; 0 disables them
-  Duration request_timeout = milliseconds(5000);  // after this, a write's outcome is unknown
+  Duration park_timeout = milliseconds(600);  // how long a queued request waits for a leader
+  Duration scrub_interval = seconds(3600);    // pause between scrubs; 0 disables them
+  // a write that takes longer has an unknown outcome
+  Duration request_timeout = milliseconds(5000);
   /// A multiple of 4096, at least 64 KiB; a batch that needs a larger segment gets one.
   u64 segment_bytes = 64ULL << 20;
   /// Maximum payload bytes per group commit; at most a quarter of `segment_bytes`. A larger entry
@@ -100,8 +101,8 @@ constexpr bool checks_reachability(const Options& options) { return options.vers
 /// Whether the protocol version batches the entries of simultaneous requests into one message.
 constexpr bool batches_proposals(const Options& options) { return options.version >= 6; }
 
-/// The metadata format that makes programs older than `version` refuse a directory. The first
-/// versions shared one format.
+/// The on-disk metadata format version that makes binaries older than protocol `version` refuse a
+/// data directory. Protocol versions up to `wire::kFirstMinor` share format 0.
 constexpr u16 meta_format_of(u16 version) {
   return version > wire::kFirstMinor ? static_cast<u16>(version - wire::kFirstMinor) : u16{0};
 }

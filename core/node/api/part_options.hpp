@@ -46,9 +46,9 @@ inline bitcask::StoreOptions store_options(const Options& options, u64 entropy, 
       .directory = options.records_log_end ? std::optional{directory} : std::nullopt};
 }
 
-/// Entropy for a directory id. Clients can read the id, so it must not reveal the secret of the
-/// hash tables. Nodes that model earlier releases keep their ids, which journals and saved runs
-/// contain.
+/// Derives the entropy for a directory id. Clients can read the id, so `entropy`, which also seeds
+/// the hash tables, is hashed first. Emulated older releases skip the hash, so that the ids in
+/// existing journals and saved runs stay valid.
 inline u64 public_entropy(const Options& options, u64 entropy) {
   return options.records_log_end ? siphash13({}, entropy, 2) : entropy;
 }

@@ -52,7 +52,7 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
     recovered_next_ = 0;
   }
   if (index > last || fetch_.has_multiple_reads_pending()) return std::nullopt;
-  if (fetch_.is_reading() && !store.payload(index)) return std::nullopt;  // Finish that read first.
+  if (fetch_.is_reading() && !store.payload(index)) return std::nullopt;  // Wait for the value.
   const raft::EntryInfo& entry = log.entry(index);
   const machine::EntryHead head{.index = index, .term = entry.term, .time = store.time_at(index)};
   reply_.clear();
@@ -98,7 +98,7 @@ machine::ApplyStatus Applier::apply_command(const machine::EntryHead& head, u32 
   SNOWFLK_ASSERT(head.index == replica_.applied().next());
   machine::ReplyWriter reply{reply_};
   derived_.clear();
-  // Every node has the same bytes and uses the same version, so every node skips the same entries.
+  // All replicas see the same payload and protocol version, so they skip the same entries.
   const machine::ApplyStatus ran =
       replica_.apply(head, payload, version_, place_of(head.index, size, store), fetch_.given(),
                      {reply, derived_, order_});

@@ -46,7 +46,7 @@ class Applier {
   void start(std::vector<bitcask::DurableDerivedRecord>&& recovered) {
     recovered_ = std::move(recovered);
   }
-  /// Whether other nodes apply the log too.
+  /// Sets whether the cluster has other members, which apply the same log.
   void set_has_peers(bool has_peers) { has_peers_ = has_peers; }
 
   /// Applies the next entry. Returns nullopt if it is beyond `last` or still waits for disk reads.
@@ -77,7 +77,7 @@ class Applier {
   u16 version_;
   PayloadReadAhead ahead_;
   ValueLoader fetch_;
-  bitcask::RecordLocation rotten_;
+  bitcask::RecordLocation rotten_;                        // location of the last corrupt record
   std::vector<bitcask::DurableDerivedRecord> recovered_;  // sorted by index; for unapplied entries
   std::size_t recovered_next_ = 0;
   bool has_peers_ = false;

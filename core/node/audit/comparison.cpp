@@ -11,10 +11,10 @@ namespace {
 
 // Delay before an early round, and timeout of a round, in maximum election timeouts.
 constexpr i64 kEarlyRoundTimeouts = 1;
-constexpr i64 kRoundTimeouts = 4;  // restarts when the leader's own hash is ready
+constexpr i64 kRoundTimeouts = 4;  // the timer restarts when the leader's own hash is ready
 /// Rounds per maximum election timeout while all keys are being swept.
 constexpr i64 kSweepRoundsPerTimeout = 64;
-/// Delays grow by their base length for every this many bytes hashed.
+/// Each multiple of this many hashed bytes adds one base delay to the time between rounds.
 constexpr u64 kBytesPerPause = 1U << 20;
 
 /// `hashes` is indexed by member position. 0 means that the member did not reply.
@@ -26,7 +26,7 @@ bool has_majority(const raft::Configuration& members, std::span<const u64> hashe
 ComparisonResult evaluate_hashes(std::span<const u64> hashes, const raft::Configuration& members,
                                  std::size_t leader) {
   SNOWFLK_ASSERT(leader < hashes.size());
-  u64 common = 0;  // the hash of a majority
+  u64 common = 0;  // the hash that a majority reported, or 0
   u64 any = 0;
   for (const u64 hash : hashes) {
     if (hash == 0) continue;

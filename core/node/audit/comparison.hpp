@@ -38,7 +38,7 @@ SNOWFLK_ENUM(Agreement,
              all,             // all reported hashes match
              outvoted,        // a majority agrees with the leader, and some members do not
              leader_differs,  // a majority agrees, but not with the leader
-             no_majority      // hashes differ, and no majority can be compared with the leader
+             no_majority  // hashes differ; no hash has a majority, or the leader's hash is missing
 );
 
 /// The outcome of one round of the consistency check.
@@ -92,7 +92,7 @@ class Comparison {
                const bitcask::Store& store, bitcask::Output out) {
     return hash_.on_read(id, bytes, store, out);
   }
-  /// Returns the reply for `asker()` when it is ready, exactly once.
+  /// Returns the hash reply for `asker()` once it is ready. Each reply is returned only once.
   std::optional<wire::CompareReply> take_answer();
   [[nodiscard]] NodeId asker() const { return task_.asker; }
   /// Evaluates the hashes sent by `leader`. Returns whether the result changed, ignoring its index.
@@ -108,7 +108,7 @@ class Comparison {
   [[nodiscard]] bool is_state_suspect() const;
   /// If this node's state is suspect, `Slice::middle()` of the mismatching slice. Otherwise 0.
   [[nodiscard]] u32 doubt() const { return is_state_suspect() ? disputed_in_ : 0; }
-  /// Restores the suspicion that `doubt()` reported before a restart.
+  /// Marks the state as suspect again, given the value of `doubt()` from before a restart.
   void resume(u32 doubt);
   /// Clears an unresolved divergence. Called when no other member is left.
   void clear_divergence() { result_ = {}; }
@@ -144,29 +144,29 @@ class Comparison {
   [[nodiscard]] Duration pause(i64 timeouts) const;
 
   raft::Configuration members_;
-  LogIndex configured_;
+  LogIndex configured_;  // log index of `members_`
   NodeId self_;
   Duration timeout_;
   u64 slice_keys_;
-  i64 interval_;  // between rounds, in maximum election timeouts
+  i64 interval_;  // time between rounds, in maximum election timeouts
 
-  Term term_;                // current term if this node is the leader, otherwise 0
-  Instant due_at_ = kNever;  // start of the next round, or timeout of the current one
-  LogIndex round_;           // log index of the current round, or 0 if there is none
-  u64 slice_ = 0;            // `Slice::code` of the current round
-  u32 awaited_ = 0;          // bit mask of members that have not replied yet
-  u32 silent_ = 0;           // bit mask of unresponsive members that a sweep does not wait for
-  bool hurried_ = false;     // an early round was requested during the current one
-  std::vector<std::byte> table_;
+  Term term_;                     // current term if this node is the leader, otherwise 0
+  Instant due_at_ = kNever;       // start of the next round, or timeout of the current one
+  LogIndex round_;                // log index of the current round, or 0 if there is none
+  u64 slice_ = 0;                 // `Slice::code` of the current round
+  u32 awaited_ = 0;               // bit mask of members that have not replied yet
+  u32 silent_ = 0;                // bit mask of unresponsive members that a sweep does not wait for
+  bool hurried_ = false;          // an early round was requested during the current one
+  std::vector<std::byte> table_;  // the current round's hashes, one u64 per member
 
   HashRequest task_;
   StateHash hash_;
-  u64 cursor_ = 0;    // where the next round hashes, unless a divergence is unresolved
-  u32 suspects_ = 0;  // bit mask of members that diverged and have not matched on all keys since
-  u32 swept_ = 0;     // the suspects that have replied in every round of the current sweep
-  Sweep suspicion_;
+  u64 cursor_ = 0;       // key space position of the next round, unless a divergence is unresolved
+  u32 suspects_ = 0;     // bit mask of members that diverged and have not matched on all keys since
+  u32 swept_ = 0;        // the suspects that have replied in every round of the current sweep
+  Sweep suspicion_;      // keys on which `suspects_` must still match
   u32 disputed_in_ = 0;  // `Slice::middle()` of the slice with the unresolved divergence
-  Sweep dispute_;        // the keys that a majority must still confirm to resolve it
+  Sweep dispute_;        // keys that a majority must still confirm to resolve the divergence
   ComparisonResult result_;
   LogIndex confirmed_;
   SNOWFLK_STATE(members_, configured_, self_, timeout_, SNOWFLK_NOT_STATE(slice_keys_, interval_),

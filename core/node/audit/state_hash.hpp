@@ -24,15 +24,16 @@ struct Slice {
 
   /// Returns the slice containing `position` that holds about `wanted` out of `keys` keys.
   static Slice around(u64 position, u64 keys, u64 wanted = kShippedBounds.slice_keys);
-  /// As above, but narrows the slice if adversarially chosen keys make it too large.
+  /// Like the other overload, but narrows the slice if adversarial keys make it too large.
   static Slice around(u64 position, const bitcask::Keydir& keys, u64 wanted);
-  /// The inverse of middle().
+  /// Reconstructs a slice from the result of middle().
   static Slice with_middle(u32 middle);
   [[nodiscard]] unsigned bits() const;
   [[nodiscard]] u64 begin() const;
   [[nodiscard]] u64 end() const;
   [[nodiscard]] bitcask::KeyRange range() const;
-  /// Whether hashing it would stall a node. Only colliding keys make a slice of around() so large.
+  /// Whether hashing this slice would stall a node. around() returns such a slice only if many keys
+  /// have colliding hashes.
   [[nodiscard]] bool is_oversized(const bitcask::Keydir& keys) const;
   /// The slice's midpoint, which encodes both its start and its size. Never 0.
   [[nodiscard]] u32 middle() const;

@@ -16,7 +16,7 @@ namespace snowflk::node {
 
 /// Free space status, as seen by other components.
 struct DiskSpace {
-  bool is_full = false;  // only the released reserve is left
+  bool is_full = false;  // the only free space is that of the released reserve file
   bool is_low = false;   // full, or nearly full given the files retained for followers
   u64 reserve_bytes = 0;
 };
@@ -28,7 +28,7 @@ class DiskHealth {
   void size_segments(const Context& context) const;
 
   [[nodiscard]] bool is_full() const { return reserve_.is_released(); }
-  /// For status reports. Unlike is_full(), false during startup until the free space is verified.
+  /// For status reports. Like is_full(), but false at startup until the free space is verified.
   [[nodiscard]] bool is_known_full() const { return is_full() && !reserve_.is_unverified(); }
   [[nodiscard]] DiskSpace disk_space() const {
     return {.is_full = is_full(),
@@ -89,7 +89,8 @@ class DiskHealth {
   }
   /// Whether a leader must wait for commits before it appends more.
   [[nodiscard]] bool uncommitted_exceeds_quota(const Context& context) const;
-  /// Whether a leader can append `bytes` bytes now. If not, remembers the size.
+  /// Whether a leader can append `bytes` bytes now. Records the size of an append that does not
+  /// fit.
   bool has_space(const Context& context, u64 bytes);
   /// Whether a rejected append is still waiting for space in the log.
   [[nodiscard]] bool awaits_space() const { return refused_room_ != 0; }

@@ -38,11 +38,11 @@ struct DirectoryTable {
 struct PeerHandshake {
   NodeId from{};
   Term term{};
-  u64 own = 0;
-  bool begun = false;
-  bool early = false;
-  bool damaged = false;
-  LogIndex restored{};
+  u64 own = 0;           // the sender's directory id
+  bool begun = false;    // the sender's directory has been admitted
+  bool early = false;    // the sender's directory predates directory ids
+  bool damaged = false;  // the sender is out of service until repaired
+  LogIndex restored{};   // see `MemberDirectories::restored()`
   DirectoryTable table{};
   SNOWFLK_STATE(from, term, own, begun, early, damaged, restored, table);
 

@@ -29,7 +29,7 @@ void Membership::wait_for_cluster(const Context& context) {
   send_handshake_to_all(context);
 }
 
-/// Sends the known directory ids to `to`. Without a stream, they are sent when one is established.
+/// Sends the known directory ids to `to`. If `to` is not connected, on_peer_up() sends them later.
 void Membership::send_handshake(const Context& context, NodeId to) {
   const bool damaged = context.phase == Phase::refusing;
   if (context.phase != Phase::running && context.phase != Phase::waiting && !damaged) return;
@@ -118,8 +118,9 @@ bool Membership::on_directory_handshake(const Context& context, const PeerHandsh
   return true;
 }
 
-/// The peer's handshake may have been dropped while this node was booting. Forwarded commands do
-/// not affect any quorum, so they are accepted without one.
+/// Requests the peer's handshake again, because this node drops handshakes that arrive while it is
+/// booting. Forwarded client commands and their replies affect no quorum, so they are accepted
+/// before the handshake.
 bool Membership::awaits_handshake(const Context& context, const wire::Frame& frame) {
   if (!context.options.introduces || directories_.announced_id_of(frame.from) != 0) return false;
   if (std::min(frame.minor, context.options.version) < wire::Directories::kSince) return false;
@@ -135,8 +136,9 @@ bool Membership::awaits_handshake(const Context& context, const wire::Frame& fra
   return true;
 }
 
-/// A rejection that suggests lost entries may just be a delayed message. Only the follower can
-/// tell.
+/// An AppendEntries rejection below the match index means either that the follower lost
+/// acknowledged entries or that the reply is stale. The leader cannot tell which, so it asks the
+/// follower to check its log.
 void Membership::probe_for_rollback(const Context& context, NodeId from,
                                     const raft::AppendEntriesReply& reply) const {
   const Term term = context.term();

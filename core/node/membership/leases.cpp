@@ -7,8 +7,8 @@
 
 namespace snowflk::node {
 
-/// Older versions cannot read an ids file with a lease duration, so wait until the log excludes
-/// them.
+/// Older versions cannot read an ids file that holds a lease duration, so none is stored until the
+/// log contains the version entry that enables leases.
 void Membership::raise_lease_duration(const Context& context, Duration asked) {
   if (versions_.needed() < raft::kWholeRaftSince) return;
   const Duration promise = std::min(asked, context.options.election_timeout_min);
@@ -19,7 +19,8 @@ void Membership::allow_leases(const Context& context, raft::Raft& raft) {
   const Options& options = context.options;
   if (options.leases && uses(raft, raft::kWholeRaftSince)) raft.use_leases();
   if (directories_.promise() == Duration{}) return;
-  // Lower a duration left over from a run with longer timeouts, once it has elapsed.
+  // A previous run with longer timeouts may have stored a longer lease duration. Lower it once the
+  // lease has expired.
   if (directories_.promise() > options.election_timeout_min && !raft.is_promised(context.now)) {
     directories_.set_lease_duration(options.election_timeout_min);
   }

@@ -120,7 +120,7 @@ class MemberDirectories {
   /// Builds the handshake message for older versions, or nullopt if their format cannot express it.
   [[nodiscard]] std::optional<wire::Introduction> introduction(
       Term term, std::vector<std::byte>& scratch) const;
-  /// Processes a peer's handshake. Returns true if this node should resend its own.
+  /// Processes a peer's handshake. Returns true if this node should send a handshake in reply.
   bool hear(const PeerHandshake& peer_message);
   /// Discards the handshake of `member`. A new connection may lead to a different directory.
   void forget(NodeId member);
@@ -162,7 +162,7 @@ class MemberDirectories {
   bool joins_;
   u64 generation_ = 0;  // generation of `durable_`
   Stored durable_;
-  Stored wanted_;
+  Stored wanted_;                     // the latest state, which may not be durable yet
   Stored writing_;                    // the write in flight; equals `durable_` if there is none
   std::vector<PeerHandshake> heard_;  // received handshakes, sorted by sender
   SNOWFLK_STATE(identity_, founders_, joins_, generation_, durable_, wanted_, writing_, heard_);

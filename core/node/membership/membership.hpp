@@ -75,7 +75,8 @@ class Membership {
   /// node's directory has been replaced; the caller must then discard its id.
   [[nodiscard]] bool on_directory_handshake(const Context& context,
                                             const PeerHandshake& peer_message, bool asks);
-  /// Whether `frame` must be dropped because its sender has sent no handshake. If so, requests one.
+  /// Returns true, and requests a handshake, if `frame` must be dropped because its sender has not
+  /// sent a handshake yet.
   [[nodiscard]] bool awaits_handshake(const Context& context, const wire::Frame& frame);
   /// Whether a majority rejects this node's directory id.
   [[nodiscard]] bool is_refused() const {
@@ -111,7 +112,7 @@ class Membership {
   [[nodiscard]] bool uses(const raft::Raft& raft, u16 version) const {
     return versions_.in_use(raft.commit_index()) >= version;
   }
-  /// Whether the node takes snapshots, and all members can open a directory with one.
+  /// Whether compaction is enabled and the active protocol version supports snapshots.
   [[nodiscard]] bool can_compact(const Options& options, const raft::Raft& raft) const {
     return options.compacts && uses(raft, wire::kSinceOf<wire::InstallSnapshot>);
   }
@@ -133,7 +134,7 @@ class Membership {
   [[nodiscard]] std::string unsupported_command_error(
       NodeId leader, const machine::CommandInfo& command_info) const;
 
-  /// REQUIRES: the node is running, as for the invariants of every component.
+  /// REQUIRES: the node is running.
   void check_invariants(const Context& context) const {
     SNOWFLK_ASSERT(directories_.begun());
     SNOWFLK_ASSERT(!directories_.differs());

@@ -33,7 +33,7 @@ void TypeVersions::send_handshake_to_all(const Context& context) const {
 void TypeVersions::on_frame(const Context& context, NodeId from,
                             const wire::TypeVersion& peer_message) {
   SNOWFLK_ASSERT(from != context.options.self);
-  if (context.peers().epoch(from) == 0) return;  // Requested again on `PeerUp`.
+  if (context.peers().epoch(from) == 0) return;  // `PeerUp` requests the version again.
   forget(from);
   heard_.push_back({.peer = from, .newest = peer_message.newest, .mark = peer_message.mark});
   if (peer_message.asks) send_version(context, from, false);
@@ -78,7 +78,8 @@ std::optional<machine::TypeSwitch> TypeVersions::take_switch(const Context& cont
   const machine::Machine& machine = context.replica.machine();
   SNOWFLK_ASSERT(version > machine.type_version());
   SNOWFLK_ASSERT(version <= own_);
-  // If this program lacks the active version, no command has been applied: it would have halted.
+  // If this binary does not support the active type version, the state is empty: applying any
+  // command would have halted the node.
   const bool is_empty = machine.type_version() < context.options.type->oldest_version();
   const machine::TypeSwitch wanted{.version = version, .from_scratch = is_empty};
   if (std::exchange(tried_, version) != version) {

@@ -28,14 +28,15 @@ class TypeVersions {
   /// The members not known to support `version` with the same definition as this program.
   [[nodiscard]] std::vector<NodeId> lacking(const Options& options,
                                             const raft::Configuration& members, u32 version) const;
-  /// Whether this node is the leader and all members support a version that it has not yet
-  /// proposed.
+  /// Whether this node is the leader and all members support a newer type version that has not been
+  /// proposed yet.
   [[nodiscard]] bool is_due(const Context& context) const { return own_ != 1 && due(context) != 0; }
   /// Returns the version switch that the leader must append now, if any. The migration is first
   /// tried on a copy of the state. If that fails, the node stops offering the version and sets
   /// failure().
   [[nodiscard]] std::optional<machine::TypeSwitch> take_switch(const Context& context);
-  /// Whether this leader has a newer version, and has yet to apply the entries of earlier terms.
+  /// Whether this leader supports a newer type version than the active one, and has yet to apply
+  /// the entries of earlier terms.
   [[nodiscard]] bool upgrade_may_be_pending(const Context& context) const;
   /// Whether this leader has proposed `version`, or a later one, in the current term.
   [[nodiscard]] bool has_proposed(const Context& context, u32 version) const {
@@ -48,7 +49,7 @@ class TypeVersions {
   struct PeerTypeVersion {
     NodeId peer;
     u32 newest = 0;
-    u64 mark = 0;
+    u64 mark = 0;  // schema hash of version `newest`
     SNOWFLK_STATE(peer, newest, mark);
   };
 
@@ -59,8 +60,8 @@ class TypeVersions {
   std::vector<PeerTypeVersion> heard_;
   Term proposed_in_;
   u32 proposed_ = 0;
-  // The last version that had a dry run. It is not repeated, because it may take long enough to
-  // cost the node its leadership.
+  // The last version whose migration had a dry run. A dry run is not repeated, because it may take
+  // long enough to cost the node its leadership.
   u32 tried_ = 0;
   std::string failure_;
   SNOWFLK_STATE(own_, heard_, proposed_in_, proposed_, tried_, failure_);

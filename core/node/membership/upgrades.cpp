@@ -24,7 +24,7 @@ void Membership::note_version(const Context& context, NodeId member, u16 version
 u16 Membership::version_to_activate(const Context& context) const {
   if (versions_.needed() >= context.options.version || !context.leads()) return 0;
   if (!context.raft->transferee().nobody()) return 0;
-  // A leader that removes itself may be older than all members.
+  // A leader that has removed itself may run an older version than all remaining members.
   const u16 common = std::min(versions_.common(), context.options.version);
   return common > versions_.needed() ? common : u16{0};
 }

@@ -18,7 +18,7 @@ struct Context {
   Instant now;
   WallTime wall;
   const Options& options;
-  const raft::Configuration& members;  // latest in the log, as of when Raft last ran
+  const raft::Configuration& members;  // the latest configuration that Raft has used
   const Phase& phase;
   bitcask::Store& store;
   const std::optional<raft::Raft>& raft;  // empty unless the node is running
@@ -31,7 +31,7 @@ struct Context {
   [[nodiscard]] bitcask::Records& records() const { return replica.records(); }
 
   void emit(const NodeEvent& event) const { effects.events.emplace_back(event); }
-  /// No effect if there is no stream to `to`.
+  /// Sends `message` on the stream to `to`, or drops it if `to` is not connected.
   void send(NodeId to, const wire::Message& message) const {
     outbox.send_on_stream(effects, to, message);
   }

@@ -31,7 +31,7 @@ class Outbox {
     writer_.send(effects, to, Channel::datagram, 0,
                  [&](std::vector<std::byte>& arena) { wire::encode(sender_, body..., arena); });
   }
-  /// No effect if there is no stream to `to`.
+  /// Sends `message` on the stream to `to`, or drops it if `to` is not connected.
   void send_on_stream(Effects& effects, NodeId to, const wire::Message& message);
   void answer(Effects& effects, const Origin& origin, Bytes reply);
   void answer_error(Effects& effects, const Origin& origin, machine::ErrorKind kind,

@@ -60,10 +60,10 @@ class Peers {
  private:
   struct Stream {
     NodeId peer;
-    u64 newest = 0;
-    bool stands = false;
+    u64 newest = 0;       // highest epoch seen
+    bool stands = false;  // the stream is connected
     Instant full_until{};
-    Instant out_until{};
+    Instant out_until{};  // the peer counts as awaiting a rebuild until this time
     SNOWFLK_STATE(peer, newest, stands, full_until, out_until);
   };
 

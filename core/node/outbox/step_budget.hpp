@@ -25,13 +25,14 @@ class StepBudget {
   [[nodiscard]] bool may_read() const { return may_answer() && read_work_ < work_max_; }
   [[nodiscard]] bool spent() const { return !may_apply() || !may_read(); }
 
-  /// `work` has the unit of machine::Query::spend(). A command is never split.
+  /// Charges one applied entry. `work` is in the units of machine::Query::spend(), and may exceed
+  /// the budget because a command is never split across steps.
   void spend_entry(u64 work) {
     entries_ -= std::min<u64>(entries_, 1);
     entry_work_ += work;
   }
   void spend_read(u64 work) { read_work_ += work; }
-  /// The last reply may exceed the budget.
+  /// Charges a reply of `bytes` bytes. The last reply of a step may exceed the budget.
   void spend_reply(u64 bytes) { reply_bytes_ -= std::min(reply_bytes_, bytes); }
 
  private:

@@ -73,7 +73,7 @@ class BlockRepair {
   bool stuck_ = false;
   PeerPoll poll_;
   bitcask::RangeReader reader_;
-  u64 synced_by_ = 0;
+  u64 synced_by_ = 0;  // sequence number of the fsync that completes the current repair
   // State for repairing log batches, which are processed from the back.
   std::vector<bitcask::BatchExtent> batches_;
   bitcask::DamagedBatch batch_;

@@ -21,7 +21,8 @@ class RepairSource {
     wire::RepairReply reply;
   };
 
-  // Both return nullopt if a disk read is needed first. A peer's new read replaces its pending one.
+  // The next two methods return nullopt if a disk read is needed first. A peer's new read replaces
+  // its pending read.
   /// `log` may be null if this node is corrupt itself; the store's corruption scan is used instead.
   std::optional<Answer> of_entry(NodeId peer, LogIndex index, const raft::Log* log,
                                  const bitcask::Store& store, bitcask::Output out);

@@ -114,7 +114,8 @@ void Repairer::on_damaged_peer(const Context& context, NodeId peer) {
 void Repairer::pause_scrub(const Context& context) {
   const Options& options = context.options;
   if (!options.repairs || options.scrub_interval == Duration{0}) return;
-  // Before protocol version 5 a cluster cannot grow, so it will never be able to spare this node.
+  // Never scrub if the quorum needs this node and the cluster cannot grow, as before protocol
+  // version 5.
   if (!supports_consistency_checks(options) && !context.members.can_spare(options.self)) return;
   scrub_.pause(context.now + std::max(options.scrub_interval, options.election_timeout_max * 2));
 }

@@ -11,7 +11,7 @@ namespace snowflk::node {
 
 class LogClock {
  public:
-  /// `stamp` is the snapshot's timestamp.
+  /// Starts the clock at `stamp`, the snapshot's timestamp.
   void start(Instant now, WallTime stamp) {
     first_stamp_ = stamp;
     on_entry(now, stamp);
@@ -23,7 +23,7 @@ class LogClock {
   }
   /// Called when a voter connects. Commands with a TTL then wait for its clock instead of failing.
   void expect_reading() { unsure_since_ = kNever; }
-  /// For recording a new clock reading. Invalidates the cached majority time.
+  /// Gives access to the voters' clocks to record a reading. Invalidates the cached majority time.
   [[nodiscard]] VoterClocks& voters() {
     followed_at_ = {};
     return voters_;
@@ -70,10 +70,10 @@ class LogClock {
   WallTime last_stamp_;
   WallTime base_;  // log time at `base_at_`
   Instant base_at_;
-  Term set_in_;
+  Term set_in_;                    // last term in which a majority's clock readings were available
   WallTime followed_at_;           // local wall time when the majority time was last computed
-  Instant unsure_since_ = kNever;  // when the lag became too large to wait out
-  Instant confirms_until_;         // poll clocks more often until then, to confirm a large jump
+  Instant unsure_since_ = kNever;  // when the clock lag became too large to wait out
+  Instant confirms_until_;         // end of the fast polling that confirms a large clock jump
   bool is_ahead_ = false;
   SNOWFLK_STATE(voters_, first_stamp_, last_stamp_, base_, base_at_, set_in_, followed_at_,
                 unsure_since_, confirms_until_, is_ahead_);

@@ -118,8 +118,8 @@ Requests::AdmitResult Requests::admit_as_leader(const Dependencies& deps, const 
     const auto why =
         membership.validate_forced_upgrade(context.options.version, *command_info.admin_command);
     if (why) return refuse(*why);
-    // The version entry does the work and the command entry yields the reply. Check for space
-    // first, so that both are appended together.
+    // The version entry performs the upgrade, and the command entry produces the client's reply.
+    // Check for space first, so that both are appended together.
     if (const auto held = hold_for_space(deps, origin, command)) return *held;
     propose_version(deps, context.options.version);
     propose(deps, origin, raft::EntryKind::command, command);

@@ -22,7 +22,7 @@ Requests::AdmitResult Requests::forward(const Dependencies& deps, const Origin& 
   if (leader.nobody()) return AdmitResult::wait;
   if (awaits_leader_) return AdmitResult::wait;
   const u64 epoch = context.peers().epoch(leader);
-  SNOWFLK_MAYBE(epoch == 0);  // There may be no stream to the leader, or none yet.
+  SNOWFLK_MAYBE(epoch == 0);  // The leader may not be connected.
   if (epoch == 0 || forwards_.would_reorder(origin, leader, epoch)) return AdmitResult::wait;
   if (const u16 version = deps.membership.versions().of(leader);
       version != 0 && version < command_info.since) {
@@ -53,7 +53,7 @@ void Requests::on_forward_reply(const Context& context, NodeId from,
                                 const wire::ForwardReply& reply) {
   SNOWFLK_ASSERT(from != context.options.self);
   SNOWFLK_MAYBE(context.raft && context.now >= context.raft->deadline());
-  // No client may be waiting: the request has already been answered, or predates a restart.
+  // Ignore the reply if its request has already been answered or predates a restart.
   const Forwarded* forwarded = forwards_.find(from, ForwardId{reply.id});
   if (forwarded == nullptr) return;
   const auto read = machine::decode_reply(reply.reply);

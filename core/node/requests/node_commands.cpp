@@ -5,7 +5,7 @@
 namespace snowflk::node {
 namespace {
 
-/// BUSY tells the operator that the same command may succeed later.
+/// Formats the error for a rejected membership change. BUSY means that a retry may succeed.
 std::string error_for(const raft::ChangeRefusal& refusal) {
   using Reason = raft::ChangeRefusal::Reason;
   switch (refusal.reason) {
@@ -47,8 +47,8 @@ Requests::AdmitResult Requests::admit_node_command(const Dependencies& deps, con
   return admit_write(deps, origin, bounded);
 }
 
-/// Replies when the first configuration entry is applied. The change can no longer be rolled back
-/// then.
+/// Starts a membership change. The client gets its reply when the first configuration entry is
+/// applied, because from then on the change cannot be rolled back.
 Requests::AdmitResult Requests::change_members(const Dependencies& deps, const Origin& origin,
                                                Bytes changes) {
   using Reason = raft::ChangeRefusal::Reason;

@@ -50,7 +50,7 @@ void Requests::on_applied(const Context& context, const AppliedEntry& entry) {
   SNOWFLK_ASSERT(entry.index == context.replica.applied());
   proposals_.applied(entry.index, entry.term, [&](const Proposal& proposal, bool executed) {
     if (executed) return context.answer(proposal.origin, entry.reply);
-    // Another entry was committed at its index, so this one can never be executed.
+    // A different entry was committed at the proposal's index, so the proposal never executes.
     context.answer(proposal.origin, machine::NodeError::overridden);
   });
 }
@@ -110,7 +110,7 @@ void Requests::request_read_index(const Dependencies& deps) {
 void Requests::expire(const Dependencies& deps, Instant time) {
   using machine::NodeError;
   const Context& context = deps.context;
-  // If the disk is full, the error says so: there may well be a leader and a quorum.
+  // If the disk is full, report that instead of a missing leader or quorum.
   const bool full = deps.disk.out_of_space(context);
   parking_.expire(time, [&](const Parked& waiting) {
     context.answer(waiting.origin, full ? NodeError::disk_error : NodeError::no_leader);

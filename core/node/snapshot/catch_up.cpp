@@ -7,13 +7,13 @@
 namespace snowflk::node {
 namespace {
 
-/// Number of chunks into which a maximum-size state machine state is split.
+/// A state machine's state is split into this many chunks when it has the maximum size.
 constexpr u64 kChunksPerMaxState = 64;
 constexpr u64 kPieceBytesMin = 48;
 /// A chunk is resent after this many heartbeat intervals without a reply.
 constexpr i64 kChunkResendHeartbeats = 4;
 
-// The following are in maximum election timeouts.
+// The next three constants are multiples of the maximum election timeout.
 constexpr i64 kSnapshotSilenceTimeouts = 8;  // until a transfer to a silent follower is aborted
 constexpr i64 kSnapshotBackoffTimeouts = 8;  // backoff after an aborted transfer
 constexpr i64 kRebuildRequestTimeouts = 8;   // lifetime of a rebuild request

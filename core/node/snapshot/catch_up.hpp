@@ -31,8 +31,7 @@ class CatchUp {
   /// Ends the snapshot transfer and unpins its files.
   void end_install(bitcask::Store& store) { sender_.end(store); }
 
-  // ---- Log retention (log_retention.cpp)
-  // ----------------------------------------------------------
+  // ---- Log retention (log_retention.cpp) -----------------------------------------------------
 
   /// Returns the highest index that may be compacted.
   [[nodiscard]] LogIndex kept_after(const Context& context, const DiskSpace& disk_space) const;
@@ -97,7 +96,7 @@ class CatchUp {
   Rebuilds rebuilds_;
   RefusedInstall refused_;
   NodeId last_helped_;               // recipient of the last snapshot
-  std::size_t helped_segments_ = 0;  // extra log segments that may be retained while it catches up
+  std::size_t helped_segments_ = 0;  // extra log segments retained while that recipient catches up
   SNOWFLK_STATE(sender_, laggards_, rebuilds_, refused_, last_helped_, helped_segments_);
 };
 

@@ -15,7 +15,7 @@ constexpr std::size_t kSegmentsMin = 2;
 constexpr std::size_t kSegmentsForFollowers = 1;
 /// Sealed segments retained while peers may request repairs. Every restart seals a segment.
 constexpr std::size_t kSegmentsForRepairs = 3;
-/// If retaining those segments would pin more than this many in total, none are retained.
+/// No extra segments are retained if that would pin more than this many segments in total.
 constexpr std::size_t kPinnedSegmentsMax = 8;
 
 /// Encodes the snapshot's non-key state, as of the last applied entry.
@@ -151,7 +151,7 @@ bool Compactor::snapshot_is_due(const Context& context, const Membership& member
   const bitcask::Store& store = context.store;
   const LogIndex applied = context.replica.applied();
   if (applied == LogIndex{} || snapshots_.step() != bitcask::SnapshotStep::idle) return false;
-  // Check this before can_compact(), which may be false for a while after a restart.
+  // Check for corrupt hint files first: can_compact() may be false for a while after a restart.
   if (snapshots_.has_corrupt_hints()) return true;
   if (!membership.can_compact(context.options, *context.raft)) return false;
   if (snapshot_is_positional(context, membership.versions())) return true;

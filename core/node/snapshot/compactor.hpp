@@ -20,7 +20,7 @@ class Compactor {
   /// Status supplied by other components.
   struct NodeStatus {
     DiskSpace disk_space;
-    LogIndex kept_after;         // Followers need the entries after this one.
+    LogIndex kept_after;         // Followers still need the entries after this index.
     bool rebuild_waits = false;  // A damaged follower waits for the next snapshot.
     WallTime last_timestamp;
     std::span<const bitcask::FoundFile> files;

@@ -13,7 +13,7 @@ namespace {
 // All are u64: 0 | from | index | term | next part | count of merged files | {number, bytes}*
 // The leading 0 distinguishes it from a snapshot's state, which begins with a nonzero index.
 constexpr std::size_t kCheckpointHeadWords = 6;
-/// Enough for 500,000 merged files.
+/// Size limit of a checkpoint file; enough to list 500,000 merged files.
 constexpr u64 kCheckpointBytesMax = 16ULL << 20;
 
 }  // namespace

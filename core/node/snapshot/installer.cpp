@@ -44,7 +44,7 @@ void Installer::on_part(const Context& context, NodeId from, const wire::Install
 void Installer::take_part(const Context& context, NodeId from, const wire::InstallSnapshot& message,
                           const std::optional<StatePiece>& piece) {
   SNOWFLK_ASSERT(!is_installing());
-  if (search_.active()) return;  // The leader sends it again.
+  if (search_.active()) return;  // The leader resends the chunk.
   const LogIndex index = message.last_included_index;
   if (refused_.peer == from && refused_.index == index) return;
   const SnapshotPart part{

@@ -15,10 +15,10 @@ class Laggards {
  public:
   struct Follower {
     NodeId id;
-    std::optional<WallTime> lacks_since{};  // timestamp of its first missing committed entry
-    Instant no_log_until{};                 // assumed to have no space for entries until then
-    Instant no_snapshot_until{};            // send it no snapshot until then
-    Instant paused_until{};                 // until then, only an idle leader starts a transfer
+    std::optional<WallTime> lacks_since{};  // timestamp of the first committed entry it lacks
+    Instant no_log_until{};                 // the follower counts as out of space until this time
+    Instant no_snapshot_until{};            // no snapshot transfer starts before this time
+    Instant paused_until{};                 // end of the backoff, which an idle leader ignores
     SNOWFLK_STATE(id, lacks_since, no_log_until, no_snapshot_until, paused_until);
   };
 

@@ -29,8 +29,8 @@ class OutOfSpaceTimer {
   }
   /// Resets the timer, because the node is freeing space by other means.
   void end() { since_ = kNever; }
-  /// Whether to restart the transfer for a snapshot of size `bytes`: only if it is the smallest
-  /// yet.
+  /// Whether to restart the transfer for a snapshot of size `bytes`. Returns true only if that is
+  /// smaller than every size tried before.
   bool tries(u64 bytes) { return bytes < std::exchange(tried_, std::min(tried_, bytes)); }
 
  private:

@@ -34,7 +34,7 @@ class Restore {
   [[nodiscard]] const std::string& refusal() const { return refusal_; }
 
   // The following accessors require done(). Without a snapshot, they return zero or empty values.
-  /// Whether a hint was lost or damaged, so that its copy was read (hint_copies.hpp).
+  /// Whether a hint file was missing or corrupt, so that its copy was read (hint_copies.hpp).
   [[nodiscard]] bool used_copy() const { return used_copy_; }
   [[nodiscard]] bool last_hint_lacks_rows() const { return !hints_.empty() && !has_rows_; }
   [[nodiscard]] LogIndex index() const { return index_; }

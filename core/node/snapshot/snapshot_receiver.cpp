@@ -38,7 +38,7 @@ std::optional<std::string> SnapshotReceiver::take(NodeId from, LogIndex index, T
                                                   bitcask::Store& store) {
   if (step_ >= ReceiveStage::finishing || !part_.empty()) return {};
   if (!continues_with(from, index, part.number)) {
-    if (!can_drop()) return {};  // The leader sends it again.
+    if (!can_drop()) return {};  // The leader resends the chunk.
     drop(store);
     received_.from = from;
     next_part_ = first_of_series(part.number);
@@ -80,7 +80,7 @@ std::optional<std::string> SnapshotReceiver::take_state(const SnapshotPart& part
     return {};
   }
   next_part_ -= pieces_.forget();
-  if (!can_drop()) return {};  // The leader sends it again.
+  if (!can_drop()) return {};  // The leader resends the chunk.
   drop(store);
   return refusal;
 }
@@ -163,7 +163,7 @@ bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask
   return false;
 }
 
-/// Writes a hint, and then a checkpoint unless the hint is the last one.
+/// Writes a hint file, followed by a checkpoint unless the transfer is complete.
 bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::Output out) {
   SNOWFLK_ASSERT(writing_ != Writing::records);
   if (!hint_.done()) {

@@ -98,7 +98,7 @@ class SnapshotReceiver {
   bitcask::Keydir keys_;  // keys received since the last hint file
   bitcask::Keydir deadlines_;
   bitcask::FileWriter file_;
-  std::vector<std::byte> portion_;
+  std::vector<std::byte> portion_;  // write buffer for `file_`
   bitcask::HintFileWriter hint_;
   Instant retry_at_ = kNever;  // when to retry after running out of space
   SNOWFLK_STATE(file_bytes_, received_, step_, writing_, next_part_, part_, taken_, pieces_, state_,

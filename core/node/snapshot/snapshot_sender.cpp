@@ -40,7 +40,7 @@ void SnapshotSender::end(bitcask::Store& store) {
   *this = SnapshotSender{};
 }
 
-/// Reads the hints from their start, and skips the rows before `part`.
+/// Rewinds to the first hint file. Rows that precede chunk `part` are then skipped.
 void SnapshotSender::seek_to_chunk(u64 part) {
   hint_ = 0;
   read_ = {};
