@@ -52,11 +52,11 @@ constexpr std::string_view kBroken = "broken";
 
 std::span<const SkipReasonRow> skip_reason_rows() { return kSkipReasonRows; }
 
-Outcomes outcomes_of(const CheckedProperties& judged, const WorldOptions& options,
+Outcomes outcomes_of(const CheckedProperties& checked, const WorldOptions& options,
                      std::string_view broken) {
   Outcomes outcomes;
   for (std::size_t at = 0; at < outcomes.size(); ++at) {
-    std::optional<SkipReason> excuse = judged.skip_reason_at(at);
+    std::optional<SkipReason> excuse = checked.skip_reason_at(at);
     if (excuse == SkipReason::no_case && !broken.empty()) excuse = SkipReason::ended_early;
     if (excuse && !applies(kCountedProperties[at]->counted, options)) {
       excuse = SkipReason::no_feature;
@@ -97,15 +97,15 @@ std::string OutcomeCounts::table() const {
 }
 
 std::string OutcomeCounts::summary() const {
-  u64 judged = 0;
+  u64 checked_count = 0;
   std::vector<std::string_view> never_checked;
   for (std::size_t at = 0; at < counts_.size(); ++at) {
     const Row one = row(at);
-    judged += one.judged != 0 ? 1 : 0;
+    checked_count += one.judged != 0 ? 1 : 0;
     if (one.runs != 0 && one.judged == 0) never_checked.push_back(one.property);
   }
   constexpr std::size_t kNamedMax = 3;
-  const std::string text = fmt::format("{} properties were checked", judged);
+  const std::string text = fmt::format("{} properties were checked", checked_count);
   if (never_checked.size() > kNamedMax) {
     return fmt::format("{}, and {} were not", text, never_checked.size());
   }

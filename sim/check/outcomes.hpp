@@ -17,7 +17,7 @@ namespace snowflk::sim {
 using Outcomes = std::array<std::string_view, kCountedProperties.size()>;
 
 /// `broken` is the property whose violation stopped the run, or empty.
-Outcomes outcomes_of(const CheckedProperties& judged, const WorldOptions& options,
+Outcomes outcomes_of(const CheckedProperties& checked, const WorldOptions& options,
                      std::string_view broken);
 
 struct SkipReasonRow {

@@ -28,7 +28,7 @@ class CommittedLog {
   /// Entry i has index i + 1.
   [[nodiscard]] const std::vector<CommittedEntry>& entries() const { return entries_; }
   /// Overrides the payload hash of entries()[at], e.g. to treat that entry as a no-op.
-  void set_payload_hash(std::size_t at, u64 hash) { entries_[at].payload_hash = hash; }
+  void set_payload_hash(std::size_t position, u64 hash) { entries_[position].payload_hash = hash; }
   /// The resource limits that the nodes were configured with.
   [[nodiscard]] const NodeBounds& bounds() const { return bounds_; }
 

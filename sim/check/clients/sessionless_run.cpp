@@ -76,9 +76,11 @@ class SessionModel {
 
   /// When a limit is exceeded, evicts least recently used sessions down to 7/8 of that limit.
   void evict_over_limit() {
-    const auto kept = [](u64 has, u64 bound) { return has > bound ? bound - bound / 8 : bound; };
-    const u64 sessions_max = kept(open_.size(), bounds_.sessions_max);
-    const u64 bytes_max = kept(bytes(), bounds_.session_bytes_max);
+    const auto eviction_target = [](u64 has, u64 bound) {
+      return has > bound ? bound - bound / 8 : bound;
+    };
+    const u64 sessions_max = eviction_target(open_.size(), bounds_.sessions_max);
+    const u64 bytes_max = eviction_target(bytes(), bounds_.session_bytes_max);
     while (open_.size() > 1 && (open_.size() > sessions_max || bytes() > bytes_max)) {
       open_.erase(std::ranges::min_element(
           open_, {}, [](const auto& it) { return it.second.last_used_index; }));

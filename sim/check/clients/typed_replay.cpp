@@ -129,9 +129,10 @@ void TypedReplay::answer(const Read& read, u64 entries, std::string& reply) {
 
 const AnyMachine& TypedReplay::state_after(u64 entries) {
   SNOWFLK_ASSERT(entries <= size());
-  const State& kept = checkpoints_[entries / kCheckpointInterval];
-  if (cursor_.machine == nullptr || cursor_.entries > entries || cursor_.entries < kept.entries) {
-    cursor_ = kept.copy();
+  const State& checkpoint = checkpoints_[entries / kCheckpointInterval];
+  if (cursor_.machine == nullptr || cursor_.entries > entries ||
+      cursor_.entries < checkpoint.entries) {
+    cursor_ = checkpoint.copy();
   }
   while (cursor_.entries < entries) apply_next(cursor_);
   return cursor_.machine->state();

@@ -42,9 +42,9 @@ std::string why_lagging(const World& world, NodeId node, const RaftView& leader)
 /// A node with a permanently full or stalled disk may remain leader while nothing needs its disk.
 /// `serves_writes()` checks that the cluster still accepts writes.
 bool can_lead(const World& world, NodeId leader) {
-  const PermanentFault lasting = world.host(leader).lasting;
-  return lasting == PermanentFault::none || lasting == PermanentFault::disk_full ||
-         lasting == PermanentFault::disk_stalled;
+  const PermanentFault permanent_fault = world.host(leader).lasting;
+  return permanent_fault == PermanentFault::none || permanent_fault == PermanentFault::disk_full ||
+         permanent_fault == PermanentFault::disk_stalled;
 }
 
 /// A former leader may have queued seconds of data on a slow link, which delays its new requests.

@@ -8,15 +8,15 @@ Finding ElectionSafety::observe(const StepView& view) {
   Finding finding;
   for_each_event(view, [&](const raft::BecameLeader& elected) {
     view.note_checked("election_safety");
-    const auto [at, first] =
+    const auto [earlier_election, first] =
         leaders_.try_emplace(elected.term, Elected{.node = view.node, .at = view.at});
     if (first || finding) return;
-    if (may_lead_again_ && at->second.node == view.node) return;
+    if (may_lead_again_ && earlier_election->second.node == view.node) return;
     finding = violation_of("election_safety",
                            "node " + text_of(view.node) + " became leader of term " +
                                std::to_string(elected.term.value) + " at " + text_of(view.at) +
-                               ", but node " + text_of(at->second.node) +
-                               " has led that term since " + text_of(at->second.at));
+                               ", but node " + text_of(earlier_election->second.node) +
+                               " has led that term since " + text_of(earlier_election->second.at));
   });
   return finding;
 }

@@ -34,7 +34,7 @@ Finding LogMatching::observe(const StepView& view) {
         if (!has_log) return;
         keep_first(appended(view, view.log->first_index(), started.last_index));
       },
-      [&](const node::Applied& entry) { keep_first(applied(view, entry)); });
+      [&](const node::Applied& entry) { keep_first(check_applied(view, entry)); });
   return finding;
 }
 
@@ -42,12 +42,12 @@ Finding LogMatching::appended(const StepView& view, LogIndex first, LogIndex las
   SNOWFLK_ASSERT(view.log != nullptr);
   for (LogIndex index = first; index <= last; index = index.next()) {
     if (index > view.log->last_index()) break;  // truncated again in the same step
-    if (Finding finding = entry(view, index)) return finding;
+    if (Finding finding = check_entry(view, index)) return finding;
   }
   return std::nullopt;
 }
 
-Finding LogMatching::entry(const StepView& view, LogIndex index) {
+Finding LogMatching::check_entry(const StepView& view, LogIndex index) {
   const raft::EntryInfo& info = view.log->entry(index);
   const Term previous = view.log->term_at(index.previous());
   Row& known = row(index, info.term);
@@ -70,7 +70,7 @@ Finding LogMatching::entry(const StepView& view, LogIndex index) {
   return std::nullopt;
 }
 
-Finding LogMatching::applied(const StepView& view, const node::Applied& applied) {
+Finding LogMatching::check_applied(const StepView& view, const node::Applied& applied) {
   Row& known = row(applied.index, applied.term);
   if (known.node.nobody()) known.node = view.node;
   if (!known.applied) {

@@ -29,8 +29,8 @@ class LogMatching {
     u32 next = 0;  // next row with the same index and another term, or 0
   };
   Finding appended(const StepView& view, LogIndex first, LogIndex last);
-  Finding entry(const StepView& view, LogIndex index);
-  Finding applied(const StepView& view, const node::Applied& applied);
+  Finding check_entry(const StepView& view, LogIndex index);
+  Finding check_applied(const StepView& view, const node::Applied& applied);
   /// The row of (index, term). If there is none, adds one without a node.
   Row& row(LogIndex index, Term term);
 

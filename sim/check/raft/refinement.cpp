@@ -95,7 +95,7 @@ class StepMapper {
 
   /// Decodes the received message, first applying UpdateTerm if its term is newer.
   template <class T>
-  std::optional<T> heard();
+  std::optional<T> decode_received();
   void on_request_vote(const std::optional<raft::RequestVote>& request);
   void reconfigure(const raft::Configured& entry);
   void on_request_vote_reply();
@@ -148,7 +148,7 @@ void StepMapper::start(bool first, bool installed) {
 /// Returns nullopt if the node ignored the message. For example, a node in contact with a leader
 /// ignores vote requests for newer terms (thesis §4.2.3).
 template <class T>
-std::optional<T> StepMapper::heard() {
+std::optional<T> StepMapper::decode_received() {
   auto message = fields_in<T>(view_.heard);
   if (!message) return std::nullopt;
   if constexpr (std::is_same_v<T, raft::PreVoteReply>) {
@@ -166,22 +166,22 @@ void StepMapper::map_received_message() {
   const auto kind = wire::frame_kind(view_.heard);
   if (!kind) return;
   wire::visit_kind(
-      *kind,
-      Overloaded{
-          [&](std::type_identity<raft::RequestVote>) {
-            on_request_vote(heard<raft::RequestVote>());
-          },
-          [&](std::type_identity<raft::TransferVote>) {
-            on_request_vote(heard<raft::TransferVote>().transform(&raft::TransferVote::request));
-          },
-          [&](std::type_identity<raft::RequestVoteReply>) { on_request_vote_reply(); },
-          [&](std::type_identity<wire::AppendEntriesView>) { on_append_entries(); },
-          [&](std::type_identity<raft::AppendEntriesReply>) { on_append_entries_reply(); },
-          [](std::type_identity<raft::PreVote>) {},  // A pre-vote never updates the term.
-          [&]<class T>(std::type_identity<T>) {
-            if constexpr (requires(T message) { message.term; }) heard<T>();
-          },
-      });
+      *kind, Overloaded{
+                 [&](std::type_identity<raft::RequestVote>) {
+                   on_request_vote(decode_received<raft::RequestVote>());
+                 },
+                 [&](std::type_identity<raft::TransferVote>) {
+                   on_request_vote(decode_received<raft::TransferVote>().transform(
+                       &raft::TransferVote::request));
+                 },
+                 [&](std::type_identity<raft::RequestVoteReply>) { on_request_vote_reply(); },
+                 [&](std::type_identity<wire::AppendEntriesView>) { on_append_entries(); },
+                 [&](std::type_identity<raft::AppendEntriesReply>) { on_append_entries_reply(); },
+                 [](std::type_identity<raft::PreVote>) {},  // A pre-vote never updates the term.
+                 [&]<class T>(std::type_identity<T>) {
+                   if constexpr (requires(T message) { message.term; }) decode_received<T>();
+                 },
+             });
 }
 
 void StepMapper::on_request_vote(const std::optional<raft::RequestVote>& request) {
@@ -202,14 +202,14 @@ void StepMapper::on_request_vote(const std::optional<raft::RequestVote>& request
 }
 
 void StepMapper::on_request_vote_reply() {
-  const auto reply = heard<raft::RequestVoteReply>();
+  const auto reply = decode_received<raft::RequestVoteReply>();
   if (!reply || !reply->vote_granted || reply->term != server_.current_term()) return;
   record_action(Action::handle_request_vote_response, view_.received_from,
                 server_.count_vote(view_.received_from));
 }
 
 void StepMapper::on_append_entries() {
-  const auto message = heard<raft::AppendEntries>();
+  const auto message = decode_received<raft::AppendEntries>();
   if (!message || message->term != server_.current_term()) return;
   read_terms(view_.heard, message->entry_count);
   terms_.resize(entries_accepted(*message));
@@ -220,16 +220,16 @@ void StepMapper::on_append_entries() {
 /// Counts the message's entries that are now in the node's log. A node that is out of space may
 /// accept only a prefix.
 u32 StepMapper::entries_accepted(const raft::AppendEntries& message) const {
-  u32 taken = 0;
-  while (taken < terms_.size() &&
-         view_.log->contains(message.prev_log_index + taken + 1, terms_[taken])) {
-    taken += 1;
+  u32 accepted_count = 0;
+  while (accepted_count < terms_.size() &&
+         view_.log->contains(message.prev_log_index + accepted_count + 1, terms_[accepted_count])) {
+    accepted_count += 1;
   }
-  return taken;
+  return accepted_count;
 }
 
 void StepMapper::on_append_entries_reply() {
-  const auto reply = heard<raft::AppendEntriesReply>();
+  const auto reply = decode_received<raft::AppendEntriesReply>();
   if (!reply || !reply->success || reply->term != server_.current_term()) return;
   record_action(Action::handle_append_entries_response, view_.received_from,
                 server_.advance_match(view_.received_from, reply->match_index));

@@ -18,19 +18,19 @@ Finding StateMachineSafety::observe(const StepView& view) {
     if (!finding) finding = std::move(found);
   };
   for_each_event(
-      view, [&](const node::Started& event) { keep_first(started(view, event)); },
+      view, [&](const node::Started& event) { keep_first(on_started(view, event)); },
       [&](const node::Restored& event) { keep_first(restored(view, event.index)); },
       [&](const raft::CommitAdvanced& event) {
         keep_first(committed(view, event.commit_index));
         // The node stopped in this step, so its log is unavailable, but the commit still happened.
         if (view.log == nullptr) progress_[view.node].commit_index = event.commit_index;
       },
-      [&](const node::Applied& event) { keep_first(applied(view, event)); },
+      [&](const node::Applied& event) { keep_first(on_applied(view, event)); },
       [&](const raft::LogTruncated& event) { keep_first(truncated(view, event.from)); });
   return finding;
 }
 
-Finding StateMachineSafety::started(const StepView& view, const node::Started& started) {
+Finding StateMachineSafety::on_started(const StepView& view, const node::Started& started) {
   progress_[view.node] = Progress{};
   if (started.commit_index > started.last_index) {
     return violation(view, "started with commit index " +
@@ -64,7 +64,7 @@ Finding StateMachineSafety::committed(const StepView& view, LogIndex commit_inde
   }
   for (LogIndex index = progress.commit_index.next(); index <= commit_index; index = index.next()) {
     const Term term = view.log->term_at(index);
-    Entry& known = at(index);
+    Entry& known = entry_at(index);
     if (known.term != Term{} && known.term != term) {
       return violation(view, "committed " + entry_text(index, term) + ", where node " +
                                  text_of(known.committed_by) + " committed " +
@@ -77,7 +77,7 @@ Finding StateMachineSafety::committed(const StepView& view, LogIndex commit_inde
   return std::nullopt;
 }
 
-Finding StateMachineSafety::applied(const StepView& view, const node::Applied& applied) {
+Finding StateMachineSafety::on_applied(const StepView& view, const node::Applied& applied) {
   Progress& progress = progress_[view.node];
   if (applied.index != progress.applied_index.next()) {
     return violation(view, "applied entry " + std::to_string(applied.index.value) +
@@ -89,7 +89,7 @@ Finding StateMachineSafety::applied(const StepView& view, const node::Applied& a
                                ", but its commit index is only " +
                                std::to_string(progress.commit_index.value));
   }
-  Entry& known = at(applied.index);
+  Entry& known = entry_at(applied.index);
   if (known.term == Term{} && view.log == nullptr) {  // committed() did not see the entry's term
     known.term = applied.term;
     known.committed_by = view.node;
@@ -117,7 +117,7 @@ Finding StateMachineSafety::truncated(const StepView& view, LogIndex from) const
                              std::to_string(progress->second.commit_index.value));
 }
 
-StateMachineSafety::Entry& StateMachineSafety::at(LogIndex index) {
+StateMachineSafety::Entry& StateMachineSafety::entry_at(LogIndex index) {
   if (entries_.size() <= index.value) entries_.resize(index.value + 1);
   return entries_[index.value];
 }

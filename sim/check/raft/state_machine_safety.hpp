@@ -30,12 +30,12 @@ class StateMachineSafety {
     LogIndex commit_index;
     LogIndex applied_index;
   };
-  Finding started(const StepView& view, const node::Started& started);
+  Finding on_started(const StepView& view, const node::Started& started);
   Finding restored(const StepView& view, LogIndex index);
   Finding committed(const StepView& view, LogIndex commit_index);
-  Finding applied(const StepView& view, const node::Applied& applied);
+  Finding on_applied(const StepView& view, const node::Applied& applied);
   Finding truncated(const StepView& view, LogIndex from) const;
-  Entry& at(LogIndex index);
+  Entry& entry_at(LogIndex index);
 
   std::vector<Entry> entries_;  // by index
   FlatMap<NodeId, Progress> progress_;

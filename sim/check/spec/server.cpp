@@ -19,17 +19,18 @@ u32 bit(NodeId node) { return 1U << (node.value - 1); }
 
 /// Formats a quorum count: "2 of 5", or "2 of 3 new and 1 of 3 old" in a joint configuration.
 [[gnu::cold]] std::string quorum_count_text(u32 servers, const Config& config) {
-  const auto of = [&](u32 set) {
+  const auto count_text = [&](u32 set) {
     return std::to_string(std::popcount(servers & set)) + " of " +
            std::to_string(std::popcount(set));
   };
-  return config.outgoing == 0 ? of(config.voters)
-                              : of(config.voters) + " new and " + of(config.outgoing) + " old";
+  return config.outgoing == 0
+             ? count_text(config.voters)
+             : count_text(config.voters) + " new and " + count_text(config.outgoing) + " old";
 }
 
-/// Whether `log` is a prefix of `of`.
-bool is_prefix(std::span<const Term> log, std::span<const Term> of) {
-  return log.size() <= of.size() && std::ranges::equal(log, of.first(log.size()));
+/// Whether `log` is a prefix of `full_log`.
+bool is_prefix(std::span<const Term> log, std::span<const Term> full_log) {
+  return log.size() <= full_log.size() && std::ranges::equal(log, full_log.first(log.size()));
 }
 
 }  // namespace
@@ -409,8 +410,8 @@ GuardFailure Server::sends_entries(Term term, const Append& append) {
     return "sent leaderCommit " + number(append.leader_commit) + ", but its commitIndex was " +
            number(known) + (is_over ? " as leader of term " + number(term) : "");
   }
-  const auto had = [&](LogIndex index, Term of) {
-    return is_over ? led->second.log.has_entry(index, of) : has_entry(index, of);
+  const auto had = [&](LogIndex index, Term entry_term) {
+    return is_over ? led->second.log.has_entry(index, entry_term) : has_entry(index, entry_term);
   };
   bool own = had(append.prev_index, append.prev_term);
   for (std::size_t i = 0; own && i < append.entries.size(); ++i) {

@@ -138,7 +138,7 @@ class Server {
   /// The log as runs of equal terms.
   [[nodiscard]] std::span<const TermRuns::Run> runs() const { return runs_.runs(); }
   [[nodiscard]] u32 votes_granted() const { return votes_granted_; }  // bitmask, as in Config
-  [[nodiscard]] LogIndex match_index(NodeId of) const { return match_index_[of.value - 1]; }
+  [[nodiscard]] LogIndex match_index(NodeId peer) const { return match_index_[peer.value - 1]; }
   [[nodiscard]] bool has_entry(LogIndex index, Term term) const {
     return index <= last_index() && term_at(index) == term;
   }

@@ -20,8 +20,9 @@ bool must_campaign(const node::Node& node, Instant now) {
   const NodeId self = raft.options().self;
   if (raft.configuration().votes(self)) return true;
   if (!raft.is_changing()) return false;
-  const raft::Configured* before = raft.log().configured_at(raft.configuration_index().previous());
-  return before != nullptr && before->configuration.votes(self);
+  const raft::Configured* previous_config =
+      raft.log().configured_at(raft.configuration_index().previous());
+  return previous_config != nullptr && previous_config->configuration.votes(self);
 }
 
 }  // namespace
@@ -32,10 +33,12 @@ Finding CampaignsOnTimeout::observe(const StepView& view) {
   const raft::Raft* raft = view.raft;
   timer.is_stopping = (timer.is_stopping || view.told_to_stop) && view.halt.empty();
   const bool follows = raft != nullptr && raft->role() == raft::Role::follower;
-  const Instant now = follows ? raft->deadline() : kNever;
-  const Instant before = std::exchange(timer.deadline, now);
-  if (raft != nullptr && !follows && before <= view.clock) view.note_checked("stands_at_timeout");
-  const bool timer_was_rearmed = follows && before <= view.clock && now != before;
+  const Instant current_deadline = follows ? raft->deadline() : kNever;
+  const Instant previous_deadline = std::exchange(timer.deadline, current_deadline);
+  if (raft != nullptr && !follows && previous_deadline <= view.clock)
+    view.note_checked("stands_at_timeout");
+  const bool timer_was_rearmed =
+      follows && previous_deadline <= view.clock && current_deadline != previous_deadline;
   if (!timer_was_rearmed || !view.heard.empty() || timer.is_stopping || view.disk_reads) {
     return std::nullopt;
   }

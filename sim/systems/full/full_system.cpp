@@ -20,9 +20,9 @@ namespace {
 
 bool is_bootstrap_protected(const World& world) {
   if (!world.options().faults.spares_new_cluster) return false;
-  const u16 first = minor_of(world.options().node.minor, first_version(world.options()));
+  const u16 initial_version = minor_of(world.options().node.minor, first_version(world.options()));
   const auto uses_it = [&](const Host& at) {
-    return full_node(at).versions().in_use(at.node->applied_index()) >= first;
+    return full_node(at).versions().in_use(at.node->applied_index()) >= initial_version;
   };
   const auto initial_members =
       world.supervisor().hosts().first(initial_member_count(world.options()));

@@ -9,19 +9,19 @@ u32 resolve_node_limit(u32 claim, u32 nodes) {
   return claim == stores::kMinority ? (nodes - 1) / 2 : std::min(claim, nodes);
 }
 
-void limit_network(const stores::Survives& survives, NetworkOptions& network) {
+void limit_network(const stores::Survives& fault_model, NetworkOptions& network) {
   network.flip_ppm = 0;  // Corrupt frames are dropped, so a bit flip would only add loss.
-  if (!survives.loss) network.loss_ppm = network.queue_max = 0;
-  if (!survives.duplicates) {
+  if (!fault_model.loss) network.loss_ppm = network.queue_max = 0;
+  if (!fault_model.duplicates) {
     network.duplicate_ppm = network.straggler_ppm = network.late_answer_ppm = 0;
   }
-  if (!survives.reordering) network.reorder_ppm = 0;
-  if (!survives.reordering || bounds_delay(survives)) {
+  if (!fault_model.reordering) network.reorder_ppm = 0;
+  if (!fault_model.reordering || bounds_delay(fault_model)) {
     network.tail_ppm = network.straggler_ppm = network.late_answer_ppm = 0;
   }
-  if (!bounds_delay(survives)) return;
+  if (!bounds_delay(fault_model)) return;
   // A random delay exceeds 32 times its mean once in 10^14 messages.
-  const Duration most{survives.delay.count()};
+  const Duration most{fault_model.delay.count()};
   network.delay_min = std::min(network.delay_min, most / 2);
   network.delay_mean = std::min(network.delay_mean, (most - network.delay_min) / 32);
 }
@@ -33,56 +33,57 @@ stores::Survives fault_model_of(const AnyProtocol& code) {
   return code.survives != nullptr ? *code.survives : stores::Survives{};
 }
 
-u32 down_for_good_max(const stores::Survives& survives, u32 nodes) {
-  return std::min({resolve_node_limit(survives.down_for_good, nodes),
-                   resolve_node_limit(survives.down, nodes), nodes - 1});
+u32 down_for_good_max(const stores::Survives& fault_model, u32 nodes) {
+  return std::min({resolve_node_limit(fault_model.down_for_good, nodes),
+                   resolve_node_limit(fault_model.down, nodes), nodes - 1});
 }
 
-u32 down_max(const stores::Survives& survives, u32 nodes) {
-  return survives.restarts ? resolve_node_limit(survives.down, nodes)
-                           : down_for_good_max(survives, nodes);
+u32 down_max(const stores::Survives& fault_model, u32 nodes) {
+  return fault_model.restarts ? resolve_node_limit(fault_model.down, nodes)
+                              : down_for_good_max(fault_model, nodes);
 }
 
-bool fault_model_allows(FaultClass kind, const stores::Survives& survives, u32 nodes) {
+bool fault_model_allows(FaultClass kind, const stores::Survives& fault_model, u32 nodes) {
   using enum FaultClass;
   const auto is_among = [&](auto... kinds) { return ((kind == kinds) || ...); };
-  const u32 down = down_max(survives, nodes);
-  const bool jams = survives.reordering && !bounds_delay(survives);
+  const u32 down = down_max(fault_model, nodes);
+  const bool jams = fault_model.reordering && !bounds_delay(fault_model);
   if (is_among(process_crash, machine_crash, effect_crash)) return down != 0;
-  if (kind == relapse) return down != 0 && survives.restarts;
+  if (kind == relapse) return down != 0 && fault_model.restarts;
   if (kind == power_cut) return down == nodes;
-  if (is_among(pause, stall)) return may_pause(survives);
-  if (is_among(partition, one_way, shape, coup, kind_loss)) return survives.loss;
+  if (is_among(pause, stall)) return may_pause(fault_model);
+  if (is_among(partition, one_way, shape, coup, kind_loss)) return fault_model.loss;
   if (kind == jam) return jams;
-  if (kind == swizzle) return jams && survives.loss;
-  if (kind == clock_jump) return survives.clock_jumps;
-  if (kind == drift_change) return survives.drift_ppm != 0;
+  if (kind == swizzle) return jams && fault_model.loss;
+  if (kind == clock_jump) return fault_model.clock_jumps;
+  if (kind == drift_change) return fault_model.drift_ppm != 0;
   return is_among(client_cut, reset, aimed);
 }
 
-std::optional<std::string> invalid(const stores::Survives& survives) {
+std::optional<std::string> invalid(const stores::Survives& fault_model) {
   const auto is_within = [](stores::Time time, Duration least, Duration most) {
     return least.value <= time.count() && time.count() <= most.value;
   };
-  if (survives.drift_ppm > kDriftPpmMax) return "the fault model's drift_ppm must be at most 50000";
-  if (bounds_delay(survives) && !is_within(survives.delay, milliseconds(5), seconds(10))) {
+  if (fault_model.drift_ppm > kDriftPpmMax)
+    return "the fault model's drift_ppm must be at most 50000";
+  if (bounds_delay(fault_model) && !is_within(fault_model.delay, milliseconds(5), seconds(10))) {
     return "the fault model's delay must be 0, or between 5 ms and 10 s";
   }
-  if (!is_within(survives.served_within, seconds(1), seconds(600))) {
+  if (!is_within(fault_model.served_within, seconds(1), seconds(600))) {
     return "the fault model's served_within must be between 1 s and 600 s";
   }
   return std::nullopt;
 }
 
-void remove_excluded_faults(const stores::Survives& survives, WorldOptions& options) {
+void remove_excluded_faults(const stores::Survives& fault_model, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   for (const FaultRow& row : kFaultRows) {
-    if (!fault_model_allows(row.kind, survives, options.nodes)) faults.*row.every = Duration{0};
+    if (!fault_model_allows(row.kind, fault_model, options.nodes)) faults.*row.every = Duration{0};
   }
   faults.clock_leap = Duration{0};
-  if (faults.left_out_max != 0) faults.left_out_max = down_for_good_max(survives, options.nodes);
-  limit_network(survives, options.network);
-  options.clock = {.drift_ppm_max = std::min(options.clock.drift_ppm_max, survives.drift_ppm),
+  if (faults.left_out_max != 0) faults.left_out_max = down_for_good_max(fault_model, options.nodes);
+  limit_network(fault_model, options.network);
+  options.clock = {.drift_ppm_max = std::min(options.clock.drift_ppm_max, fault_model.drift_ppm),
                    .wall_offset_max = {}};
 }
 

@@ -15,23 +15,25 @@ inline stores::Survives fault_model_of(const WorldOptions& options) {
   return fault_model_of(*options.user_code);
 }
 
-inline bool bounds_recovery(const stores::Survives& survives) {
-  return survives.served_within != stores::Survives{}.served_within;
+inline bool bounds_recovery(const stores::Survives& fault_model) {
+  return fault_model.served_within != stores::Survives{}.served_within;
 }
 
-u32 down_max(const stores::Survives& survives, u32 nodes);
-u32 down_for_good_max(const stores::Survives& survives, u32 nodes);
-inline bool bounds_delay(const stores::Survives& survives) { return survives.delay.count() != 0; }
-inline bool may_pause(const stores::Survives& survives) {
-  return survives.pauses && !bounds_delay(survives);
+u32 down_max(const stores::Survives& fault_model, u32 nodes);
+u32 down_for_good_max(const stores::Survives& fault_model, u32 nodes);
+inline bool bounds_delay(const stores::Survives& fault_model) {
+  return fault_model.delay.count() != 0;
+}
+inline bool may_pause(const stores::Survives& fault_model) {
+  return fault_model.pauses && !bounds_delay(fault_model);
 }
 /// Whether the fault model allows this fault class.
-bool fault_model_allows(FaultClass kind, const stores::Survives& survives, u32 nodes);
+bool fault_model_allows(FaultClass kind, const stores::Survives& fault_model, u32 nodes);
 
 /// Returns an error message if the fault model is invalid.
-std::optional<std::string> invalid(const stores::Survives& survives);
+std::optional<std::string> invalid(const stores::Survives& fault_model);
 
 /// Removes from a drawn world the faults that are outside the fault model.
-void remove_excluded_faults(const stores::Survives& survives, WorldOptions& options);
+void remove_excluded_faults(const stores::Survives& fault_model, WorldOptions& options);
 
 }  // namespace snowflk::sim

@@ -22,16 +22,17 @@ void FaultModelMonitor::watch_nodes(const World& world, const StepRecord& record
   require(!record.stopped || may_crash(world, record.node), "down");
   require(survives.clock_jumps || !std::holds_alternative<ClockJumped>(record.what), "clock_jumps");
   u32 permanently_down = 0;
-  for (const Host& at : world.supervisor().hosts()) {
-    permanently_down += at.lasting == PermanentFault::none ? 0 : 1;
-    require(survives.restarts || at.starts <= 1, "restarts");
-    require(std::abs(at.clock.drift_ppm()) <= i64{survives.drift_ppm}, "drift_ppm");
+  for (const Host& node_host : world.supervisor().hosts()) {
+    permanently_down += node_host.lasting == PermanentFault::none ? 0 : 1;
+    require(survives.restarts || node_host.starts <= 1, "restarts");
+    require(std::abs(node_host.clock.drift_ppm()) <= i64{survives.drift_ppm}, "drift_ppm");
     // A timer that a script holds back is as late as after a pause.
     const auto [due, was_held] =
-        std::exchange(timers_[at.id], {at.running ? at.deadline : kNever, at.timers_held});
-    const bool is_late =
-        (was_held || at.timers_held) && at.clock.monotonic(world.now()) - milliseconds(1) > due;
-    require(may_pause(survives) || !(at.paused || is_late), "pauses");
+        std::exchange(timers_[node_host.id],
+                      {node_host.running ? node_host.deadline : kNever, node_host.timers_held});
+    const bool is_late = (was_held || node_host.timers_held) &&
+                         node_host.clock.monotonic(world.now()) - milliseconds(1) > due;
+    require(may_pause(survives) || !(node_host.paused || is_late), "pauses");
   }
   require(permanently_down <= down_for_good_max(survives, world.size()), "down_for_good");
 }

@@ -82,8 +82,8 @@ std::optional<u32> UserHost::message_index(std::string_view name) {
 }
 
 void UserHost::send(u32 to, std::string_view name, std::string_view bytes) {
-  const auto place = accept_call() ? message_index(name) : std::nullopt;
-  if (!place) return;
+  const auto type_index = accept_call() ? message_index(name) : std::nullopt;
+  if (!type_index) return;
   if (to == settings_.id) {
     const char* const hint = " (a node in global variables needs --process-per-start)";
     return object(fmt::format("sends {} to itself{}", name, code_->command.empty() ? "" : hint));
@@ -97,7 +97,7 @@ void UserHost::send(u32 to, std::string_view name, std::string_view bytes) {
   }
   note("send " + std::to_string(to), name, bytes);
   step_->send(NodeId{to}, [&](wire::Sender sender, std::vector<std::byte>& out) {
-    append_user_frame(sender, {.place = *place, .name = name, .bytes = bytes}, out);
+    append_user_frame(sender, {.place = *type_index, .name = name, .bytes = bytes}, out);
   });
 }
 

@@ -88,14 +88,15 @@ Finding AnyRaftSteps::voted(const World& world, const StepView& view) {
   // A voter has promised nothing about entries that it is still writing.
   const StableStorage& storage = storage_of(world, view.node);
   if (storage.last_written() != LogIndex{}) last = std::min(last, storage.durable_index());
-  const Position own{view.log->term_at(last), last};
+  const Position voter_log_end{view.log->term_at(last), last};
   view.note_checked("election_restriction");
-  if (*candidacy.log_end >= own) return std::nullopt;
+  if (*candidacy.log_end >= voter_log_end) return std::nullopt;
   const auto& [term, index] = *candidacy.log_end;
   return violation_in(
       view, "election_restriction",
       fmt::format("has {}, but votes in term {} for node {}, whose log {}",
-                  entry_text(own.index, own.term), view.term.value, view.voted_for.value,
+                  entry_text(voter_log_end.index, voter_log_end.term), view.term.value,
+                  view.voted_for.value,
                   index == LogIndex{} ? "is empty" : "ends with " + entry_text(index, term)));
 }
 
@@ -150,9 +151,10 @@ Finding AnyRaftSteps::committed(const World& world, const StepView& view) const 
     return std::nullopt;
   }
   // The commit is also safe if a majority has a later entry from the leader's own term.
-  LogIndex own = view.commit;
-  while (own < view.log->last_index() && view.log->term_at(own) != view.term) own = own.next();
-  if (world.is_majority(holding(world, own, view.term))) return std::nullopt;
+  LogIndex own_term_index = view.commit;
+  while (own_term_index < view.log->last_index() && view.log->term_at(own_term_index) != view.term)
+    own_term_index = own_term_index.next();
+  if (world.is_majority(holding(world, own_term_index, view.term))) return std::nullopt;
   return violation_in(
       view, "commit_restriction",
       commits(fmt::format("node {} lacks it, and no majority has an entry of term {}",

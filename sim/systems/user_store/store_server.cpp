@@ -42,9 +42,9 @@ std::string_view result_wanted(stores::Operation operation, const stores::Result
 
 // ---- Inputs -------------------------------------------------------------------------------------
 
-StoreServer::StoreServer(UserHost& host, StoreObservedState& front, const AnyStore& store)
+StoreServer::StoreServer(UserHost& host, StoreObservedState& observed, const AnyStore& store)
     : host_(host),
-      front_(front),
+      front_(observed),
       node_(store.start(*this, {.id = host.settings().id,
                                 .nodes = host.settings().nodes,
                                 .restarted = front_.starts > 1,

@@ -32,7 +32,7 @@ void focus_on_few_faults(u32 number, WorldOptions& options) {
   const bool is_short = prng.chance({1, 2});
   const Duration length = is_short ? log_uniform(prng, milliseconds(1), milliseconds(30))
                                    : log_uniform(prng, milliseconds(300), seconds(1));
-  const Duration every =
+  const Duration interval =
       is_short ? log_uniform(prng, milliseconds(50), milliseconds(400)) : length * 2;
   using enum FaultClass;
   constexpr std::array kShort{machine_crash, machine_crash, effect_crash, relapse,
@@ -40,7 +40,8 @@ void focus_on_few_faults(u32 number, WorldOptions& options) {
   constexpr std::array kLong{machine_crash, pause, pause, partition, jam, clock_jump, aimed};
   for (u64 left = 1 + prng.below(2); left > 0; --left) {
     const FaultRow& row = row_of((is_short ? kShort : kLong)[prng.below(kShort.size())]);
-    faults.*row.every = row.hits == FaultTarget::each_node ? every * i64{options.nodes} : every;
+    faults.*row.every =
+        row.hits == FaultTarget::each_node ? interval * i64{options.nodes} : interval;
   }
   faults.down_mean = faults.pause_mean = faults.cut_mean = faults.stall_mean = length;
   WorkloadOptions& workload = options.workload;

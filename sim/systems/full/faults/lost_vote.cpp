@@ -28,31 +28,31 @@ void lose_vote(World& world, NodeId node) {
   const bool with_file =
       happens(faults.target_stream(FaultClass::lost_vote), faults.options().lost_vote_file_ppm);
   for (u32 copy = 0; copy < bitcask::kMetaFiles; ++copy) {
-    Fault part;
-    part.kind = FaultClass::lost_vote;
-    part.node = node;
-    part.part = copy;
-    part.nth = unreadable ? kUnreadable : kBitFlipped;
-    if (with_file && copy + 1 == bitcask::kMetaFiles) part.nth = kFileLost;
-    world.ongoing().add({.fault = part, .begins = Duration{0}}, Duration{0}, world.present());
+    Fault copy_fault;
+    copy_fault.kind = FaultClass::lost_vote;
+    copy_fault.node = node;
+    copy_fault.part = copy;
+    copy_fault.nth = unreadable ? kUnreadable : kBitFlipped;
+    if (with_file && copy + 1 == bitcask::kMetaFiles) copy_fault.nth = kFileLost;
+    world.ongoing().add({.fault = copy_fault, .begins = Duration{0}}, Duration{0}, world.present());
   }
 }
 
 bool lose_vote_copy(World& world, const OngoingFault& ongoing, u64 /*place*/, StepRecord& record) {
-  const Fault& part = ongoing.fault;
-  Host& at = world.host(part.node);
+  const Fault& copy_fault = ongoing.fault;
+  Host& at = world.host(copy_fault.node);
   record.node = at.id;
   const auto slot = at.disk.vote_slot();
   if (!slot) return false;
   const u64 byte = *slot + world.faults().target_stream(FaultClass::lost_vote).below(64);
-  const bitcask::FileId file{bitcask::FileKind::meta, part.part};
-  if (part.nth == kFileLost) {
+  const bitcask::FileId file{bitcask::FileKind::meta, copy_fault.part};
+  if (copy_fault.nth == kFileLost) {
     // With priority scheduling the node may already have restarted and listed its files.
     if (at.running || !at.disk.lose_file(file)) return false;
     record.what = FileLost{.file = file};
     return true;
   }
-  if (part.nth == kUnreadable) {
+  if (copy_fault.nth == kUnreadable) {
     const auto damaged =
         at.disk.inject_sector_fault_at(SectorFaultKind::bad_sector, file, *slot, 1, false);
     if (damaged) record.what = *damaged;

@@ -28,7 +28,7 @@ bool observe_idle_period(QuiescentProbe& probe, bool expects_write) {
   const World& world = probe.world();
   const NodeId leader = world.leader();
   const LogIndex last = full_node(world, world.member_ids().front()).store().last_index();
-  const u64 sent = world.links().network().counters().sent;
+  const u64 sent_before = world.links().network().counters().sent;
   std::vector<u64> work;
   for (const NodeId node : world.member_ids()) work.push_back(disk_work(probe, node));
   const u64 timeout_now_count = probe.timeout_now_count();
@@ -47,7 +47,7 @@ bool observe_idle_period(QuiescentProbe& probe, bool expects_write) {
     const u64 done = disk_work(probe, node) - work[world.members().position(node)];
     probe.expect(done == 0, fmt::format("the disk of n{} did {} operations", node.value, done));
   }
-  const u64 messages = world.links().network().counters().sent - sent;
+  const u64 messages = world.links().network().counters().sent - sent_before;
   const u64 messages_per_heartbeat = probe.options().leases ? 4 : 2;
   // Even a single-node cluster may receive delayed messages from former members.
   const u64 peers = std::max<u64>(world.member_ids().size(), std::min(world.size(), 2U)) - 1;

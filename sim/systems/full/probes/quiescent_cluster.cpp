@@ -56,9 +56,9 @@ void drain_requests(QuiescentProbe& probe) {
     probe.expect(serves_again(probe, node), fmt::format("n{} accepts no write", node.value));
   }
   // Wait until every request has been answered or rejected and the last batch has a sync marker.
-  const i64 repairs = probe.options().repairs ? limits::kRepairWaitTimeouts + 1 : 0;
+  const i64 repair_timeouts = probe.options().repairs ? limits::kRepairWaitTimeouts + 1 : 0;
   probe.run_for(std::max({probe.options().request_timeout, probe.options().park_timeout,
-                          probe.options().election_timeout_max * repairs}));
+                          probe.options().election_timeout_max * repair_timeouts}));
 }
 
 /// A delayed message from before an upgrade looks like a downgrade, and its sender gets no entries

@@ -20,10 +20,10 @@ std::string_view why_no_compaction(const RunState& run, const CompactArgs& compa
 
 bool compact_starting_logs(RunState& run) {
   constexpr Duration kTimeout = seconds(10);
-  std::vector<std::string> by_hand = run.scenario->by_hand;
-  std::erase(by_hand, "disks");
-  std::erase(by_hand, "reads");
-  take_over(run, by_hand);
+  std::vector<std::string> manual_controls = run.scenario->by_hand;
+  std::erase(manual_controls, "disks");
+  std::erase(manual_controls, "reads");
+  take_over(run, manual_controls);
   for (const NodeId node : run.world.nodes()) run.controls().hold_timers(node, true);
   for (const Step& step : run.scenario->compacted) {
     const NodeId id = node_of(run, step);

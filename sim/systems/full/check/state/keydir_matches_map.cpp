@@ -106,9 +106,9 @@ Finding keydir_matches_map(const Host& host, const Model::Map& map, Instant at,
 }
 
 Finding expiries_match_model(const Host& host, const Model& model) {
-  const bitcask::ExpiryTable& deadlines = full_node(host).replica().records().deadlines();
+  const bitcask::ExpiryTable& expiry_table = full_node(host).replica().records().deadlines();
   for (const auto& [key, value] : model.map()) {
-    const i64 deadline = deadlines.of(as_bytes(key)).value;
+    const i64 deadline = expiry_table.of(as_bytes(key)).value;
     if (deadline == model.deadline(key)) continue;
     return violation_of("keydir_matches_map", "node " + text_of(host.id) + ": key " +
                                                   quoted(key, 40) + " has the expiry time " +

@@ -25,12 +25,14 @@ std::optional<u64> values_checksum(const node::Node& node, const Disk& disk) {
   node.replica().records().for_each([&](Bytes key, const bitcask::Found& found) {
     if (found.where == bitcask::Found::Where::memory) {
       sum += value_checksum(key, found.value);
-    } else if (const auto& place = found.location; place == bitcask::kCorruptValueLocation) {
+    } else if (const auto& value_location = found.location;
+               value_location == bitcask::kCorruptValueLocation) {
       all_readable = false;
     } else {
-      bytes.resize(place.length);
-      bytes.resize(disk.peek(bitcask::data_file(place.segment), place.offset, bytes));
-      if (const auto record = node.store().check_record(place, bytes)) {
+      bytes.resize(value_location.length);
+      bytes.resize(
+          disk.peek(bitcask::data_file(value_location.segment), value_location.offset, bytes));
+      if (const auto record = node.store().check_record(value_location, bytes)) {
         sum += value_checksum(record->key, record->value);
       }
     }
@@ -82,9 +84,9 @@ bool watches_agree(const Sample& sample, const Model& model) {
   if (sample.watches.empty()) return true;
   kv::WatchTable table;
   if (!table.load(sample.watches)) return false;
-  u64 place = sample.index;
+  u64 key_counter = sample.index;
   for (const auto& [key, value] : model.map()) {
-    if (place++ % (1 + model.size() / kWatchKeysSampled) != 0) continue;
+    if (key_counter++ % (1 + model.size() / kWatchKeysSampled) != 0) continue;
     for (u64 back = 1; back < sample.index; back *= 2) {
       const LogIndex since{sample.index - back};
       const bool changed = table.since(since, as_bytes(key)) != kv::WatchTable::Changed::no;

@@ -34,9 +34,9 @@ std::map<u64, RequestedTtl> requested_ttls(const History& history) {
     if (!kv::encode_command(words, payload)) continue;
     for (const kv::CommandView& part : kv::decode_command(payload)->parts()) {
       if (is_read_only(part) || !part.has(kv::kFromNow) || part.operand() <= 0) continue;
-      RequestedTtl& span =
+      RequestedTtl& ttl =
           ttls.emplace(hash64(payload, 0), RequestedTtl{operation.invoked_at}).first->second;
-      span.ms = std::min(span.ms, part.operand());
+      ttl.ms = std::min(ttl.ms, part.operand());
     }
   }
   return ttls;
@@ -76,16 +76,15 @@ Finding NoEarlyExpiry::check(const SessionlessRun& run, const NodeSettings& opti
           fmt::format("entry {} set a TTL, and by entry {} the log's clock has run {} ms too far",
                       ttl_entry_index, index, lead - lead_max));
     }
-    const auto span = ttls.find(entry.payload_hash);
-    if (span == ttls.end()) continue;
+    const auto ttl = ttls.find(entry.payload_hash);
+    if (ttl == ttls.end()) continue;
     if (entry.version < wire::ClockProbe::kSince) {
       checked.skip("no_early_expiry", SkipReason::older_release);
       continue;
     }
     checked.note("no_early_expiry");
     // The tolerance also includes 1% of the TTL.
-    const i64 lead =
-        entry.time.value - fastest_ms(span->second.at) + span->second.ms / 100 + allowed;
+    const i64 lead = entry.time.value - fastest_ms(ttl->second.at) + ttl->second.ms / 100 + allowed;
     if (lead < lead_max) ttl_entry_index = index;
     lead_max = std::min(lead_max, lead);
   }

@@ -30,7 +30,7 @@ std::optional<SkipReason> reason_to_skip_host(const World& world, const Host& ho
 
 /// Crashes and restarts the node, interrupting recovery up to twice. Returns the number of
 /// interrupted recoveries.
-u64 crash_and_start(Prng prng, IsolatedNode& start) {
+u64 crash_and_start(Prng prng, IsolatedNode& isolated) {
   constexpr Unsynced kUnsyncedOutcomes[] = {Unsynced::drawn, Unsynced::drawn, Unsynced::lost,
                                             Unsynced::kept};
   constexpr u64 kRecoveryOperationsMax = 24;
@@ -38,39 +38,39 @@ u64 crash_and_start(Prng prng, IsolatedNode& start) {
   for (u64 left = extra_crashes; left > 0; --left) {
     const CrashKind kind = prng.chance({1, 2}) ? CrashKind::machine : CrashKind::process;
     const Unsynced unsynced_outcome = kUnsyncedOutcomes[prng.below(std::size(kUnsyncedOutcomes))];
-    start.disk().crash(kind, unsynced_outcome);
-    start.start(1 + prng.below(kRecoveryOperationsMax));
+    isolated.disk().crash(kind, unsynced_outcome);
+    isolated.start(1 + prng.below(kRecoveryOperationsMax));
   }
-  start.disk().crash(CrashKind::machine,
-                     kUnsyncedOutcomes[prng.below(std::size(kUnsyncedOutcomes))]);
-  start.start();
+  isolated.disk().crash(CrashKind::machine,
+                        kUnsyncedOutcomes[prng.below(std::size(kUnsyncedOutcomes))]);
+  isolated.start();
   return extra_crashes;
 }
 
 /// Describes why recovery failed. Empty if the node is running or had dropped its data to free
 /// space. `was_damaged` is needed because recovery may already have deleted the corrupt file.
-std::string recovery_failure(const IsolatedNode& start, bool was_damaged = false) {
-  const node::Node& node = start.node();
-  const bitcask::Corruption* rot = node.store().rot();
-  if (!start.halt().empty()) return "it halts: " + start.halt();
-  if (rot != nullptr && rot->rule == bitcask::rules::kDropped) return "";
-  if (rot != nullptr) return fmt::format("it refuses: {}", node.refusing_reason());
+std::string recovery_failure(const IsolatedNode& isolated, bool was_damaged = false) {
+  const node::Node& node = isolated.node();
+  const bitcask::Corruption* corruption = node.store().rot();
+  if (!isolated.halt().empty()) return "it halts: " + isolated.halt();
+  if (corruption != nullptr && corruption->rule == bitcask::rules::kDropped) return "";
+  if (corruption != nullptr) return fmt::format("it refuses: {}", node.refusing_reason());
   if (node.raft() == nullptr) return "it does not start";
-  if (has_event<node::SnapshotDamaged>(start.events()) && !was_damaged &&
-      start.disk().damages().empty()) {
+  if (has_event<node::SnapshotDamaged>(isolated.events()) && !was_damaged &&
+      isolated.disk().damages().empty()) {
     return "it needs the backup copy of a hint file";
   }
   return node.applied_index() < node.raft()->commit_index() ? "it does not apply its log" : "";
 }
 
-std::string lost_durable_state(const World& world, const Host& host, const IsolatedNode& start,
+std::string lost_durable_state(const World& world, const Host& host, const IsolatedNode& isolated,
                                const RecoveryExpectations& expectations) {
-  const node::Node& node = start.node();
+  const node::Node& node = isolated.node();
   if (node.raft() == nullptr) return "";
   StepView view;
   view.node = host.id;
   view.at = Instant{world.now().value};
-  view.events = start.events();
+  view.events = isolated.events();
   view.term = node.raft()->hard_state().current_term;
   view.voted_for = node.raft()->hard_state().voted_for;
   view.log = &node.raft()->log();
@@ -83,15 +83,15 @@ std::string lost_durable_state(const World& world, const Host& host, const Isola
     return "it lacks an entry that it has applied";
   }
   // A node that lost both id files has a new identity, so no member counts its vote.
-  const bool has_new_identity = !start.disk().damages().empty() &&
+  const bool has_new_identity = !isolated.disk().damages().empty() &&
                                 node.directories().own() != full_node(host).directories().own();
   if (!has_new_identity && breaks_a_lease(world, host, *node.raft())) {
     return "it is free to vote during a lease";
   }
   // A single voter may commit more in the probe than in the run.
   if (node.applied_index() <= expectations.applied &&
-      !has_event<node::CorruptValueSkipped>(start.events())) {
-    expectations.model.observe_probe(node, start.disk(), view.at);
+      !has_event<node::CorruptValueSkipped>(isolated.events())) {
+    expectations.model.observe_probe(node, isolated.disk(), view.at);
   }
   return "";
 }
@@ -127,9 +127,9 @@ Finding unnoticed_damage(const World& world, const Host& host, const std::string
 Finding probe_damaged_file(const World& world, const Host& host, u64 draw,
                            const RecoveryExpectations& expectations) {
   expectations.checked.note("damage_is_noticed");
-  IsolatedNode start{host, world.options(), world.now(), draw};
+  IsolatedNode isolated{host, world.options(), world.now(), draw};
   Prng prng{draw, 2, 0};
-  Disk& disk = start.disk();
+  Disk& disk = isolated.disk();
   disk.crash(CrashKind::machine, Unsynced::drawn);
   const bitcask::FileId file = draw_file(disk, prng);
   auto redundant_copy = redundant_copy_of(disk, file);
@@ -138,18 +138,18 @@ Finding probe_damaged_file(const World& world, const Host& host, u64 draw,
     damage += ", " + damage_file(*std::exchange(redundant_copy, std::nullopt), prng, disk);
   }
   const auto failure_after_restart = [&] {
-    start.start();
-    const std::string failure = redundant_copy ? recovery_failure(start) : "";
-    return failure.empty() ? lost_durable_state(world, host, start, expectations) : failure;
+    isolated.start();
+    const std::string failure = redundant_copy ? recovery_failure(isolated) : "";
+    return failure.empty() ? lost_durable_state(world, host, isolated, expectations) : failure;
   };
   std::string failure = failure_after_restart();
   if (failure.empty() && redundant_copy && supports_consistency_checks(host.node->options()) &&
-      start.run_background_work()) {
+      isolated.run_background_work()) {
     disk.crash(CrashKind::machine, Unsynced::drawn);
     damage += ", it starts, " + damage_file(*redundant_copy, prng, disk);
     failure = failure_after_restart();
   }
-  expectations.checked.add_work(start.work());
+  expectations.checked.add_work(isolated.work());
   return unnoticed_damage(world, host, failure, damage);
 }
 
@@ -157,9 +157,9 @@ Finding probe_damaged_file(const World& world, const Host& host, u64 draw,
 // file must not prevent the node from starting.
 Finding probe_damaged_range(const World& world, const Host& host, u64 draw,
                             const RecoveryExpectations& expectations) {
-  IsolatedNode start{host, world.options(), world.now(), draw};
+  IsolatedNode isolated{host, world.options(), world.now(), draw};
   Prng prng{draw, 3, 0};
-  Disk& disk = start.disk();
+  Disk& disk = isolated.disk();
   disk.crash(CrashKind::machine, Unsynced::drawn);
   const auto range = disk.draw_range(prng);
   if (!range || !disk.is_detectable(*range, full_node(host).directories().own())) {
@@ -170,10 +170,10 @@ Finding probe_damaged_range(const World& world, const Host& host, u64 draw,
                           range->file == bitcask::kLogEndFile ||
                           range->file.kind == bitcask::FileKind::reserve;
   disk.damage_range(*range);
-  start.start();
-  expectations.checked.add_work(start.work());
-  std::string failure = must_start ? recovery_failure(start, true) : "";
-  if (failure.empty()) failure = lost_durable_state(world, host, start, expectations);
+  isolated.start();
+  expectations.checked.add_work(isolated.work());
+  std::string failure = must_start ? recovery_failure(isolated, true) : "";
+  if (failure.empty()) failure = lost_durable_state(world, host, isolated, expectations);
   return unnoticed_damage(world, host, failure, describe_range(*range));
 }
 
@@ -187,31 +187,31 @@ Finding probe_crash_recovery(const World& world, NodeId id, u64 draw,
     return expectations.checked.skip("comes_back", *why);
   }
   expectations.checked.note("comes_back");
-  IsolatedNode start{host, world.options(), world.now(), draw};
+  IsolatedNode isolated{host, world.options(), world.now(), draw};
   // Sometimes finish a snapshot or merge first, which persists any incorrect in-memory state.
   const bool compacts_first = draw % 3 == 0 && full_node(host).can_compact() && !host.paused &&
                               !full_node(host).is_installing() &&
                               !world.supervisor().crash_is_triggered();
-  if (compacts_first && !start.finish_work(world.schedule(), draw % 2 == 0)) {
+  if (compacts_first && !isolated.finish_work(world.schedule(), draw % 2 == 0)) {
     return violation_of(
         {"comes_back", ViolationKind::liveness},
         fmt::format(
             "node {} would never finish a snapshot or a merge, with a healthy disk from {} on",
             id.value, text_of(Instant{world.now().value})));
   }
-  const u64 extra_crashes = crash_and_start(Prng{draw, 1, 0}, start);
-  expectations.checked.add_work(start.work());
-  std::string failure = recovery_failure(start);
-  if (failure.empty()) failure = lost_durable_state(world, host, start, expectations);
+  const u64 extra_crashes = crash_and_start(Prng{draw, 1, 0}, isolated);
+  expectations.checked.add_work(isolated.work());
+  std::string failure = recovery_failure(isolated);
+  if (failure.empty()) failure = lost_durable_state(world, host, isolated, expectations);
   if (failure.empty() && !compacts_first) {
-    failure = changed_node_state(full_node(host), start.node());
+    failure = changed_node_state(full_node(host), isolated.node());
   }
   if (failure.empty()) {
     if (draw % 3 == 2 && host.node->raft() != nullptr && host.node->options().records_log_end) {
       return probe_damaged_range(world, host, draw, expectations);
     }
-    const bool damages = draw % 3 == 1 && host.node->raft() != nullptr;
-    return damages ? probe_damaged_file(world, host, draw, expectations) : std::nullopt;
+    const bool injects_damage = draw % 3 == 1 && host.node->raft() != nullptr;
+    return injects_damage ? probe_damaged_file(world, host, draw, expectations) : std::nullopt;
   }
   return violation_of("comes_back",
                       fmt::format("if node {} {} at {}{}, {}", id.value,

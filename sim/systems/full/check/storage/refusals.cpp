@@ -25,14 +25,15 @@ bool reports_missing_data(std::string_view rule) {
   return std::ranges::find(kRules, rule) != kRules.end();
 }
 
-/// Returns true if `file` is the segment after `of`. Segment numbers have gaps, because hint files
-/// and merged files share the sequence.
-bool is_next_segment(bitcask::FileId file, bitcask::FileId of, const Disk& disk) {
-  if (file.kind != FileKind::segment || of.kind != FileKind::segment || file <= of) return false;
+/// Returns true if `file` is the segment after `previous`. Segment numbers have gaps, because hint
+/// files and merged files share the sequence.
+bool is_next_segment(bitcask::FileId file, bitcask::FileId previous, const Disk& disk) {
+  if (file.kind != FileKind::segment || previous.kind != FileKind::segment || file <= previous)
+    return false;
   std::vector<bitcask::FoundFile> files;
   disk.list(files);
-  return std::ranges::none_of(files,
-                              [&](const auto& one) { return of < one.file && one.file < file; });
+  return std::ranges::none_of(
+      files, [&](const auto& one) { return previous < one.file && one.file < file; });
 }
 
 /// A power cut in the first start can leave one valid metadata file. If its manifest is `lost` and
@@ -49,11 +50,11 @@ bool makes_meta_look_old(bitcask::FileId lost, const Disk& disk) {
 }
 
 /// Returns true if two one-time stale faults overlap the reported range, so a retry may fail too.
-bool was_stale_twice(const bitcask::Corruption& rot, const Disk& disk) {
+bool was_stale_twice(const bitcask::Corruption& corruption, const Disk& disk) {
   const auto overlaps = [&](const DiskDamage& damage) {
-    return damage.kind == DamageKind::stale_once && damage.file == rot.file &&
-           damage.offset + damage.bytes > rot.offset &&
-           (rot.bytes == 0 || damage.offset < rot.offset + rot.bytes);
+    return damage.kind == DamageKind::stale_once && damage.file == corruption.file &&
+           damage.offset + damage.bytes > corruption.offset &&
+           (corruption.bytes == 0 || damage.offset < corruption.offset + corruption.bytes);
   };
   return std::ranges::count_if(disk.damages(), overlaps) >= 2;
 }
@@ -61,28 +62,30 @@ bool was_stale_twice(const bitcask::Corruption& rot, const Disk& disk) {
 /// Returns true if `damage` can explain the reported corruption, or a metadata failure if that
 /// report is null. Compares files rather than offsets, because a lost or misplaced batch header
 /// changes how the rest of its segment is parsed.
-bool explains(const DiskDamage& damage, const bitcask::Corruption* rot, const Disk& disk) {
+bool explains(const DiskDamage& damage, const bitcask::Corruption* corruption, const Disk& disk) {
   if (damage.kind == DamageKind::wiped) return true;
-  if (damage.kind == DamageKind::rolled_back) return rot == nullptr;
-  if (rot == nullptr) {
+  if (damage.kind == DamageKind::rolled_back) return corruption == nullptr;
+  if (corruption == nullptr) {
     return damage.file.kind == FileKind::meta ||
            (damage.kind == DamageKind::lost_file && makes_meta_look_old(damage.file, disk));
   }
   // A single stale read is no justification for a running node, which must retry the read.
-  const bool found_on_read = rot->rule == bitcask::rules::kReadBack;
-  if (found_on_read && damage.kind == DamageKind::stale_once && !was_stale_twice(*rot, disk)) {
+  const bool found_on_read = corruption->rule == bitcask::rules::kReadBack;
+  if (found_on_read && damage.kind == DamageKind::stale_once &&
+      !was_stale_twice(*corruption, disk)) {
     return false;
   }
-  if (damage.file == rot->file) return true;
+  if (damage.file == corruption->file) return true;
   if (damage.kind == DamageKind::lost_file && damage.file == bitcask::kDroppedManifest) {
-    return rot->rule == bitcask::rules::kManifest && !disk.has(rot->file);  // It was renamed.
+    return corruption->rule == bitcask::rules::kManifest &&
+           !disk.has(corruption->file);  // It was renamed.
   }
-  if (rot->rule == bitcask::rules::kDurableBatchLost &&
-      is_next_segment(damage.file, rot->file, disk)) {
+  if (corruption->rule == bitcask::rules::kDurableBatchLost &&
+      is_next_segment(damage.file, corruption->file, disk)) {
     return true;  // The loss is reported at the end of the preceding segment.
   }
-  return reports_missing_data(rot->rule) && damage.file.kind == FileKind::segment &&
-         damage.file.number < rot->file.number;
+  return reports_missing_data(corruption->rule) && damage.file.kind == FileKind::segment &&
+         damage.file.number < corruption->file.number;
 }
 
 /// Since protocol version 5, a sole voter must keep serving its other keys when a value outside the
@@ -91,8 +94,8 @@ bool refuses_over_single_value(const node::Node& node) {
   if (!node.members().is_only_voter(node.options().self) || node.options().version < 5) {
     return false;
   }
-  const bitcask::DamageScan* survey = node.store().survey();
-  return survey != nullptr && survey->log_is_intact && !survey->rot_is_in_log &&
+  const bitcask::DamageScan* damage_scan = node.store().survey();
+  return damage_scan != nullptr && damage_scan->log_is_intact && !damage_scan->rot_is_in_log &&
          node.store().rot()->bytes != 0;
 }
 
@@ -100,9 +103,10 @@ bool refuses_over_single_value(const node::Node& node) {
 /// corruption that the node reported. Returns that scan's result if so, otherwise null.
 const bitcask::DamageScan* survey_after_removal(const Host& host) {
   const bitcask::Store& store = full_node(host).store();
-  const bitcask::Corruption* rot = store.rot();
-  const bool is_removed = rot != nullptr && rot->rule == bitcask::rules::kReadBack &&
-                          rot->file.kind == FileKind::merged && !host.disk.has(rot->file);
+  const bitcask::Corruption* corruption = store.rot();
+  const bool is_removed = corruption != nullptr && corruption->rule == bitcask::rules::kReadBack &&
+                          corruption->file.kind == FileKind::merged &&
+                          !host.disk.has(corruption->file);
   return is_removed ? store.survey() : nullptr;
 }
 
@@ -127,42 +131,44 @@ std::string refusal_reason(const World& world, NodeId node) {
 
 std::vector<DiskDamage> explaining_damage(const World& world, NodeId node) {
   const Host& host = world.host(node);
-  const bitcask::Corruption* rot = full_node(host).store().rot();
-  if (rot != nullptr && rot->rule == bitcask::rules::kDropped) {
-    return {DiskDamage{.kind = DamageKind::dropped, .file = rot->file}};
+  const bitcask::Corruption* corruption = full_node(host).store().rot();
+  if (corruption != nullptr && corruption->rule == bitcask::rules::kDropped) {
+    return {DiskDamage{.kind = DamageKind::dropped, .file = corruption->file}};
   }
   if (refuses_over_single_value(full_node(host))) return {};
   std::vector<DiskDamage> damages = host.disk.damages();
-  const bitcask::DamageScan* survey = survey_after_removal(host);
+  const bitcask::DamageScan* damage_scan = survey_after_removal(host);
   std::erase_if(damages, [&](const DiskDamage& damage) {
-    if (survey != nullptr && !survey->log_is_intact && damage.file.kind == FileKind::segment) {
+    if (damage_scan != nullptr && !damage_scan->log_is_intact &&
+        damage.file.kind == FileKind::segment) {
       return false;
     }
-    const bool caused_id_loss = host.lost_id && rot == nullptr && damage.file.kind == FileKind::ids;
-    return !caused_id_loss && !explains(damage, rot, host.disk);
+    const bool caused_id_loss =
+        host.lost_id && corruption == nullptr && damage.file.kind == FileKind::ids;
+    return !caused_id_loss && !explains(damage, corruption, host.disk);
   });
   return damages;
 }
 
 bool diverges_from_majority(const World& world, NodeId node) {
-  const bitcask::Corruption* rot = full_node(world, node).store().rot();
-  return rot != nullptr && rot->rule == bitcask::rules::kStateDiffers;
+  const bitcask::Corruption* corruption = full_node(world, node).store().rot();
+  return corruption != nullptr && corruption->rule == bitcask::rules::kStateDiffers;
 }
 
 Finding unexplained_refusal(const World& world, bool states_may_differ) {
   for (u32 id = 1; id <= world.size(); ++id) {
     if (!refuses(world, NodeId{id}) || !explaining_damage(world, NodeId{id}).empty()) continue;
-    const bitcask::Corruption* rot = full_node(world, NodeId{id}).store().rot();
+    const bitcask::Corruption* corruption = full_node(world, NodeId{id}).store().rot();
     // With an intact log the node restarts soon; if not, the convergence check fails.
-    const bitcask::DamageScan* survey = survey_after_removal(world.host(NodeId{id}));
-    if (survey != nullptr && survey->log_is_intact) continue;
+    const bitcask::DamageScan* damage_scan = survey_after_removal(world.host(NodeId{id}));
+    if (damage_scan != nullptr && damage_scan->log_is_intact) continue;
     if (diverges_from_majority(world, NodeId{id}) && states_may_differ) continue;
     return violation_of(
         "refusal_without_rot",
         fmt::format("node {} reported corruption at a place where the simulator injected none: "
                     "{} (seen at {})",
                     id, refusal_reason(world, NodeId{id}), text_of(Instant{world.now().value})),
-        std::string{rot == nullptr ? "metadata" : rot->rule});
+        std::string{corruption == nullptr ? "metadata" : corruption->rule});
   }
   return std::nullopt;
 }

@@ -32,10 +32,11 @@ Finding check_snapshot_reply(const StepView& view, Bytes frame) {
   if (const auto reply = message_if<wire::InstallSnapshotReply>(frame);
       reply && !reply->installed) {
     const auto part = message_if<wire::InstallSnapshot>(view.heard);
-    const bool answers =
+    const bool is_reply_to_chunk =
         part && part->term == view.term && part->last_included_index == reply->last_included_index;
-    if (answers) view.note_checked("install_keeps_log");
-    if (answers && view.log->contains(part->last_included_index, part->last_included_term)) {
+    if (is_reply_to_chunk) view.note_checked("install_keeps_log");
+    if (is_reply_to_chunk &&
+        view.log->contains(part->last_included_index, part->last_included_term)) {
       return broken_rule(view, "install_keeps_log",
                          "asks for more of a snapshot whose last entry it has");
     }
@@ -58,10 +59,11 @@ Finding hint_copy_is_used(const StepView& view, const Disk& disk) {
   for (const bitcask::DiskRead& read : view.reads) {
     if (read.file.kind == bitcask::FileKind::hint_copy) view.note_checked("hint_copy_is_used");
   }
-  const bitcask::Corruption* rot = view.state->store().rot();
-  if (rot == nullptr || rot->file.kind != bitcask::FileKind::hint) return std::nullopt;
+  const bitcask::Corruption* corruption = view.state->store().rot();
+  if (corruption == nullptr || corruption->file.kind != bitcask::FileKind::hint)
+    return std::nullopt;
   const bool begins = has_event<node::Refusing>(view.events);
-  const bitcask::FileId copy{bitcask::FileKind::hint_copy, rot->file.number};
+  const bitcask::FileId copy{bitcask::FileKind::hint_copy, corruption->file.number};
   if (!begins || std::ranges::count(view.state->files(), copy, &bitcask::FoundFile::file) == 0) {
     return std::nullopt;
   }
@@ -149,9 +151,11 @@ Finding SnapshotRules::keeps_log_for_followers(const StepView& view, RetentionSt
       continue;
     }
     const raft::Progress& progress = node.raft()->progress(voter);
-    const bool answers = view.clock - progress.last_contact < node.options().election_timeout_max;
+    const bool is_responsive =
+        view.clock - progress.last_contact < node.options().election_timeout_max;
     const bool needs = progress.match_index >= before && progress.match_index < floor;
-    if (voter != view.node && answers && needs && progress.state != raft::ProgressState::snapshot) {
+    if (voter != view.node && is_responsive && needs &&
+        progress.state != raft::ProgressState::snapshot) {
       return broken_rule(view, "log_kept_for_followers",
                          "drops entries that node " + text_of(voter) + " is about to get");
     }
