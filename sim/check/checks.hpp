@@ -37,8 +37,8 @@ class Checks : public Polymorphic {
   StepView observe(const World& world, const StepRecord& record);
   /// Runs the checkers that scan the nodes' full state.
   virtual void look(const World& /*world*/) {}
-  /// Checks the client history. If `searches` is set, runs the linearizability search even when the
-  /// committed log already provides a valid order.
+  /// Checks the client history. If `searches` is set, also searches for a linearization without
+  /// using the order of the committed log.
   void finish(const World& world, bool searches = true);
   /// Runs the crash-recovery probes on a copy of each node now, rather than at random steps.
   virtual void probe_nodes(const World& /*world*/) {}
@@ -67,8 +67,8 @@ class Checks : public Polymorphic {
   [[nodiscard]] CheckedProperties& checked() { return checked_; }
   [[nodiscard]] virtual StateCounts reached() const { return {}; }
   [[nodiscard]] const Warnings& warnings() const { return warnings_; }
-  /// Declares that the run is expected to violate `property`, so that the incorrect steps leading
-  /// up to that violation need not stop the run.
+  /// Declares that the scenario expects a violation of `property`. A subclass may then ignore
+  /// violations of other properties that lead up to it.
   virtual void expect(const std::string& /*property*/) {}
   /// Returns true if the user waived the violated property, and remembers the first such property.
   bool waive(const Violation& violation);
@@ -89,7 +89,7 @@ class Checks : public Polymorphic {
                           const StepView& /*view*/) {}
   virtual void check_history(const World& world, bool searches) = 0;
 
-  /// For behaviour that is suspicious but allowed.
+  /// Records a warning about behaviour that is suspicious but allowed. Keeps one per `kind`.
   void warn(const char* kind, const std::string& message) { warnings_.try_emplace(kind, message); }
   /// Records a violation, which stops the run unless the property is waived.
   void keep(Finding&& finding) {

@@ -1,4 +1,5 @@
-// The defaults of System that need higher layers than its header may include.
+// Default implementations of the virtual methods of System and ScriptRules. They are defined here
+// because they depend on layers that the System header may not include.
 #include "sim/check/convergence/rules.hpp"
 #include "sim/faults/common_faults.hpp"
 #include "sim/hunt/coverage_run.hpp"

@@ -1,4 +1,5 @@
-// Chooses the system under test: by the user's code, or else by the mode (sim/base/modes.hpp).
+// Selects the system under test: the user's Raft or store if one was supplied, otherwise the
+// built-in system for the mode (sim/base/modes.hpp).
 #include "sim/systems/user_raft/user_raft_system.hpp"
 #include "sim/systems/user_store/store_system.hpp"
 #include "snowflk/protocol.hpp"

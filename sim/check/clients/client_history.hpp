@@ -24,8 +24,8 @@ struct HistoryVerdict {
   bool search_was_cut = false;
 };
 
-/// See LogReplay for `starting_entries`. If it is nonzero, the history does not cover the start of
-/// the log, so only the log-based checker runs.
+/// `starting_entries` is the number of log entries preloaded by the scenario. If it is nonzero, the
+/// history does not cover the start of the log, so only the log-based checker runs.
 HistoryVerdict check_client_history(const History& history, const CommittedLog& log,
                                     u64 starting_entries, const LinearLimits& limits,
                                     const Waiver& waive = {});

@@ -13,8 +13,8 @@ namespace snowflk::sim {
 struct CommittedEntry {
   Term term;
   u64 payload_hash = 0;
-  u64 client_events = 0;  // length of the history when a node first applied it
-  NodeId applied_by;      // the first node that applied it
+  u64 client_events = 0;  // history length when the entry was first applied
+  NodeId applied_by;      // the first node to apply the entry
   WallTime time;          // timestamp assigned by the leader
   u16 version = 0;        // protocol version in effect at this entry
   Instant applied_at{};   // simulator time, unaffected by clock faults
@@ -27,7 +27,7 @@ class CommittedLog {
   }
   /// Entry i has index i + 1.
   [[nodiscard]] const std::vector<CommittedEntry>& entries() const { return entries_; }
-  /// Overrides the payload hash of entries()[at], e.g. to treat that entry as a no-op.
+  /// Overrides the payload hash of entries()[position], e.g. to treat that entry as a no-op.
   void set_payload_hash(std::size_t position, u64 hash) { entries_[position].payload_hash = hash; }
   /// The resource limits that the nodes were configured with.
   [[nodiscard]] const NodeBounds& bounds() const { return bounds_; }

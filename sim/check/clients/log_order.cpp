@@ -65,7 +65,7 @@ class LogOrder {
                             ", was not requested by any client");
   }
 
-  // ---- Writes: entries and operations, one to one ---------------------------------------------
+  // ---- Matching writes to log entries ---------------------------------------------------------
 
   [[nodiscard]] const Operation& operation(OperationId id) const { return history_.operation(id); }
   /// The length of the clients' history when the entry was applied.
@@ -178,7 +178,7 @@ class LogOrder {
     return std::nullopt;
   }
 
-  // ---- Reads: a state between two bounds ------------------------------------------------------
+  // ---- Matching reads to states ---------------------------------------------------------------
 
   /// Visits the reads in return order and assigns each the earliest state that yields its reply,
   /// which constrains later reads the least.

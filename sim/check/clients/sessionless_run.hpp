@@ -16,7 +16,7 @@ namespace snowflk::sim {
 /// The history and the log must outlive this object.
 class SessionlessRun {
  public:
-  /// See LogReplay for `starting_entries`.
+  /// `starting_entries` is the number of log entries preloaded by the scenario.
   SessionlessRun(const History& history, const CommittedLog& log, const WorldOptions& options,
                  u64 starting_entries);
 

@@ -38,8 +38,9 @@ class TypedReplay {
     u64 preloaded_index = 0;              // always 0: user-defined types have no preloaded logs
     std::vector<std::byte> payload;
   };
-  using Read = std::vector<std::byte>;  // the command as bytes
+  using Read = std::vector<std::byte>;  // an encoded read-only command
 
+  /// Whether the state stays in memory (`kept`) or is periodically saved and reloaded (`rebuilt`).
   enum class States : u8 { kept, rebuilt };
   /// `history` must outlive the replay.
   TypedReplay(const History& history, const kv::Service& service, States states);

@@ -27,7 +27,7 @@ class SpinningNode {
     Instant input_window_start;
     u64 inputs = 0;             // inputs received since `input_window_start`
     Instant wake_window_start;  // start of the current wake-up window
-    u64 wakes = 0;              // wake-ups without progress in that window
+    u64 wakes = 0;              // wake-ups without progress since `wake_window_start`
     LogIndex applied;
     u64 task = 0;
   };

@@ -31,7 +31,7 @@ class LogMatching {
   Finding appended(const StepView& view, LogIndex first, LogIndex last);
   Finding check_entry(const StepView& view, LogIndex index);
   Finding check_applied(const StepView& view, const node::Applied& applied);
-  /// The row of (index, term). If there is none, adds one without a node.
+  /// Returns the row for (index, term), adding one with `node` unset if there is none.
   Row& row(LogIndex index, Term term);
 
   std::vector<u32> heads_;  // first row for each log index, or 0

@@ -134,7 +134,7 @@ Finding AcknowledgedEntries::started(const StepView& view) {
   if (snapshot != snapshot_index_.end() && view.log->last_index() >= snapshot->second) {
     u64 equal = 0;
     while (equal < terms.size() && view.log->contains(LogIndex{equal + 1}, terms[equal])) ++equal;
-    // Only a conflict proves that the entries after it are not committed.
+    // Forget acknowledged entries only if the log conflicts with them: they were never committed.
     if (equal < view.log->last_index().value) terms.resize(equal);
   }
   if (!terms.empty()) view.note_checked("acknowledged_entries");

@@ -48,7 +48,8 @@ TrustedEvents trusted_events_of(const StepView& view) {
   return events;
 }
 
-/// It is enough to compare both ends: a node's log asserts that terms never decrease along it.
+/// Returns true if `log` contains the run. Comparing both ends is enough, because terms never
+/// decrease along a log.
 inline bool has_run(const raft::Log& log, const TermRuns::Run& run) {
   return log.contains(run.first, run.term) && log.contains(run.last, run.term);
 }

@@ -37,7 +37,7 @@ class StateMachineSafety {
   Finding truncated(const StepView& view, LogIndex from) const;
   Entry& entry_at(LogIndex index);
 
-  std::vector<Entry> entries_;  // by index
+  std::vector<Entry> entries_;  // indexed by log index
   FlatMap<NodeId, Progress> progress_;
 };
 

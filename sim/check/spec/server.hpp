@@ -151,7 +151,7 @@ class Server {
 
   // ---- Actions -------------------------------------------------------------------------------
 
-  /// Init, but with the given state.
+  /// The Init action, starting from `stable` instead of an empty state.
   void init(const Stable& stable);
   GuardFailure restart(const Stable& stable);
   /// The server starts from a leader's snapshot instead of its log: "discard the entire log"

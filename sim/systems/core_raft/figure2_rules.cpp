@@ -10,7 +10,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// "a majority of matchIndex[i] >= N"
+/// Figure 2's commit condition: "a majority of matchIndex[i] >= N".
 bool majority_has(const StepView& view, LogIndex index) {
   const raft::Raft* raft = view.raft;
   if (raft == nullptr || raft->role() != raft::Role::leader) return true;  // it has stepped down

@@ -62,7 +62,7 @@ class FullSystem final : public System {
     return CommandMix::all;
   }
 
-  /// "broadcastTime << electionTimeout" (§5.6)
+  /// Adjusts the timeouts so that "broadcastTime << electionTimeout" (Raft paper, §5.6).
   void fit_options(const WorldOptions& /*before*/, WorldOptions& options) const override {
     NodeSettings& node = options.node;
     const Duration one_way_delay = options.network.delay_min + options.network.delay_mean;

@@ -39,7 +39,7 @@ void LightNode::step(const node::Now& now, const node::Input& input, node::Effec
   writer_.finish(effects);
 }
 
-// Nothing is forwarded: clients send their writes to a node that says that it leads.
+// Followers do not forward writes: clients send them to a node that claims to be the leader.
 void LightNode::propose(const LightStep& step, const node::ClientRequest& request,
                         const std::function<void()>& append) {
   const Registers::Requester asker{.client = request.client, .request = request.request};

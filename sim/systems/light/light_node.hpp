@@ -45,7 +45,7 @@ class LightNode : public SimNode {
   virtual void on_deadline(const LightStep& step) = 0;
   virtual void on_request(const LightStep& step, const node::ClientRequest& request) = 0;
   virtual void on_campaign(const LightStep& /*step*/) {}
-  /// Ends each step, and returns the next deadline.
+  /// Called at the end of each step. Returns the next timer deadline.
   virtual Instant settle(const LightStep& step) = 0;
 
   /// Rejects the write unless this node is the leader. Otherwise calls `append`, and replies once

@@ -19,7 +19,7 @@ struct LightStep {
 
   void emit(const node::NodeEvent& event) const { effects.events.emplace_back(event); }
   void emit(const raft::Event& event) const { effects.events.emplace_back(event); }
-  /// encode(sender, out) appends the frame.
+  /// Sends a frame to `to`. `encode(sender, out)` must append the frame's bytes to `out`.
   template <class Encode>
   void send(NodeId to, Encode encode) const {
     const wire::Sender sender{

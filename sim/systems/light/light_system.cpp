@@ -10,7 +10,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// Sets `found` to the key of an option in which the two differ, as a scenario writes it.
+/// If the two option groups differ, sets `found` to the scenario key of one differing option.
 template <class Group>
 void find_difference(const Group& given, const Group& possible, std::string& found) {
   std::string_view name;
@@ -27,7 +27,7 @@ std::optional<Mode> LightSystem::fixed_mode() const {
   for (const ModeRow& row : kModeRows) {
     if (&row.system() == this) return mode_named(row.name);
   }
-  return Mode::protocol;  // for a user's code
+  return Mode::protocol;  // User-supplied nodes always run in protocol mode.
 }
 
 void LightSystem::restrict_options(WorldOptions& options) const {
@@ -79,7 +79,7 @@ bool LightSystem::ignores_option(std::string_view name) const {
 }
 
 void LightSystem::fit_options(const WorldOptions& before, WorldOptions& options) const {
-  // A user's Raft may have these times as constants.
+  // Keep the timeouts unchanged, because a user's Raft may hard-code them.
   options.node.election_timeout_min = before.node.election_timeout_min;
   options.node.election_timeout_max = before.node.election_timeout_max;
   options.node.heartbeat_interval = before.node.heartbeat_interval;
@@ -102,7 +102,7 @@ bool LightSystem::has_effect(std::string_view effect) const {
          effect.starts_with("append_entries");
 }
 
-// Light nodes do not monitor their disks.
+// Excludes full and stalled disks, which light nodes cannot detect.
 std::vector<FaultyNode> LightSystem::choose_permanent_faults(World& world) const {
   return choose_faulty_minority(world, {PermanentFault::disk_full, PermanentFault::disk_stalled});
 }

@@ -23,7 +23,7 @@ class LightSystem : public System {
   [[nodiscard]] std::vector<FaultyNode> choose_permanent_faults(World& world) const override;
   [[nodiscard]] SearchTuning tuning() const override;
 
-  // script_limits.cpp
+  // Defined in script_limits.cpp.
   [[nodiscard]] std::string unsupported_key(std::string_view key) const override;
   [[nodiscard]] std::string unsupported_step(const scenario::Step& step,
                                              const AnyProtocol* user_code) const override;
@@ -31,7 +31,7 @@ class LightSystem : public System {
       const scenario::ScenarioExpectation& claim) const override;
 
  protected:
-  /// An error message unless a script may propose this command.
+  /// Returns an error message if scenarios may not propose this command, or else "".
   [[nodiscard]] virtual std::string unsupported_command(std::span<const std::string_view> words,
                                                         const AnyProtocol* user_code) const = 0;
   /// Encodes a command; empty if it is invalid.

@@ -38,7 +38,8 @@ std::string lack_of_leader(const World& world) {
   return {};
 }
 
-/// A timer may still run from before the healing, so the leader must last for two heartbeats.
+/// Waits until all nodes follow one leader for two heartbeats. The extra wait is needed because an
+/// election timer set before the faults were healed may still fire.
 bool elects_leader(RunState& run, VirtualTime limit) {
   const World& world = run.world;
   for (Term led; led != leading_term(world) || !lack_of_leader(world).empty();) {

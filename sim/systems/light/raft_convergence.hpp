@@ -1,4 +1,4 @@
-// The convergence test of a Raft on light nodes.
+// The liveness check for Raft clusters of light nodes (nodes without a storage engine).
 #pragma once
 
 #include "sim/scenario/run/run_state.hpp"

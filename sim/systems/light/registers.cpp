@@ -50,7 +50,7 @@ void Registers::apply_next(const LightStep& step, const raft::Log& log) {
   if (const auto call = register_call_in(as_bytes(command)); call && call->value) {
     values_[std::string{call->key}] = *call->value;
   }
-  // No entry of an earlier term can follow this one.
+  // Fail pending proposals from earlier terms: they can no longer commit after this entry.
   while (!proposals_.empty() && proposals_.front().term < term) {
     const Proposal& late = proposals_.front();
     if (late.in_log) {

@@ -34,7 +34,7 @@ class Registers {
     std::string command;
     Term term;
     LogIndex after;       // the last log index before the proposal
-    bool in_log = false;  // A user's Raft may append it later, or never.
+    bool in_log = false;  // A user's Raft may append the command later, or never.
     SNOWFLK_STATE(asker, command, term, after, in_log);
   };
   struct Read {

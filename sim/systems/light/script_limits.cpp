@@ -20,7 +20,7 @@ constexpr auto kLightVerbs = [] {
                     intercept, chaos};
 }();
 
-/// Returns a key of the step that requires full nodes, or "".
+/// Returns the step's JSON key (or fault name) that only full nodes support, or "".
 std::string_view key_for_full_nodes(const scenario::Step& step) {
   if (std::ranges::count(kLightVerbs, step.verb) == 0) return name_of(step.verb);
   if (step.verb == scenario::Verb::finish && !step.args<scenario::FinishArgs>().error.empty()) {

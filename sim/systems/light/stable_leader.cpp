@@ -17,7 +17,7 @@ bool has_stragglers(const World& world, EventId calm_since) {
   });
 }
 
-/// The node that ended the leadership, or no node if it continues.
+/// Returns the node that deposed `leader` (itself, if it stepped down), or NodeId{} if none did.
 NodeId deposer(const World& world, NodeId leader, Term term) {
   for (u32 id = 1; id <= world.size(); ++id) {
     if (!world.has_permanent_fault(NodeId{id}) && world.raft(NodeId{id})->term != term) {

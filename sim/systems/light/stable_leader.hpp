@@ -1,13 +1,13 @@
-// Checks that a leader keeps its role while nothing fails. This runs on the world itself, because
-// light nodes may not be copyable. It does not verify stability during faults.
+// Checks that a leader is not deposed while there are no faults. Runs on the world itself, not a
+// copy, because light nodes may not be copyable. Does not verify stability during faults.
 #pragma once
 
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 
-/// Whether nothing may depose the leader. REQUIRES: the cluster is quiescent, and its network and
-/// disks have been fast since the event `calm_since`.
+/// Returns true if no remaining fault or delayed message could depose the leader.
+/// REQUIRES: the cluster is quiescent, and latencies have been minimal since event `calm_since`.
 bool leader_must_stay(const World& world, EventId calm_since);
 
 /// Reports a violation unless `leader` still leads `term`.

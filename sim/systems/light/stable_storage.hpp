@@ -1,6 +1,6 @@
-// The stable storage of a light node: a term, a vote and a log, or the named values of a store,
-// and the writes that are not durable yet. It has no files. The host's disk only decides how long a
-// sync takes.
+// In-memory model of a light node's stable storage. Holds Raft's term, vote and log (or, for a
+// user's store, named values), plus the writes that are not yet durable. There are no files; the
+// simulated disk only determines sync latency.
 #pragma once
 
 #include <map>
@@ -49,14 +49,15 @@ class StableStorage {
   /// Asks for a sync of all writes so far, unless one is in flight.
   void sync(node::Effects& effects);
   void on_synced();
-  /// Keeps a prefix of the pending writes. A random prefix survives only if a sync was `in_flight`.
+  /// Simulates a crash: all, none or a random prefix of the pending writes survive, according to
+  /// `unsynced`. A random prefix survives only if a sync was `in_flight`.
   void crash(Unsynced unsynced, bool in_flight);
   void fork(u64 number) { crashes_.fork(number); }
 
   [[nodiscard]] u64 ticket() const { return ticket_; }
   /// The sequence number of the last synced write.
   [[nodiscard]] u64 synced_ticket() const { return synced_; }
-  /// Where the log ends once all writes are durable.
+  /// The last log index, including writes that are not yet durable.
   [[nodiscard]] LogIndex last_written() const { return last_written_; }
   /// The last entry that is durable, and that no write will replace.
   [[nodiscard]] LogIndex durable_index() const;

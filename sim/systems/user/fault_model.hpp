@@ -33,7 +33,7 @@ bool fault_model_allows(FaultClass kind, const stores::Survives& fault_model, u3
 /// Returns an error message if the fault model is invalid.
 std::optional<std::string> invalid(const stores::Survives& fault_model);
 
-/// Removes from a drawn world the faults that are outside the fault model.
+/// Disables the faults in the randomly generated `options` that the fault model excludes.
 void remove_excluded_faults(const stores::Survives& fault_model, WorldOptions& options);
 
 }  // namespace snowflk::sim

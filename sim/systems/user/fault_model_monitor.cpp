@@ -26,7 +26,7 @@ void FaultModelMonitor::watch_nodes(const World& world, const StepRecord& record
     permanently_down += node_host.lasting == PermanentFault::none ? 0 : 1;
     require(survives.restarts || node_host.starts <= 1, "restarts");
     require(std::abs(node_host.clock.drift_ppm()) <= i64{survives.drift_ppm}, "drift_ppm");
-    // A timer that a script holds back is as late as after a pause.
+    // A timer that a script delays past its deadline counts as a process pause.
     const auto [due, was_held] =
         std::exchange(timers_[node_host.id],
                       {node_host.running ? node_host.deadline : kNever, node_host.timers_held});

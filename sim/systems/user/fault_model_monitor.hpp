@@ -1,5 +1,5 @@
-// Detects when a run exceeds the user's declared fault model. A random world never does.
-// A script may, and so may a schedule from which the shrinker has removed a step.
+// Detects when a run exceeds the user's declared fault model. Randomly generated faults never
+// exceed it, but a scripted scenario or a shrunk schedule can.
 #pragma once
 
 #include <map>
@@ -45,7 +45,7 @@ class FaultModelMonitor {
   void watch_link(const World& world, NodeId from, NodeId to, Link& link);
 
   std::map<std::pair<NodeId, NodeId>, Link> links_;
-  std::map<NodeId, Timer> timers_;  // before the event
+  std::map<NodeId, Timer> timers_;  // each node's timer before the current event
   std::string_view exceeded_;
 };
 

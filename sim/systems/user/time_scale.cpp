@@ -11,7 +11,7 @@ namespace {
 
 constexpr u64 kEventsUntilServedMax = 20'000;
 constexpr u64 kEventsWhileCutMax = 3'000;
-/// Worlds of the default scale have faults that outlast such a timeout.
+/// Timeouts up to this length need no scaling, because the default faults already outlast them.
 constexpr Duration kUnscaledTimeoutMax = milliseconds(500);
 
 class Calibration final : private scenario::Watcher {
@@ -100,7 +100,7 @@ class Calibration final : private scenario::Watcher {
   }
 
   scenario::RunState run_;
-  VirtualTime began_;  // of the current phase
+  VirtualTime began_;  // start of the current calibration phase
   std::vector<std::pair<NodeId, OperationId>> writes_;
   std::set<std::pair<NodeId, std::string>> seen_;  // the kinds of messages that each node has sent
   std::set<Duration> timers_;
@@ -134,7 +134,7 @@ void scale_world(i64 latency_factor_max, WorldOptions& options) {
   for_each_field(options.faults, scale);
   for_each_field(options.workload, scale);
   if (eighth <= 2) return;
-  constexpr Duration kLatencyMax = seconds(10);  // the limit of invalid()
+  constexpr Duration kLatencyMax = seconds(10);  // the most that option validation accepts
   NetworkOptions& network = options.network;
   for (Duration* latency : {&network.delay_min, &network.delay_mean, &network.straggler_delay,
                             &network.late_answer_delay, &options.disk.sync_mean}) {

@@ -1,5 +1,5 @@
-// Fits random worlds to the timeouts of a user's system. A run of three seconds tests nothing of a
-// node that waits five seconds before it suspects a peer.
+// Scales generated worlds to the timeouts of a user's system. For example, a three-second run would
+// never exercise a failure detector with a five-second timeout.
 #pragma once
 
 #include "sim/base/options.hpp"
@@ -7,15 +7,15 @@
 
 namespace snowflk::sim {
 
-/// Runs a small cluster without faults until it first serves a client, and then with all links cut.
-/// The scale is the longest of: the wait for that first answer, the timers that were set until
-/// then, and the time that a cut-off node took to do something new. The last one finds the timeouts
-/// of nodes that count ticks. A limit on events keeps one long timer from making all runs very
-/// slow.
+/// Estimates the system's longest timeout. Runs a small cluster without faults until it first
+/// serves a client, and then fully partitioned. The result is the maximum of the time to the first
+/// reply, the timers set until then, and the time until a partitioned node sends a new kind of
+/// message (which reveals tick-based timeouts). An event limit keeps one long timer from slowing
+/// down all runs.
 MeasuredTimeScale calibrate(const AnyProtocol& code, const Scope& scope);
 
-/// Scales the run's length, its faults and its clients. Network and disk latencies grow by at most
-/// `latency_factor_max`, because what is in flight when the faults stop delays the recovery.
+/// Scales the run length and the fault and workload timings. Network and disk latencies grow by at
+/// most `latency_factor_max`, because operations still in flight after healing delay recovery.
 void scale_world(i64 latency_factor_max, WorldOptions& options);
 
 }  // namespace snowflk::sim

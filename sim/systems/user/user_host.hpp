@@ -29,7 +29,7 @@ class UserHost final : public protocol::Host {
   void rewind(const State& earlier) { state_ = earlier; }
   /// A transcript of the sends and writes since attach_step(), each followed by "; ".
   [[nodiscard]] const std::string& answer() const { return answer_; }
-  /// The first index that was written since the last call; 0: none.
+  /// Returns and resets the lowest log index written since the last call, or 0 if there is none.
   LogIndex take_first_written() { return std::exchange(first_written_, {}); }
   /// The first invalid call. The caller prefixes its message with "node N".
   [[nodiscard]] const std::optional<Violation>& first_violation() const { return first_violation_; }
@@ -53,7 +53,7 @@ class UserHost final : public protocol::Host {
   [[nodiscard]] bool accept_call();
   /// REQUIRES: a step is attached.
   [[nodiscard]] const LightStep& step() const { return *step_; }
-  /// Adds a call to answer().
+  /// Appends a call to the transcript that answer() returns.
   void note(std::string_view call, std::string_view word, std::string_view bytes = {});
   /// Records a violation. Does not throw, because the caller may be a C library.
   void object(std::string what);
@@ -68,7 +68,7 @@ class UserHost final : public protocol::Host {
   protocol::Settings settings_;
   State state_;
   const LightStep* step_ = nullptr;
-  u64 calls_ = 0;  // in this step
+  u64 calls_ = 0;  // Host calls made in the current step
   LogIndex first_written_;
   Duration longest_timer_;
   std::optional<Violation> first_violation_;

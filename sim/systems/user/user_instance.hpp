@@ -17,7 +17,7 @@ namespace snowflk::sim {
 class UserBinding {
  public:
   virtual std::unique_ptr<AnyServer> start_server(UserHost& host) = 0;
-  /// Passes on a client's command.
+  /// Delivers a client's command to the user's server.
   virtual void submit(AnyServer& server, UserHost& host, const UserCall& call) = 0;
   /// Records the server's status in a completed call.
   virtual void read_status(const AnyServer& /*server*/, UserCall& /*call*/) {}

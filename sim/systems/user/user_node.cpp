@@ -24,7 +24,7 @@ void UserNode::crash(const Host& host, Unsynced unsynced, CrashTriggers& traps) 
   step_progress_counter() = step_progress_counter() + 1;  // The user's destructor may hang.
   if (instance_) instance_->destroy();
   step_progress_counter() = step_progress_counter() + 1;
-  // A trap that was armed before this crash could take more nodes down than the fault model allows.
+  // A crash trigger armed earlier could now take down more nodes than the fault model allows.
   const auto nodes = static_cast<u32>(options().voters.size());
   if (down_max(fault_model_of(*code_), nodes) < nodes) traps.disarm_random();
 }
@@ -71,13 +71,13 @@ Instant UserNode::settle(const LightStep& step) {
   while (reported_ < step.storage.synced_ticket()) {
     call(step, {.kind = UserCall::Kind::written, .number = ++reported_});
   }
-  // The events of a step describe the log at its end, so this happens only once.
+  // Call after_calls() only once, because a step's events must describe the final log.
   if (before != step.storage.synced_ticket()) after_calls(step, {});
   return user_host().state().deadline;
 }
 
 void UserNode::after_step(World& world, const node::Effects& effects) {
-  // If each message is answered by several, their number grows until the memory is full.
+  // Detect message storms: if each message triggers several more, memory would run out.
   constexpr std::size_t kScheduledMax = 100'000;
   Finding found = failure_;
   if (!found && world.schedule().size() > kScheduledMax && !effects.sends.empty()) {

@@ -1,4 +1,4 @@
-// A light node that runs a user's code. It turns the node's inputs into calls.
+// A light node that runs user-supplied code. It translates simulator inputs into callbacks.
 #pragma once
 
 #include "sim/systems/light/light_node.hpp"
@@ -32,7 +32,7 @@ class UserNode : public LightNode, protected UserBinding {
   void start(const LightStep& step, Incarnation incarnation, u64 entropy) override;
   void on_frame(const LightStep& step, const node::FrameReceived& input) override;
   void on_deadline(const LightStep& step) override;
-  /// Reports the writes that have completed.
+  /// Calls on_written() for each newly durable write. Returns the next timer deadline.
   Instant settle(const LightStep& step) override;
 
   /// Runs after the callbacks for one input. `from` is the sender if the input was a message.
@@ -40,7 +40,7 @@ class UserNode : public LightNode, protected UserBinding {
   /// Visits the state that the user's object has reported; its internals are opaque.
   virtual void walk_reported_state(state::Visitor& visitor) const = 0;
 
-  // After a failure, these two do nothing.
+  // call() and inspect() do nothing once the user's code has failed.
   void call(const LightStep& step, UserCall call);
   void inspect(const std::function<Finding(const AnyServer&)>& reader);
 
@@ -51,14 +51,14 @@ class UserNode : public LightNode, protected UserBinding {
  private:
   const AnyProtocol* code_;
   std::optional<UserInstance> instance_;
-  u64 reported_ = 0;  // the last write that on_written() got
+  u64 reported_ = 0;  // last write reported through on_written()
   Finding failure_;   // after_step() prefixes its message with "node N".
   // The calls and the output of the last step.
   std::vector<UserCall> calls_;
   std::string printed_;
 };
 
-/// Counts the properties that each step of a UserNode checks.
+/// Marks as checked the properties that every step of a UserNode verifies.
 void note_user_properties(const StepView& view);
 
 }  // namespace snowflk::sim

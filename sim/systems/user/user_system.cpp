@@ -13,7 +13,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// The key of the step that needs core/raft or its messages.
+/// Returns the step's JSON key that only the built-in Raft supports, or "".
 std::string_view key_for_core_raft(const scenario::Step& step) {
   if (step.verb == scenario::Verb::campaign && !step.args<scenario::CampaignArgs>().pre_vote) {
     return "pre_vote";

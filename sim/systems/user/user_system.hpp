@@ -54,7 +54,7 @@ class UserSystem : public LightSystem {
                                              const AnyProtocol* user_code) const override;
 
  protected:
-  /// WorldOptions::converge_within of a drawn world at the default time scale.
+  /// The default time limit for convergence (WorldOptions::converge_within), before time scaling.
   [[nodiscard]] virtual Duration default_recovery_time() const = 0;
 };
 

@@ -81,11 +81,12 @@ Finding AnyRaftSteps::voted(const World& world, const StepView& view) {
   candidacy.voters |= set_of(view.node);
   LogIndex last = view.log->last_index();
   if (view.voted_for == view.node) candidacy.log_end = Position{view.log->last_term(), last};
-  // Some Rafts note the leader of a term as their vote. A scenario may give a vote to start with.
+  // Skip votes that were not granted in an election: some Rafts record the term's leader as their
+  // vote, and a scenario may preload a vote.
   if (view.voted_for == view.node || !candidacy.log_end || candidacy.has_won || view.booted) {
     return std::nullopt;
   }
-  // A voter has promised nothing about entries that it is still writing.
+  // Compare only the voter's durable entries, since it has not acknowledged the others.
   const StableStorage& storage = storage_of(world, view.node);
   if (storage.last_written() != LogIndex{}) last = std::min(last, storage.durable_index());
   const Position voter_log_end{view.log->term_at(last), last};
@@ -113,7 +114,7 @@ Finding AnyRaftSteps::elected(const World& world, const StepView& view) {
                                     node_subset_text(world, candidacy.voters)));
   }
   if (storage_of(world, view.node).hard_state().current_term == Term{}) return std::nullopt;
-  // The leader may count its own vote while it writes it: it stores no entry before that.
+  // The leader may count its own vote before it is durable: later entries are persisted after it.
   const u32 bound = candidacy.voters & nodes_where(world, [&](NodeId voter) {
                       const auto& [term, vote] = storage_of(world, voter).hard_state();
                       return term > view.term || (term == view.term && !vote.nobody()) ||

@@ -1,7 +1,7 @@
 // Checks each step of a user's Raft against the logs and votes of all nodes, so that a bug is
 // caught before further faults turn it into data loss. Message contents are not verified.
 //
-// A Raft that stores no votes or no entries yet is checked against its memory alone.
+// If the Raft does not persist votes or entries yet, only its in-memory state is checked.
 #pragma once
 
 #include <map>
@@ -37,9 +37,9 @@ class AnyRaftSteps {
   [[nodiscard]] Finding check_progress(const World& world, const StepView& view) const;
 
   std::map<std::pair<Term, NodeId>, Candidacy> candidacies_;
-  std::array<std::vector<Term>, kNodesMax> logs_;  // as they were before the step
-  LogIndex commit_;                                // the highest of any node
-  std::array<Term, kNodesMax> highest_terms_{};    // of each node, across restarts
+  std::array<std::vector<Term>, kNodesMax> logs_;  // each node's log before the step
+  LogIndex commit_;                                // highest commit index of any node
+  std::array<Term, kNodesMax> highest_terms_{};    // per node, across restarts
 };
 
 }  // namespace snowflk::sim

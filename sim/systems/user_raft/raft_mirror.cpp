@@ -71,7 +71,8 @@ Finding RaftMirror::update(const LightStep& step, const AnyServer& server, NodeI
     step.emit(raft::LogTruncated{.from = kept.next()});
     log_.truncate(kept.next());
     step.commands.resize(kept.value);
-    commit_ = std::min(commit_, kept);  // If that lowers it, state_machine_safety says so.
+    // StateMachineSafety reports any truncation of committed entries.
+    commit_ = std::min(commit_, kept);
   }
   if (is_elected) step.emit(raft::BecameLeader{.term = term_, .last_log_index = kept});
   if (Finding finding = read_up_to(step, server, LogIndex{status.last_index})) return finding;
@@ -128,8 +129,9 @@ bool RaftMirror::take_role(const LightStep& step, const protocol::Status& status
   return role_ == Role::leader && new_role;
 }
 
-// Reading the whole log after each call would make a run quadratic. So this compares the last
-// entry, those that were written or committed, and one more in turn.
+// Returns the last index up to which the user's log matches the mirror. A full comparison after
+// each call would be quadratic, so this checks only the last entry, newly written or committed
+// entries, and one older entry chosen round-robin.
 LogIndex RaftMirror::last_unchanged(const LightStep& step, const AnyServer& server,
                                     const protocol::Status& status, LogIndex written) {
   const auto differs = [&](u64 index) {

@@ -18,9 +18,9 @@ class RaftMirror {
   Finding update(const LightStep& step, const AnyServer& server, NodeId from, LogIndex written);
 
   [[nodiscard]] RaftView view() const { return {role_, term_, vote_, leader_, commit_, &log_}; }
-  /// What a leader reports of its followers; empty for other roles.
+  /// The next and match index that a leader reports per follower; empty for other roles.
   [[nodiscard]] const auto& progress() const { return progress_; }
-  /// Unlike the commit index of view(), this one can decrease.
+  /// The commit index as last reported. Unlike the one in view(), it may move backwards.
   [[nodiscard]] u64 reported_commit() const { return reported_commit_; }
 
  private:

@@ -1,4 +1,4 @@
-// A node that runs a user's Raft. The simulator sees what it does, but never why.
+// A node that runs a user's Raft. The simulator sees only its messages, writes and reported state.
 #pragma once
 
 #include "sim/systems/user/user_node.hpp"

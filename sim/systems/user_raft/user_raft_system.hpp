@@ -1,4 +1,4 @@
-// The system of a user's Raft (snowflk/protocol.hpp).
+// The System implementation that tests a user-supplied Raft (snowflk/protocol.hpp).
 #pragma once
 
 #include "sim/systems/user/user_system.hpp"

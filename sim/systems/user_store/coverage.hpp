@@ -1,4 +1,4 @@
-// The hunt's coverage of a user's store.
+// Coverage signal of a user-supplied store for the coverage-guided hunt.
 #pragma once
 
 #include "sim/hunt/coverage_run.hpp"

@@ -1,4 +1,4 @@
-// The checkers of a user's store.
+// The set of checkers for a user-supplied key-value store.
 #pragma once
 
 #include "sim/systems/user/fault_model.hpp"
@@ -18,7 +18,7 @@ class StoreChecks final : public Checks {
 
   void look(const World& world) override {
     if (violation() || world.options().scope.waives("linearizability")) return;
-    CheckedProperties early;  // Only the whole history counts as checked.
+    CheckedProperties early;  // A partial history must not mark the property as checked.
     keep(store_linearizability(world.history(), early));
   }
 

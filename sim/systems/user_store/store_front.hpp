@@ -6,7 +6,7 @@
 
 namespace snowflk::sim {
 
-/// One thing that the node has done in a step, besides sending to others.
+/// An input that a store node handled or a Host call that it made, other than a peer message.
 struct StoreAction {
   enum class Kind : u8 {
     request,
@@ -42,7 +42,7 @@ struct StoreObservedState {
   std::string label{};
   stores::Fields fields{};
   bool recovers = false;
-  std::vector<StoreAction> deeds{};  // of the last step
+  std::vector<StoreAction> deeds{};  // actions taken in the last step
   SNOWFLK_STATE(starts, requests, askers, label, SNOWFLK_NOT_STATE(fields), recovers,
                 SNOWFLK_NOT_STATE(deeds));
 };

@@ -56,10 +56,11 @@ void StoreNode::add_to_digest(Digest& digest) const {
 void StoreNode::jump_clock(Host& host, Duration by, Schedule& schedule) const {
   if (by < Duration{0}) return host.clock.freeze_for(schedule.now(), Duration{-by.value});
   host.clock.advance(schedule.now(), by);
-  host.set_drift(host.clock.drift_ppm(), schedule);  // The deadline comes sooner now.
+  host.set_drift(host.clock.drift_ppm(), schedule);  // Reschedules the node's timer.
 }
 
-/// A process that resumes finds its timers and all sockets ready, and may take them in any order.
+/// Shuffles the inputs queued during a pause, keeping the order within each source. A resumed
+/// process may handle its ready timers and sockets in any order.
 void StoreNode::reorder_backlog(std::vector<Pending>& backlog, VirtualTime now) const {
   const auto seed = static_cast<u64>(now.value);
   std::multimap<u64, Pending> by_source;

@@ -22,7 +22,7 @@ class StoreNode final : public UserNode {
   void jump_clock(Host& host, Duration by, Schedule& schedule) const override;
   void reorder_backlog(std::vector<Pending>& backlog, VirtualTime now) const override;
 
-  // store_phrases.cpp
+  // Status and descriptions for reports; see store_phrases.cpp.
   [[nodiscard]] NodeStatus status() const override { return {.keys = front_.fields.size() + 1}; }
   void describe_role(story::Actor& actor) const override;
   /// Returns the values from show(): "label", and each field under the key ".NAME".

@@ -1,4 +1,4 @@
-// What stories and HTML reports show of a user's store.
+// Formats the state and actions of a user's store for stories and HTML reports.
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"

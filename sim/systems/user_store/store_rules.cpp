@@ -10,7 +10,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// Whether `later` has read the value of `write`, or was a cas that has found it.
+/// Returns true if `later` observed the value of `write`, by a read or a successful CAS.
 bool has_seen(const History& history, const Operation& later, const Operation& write) {
   if (later.outcome != Outcome::ok || history.word(later, 1) != history.word(write, 1)) {
     return false;

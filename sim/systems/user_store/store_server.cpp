@@ -74,7 +74,7 @@ void StoreServer::on_request(u64 id, std::string_view command) {
   stores::Request request = store_request_in(as_bytes(command)).value();
   request.id = id;
   requests_[id] = request;
-  std::string late;  // after a pause, or in a script that holds the timers
+  std::string late;  // Timers can be overdue after a pause or a scripted delay.
   for (const auto& [name, due] : timers_) {
     const auto ms = (now() - due) / stores::Time{milliseconds(1).value};
     if (ms > 0) {
@@ -121,7 +121,7 @@ bool StoreServer::on_written(protocol::Host&, u64 number) {
   return true;
 }
 
-// ---- Calls of the node --------------------------------------------------------------------------
+// ---- Host calls made by the user's node ---------------------------------------------------------
 
 bool StoreServer::record_action(StoreActionKind kind, std::string_view name,
                                 std::string_view value) {

@@ -55,7 +55,7 @@ class StoreServer final : public AnyServer, private stores::Host {
   std::map<std::string, stores::Time, std::less<>> timers_;
   std::map<u64, stores::Request> requests_;
   std::deque<std::pair<std::string, std::string>> to_itself_;
-  std::deque<std::string> writing_;  // the names, in the order of their writes
+  std::deque<std::string> writing_;  // names with a write in flight, oldest first
   std::string printed_;
   std::unique_ptr<AnyStoreNode> node_;  // Destroyed first, because it may refer to this host.
 };

@@ -9,14 +9,14 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-/// Repeats one operation until any node has done it.
+/// Retries one read or write until some node completes it.
 class FinalOperation {
  public:
   FinalOperation(RunState& run, VirtualTime limit, std::string key, bool writes)
       : run_(run), limit_(limit), key_(std::move(key)), writes_(writes) {}
 
-  /// Each node gets a read, because any of them may have an old value. The timeout grows, so that
-  /// the attempts do not hinder each other for ever.
+  /// Reads go to every node, because any of them may have a stale value. The timeout doubles each
+  /// round, so that competing attempts cannot livelock. Returns false on a violation.
   bool is_served() {
     const Duration timeout_max = run_.world.options().converge_within / 8 / i64{run_.world.size()};
     for (Duration timeout = milliseconds(10); !is_done();
@@ -97,7 +97,7 @@ bool store_serves(RunState& run, VirtualTime limit) {
   for (const bool writes : {false, true}) {
     for (const std::string& key : keys) {
       if (FinalOperation{run, limit, key, writes}.is_served()) continue;
-      // With a waiver, the other keys are still read, because one of them may have lost a write.
+      // If the liveness violation is waived, keep reading the other keys to detect lost writes.
       if (writes || key == *keys.rbegin() || !run.apply_waiver()) return false;
       all_were_read = false;
       limit = run.world.now() + run.world.options().converge_within / i64{kFinalKeysMax};

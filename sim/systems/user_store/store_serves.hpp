@@ -1,4 +1,5 @@
-// After the healing, a user's store must answer a read and then a write of each key.
+// Liveness check: once the faults are healed, a user's store must serve a read and then a write of
+// each key (up to eight keys).
 #pragma once
 
 #include "sim/scenario/run/run_state.hpp"

@@ -54,7 +54,7 @@ class StoreSystem final : public UserSystem {
   [[nodiscard]] bool admit_fault(const World& world, Fault& fault) const override {
     const WorldOptions& options = world.options();
     fault.by = fault.by / 10;  // Store runs are short, so limit clock jumps to a second.
-    // A clock that stands still longer could use up the time to recover.
+    // Scale only forward jumps: a backward jump freezes the clock, which could delay recovery.
     if (fault.by > Duration{0}) fault.by = options.scope.scaled(fault.by);
     return fault.kind != FaultClass::coup && fault.kind != FaultClass::kind_loss &&
            UserSystem::admit_fault(world, fault);

@@ -1,5 +1,5 @@
-// The system of a user's store (snowflk/store_node.hpp). The store may use any protocol, and
-// declares its own fault model.
+// The System implementation that tests a user-supplied store (snowflk/store_node.hpp). The store
+// may use any protocol, and declares its own fault model.
 #pragma once
 
 #include "sim/systems/user/user_system.hpp"

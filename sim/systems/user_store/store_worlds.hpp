@@ -1,4 +1,4 @@
-// Turns a drawn world of light nodes into one for a user's store.
+// Adapts randomly generated world options to a user-supplied store.
 #pragma once
 
 #include "sim/systems/user/fault_model.hpp"
@@ -7,7 +7,7 @@ namespace snowflk::sim::swarm {
 
 /// Generates short runs with busy clients, because a store's bugs show mainly in client histories.
 WorldOptions drawn_for_store(WorldOptions options, const AnyProtocol& store);
-/// Three or five nodes get one or two classes of faults, and get them often.
+/// A profile with three or five nodes and only one or two fault classes, injected at a high rate.
 void focus_on_few_faults(u32 number, WorldOptions& options);
 /// Limits the workload, so that the linearizability checker can decide its history.
 void limit_history(WorldOptions& options);

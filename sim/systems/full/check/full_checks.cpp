@@ -175,7 +175,8 @@ void FullChecks::compare_states(const World& world, const SessionlessRun& plain)
   if (!violation()) keep(check_user_invariant(plain, service));
 }
 
-/// Replays the log once: the nodes are visited in the order of their applied index.
+/// Compares each running node's keydir with the reference model. Visits the nodes in order of
+/// applied index, so that the log is replayed only once.
 Finding FullChecks::compare_keydirs(const World& world, const SessionlessRun& plain) {
   std::vector<NodeId> nodes;
   for (u32 id = 1; id <= world.size(); ++id) {
@@ -189,7 +190,7 @@ Finding FullChecks::compare_keydirs(const World& world, const SessionlessRun& pl
     const u64 applied = full_node(world, id).applied_index().value;
     SNOWFLK_ASSERT(applied <= committed_log_.entries().size());
     if (!replay.advance_to(plain.log(), applied)) {
-      return std::nullopt;  // check_replies() reports it.
+      return std::nullopt;  // check_replies() reports the unknown entry.
     }
     checked().note("keydir_matches_map");
     const Instant now{world.now().value};

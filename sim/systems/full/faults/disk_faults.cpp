@@ -25,7 +25,7 @@ bool stall_lane(World& world, const Fault& fault, StepRecord& record) {
   Disk& disk = target_of(world, fault, record).disk;
   if (lane < bitcask::kLaneCount) {
     disk.stall_lane(static_cast<bitcask::Lane>(lane), world.now() + fault.length);
-  } else {  // Healing cannot reschedule stalled reads, so the stall must end by then.
+  } else {  // Healing cannot cancel a read stall, so end it with the fault phase.
     const VirtualTime healing{world.options().chaos.value};
     disk.stall_reads(std::min(world.now() + fault.length, healing));
   }

@@ -123,7 +123,8 @@ bool issue_wrong_replace(World& world, const Fault& fault, StepRecord& /*record*
   const bool mistyped = world.faults().target_stream(fault.kind).chance({1, 2});
   const u64 directory = directory_of(world, fault.node) + (mistyped ? 1 : 0);
   const Host& at = world.host(fault.node);
-  if (at.wiped || at.rolled_back) return false;  // The command might then be legitimate.
+  // For a node that really lost its data, the command might not be a mistake.
+  if (at.wiped || at.rolled_back) return false;
   if (ask_to_replace(world, ScriptControls{world}, fault.node, directory)) {
     world.faults().count(fault.kind);
   }

@@ -50,7 +50,7 @@ void check_space_amplification(QuiescentProbe& probe, NodeId id) {
   probe.expect(retained_bytes <= 3 * live + probe.options().segment_bytes,
                fmt::format("n{} keeps {} bytes besides its log for {} live bytes", id.value,
                            retained_bytes, live));
-  if (node.is_full()) return;  // It may lack the space to rewrite its hint files.
+  if (node.is_full()) return;  // A node with a full disk may be unable to rewrite its hint files.
   for (const auto& hint : manifest.hints) retained_bytes += 2 * hint.bytes;
   std::vector<std::byte> state;
   node.replica().machine().save(state);

@@ -81,7 +81,7 @@ Finding check(ProbeWorld probe, NodeId id, const CorruptionTarget& target) {
     probe.controls().propose(id, read, kRepairMax);
     probe.wait(seconds(1), [&] { return probe.found_damage(); });
   }
-  if (!probe.found_damage()) return probe.violation();  // The node did not need that byte.
+  if (!probe.found_damage()) return probe.violation();  // The node never read the corrupt byte.
   probe.checked().note("repair_in_place");
   const bool is_repaired =
       probe.wait(kRepairMax, [&] { return stored() == original; }) && probe.wait(kRepairMax, runs);

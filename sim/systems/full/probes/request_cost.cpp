@@ -15,8 +15,8 @@ namespace {
 /// Limit on the disk writes, and on the syncs, for one SET: its batch, a sync marker and possibly a
 /// new segment.
 constexpr u64 kOperationsPerWriteMax = 6;
-constexpr u64 kSyncsWithSnapshotMax = 30;  // syncs if it also triggers a snapshot and a merge
-constexpr u64 kSyncsPerSnapshotMax = 20;   // syncs per snapshot if it triggers several
+constexpr u64 kSyncsWithSnapshotMax = 30;  // if the SET triggers a snapshot and a merge
+constexpr u64 kSyncsPerSnapshotMax = 20;   // if the SET triggers several snapshots
 constexpr u64 kSyncsWithMergesMax = 120;   // overall cap on syncs
 constexpr std::array<std::string_view, 2> kProbeRead{"GET", "rest"};
 
@@ -44,7 +44,8 @@ void check_one_write(QuiescentProbe& probe, NodeId asked) {
   probe.expect(probe.ask(asked, kProbeWrite), fmt::format("n{} did not answer a write within {}",
                                                           asked.value, print(kReplyLatencyMax)));
   check_one_read(probe,
-                 world.membership().after(asked));  // That node has not applied the write yet.
+                 // This member may not have applied the write yet.
+                 world.membership().after(asked));
   const Duration timeout = probe.heartbeat() * 2 + kReplyLatencyMax;
   probe.expect(probe.wait(timeout, [&] { return all_have_applied(probe); }),
                fmt::format("not all nodes applied a write within {}", print(timeout)));

@@ -41,7 +41,7 @@ Finding BoundedSteps::observe(const StepView& view) const {
                         fmt::format("applied {} entries in one step, more than its bound of {}",
                                     applies, applies_max_));
   }
-  // "The last reply may exceed it" (core/node/api/options.hpp)
+  // Only the step's last reply may cross the byte limit (core/node/api/options.hpp).
   if (replies.before_last >= reply_bytes_max_) {
     return violation_in(
         view, "bounded_steps",

@@ -23,7 +23,7 @@ class BoundedSteps {
 
  private:
   struct BudgetUsage {
-    u64 applied_bytes = 0;  // since the last input other than a message
+    u64 applied_bytes = 0;  // bytes applied since the last non-message input
     u64 derived_bytes = 0;
   };
   std::array<BudgetUsage, kNodesMax> spent_{};

@@ -28,7 +28,7 @@ class CleanStops {
   bool only_stops_ = false;  // true if graceful stops are the only faults
   // When each node was asked to stop, on its own clock. Indexed by id - 1.
   std::vector<std::optional<Instant>> stop_requested_at_;
-  std::vector<std::optional<Instant>> stepped_down_at_;  // when each node then stepped down
+  std::vector<std::optional<Instant>> stepped_down_at_;  // when each stopping leader stepped down
 };
 
 }  // namespace snowflk::sim

@@ -8,7 +8,8 @@
 namespace snowflk::sim {
 namespace {
 
-/// Describes the failure if the node's current wait never ended. Null if it is not waiting.
+/// Returns the failure message for the node's pending work (an unanswered request or a required
+/// step-down), in case it never completes. Returns null if nothing is pending.
 const char* unfinished_work(const node::Node& node, bool reads) {
   if (node.unanswered() != 0) return "never answer a request";
   const raft::Raft* raft = node.raft();

@@ -13,7 +13,7 @@ class MonotonicTimestamps {
 
  private:
   LogIndex checked_;  // the last entry that any node has applied
-  WallTime last_;     // its timestamp
+  WallTime last_;     // timestamp of the last applied entry
 };
 
 }  // namespace snowflk::sim

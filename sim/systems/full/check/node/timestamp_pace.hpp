@@ -19,10 +19,11 @@ class TimestampPace {
 
  private:
   struct NodeClockState {
-    i64 wall_lead_ms = 0;  // max ms by which its wall clock led a clock with maximum drift
-    Term term;             // with `index`: its last entry as leader
+    // Furthest that the node's wall clock has been ahead of a clock with maximum drift.
+    i64 wall_lead_ms = 0;
+    Term term;  // term of the node's last entry as leader
     LogIndex index;
-    i64 base = 0;  // max of (timestamp - monotonic clock) in that term
+    i64 base = 0;  // max of (entry timestamp - monotonic clock) in `term`
   };
   struct ClockSample {
     Instant at;

@@ -42,7 +42,7 @@ Finding StateDigest::compare(const StepView& view, LogIndex index, u64 digest) {
   State& known = states_[index.value];
   if (!known.node.nobody()) view.note_checked("state_digest");
   if (known.node.nobody()) known = State{.digest = digest, .node = view.node};
-  // Equal digests prove nothing unless they depend on the entries.
+  // Every entry must change the digest; a constant digest would pass the comparison trivially.
   if (view.state != nullptr && index.value > 1 && !states_[index.value - 1].node.nobody() &&
       states_[index.value - 1].digest == digest) {
     return violation_of("state_digest", "entry " + std::to_string(index.value) +

@@ -17,9 +17,9 @@ class StateDigest {
 
   struct State {
     u64 digest = 0;
-    NodeId node;  // first node to report it; NodeId{} if none has
+    NodeId node;  // first node to report the digest, or NodeId{}
   };
-  std::vector<State> states_;  // by index
+  std::vector<State> states_;  // indexed by log index
   /// Set once a sole voter has applied an entry that needed a corrupt value. Replies are part of
   /// the digest, so digests may legitimately differ from then on.
   bool lacked_value_ = false;

@@ -82,7 +82,8 @@ Finding compare_typed_states(const World& world, const SessionlessRun& plain) {
     const node::Node& node = full_node(world, NodeId{id});
     if (!world.is_up(NodeId{id}) || node.raft() == nullptr) continue;
     const u64 applied = node.applied_index().value;
-    if (!replay.advance_to(log, applied)) return std::nullopt;  // The history checker reports it.
+    // The replay fails on an entry that no client sent, which the history checker reports.
+    if (!replay.advance_to(log, applied)) return std::nullopt;
     const AnyMachine& reference = replay.state_after(applied);
     if (const auto* const records = reference.records()) {
       const Model::Map map{records->begin(), records->end()};

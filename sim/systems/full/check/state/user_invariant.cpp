@@ -28,7 +28,7 @@ Finding check_user_invariant(const SessionlessRun& plain, const kv::Service& ser
   TypedReplay replay{plain.history(), service, TypedReplay::States::kept};
   for (u64 entries = 0; entries <= plain.log().entries().size(); ++entries) {
     if (!replay.advance_to(plain.log(), entries)) {
-      return std::nullopt;  // The history checker reports it.
+      return std::nullopt;  // The history checker reports the unknown entry.
     }
     const AnyMachine& state = replay.state_after(entries);
     const std::string when = after_entries(replay, service, entries);

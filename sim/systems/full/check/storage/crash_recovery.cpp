@@ -88,7 +88,7 @@ std::string lost_durable_state(const World& world, const Host& host, const Isola
   if (!has_new_identity && breaks_a_lease(world, host, *node.raft())) {
     return "it is free to vote during a lease";
   }
-  // A single voter may commit more in the probe than in the run.
+  // A sole voter can commit more entries in the probe than in the run; the model lacks those.
   if (node.applied_index() <= expectations.applied &&
       !has_event<node::CorruptValueSkipped>(isolated.events())) {
     expectations.model.observe_probe(node, isolated.disk(), view.at);

@@ -77,8 +77,8 @@ bool explains(const DiskDamage& damage, const bitcask::Corruption* corruption, c
   }
   if (damage.file == corruption->file) return true;
   if (damage.kind == DamageKind::lost_file && damage.file == bitcask::kDroppedManifest) {
-    return corruption->rule == bitcask::rules::kManifest &&
-           !disk.has(corruption->file);  // It was renamed.
+    // The lost file is the reported manifest under the name that it got when data was dropped.
+    return corruption->rule == bitcask::rules::kManifest && !disk.has(corruption->file);
   }
   if (corruption->rule == bitcask::rules::kDurableBatchLost &&
       is_next_segment(damage.file, corruption->file, disk)) {
@@ -99,8 +99,8 @@ bool refuses_over_single_value(const node::Node& node) {
          node.store().rot()->bytes != 0;
 }
 
-/// The pre-repair scan deletes merged files that no snapshot lists yet, which can erase the
-/// corruption that the node reported. Returns that scan's result if so, otherwise null.
+/// The pre-repair scan deletes merged files that no snapshot lists yet. Returns the scan's result
+/// if it deleted the file that the node reported as corrupt, otherwise null.
 const bitcask::DamageScan* survey_after_removal(const Host& host) {
   const bitcask::Store& store = full_node(host).store();
   const bitcask::Corruption* corruption = store.rot();

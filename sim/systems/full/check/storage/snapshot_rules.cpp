@@ -72,7 +72,7 @@ Finding hint_copy_is_used(const StepView& view, const Disk& disk) {
            has_file(view.state->files(), copy, damage.offset);
   };
   if (std::ranges::any_of(disk.damages(), truncates_copy)) {
-    return std::nullopt;  // The node can tell from the file size, without a read.
+    return std::nullopt;  // The node detects a truncated copy from its size alone.
   }
   return broken_rule(view, "hint_copy_is_used",
                      "reports a corrupt hint file without trying its backup copy");
@@ -138,7 +138,8 @@ Finding SnapshotRules::keeps_log_for_followers(const StepView& view, RetentionSt
   }
   const LogIndex floor = node.store().manifest().start.last_index;
   const LogIndex before = std::exchange(retention.next_floor, floor);
-  // The step itself may have sealed a segment.
+  // A leader that already retains enough sealed segments may drop entries. The count may include a
+  // segment sealed in this step.
   const bool is_long = sealed >= kSealedForFollower + retention.sealed_for_install;
   if (floor == before || is_long || view.role != raft::Role::leader) return std::nullopt;
   if (node.options().compacts_on_request) return std::nullopt;

@@ -18,7 +18,9 @@ class SnapshotRules {
  private:
   struct RetentionState {
     LogIndex floor;
-    bool may_drop = false;  // has seen a leader, a merge request or a full disk
+    // Set once the node has seen a leader, a manual compaction or a full disk. Until then it must
+    // keep its log for repairs.
+    bool may_drop = false;
     LogIndex next_floor{};  // log floor in the manifest being written
     // fewest sealed segments since the last snapshot chunk was sent
     std::size_t sealed_for_install = 0;
