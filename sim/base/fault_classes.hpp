@@ -298,7 +298,7 @@ struct FaultRow {
   FaultClass kind = FaultClass::process_crash;
   Duration FaultOptions::* every = nullptr;
   FaultTarget hits = FaultTarget::cluster;
-  Duration FaultOptions::* mean_duration = nullptr;  // mean duration; null if it has no such option
+  Duration FaultOptions::* mean_duration = nullptr;  // null if the class has no duration option
   /// Selection weight for targeted faults, which applies even if the class is disabled. Nonzero
   /// only for classes that every world must tolerate. Other classes have weight 1 when enabled.
   u32 aimed = 0;
@@ -362,7 +362,7 @@ static_assert(
     }(),
     "kFaultRows must be in the order of FaultClass");
 
-/// The name of its option without "_every_ns".
+/// Returns the name of the class's interval option without the suffix "_every_ns".
 constexpr std::string_view name_of(FaultClass kind) {
   constexpr std::string_view kSuffix = "_every_ns";
   if (static_cast<unsigned>(kind) >= kFaultClassCount) return "?";

@@ -27,7 +27,7 @@ SNOWFLK_ENUM(SectorFaultKind,
 
 /// What happens to a contiguous range of a file (sim/disk/disk_ranges.cpp).
 SNOWFLK_ENUM(RangeFault, zeroed,
-             stale,     // it holds what its blocks held before they were last written
+             stale,     // the range holds the previous contents of its blocks
              truncated  // the file ends where the range begins
 );
 
@@ -35,12 +35,12 @@ SNOWFLK_ENUM(RangeFault, zeroed,
 enum class PermanentFault : u8 {
   none,
   down,          // the process has exited and is never restarted
-  isolated,      // no message passes between it and its peers
-  deaf,          // it gets no message from its peers
-  mute,          // its peers get no message from it
-  frozen,        // its process is paused; its connections stay open
-  disk_full,     // its disk has no space
-  disk_stalled,  // its disk completes no operation
+  isolated,      // no message passes between the node and its peers
+  deaf,          // the node receives no peer messages
+  mute,          // all peer messages that the node sends are lost
+  frozen,        // the process is paused, but its connections stay open
+  disk_full,     // the node's disk has no free space
+  disk_stalled,  // the node's disk completes no operation
 };
 inline constexpr unsigned kPermanentFaultCount = 7;  // without `none`
 SNOWFLK_NAMES(PermanentFault, none, down, isolated, deaf, mute, frozen, disk_full, disk_stalled);

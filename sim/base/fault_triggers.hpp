@@ -10,7 +10,8 @@
 
 namespace snowflk::sim {
 
-/// `event` starts a range with one group per module, `operation` one with a group per disk action.
+/// Categories of triggers. `event` is the first of several values, one per module that emits
+/// events. `operation` is the first of several values, one per type of disk operation.
 enum class TriggerGroup : u8 { phase, change, frame, read, event, operation = event + 8 };
 constexpr std::size_t trigger_id(TriggerGroup group, std::size_t within, std::size_t part = 0) {
   constexpr std::size_t kGroups = 24;

@@ -1,4 +1,5 @@
-// Whether a world has a feature. A property that needs one does not apply to other worlds.
+// Predicates that test whether a world's options enable a feature. Each row of the property table
+// (properties.hpp) uses one to select the worlds to which its property applies.
 #pragma once
 
 #include "sim/base/options.hpp"

@@ -70,13 +70,14 @@ bool forge_message(ForgedMessage kind, const node::Node& receiver, NodeId from, 
                    std::vector<std::byte>& frame) {
   if (receiver.raft() == nullptr) return false;
   if (receiver.directories().refuses(from) || receiver.versions().refuses(from)) return false;
-  // This frame may be the first to show that its sender is too old.
+  // The receiver will reject a frame with an outdated protocol version before Raft sees it.
   if (wire::frame_minor(sent) < receiver.versions().needed()) return false;
   const bool awaits_handshake = receiver.options().introduces &&
                                 receiver.directories().announced_id_of(from) == 0 &&
                                 std::min(wire::frame_minor(sent).value_or(0),
                                          receiver.options().version) >= wire::Directories::kSince;
-  if (awaits_handshake && contradiction_in(kind)) return false;  // It ignores the frame.
+  // The receiver ignores Raft messages until the handshake completes.
+  if (awaits_handshake && contradiction_in(kind)) return false;
   // A node that is out of space ignores new entries, so it would not detect the conflict.
   const bool needs_space = kind == ForgedMessage::lacks_a_committed_entry;
   if (needs_space && (receiver.is_full() || !receiver.store().can_append(0))) return false;
@@ -88,7 +89,8 @@ bool forge_message(ForgedMessage kind, const Raft* raft, u16 own, NodeId from, B
   frame.clear();
   const auto minor = wire::frame_minor(sent);
   if (raft == nullptr || !minor) return false;
-  if (!versions_compatible(*minor, own)) return false;  // It is refused anyway.
+  // An incompatible frame would be rejected whatever its contents.
+  if (!versions_compatible(*minor, own)) return false;
   wire::Sender sender{.cluster = peek_cluster(sent), .self = from, .minor = *minor};
   raft::RequestVote request;
   request.term = raft->hard_state().current_term.next();

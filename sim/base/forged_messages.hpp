@@ -30,7 +30,7 @@ enum class ForgedMessage : u8 {
 inline constexpr u64 kForgedMessageKinds = 5;  // excluding `none`
 SNOWFLK_NAMES(ForgedMessage, none, second_leader_of_a_term, lacks_a_committed_entry,
               answers_what_was_not_asked, leaps_in_terms, distant_version);
-/// The names, without `none`.
+/// The names of all `ForgedMessage` values except `none`.
 inline constexpr auto kForgedMessageNames = [] {
   std::array<std::string_view, kForgedMessageKinds> words;
   for (u64 at = 0; at < words.size(); ++at) words[at] = name_of(static_cast<ForgedMessage>(at + 1));

@@ -13,7 +13,8 @@ inline constexpr std::size_t kClusterOffset = 8;
 inline constexpr std::size_t kKindOffset = 16;
 static_assert(kKindOffset + 4 <= wire::kFrameHeaderBytes);
 
-/// The kind of the frame in `bytes`; nothing if they are too short. For skipping frames cheaply.
+/// Reads the frame type from the header, without validation. Returns nullopt if `bytes` is too
+/// short.
 inline std::optional<wire::FrameKind> peek_kind(Bytes bytes) {
   if (bytes.size() < wire::kFrameHeaderBytes) return std::nullopt;
   return static_cast<wire::FrameKind>(bytes[kKindOffset]);
@@ -29,7 +30,7 @@ inline u32 expected_checksum(Bytes frame) {
   return crc32c(frame.subspan(wire::kFrameHeaderBytes), crc32c(frame.first(wire::kFrameCrcOffset)));
 }
 
-/// The message of type `T` in a frame of that kind; nothing if the frame is damaged.
+/// Decodes and validates a frame. Returns nullopt if it is corrupt or does not hold a `T`.
 template <class T>
 std::optional<T> message_in(Bytes bytes) {
   const auto frame = wire::decode(peek_cluster(bytes), bytes, wire::frame_minor(bytes).value_or(0));
@@ -38,8 +39,8 @@ std::optional<T> message_in(Bytes bytes) {
   return message == nullptr ? std::nullopt : std::optional<T>{*message};
 }
 
-/// The fields of a message as they stand in its frame, without validation: for frames that have
-/// been validated elsewhere or have just been made. Nothing: the frame is too short.
+/// Reads a message's fields without validation, for frames that are known to be intact. Returns
+/// nullopt if the frame is too short.
 template <class T>
 [[gnu::flatten]] std::optional<T> fields_in(Bytes frame) {
   if (frame.size() < wire::kFrameHeaderBytes) return std::nullopt;
@@ -49,7 +50,8 @@ template <class T>
   return reader.ok() ? std::optional<T>{message} : std::nullopt;
 }
 
-/// The request in a RequestVote or a TransferVote, without validation; nothing for other frames.
+/// Reads the request in a RequestVote or TransferVote frame, without validation. Returns nullopt
+/// for other frame types.
 inline std::optional<raft::RequestVote> vote_request_in(Bytes frame) {
   const auto kind = peek_kind(frame);
   if (kind == wire::kKindOf<raft::RequestVote>) return fields_in<raft::RequestVote>(frame);
@@ -58,7 +60,7 @@ inline std::optional<raft::RequestVote> vote_request_in(Bytes frame) {
   return transfer_vote ? std::optional{transfer_vote->request()} : std::nullopt;
 }
 
-/// The terms of the entries in an AppendEntries frame, also without validation.
+/// Reads the terms of the entries in an AppendEntries frame, without validation.
 class EntryTerms {
  public:
   explicit EntryTerms(Bytes frame)

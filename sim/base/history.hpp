@@ -56,21 +56,24 @@ struct Operation {
 
 class History {
  public:
-  /// `words` as a client would send them: {"SET", "key", "value"}. Copied.
+  /// Records the start of an operation. `words` is the command, such as {"SET", "key", "value"}.
   OperationId invoke(u64 process, Instant at, std::span<const std::string_view> words);
-  /// `reply` in RESP2; empty unless `outcome` is ok. REQUIRES: `id` is pending; `outcome` is not.
+  /// Records the end of an operation. `reply` is in RESP2, and is empty unless `outcome` is ok.
+  /// REQUIRES: the operation is still pending, and `outcome` is not `pending`.
   void complete(OperationId id, Instant at, Outcome outcome, std::string_view reply);
 
   void set_payload_hash(OperationId id, u64 hash) { operations_[id.value].payload_hash = hash; }
   /// Drops the first `words` arguments of an operation, and copies the result of `end` into it.
   void rewrite(OperationId id, u32 words, const Operation& end);
 
-  /// In the order of invocation. What is still pending counts as unknown.
+  /// All operations, in invocation order. Checkers treat a pending one as having an unknown
+  /// outcome.
   [[nodiscard]] std::span<const Operation> operations() const { return operations_; }
   [[nodiscard]] const Operation& operation(OperationId id) const { return operations_[id.value]; }
   /// The number of events so far, which is also the index of the next event.
   [[nodiscard]] u64 events() const { return events_; }
-  /// Borrowed until the next non-const call. REQUIRES: at < operation.word_count.
+  /// Returns one argument of the command, valid until the next non-const call.
+  /// REQUIRES: at < operation.word_count.
   [[nodiscard]] std::string_view word(const Operation& operation, u32 at) const;
   /// Replaces `out` with all arguments. The views are valid until the next non-const call.
   void words(const Operation& operation, std::vector<std::string_view>& out) const;

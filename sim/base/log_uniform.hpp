@@ -38,7 +38,8 @@ inline u32 maybe_ppm(Prng& prng, u32 low, u32 high, Ratio share = {1, 2}) {
   return on ? drawn : 0;
 }
 
-/// As likely as prng.chance(share), but true for the highest numbers instead of the lowest.
+/// Returns true with probability `share`, like `Prng::chance()`, but maps the highest random values
+/// to true instead of the lowest.
 inline bool chance_high(Prng& prng, Ratio share) {
   return !prng.chance({share.denominator - share.numerator, share.denominator});
 }

@@ -85,9 +85,9 @@ std::optional<std::string> invalid_workload(const WorkloadOptions& workload) {
   return std::nullopt;
 }
 
-/// Why Raft cannot produce both logs, or nothing. "If two logs contain an entry with the same index
-/// and term, then the logs are identical in all entries up through the given index" (Figure 3).
-/// They must also be identical up to the last entry that both have committed.
+/// Returns an error message if Raft could not have produced both logs. They must satisfy Log
+/// Matching (Figure 3 of the Raft paper), and be identical up to the last entry that both have
+/// committed.
 std::optional<std::string> contradiction(const StartingLog& one, const StartingLog& other) {
   std::size_t equal = std::min(one.commit_index.value, other.commit_index.value);
   const std::size_t common = std::min(one.entry_terms.size(), other.entry_terms.size());

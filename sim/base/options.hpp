@@ -265,7 +265,7 @@ struct NodeSettings : NodeBounds {
   bool joint_changes = true;
   bool leases = false;
   u32 lease_drift_ppm = 50'000;
-  u32 older_starts = 0;  // for a versioned user-defined state machine
+  u32 older_starts = 0;  // starts with an older version of a user-defined state machine
   u32 varied_ppm = 0;    // since generator version 13
   u32 power_trials_ppm = 0;
   bool connection_trial = false;
@@ -347,10 +347,11 @@ struct NodeSettings : NodeBounds {
 
 /// Raft state that is preloaded into a node's data directory before its first start.
 struct StartingLog {
-  Term term;                      // at least the last of `entry_terms`
-  NodeId voted_for;               // in `term`
-  std::vector<Term> entry_terms;  // of entries 1, 2, 3 …; each a SET of key "x" to its index
-  LogIndex commit_index;          // the node's last known commit index
+  Term term;         // current term; at least the last of `entry_terms`
+  NodeId voted_for;  // the node's vote in `term`
+  // Terms of entries 1, 2, 3 and so on. Each entry sets the key "x" to its own index.
+  std::vector<Term> entry_terms;
+  LogIndex commit_index;  // the node's last known commit index
   /// Configuration entries by log index, which replace the SET there. They may name only initial
   /// members (syntax: configuration_text.hpp).
   std::map<u64, std::string> members{};

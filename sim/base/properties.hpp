@@ -18,10 +18,10 @@ SNOWFLK_ENUM(SkipReason, no_case, no_feature, ended_early, damaged_disk, disk_er
              not_at_rest, other_faults, busy_node, too_few_members, no_answer, waived,
              search_limit);
 
-/// A set of skip reasons.
+/// Builds a bitmask from `SkipReason` values.
 constexpr u32 reasons(auto... each) { return ((1U << static_cast<u32>(each)) | ...); }
 
-/// Why the probes of a quiescent cluster do not run.
+/// The reasons for skipping checks that need a healthy, idle cluster.
 inline constexpr u32 kNotQuiescent =
     reasons(SkipReason::beyond_bounds, SkipReason::members_missing, SkipReason::not_at_rest,
             SkipReason::tampered, SkipReason::no_majority, SkipReason::damaged_disk);
@@ -53,9 +53,9 @@ struct PropertyRow {
     u32 skip_reasons = 0;  // allowed reasons, besides no_case and no_feature
   };
 
-  /// For a property that users can waive.
+  /// Set for properties whose violations the user may ignore with --waive.
   struct Waivable {
-    u32 rank = 0;  // Messages list these in ascending rank. 0: it cannot be waived.
+    u32 rank = 0;  // sort key in the list of waivable properties; 0 if not waivable
     std::string_view paper_rule{};  // the rule of the Raft paper to cite in a violation
   };
 

@@ -19,7 +19,7 @@ enum class Stream : u8 {
   schedule = 1,  // the order of events at one instant
   entropy = 2,   // the seed passed to a booting node
   clock = 3,     // offset, drift, jumps
-  loss = 10,     // per link, through `shuffle`
+  loss = 10,     // This stream and those up to `shuffle` exist once per link.
   duplicate = 11,
   reorder = 12,
   delay = 13,
@@ -31,16 +31,16 @@ enum class Stream : u8 {
   straggler = 19,     // per link
   late_answer = 25,   // per link
   impossible = 26,    // per link
-  disk_latency = 20,  // per node, through `rot`
+  disk_latency = 20,  // This stream and those up to `rot` exist once per node.
   disk_error = 21,
   disk_crash = 22,
   disk_writeback = 23,
   rot = 24,
-  fault_time = 30,  // per fault class, through `fault_length`
+  fault_time = 30,  // The three fault streams exist once per fault class.
   fault_place = 31,
   fault_length = 32,
   restart = 33,       // per node
-  client_think = 40,  // per client, through `client_value`
+  client_think = 40,  // These four streams exist once per client.
   client_node = 41,
   client_command = 42,
   client_value = 43,
@@ -48,7 +48,7 @@ enum class Stream : u8 {
   swarm = 50,    // per run, like the following streams
   swarm_lite = 51,
   swarm_beyond = 52,
-  swarm_second = 53,  // what generator version 2 adds
+  swarm_second = 53,  // options added in generator version 2
   swarm_third = 54,
   swarm_fourth = 55,
   swarm_fifth = 56,
@@ -72,7 +72,7 @@ enum class Stream : u8 {
   crash_points = 61,  // per event
 };
 
-/// The stream of `purpose` for `who` (a node, a link, a client: the caller's numbering).
+/// Returns the random stream for `purpose` of the node, link or client with the id `who`.
 constexpr Prng stream_of(u64 seed, u64 who, Stream purpose) {
   return Prng{seed, who, static_cast<u64>(purpose)};
 }

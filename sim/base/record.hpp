@@ -63,10 +63,10 @@ struct FrameDelivered {
   node::Channel channel = node::Channel::datagram;
   u32 size = 0;
   bool damaged = false;  // a bit was flipped on the way
-  i64 ahead = 0;         // how many versions its sender is ahead of the node
+  i64 ahead = 0;         // sender's protocol version minus the receiver's
   bool foreign = false;  // must be rejected: incompatible version or unknown type
   ForgedMessage impossible = ForgedMessage::none;  // set if a forged frame replaced it
-  bool is_read = false;   // Only a node in the phase `running` reads frames.
+  bool is_read = false;   // true if the node was in the phase `running`, and so parsed the frame
   bool is_taken = false;  // Whether the node accepted this sender before the step.
   SNOWFLK_FIELDS(FrameDelivered, from, size, damaged);
 };
@@ -132,7 +132,7 @@ struct DiskOpFinished {
   DiskActionKind action = DiskActionKind::write;
   bitcask::FileId file;
   bool refused = false;
-  bitcask::DiskError error = bitcask::DiskError::io;  // when refused
+  bitcask::DiskError error = bitcask::DiskError::io;  // valid only if `refused` is set
   SNOWFLK_FIELDS(DiskOpFinished, lane, sequence, action, file, refused);
 };
 struct ReadFinished {
@@ -208,7 +208,7 @@ struct RangeDamaged {
   u64 bytes = 0;  // 0: up to the end of the file
   SNOWFLK_FIELDS(RangeDamaged, fault, file, offset, bytes);
 };
-/// "seg-0000000000000001.log is zeroed from byte 8192 on"
+/// Returns, for example, "seg-0000000000000001.log is zeroed from byte 8192 on".
 inline std::string describe_range(const RangeDamaged& range) {
   return bitcask::file_name(range.file) + " is " + std::string{name_of(range.fault)} +
          " from byte " + std::to_string(range.offset) +
@@ -341,7 +341,7 @@ using EventPayload =
 /// What the network did with a sent frame.
 SNOWFLK_ENUM(SendOutcome, sent,
              lost,        // by random loss, or by a fault that drops this message type
-             queue_full,  // a full link dropped it
+             queue_full,  // dropped because the link's queue was full
              cut,         // the stream was not up
              held         // intercepted by a script
 );
@@ -365,7 +365,7 @@ struct StepRecord {
   bitcask::DiskReadId read;                // id of a completed read; unique until a restart
   u64 bytes_returned = 0;                  // bytes returned by a completed read
   const node::Effects* effects = nullptr;  // never null; empty unless `stepped`
-  std::span<const SendResult> notes;       // as many as effects->sends, or none
+  std::span<const SendResult> notes;       // the network's result for each sent frame
   std::string_view kept;                   // for Unsynced::chosen: the data that survived
 };
 

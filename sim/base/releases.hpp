@@ -26,7 +26,7 @@ inline constexpr auto kReleaseChoices =
     std::to_array<std::string_view>({"current", "0.2", "0.3", "0.4"});
 inline constexpr std::string_view kCurrentRelease = kReleaseChoices.back();
 
-/// Switches on what a server of that release does. Times and sizes are left alone.
+/// Enables the features that a server of `release` uses. Timeouts and sizes are unchanged.
 /// REQUIRES: `release` is one of kReleaseChoices, but not "current".
 inline void use_features_of(std::string_view release, NodeSettings& node) {
   node.minor = release == "0.2" ? 5 : 6;

@@ -1,4 +1,4 @@
-// Which part of the tests a user asks for: --nodes, --stage, --waive and --time-scale.
+// The user's restrictions on generated tests: --nodes, --stage, --waive and --time-scale.
 #pragma once
 
 #include <algorithm>
@@ -44,7 +44,7 @@ struct Scope {
     return is_scaled() ? span / (kDefaultTimeScale.value / kUnit) * (time_scale.value / kUnit)
                        : span;
   }
-  /// Like scaled(), but never shorter. For the waits of liveness checks.
+  /// Like scaled(), but never shortens the duration. Used for the timeouts of liveness checks.
   [[nodiscard]] Duration stretched(Duration span) const { return std::max(span, scaled(span)); }
   [[nodiscard]] bool limits_size() const { return !has_size(1) || !has_size(Scope{}.nodes_max); }
   [[nodiscard]] bool has_size(u32 nodes) const { return nodes_min <= nodes && nodes <= nodes_max; }

@@ -1,4 +1,4 @@
-// The part of System (system.hpp) that says what a scenario may ask of the system, and how.
+// The base class of System (system.hpp) that validates and executes system-specific scenario steps.
 #pragma once
 
 #include <optional>
@@ -21,7 +21,7 @@ inline constexpr const char* kKeyNeedsUserCode = "this key needs a user-supplied
 class ScriptRules : public Polymorphic {
  public:
   // The scenario parser calls the next three. Each returns an error message, or empty if valid.
-  /// For the keys of a Scope, and for "snapshot" in a starting log.
+  /// Validates a scenario key: one that sets a `Scope` field, or "snapshot" in a starting log.
   [[nodiscard]] virtual std::string unsupported_key(std::string_view key) const = 0;
   [[nodiscard]] virtual std::string unsupported_step(const scenario::Step& /*step*/,
                                                      const AnyProtocol* /*user_code*/) const {
@@ -31,13 +31,13 @@ class ScriptRules : public Polymorphic {
       const scenario::ScenarioExpectation& /*claim*/) const {
     return {};
   }
-  /// The names of its messages, unless they are those of core/wire.
+  /// The names of the system's message types. Empty if the system uses those of core/wire.
   [[nodiscard]] virtual std::span<const std::string> own_messages(
       const AnyProtocol* /*user_code*/) const {
     return {};
   }
-  /// The command that starts its nodes; empty if they run in this process. Nothing: it runs no
-  /// user code.
+  /// Returns the command that starts the user's nodes, an empty string if they run in this process,
+  /// or nullopt if the system runs no user code.
   [[nodiscard]] virtual std::optional<std::string> program(const AnyProtocol* /*user_code*/) const {
     return std::nullopt;
   }
@@ -54,7 +54,7 @@ class ScriptRules : public Polymorphic {
   }
   /// False if the simulator cannot tell whether `campaign` fires an election timer.
   [[nodiscard]] virtual bool reports_election_timeouts() const { return true; }
-  // A result of false means that the run has a violation.
+  // The next two functions return false if the run has violated a property.
   /// Finishes setting up the nodes, and enables the manual scheduling that the scenario requests.
   virtual bool prepare_script(scenario::RunState& run) const;
   /// Fires the next timer of `node`. By default, this advances the node's clock to the deadline.

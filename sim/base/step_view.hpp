@@ -36,33 +36,33 @@ struct StepView {
   NodeId received_from;              // sender of the frame received in this step, if any
   Bytes heard;                       // the received frame
   bool frame_is_invalid = false;     // the frame is corrupt or incompatible
-  ForgedMessage impossible = ForgedMessage::none;  // if the frame was forged; no bytes are set then
+  ForgedMessage impossible = ForgedMessage::none;  // set if the received frame was forged
   u64 client_events = 0;                           // the length of the clients' history so far
   Term term;                                       // the node's current term; zero until it runs
-  NodeId voted_for;                                // its vote in `term`
+  NodeId voted_for;                                // the node's vote in `term`
   raft::Role role = raft::Role::follower;
-  LogIndex commit;               // its commitIndex
+  LogIndex commit;               // the node's commit index
   LogIndex applied;              // the last entry that its state machine has applied
   Instant clock;                 // the node's own monotonic clock
   WallTime wall;                 // the node's wall clock
   Instant deadline = kNever;     // the next timer deadline, on the monotonic clock
   bool campaign_forced = false;  // a script ordered an election without a pre-vote
   bool told_to_stop = false;
-  bool booted = false;                // This is the first step of its process.
-  bool undisturbed = false;           // no crash so far, and no active partition or PCT scheduling
-  bool began_anew = false;            // its latest start was the first with a new data directory
-  bool rolled_back = false;           // its data directory was ever restored from a stale copy
-  bool lost_directory = false;        // it has ever lost its data directory or directory id
-  bool any_diverged = false;          // state divergence was ever injected into any node
-  bool disk_faulted = false;          // its disk was ever damaged, or has failed a read
-  bool disk_reads = false;            // a disk read is in flight
-  bool writes_pending = false;        // for a user's Raft: a write is in flight
-  bool deadline_still_due = false;    // a timer fired, and the new deadline is already due
-  std::optional<u64> task;            // with `deadline_still_due`: identifies the background task
-  u64 task_steps = 0;                 // the maximum number of steps for `task`
-  const raft::Log* log = nullptr;     // null until the node runs
-  const raft::Raft* raft = nullptr;   // null until the node runs, and for a user's Raft
-  const node::Node* state = nullptr;  // set only for full nodes
+  bool booted = false;              // This is the first step of its process.
+  bool undisturbed = false;         // no crash so far, and no active partition or PCT scheduling
+  bool began_anew = false;          // the node's latest start was its first on a new data directory
+  bool rolled_back = false;         // the data directory was ever restored from a stale copy
+  bool lost_directory = false;      // the node has ever lost its data directory or directory id
+  bool any_diverged = false;        // state divergence was ever injected into any node
+  bool disk_faulted = false;        // the disk was ever corrupted, or has failed a read
+  bool disk_reads = false;          // a disk read is in flight
+  bool writes_pending = false;      // for a user's Raft: a write is in flight
+  bool deadline_still_due = false;  // a timer fired, and the new deadline is already due
+  std::optional<u64> task;          // with `deadline_still_due`: identifies the background task
+  u64 task_steps = 0;               // the maximum number of steps for `task`
+  const raft::Log* log = nullptr;   // null until the node runs
+  const raft::Raft* raft = nullptr;      // null until the node runs, and for a user's Raft
+  const node::Node* state = nullptr;     // set only for full nodes
   CheckedProperties* checked = nullptr;  // null if property coverage is not recorded
 
   void note_checked(Property property) const {
@@ -95,7 +95,7 @@ void for_each_event(const StepView& view, Handlers... handlers) {
   }
 }
 
-/// Null if the event has another type.
+/// Returns the event as a `T`, or null if it has another type.
 template <class T>
 const T* event_if(const node::Event& event) {
   const T* found = nullptr;
@@ -117,7 +117,7 @@ bool hears_leader(const StepView& view);
 std::optional<wire::FrameFault> frame_rejection(std::span<const node::Event> events);
 
 // Marked cold to keep message formatting out of the hot path.
-/// "3" for node 3.
+/// Formats a node id as a decimal number.
 [[gnu::cold]] inline std::string text_of(NodeId node) { return std::to_string(node.value); }
 [[gnu::cold]] inline std::string entry_text(LogIndex index, Term term) {
   return "entry " + std::to_string(index.value) + " of term " + std::to_string(term.value);

@@ -52,12 +52,12 @@ enum class Inspection : u8 { tla_export, exhaustive_search, fault_coverage, user
 enum class Isolation : u8 {
   none,
   processes,      // Each start of a node gets a new process.
-  repeated_calls  // New objects periodically replace the nodes, and get the same calls again.
+  repeated_calls  // Nodes are periodically rebuilt by replaying all their inputs.
 };
 
 struct MeasuredTimeScale {
   Duration scale;          // for Scope::time_scale
-  Duration ignored_timer;  // too long to fire in runs of that scale; 0 if there is none
+  Duration ignored_timer;  // timeout too long to fire at this scale; 0 if there is none
   SNOWFLK_STATE(scale, ignored_timer);
 };
 
@@ -66,15 +66,15 @@ struct SearchTuning {
   bool has_profiles = true;        // Whether System::apply_profile() has any effect.
   bool prefers_new_seeds = false;  // Set if coverage guides the search poorly.
   u32 runs_per_determinism_check = 64;
-  bool repeats_failures = false;   // to rule out nondeterminism, which cannot be shrunk
+  bool repeats_failures = false;   // Rerun each failure, to rule out nondeterminism.
   u32 oldest_mutable_version = 0;  // Worlds with an older protocol version are not mutated.
   u32 node_probes_ppm = 0;         // NodeSettings::power_trials_ppm in a hunt
   u32 steps_per_work_unit = 1;
   u32 seeds_per_reduction = 24;  // seeds that the shrinker tries per world reduction
   u32 seeds_per_later_reduction = 3;
-  u32 long_schedule = 1'500;   // in steps
+  u32 long_schedule = 1'500;   // number of steps at which a schedule counts as long
   bool shrinks_order = true;   // The shrinker tries to remove the scripted event order.
-  bool shrinks_timers = true;  // It tries to remove scripted timers, even for safety bugs.
+  bool shrinks_timers = true;  // The shrinker tries to remove timers, even for safety bugs.
   bool shrinks_by_random_edits = false;
   bool records_final_reads = true;
 };
@@ -86,7 +86,7 @@ class System : public ScriptRules {
   /// The generator mode that this system requires, or nullopt if the user may choose.
   [[nodiscard]] virtual std::optional<Mode> fixed_mode() const { return std::nullopt; }
   [[nodiscard]] virtual bool can_replicate(const machine::Type& /*type*/) const { return true; }
-  /// Switches off the options that it does not support.
+  /// Disables the options that this system does not support.
   virtual void restrict_options(WorldOptions& /*options*/) const {}
   /// Configures `options` to run this system.
   void adopt(WorldOptions& options, const AnyProtocol* user_code) const {
@@ -110,14 +110,15 @@ class System : public ScriptRules {
   }
   /// Rescales the durations of a generated world to the time scale of its scope.
   virtual void apply_time_scale(WorldOptions& /*options*/) const {}
-  /// After random changes to the valid world `before`, restores what the system needs to be live.
+  /// Adjusts `options`, a mutation of the valid world `before`, so that the system can make
+  /// progress.
   virtual void fit_options(const WorldOptions& before, WorldOptions& options) const = 0;
 
   // ---- Nodes and clients ---------------------------------------------------------------------
 
   [[nodiscard]] virtual std::unique_ptr<SimNode> make_node(const WorldOptions& options,
                                                            NodeId id) const = 0;
-  /// False if a copy of a node has to repeat all of that node's inputs.
+  /// Returns false if copying a node requires replaying all of its inputs.
   [[nodiscard]] virtual bool copies_cheaply(const WorldOptions& /*options*/) const { return true; }
   /// Called before the second run of a determinism check.
   virtual void before_second_run(const WorldOptions& /*options*/) const {}
@@ -162,7 +163,7 @@ class System : public ScriptRules {
   /// Chooses the permanently faulty nodes and their faults.
   virtual std::vector<FaultyNode> choose_permanent_faults(World& world) const = 0;
 
-  // ---- Checking. A result of false means that the run has a violation. -------------------------
+  // ---- Checking. The steps of a run return false on a violation. -----------------------------
 
   [[nodiscard]] virtual bool has_properties(PropertyFamily family) const = 0;
   [[nodiscard]] virtual std::unique_ptr<Checks> make_checks(const WorldOptions& options) const = 0;
@@ -172,7 +173,7 @@ class System : public ScriptRules {
   virtual bool prepare_healing(scenario::RunState& /*run*/) const { return true; }
   /// Runs the convergence check after faults are healed, until `limit` at the latest.
   virtual bool converges(scenario::RunState& run, VirtualTime limit) const = 0;
-  /// For a convergence test that uses sim/check/convergence.
+  /// The system's criteria for convergence, as used by sim/check/convergence.
   [[nodiscard]] virtual const ConvergenceRules& convergence_rules() const;
   /// The operations that the HTML report highlights.
   [[nodiscard]] virtual std::vector<OperationId> blamed_operations(
@@ -183,7 +184,7 @@ class System : public ScriptRules {
   // ---- Searches ------------------------------------------------------------------------------
 
   [[nodiscard]] virtual SearchTuning tuning() const = 0;
-  /// Concentrates a world of the hunt on one kind of stress. `number` seeds the choice.
+  /// Applies a random stress profile to `options`. `number` seeds the choice.
   virtual void apply_profile(u32 /*number*/, WorldOptions& /*options*/) const {}
   /// Creates a system-specific coverage signal for one run. Null leaves only the generic signals.
   [[nodiscard]] virtual std::unique_ptr<hunt::Coverage> make_coverage() const;
@@ -191,7 +192,8 @@ class System : public ScriptRules {
   // ---- Commands and reports ------------------------------------------------------------------
   /// An error message if --nodes, --stage or --waive do not apply; otherwise empty.
   [[nodiscard]] virtual std::string unsupported_scope(const Scope& scope) const;
-  /// An error message if the simulator cannot see enough of the nodes; otherwise empty.
+  /// Returns an error message if the nodes do not expose the state that the feature needs, or else
+  /// an empty string.
   [[nodiscard]] virtual std::string unsupported_inspection(Inspection /*inspection*/,
                                                            const AnyProtocol* /*user_code*/) const {
     return {};

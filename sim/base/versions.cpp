@@ -8,8 +8,8 @@
 namespace snowflk::sim {
 namespace {
 
-// The two kinds of frames that `version` added. Both have the body of a ping. The low byte of the
-// second is that of a ping's kind: a reader that looks at this byte alone takes it for a ping.
+// Returns one of the two dummy frame types of a future `version`. Both have a Ping body. The second
+// shares its low byte with Ping's type, to catch decoders that check only that byte.
 constexpr u32 kind_of_future_frame(i64 version, bool first) {
   const auto step = static_cast<u32>(version);
   return first ? 100 + step : step << 8 | wire::Ping::kFrameKind;

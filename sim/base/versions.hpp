@@ -18,7 +18,7 @@ namespace snowflk::sim {
 inline constexpr i64 kVersionOffsetMax = 2;
 static_assert(wire::kFrameMinor >= kVersionOffsetMax, "protocol versions must not be negative");
 
-inline constexpr std::size_t kMinorOffset = 6;  // in a frame
+inline constexpr std::size_t kMinorOffset = 6;  // byte offset of the protocol version in a frame
 
 /// Versions are compatible if they differ by at most one.
 constexpr bool versions_compatible(i64 one, i64 other) {

@@ -21,7 +21,7 @@ struct VirtualTime {
   friend constexpr auto operator<=>(VirtualTime, VirtualTime) = default;
 };
 
-/// After everything: an event at this time never happens.
+/// The maximum virtual time, which means "never".
 inline constexpr VirtualTime kEndOfTime{INT64_MAX};
 
 /// The 1-based number of an event in a run. Zero means none, as for an event without a cause.

@@ -31,7 +31,7 @@ struct SeedResult {
 
 struct SeedRange {
   u64 first = 1;
-  u64 last = 1;  // included
+  u64 last = 1;  // inclusive
   friend constexpr bool operator==(const SeedRange&, const SeedRange&) = default;
 };
 
@@ -55,7 +55,7 @@ std::optional<SeedResult> run_isolated(const std::function<std::string()>& work,
 /// died.
 std::shared_ptr<void> shared_memory(std::size_t size);
 
-/// For a worker whose diagnostics nobody needs.
+/// Silences the calling process's stderr. Used in workers whose diagnostics are not needed.
 void discard_stderr();
 
 /// In a worker, aborts the run like a failed assertion with this text. Otherwise does nothing.

@@ -81,8 +81,8 @@ class Clients {
     std::vector<std::byte> bytes;  // the encoded command or reply
     SNOWFLK_STATE(connection, request, client, operation, bytes);
   };
-  /// client_request: returns false and frees the slot if the connection is gone. Otherwise the
-  /// caller calls release(slot).
+  /// Handles `client_request`. Returns false and frees the slot if the connection is closed.
+  /// Otherwise the caller must call release(slot).
   bool arrives(u64 slot);
   [[nodiscard]] const ClientMessage& parcel(u64 slot) const { return parcels_[slot]; }
   void release(u64 slot) { parcels_.give_back(slot); }
@@ -96,7 +96,7 @@ class Clients {
   /// Requests and replies take the delays of `options` from now on.
   void set_network(const NetworkOptions& options) { network_ = options; }
 
-  /// Ignored if the connection is gone.
+  /// Sends a node's reply to its client. Does nothing if the connection is closed.
   void answer(const node::Reply& reply, Schedule& schedule, EventId cause);
   /// Closes the client's end of the connection and notifies the node.
   void disconnect(u64 connection_id, Schedule& schedule, EventId cause);
@@ -133,7 +133,7 @@ class Clients {
     SNOWFLK_STATE(connection, request, operation);
   };
   struct Client {
-    u64 connection = 0;                 // 0: none
+    u64 connection = 0;                 // connection id; 0 if not connected
     std::vector<PendingRequest> asked;  // outstanding requests, oldest first
     u32 more = 0;                       // commands left to send in the current pipeline
     bool reads = false;                 // whether the current pipeline consists of reads
@@ -148,7 +148,7 @@ class Clients {
     u32 client = 0;
     NodeId node;
     bool at_client = true;  // open, as far as the client knows
-    bool at_node = false;   // a request on it has reached the node
+    bool at_node = false;   // the node has received a request on this connection
     bool dead = false;      // the node's end is closed, or was never opened
     u64 requests = 0;
     VirtualTime last_to_node;

@@ -7,8 +7,9 @@
 
 namespace snowflk::sim {
 
-/// The key `number` of a set of `count` colliding keys. Each bit of `number` takes two words: the
-/// top bit of the first passes through the multiplication, and bit 28 of the second cancels it.
+/// Returns key `number` of a set of `count` colliding keys. Each bit of `number` selects one of two
+/// 16-byte blocks with the same effect on the hash: a flipped top bit in the first 8 bytes survives
+/// the hash's multiplication, and flipping bit 28 of the next 8 bytes cancels it.
 inline std::string colliding_key(u64 number, u64 count) {
   std::string key;
   for (u64 bit = 1; bit < count || key.empty(); bit *= 2) {

@@ -32,7 +32,7 @@ std::vector<Call> calls_of(Caller caller) {
   return calls;
 }
 
-/// Appends the words of one part of a synopsis.
+/// Appends the arguments for one element of a command's syntax summary.
 template <class Part>
 void append_part(const Part& part, const WordFor& word_for, std::vector<std::string>& words) {
   if (!part.token.empty()) words.emplace_back(part.token);
@@ -67,7 +67,7 @@ void draw_call(Prng& prng, u64 many, const WordFor& word_for, std::vector<std::s
       }
     }
   }
-  // A no-op in version 4.
+  // KEEPTTL has no effect in protocol version 4, so omit it.
   if (caller == Caller::client && words.back() == "KEEPTTL") words.pop_back();
 }
 

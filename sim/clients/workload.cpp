@@ -61,7 +61,8 @@ void draw_of(const AnyType& type, const AnyMachine* user_state, std::size_t comm
   type.draw_for(*user_state, command, random, words);
 }
 
-/// A third of the commands come from a client of an earlier version, if the type has one.
+/// Generates a command for a user-defined state machine. If the state machine has an earlier
+/// version, a third of the commands are generated for that version, to model outdated clients.
 void draw_typed(const AnyType& type, const AnyMachine* user_state, bool only_reads, Prng& prng,
                 std::vector<std::string>& words) {
   if (const AnyType* older = type.previous(); older != nullptr && prng.chance({1, 3})) {

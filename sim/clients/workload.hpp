@@ -60,8 +60,8 @@ class Workload {
   std::vector<u64> edges_;  // size thresholds at which a node changes code path
   WorkloadOptions options_;
   std::vector<std::string> keys_;         // string keys, then counters, then edge-case keys
-  std::size_t string_keys_ = 0;           // how many hold strings
-  std::size_t counter_keys_ = 0;          // how many hold counters
+  std::size_t string_keys_ = 0;           // number of keys that hold strings
+  std::size_t counter_keys_ = 0;          // number of keys that hold counters
   std::vector<std::string> last_values_;  // by key: the last value of any command, for IFEQ
   u64 written_ = 0;
   std::map<u32, std::vector<std::string>> watched_;  // by client: WATCH preconditions

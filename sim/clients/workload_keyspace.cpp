@@ -15,7 +15,9 @@ std::string one_of(Prng& prng, std::initializer_list<std::string_view> words) {
   return std::string{words.begin()[prng.below(words.size())]};
 }
 
-/// Wall clocks start within 1000 s of `kWorldEpochMs`. Most TTLs expire during the run.
+/// Generates a typical value for the placeholder `name`, or returns nullopt for an unknown one.
+/// Most TTLs expire during the run; absolute times are near `kWorldEpochMs`, where wall clocks
+/// start.
 std::optional<std::string> plausible_word(std::string_view name, Prng& prng) {
   if (name == "seconds") return one_of(prng, {"1", "1", "2", "5", "1000"});
   if (name == "milliseconds") return std::to_string(log_uniform(prng, u64{1}, u64{4096}));

@@ -182,7 +182,8 @@ std::optional<SectorFaultInjected> Disk::make_last_page_stale() {
 std::optional<SectorFaultInjected> Disk::bad_meta_sector(Prng& prng) {
   const bitcask::FileId file{bitcask::FileKind::meta, prng.below(bitcask::kMetaFiles)};
   const u64 slot = prng.below(bitcask::kMetaBytes / bitcask::kMetaSlotBytes);
-  // Only the first sector of a slot holds data; the others may be read with it.
+  // Only the first sector of a metadata slot holds data, but a read may cover the other sectors
+  // too.
   const bool first_alone = prng.chance({1, 2});
   const auto sector = static_cast<u8>(first_alone ? 1U : 1U << prng.below(kSectorsPerPage));
   return inject_sector_fault_at(SectorFaultKind::bad_sector, file, slot * bitcask::kMetaSlotBytes,

@@ -49,7 +49,7 @@ class CoverageMap {
     return first_of(signal) + static_cast<u32>(number % (1 << 22));
   }
 
-  // Both append the states that are new to `found`.
+  // Both overloads mark states as covered, and append the newly covered ones to `found`.
   void add(u32 state, std::vector<u32>& found) {
     if (insert(state)) found.push_back(state);
   }

@@ -33,7 +33,7 @@ struct CoverageReport {
 /// A system's own coverage signal. It lives for one run.
 class Coverage : public Polymorphic {
  public:
-  /// After each event of a node. Adds new states to `reached` and to the report.
+  /// Called after each node event. Adds new coverage states to `reached` and to the report.
   virtual void observe(const World& world, const StepRecord& record, CoverageMap& reached,
                        CoverageReport& report) = 0;
 };
@@ -53,7 +53,7 @@ struct CodeCoverageSink {
 // NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables): the calls take no argument.
 inline CodeCoverageSink code_coverage_sink;
 
-// Disables collection meanwhile, because growing the vector may run instrumented code.
+// Suspends collection while it runs, because growing the vector may execute instrumented code.
 [[gnu::noinline]] inline void record_new_code_coverage(u32 state) {
   CoverageMap* const reached = std::exchange(code_coverage_sink.reached, nullptr);
   reached->add(state, code_coverage_sink.found);

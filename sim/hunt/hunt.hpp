@@ -25,7 +25,7 @@ struct HuntOptions {
   u64 runs_max = UINT64_MAX;
   bool keeps_going = false;
   std::set<std::string, std::less<>> without{};  // disabled methods, node kinds and signals
-  std::vector<Recipe> corpus{};                  // These run first.
+  std::vector<Recipe> corpus{};                  // initial corpus, run before any new world
 };
 
 /// Failures deduplicated by property, rule and message prefix.
@@ -48,7 +48,7 @@ struct Tally {
   [[nodiscard]] u64 all_states() const { return states[0] + states[1] + states[2] + states[3]; }
 };
 
-/// Keeps `tally` up to date while it runs.
+/// Searches for failing worlds, and updates the statistics in `tally` after each run.
 void hunt(const Executor& executor, const HuntOptions& options, Tally& tally);
 
 }  // namespace snowflk::sim::hunt

@@ -77,7 +77,7 @@ const MutationRow* find_mutation(char letter) {
   return row == kMutationRows.end() ? nullptr : row;
 }
 
-/// Skips one character, and takes the number after it; 0 if there is none.
+/// Consumes a one-character prefix and the number after it. Returns 0 if there is no number.
 u32 take_number(std::string_view& rest) {
   u32 number = 0;
   if (!rest.empty()) rest = {std::from_chars(rest.begin() + 1, rest.end(), number).ptr, rest.end()};

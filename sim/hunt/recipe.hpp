@@ -33,7 +33,7 @@ struct MutationRow {
 };
 std::span<const MutationRow> mutation_rows();
 
-/// A kind of nodes that the worlds of a hunt can have.
+/// A node implementation that a hunt can test: full nodes or Raft-only nodes.
 struct NodeKind {
   char letter;            // the first character of a corpus line
   std::string_view name;  // the name accepted by --without
@@ -42,7 +42,7 @@ struct NodeKind {
   u32 generator;  // generator version for fresh seeds
 };
 inline constexpr NodeKind kFullNodes{'w', "whole", false, Mode::swarm, kGeneratorVersion};
-/// Later generators add only faults of the storage engine, which these nodes do not have.
+/// Raft-only nodes stay on generator version 13, because later versions add only storage faults.
 inline constexpr NodeKind kLightNodes{'p', "protocol", true, Mode::protocol, 13};
 inline constexpr std::array kNodeKinds{&kFullNodes, &kLightNodes};
 
@@ -52,7 +52,7 @@ struct Recipe {
   const NodeKind* nodes = &kFullNodes;
   u32 seed = 0;
   u32 generator = kImpliedGenerator;
-  u32 time_scale_ms = 0;  // 0: the default
+  u32 time_scale_ms = 0;  // 0 selects the default time scale
   std::vector<Change> changes{};
   u32 end_ms = 0;  // The faults stop at this time at the latest; 0: no limit.
   std::vector<scenario::ForkPoint> forks{};
@@ -65,7 +65,8 @@ std::optional<Recipe> parse_recipe(std::string_view line);
 /// The kinds that can run `subject` and are not named in `without`. The first is the main one.
 std::vector<const NodeKind*> node_kinds(const HuntTarget& subject,
                                         const std::set<std::string, std::less<>>& without = {});
-/// REQUIRES for both: recipe.nodes is among node_kinds(subject).
+/// Generates the world options for `recipe`. This and scenario_text() require that `recipe.nodes`
+/// is one of the target's node_kinds().
 WorldOptions options_of(const HuntTarget& subject, const Recipe& recipe);
 /// The world as a scenario file, which needs neither the recipe nor a generator.
 std::string scenario_text(const HuntTarget& subject, const Recipe& recipe);

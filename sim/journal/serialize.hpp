@@ -37,7 +37,7 @@ class Saver {
     raw(&count, sizeof count);
     return count;
   }
-  /// Only a Loader runs out of bytes.
+  /// Always false. Exists so that code shared with `Loader` can test for the end of the input.
   static bool ended() { return false; }
 
  private:

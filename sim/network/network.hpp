@@ -117,7 +117,7 @@ class Network {
   struct Link {
     LinkState state = LinkState::open;
     VirtualTime busy_until;      // when the bandwidth backlog drains
-    VirtualTime last_arrival;    // of the last in-order datagram
+    VirtualTime last_arrival;    // arrival time of the last in-order datagram
     std::vector<u64> under_way;  // in-flight slots, oldest first; tracked only for a bounded queue
     std::vector<u64> held;       // slots held back by LinkState::jam, in arrival order
     Prng loss, duplicate, reorder, delay, queue, flip, shuffle, straggler, late_answer, impossible;

@@ -239,7 +239,7 @@ SendResult Streams::send(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedul
                          EventId cause) {
   Pair& pair = pairs_[pair_of(from, to)];
   if (!pair.stands || pair.epoch != epoch) return SendResult{.fate = SendOutcome::cut, .copies = 0};
-  SNOWFLK_ASSERT(end_of(pair, from).told_up);  // else it could not know the epoch
+  SNOWFLK_ASSERT(end_of(pair, from).told_up);  // Only a notified sender knows the epoch.
   const u64 slot = store(from, to, epoch, frame, cause);
   Endpoint& receiver = end_of(pair, to);
   const VirtualTime when =

@@ -77,7 +77,7 @@ std::string text_of_frame(const FrameDelivered& frame, Bytes bytes) {
   return fmt::format("replaced by an impossible message ({})", name_of(frame.impossible));
 }
 
-/// The story's phrase, unless that would repeat the event's title.
+/// Describes a simulator event as the story does, but without repeating the event's title.
 std::string text_of_happening(const EventPayload& what) {
   if (const auto* crash = std::get_if<NodeCrashed>(&what)) {
     return crash->kind == CrashKind::process

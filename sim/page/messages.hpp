@@ -11,7 +11,7 @@
 namespace snowflk::sim::page {
 
 // The live view of a real cluster also uses the next three functions.
-/// Sets the message, the answer and the entries of `event` from a frame.
+/// Parses a frame and fills in the message type, reply result and entry count of `event`.
 void read_message(Bytes bytes, Event& event);
 bool is_housekeeping(Bytes frame);
 /// The names of all message types, for PageNames::messages.

@@ -42,7 +42,7 @@ inline constexpr auto kHousekeeping = std::to_array<std::string_view>(
 struct Event {
   u64 microseconds = 0;  // since the start of the run; never decreases
   u32 before = 0;        // distance back to the causing event; 0 if none
-  u8 node = 0;           // 0: none
+  u8 node = 0;           // display lane; 0 if the event has no node
   u8 kind = 0;           // index into PageNames::kinds
   u8 peer = 0;           // sender of the delivered message
   u8 message = 0;        // index into PageNames::messages
@@ -138,7 +138,7 @@ struct TimerRow {
 struct DisplayedFile {
   std::string name;
   bool damaged = false;
-  u32 entry = 0;  // the index of a damaged entry in it; 0: none is known
+  u32 entry = 0;  // index of a corrupt log entry in the file; 0 if none is known
 };
 enum class FileState : u8 { gone, whole, damaged };
 /// From `event` on, the file has this state.
@@ -190,7 +190,7 @@ struct CallRow {
   u32 returned = 0;  // event number; 0 if it never returned
   u32 client = 0;
   u8 outcome = 0;  // sim::Outcome
-  u8 named = 0;    // 1: it is one of the non-linearizable operations of a user's store
+  u8 named = 0;    // 1 if the operation is part of a linearizability violation
   SNOWFLK_FIELDS(CallRow, invoked, returned, client, outcome, named);
 };
 

@@ -30,7 +30,7 @@ class Playground {
   [[nodiscard]] const Rerun& rerun() const { return rerun_; }
 
  private:
-  /// `action`: the first step that the user has just added.
+  /// Runs the scenario and builds its report. `action` is the index of the first newly added step.
   Answer show(const std::string& text, std::optional<std::size_t> action);
 
   const AnyProtocol* raft_;

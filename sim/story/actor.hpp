@@ -39,7 +39,7 @@ struct Actor {
   DisplayRole standing = DisplayRole::down;
   Term term;
   std::optional<RaftView> raft{};
-  const raft::Raft* core = nullptr;  // null unless it runs core/raft
+  const raft::Raft* core = nullptr;  // null unless the node runs the built-in Raft
   bool state_differs = false;
   // Both are null if `node` is unset or is a real node.
   const SimNode* source = nullptr;

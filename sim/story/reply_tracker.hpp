@@ -15,7 +15,7 @@ namespace snowflk::sim::story {
 
 class ReplyTracker {
  public:
-  /// REQUIRES: it is called for every event of the run.
+  /// Records request arrivals and error replies. Must be called for every event of the run.
   void observe(const StepRecord& record);
   /// Describes the outcome, such as "client 1 gets OK for SET x 1".
   [[nodiscard]] std::string phrase(const Returned& returned, const History& history) const;

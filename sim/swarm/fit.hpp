@@ -5,7 +5,7 @@
 
 namespace snowflk::sim::swarm {
 
-/// `before` is a valid world, and `options` is that world after some changes.
+/// Brings `options`, a mutation of the valid world `before`, back within the fault model.
 void fit_to_fault_model(const WorldOptions& before, WorldOptions& options);
 
 }  // namespace snowflk::sim::swarm

@@ -110,7 +110,7 @@ constexpr std::string_view kDependentOptions[] = {"garbage_ppm",
                                                   "colliding_keys",
                                                   "records_log_end"};
 
-/// An option of any type as a number.
+/// An option's name and its value, converted to an integer.
 struct Option {
   std::string_view name;
   u64 value = 0;
@@ -135,7 +135,8 @@ std::vector<Option> list_of(const WorldOptions& options) {
   return list;
 }
 
-/// Frozen generators use these ranges, so they must not enable a class that was added after them.
+/// Returns true for the interval option of a fault class that is newer than these ranges.
+/// Resampling it would change the worlds of released generator versions.
 bool is_newer_fault(std::string_view option) {
   return std::ranges::any_of(kFaultRows, [&](const FaultRow& row) {
     return row.kind >= FaultClass::damaged_range &&
@@ -160,7 +161,8 @@ std::optional<Range> range_of(const Option& option) {
                  {1, 3},
                  row.shipped};
   }
-  if (option.is_switch) return Range{name, 1, 1, {1, 8}};  // A server has most of them on.
+  // Boolean options are usually enabled, as most are on a real server.
+  if (option.is_switch) return Range{name, 1, 1, {1, 8}};
   if (name.ends_with("_every_ns")) return Range{name, 250 * kMs, 8'000 * kMs, kOffHalfTheTime};
   if (name.ends_with("_ppm")) return Range{name, 62'500, kMillion, kOffHalfTheTime};
   return std::nullopt;

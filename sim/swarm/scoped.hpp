@@ -5,7 +5,7 @@
 
 namespace snowflk::sim::swarm {
 
-/// A world that is within the scope stays as it is.
+/// Restricts the cluster size, faults and time scale of `options` to what `scope` allows.
 void limit_to(const Scope& scope, WorldOptions& options);
 
 }  // namespace snowflk::sim::swarm

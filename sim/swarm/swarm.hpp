@@ -13,7 +13,7 @@
 
 namespace snowflk::sim {
 
-/// Whether that generator version has the mode.
+/// Returns true if generator version `generator` supports `mode`.
 bool draws(u32 generator, Mode mode);
 
 /// Returns valid options. Equal arguments give equal options, also in every later build. REQUIRES:

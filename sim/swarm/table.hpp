@@ -14,8 +14,8 @@ struct GeneratorStep {
   /// The probability of enabling the feature. A step with several faults applies it to each one.
   Ratio share;
   bool (*applies_to)(const GeneratorState& draft) = nullptr;  // selects the eligible worlds
-  u32 since = 0;  // the first generator version that has it
-  u32 until = 0;  // the last generator version that has it
+  u32 since = 0;  // first generator version that runs this step
+  u32 until = 0;  // last generator version that runs this step
   u32 turn = 0;   // 1-based order among the rows with the same `since`
 };
 

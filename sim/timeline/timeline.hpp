@@ -16,7 +16,7 @@
 
 namespace snowflk::sim::timeline {
 
-/// The world after an event, and the event.
+/// The state of the world right after an event, with that event's trace line.
 struct WorldAtEvent {
   World world;
   std::string line;  // the event's line in a trace

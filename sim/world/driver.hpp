@@ -23,14 +23,14 @@ struct StepBuffers {
   const InputTap* tap = nullptr;
 };
 
-/// Whether rare events of nodes trigger faults now (sim/world/plan/fault_targeter.hpp).
+/// Returns true if targeted fault injection is active (sim/world/plan/fault_targeter.hpp).
 bool targets_faults(const World& world);
 
 /// Schedules a random fault at `node` or a peer as the next event. Ignored once faults have
 /// stopped.
 void schedule_targeted_fault(World& world, NodeId node, EventId cause);
 
-/// Gives `input` to the node. REQUIRES: it is running, and is not paused.
+/// Steps the node with `input` and executes its effects. REQUIRES: it is running and not paused.
 void drive(World& world, Host& at, const node::Input& input, StepRecord& record);
 
 }  // namespace snowflk::sim

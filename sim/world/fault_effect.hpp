@@ -8,7 +8,8 @@
 
 namespace snowflk::sim {
 
-/// A result of false means that no event is recorded, and that the engine does not count the fault.
+/// The handlers of one fault class. A handler returns false if the engine should neither record an
+/// event nor count the fault.
 struct FaultEffect {
   FaultClass kind = FaultClass::process_crash;
   bool (*begin)(World&, const Fault&, StepRecord&) = nullptr;
@@ -20,7 +21,7 @@ struct FaultEffect {
   void (*on_triggered_crash)(World&, NodeId) = nullptr;
 };
 
-/// Null if none of the tables has the class.
+/// Looks up the handlers for `kind` in `tables`. Returns null if there are none.
 const FaultEffect* find_effect(FaultClass kind,
                                std::initializer_list<std::span<const FaultEffect>> tables);
 

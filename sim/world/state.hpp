@@ -29,7 +29,7 @@ struct Difference {
   std::string a;  // the value in the first dump; empty if the field is missing
   std::string b;
 };
-/// Returns nothing if the lists are equal.
+/// Compares two state dumps. Returns nullopt if they are equal.
 std::optional<Difference> first_difference(std::string_view a, std::string_view b);
 
 }  // namespace snowflk::sim::state

@@ -36,10 +36,10 @@ namespace snowflk::sim {
 
 /// Recorded inputs of a real node, which replace the simulated ones.
 struct Replay {
-  /// Handles EventKind::recorded. False: the node has stopped.
+  /// Handles EventKind::recorded. Returns false if the node has stopped.
   std::function<bool(World&, const Pending&, StepRecord&)> step;
-  /// If a node's number is above kNodesMax, the world has a host only for the recorded node, and
-  /// these are all nodes that the recording shows, ascending. Otherwise it is empty.
+  /// The ids of all nodes in the journal, ascending. Set only if an id exceeds kNodesMax, in which
+  /// case the world has a host only for the recorded node.
   std::vector<NodeId> numbers;
 };
 
@@ -115,7 +115,7 @@ class World {
   /// Whether no message, request, disk operation or boot is in flight, so that only timers remain.
   /// Ignores anything held by a script.
   [[nodiscard]] bool idle() const;
-  /// When the next event is due; kEndOfTime: none is scheduled.
+  /// The time of the next event, or kEndOfTime if none is scheduled.
   [[nodiscard]] VirtualTime next_event() const {
     return schedule_.empty() ? kEndOfTime : schedule_.next().at;
   }
@@ -161,7 +161,7 @@ class World {
 
   // ---- For events, faults and scripts --------------------------------------------------------
 
-  /// The event that is happening; between events, the next one.
+  /// The id of the event being processed or, between events, of the next one.
   [[nodiscard]] EventId current() const { return EventId{counters_.events + 1}; }
   [[nodiscard]] EventContext present() { return {.schedule = schedule_, .event = current()}; }
   [[nodiscard]] LifecycleContext lifecycle_context() {

@@ -64,7 +64,7 @@ std::string options_in(const kv::CommandView& command) {
   return text;
 }
 
-/// The words a client would type for the same effect.
+/// Formats a decoded log command as the equivalent Redis command line.
 std::string phrase_command_of(const kv::CommandView& command) {
   if (command.op() == kv::Op::say) return "(a fixed reply)";
   if (kv::is_transaction(command.op())) {

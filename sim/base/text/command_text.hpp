@@ -9,7 +9,7 @@
 
 namespace snowflk::sim {
 
-/// A longer key or value is shortened.
+/// Keys and values longer than this are truncated for display.
 inline constexpr std::size_t kWordDisplayBytesMax = 24;
 
 /// Appends a key or a value to a line. It is quoted unless it is one short, printable word.

@@ -13,7 +13,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-/// For example, returns "12" for "-0.01200e7".
+/// Returns the digits of the mantissa without leading or trailing zeros: "12" for "-0.01200e7".
 std::string significant_digits(std::string_view number) {
   std::string digits{number.substr(0, number.find_first_of("eE"))};
   std::erase_if(digits, [](char c) { return c < '0' || c > '9'; });
@@ -110,7 +110,7 @@ class ExactJsonBuilder {
   const LinePosition& position_;
   std::vector<u64>* element_lines_;
   std::vector<Json> open_;         // unfinished containers, the innermost last
-  std::vector<std::string> keys_;  // of unfinished members
+  std::vector<std::string> keys_;  // keys of the object members being parsed
   ExactJsonError error_;
 };
 

@@ -8,8 +8,8 @@
 namespace snowflk::sim {
 namespace {
 
-/// The number of bytes that follow `lead`, and the bits of the character that `lead` holds; nothing
-/// if no character begins with it.
+/// Decodes a UTF-8 lead byte into the number of continuation bytes and its payload bits. Returns
+/// nullopt if `lead` is not a valid lead byte.
 std::optional<std::pair<std::size_t, u32>> utf8_lead(u8 lead) {
   if (lead < 0x80) return std::pair{0, lead};
   if (lead >= 0xc2 && lead < 0xe0) return std::pair{1, lead & 0x1fU};

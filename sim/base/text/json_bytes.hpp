@@ -1,4 +1,4 @@
-// Any bytes as JSON: a string if they are UTF-8, and else {"hex": "00ff"}.
+// Encodes arbitrary bytes as JSON: as a string if they are valid UTF-8, else as {"hex": "00ff"}.
 #pragma once
 
 #include <optional>
@@ -9,7 +9,7 @@ namespace snowflk::sim {
 
 bool is_utf8(std::string_view text);
 void put_json(std::string_view text, std::string& out);
-/// Nothing unless `hex` has two hexadecimal digits for each byte.
+/// Decodes a hexadecimal string. Returns nullopt if it is malformed.
 std::optional<std::string> bytes_from_hex(const std::string& hex);
 
 }  // namespace snowflk::sim

@@ -7,8 +7,8 @@
 
 namespace snowflk::sim {
 
-/// Line breaks and tabs become spaces. Other control characters, and bytes that are no UTF-8, are
-/// written as \x1b. A text of more than `bytes_max` is cut, and ends with "...".
+/// Replaces newlines and tabs with spaces, and escapes other control characters and invalid UTF-8,
+/// as in \x1b. Text longer than `bytes_max` is truncated and ends with "...".
 std::string printable(std::string_view text, std::size_t bytes_max = std::string_view::npos);
 
 /// The lines of `text` that are not empty, each made printable.

@@ -21,8 +21,8 @@ inline constexpr i64 kDriftPpmMax = 50'000;
 class Clock {
  public:
   Clock() = default;
-  /// Unless it is `synchronized`, the wall clock is also ahead by `origin`.
-  /// REQUIRES: |drift_ppm| <= kDriftPpmMax.
+  /// `origin` is the monotonic clock's initial reading. Unless `synchronized` is set, it is also
+  /// added to the wall clock. REQUIRES: |drift_ppm| <= kDriftPpmMax.
   Clock(Instant origin, i64 drift_ppm, Duration wall_offset, bool synchronized = false)
       : base_(origin),
         drift_ppm_(drift_ppm),
@@ -66,7 +66,7 @@ class Clock {
     wall_offset_ = Duration{std::clamp((wall_offset_ + by).value, -kOffsetMax, kOffsetMax)};
   }
 
-  /// The clock jumps forward by `by`. REQUIRES: by >= 0.
+  /// Advances both clocks. REQUIRES: `by` is not negative.
   void advance(VirtualTime at, Duration by) {
     SNOWFLK_ASSERT(by.value >= 0);
     base_ = monotonic(at) + by;

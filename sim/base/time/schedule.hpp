@@ -63,7 +63,8 @@ class Schedule {
   Schedule() = default;
   explicit Schedule(u64 seed) : ties_(stream_of(seed, 0, Stream::schedule)) {}
 
-  /// REQUIRES: pending.at >= now(). Tie and sequence are set here.
+  /// Queues an event and assigns its tie-breaker and sequence number. REQUIRES: pending.at >=
+  /// now().
   void push(Pending pending) {
     pending.tie = ties_.next() | 1;
     if (wake_delay_max_ > 0 && pending.kind == EventKind::wake) {
@@ -136,8 +137,8 @@ class Schedule {
     return std::ranges::any_of(front_, of_kind, &Pending::kind) ||
            std::ranges::any_of(heap_, of_kind, &Pending::kind);
   }
-  /// Each event that `which` selects comes later by `by`, or earlier if that is negative.
-  /// REQUIRES: no event comes before now().
+  /// Adds `by`, which may be negative, to the time of every event that matches `which`.
+  /// REQUIRES: no event moves before now().
   template <class Predicate>
   void shift(Duration by, Predicate which) {
     flush_front_to_heap();
@@ -148,7 +149,7 @@ class Schedule {
     }
     std::ranges::make_heap(heap_, Later{});
   }
-  /// Each event that `which` selects is due now.
+  /// Reschedules every event that matches `which` to the current time.
   template <class Predicate>
   void bring_forward(Predicate which) {
     flush_front_to_heap();
@@ -167,7 +168,7 @@ class Schedule {
   }
 
  private:
-  /// Whether push_first() scheduled it, and it is due.
+  /// Returns true if the event was scheduled by push_first() and is due.
   [[nodiscard]] bool is_first(const Pending& pending) const {
     return pending.tie == 0 && pending.at <= now_;
   }

@@ -23,13 +23,13 @@ class Slots {
     free_.pop_back();
     return slot;
   }
-  /// REQUIRES: `slot` was taken and not given back.
+  /// Returns `slot` to the pool. REQUIRES: the slot is in use.
   void give_back(u64 slot) {
     SNOWFLK_ASSERT(slot < values_.size());
     SNOWFLK_ASSERT(free_.size() < values_.size());
     free_.push_back(slot);
   }
-  /// Borrowed until the next take().
+  /// The reference is valid until the next take().
   [[nodiscard]] T& operator[](u64 slot) {
     SNOWFLK_ASSERT(slot < values_.size());
     return values_[slot];

@@ -1,7 +1,7 @@
-// A message of a user's Raft as a frame. It never leaves the simulator.
+// Wraps a message of a user-supplied Raft in a frame. These frames never leave the simulator.
 //
-// The header is that of core/wire, with a magic number of its own and with kinds that core/wire
-// does not have. The body is the length of the message's name as one byte, the name, and the bytes.
+// The header has the core/wire layout, but a different magic number and different frame types. The
+// body is a one-byte name length, the message's type name, and its payload.
 #pragma once
 
 #include <optional>
@@ -15,7 +15,7 @@ namespace snowflk::sim {
 inline constexpr std::size_t kUserMessagesMax = 32;
 inline constexpr std::size_t kUserNameBytesMax = 40;
 
-/// Does not own its strings.
+/// A decoded user message. The strings are views into a buffer that the caller owns.
 struct UserMessage {
   u32 place = 0;  // index into AnyProtocol::messages
   std::string_view name;

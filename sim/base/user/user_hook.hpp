@@ -22,7 +22,7 @@ class UserHook {
 
   /// The argument describes the call, as in "check(), after the command: add 5".
   explicit UserHook(std::string place) : place_(std::move(place)) { begin(place_.c_str()); }
-  /// For a literal, which is not copied.
+  /// Overload for a string literal, which avoids the copy.
   explicit UserHook(const char* place) { begin(place); }
   UserHook(const UserHook&) = delete;
   UserHook& operator=(const UserHook&) = delete;

@@ -14,7 +14,7 @@ std::string word_label(std::string_view word);
 std::string command_label(Words words);
 /// A RESP2 reply: `OK`, `nil`, `7`, `[1, nil]`. Empty if it was not recorded.
 std::string reply_label(std::string_view reply);
-/// What the keys of `command` hold in `model`: `1`, or with their names `a=1, b=nil`.
+/// Formats the values in `model` of the keys that `command` uses: `1`, or `a=1, b=nil` with names.
 std::string values_label(const Command& command, const Model& model, bool with_names);
 /// Formats two different replies to `command` as "expected 2, got 1". For long replies it shows
 /// where they first differ.

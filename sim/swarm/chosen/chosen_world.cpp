@@ -8,7 +8,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// Each choice shrinks towards its first argument.
+/// Generates options from a `Choose` callback. Each sampler shrinks towards its first argument.
 class Chooser {
  public:
   explicit Chooser(const Choose& choose) : choose_(&choose) {}
@@ -37,7 +37,7 @@ class Chooser {
   }
 
   u32 maybe_ppm(u32 low, u32 high) { return coin() ? static_cast<u32>(log_uniform(low, high)) : 0; }
-  /// Zero, which means off, or a time between `seldom` and `often`.
+  /// Returns a fault interval between `often` and `seldom`, or zero to disable the fault.
   Duration maybe_interval(Duration seldom, Duration often) {
     return coin() ? log_uniform(seldom, often) : Duration{0};
   }

@@ -20,7 +20,7 @@ struct GeneratorState {
   bool has_exclusive_profile = false;  // The world has one stress profile and no other faults.
   bool all_faults_disabled = false;
   u32 profile_count = 0;  // number of stress profiles to combine with other faults
-  u32 readers = 0;        // how many clients only read, if any do
+  u32 readers = 0;        // number of read-only clients, if they are enabled
 
   // Set from the table before each generator step.
   Ratio share;

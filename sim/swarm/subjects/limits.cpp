@@ -12,7 +12,7 @@ void enforce_fault_model(GeneratorState& draft) {
   WorldOptions& options = draft.options;
   FaultOptions& faults = options.faults;
   const u32 minority = minority_of(options.nodes);
-  if (damages_its_only_node(options)) {  // It has no peer to repair its log and its metadata from.
+  if (damages_its_only_node(options)) {  // A single node has no peer to repair data from.
     faults.wipe_every = faults.lost_file_every = faults.lost_vote_every = Duration{0};
     faults.diverge_every = Duration{0};
   } else {

@@ -85,7 +85,8 @@ void draw_upgrades(GeneratorState& draft) {
   draft.options.faults.upgrade_every = draft.maybe(seconds(1), seconds(16));
 }
 
-/// Starts all nodes one protocol version behind. Skipped with wipes, which that cannot detect.
+/// Starts all nodes one protocol version behind. Skipped if disks are wiped, because the older
+/// version may not detect a wipe.
 void draw_older_start(GeneratorState& draft) {
   if (draft.sample_enabled() && draft.options.faults.wipe_every == Duration{0}) {
     draft.options.versions.assign(draft.options.nodes, -1);

@@ -51,7 +51,7 @@ class Holds {
   /// Holds a message again, under a new number, after a copy of it was delivered.
   void hold_again(HeldMessage message);
   [[nodiscard]] std::span<const HeldMessage> messages() const { return held_; }
-  /// Takes the message out. REQUIRES: it is held.
+  /// Removes and returns a held message. REQUIRES: a message with this number is held.
   HeldMessage take(u64 number);
 
  private:

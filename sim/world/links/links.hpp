@@ -56,7 +56,7 @@ class Links {
     return reach(a, b) && reach(b, a);
   }
 
-  // ---- Quality -------------------------------------------------------------------------------
+  // ---- Latency and message faults ------------------------------------------------------------
 
   /// Disables message faults and bandwidth limits, and caps the delays.
   void calm(NetworkOptions options);

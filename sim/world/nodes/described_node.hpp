@@ -1,5 +1,5 @@
-// What stories, HTML reports and expectations read from a node. None of it affects a run, and a
-// node may leave out all of it.
+// The read-only view of a node for stories, HTML reports and scenario expectations. These methods
+// do not affect a run, and overriding them is optional.
 #pragma once
 
 #include <optional>
@@ -51,7 +51,7 @@ inline std::string shown_word(std::string_view text) {
   return word;
 }
 
-/// What a step has done besides its effects.
+/// Diagnostic output of a step, which is not part of `node::Effects`.
 struct StepNotes {
   std::vector<std::string> printed{};
   std::string failure{};  // why the node can take no further step
@@ -65,21 +65,22 @@ class DescribedNode : public Polymorphic {
   [[nodiscard]] virtual NodeStatus status() const { return {}; }
   /// Refines the role and the label of a running node.
   virtual void describe_role(story::Actor& /*actor*/) const {}
-  /// Empty if it has more than `most` keys.
+  /// Returns the node's keys and values, or an empty list if it has more than `most` keys.
   [[nodiscard]] virtual std::vector<PrintableKey> keys(const Disk& /*disk*/, u32 /*most*/) const {
     return {};
   }
-  /// The value of `key`, which may be nil; nothing if it is unreadable.
+  /// Returns the value of `key`. The inner optional is empty if the key does not exist, the outer
+  /// one if the value is unreadable.
   [[nodiscard]] virtual std::optional<std::optional<std::string>> value_of(
       const Disk& /*disk*/, std::string_view /*key*/) const {
     return std::nullopt;
   }
-  /// REQUIRES: its log has the entry.
+  /// Returns the payload of a log entry. REQUIRES: the entry is in the node's log.
   [[nodiscard]] virtual std::vector<std::byte> command_at(const Disk& /*disk*/,
                                                           LogIndex /*index*/) const {
     return {};
   }
-  /// Whether it drops all messages of `peer` without an event.
+  /// Returns true if the node silently drops all messages from `peer`.
   [[nodiscard]] virtual bool ignores(NodeId /*peer*/) const { return false; }
 
   // `record` must describe the node's latest event.

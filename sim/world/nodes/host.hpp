@@ -44,13 +44,13 @@ struct Host {
   bool given_up = false;     // The node rejected its data directory; do not restart it.
   bool mended = false;       // The disk was repaired, but the node may have seen its faults.
   bool has_started = false;  // The node has run before, so an empty directory means lost data.
-  bool wiped = false;        // its directory was lost, and it has a new one
+  bool wiped = false;        // The data directory was erased and replaced by a new one.
   bool lost_id = false;      // Both files that store the directory id were destroyed.
-  bool bootstraps = false;   // it is started with --bootstrap although it has run before
-  bool trusted = false;      // its next start has --trust-state
+  bool bootstraps = false;   // The node is started with --bootstrap although it has run before.
+  bool trusted = false;      // The node's next start uses --trust-state.
   bool misled = false;       // The node was started with a wrong list of members.
   bool forgot = false;       // The node lost its state and has not rejoined the cluster since.
-  bool began_anew = false;   // its latest start was the first with a new directory
+  bool began_anew = false;   // The latest start was the first with a new data directory.
   bool rolled_back = false;  // The directory was restored from an older copy at least once.
   bool diverged = false;     // diverge() has corrupted the node's state at least once.
   std::optional<DirectoryCopy> copy = std::nullopt;
@@ -66,7 +66,7 @@ struct Host {
   std::vector<Pending> backlog;         // events deferred by a pause, in order
   std::vector<Pending> client_backlog;  // These events wait while clients_cut is set.
 
-  /// The node has reported node::Started.
+  /// Called when the node emits node::Started.
   void note_start() {
     has_started = true;
     began_anew = std::exchange(forgot, false);
@@ -75,7 +75,7 @@ struct Host {
     next_version = next;
     newest_version = std::max(newest_version, next);
   }
-  /// Whether the node was last started with an older version of a user's type.
+  /// Whether the node was last started with an older version of the user-defined state machine.
   [[nodiscard]] bool runs_older_type(const WorldOptions& world) const {
     return node->options().type != world.type;
   }
@@ -90,7 +90,7 @@ struct Host {
   [[nodiscard]] bool may_have_other_directory() const { return wiped || lost_id || rolled_back; }
   /// Whether the data directory is known to contain the member list.
   [[nodiscard]] bool knows_members() const { return has_started && !wiped; }
-  /// Whether the deadline has come by the host's own clock. REQUIRES: it is running.
+  /// Whether the node's timer has expired by the host's own clock. REQUIRES: the node is running.
   [[nodiscard]] bool is_due(VirtualTime now) const {
     SNOWFLK_ASSERT(running);
     return deadline != kNever && clock.monotonic(now) >= deadline;

@@ -44,7 +44,7 @@ class SimNode : public DescribedNode {
 
   /// Writes the files that the node has when the world begins.
   virtual void prepare_disk(Disk& /*disk*/, const WorldOptions& /*options*/) const {}
-  /// Does what a driver does before it steps a new process with node::Booted.
+  /// Prepares a new process and collects the data for its first input, node::Booted.
   virtual void boot(Host& /*host*/, const LifecycleContext& /*world*/, BootBuffers& /*found*/) {}
   /// Called after the disk has crashed.
   virtual void crash(const Host& /*host*/, Unsynced /*unsynced*/, CrashTriggers& /*traps*/) {}
@@ -60,9 +60,9 @@ class SimNode : public DescribedNode {
   virtual void after_step(World& /*world*/, const node::Effects& /*effects*/) {}
   /// Called when a disk operation completes, even if the node crashes before it gets that input.
   virtual void on_disk_done() {}
-  /// Adds the results of the last step that its effects do not show.
+  /// Hashes any results of the last step that are not part of its `node::Effects`.
   virtual void add_to_digest(Digest& /*digest*/) const {}
-  /// The calls into a user's code in the last step.
+  /// Appends the calls that the last step made into user code.
   virtual void append_calls(std::vector<UserCall>& /*calls*/) const {}
   /// Fills in the system-specific fields of the checkers' view.
   virtual void complete_view(StepView& /*view*/) const {}
@@ -83,7 +83,7 @@ class SimNode : public DescribedNode {
     return std::nullopt;
   }
 
-  // ---- State. A stopped node keeps its last one. -----------------------------------------------
+  // ---- State, which remains readable after the node stops ------------------------------------
 
   [[nodiscard]] virtual const node::Options& options() const = 0;
   [[nodiscard]] virtual node::Phase phase() const = 0;
@@ -94,9 +94,9 @@ class SimNode : public DescribedNode {
   [[nodiscard]] virtual LogIndex applied_index() const { return {}; }
   [[nodiscard]] virtual LogIndex durable_index() const { return {}; }
   [[nodiscard]] virtual u64 state_digest() const { return 0; }
-  /// Null unless it replicates a user's type.
+  /// The node's user-defined state machine, or null if it has none.
   [[nodiscard]] virtual const AnyMachine* typed_state() const { return nullptr; }
-  /// False if it would discard this intact frame unread.
+  /// Returns false if the node would discard this valid frame without processing it.
   [[nodiscard]] virtual bool takes_frame(NodeId /*from*/, Bytes /*frame*/) const { return true; }
   /// Whether a deadline of zero means that work is ready, and not that a timer has expired.
   [[nodiscard]] virtual bool yields_between_tasks() const { return false; }

@@ -51,7 +51,7 @@ void Faults::set_chaos(Duration every, Schedule& schedule) {
   schedule.cancel(EventKind::fault);
   is_scripted_ = true;
   for (const FaultRow& row : kFaultRows) options_.*row.every = Duration{0};
-  // Four classes share the rate. Three of them count for each node.
+  // Four fault classes share the rate equally. Crash and pause intervals are per node.
   options_.partition_every = every * 4;
   options_.process_crash_every = options_.machine_crash_every = options_.pause_every =
       every * 4 * i64{nodes_};
@@ -170,7 +170,7 @@ void Faults::draw_details(ClassStreams& streams, NodeId leader, Fault& fault) co
   }
 }
 
-// Half of the faults are aimed at the leader, where most can go wrong.
+// Picks the leader half of the time, because faults there expose the most bugs.
 NodeId Faults::draw_node(ClassStreams& streams, NodeId leader) const {
   const bool aimed = streams.place.chance({1, 2});
   const NodeId any{static_cast<u32>(1 + streams.place.below(nodes_))};
@@ -221,8 +221,8 @@ void Faults::draw_swizzle(ClassStreams& streams, Fault& fault) const {
   fault.jams = streams.place.chance({3, 4});
 }
 
-// The crash comes at one of the next eight such effects, so that it does not always hit the first
-// of many syncs.
+// Picks a type of I/O action, and places the crash at one of its next eight occurrences so that it
+// does not always hit the first of many syncs.
 void Faults::draw_effect_crash(ClassStreams& streams, Fault& fault) const {
   constexpr Duration kWaitMean = seconds(1);
   do {

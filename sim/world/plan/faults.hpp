@@ -90,7 +90,7 @@ class Faults {
     Prng time, place, length;
     SNOWFLK_STATE(time, place, length);
   };
-  /// The mean time between two faults of the class in the whole cluster; zero: it is off.
+  /// The cluster-wide mean time between faults of this class, or zero if the class is disabled.
   [[nodiscard]] Duration interval(FaultClass kind) const;
   Fault draw_targeted(NodeId triggering_node, NodeId leader);
   [[nodiscard]] u32 targeted_weight(const FaultRow& row, NodeId target) const;

@@ -24,7 +24,7 @@ class ScriptControls {
   void power_cut(Unsynced unsynced = Unsynced::drawn, bool comes_back = false);
   /// Starts a stopped node. With `bootstrap`, it accepts an empty data directory.
   void restart(NodeId id, bool bootstrap = false, bool wrong_members = false);
-  /// Ends the process of `id`, if it runs. The node has `version` from its next start on.
+  /// Kills node `id` if it is running, and sets the version that it runs from its next start.
   void upgrade(NodeId id, i64 version, u8 under_way = kAllLanes);
   /// Disables automatic restarts until faults are healed.
   void disable_auto_restart() { world_.supervisor().disable_auto_restart(); }
@@ -50,7 +50,7 @@ class ScriptControls {
   /// Injects an input into node `id`. No-op if it is down.
   void give(NodeId id, ScriptedInput input, LogIndex up_to = {});
   void set_drift(NodeId id, i64 ppm) { world_.host(id).set_drift(ppm, world_.schedule()); }
-  /// Both clocks of `id` go forward by `by`. REQUIRES: by >= 0.
+  /// Advances the monotonic and wall clocks of node `id`. REQUIRES: `by` is not negative.
   void advance_clock(NodeId id, Duration by);
   void jump_clock(NodeId id, Duration by) { world_.host(id).jump_clock(by, world_.schedule()); }
 
@@ -108,8 +108,8 @@ class ScriptControls {
   bool finish_read(NodeId id, std::optional<bitcask::FileId> file, u64 offset, u64 older) {
     return disk(id).finish_held_read(file, offset, older, world_.schedule());
   }
-  /// The next read of `file` from `offset` fails; without a file, the next read of any. If `bytes`
-  /// is not 0, the read does not fail, but returns at most that many bytes.
+  /// Fails the next read of `file` at `offset`, or of any file if `file` is nullopt. If `bytes` is
+  /// nonzero, causes a short read of at most that size instead.
   void fail_read(NodeId id, std::optional<bitcask::FileId> file, u64 offset, u64 bytes = 0) {
     disk(id).fail_read(file, offset, bytes);
   }
@@ -122,9 +122,9 @@ class ScriptControls {
     disk(id).set_options(options);
   }
   void fill_disk(NodeId id, bool full);
-  /// Flips a bit of the payload of the durable entry at `index`. False: that byte is not on disk.
+  /// Flips a bit in the payload of log entry `index`. Returns false if that byte is not on disk.
   bool corrupt_entry(NodeId id, LogIndex index, u64 byte = 0);
-  /// Flips a bit of a file. False: there is no such byte.
+  /// Flips a bit in a file. Returns false if the byte does not exist.
   bool corrupt_byte(NodeId id, bitcask::FileId file, u64 offset) {
     return disk(id).flip_bit_at(file, offset);
   }
