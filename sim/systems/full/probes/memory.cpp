@@ -12,51 +12,67 @@ namespace {
 
 using state::Size;
 
-/// The memory limit for the part of the state at `path`. The factors are generous upper bounds on
-/// the bytes per entry, key, request or file.
+// Memory allowances, in bytes unless they are factors. They are generous upper bounds, not exact
+// sizes: the check looks for leaks.
+constexpr u64 kBaseScalarAllowance = 4 << 10;   // for every part of the state
+constexpr u64 kBaseBufferAllowance = 16 << 10;  // for every part of the state
+constexpr u64 kKeyTableBaseAllowance = 32 << 10;
+constexpr u64 kAllowancePerLogEntry = 64;
+constexpr u64 kAllowancePerKey = 128;
+constexpr u64 kAllowancePerQueuedItem = 256;
+constexpr u64 kAllowancePerRequestBuffer = 16 << 10;
+constexpr u64 kAllowancePerFile = 64;
+constexpr u64 kLargestRecordAllowanceFactor = 3;
+constexpr u64 kLogCacheAllowanceFactor = 4;
+constexpr u64 kStateMachineAllowanceFactor = 2;
+/// A queue slot holds at least this many bytes of scalars.
+constexpr u64 kQueueSlotScalarBytesMin = 16;
+
+/// The memory limit for the part of the node's state at `path`.
 Size allowance(std::string_view path, const Size& actual, const World& world, NodeId id) {
-  constexpr u64 kKiB = 1024;
   const WorkloadOptions& workload = world.options().workload;
   const node::Node& node = full_node(world, id);
   // Queues keep their peak capacity, which includes requests from clients that timed out.
   const u64 operations = world.history().operations().size();
-  const u64 slots = actual.numbers / 16;  // upper bound on the number of queue slots
+  const u64 slots = actual.numbers / kQueueSlotScalarBytesMin;
   // Estimate the largest record over all nodes: one received in a snapshot is written in chunks.
   u64 record = 0;
   for (const NodeId any : world.nodes()) {
     record = std::max(record, world.host(any).disk.counters().largest_write);
   }
   const u64 cache = world.options().node.value_cache_bytes;
-  Size size{.numbers = 4 * kKiB, .buffers = 16 * kKiB + 3 * record};
+  Size size{.numbers = kBaseScalarAllowance,
+            .buffers = kBaseBufferAllowance + kLargestRecordAllowanceFactor * record};
   if (path.starts_with("raft.log") || path.starts_with("store.entries")) {
     const raft::Log& log = node.raft()->log();
-    size.numbers += 64 * (log.last_index().next() - log.first_index());
+    size.numbers += kAllowancePerLogEntry * (log.last_index().next() - log.first_index());
   } else if (path.starts_with("store.cache")) {
-    size.numbers += 64 * operations;
-    size.buffers += 4 * (cache + world.host(id).disk.counters().bytes_written);
+    size.numbers += kAllowancePerLogEntry * operations;
+    size.buffers +=
+        kLogCacheAllowanceFactor * (cache + world.host(id).disk.counters().bytes_written);
   } else if (path.contains("records.cache")) {
     size.numbers += cache;
     size.buffers += cache;
   } else if (path.contains("records.keydir") || path.contains("records.changes") ||
              path.contains("records.frozen") || path.contains("deadlines")) {
     const u64 keys = workload.keys + operations;
-    size.numbers += 128 * keys;
-    size.buffers += 128 * keys + 32 * kKiB;
+    size.numbers += kAllowancePerKey * keys;
+    size.buffers += kAllowancePerKey * keys + kKeyTableBaseAllowance;
   } else if (path.contains("replica.machine")) {
-    size.buffers += 2 * world.options().node.state_bytes_max;
+    size.buffers += kStateMachineAllowanceFactor * world.options().node.state_bytes_max;
   } else if (path.starts_with("replicator.gate")) {  // Replies queue up while the disk stalls.
     const auto heartbeats =
         static_cast<u64>(world.now().value / world.options().node.heartbeat_interval.value);
-    size.numbers += 256 * (heartbeats + operations);
+    size.numbers += kAllowancePerQueuedItem * (heartbeats + operations);
   } else if (path.starts_with("requests.")) {
-    size.numbers += 256 * operations;
-    size.buffers += slots * 16 * kKiB;
+    size.numbers += kAllowancePerQueuedItem * operations;
+    size.buffers += slots * kAllowancePerRequestBuffer;
   } else if (path.contains("records.pending") || path.starts_with("applier.ahead")) {
-    size.numbers += 256 * operations;
-    size.buffers += slots * 256;
+    size.numbers += kAllowancePerQueuedItem * operations;
+    size.buffers += slots * kAllowancePerQueuedItem;
   }
   // Each file has a row in the listing, in two manifests and in the tables of a merge.
-  size.numbers += 64 * node.store().next_number();
+  size.numbers += kAllowancePerFile * node.store().next_number();
   return size;
 }
 

@@ -20,27 +20,37 @@ std::string reply_at(ProbeWorld& probe, NodeId node, const std::vector<std::stri
 /// Sets a TTL, idles, and restarts all nodes. The restart may extend the TTL by only about a
 /// second. Returns a description of the failure, or an empty string.
 std::string ttl_failure_after_restart(ProbeWorld probe) {
+  constexpr i64 kLongProbeTtlMs = 60'000;  // must match the PX argument below
+  constexpr Duration kIdleBeforeRestart = milliseconds(2500);
+  constexpr Duration kClusterDowntime = seconds(2);
+  constexpr i64 kLeaderWaitElectionTimeouts = 4;
+  constexpr i64 kClockPollWaitHeartbeats = 22;  // The leader polls clocks every 20 heartbeats.
+  constexpr i64 kSlowestClockPercent = 95;      // Clocks drift by at most 5%.
+  constexpr i64 kRestartTtlGainMsMax = 1100;    // one second, plus slack
+  constexpr i64 kLogClockLagMsMax = 1000;       // relative to a majority's wall clocks
   const World& world = probe.world();
   const NodeId node = world.member_ids().back();
   if (reply_at(probe, node, {"SET", "lasting", "1", "PX", "60000"}) != "OK") return "";
-  probe.run_for(milliseconds(2500));
+  probe.run_for(kIdleBeforeRestart);
   for (const NodeId id : world.member_ids()) probe.controls().crash(id, CrashKind::process);
-  probe.run_for(seconds(2));
+  probe.run_for(kClusterDowntime);
   for (const NodeId id : world.member_ids()) probe.controls().restart(id);
   const NodeSettings& options = world.options().node;
   const auto has_leader = [&] {
     const raft::Raft* raft = world.is_up(node) ? full_node(world, node).raft() : nullptr;
     return raft != nullptr && !raft->leader().nobody();
   };
-  if (!probe.wait(options.election_timeout_max * 4, has_leader)) return "";
-  const Duration clock_poll_time = options.heartbeat_interval * 22;  // The leader polls all clocks.
+  if (!probe.wait(options.election_timeout_max * kLeaderWaitElectionTimeouts, has_leader))
+    return "";
+  const Duration clock_poll_time = options.heartbeat_interval * kClockPollWaitHeartbeats;
   probe.run_for(clock_poll_time);
   // A node under repair reports no time, so there may be no majority to advance the log's clock.
   if (probe.found_damage()) return "";
-  const i64 counted_ms =
-      (milliseconds(2500) + clock_poll_time).value / milliseconds(1).value * 95 / 100;
+  const i64 counted_ms = (kIdleBeforeRestart + clock_poll_time).value / milliseconds(1).value *
+                         kSlowestClockPercent / 100;
   const i64 left = parse_integer(reply_at(probe, node, {"PTTL", "lasting"})).value_or(0);
-  if (const i64 gained = left + counted_ms - 60'000; left > 0 && gained > 1100) {
+  if (const i64 gained = left + counted_ms - kLongProbeTtlMs;
+      left > 0 && gained > kRestartTtlGainMsMax) {
     return fmt::format("a restart gave a key {} ms more", gained);
   }
   const WallTime reached = world.members().majority_reached(
@@ -51,10 +61,15 @@ std::string ttl_failure_after_restart(ProbeWorld probe) {
   }
   const i64 lag =
       reached.value - full_node(world, node).replica().records().deadlines().time().value;
-  return lag > 1000 ? fmt::format("after a restart, its time stayed {} ms behind", lag) : "";
+  return lag > kLogClockLagMsMax ? fmt::format("after a restart, its time stayed {} ms behind", lag)
+                                 : "";
 }
 
 std::string expiry_failure(ProbeWorld& probe) {
+  constexpr i64 kHalfShortTtlMs = 200;      // half of the PX argument below
+  constexpr i64 kTtlCountdownSlackMs = 30;  // how much too high PTTL may be
+  constexpr i64 kExpiryLatenessMsMax = 60;  // how long a key may outlive its TTL
+  constexpr Duration kExpiredKeyReclaimTimeout = seconds(10);
   const World& world = probe.world();
   const NodeId node = world.member_ids().back();
   const auto expiring_keys_of = [&](NodeId id) -> const bitcask::Keydir& {
@@ -68,7 +83,7 @@ std::string expiry_failure(ProbeWorld& probe) {
     probe.checked().skip("timely_expiry", SkipReason::no_answer);
     return "";
   }
-  probe.run_for(milliseconds(200));
+  probe.run_for(milliseconds(kHalfShortTtlMs));
   const auto left = parse_integer(reply_at(probe, node, {"PTTL", "brief"}));
   // Without `agrees_on_time`, log time stands still under a leader whose clock is behind.
   if (!world.options().node.agrees_on_time) {
@@ -76,10 +91,12 @@ std::string expiry_failure(ProbeWorld& probe) {
     reply_at(probe, node, {"DEL", "brief"});
     return "";
   }
-  if (left && *left > 230) return fmt::format("a key had {} of 400 ms left after 200 ms", *left);
-  probe.run_for(milliseconds(260));
+  if (left && *left > kHalfShortTtlMs + kTtlCountdownSlackMs) {
+    return fmt::format("a key had {} of 400 ms left after 200 ms", *left);
+  }
+  probe.run_for(milliseconds(kHalfShortTtlMs + kExpiryLatenessMsMax));
   if (reply_at(probe, node, {"EXISTS", "brief"}) == "1") return "a key outlived its expiry time";
-  const bool is_reaped = probe.wait(seconds(10), [&] {
+  const bool is_reaped = probe.wait(kExpiredKeyReclaimTimeout, [&] {
     return std::ranges::all_of(world.member_ids(),
                                [&](NodeId id) { return expiring_keys_of(id).size() == 0; });
   });
