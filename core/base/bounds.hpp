@@ -64,9 +64,9 @@ struct NodeBounds {
 
 struct BoundRow {
   Field<NodeBounds, u64> field;
-  u64 least = 0;
-  u64 shipped = 0;
-  u64 most = shipped;
+  u64 least = 0;       // minimum value
+  u64 shipped = 0;     // production value
+  u64 most = shipped;  // maximum value
 };
 
 inline constexpr std::array kBoundRows = [] {
@@ -118,7 +118,7 @@ inline constexpr std::array kBoundRows = [] {
                 "Maximum number of concurrent value reads while a leader sends a snapshot"},
                1,
                64},
-      // Applying
+      // Applying committed entries
       BoundRow{{"applies_per_step_max", &B::applies_per_step_max,
                 "Maximum number of entries applied per step"},
                1,
@@ -149,7 +149,7 @@ inline constexpr std::array kBoundRows = [] {
                 "of 1/64 of this"},
                0,
                16 * kMiB},
-      // Keys
+      // The keydir
       BoundRow{{"table_keys_max", &B::table_keys_max,
                 "A keydir hash table splits when it has this many keys"},
                4,
@@ -208,7 +208,7 @@ inline constexpr std::array kBoundRows = [] {
                 "Idle timeout of a session in milliseconds, measured by log timestamps"},
                1,
                3'600'000},
-      // Journals store the limits in table order, so append new ones at the end.
+      // Replay journals store the limits in table order, so append new limits at the end.
       BoundRow{{"changed_keys_max", &B::changed_keys_max,
                 "Number of recently modified keys that WATCH tracks exactly"},
                1,

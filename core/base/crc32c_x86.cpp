@@ -29,7 +29,7 @@ constexpr u32 power_of_x(unsigned exponent) {
 }
 static_assert(power_of_x(32) == kCrc32cPolynomial);
 
-// ---- The instruction, in three streams -------------------------------------------------------
+// ---- CRC32 instruction, three interleaved streams ----------------------------------------------
 // The instruction takes three cycles, but a new one can start in each cycle. Three independent
 // streams use every cycle; a single one would use one in three.
 
@@ -78,8 +78,8 @@ CpuFeatures detect() {
 // All false until detect() has run. An earlier caller gets the same CRC from the tables.
 const CpuFeatures kCpuFeatures = detect();
 
-/// The product of a CRC's state and a power of x, not reduced. The caller adds it to a word of the
-/// input, and the instruction reduces the sum.
+/// Returns the unreduced carry-less product of a CRC state and a power of x. The caller XORs the
+/// product into an input word, which the CRC32 instruction then reduces.
 __attribute__((target("sse4.2,pclmul"))) u64 shift_crc(u64 state, u32 power) {
   const __m128i product = _mm_clmulepi64_si128(_mm_cvtsi64_si128(static_cast<i64>(state)),
                                                _mm_cvtsi64_si128(static_cast<i64>(power)), 0);
@@ -135,7 +135,7 @@ constexpr std::size_t kVectorizedBytesMin = 4 * kVector;
 
 #define SNOWFLK_VECTORS __attribute__((target("sse4.2,pclmul,avx512f,vpclmulqdq")))
 
-/// The factors that move a lane of 16 bytes forward by a distance: one for each of its two words.
+/// The multipliers that shift a 16-byte vector lane by a fixed distance, one per 64-bit half.
 struct Fold {
   i64 first;
   i64 second;

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t kLongestWord = 64;  // longer words are not compared
 
-/// The Levenshtein distance, row by row. REQUIRES: neither is longer than kLongestWord.
+/// Returns the Levenshtein distance. REQUIRES: neither string is longer than `kLongestWord`.
 std::size_t edit_distance(std::string_view a, std::string_view b) {
   SNOWFLK_ASSERT(b.size() <= kLongestWord);
   std::array<std::size_t, kLongestWord + 1> row{};

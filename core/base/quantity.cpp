@@ -32,7 +32,7 @@ std::optional<u64> scale_to_nanoseconds(const Decimal& count, u64 unit, u64 most
   const u64 shared = std::gcd(count.denominator, unit);
   const u64 divisor = count.denominator / shared;
   const u64 factor = unit / shared;
-  SNOWFLK_ASSERT(divisor > 0 && factor > 0);  // gcd of two numbers above 0
+  SNOWFLK_ASSERT(divisor > 0 && factor > 0);  // Both are positive numbers divided by their gcd.
   if (count.numerator % divisor != 0) return std::nullopt;
   const u64 whole = count.numerator / divisor;
   if (whole > most / factor) return std::nullopt;
@@ -78,7 +78,8 @@ std::string print(Duration duration) {
   const u64 value =
       negative ? 0 - static_cast<u64>(duration.value) : static_cast<u64>(duration.value);
   if (value == 0) return "0s";
-  // Up to three decimals, as in 1.5s; m and h only when whole. Nanoseconds fit any duration.
+  // Pick the largest unit that needs at most three decimals, as in 1.5s. Minutes and hours are used
+  // only without decimals.
   const auto unit = std::ranges::find_if(kUnits, [&](const Unit& u) {
     const u64 share = u.nanoseconds <= 1'000'000'000 ? std::min<u64>(u.nanoseconds, 1000) : 1;
     return value >= u.nanoseconds && value % (u.nanoseconds / share) == 0;

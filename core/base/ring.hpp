@@ -88,7 +88,7 @@ class Ring {
     first_ = 0;
   }
 
-  std::vector<T> slots_;  // its size is a power of two
+  std::vector<T> slots_;  // The vector's size is zero or a power of two.
   std::size_t first_ = 0;
   std::size_t count_ = 0;
 };

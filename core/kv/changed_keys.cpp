@@ -10,7 +10,7 @@
 namespace snowflk::kv {
 namespace {
 
-/// The mean length is below 1, so a longer chain is a sign of hash flooding.
+/// The mean hash chain length is below 1, so exceeding this limit indicates hash flooding.
 constexpr u32 kChainLengthMax = 16;
 constexpr u32 kPrefetchDistance = 8;  // in entries
 

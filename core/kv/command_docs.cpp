@@ -158,7 +158,8 @@ class CommandReplyWriter {
   /// The arguments after the subcommand.
   [[nodiscard]] std::span<const Bytes> subcommand_args() const { return args_.subspan(2); }
 
-  /// Ten values, as in Redis 7. The last three are empty: tips, key specifications, subcommands.
+  /// Writes the ten-element COMMAND INFO entry of Redis 7. The last three elements (tips, key
+  /// specifications and subcommands) are empty.
   void info(const CommandSpec& spec) {
     wire::append_array(out_, 10);
     wire::append_bulk(out_, spec.name);

@@ -32,7 +32,7 @@ inline constexpr u16 kLoading = 64;  // answered while the node starts
 inline constexpr u16 kAdmin = 128;
 inline constexpr u16 kNoAuth = 256;        // answered before the client has logged in
 inline constexpr u16 kNodeCommand = 512;   // handled by the node (machine/node_command.hpp)
-inline constexpr u16 kOverridable = 1024;  // a user-defined type may override this name
+inline constexpr u16 kOverridable = 1024;  // a user-defined state machine may redefine it
 
 struct ParsedCommand;
 /// Parses the arguments after the command name into `parsed_command`.
@@ -42,8 +42,8 @@ using ArgParser = std::expected<void, CommandError> (*)(std::span<const Bytes> w
 struct CommandSpec {
   std::string_view name;      // lower case
   std::string_view synopsis;  // argument syntax (synopsis.hpp)
-  u16 flags = 0;              // see above; kWrite or kReadOnly is derived from the op
-  std::string_view group;     // as in Redis' documentation
+  u16 flags = 0;              // command flag bits; kWrite or kReadOnly is derived from the op
+  std::string_view group;     // command group in the Redis documentation, such as "string"
   std::string_view since;     // the Redis version that introduced the command
   std::string_view summary;   // one sentence, for COMMAND DOCS
 
@@ -62,7 +62,7 @@ struct CommandSpec {
   i32 last_key = 0;   // a negative position counts from the end
   i32 key_step = 0;
 
-  u32 number = 0;  // for a user-defined type: the index in its command list
+  u32 number = 0;  // for a user-defined state machine: the index in its command list
 };
 
 /// All commands that clients of a program can call. Borrows its rows.

@@ -134,8 +134,8 @@ class ScanWindow {
                             2 * machine::kReplyBytesMax)) {
       bits_ += 1;
     }
-    state_.spend(keys_.size() / keys_.tables() *
-                 kWorkPerKey);  // the cost of walking one hash table
+    // Charge the cost of walking one hash table.
+    state_.spend(keys_.size() / keys_.tables() * kWorkPerKey);
     candidates_.clear();
     keys_.for_each_in_range(range(), [&](Bytes key, u64 position) {
       if (position >= position_) candidates_.push_back({.key = key, .position = position});

@@ -12,7 +12,7 @@
 
 namespace snowflk::kv {
 
-/// Borrows the request's arguments.
+/// A parsed client request. Its spans point into the request's arguments.
 struct ParsedCommand {
   Op op{};
   u16 flags = 0;
@@ -20,8 +20,8 @@ struct ParsedCommand {
   const Bytes* equal_to = nullptr;  // what IFEQ compares with
   std::array<i64, kOperandsMax> operands{};
   std::string_view name{};  // the command name that the client used
-  std::array<Bytes, 2>
-      key_storage{};  // backing storage for `keys` if the arguments are not adjacent
+  /// Backing storage for `keys` if the arguments are not adjacent.
+  std::array<Bytes, 2> key_storage{};
 };
 
 /// The default argument parser: keys (each with its value if the op carries values), then one

@@ -19,7 +19,7 @@ using Encoded = std::expected<void, CommandError>;
 
 constexpr std::size_t kCallWords = 3;  // SNOWFLK.CALL, the session id and the sequence number
 
-/// Parses an integer in [1, most]. Fails with the same error message as Redis.
+/// Parses an integer in [1, max_value]. Fails with the same error message as Redis.
 std::expected<u64, CommandError> parse_positive(Bytes word, i64 max_value = INT64_MAX) {
   const auto number = wire::parse_integer(as_text(word));
   if (number && *number >= 1 && *number <= max_value) return static_cast<u64>(*number);

@@ -39,9 +39,10 @@ class Service : public machine::Type {
   /// The schema of the type's commands as text (core/typed/description.hpp), for every type version
   /// that the program supports. Empty for the key-value store.
   [[nodiscard]] virtual std::string description() const { return {}; }
-  /// The user-defined type (core/typed), or null for the key-value store.
+  /// The user-defined state machine type (core/typed), or null for the key-value store.
   [[nodiscard]] virtual const AnyType* type() const { return nullptr; }
-  /// This service without the newest version of its type, or null if it has only one version.
+  /// The service as it was before the newest version of its user-defined state machine was added.
+  /// Null if the state machine has only one version.
   [[nodiscard]] virtual const Service* older() const { return nullptr; }
   /// Tracks which command of a user-defined type is executing, for diagnostics. May be null.
   [[nodiscard]] virtual typed::RunningCommand* running() const { return nullptr; }

@@ -47,8 +47,8 @@ class SparseSlots {
 
  private:
   static constexpr std::size_t kBlockSlots = 32;
-  std::vector<u16>
-      block_indexes_;  // per block: its 1-based index in `blocks_`, or 0 if unallocated
+  /// For each block: its 1-based index in `blocks_`, or 0 if it is unallocated.
+  std::vector<u16> block_indexes_;
   std::vector<std::array<u64, kBlockSlots>> blocks_;
 };
 

@@ -1,4 +1,4 @@
-// Parses synopses.
+// Parses a command's argument syntax into the structure that COMMAND DOCS reports.
 #include "core/kv/synopsis.hpp"
 
 #include <algorithm>
@@ -43,8 +43,8 @@ Argument option_of(std::string_view text) {
   return option;
 }
 
-/// Adds "[names ...]". If `all` ends in these names, its last arguments may be repeated. Otherwise
-/// this is a new argument, which is optional.
+/// Handles a repetition, "[names ...]". If the last elements of `all` have these names, marks them
+/// as repeatable. Otherwise appends a new optional, repeatable argument.
 void add_repetition(const std::vector<std::string_view>& names, std::vector<Argument>& all) {
   Argument repeated{.name = names[0], .optional = true};
   if (all.size() >= names.size() && all[all.size() - names.size()].name == names[0]) {

@@ -75,7 +75,7 @@ class WatchTable {
   u64 used_slots_ = 0;
   bool is_exact_ = false;
   ChangedKeys keys_{0};
-  LogIndex horizon_;  // keys_ has all changes after this entry.
+  LogIndex horizon_;  // `keys_` tracks every write after this log index.
   u64 keys_max_ = kShippedBounds.changed_keys_max;
 };
 

@@ -73,7 +73,7 @@ class Query {
   [[nodiscard]] bool has(Bytes key) const {
     return records_.find(key).where != bitcask::Found::Where::absent;
   }
-  /// How many keys there are.
+  /// The number of unexpired keys.
   [[nodiscard]] u64 size() const { return records_.size(); }
   /// Returns true if the key is absent or its value is in memory. Otherwise the node reads the
   /// value and retries the command, so a command must change nothing until it has all its values.
@@ -187,7 +187,7 @@ struct CommandInfo {
   // The key whose current value a write reads. Points into the command.
   std::optional<Bytes> needs = std::nullopt;
   std::optional<NodeCommand> node_command = std::nullopt;  // set only by `Replica::classify()`
-  u32 type_version = 1;     // the required version of the user-defined type
+  u32 type_version = 1;     // minimum version of the user-defined state machine
   bool needs_time = false;  // a read whose reply depends on the current time, such as TTL
   i64 span_ms = 0;          // the shortest relative TTL that the command sets, or 0
 };
@@ -246,10 +246,10 @@ class Machine {
   /// Called at the entry where the cluster switches to protocol `version`. The semantics of apply()
   /// may change only here.
   virtual void begin_version(u16 /*version*/) {}
-  /// The current version of the user-defined type (core/typed/versioned.hpp).
+  /// The current schema version of the user-defined state machine (core/typed/versioned.hpp).
   [[nodiscard]] virtual u32 type_version() const { return 1; }
-  /// The index of the last type upgrade, or 0. Replaying earlier entries needs an older version of
-  /// the type.
+  /// The log index of the last upgrade of the user-defined state machine, or 0. Replaying earlier
+  /// entries needs an older version of its code.
   [[nodiscard]] virtual LogIndex upgraded_at() const { return {}; }
   /// Upgrades to the given type version, unless already on a later one. On error the machine is
   /// unchanged.
@@ -308,7 +308,7 @@ class Type {
 
   /// Creates a machine in its initial state.
   [[nodiscard]] virtual std::unique_ptr<Machine> make() const = 0;
-  /// The range of type versions that this binary supports.
+  /// The oldest and newest version of the user-defined state machine that this binary supports.
   [[nodiscard]] virtual u32 oldest_version() const { return 1; }
   [[nodiscard]] virtual u32 newest_version() const { return 1; }
   /// A fingerprint of the schema of type version `version`. Compatible binaries have the same one.

@@ -59,8 +59,8 @@ struct NodeCommand {
 /// A log entry that switches the cluster to another version of its user-defined type.
 struct TypeSwitch {
   u32 version = 0;
-  bool from_scratch =
-      false;  // start from a fresh state instead of upgrading; no command has been applied
+  /// Start from a fresh state instead of upgrading. No command has been applied yet.
+  bool from_scratch = false;
 
   [[nodiscard]] std::vector<std::byte> encoded() const;
   /// Returns nullopt if `command` is not a type switch.
@@ -77,7 +77,7 @@ struct MemberChange {
   MemberVerb verb = MemberVerb::add;
   NodeId member{};
   u64 directory = 0;  // for `add`: the id of the member's data directory
-  Bytes address{};    // for `add` and `address`
+  Bytes address{};    // network address; set for the verbs `add` and `address`
   SNOWFLK_FIELDS(MemberChange, verb, member, directory, address);
 };
 /// Decodes 1 to `kChangesPerCommandMax` membership changes, or returns nullopt. The result borrows
@@ -88,7 +88,7 @@ struct SessionTag {
   static constexpr std::string_view kName = "session_tag";
   static constexpr std::size_t kBytes = 16;
   u64 session = 0;
-  u64 sequence = 0;  // starts at 1
+  u64 sequence = 0;  // request number within the session, starting at 1
   SNOWFLK_FIELDS(SessionTag, session, sequence);
 };
 struct SessionCall {

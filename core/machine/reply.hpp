@@ -71,9 +71,9 @@ class ReplyWriter {
   void bulk(Bytes bytes);
   /// A RESP simple string, such as the reply to TYPE. Must be one line.
   void simple(std::string_view text);
-  /// `count` values follow.
+  /// Writes an array header. The caller then writes `count` values.
   void array(u32 count);
-  /// `text` begins with its code: "ERR …". One line.
+  /// Writes an error. `text` is one line, and begins with the error code, as in "ERR …".
   void error(ErrorKind kind, std::string_view text);
 
   [[nodiscard]] std::vector<std::byte>& buffer() const { return *out_; }

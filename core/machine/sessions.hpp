@@ -39,11 +39,11 @@ class Sessions {
   /// Caches the reply to a request. REQUIRES: `call` was classified as `is_new`.
   void record(const SessionTag& call, Bytes reply, LogIndex index, WallTime time);
 
-  /// Includes expired sessions that the next open() will remove.
+  /// The number of sessions, including expired ones that the next open() will remove.
   [[nodiscard]] std::size_t size() const { return sessions_.size(); }
   [[nodiscard]] u64 bytes() const { return bytes_; }
 
-  /// Appends nothing if there is no session.
+  /// Serializes the sessions for a snapshot. Appends nothing if there are none.
   void save(std::vector<std::byte>& out) const;
   /// Restores the output of save(). Returns nullopt if `saved` is malformed.
   static std::optional<Sessions> load(Bytes saved);

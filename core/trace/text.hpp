@@ -34,7 +34,7 @@ void append_escaped(std::string& out, Bytes bytes, std::string_view byte_prefix)
 /// Appends `bytes` in double quotes. What is not printable ASCII becomes \n, \r, \t or \xHH.
 void append_quoted(std::string& out, Bytes bytes, std::size_t shown_max = kTextBytesShown);
 
-/// Appends one value that is not a described struct.
+/// Appends one leaf value: a number, bool, enum, scalar or `Bytes`.
 template <class T>
 void append_value(std::string& out, const T& value) {
   if constexpr (std::is_same_v<T, Bytes>) {

@@ -315,7 +315,8 @@ class AppendEntriesView {
   [[nodiscard]] u64 time_ms(u32 i) const {
     return trace::loaded<u64>(row(i) + kEntryRowTimeOffset);
   }
-  /// The minimum protocol version needed to accept these entries (`raft::version_of`); 0 if any.
+  /// The minimum protocol version needed to accept these entries (`raft::version_of`); 0 if every
+  /// version accepts them.
   [[nodiscard]] u16 version() const { return version_; }
   /// All payloads, one after another, in the order of the entries.
   [[nodiscard]] Bytes payloads() const { return payloads_; }

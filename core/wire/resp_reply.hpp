@@ -69,7 +69,7 @@ class ReplyParser {
  public:
   enum class Status : u8 { need_more, reply, fault };
 
-  /// `unread`: as for RequestParser. After each call drop the first consumed() bytes.
+  /// Parses the connection's unconsumed bytes. After each call, drop the first consumed() bytes.
   Status parse(Bytes unread);
   [[nodiscard]] std::size_t consumed() const { return consumed_; }
   /// REQUIRES: parse() has just returned `reply`.

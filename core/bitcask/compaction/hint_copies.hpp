@@ -31,7 +31,7 @@ class HintCopyVerifier {
   void abandon_reads();
 
  private:
-  std::vector<ManifestFile> hints_;  // still to compare; back() is in progress
+  std::vector<ManifestFile> hints_;  // hint files left to compare; back() is in progress
   u64 offset_ = 0;                   // file offset of the current chunk
   u64 length_ = 0;                   // length of the current chunk; 0 if none
   RangeReader hint_;
@@ -68,7 +68,7 @@ class HintCopies {
   RangeReader reader_;
   HintDecoder decoder_;
   FileWriter file_;
-  bool surveyed_ = false;
+  bool surveyed_ = false;  // find_existing_copies() has run
   HintCopyVerifier check_;
   std::vector<ManifestFile> faulty_;  // hints whose copy was missing or corrupt at startup
   SNOWFLK_STATE(planned_after_, lacking_, reader_, decoder_, file_, surveyed_, check_, faulty_);

@@ -17,8 +17,9 @@ class HintFileWriter {
     const Keydir& keys;
     /// The encoded snapshot state other than keys (snapshot_state.hpp); may be empty.
     Bytes state;
-    /// If `keys` can change during the write: the keys modified so far. They are left to the next
-    /// hint file, because a snapshot transfer would send a value twice if both files listed it.
+    /// The keys modified since the last snapshot, or null if `keys` cannot change during the write.
+    /// Modified keys are left to the next hint file, because a snapshot transfer would send a value
+    /// twice if both files listed it.
     const Keydir* changed = nullptr;
     const Keydir* deadlines = nullptr;
   };

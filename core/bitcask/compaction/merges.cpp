@@ -271,7 +271,7 @@ ReadStatus Merger::copy_live_records(Bytes bytes, const Records& records, Store&
     const auto record = store.check_record(location, bytes_of(move));
     if (!record) return missed(location, record.error(), store, out);
     tries_ = {};
-    if (keys.find(record->key) != move.from) continue;  // overwritten or deleted since
+    if (keys.find(record->key) != move.from) continue;  // The key was overwritten or deleted.
     keep_key(move, record->key);
     if (sizes_) {
       move.to = RecordLocation::of(location.segment, location.offset, record->bytes).pack();

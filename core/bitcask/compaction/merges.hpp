@@ -28,7 +28,7 @@ namespace snowflk::bitcask {
 SNOWFLK_ENUM(MergeStep, idle,
              measuring,  // sums the live bytes of each file
              marking,    // collects the records to copy
-             sorting,    // sorts those records by location
+             sorting,    // sorts the collected records by location
              sizing,     // reads records of unknown size, instead of copying
              copying,
              checking,  // reads the new file back to verify it
@@ -75,8 +75,8 @@ class Merger {
 
  private:
   struct Relocation {
-    u64 from = 0;  // packed locations
-    u64 to = 0;    // 0: not copied
+    u64 from = 0;  // packed location in the input file
+    u64 to = 0;    // new packed location; 0 if the record was not copied
     std::size_t key_at = 0;
     std::size_t key_bytes = 0;
     SNOWFLK_STATE(from, to, key_at, key_bytes);
@@ -111,7 +111,7 @@ class Merger {
   bool pauses_ = false;           // throttled until `next_copy_`
   bool postponed_ = false;
   bool sizes_ = false;           // this pass only learns record sizes, and copies nothing
-  std::vector<FileUsage> uses_;  // ascending by number
+  std::vector<FileUsage> uses_;  // space usage per data file, ascending by file number
   std::size_t table_ = 0;        // next keydir table to visit
   std::vector<Relocation> moves_;
   std::vector<std::byte> keys_;  // concatenated keys of `moves_`
@@ -120,11 +120,11 @@ class Merger {
   DiskRead read_;
   bool reading_ = false;
   ReadRetries tries_;
-  RecordLocation rotten_;
+  RecordLocation rotten_;  // the corrupt record that on_read() last reported
   FileWriter file_;
-  std::vector<std::byte> portion_;
-  u32 written_crc_ = 0;  // CRC of the bytes written
-  u32 read_crc_ = 0;     // CRC of the bytes read back
+  std::vector<std::byte> portion_;  // output bytes not yet written
+  u32 written_crc_ = 0;             // CRC of the bytes written
+  u32 read_crc_ = 0;                // CRC of the bytes read back
   MergedFiles ready_;
   SNOWFLK_STATE(step_, rules_, outdated_at_, next_copy_, pauses_, postponed_, sizes_, uses_, table_,
                 moves_, keys_, next_, window_end_, read_, reading_, tries_, rotten_, file_,

@@ -17,7 +17,7 @@ class Scrubber {
  public:
   enum class Finding : u8 { not_mine, none, hint, record };
 
-  /// Nothing is read before `until`.
+  /// Suspends scrubbing until the given time.
   void pause(Instant until) { next_at_ = until; }
   [[nodiscard]] Instant deadline() const { return reader_.busy() ? kNever : next_at_; }
   /// Begins the next read. `interval`: the pause after a pass. REQUIRES: now >= deadline().
@@ -28,7 +28,7 @@ class Scrubber {
 
   /// The location of the corrupt record. REQUIRES: on_read() returned `Finding::record`.
   [[nodiscard]] RecordLocation rotten() const { return RecordLocation::unpack(places_.back()); }
-  /// How many passes are complete.
+  /// The number of completed scrub passes over all data.
   [[nodiscard]] u64 passes() const { return passes_; }
 
  private:
@@ -40,7 +40,7 @@ class Scrubber {
   RangeReader reader_;
   std::size_t table_ = 0;            // next keydir table to visit
   std::size_t visited_ = 0;          // current table; table numbers may have gaps
-  std::vector<u64> places_;          // its unchecked record locations; back() is next
+  std::vector<u64> places_;          // record locations left to check; back() is next
   u32 wrong_ = 0;                    // checksum failures of the current record
   std::vector<ManifestFile> hints_;  // unchecked hint files; back() is next
   u64 hint_at_ = 0;

@@ -68,7 +68,7 @@ class Snapshotter {
   /// How much of the log to retain for lagging followers.
   struct LogRetention {
     LogIndex after;            // retain all entries after this index
-    std::size_t segments = 0;  // and at least this many sealed segments
+    std::size_t segments = 0;  // minimum number of sealed segments to retain
   };
   /// Does a bounded amount of work. Returns true if it should be called again immediately.
   bool make_progress(Instant now, const LogRetention& kept, Records& records, Store& store,
@@ -90,12 +90,12 @@ class Snapshotter {
   MergedFiles merged_;
   HintFileWriter file_;
   std::vector<ManifestFile> hints_;  // files written so far for this snapshot
-  bool writes_all_ = false;
-  bool distrusted_ = false;
-  bool lacked_room_ = false;     // The last full snapshot ran out of disk space.
-  bool writes_state_ = false;    // The keys are done; now writing a state-only hint.
-  bool has_state_hint_ = false;  // The last hint in the manifest is state-only.
-  u64 rows_ = 0;                 // rows in the live hints written since startup
+  bool writes_all_ = false;          // The snapshot in progress is a full one.
+  bool distrusted_ = false;          // A hint file is corrupt.
+  bool lacked_room_ = false;         // The last full snapshot ran out of disk space.
+  bool writes_state_ = false;        // The keys are done; now writing a state-only hint.
+  bool has_state_hint_ = false;      // The last hint in the manifest is state-only.
+  u64 rows_ = 0;                     // rows in the live hints written since startup
   SNOWFLK_STATE(step_, wants_state_, index_, key_count_, state_, merged_, file_, hints_,
                 writes_all_, distrusted_, lacked_room_, writes_state_, has_state_hint_, rows_);
 };

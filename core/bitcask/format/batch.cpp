@@ -104,7 +104,7 @@ void encode_batch(BatchHeader& header, const BatchBody& body, const BatchLocatio
   const BatchLayout layout = layout_for_body(header.body_bytes());
   SNOWFLK_ASSERT(layout.checksums <= kChecksumSectorsMax);
   header.blocks = static_cast<u32>(layout.units / kSectorsPerBlock);
-  // The body overwrites what `out` had, so only the bytes around it are zeroed.
+  // The body is overwritten below, so only the bytes before and after it need zeroing.
   out.resize(layout.bytes());
   std::memset(out.data(), 0, layout.body_offset());
   encode_header(header, out.data());

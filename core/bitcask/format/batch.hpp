@@ -76,7 +76,7 @@ inline constexpr u64 kChecksumSectorsMax = (kDiskSectorBytes - kBatchHeaderBytes
 
 /// The layout of a batch. All counts are in sectors.
 struct BatchLayout {
-  u64 units = 0;      // total; a multiple of `kSectorsPerBlock`
+  u64 units = 0;      // total sector count; a multiple of `kSectorsPerBlock`
   u64 checksums = 0;  // checksum sectors, right after the header
   u64 body = 0;       // body sectors, between the checksums and the trailer
 
@@ -100,7 +100,7 @@ inline constexpr u64 kBatchBlocksMax =
     (2 + kChecksumSectorsMax * (kChecksumsPerSector + 1)) / kSectorsPerBlock;
 static_assert(layout_for_sectors(kBatchBlocksMax * kSectorsPerBlock).checksums <=
               kChecksumSectorsMax);
-/// The largest payload fits, with half as much again for the tables.
+/// A batch can hold the maximum payload, plus 50% for its entry and derived-record tables.
 static_assert(layout_for_sectors(kBatchBlocksMax * kSectorsPerBlock).body * kDiskSectorBytes >=
               kBatchBytesMax + kBatchBytesMax / 2);
 
@@ -122,7 +122,7 @@ struct BatchHeader {
   u32 segment_low = 0;  // the low half of the segment's id
   u32 count = 0;        // number of entries
   u32 derived_count = 0;
-  u32 payload_bytes = 0;  // total, with each payload padded to `kPayloadAlign`
+  u32 payload_bytes = 0;  // size of all payloads, each padded to `kPayloadAlign`
   u32 derived_bytes = 0;
   u32 blocks = 0;  // batch size in blocks
   u16 flags = 0;

@@ -29,8 +29,8 @@ BatchHeader decode_header(const std::byte* at) {
                      .flags = load_le<u16>(at + field::kFlagsAt)};
 }
 
-/// Whether the header's fields are consistent. A crafted file can have a valid checksum without
-/// that.
+/// Whether the header's fields are consistent. A valid checksum does not guarantee this, since the
+/// file may be crafted.
 bool is_consistent_header(const BatchHeader& header) {
   if (header.blocks == 0 || header.blocks > kBatchBlocksMax) return false;
   if (header.sequence == 0 || header.durable_upto >= header.sequence) return false;

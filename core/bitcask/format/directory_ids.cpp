@@ -27,7 +27,7 @@ struct Extension {
   Term as_of_term;
   LogIndex restored;
   Duration promise;
-  Bytes founders;  // a u32 each
+  Bytes founders;  // node ids of the initial members, a u32 each
   Bytes members;
   SNOWFLK_FIELDS(Extension, as_of_term, restored, promise, founders, members);
 };

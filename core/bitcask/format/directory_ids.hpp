@@ -53,7 +53,7 @@ inline constexpr std::size_t kKnownDirectoriesMax = 2 * kIdsMax;
 struct KnownDirectory {
   static constexpr std::string_view kName = "known_directory";
   NodeId member;
-  u64 id = 0;             // 0: not known yet
+  u64 id = 0;             // the member's data directory id; 0 if not known yet
   bool is_first = false;  // The member joined with this directory; it is not a replacement.
   SNOWFLK_FIELDS(KnownDirectory, member, id, is_first);
   friend bool operator==(const KnownDirectory&, const KnownDirectory&) = default;
@@ -149,7 +149,7 @@ class IdsWriter {
   unsigned whole_ = 0;        // bitmask of the files that exist with the right size
   unsigned faulty_ = 0;       // bitmask of the files found corrupt, short or missing
   u64 first_operation_ = 0;
-  u64 last_operation_ = 0;  // 0: nothing is being written
+  u64 last_operation_ = 0;  // last disk operation of the write in flight; 0 if none
   SNOWFLK_STATE(bytes_, unconfirmed_, source_, whole_, faulty_, first_operation_, last_operation_);
 };
 

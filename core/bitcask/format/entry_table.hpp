@@ -72,7 +72,7 @@ class EntryTable {
 
  private:
   LogIndex floor_;
-  std::vector<EntryLocation> places_;  // [0] is the entry after floor_
+  std::vector<EntryLocation> places_;  // element 0 locates the entry at index floor_ + 1
   SNOWFLK_STATE(floor_, places_);
 };
 

@@ -46,7 +46,7 @@ class HintEncoder {
  public:
   explicit HintEncoder(u64 file) : file_(file) {}
 
-  /// `place`: the packed location of the value, or kErased.
+  /// Appends a row for `key`. `place` is the packed location of its value, or `kErased`.
   void row(Bytes key, u64 place, std::vector<std::byte>& out, ChunkKind kind = ChunkKind::rows);
   /// Closes the open chunk, so that `out` can be written. More chunks must follow.
   void flush(std::vector<std::byte>& out);
@@ -125,7 +125,7 @@ class HintDecoder {
   }
 
   u64 file_ = 0;
-  std::vector<std::byte> waiting_;
+  std::vector<std::byte> waiting_;  // buffered bytes of an incomplete chunk
   bool may_end_ = false;
   SNOWFLK_STATE(file_, waiting_, may_end_);
 };

@@ -14,7 +14,7 @@ namespace snowflk::bitcask {
 namespace {
 
 constexpr u32 kManifestMagic = 0x4e414d46;  // "FMAN"
-/// Version 0 has no snapshot.
+/// The newest manifest format version. Version 0 lacks the snapshot fields.
 constexpr u16 kManifestFormat = 1;
 // envelope 16 | generation 8 | cluster 8 | node 4 | count 4 | snapshot 8 | merged files 4 | hints 4
 // | keys 4 | mean key bytes 4 | members 4 | reserved 4
@@ -30,7 +30,7 @@ constexpr u32 kCompacted = 2;
 // In version 1, after the segments: incarnation 8 | sequence 8 | chain 8 | last index 8 | last
 // durable batch (incarnation 8 | sequence 8)
 constexpr u64 kStartBytes = 48;
-// Then for each merged file, and for each hint: number 8 | bytes 8
+// The row of a merged file or hint file: file number (8 bytes), file size (8 bytes).
 constexpr u64 kFileBytes = 16;
 
 bool is_member_list(const std::vector<NodeId>& members) {
@@ -38,7 +38,7 @@ bool is_member_list(const std::vector<NodeId>& members) {
   return std::ranges::adjacent_find(members, std::greater_equal<>{}) == members.end();
 }
 
-// Ids start at 1 and fit a RecordLocation.
+// Segment numbers start at 1, and must fit in a `RecordLocation`.
 bool in_range(const ManifestSegment& row) {
   return row.segment > 0 && row.segment < kMergedBit && row.incarnation.value > 0 &&
          counters_in_range({row.incarnation.value, row.base_index});

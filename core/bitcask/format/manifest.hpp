@@ -76,17 +76,17 @@ struct BatchId {
 
 /// The state of the log just before its first uncompacted batch. Recovery starts from here.
 struct LogStart {
-  Incarnation incarnation{};  // incarnation of that batch; 0 if nothing was compacted
+  Incarnation incarnation{};  // incarnation of the first batch; 0 if nothing was compacted
   u64 sequence = 0;           // preceding batch; 0 if there is none in this incarnation
   u64 chain = 0;              // hash chain value after the preceding batch
-  LogIndex last_index{};      // last log index before that batch
+  LogIndex last_index{};      // last log index before the first batch
   SNOWFLK_STATE(incarnation, sequence, chain, last_index);
   friend bool operator==(const LogStart&, const LogStart&) = default;
 };
 
 /// The number and mean size of a snapshot's keys, used to presize the keydir at startup.
 struct KeyCount {
-  u32 keys = 0;  // 0: none, or not known
+  u32 keys = 0;  // number of keys; 0 if there are none or the count is unknown
   u32 mean_bytes = 0;
   SNOWFLK_STATE(keys, mean_bytes);
 };
@@ -119,7 +119,7 @@ struct Manifest {
 
 /// Encodes the manifest into `out`, replacing its contents.
 void encode_manifest(const Manifest& manifest, std::vector<std::byte>& out);
-/// Safe on arbitrary input.
+/// Decodes and validates a manifest. Safe on arbitrary input.
 std::expected<Manifest, HeaderError> decode_manifest(Bytes bytes);
 /// The checksum of a manifest's bytes, which the metadata stores.
 u32 manifest_crc(Bytes bytes);

@@ -24,9 +24,9 @@ struct MergedHeader {
   friend constexpr bool operator==(const MergedHeader&, const MergedHeader&) = default;
 };
 
-/// Appends kMergedHeaderBytes to `out`.
+/// Appends the encoded header, `kMergedHeaderBytes` long, to `out`.
 void encode_merged_header(const MergedHeader& header, std::vector<std::byte>& out);
-/// Safe on arbitrary input.
+/// Decodes and validates a merged file's header. Safe on arbitrary input.
 std::expected<MergedHeader, HeaderError> decode_merged_header(Bytes bytes);
 
 }  // namespace snowflk::bitcask

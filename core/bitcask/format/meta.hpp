@@ -44,7 +44,7 @@ struct Meta {
   NodeId vote{};
   Incarnation incarnation{};
   u64 manifest = 0;      // the generation of the current manifest
-  u32 manifest_crc = 0;  // CRC of that manifest
+  u32 manifest_crc = 0;  // CRC of the current manifest
   bool has_ids = false;  // the directory has an id (directory_ids.hpp)
   u16 format = 0;        // format version; older programs reject the directory
   SNOWFLK_STATE(generation, identity, term, vote, incarnation, manifest, manifest_crc, has_ids,

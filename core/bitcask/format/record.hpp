@@ -88,13 +88,14 @@ std::expected<RecordView, RecordError> decode_record(Bytes bytes, u32 mask = 0);
 /// `length` is the number of bytes to read. It is packed into 8 bits: exactly below 128 bytes, and
 /// otherwise rounded up by at most a sixteenth. decode_record finds the record's exact end.
 struct RecordLocation {
-  u64 segment = 0;  // < 2^28
-  u64 offset = 0;   // in the segment's file; a multiple of 8, < 2^30
+  u64 segment = 0;  // file number (see data_file()); below 2^28
+  u64 offset = 0;   // byte offset in the file; a multiple of 8, below 2^30
   u32 length = 0;
   SNOWFLK_STATE(segment, offset, length);
 
-  /// REQUIRES: the ranges above; 0 < bytes <= kLengthMax.
   static constexpr u32 kLengthMax = (31U << 15) * kRecordAlign;  // 7.75 MiB
+  /// Builds the location of a record of `bytes` bytes, rounding the length up. REQUIRES: `segment`
+  /// and `offset` are in range; 0 < bytes <= kLengthMax.
   static RecordLocation of(u64 segment, u64 offset, u32 bytes);
 
   /// Means "size unknown": hints before format version 2 use this length for every record of up to
@@ -106,7 +107,7 @@ struct RecordLocation {
     return segment == other.segment && offset == other.offset;
   }
 
-  /// The top bit is never set. REQUIRES: made by of() or unpack().
+  /// Packs the location into 63 bits. REQUIRES: the location came from of() or unpack().
   [[nodiscard]] u64 pack() const;
   static RecordLocation unpack(u64 packed);
 

@@ -27,7 +27,7 @@
 
 namespace snowflk::bitcask {
 
-/// The node that a directory belongs to. Every file in it carries this.
+/// The cluster and node that own a data directory.
 struct Identity {
   ClusterId cluster;
   NodeId node;
@@ -37,7 +37,7 @@ struct Identity {
 
 struct SegmentHeader {
   Identity identity;
-  u64 segment = 0;  // never used twice in a directory
+  u64 segment = 0;  // segment number; never reused within a directory
   Incarnation incarnation;
   u64 bytes = 0;  // file size
   u64 salt = 0;   // secret, so that clients cannot forge a batch inside a value

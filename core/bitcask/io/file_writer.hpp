@@ -55,8 +55,8 @@ class FileWriter {
   FileId file_;
   u64 size_ = 0;
   u64 position_ = 0;
-  u64 created_by_ = 0;  // sequence number of the Create
-  u64 waits_for_ = 0;
+  u64 created_by_ = 0;            // sequence number of the Create
+  u64 waits_for_ = 0;             // sequence number of the last operation issued
   bool oversized_ = false;        // created with extra headroom; must be recreated
   std::vector<std::byte> bytes_;  // buffer of the write in flight
   SNOWFLK_STATE(step_, next_, file_, size_, position_, created_by_, waits_for_, oversized_, bytes_);

@@ -16,7 +16,7 @@ namespace snowflk::bitcask {
 class Listing {
  public:
   void open(std::span<const FoundFile> files);
-  /// To be called for each operation, in order.
+  /// Records an issued disk operation. Call for each operation, in order.
   void issued(const DiskOp& op);
   void on_done(Lane lane, u64 up_to);
   void on_disk_error(Lane lane, u64 sequence);
@@ -35,16 +35,16 @@ class Listing {
     u64 sequence = 0;
     std::optional<FileId> removed{};
     std::optional<FileId> added{};
-    u64 size = 0;  // set only for a create
+    u64 size = 0;  // file size; set only for a create
     SNOWFLK_STATE(sequence, removed, added, size);
   };
   void add(const FoundFile& found);
-  /// Returns the size that the file had.
+  /// Removes `file` from the listing and returns its size, or 0 if it was not listed.
   u64 remove(FileId file);
 
   std::vector<FoundFile> files_;
   u64 bytes_ = 0;
-  Ring<Change> changes_;  // in flight
+  Ring<Change> changes_;  // directory changes that have not completed yet
   std::array<u64, kLaneCount> ended_{};
   SNOWFLK_STATE(files_, bytes_, changes_, ended_);
 };

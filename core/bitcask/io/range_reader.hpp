@@ -16,7 +16,8 @@ class RangeReader {
   bool on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out);
 
   [[nodiscard]] bool busy() const { return left_ != 0; }
-  /// The result. It is short after end of file or repeated read errors. REQUIRES: !busy().
+  /// The bytes read; fewer than requested after end of file or repeated read errors. REQUIRES:
+  /// !busy().
   [[nodiscard]] Bytes bytes() const { return bytes_; }
 
  private:

@@ -54,7 +54,8 @@ bool Reserve::release(Output out) {
   return true;
 }
 
-/// Probes for `bytes` of free space. Returns the sequence number of the operation that would fail.
+/// Tests for free space by creating and removing a file of `bytes`. Returns the sequence number of
+/// the create, which fails if the space is not available.
 u64 Reserve::probe_free_space(u64 bytes, Output out) {
   const u64 created_by = issue(Create{.file = kProbe, .size = bytes}, out);
   issue(Unlink{.file = kProbe}, out);

@@ -56,7 +56,7 @@ class Reserve {
     u64 operation = 0;
     u64 used = 0;  // directory size at the last probe; 0 if none
     Instant until{};
-    bool tight = false;
+    bool tight = false;  // the probe failed, so free space is low
     SNOWFLK_STATE(operation, used, until, tight);
   };
   u64 probe_free_space(u64 bytes, Output out);
@@ -65,7 +65,7 @@ class Reserve {
   void probe(Output out);
 
   ReservePhase step_ = ReservePhase::idle;
-  u64 wanted_ = 0;
+  u64 wanted_ = 0;  // target size of the reserve
   u64 bytes_ = 0;
   u64 tried_ = 0;  // reserve size of the current attempt
   bool released_ = false;
@@ -74,7 +74,7 @@ class Reserve {
   u64 waits_for_ = 0;
   std::vector<u64> operations_;  // sequence numbers in flight
   std::vector<FileId> stale_;    // leftover reserve files to remove
-  FreeSpaceProbe look_;
+  FreeSpaceProbe look_;          // the latest probe of monitor_free_space()
   SNOWFLK_STATE(step_, wanted_, bytes_, tried_, released_, unverified_, retry_at_, waits_for_,
                 operations_, stale_, look_);
 };

@@ -94,7 +94,7 @@ std::optional<u64> Keydir::find(u64 hash, Bytes key) const {
 
 // ---- Updates -----------------------------------------------------------------------------------
 
-// The common path is flattened, and the rare ones are kept out of line.
+// Inlines all callees for speed; rare paths such as split() are marked noinline.
 [[gnu::flatten]] std::optional<u64> Keydir::put(u64 hash, Bytes key, u64 value) {
   const u32 table = table_of(hash, key);
   const auto before = tables_[table].keys.put(hash, key, value);

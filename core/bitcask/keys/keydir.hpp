@@ -96,7 +96,7 @@ class Keydir {
     SNOWFLK_STATE(keys, from, number);
   };
   struct Range {
-    u64 begin = 0;  // Table::from.position
+    u64 begin = 0;  // first hash position of the range; equals Table::from.position
     u32 table = 0;  // index into `tables_`
     SNOWFLK_STATE(begin, table);
   };
@@ -104,7 +104,7 @@ class Keydir {
   [[nodiscard]] u32 row_of(u64 hash) const;
   [[nodiscard]] u32 table_of(u64 hash, Bytes key) const;
   [[nodiscard]] u32 search_table(u64 hash, Bytes key) const;
-  /// The index of the range that contains this point.
+  /// Returns the index in `ranges_` of the range that contains (`position`, `key`).
   [[nodiscard]] std::size_t range_at(u64 position, std::string_view key) const;
   /// The index of the last range that begins before `position`. REQUIRES: position > 0.
   [[nodiscard]] std::size_t range_before(u64 position) const;

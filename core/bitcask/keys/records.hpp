@@ -34,8 +34,8 @@ struct Derived {
 struct Found {
   enum class Where : u8 { absent, memory, file };
   Where where = Where::absent;
-  Bytes value;              // if in memory; valid until the next modification
-  RecordLocation location;  // if in a file
+  Bytes value;              // set for `Where::memory`; valid until the next modification
+  RecordLocation location;  // where the value is on disk; unset if absent or not yet written
 };
 
 class Records {
@@ -44,7 +44,7 @@ class Records {
     u64 cache_bytes = 64ULL << 20;  // value cache capacity; 0 disables the cache
     u64 salt = 0;                   // keydir hash salt (key_order.hpp)
     u64 table_keys_max = kShippedBounds.table_keys_max;
-    u64 secret = 0;  // keys the SlotHash of every table
+    u64 secret = 0;  // secret key for the SlotHash of every table
   };
   explicit Records(const Options& options)
       : keydir_(options.salt, options.table_keys_max, options.secret),

@@ -58,7 +58,7 @@ class BatchBuffer {
   u64 trunc_from_ = 0;
   u64 trunc_ticket_ = 0;
   std::vector<EntryRow> entries_;
-  std::vector<u64> tickets_;  // one for each of entries_
+  std::vector<u64> tickets_;  // the change sequence number of each element of `entries_`
   std::vector<std::byte> payloads_;
   std::vector<DerivedRow> derived_;
   std::vector<std::byte> records_;

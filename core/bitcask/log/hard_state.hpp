@@ -55,10 +55,10 @@ class MetaWriter {
   void write(const Meta& meta, unsigned missing, Output out);
 
   Meta durable_;
-  Meta flying_;
-  Meta wanted_;
+  Meta flying_;  // the generation being written
+  Meta wanted_;  // the contents of the next generation
   bool dirty_ = false;
-  u64 dirty_ticket_ = 0;  // the first change that is not in flight yet; 0: none
+  u64 dirty_ticket_ = 0;  // ticket of the oldest change not yet being written; 0 if none
   u64 flying_ticket_ = 0;
   u64 first_operation_ = 0;  // first disk operation of the write in flight; 0 if none
   u64 last_operation_ = 0;

@@ -18,9 +18,9 @@ class LogEndWriter {
 
   /// `exists`: the file is present with its full size. `slot`: the slot to write first.
   void start(bool exists, u64 slot);
-  /// REQUIRES: the batch is durable.
+  /// Sets the record to write next. REQUIRES: the batch that it names is durable.
   void advance(const LogEndRecord& record) { wanted_ = record; }
-  /// The argument of the last advance().
+  /// The latest record passed to advance(), which may not be written yet.
   [[nodiscard]] const LogEndRecord& wanted() const { return wanted_; }
   /// Prepares for shutdown: updates are no longer delayed, and one that hit a full disk is retried.
   void close();
@@ -56,7 +56,7 @@ class LogEndWriter {
   bool closing_ = false;
   Instant next_at_;
   u64 first_operation_ = 0;
-  u64 last_operation_ = 0;  // 0: nothing is in flight
+  u64 last_operation_ = 0;  // last disk operation in flight; 0 if none
   std::vector<std::byte> bytes_;
   SNOWFLK_STATE(wanted_, in_flight_, recorded_, slot_, exists_, name_is_durable_, refused_,
                 closing_, next_at_, first_operation_, last_operation_, bytes_);

@@ -145,7 +145,7 @@ class Rotation {
   u64 next_segment_ = 1;
   SegmentHeader header_;  // header of the segment being created
   std::optional<SegmentHeader> spare_;
-  u64 least_bytes_ = 0;
+  u64 least_bytes_ = 0;  // fallback segment size for a nearly full disk
   u64 base_index_ = 0;
   u64 waits_for_ = 0;         // last disk operation of the current step
   bool lacks_space_ = false;  // the step's Create failed on a full disk
@@ -155,8 +155,8 @@ class Rotation {
   std::vector<std::byte> manifest_bytes_;
   std::vector<FileId> stale_;
   u64 headroom_ = 0;
-  std::vector<FileId> held_;
-  bool withholds_ = false;
+  std::vector<FileId> held_;       // pinned files, sorted
+  bool withholds_ = false;         // a pin is delaying the removal of a file
   bool removes_later_ = false;     // files are waiting to be removed
   bool oversized_ = false;         // created with extra headroom; must be recreated
   std::vector<Removal> removals_;  // unlinked segments that are still in the manifest

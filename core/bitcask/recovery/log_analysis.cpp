@@ -137,7 +137,7 @@ class LogAnalyzer {
   // Follows the back pointers of the recovery batches, from the newest incarnation to the oldest.
   void follow_recovery_batches(std::size_t live) {
     if (!valid(live)) return;
-    std::vector<std::size_t> chain;  // groups, newest first
+    std::vector<std::size_t> chain;  // indexes into `groups_`, newest incarnation first
     BatchId kept = last_retained_batch(groups_[live]);
     for (std::size_t g = live; kept.incarnation.value != 0 && !is_compacted(kept);) {
       while (g > 0 && groups_[g - 1].incarnation > kept.incarnation) g -= 1;
@@ -148,7 +148,7 @@ class LogAnalyzer {
       g -= 1;
       classify_retained(groups_[g], kept.sequence);
       chain.push_back(g);
-      if (!valid(g)) break;  // Its recovery batch is corrupt, which is reported separately.
+      if (!valid(g)) break;  // A corrupt recovery batch is reported separately.
       kept = last_retained_batch(groups_[g]);
     }
     for (std::size_t c = chain.size(); c > 0; --c) keep(groups_[chain[c - 1]]);

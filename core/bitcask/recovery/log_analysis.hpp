@@ -55,8 +55,8 @@ struct LogAnalysis {
   BatchId witnessed;                      // last batch proven durable
   std::optional<Corruption> rot;          // the first corrupt or out-of-sequence batch
   Term term;                              // highest term in any batch header
-  NodeId vote;                            // the vote in that term
-  bool two_votes = false;                 // batches carry different votes in that term
+  NodeId vote;                            // the vote recorded for `term`
+  bool two_votes = false;                 // batches carry different votes for `term`
   u64 commit = 0;                         // highest commit index in any batch header
 };
 

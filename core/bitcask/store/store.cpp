@@ -45,8 +45,8 @@ void Store::open(std::span<const FoundFile> files, Output out) {
 
 bool Store::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out) {
   if (!recovery_.owns(id)) return false;
-  std::vector<Event>
-      discarded_events;  // Discard the events of a rescan, which would be duplicates.
+  // Discard the events of a rescan, which would be duplicates.
+  std::vector<Event> discarded_events;
   recovery_.on_read(bytes, surveying_ ? Output{out.disk, discarded_events} : out);
   after_recovery(out);
   return true;
@@ -87,12 +87,13 @@ void Store::after_meta(Output out) {
   // it here, because flush() does not write metadata while the store is opening.
   if (rotation_.step() == RotationStep::committing_manifest) meta_.flush(out);
   if (state_ == StoreState::opening && rotation_.ready()) {
-    // A second generation fills both slots of a faulty file. It also makes a lost file too stale to
-    // vouch for a vote if it reappears. The recovery batch is queued behind this write.
+    // Write a second metadata generation, so that both slots of a repaired file are valid. If a
+    // lost file reappears, it is then too old to pass as the current vote. The recovery batch is
+    // queued behind this write.
     if (recovery_.faulty_meta() != 0) meta_.write_again(out);
-    // Generation 1 next to a blank slot is accepted as the newest, so zeroed slots could hide a
-    // vote in generation 2. Use that generation up. Stores without LOG_END emulate older releases,
-    // which did not.
+    // Never store a vote in metadata generation 2: if its slots were zeroed, recovery would accept
+    // generation 1 as the newest and lose the vote. So write generation 2 now. Stores without
+    // LOG_END emulate older releases, and skip this.
     if (meta_.durable().generation == 1 && options_.directory) meta_.write_again(out);
     write_recovery_batch(out);
   }

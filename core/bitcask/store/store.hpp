@@ -140,7 +140,8 @@ class Store {
 
   /// The sequence number of the latest change, counting from 1.
   [[nodiscard]] u64 ticket() const { return ticket_; }
-  /// Every change up to this one is durable, or a later durable one has undone it.
+  /// The highest ticket up to which every change is durable, or was undone by a later durable
+  /// change.
   [[nodiscard]] u64 durable_ticket() const;
 
   /// Buffers a copy of the entry and returns its ticket. Allowed even if can_append() is false.
@@ -237,7 +238,8 @@ class Store {
   [[nodiscard]] const SegmentSizes& sizes() const { return sizes_; }
   /// Whether creating a manifest or even a minimal segment has failed for lack of space.
   [[nodiscard]] bool lacks_space() const { return rotation_.lacks_space(); }
-  /// Retries that file creation at the next flush(), because space may have been freed.
+  /// Retries the failed creation of a segment or manifest at the next flush(). Call when disk space
+  /// may have been freed.
   void retry() { rotation_.retry(); }
 
   // ---- Repair after corruption. All require state() == refusing -----------------------------
@@ -353,17 +355,17 @@ class Store {
   EntryCache cache_;
   u64 ticket_ = 0;
   LogIndex durable_index_;
-  std::optional<Instant> witness_at_;
+  std::optional<Instant> witness_at_;  // when the next sync marker is due
   std::vector<DurableDerivedRecord> derived_durable_;
   bool hurries_ = false;              // derived records must be written without delay
-  std::vector<SegmentStart> starts_;  // one per log segment
-  Manifest counted_;
+  std::vector<SegmentStart> starts_;  // the log state at the start of each uncompacted segment
+  Manifest counted_;                  // the durable manifest as of the last snapshot or startup
   u64 snapshots_ = 0;
   u64 edited_ = 0;  // manifest generation that edit() is writing; 0 if none
   bool installing_ = false;
   std::vector<u64> was_merged_;  // files recently removed by merges
   SegmentSizes sizes_;
-  bool surveying_ = false;
+  bool surveying_ = false;  // a damage scan is in progress
   std::optional<DamageScan> survey_;
   RecordLocation reported_;  // the last corrupt record reported
   u64 retired_ = 0;          // highest segment passed to retire()

@@ -143,7 +143,7 @@ void Store::retire(u64 number) {
   if (number == writer_.segment().segment) writer_.seal();
 }
 
-// Cheap enough for every step.
+// These checks are cheap enough to run after every node step.
 void Store::check_invariants() const {
   SNOWFLK_ASSERT(durable_ticket() <= ticket_);
   SNOWFLK_ASSERT((state_ == StoreState::refusing || state_ == StoreState::failed) ==

@@ -14,7 +14,7 @@ namespace snowflk::bitcask {
 
 struct ImageEntry {
   Term term;
-  u8 kind = 0;  // not 0
+  u8 kind = 0;  // entry kind; must not be 0
   WallTime time;
   Bytes payload;  // <= kBatchBytesMax
 };
@@ -31,7 +31,8 @@ struct ImageFile {
   FileBytes bytes;
 };
 
-/// REQUIRES: the ranges above and those of StoreOptions. `bootstrap` need not be set.
+/// Returns the files of a data directory that holds `log`. REQUIRES: the fields of `log` and
+/// `options` are in their documented ranges. `options.bootstrap` is ignored.
 std::vector<ImageFile> make_image(const StoreOptions& options, const ImageLog& log);
 
 }  // namespace snowflk::bitcask
