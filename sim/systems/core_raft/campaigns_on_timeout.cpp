@@ -35,8 +35,9 @@ Finding CampaignsOnTimeout::observe(const StepView& view) {
   const bool follows = raft != nullptr && raft->role() == raft::Role::follower;
   const Instant current_deadline = follows ? raft->deadline() : kNever;
   const Instant previous_deadline = std::exchange(timer.deadline, current_deadline);
-  if (raft != nullptr && !follows && previous_deadline <= view.clock)
+  if (raft != nullptr && !follows && previous_deadline <= view.clock) {
     view.note_checked("stands_at_timeout");
+  }
   const bool timer_was_rearmed =
       follows && previous_deadline <= view.clock && current_deadline != previous_deadline;
   if (!timer_was_rearmed || !view.heard.empty() || timer.is_stopping || view.disk_reads) {

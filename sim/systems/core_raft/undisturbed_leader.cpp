@@ -19,7 +19,7 @@ Finding UndisturbedLeader::observe(const StepView& view, bool leader_heard) {
   if (server.term != view.term) server = Server{.term = view.term};
   server.leads = view.role == raft::Role::leader;
   if (!refused && leader_heard) {
-    server.heard = true;
+    server.has_heard_leader = true;
     server.heard_at = view.clock;
   }
   return finding;
@@ -27,7 +27,8 @@ Finding UndisturbedLeader::observe(const StepView& view, bool leader_heard) {
 
 Finding UndisturbedLeader::check(const StepView& view, const Server& before) const {
   if (view.heard.empty()) return std::nullopt;
-  const bool hears = before.leads || (before.heard && view.clock - before.heard_at < timeout_min_);
+  const bool hears =
+      before.leads || (before.has_heard_leader && view.clock - before.heard_at < timeout_min_);
   if (!hears || peek_kind(view.heard) != wire::kKindOf<raft::RequestVote>) return std::nullopt;
   const auto message = fields_in<raft::RequestVote>(view.heard);
   if (!message || message->term <= before.term) return std::nullopt;

@@ -25,8 +25,8 @@ class UndisturbedLeader {
   struct Server {
     Term term{};
     bool leads = false;
-    bool heard = false;  // has heard from the leader of `term`
-    Instant heard_at{};  // on the node's own clock
+    bool has_heard_leader = false;  // has heard from the leader of `term`
+    Instant heard_at{};             // on the node's own clock
   };
 
   [[nodiscard]] Finding check(const StepView& view, const Server& before) const;

@@ -64,8 +64,9 @@ std::optional<std::string> invalid(const stores::Survives& fault_model) {
   const auto is_within = [](stores::Time time, Duration least, Duration most) {
     return least.value <= time.count() && time.count() <= most.value;
   };
-  if (fault_model.drift_ppm > kDriftPpmMax)
+  if (fault_model.drift_ppm > kDriftPpmMax) {
     return "the fault model's drift_ppm must be at most 50000";
+  }
   if (bounds_delay(fault_model) && !is_within(fault_model.delay, milliseconds(5), seconds(10))) {
     return "the fault model's delay must be 0, or between 5 ms and 10 s";
   }

@@ -153,8 +153,10 @@ Finding AnyRaftSteps::committed(const World& world, const StepView& view) const 
   }
   // The commit is also safe if a majority has a later entry from the leader's own term.
   LogIndex own_term_index = view.commit;
-  while (own_term_index < view.log->last_index() && view.log->term_at(own_term_index) != view.term)
+  while (own_term_index < view.log->last_index() &&
+         view.log->term_at(own_term_index) != view.term) {
     own_term_index = own_term_index.next();
+  }
   if (world.is_majority(holding(world, own_term_index, view.term))) return std::nullopt;
   return violation_in(
       view, "commit_restriction",

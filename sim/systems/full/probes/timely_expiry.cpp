@@ -40,8 +40,9 @@ std::string ttl_failure_after_restart(ProbeWorld probe) {
     const raft::Raft* raft = world.is_up(node) ? full_node(world, node).raft() : nullptr;
     return raft != nullptr && !raft->leader().nobody();
   };
-  if (!probe.wait(options.election_timeout_max * kLeaderWaitElectionTimeouts, has_leader))
+  if (!probe.wait(options.election_timeout_max * kLeaderWaitElectionTimeouts, has_leader)) {
     return "";
+  }
   const Duration clock_poll_time = options.heartbeat_interval * kClockPollWaitHeartbeats;
   probe.run_for(clock_poll_time);
   // A node under repair reports no time, so there may be no majority to advance the log's clock.

@@ -28,8 +28,9 @@ bool reports_missing_data(std::string_view rule) {
 /// Returns true if `file` is the segment after `previous`. Segment numbers have gaps, because hint
 /// files and merged files share the sequence.
 bool is_next_segment(bitcask::FileId file, bitcask::FileId previous, const Disk& disk) {
-  if (file.kind != FileKind::segment || previous.kind != FileKind::segment || file <= previous)
+  if (file.kind != FileKind::segment || previous.kind != FileKind::segment || file <= previous) {
     return false;
+  }
   std::vector<bitcask::FoundFile> files;
   disk.list(files);
   return std::ranges::none_of(

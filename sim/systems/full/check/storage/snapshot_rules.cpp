@@ -60,8 +60,9 @@ Finding hint_copy_is_used(const StepView& view, const Disk& disk) {
     if (read.file.kind == bitcask::FileKind::hint_copy) view.note_checked("hint_copy_is_used");
   }
   const bitcask::Corruption* corruption = view.state->store().rot();
-  if (corruption == nullptr || corruption->file.kind != bitcask::FileKind::hint)
+  if (corruption == nullptr || corruption->file.kind != bitcask::FileKind::hint) {
     return std::nullopt;
+  }
   const bool begins = has_event<node::Refusing>(view.events);
   const bitcask::FileId copy{bitcask::FileKind::hint_copy, corruption->file.number};
   if (!begins || std::ranges::count(view.state->files(), copy, &bitcask::FoundFile::file) == 0) {
