@@ -6,20 +6,20 @@ namespace {
 
 template <CrashKind kKind>
 bool crash_node(World& world, const Fault& fault, StepRecord& record) {
-  Host& at = target_of(world, fault, record);
-  if (!at.running || !world.system().may_crash(world, at.id)) return false;
+  Host& host = target_of(world, fault, record);
+  if (!host.running || !world.system().may_crash(world, host.id)) return false;
   record.what = NodeCrashed{.kind = kKind};
-  crash_and_restart(world, at, kKind, record);
+  crash_and_restart(world, host, kKind, record);
   return true;
 }
 
 bool cut_power(World& world, const Fault& /*fault*/, StepRecord& record) {
   record.what = PowerCut{};
-  for (const Host& at : world.supervisor().hosts()) {
+  for (const Host& host : world.supervisor().hosts()) {
     world.schedule().push_first(Pending{.at = world.now(),
                                         .cause = world.current(),
                                         .argument = static_cast<u64>(CrashKind::machine),
-                                        .node = at.id.value,
+                                        .node = host.id.value,
                                         .kind = EventKind::crash});
   }
   return true;
@@ -40,12 +40,12 @@ bool relapse(World& world, const Fault& fault, StepRecord& record) {
   const bool fails = happens(prng, power);
   const CrashKind drawn = fails ? CrashKind::machine : CrashKind::process;
   const CrashKind kind = power != 0 ? drawn : fault.crash;
-  Host& at = target_of(world, fault, record);
-  if (!at.running || !world.system().may_crash(world, at.id)) return false;
+  Host& host = target_of(world, fault, record);
+  if (!host.running || !world.system().may_crash(world, host.id)) return false;
   record.what = NodeCrashed{.kind = kind};
   record.stopped = true;
-  world.supervisor().end(at, kind, Unsynced::drawn, world.lifecycle_context());
-  world.supervisor().boot_later(at, world.lifecycle_context(), down);
+  world.supervisor().end(host, kind, Unsynced::drawn, world.lifecycle_context());
+  world.supervisor().boot_later(host, world.lifecycle_context(), down);
   return true;
 }
 
@@ -68,14 +68,14 @@ bool arm_crash_trigger(World& world, const Fault& fault, StepRecord& /*record*/)
 }
 
 bool pause_node(World& world, const Fault& fault, StepRecord& record) {
-  Host& at = target_of(world, fault, record);
-  if (!at.running || at.paused) return false;
-  at.paused = true;
+  Host& host = target_of(world, fault, record);
+  if (!host.running || host.paused) return false;
+  host.paused = true;
   record.what = NodePaused{};
   world.schedule().push(Pending{.at = world.now() + fault.length,
                                 .cause = world.current(),
-                                .node = at.id.value,
-                                .incarnation = at.starts,
+                                .node = host.id.value,
+                                .incarnation = host.starts,
                                 .kind = EventKind::resume});
   return true;
 }

@@ -68,7 +68,7 @@ void fit_to_fault_model(const WorldOptions& before, WorldOptions& options) {
   GeneratorState draft;
   draft.options = options;
   enforce_fault_model(draft);
-  fit_state_bound(draft);
+  fit_state_size_limit(draft);
   options = draft.options;
   if (options.versions.size() > initial_member_count(options)) {
     options.versions.resize(initial_member_count(options));

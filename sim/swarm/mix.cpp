@@ -64,7 +64,7 @@ void apply_random_profile(Prng& prng, GeneratorState& draft) {
 
 }  // namespace
 
-void draw_size(GeneratorState& draft) {
+void draw_size_and_duration(GeneratorState& draft) {
   constexpr u32 kSizes[] = {3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2, 1, 6, 7};
   draft.options.nodes = kSizes[draft.prng.below(std::size(kSizes))];
   draft.options.chaos = log_uniform(draft.prng, seconds(4), seconds(16));

@@ -19,19 +19,23 @@ namespace snowflk::sim::swarm {
 namespace {
 
 // Predicates that select the worlds to which a step applies.
-bool any(const GeneratorState& /*draft*/) { return true; }
-bool faulty(const GeneratorState& draft) { return !draft.is_fault_free; }
-bool modern(const GeneratorState& draft) {
-  return faulty(draft) && draft.options.node.minor >= kBaseProtocolVersion;
+bool any_world(const GeneratorState& /*draft*/) { return true; }
+bool has_faults(const GeneratorState& draft) { return !draft.is_fault_free; }
+bool has_faults_and_v5(const GeneratorState& draft) {
+  return has_faults(draft) && draft.options.node.minor >= kBaseProtocolVersion;
 }
-bool exclusive_profile(const GeneratorState& draft) { return draft.has_exclusive_profile; }
-bool mixed(const GeneratorState& draft) { return faulty(draft) && !exclusive_profile(draft); }
-bool bad_disks(const GeneratorState& draft) { return !draft.has_reliable_disks; }
-bool wide_links(const GeneratorState& draft) { return draft.options.network.bytes_per_second == 0; }
-bool relapsing(const GeneratorState& draft) {
+bool has_single_profile(const GeneratorState& draft) { return draft.has_exclusive_profile; }
+bool has_mixed_faults(const GeneratorState& draft) {
+  return has_faults(draft) && !has_single_profile(draft);
+}
+bool has_disk_faults(const GeneratorState& draft) { return !draft.has_reliable_disks; }
+bool unlimited_bandwidth(const GeneratorState& draft) {
+  return draft.options.network.bytes_per_second == 0;
+}
+bool has_crash_loops(const GeneratorState& draft) {
   return draft.options.faults.relapse_every != Duration{0};
 }
-bool upgrading(const GeneratorState& draft) {
+bool has_upgrades(const GeneratorState& draft) {
   return draft.options.faults.upgrade_every != Duration{0};
 }
 
@@ -39,137 +43,137 @@ constexpr u32 kLatest = kGeneratorVersion;
 
 // clang-format off
 constexpr GeneratorStep kDraws[] = {
-    // draw                       share     among       since  until  turn
+    // draw                        share     applies_to        since  until  turn
     // The network
-    {draw_delays,                 kAll,     any,            1, kLatest,  3},
-    {draw_message_faults,         {1, 2},   any,            1, kLatest,  2},
-    {draw_stragglers,             {1, 2},   any,            3, kLatest,  1},
-    {draw_late_replies,           {3, 4},   relapsing,      4, kLatest,  4},
-    {draw_forged_messages,    {1, 4},   faulty,         8, kLatest,  9},
-    {draw_bandwidth_limit,           {1, 3},   any,            1, kLatest,  4},
-    {halve_bandwidth,             kAll,     any,            8, kLatest, 15},
-    {draw_short_queues,           {1, 2},   any,            1, kLatest,  5},
-    {draw_partitions,                   {1, 2},   any,            1, kLatest, 11},
-    {draw_partial_partitions,                 {1, 2},   any,            2, kLatest,  1},
-    {draw_leader_changes,                  {1, 4},   any,            4, kLatest,  1},
-    {draw_message_type_loss,       {1, 4},   faulty,         7, kLatest,  1},
+    {draw_delays,                  kAll,     any_world,            1, kLatest,  3},
+    {draw_message_faults,          {1, 2},   any_world,            1, kLatest,  2},
+    {draw_stragglers,              {1, 2},   any_world,            3, kLatest,  1},
+    {draw_late_replies,            {3, 4},   has_crash_loops,      4, kLatest,  4},
+    {draw_forged_messages,         {1, 4},   has_faults,           8, kLatest,  9},
+    {draw_bandwidth_limit,         {1, 3},   any_world,            1, kLatest,  4},
+    {halve_bandwidth,              kAll,     any_world,            8, kLatest, 15},
+    {draw_short_queues,            {1, 2},   any_world,            1, kLatest,  5},
+    {draw_partitions,              {1, 2},   any_world,            1, kLatest, 11},
+    {draw_partial_partitions,      {1, 2},   any_world,            2, kLatest,  1},
+    {draw_leader_changes,          {1, 4},   any_world,            4, kLatest,  1},
+    {draw_message_type_loss,       {1, 4},   has_faults,           7, kLatest,  1},
     // Processes
-    {draw_crashes_and_pauses,     {1, 2},   any,            1, kLatest, 10},
-    {draw_crashes_at_effects,     {1, 2},   any,            2, kLatest,  3},
-    {draw_crash_loops,               {1, 4},   any,            4, kLatest,  3},
-    {draw_permanent_faults,         {1, 2},   any,            5, kLatest,  1},
+    {draw_crashes_and_pauses,      {1, 2},   any_world,            1, kLatest, 10},
+    {draw_crashes_at_effects,      {1, 2},   any_world,            2, kLatest,  3},
+    {draw_crash_loops,             {1, 4},   any_world,            4, kLatest,  3},
+    {draw_permanent_faults,        {1, 2},   any_world,            5, kLatest,  1},
     // Disks
-    {draw_disk_times,             kAll,     any,            1, kLatest,  6},
-    {draw_disk_faults,            {1, 2},   any,            1, kLatest,  7},
-    {draw_lane_faults,            {1, 2},   mixed,         10, kLatest, 12},
-    {draw_slow_background,        {1, 2},   modern,        13, kLatest,  8},
-    {draw_reliable_disks,         {3, 10},  any,            1, kLatest,  9},
+    {draw_disk_latencies,          kAll,     any_world,            1, kLatest,  6},
+    {draw_disk_faults,             {1, 2},   any_world,            1, kLatest,  7},
+    {draw_disk_queue_faults,       {1, 2},   has_mixed_faults,    10, kLatest, 12},
+    {draw_slow_background,         {1, 2},   has_faults_and_v5,   13, kLatest,  8},
+    {draw_reliable_disks,          {3, 10},  any_world,            1, kLatest,  9},
     // Damage
-    {draw_bit_flips,                    {1, 2},   any,            1, kLatest,  8},
-    {draw_bad_pages,              {1, 2},   bad_disks,      2, kLatest,  4},
-    {draw_stale_last_pages,       {1, 2},   any,            8, kLatest,  1},
-    {draw_lost_files,             {1, 4},   bad_disks,      2, kLatest,  5},
-    {draw_lost_votes,             {1, 4},   bad_disks,      4, kLatest,  2},
-    {draw_unreadable_metadata,    {1, 2},   any,            5, kLatest,  3},
-    {draw_damaged_ranges,         {1, 2},   mixed,         14, kLatest,  2},
+    {draw_bit_flips,               {1, 2},   any_world,            1, kLatest,  8},
+    {draw_bad_pages,               {1, 2},   has_disk_faults,      2, kLatest,  4},
+    {draw_stale_last_pages,        {1, 2},   any_world,            8, kLatest,  1},
+    {draw_lost_files,              {1, 4},   has_disk_faults,      2, kLatest,  5},
+    {draw_lost_votes,              {1, 4},   has_disk_faults,      4, kLatest,  2},
+    {draw_unreadable_metadata,     {1, 2},   any_world,            5, kLatest,  3},
+    {draw_damaged_ranges,          {1, 2},   has_mixed_faults,    14, kLatest,  2},
     // Clocks
-    {draw_clock_errors,           {1, 2},   any,            1, kLatest, 15},
-    {draw_drift_changes,          {1, 2},   any,            2, kLatest,  2},
-    {draw_clock_jumps,            {1, 2},   any,            1, kLatest, 12},
-    {draw_clock_leaps,            {1, 4},   modern,        12, kLatest,  3},
-    {agree_on_time,               kAll,     modern,        12, kLatest,  1},
-    {draw_accurate_clocks,           {3, 4},   any,           13, kLatest,  2},
-    {draw_ticks,                  {1, 4},   modern,        13, kLatest,  5},
-    {draw_leases,                 {1, 4},   modern,        11, kLatest,  4},
+    {draw_clock_errors,            {1, 2},   any_world,            1, kLatest, 15},
+    {draw_drift_changes,           {1, 2},   any_world,            2, kLatest,  2},
+    {draw_clock_jumps,             {1, 2},   any_world,            1, kLatest, 12},
+    {draw_clock_leaps,             {1, 4},   has_faults_and_v5,   12, kLatest,  3},
+    {enable_majority_clock,        kAll,     has_faults_and_v5,   12, kLatest,  1},
+    {draw_accurate_clocks,         {3, 4},   any_world,           13, kLatest,  2},
+    {draw_time_rounding,           {1, 4},   has_faults_and_v5,   13, kLatest,  5},
+    {draw_leases,                  {1, 4},   has_faults_and_v5,   11, kLatest,  4},
     // Operators
-    {draw_stops,                  {1, 4},   faulty,         8, kLatest,  3},
-    {draw_operator_commands,      {1, 2},   mixed,         10, kLatest, 13},
-    {draw_member_changes,         {1, 3},   modern,        11, kLatest,  1},
-    {draw_transfers,              {1, 4},   modern,        11, kLatest,  2},
-    {draw_wrong_bootstraps,           {1, 2},   any,            8, kLatest,  2},
-    {draw_wrong_members,          {1, 2},   any,            8, kLatest, 12},
-    {draw_wrong_replacements,     {1, 2},   faulty,         8, kLatest, 13},
-    {draw_upgrades,               {1, 4},   any,            5, kLatest,  2},
-    {draw_older_start,            {1, 2},   upgrading,      8, kLatest,  4},
-    {draw_older_protocol,            {1, 2},   any,            9, 9,       2},
-    {draw_older_protocol,            {1, 4},   any,           10, kLatest,  1},
-    {draw_protocol_v6,                {7, 8},   any,           13, kLatest,  1},
+    {draw_graceful_restarts,       {1, 4},   has_faults,           8, kLatest,  3},
+    {draw_operator_commands,       {1, 2},   has_mixed_faults,    10, kLatest, 13},
+    {draw_member_changes,          {1, 3},   has_faults_and_v5,   11, kLatest,  1},
+    {draw_leadership_transfers,    {1, 4},   has_faults_and_v5,   11, kLatest,  2},
+    {draw_wrong_bootstraps,        {1, 2},   any_world,            8, kLatest,  2},
+    {draw_wrong_members,           {1, 2},   any_world,            8, kLatest, 12},
+    {draw_wrong_replacements,      {1, 2},   has_faults,           8, kLatest, 13},
+    {draw_upgrades,                {1, 4},   any_world,            5, kLatest,  2},
+    {draw_older_initial_version,   {1, 2},   has_upgrades,         8, kLatest,  4},
+    {draw_older_protocol,          {1, 2},   any_world,            9, 9,        2},
+    {draw_older_protocol,          {1, 4},   any_world,           10, kLatest,  1},
+    {draw_protocol_v6,             {7, 8},   any_world,           13, kLatest,  1},
     // Clients
-    {draw_workload,               kAll,     any,            1, kLatest, 13},
-    {draw_more_keys,              {1, 2},   any,           10, kLatest,  5},
-    {draw_colliding_keys,         {1, 8},   modern,        14, kLatest,  3},
-    {draw_empty_values,           {1, 2},   any,            3, kLatest,  2},
-    {draw_long_values,            {1, 16},  wide_links,     8, kLatest,  7},
-    {draw_long_logs,              {1, 64},  wide_links,     8, kLatest,  8},
-    {draw_all_commands,           {1, 2},   any,            8, kLatest,  5},
-    {draw_keyspace_commands,      {1, 2},   modern,        12, kLatest,  4},
-    {draw_reading_transactions,   {1, 2},   modern,        13, kLatest,  3},
-    {draw_workload_bias,   {1, 2},   modern,        13, kLatest,  6},
-    {draw_pipelines,              {1, 4},   any,            8, kLatest,  6},
-    {draw_pipelines,              {1, 4},   mixed,         10, kLatest, 17},
-    {draw_readers,                {1, 8},   any,            8, kLatest, 10},
-    {draw_pinned_clients,          {3, 4},   relapsing,      4, kLatest,  5},
-    {draw_sessions,               {1, 3},   modern,        11, kLatest,  3},
+    {draw_workload,                kAll,     any_world,            1, kLatest, 13},
+    {draw_more_keys,               {1, 2},   any_world,           10, kLatest,  5},
+    {draw_colliding_keys,          {1, 8},   has_faults_and_v5,   14, kLatest,  3},
+    {draw_empty_values,            {1, 2},   any_world,            3, kLatest,  2},
+    {draw_long_values,             {1, 16},  unlimited_bandwidth,  8, kLatest,  7},
+    {draw_long_logs,               {1, 64},  unlimited_bandwidth,  8, kLatest,  8},
+    {draw_all_commands,            {1, 2},   any_world,            8, kLatest,  5},
+    {draw_keyspace_commands,       {1, 2},   has_faults_and_v5,   12, kLatest,  4},
+    {draw_read_only_transactions,  {1, 2},   has_faults_and_v5,   13, kLatest,  3},
+    {draw_workload_bias,           {1, 2},   has_faults_and_v5,   13, kLatest,  6},
+    {draw_pipelines,               {1, 4},   any_world,            8, kLatest,  6},
+    {draw_pipelines,               {1, 4},   has_mixed_faults,    10, kLatest, 17},
+    {draw_readers,                 {1, 8},   any_world,            8, kLatest, 10},
+    {draw_pinned_clients,          {3, 4},   has_crash_loops,      4, kLatest,  5},
+    {draw_sessions,                {1, 3},   has_faults_and_v5,   11, kLatest,  3},
     // The configuration of the nodes
-    {draw_timeouts_and_sizes,     kAll,     any,            1, kLatest, 14},
-    {draw_short_park_timeout,            {1, 6},   any,           10, kLatest,  8},
-    {draw_small_segments,         {3, 4},   any,           10, kLatest,  6},
-    {draw_short_steps,            {1, 2},   any,            3, kLatest,  3},
-    {draw_small_bounds,           kAll,     any,           10, kLatest,  7},
-    {draw_later_bounds,           {1, 3},   modern,        13, kLatest,  4},
-    {draw_varied_settings,        {1, 4},   modern,        13, kLatest,  7},
-    {draw_storage_features,       {1, 2},   any,            8, kLatest, 14},
-    {draw_server_storage,         {7, 8},   any,           10, kLatest,  2},
-    {draw_log_end_records,        {15, 16}, any,           14, kLatest,  1},
-    {draw_introductions,          {1, 3},   any,           10, kLatest,  3},
-    {draw_request_batching,      {1, 4},   modern,        12, kLatest,  2},
-    {draw_plain_raft,             {1, 16},  faulty,         8, kLatest, 11},
+    {draw_timeouts_and_sizes,      kAll,     any_world,            1, kLatest, 14},
+    {draw_short_park_timeout,      {1, 6},   any_world,           10, kLatest,  8},
+    {draw_small_segments,          {3, 4},   any_world,           10, kLatest,  6},
+    {draw_step_work_limits,        {1, 2},   any_world,            3, kLatest,  3},
+    {draw_small_limits,            kAll,     any_world,           10, kLatest,  7},
+    {draw_newer_limits,            {1, 3},   has_faults_and_v5,   13, kLatest,  4},
+    {draw_varied_settings,         {1, 4},   has_faults_and_v5,   13, kLatest,  7},
+    {draw_storage_features,        {1, 2},   any_world,            8, kLatest, 14},
+    {draw_server_storage,          {7, 8},   any_world,           10, kLatest,  2},
+    {draw_log_end_records,         {15, 16}, any_world,           14, kLatest,  1},
+    {draw_directory_id_exchange,   {1, 3},   any_world,           10, kLatest,  3},
+    {draw_request_batching,        {1, 4},   has_faults_and_v5,   12, kLatest,  2},
+    {draw_plain_raft,              {1, 16},  has_faults,           8, kLatest, 11},
     // The whole world
-    {draw_size,                   kAll,     any,            1, kLatest,  1},
-    {draw_short_run,              {1, 2},   any,           10, kLatest,  4},
-    {draw_fault_free,                   {1, 16},  any,            6, kLatest,  1},
-    {draw_fewer_faults,           kAll,     mixed,         10, kLatest, 14},
-    {draw_targeted_faults,           {2, 3},   mixed,         10, kLatest, 15},
-    {draw_exclusive_profile,             {2, 7},   modern,        10, kLatest,  9},
-    {apply_exclusive_profile,            kAll,     exclusive_profile,    10, kLatest, 11},
-    {draw_mixed_profiles,          {1, 3},   modern,        10, kLatest, 10},
-    {apply_mixed_profiles,         kAll,     mixed,         10, kLatest, 16},
-    {draw_v8_profile,            {15, 48}, faulty,         8, 9,      16},
-    {draw_storage_profile,           {5, 32},  faulty,         9, 9,       1},
-    {draw_from_ranges,            {2, 3},   modern,        13, kLatest,  9},
-    {draw_probes,                 {1, 2},   any,           13, kLatest, 10},
+    {draw_size_and_duration,       kAll,     any_world,            1, kLatest,  1},
+    {draw_short_run,               {1, 2},   any_world,           10, kLatest,  4},
+    {draw_fault_free,              {1, 16},  any_world,            6, kLatest,  1},
+    {draw_fewer_faults,            kAll,     has_mixed_faults,    10, kLatest, 14},
+    {draw_targeted_faults,         {2, 3},   has_mixed_faults,    10, kLatest, 15},
+    {draw_exclusive_profile,       {2, 7},   has_faults_and_v5,   10, kLatest,  9},
+    {apply_exclusive_profile,      kAll,     has_single_profile,  10, kLatest, 11},
+    {draw_mixed_profiles,          {1, 3},   has_faults_and_v5,   10, kLatest, 10},
+    {apply_mixed_profiles,         kAll,     has_mixed_faults,    10, kLatest, 16},
+    {draw_v8_profile,              {15, 48}, has_faults,           8, 9,       16},
+    {draw_storage_profile,         {5, 32},  has_faults,           9, 9,        1},
+    {draw_from_ranges,             {2, 3},   has_faults_and_v5,   13, kLatest,  9},
+    {draw_probes,                  {1, 2},   any_world,           13, kLatest, 10},
     // Limits
-    {enforce_fault_model,          kAll,     faulty,        10, kLatest, 18},
-    {fit_state_bound,             kAll,     any,           10, kLatest, 19},
+    {enforce_fault_model,          kAll,     has_faults,          10, kLatest, 18},
+    {fit_state_size_limit,         kAll,     any_world,           10, kLatest, 19},
 };
 
 constexpr ProfileRow kStressProfiles[] = {
-    // focus                      kept  since  turn
+    // profile                     kept  since  turn
     // Processes
-    {crash_with_late_replies,                 kAll,     8,  6},
-    {crash_while_writing,         kAll,     8,  7},
-    {let_states_diverge,          kAll,     9,  3},
+    {crash_with_late_replies,      kAll,    8,  6},
+    {crash_while_writing,          kAll,    8,  7},
+    {inject_state_divergence,      kAll,    9,  3},
     // Disks
-    {stall_when_all_is_written,   kAll,     8,  5},
-    {fill_disks,                  kAll,     8, 12},
-    {outgrow_segments,            kAll,     8, 14},
-    {degrade_member_disks,              {1, 2},   9,  1},  // It takes five times the CPU time.
+    {stall_after_last_write,       kAll,    8,  5},
+    {fill_disks,                   kAll,    8, 12},
+    {outgrow_segments,             kAll,    8, 14},
+    {degrade_member_disks,         {1, 2},  9,  1},  // Rarer: costs five times the CPU time.
     // Damage
-    {misdirect_reads,             kAll,     8,  2},
-    {fail_reads,                  kAll,     8,  3},
-    {pause_between_writes,        kAll,     8,  4},
-    {damage_often,                kAll,     8, 11},
-    {rebuild_during_elections,       kAll,     8, 15},
-    {corrupt_single_node,          kAll,     9,  4},
+    {misdirect_reads,              kAll,    8,  2},
+    {fail_reads,                   kAll,    8,  3},
+    {pause_between_writes,         kAll,    8,  4},
+    {corrupt_disks_often,          kAll,    8, 11},
+    {rebuild_during_elections,     kAll,    8, 15},
+    {corrupt_single_node,          kAll,    9,  4},
     // Snapshots
-    {force_snapshot_transfers,                kAll,     8, 10},
-    {transfer_large_snapshots,           kAll,     8, 13},
-    {bound_state,                 kAll,     9,  5},
+    {force_snapshot_transfers,     kAll,    8, 10},
+    {transfer_large_snapshots,     kAll,    8, 13},
+    {limit_state_size,             kAll,    9,  5},
     // Operators
-    {restart_one_by_one,          kAll,     8,  1},
-    {mix_versions,                kAll,     8,  9},
-    {lose_metadata,               kAll,     8,  8},
-    {restore_stale_backups,            kAll,     9,  2},
+    {do_rolling_restarts,          kAll,    8,  1},
+    {mix_versions,                 kAll,    8,  9},
+    {lose_metadata,                kAll,    8,  8},
+    {restore_stale_backups,        kAll,    9,  2},
 };
 // clang-format on
 

@@ -12,10 +12,10 @@ namespace {
 // ---- Stale and deferred events --------------------------------------------------------------
 
 // Whether the event was scheduled for a process that has since exited.
-bool is_stale_event(const Host& at, const Pending& pending) {
+bool is_stale_event(const Host& host, const Pending& pending) {
   if (pending.incarnation == 0) return false;
-  if (pending.incarnation != at.starts) return true;
-  return !at.running && pending.kind != EventKind::boot;
+  if (pending.incarnation != host.starts) return true;
+  return !host.running && pending.kind != EventKind::boot;
 }
 
 /// Whether `a` and `b` are requests on the same connection, and `a` was sent first.
@@ -27,23 +27,23 @@ bool is_sent_before(const Clients& clients, const Pending& a, const Pending& b) 
 }
 
 // Queues the event and returns true if a pause or a client partition blocks it.
-bool defer(Host& at, const Clients& clients, const Pending& pending) {
+bool defer(Host& host, const Clients& clients, const Pending& pending) {
   switch (pending.kind) {
     case EventKind::client_request:
     case EventKind::client_gone:
-      if (at.clients_cut) {
+      if (host.clients_cut) {
         // Keep connection order: a request deferred by a pause may predate those queued here.
         const auto is_later = [&](const Pending& other) {
           return is_sent_before(clients, pending, other);
         };
-        at.client_backlog.insert(std::ranges::find_if(at.client_backlog, is_later), pending);
+        host.client_backlog.insert(std::ranges::find_if(host.client_backlog, is_later), pending);
         return true;
       }
       break;
     case EventKind::client_reply:
     case EventKind::client_broken:
-      if (at.clients_cut) at.client_backlog.push_back(pending);
-      return at.clients_cut;
+      if (host.clients_cut) host.client_backlog.push_back(pending);
+      return host.clients_cut;
     case EventKind::wake:
     case EventKind::datagram:
     case EventKind::stream_message:
@@ -64,47 +64,47 @@ bool defer(Host& at, const Clients& clients, const Pending& pending) {
     case EventKind::recorded:
     case EventKind::leave_out: return false;
   }
-  if (at.paused) at.backlog.push_back(pending);
-  return at.paused;
+  if (host.paused) host.backlog.push_back(pending);
+  return host.paused;
 }
 
 // ---- Nodes ----------------------------------------------------------------------------------
 
-std::string_view surviving_data(const Host& at, Unsynced unsynced) {
-  return unsynced == Unsynced::chosen ? std::string_view{at.disk.chosen()} : std::string_view{};
+std::string_view surviving_data(const Host& host, Unsynced unsynced) {
+  return unsynced == Unsynced::chosen ? std::string_view{host.disk.chosen()} : std::string_view{};
 }
 
 bool on_boot(World& world, const Pending& pending, StepRecord& record) {
-  Host& at = world.host(record.node);
-  if (at.running || pending.incarnation != at.starts) return false;
-  if (at.lasting == PermanentFault::down) return false;
-  const node::Booted booted = world.supervisor().boot(at, world.lifecycle_context());
-  record.what = NodeBooted{.start = at.starts};
+  Host& host = world.host(record.node);
+  if (host.running || pending.incarnation != host.starts) return false;
+  if (host.lasting == PermanentFault::down) return false;
+  const node::Booted booted = world.supervisor().boot(host, world.lifecycle_context());
+  record.what = NodeBooted{.start = host.starts};
   record.booted = true;
-  drive(world, at, booted, record);
-  if (at.lasting == PermanentFault::frozen && at.running) at.paused = true;
+  drive(world, host, booted, record);
+  if (host.lasting == PermanentFault::frozen && host.running) host.paused = true;
   return true;
 }
 
 bool on_crash(World& world, const Pending& pending, StepRecord& record) {
-  Host& at = world.host(record.node);
+  Host& host = world.host(record.node);
   const ScheduledCrash order = ScheduledCrash::unpacked(pending.argument);
   record.what = NodeCrashed{.kind = order.kind};
   if (order.version) {
-    at.set_next_version(*order.version);
+    host.set_next_version(*order.version);
     record.what = NodeUpgraded{.version = *order.version};
   }
-  if (!at.running) {
+  if (!host.running) {
     if (order.kind == CrashKind::process) return order.version.has_value();
-    at.disk.crash(order.kind, order.unsynced);  // Drops the dead process's page cache.
-    record.kept = surviving_data(at, order.unsynced);
+    host.disk.crash(order.kind, order.unsynced);  // Drops the dead process's page cache.
+    record.kept = surviving_data(host, order.unsynced);
     return true;
   }
-  at.disk.set_in_flight_lanes(order.under_way);
-  world.supervisor().end(at, order.kind, order.unsynced, world.lifecycle_context());
-  record.kept = surviving_data(at, order.unsynced);
+  host.disk.set_in_flight_lanes(order.under_way);
+  world.supervisor().end(host, order.kind, order.unsynced, world.lifecycle_context());
+  record.kept = surviving_data(host, order.unsynced);
   record.stopped = true;
-  if (order.comes_back) world.supervisor().boot_later(at, world.lifecycle_context());
+  if (order.comes_back) world.supervisor().boot_later(host, world.lifecycle_context());
   return true;
 }
 
@@ -118,13 +118,13 @@ bool on_leave_out(World& world, const Pending& pending, StepRecord& record) {
 }
 
 bool on_stream(World& world, const Pending& pending, StepRecord& record) {
-  Host& at = world.host(record.node);
-  if (!at.running) return false;
+  Host& host = world.host(record.node);
+  if (!host.running) return false;
   if (pending.kind == EventKind::stream_up) {
     StreamUp up;
     if (!world.links().streams().up(record.node, pending.argument, up)) return false;
     record.what = up;
-    drive(world, at, node::PeerUp{.peer = up.peer, .epoch = up.epoch}, record);
+    drive(world, host, node::PeerUp{.peer = up.peer, .epoch = up.epoch}, record);
     return true;
   }
   StreamDown down;
@@ -133,85 +133,85 @@ bool on_stream(World& world, const Pending& pending, StepRecord& record) {
     return false;
   }
   record.what = down;
-  drive(world, at, node::PeerDown{.peer = down.peer, .epoch = down.epoch}, record);
+  drive(world, host, node::PeerDown{.peer = down.peer, .epoch = down.epoch}, record);
   return true;
 }
 
 bool on_wake(World& world, const Pending& pending, StepRecord& record) {
-  Host& at = world.host(record.node);
-  if (pending.argument != at.wake_number) return false;  // superseded by another wake-up
-  at.wake_at = kEndOfTime;
-  if (at.is_deadline_held()) return false;
-  if (!at.is_due(world.now())) {
-    at.set_deadline(at.deadline, world.schedule());  // the deadline has moved to a later time
+  Host& host = world.host(record.node);
+  if (pending.argument != host.wake_number) return false;  // superseded by another wake-up
+  host.wake_at = kEndOfTime;
+  if (host.is_deadline_held()) return false;
+  if (!host.is_due(world.now())) {
+    host.set_deadline(host.deadline, world.schedule());  // the deadline has moved to a later time
     return false;
   }
-  record.cause = at.deadline_cause;
+  record.cause = host.deadline_cause;
   record.what = DeadlineReached{};
   // With timers suspended, use a dummy disconnect: it resumes pending work but fires no timer.
   const node::Input input =
-      at.timers_held ? node::Input{node::ClientGone{}} : node::DeadlinePassed{};
-  drive(world, at, input, record);
+      host.timers_held ? node::Input{node::ClientGone{}} : node::DeadlinePassed{};
+  drive(world, host, input, record);
   return true;
 }
 
 bool on_scripted_input(World& world, const Pending& pending, StepRecord& record) {
-  Host& at = world.host(record.node);
-  if (!at.running) return false;
+  Host& host = world.host(record.node);
+  if (!host.running) return false;
   const auto given = static_cast<ScriptedInput>(pending.argument & 0xff);
   const LogIndex up_to{pending.argument >> 8};
   record.what = InputGiven{.input = given, .up_to = up_to};
   switch (given) {
     case ScriptedInput::deadline:
       record.what = DeadlineReached{};
-      drive(world, at, node::DeadlinePassed{}, record);
+      drive(world, host, node::DeadlinePassed{}, record);
       break;
-    case ScriptedInput::stop: drive(world, at, node::Stop{}, record); break;
-    case ScriptedInput::campaign: drive(world, at, node::Campaign{}, record); break;
-    case ScriptedInput::compact: drive(world, at, node::Compact{up_to}, record); break;
+    case ScriptedInput::stop: drive(world, host, node::Stop{}, record); break;
+    case ScriptedInput::campaign: drive(world, host, node::Campaign{}, record); break;
+    case ScriptedInput::compact: drive(world, host, node::Compact{up_to}, record); break;
   }
   return true;
 }
 
 bool on_disk_done(World& world, const Pending& pending, StepRecord& record) {
-  Host& at = world.host(record.node);
+  Host& host = world.host(record.node);
   const auto lane = static_cast<bitcask::Lane>(pending.argument);
-  const DiskTask& task = at.disk.tasks(lane).front();
+  const DiskTask& task = host.disk.tasks(lane).front();
   record.cause = task.cause;
   // Crash triggers fire only when the operation completes, not on a partial write or a stall.
-  const bool finishes = at.disk.would_finish(lane, world.now());
+  const bool finishes = host.disk.would_finish(lane, world.now());
   if (finishes &&
-      world.supervisor().fire_crash_trigger(at, name_of(task.action), task.cause, world.now())) {
+      world.supervisor().fire_crash_trigger(host, name_of(task.action), task.cause, world.now())) {
     return false;
   }
-  const auto done = at.disk.finish(lane, world.schedule(), at.starts);
+  const auto done = host.disk.finish(lane, world.schedule(), host.starts);
   if (!done) return false;
   record.what = *done;
-  at.node->on_disk_done();
+  host.node->on_disk_done();
   if (world.supervisor().crash_is_triggered()) {  // the node crashes before it sees the completion
     world.supervisor().set_triggering_event(record.event);
     return true;
   }
   if (done->refused) {
-    drive(world, at,
+    drive(world, host,
           node::DiskRefused{.lane = lane, .sequence = done->sequence, .error = done->error},
           record);
   } else {
-    drive(world, at, node::DiskDone{.lane = lane, .up_to = done->sequence}, record);
+    drive(world, host, node::DiskDone{.lane = lane, .up_to = done->sequence}, record);
   }
   return true;
 }
 
 bool on_read_done(World& world, const Pending& pending, StepRecord& record) {
-  Host& at = world.host(record.node);
-  const Disk::Read read = at.disk.finish_read(pending.argument);
+  Host& host = world.host(record.node);
+  const Disk::Read read = host.disk.finish_read(pending.argument);
   record.what = ReadFinished{.file = read.asked.file,
                              .offset = read.asked.offset,
                              .length = read.asked.length,
                              .failed = !read.bytes.has_value()};
   record.read = read.asked.id;
   if (read.bytes) record.bytes_returned = read.bytes->size();
-  drive(world, at, node::ReadDone{.id = read.asked.id, .bytes = read.bytes}, record);
+  drive(world, host, node::ReadDone{.id = read.asked.id, .bytes = read.bytes}, record);
   return true;
 }
 
@@ -220,18 +220,18 @@ bool on_read_done(World& world, const Pending& pending, StepRecord& record) {
 /// The user-defined state machine of the running node with the highest applied index, or null.
 const AnyMachine* newest_state(std::span<const Host> hosts) {
   const SimNode* newest = nullptr;
-  for (const Host& at : hosts) {
-    if (!at.running || at.node->phase() != node::Phase::running) continue;
-    if (newest == nullptr || at.node->applied_index() > newest->applied_index()) {
-      newest = &*at.node;
+  for (const Host& host : hosts) {
+    if (!host.running || host.node->phase() != node::Phase::running) continue;
+    if (newest == nullptr || host.node->applied_index() > newest->applied_index()) {
+      newest = &*host.node;
     }
   }
   return newest == nullptr ? nullptr : newest->typed_state();
 }
 
 bool on_request(World& world, const Pending& pending, StepRecord& record) {
-  Host& at = world.host(record.node);
-  if (!at.running) {
+  Host& host = world.host(record.node);
+  if (!host.running) {
     world.clients().refuse(pending.argument, world.schedule(),
                            pending.cause);  // The rejection is not recorded as an event.
     return false;
@@ -240,7 +240,7 @@ bool on_request(World& world, const Pending& pending, StepRecord& record) {
   const Clients::ClientMessage& parcel = world.clients().parcel(pending.argument);
   record.what = RequestArrived{
       .client = parcel.client, .operation = parcel.operation, .connection = parcel.connection};
-  drive(world, at,
+  drive(world, host,
         node::ClientRequest{.client = node::ClientId{parcel.connection},
                             .request = node::RequestId{parcel.request},
                             .command = parcel.bytes,
@@ -255,9 +255,9 @@ bool on_client(World& world, const Pending& pending, StepRecord& record) {
     const auto left = world.clients().leave(pending.argument);
     if (!left) return false;
     record.what = *left;
-    Host& at = world.host(record.node);
-    SNOWFLK_ASSERT(at.running);  // a crash ends its connections
-    drive(world, at, node::ClientGone{.client = node::ClientId{pending.argument}}, record);
+    Host& host = world.host(record.node);
+    SNOWFLK_ASSERT(host.running);  // a crash ends its connections
+    drive(world, host, node::ClientGone{.client = node::ClientId{pending.argument}}, record);
     return true;
   }
   record.node = {};
@@ -320,9 +320,9 @@ bool handle_event(World& world, const Pending& pending, StepRecord& record) {
     case EventKind::scripted_input: return on_scripted_input(world, pending, record);
     case EventKind::recorded: break;  // dispatch() has handled it.
     case EventKind::resume: {
-      Host& at = world.host(record.node);
-      if (!at.paused || at.lasting == PermanentFault::frozen) return false;
-      at.resume(world.schedule());
+      Host& host = world.host(record.node);
+      if (!host.paused || host.lasting == PermanentFault::frozen) return false;
+      host.resume(world.schedule());
       record.what = NodeResumed{};
       return true;
     }
@@ -335,15 +335,15 @@ bool handle_event(World& world, const Pending& pending, StepRecord& record) {
 bool dispatch(World& world, const Pending& pending, StepRecord& record) {
   if (pending.kind == EventKind::recorded) return world.replay().step(world, pending, record);
   if (pending.node != 0) {
-    Host& at = world.host(record.node);
-    if (is_stale_event(at, pending)) {
-      if (pending.kind == EventKind::read_done) at.disk.drop_read(pending.argument);
+    Host& host = world.host(record.node);
+    if (is_stale_event(host, pending)) {
+      if (pending.kind == EventKind::read_done) host.disk.drop_read(pending.argument);
       return false;
     }
     // A pause backlog must not let this message overtake earlier ones delayed by a partition.
     const bool queues = pending.kind == EventKind::stream_message &&
                         world.links().streams().is_behind_others(pending.argument);
-    if (!queues && defer(at, world.clients(), pending)) return false;
+    if (!queues && defer(host, world.clients(), pending)) return false;
   }
   return handle_event(world, pending, record);
 }
@@ -351,19 +351,19 @@ bool dispatch(World& world, const Pending& pending, StepRecord& record) {
 void dispatch_triggered_crash(World& world, StepRecord& record) {
   record.cause = world.supervisor().triggering_event();
   const CrashTrigger trap = world.supervisor().execute_triggered_crash(world.lifecycle_context());
-  const Host& at = world.host(trap.node);
+  const Host& host = world.host(trap.node);
   record.at = world.now();
   record.node = trap.node;
   record.what = NodeCrashed{.kind = trap.crash};
   record.stopped = true;
-  record.kept = surviving_data(at, trap.unsynced);
+  record.kept = surviving_data(host, trap.unsynced);
   if (!trap.comes_back) return;
   const FaultClass kind = trap.loses_vote ? FaultClass::lost_vote : FaultClass::effect_crash;
   world.faults().count(kind);
   if (const auto on_triggered_crash = world.system().fault_effect(kind)->on_triggered_crash) {
     on_triggered_crash(world, trap.node);
   }
-  world.supervisor().boot_later(at, world.lifecycle_context());
+  world.supervisor().boot_later(host, world.lifecycle_context());
 }
 
 }  // namespace snowflk::sim

@@ -110,26 +110,26 @@ void schedule_targeted_fault(World& world, NodeId node, EventId cause) {
                                       .kind = EventKind::fault});
 }
 
-void drive(World& world, Host& at, const node::Input& input, StepRecord& record) {
-  SNOWFLK_ASSERT(at.running);
-  SNOWFLK_ASSERT(!at.paused);
+void drive(World& world, Host& host, const node::Input& input, StepRecord& record) {
+  SNOWFLK_ASSERT(host.running);
+  SNOWFLK_ASSERT(!host.paused);
   node::Effects& effects = world.buffers().effects;
   record.stepped = true;
-  if (world.buffers().tap != nullptr) (*world.buffers().tap)(at, input, record);
+  if (world.buffers().tap != nullptr) (*world.buffers().tap)(host, input, record);
   step_progress_counter() = step_progress_counter() + 1;
-  at.node->step(at.clock.now(world.now()), input, effects);
+  host.node->step(host.clock.now(world.now()), input, effects);
   step_progress_counter() = step_progress_counter() + 1;
-  WorldDriver driver{world, at, world.buffers().notes};
+  WorldDriver driver{world, host, world.buffers().notes};
   node::perform(effects, driver);
 
-  at.node->after_step(world, effects);
+  host.node->after_step(world, effects);
   if (targets_faults(world) &&
-      world.aim().observe(at.id, at.node->phase(), at.node->raft(), effects, world.now())) {
-    schedule_targeted_fault(world, at.id, world.current());
+      world.aim().observe(host.id, host.node->phase(), host.node->raft(), effects, world.now())) {
+    schedule_targeted_fault(world, host.id, world.current());
   }
   // A Halt stops the process, unless a crash trigger is about to kill it.
   if (effects.halt.empty() || world.supervisor().crash_is_triggered()) return;
-  world.supervisor().halt(at, effects.halt.front().kind, world.lifecycle_context());
+  world.supervisor().halt(host, effects.halt.front().kind, world.lifecycle_context());
   record.stopped = true;
 }
 

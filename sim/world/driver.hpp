@@ -31,6 +31,6 @@ bool targets_faults(const World& world);
 void schedule_targeted_fault(World& world, NodeId node, EventId cause);
 
 /// Steps the node with `input` and executes its effects. REQUIRES: it is running and not paused.
-void drive(World& world, Host& at, const node::Input& input, StepRecord& record);
+void drive(World& world, Host& host, const node::Input& input, StepRecord& record);
 
 }  // namespace snowflk::sim

@@ -48,10 +48,10 @@ Host& target_of(World& world, const Fault& fault, StepRecord& record) {
   return world.host(fault.node);
 }
 
-void crash_and_restart(World& world, Host& at, CrashKind kind, StepRecord& record) {
+void crash_and_restart(World& world, Host& host, CrashKind kind, StepRecord& record) {
   record.stopped = true;
-  world.supervisor().end(at, kind, Unsynced::drawn, world.lifecycle_context());
-  world.supervisor().boot_later(at, world.lifecycle_context());
+  world.supervisor().end(host, kind, Unsynced::drawn, world.lifecycle_context());
+  world.supervisor().boot_later(host, world.lifecycle_context());
 }
 
 }  // namespace snowflk::sim

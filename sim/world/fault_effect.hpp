@@ -33,6 +33,6 @@ bool continue_fault(World& world, const Pending& pending, StepRecord& record);
 /// The host that the fault hits. Also names its node in `record`.
 Host& target_of(World& world, const Fault& fault, StepRecord& record);
 /// Crashes the node and schedules its restart.
-void crash_and_restart(World& world, Host& at, CrashKind kind, StepRecord& record);
+void crash_and_restart(World& world, Host& host, CrashKind kind, StepRecord& record);
 
 }  // namespace snowflk::sim

@@ -9,42 +9,42 @@ namespace {
 
 /// Whether this is a dummy frame type that the node's simulated future version knows. This build
 /// cannot parse such a frame, so the simulator drops it on the node's behalf.
-bool is_known_future_frame(const Host& at, const Message& message) {
-  if (at.version <= 0 || message.damaged) return false;
+bool is_known_future_frame(const Host& host, const Message& message) {
+  if (host.version <= 0 || message.damaged) return false;
   const i64 version = version_of_kind(wire::kFrameMinor, message.bytes);
-  return version > 0 && version <= at.version;
+  return version > 0 && version <= host.version;
 }
 
-void deliver_frame(World& world, Host& at, Message& message, StepRecord& record) {
+void deliver_frame(World& world, Host& host, Message& message, StepRecord& record) {
   FrameDelivered frame{.from = message.from,
                        .channel = message.channel,
                        .size = static_cast<u32>(message.bytes.size()),
                        .damaged = message.damaged};
   Bytes bytes = message.bytes;
   if (!frame.damaged && message.impossible != ForgedMessage::none &&
-      at.node->forge(message.impossible, message.from, message.bytes, world.buffers().forged)) {
+      host.node->forge(message.impossible, message.from, message.bytes, world.buffers().forged)) {
     frame.impossible = message.impossible;
     world.links().count_forged();
     bytes = world.buffers().forged;
   }
   if (!frame.damaged) {
     // Look up the frame type only if the sender runs a different version.
-    frame.ahead = version_of_sender(world.options().node.minor, bytes) - at.version;
+    frame.ahead = version_of_sender(world.options().node.minor, bytes) - host.version;
     frame.foreign =
         !versions_compatible(frame.ahead, 0) ||
-        (frame.ahead != 0 && version_of_kind(world.options().node.minor, bytes) > at.version);
+        (frame.ahead != 0 && version_of_kind(world.options().node.minor, bytes) > host.version);
   }
-  frame.is_read = at.node->phase() == node::Phase::running;
-  frame.is_taken = frame.is_read && at.node->takes_frame(frame.from, message.bytes);
+  frame.is_read = host.node->phase() == node::Phase::running;
+  frame.is_taken = frame.is_read && host.node->takes_frame(frame.from, message.bytes);
   record.what = frame;
   record.cause = message.cause;
   record.bytes = message.bytes;
-  drive(world, at, node::FrameReceived{.from = message.from, .frame = bytes}, record);
+  drive(world, host, node::FrameReceived{.from = message.from, .frame = bytes}, record);
   if (!frame.is_read || frame.channel != node::Channel::stream) return;
   // A driver closes the stream if the frame cannot be skipped.
   const auto fault = frame_rejection(world.buffers().effects.events);
   if (fault && wire::must_close_stream(*fault)) {
-    world.links().streams().break_pair(at.id, frame.from, BreakKind::reset, world.schedule(),
+    world.links().streams().break_pair(host.id, frame.from, BreakKind::reset, world.schedule(),
                                        world.current());
   }
 }
@@ -54,9 +54,9 @@ void deliver_frame(World& world, Host& at, Message& message, StepRecord& record)
 bool on_datagram(World& world, const Pending& pending, StepRecord& record) {
   Message* message = world.links().arrive(pending.argument);
   if (message == nullptr) return false;
-  Host& at = world.host(record.node);
-  if (at.running && !is_known_future_frame(at, *message)) {
-    deliver_frame(world, at, *message, record);
+  Host& host = world.host(record.node);
+  if (host.running && !is_known_future_frame(host, *message)) {
+    deliver_frame(world, host, *message, record);
   }
   world.links().release(pending.argument);
   return record.stepped;
@@ -67,9 +67,9 @@ bool on_stream_message(World& world, const Pending& pending, StepRecord& record)
   Message* message =
       world.links().streams().arrive(pending.argument, world.links().reach(from, record.node));
   if (message == nullptr) return false;
-  Host& at = world.host(record.node);
-  SNOWFLK_ASSERT(at.running);  // a crash breaks the stream
-  if (!is_known_future_frame(at, *message)) deliver_frame(world, at, *message, record);
+  Host& host = world.host(record.node);
+  SNOWFLK_ASSERT(host.running);  // a crash breaks the stream
+  if (!is_known_future_frame(host, *message)) deliver_frame(world, host, *message, record);
   world.links().streams().release(pending.argument);
   return record.stepped;
 }

@@ -8,18 +8,18 @@ namespace snowflk::sim {
 namespace {
 
 /// Whether the host's disk is free of corruption.
-bool has_intact_disk(const Host& at) { return at.disk.damages().empty(); }
+bool has_intact_disk(const Host& host) { return host.disk.damages().empty(); }
 
-void heal_node(World& world, Host& at, const DiskOptions& healthy) {
-  at.disk.set_options(healthy);
-  at.set_disk_full(false);
-  at.disk.set_lying(false);
-  at.disk.clear_scripted_faults();
-  at.heal_disk(world.schedule());
-  at.stall_disk(world.now(), world.schedule());
-  if (at.clients_cut) at.cut_clients(false, world.schedule());
-  if (at.paused) at.resume(world.schedule());
-  if (!at.running) world.supervisor().boot_later(at, world.lifecycle_context());
+void heal_node(World& world, Host& host, const DiskOptions& healthy) {
+  host.disk.set_options(healthy);
+  host.set_disk_full(false);
+  host.disk.set_lying(false);
+  host.disk.clear_scripted_faults();
+  host.heal_disk(world.schedule());
+  host.stall_disk(world.now(), world.schedule());
+  if (host.clients_cut) host.cut_clients(false, world.schedule());
+  if (host.paused) host.resume(world.schedule());
+  if (!host.running) world.supervisor().boot_later(host, world.lifecycle_context());
 }
 
 }  // namespace
@@ -39,7 +39,7 @@ void Healing::begin(World& world) {
   healthy.garbage_ppm = healthy.lying_sync_ppm = healthy.slow_read_ppm = 0;
   healthy.capacity_bytes = 0;
   healthy.background_delay = Duration{0};
-  for (Host& at : world.supervisor().hosts()) heal_node(world, at, healthy);
+  for (Host& host : world.supervisor().hosts()) heal_node(world, host, healthy);
   redirect_clients(world);
 }
 
@@ -58,9 +58,9 @@ std::vector<FaultyNode> choose_faulty_minority(World& world,
   const auto found = std::ranges::find(order, world.leader());
   if (prng.chance({1, 2}) && found != order.end()) std::swap(*found, order.front());
   u32 healthy = 0;
-  for (const Host& at : world.supervisor().hosts()) {
-    if (has_intact_disk(at) && at.lasting == PermanentFault::none) {
-      healthy |= 1U << (at.id.value - 1);
+  for (const Host& host : world.supervisor().hosts()) {
+    if (has_intact_disk(host) && host.lasting == PermanentFault::none) {
+      healthy |= 1U << (host.id.value - 1);
     }
   }
   for (const NodeId id : order) {
@@ -79,28 +79,29 @@ std::vector<FaultyNode> choose_faulty_minority(World& world,
 }
 
 void leave_out(World& world, const FaultyNode& left_out) {
-  Host& at = world.host(left_out.node);
-  SNOWFLK_ASSERT(at.lasting == PermanentFault::none);
-  at.lasting = left_out.fault;
-  const u32 alone = set_of(at.id);
+  Host& host = world.host(left_out.node);
+  SNOWFLK_ASSERT(host.lasting == PermanentFault::none);
+  host.lasting = left_out.fault;
+  const u32 alone = set_of(host.id);
   const u32 others = ((1U << world.size()) - 1) & ~alone;
   const auto cut_off = [&](const Cut& cut) {
     world.links().cut_permanently(cut, world.present());
-    at.cut_clients(true, world.schedule());
+    host.cut_clients(true, world.schedule());
   };
-  switch (at.lasting) {
+  switch (host.lasting) {
     case PermanentFault::none: break;
     case PermanentFault::down:
-      if (at.running) {
-        world.supervisor().end(at, CrashKind::process, Unsynced::drawn, world.lifecycle_context());
+      if (host.running) {
+        world.supervisor().end(host, CrashKind::process, Unsynced::drawn,
+                               world.lifecycle_context());
       }
       break;
     case PermanentFault::isolated: cut_off({.from = alone, .to = others, .both_ways = true}); break;
     case PermanentFault::deaf: cut_off({.from = others, .to = alone}); break;
     case PermanentFault::mute: cut_off({.from = alone, .to = others}); break;
-    case PermanentFault::frozen: at.paused = at.running; break;
-    case PermanentFault::disk_full: at.set_disk_full(true); break;
-    case PermanentFault::disk_stalled: at.stall_disk(world.now(), world.schedule()); break;
+    case PermanentFault::frozen: host.paused = host.running; break;
+    case PermanentFault::disk_full: host.set_disk_full(true); break;
+    case PermanentFault::disk_stalled: host.stall_disk(world.now(), world.schedule()); break;
   }
 }
 
@@ -119,10 +120,10 @@ void redirect_clients(World& world) {
 void minimize_latency(World& world) {
   world.links().minimize_latency();
   world.clients().set_network(world.links().network().options());
-  for (Host& at : world.supervisor().hosts()) {
-    DiskOptions disk = at.disk.options();
+  for (Host& host : world.supervisor().hosts()) {
+    DiskOptions disk = host.disk.options();
     disk.write_mean = disk.sync_mean = disk.read_mean = Duration{0};
-    at.disk.set_options(disk);
+    host.disk.set_options(disk);
   }
 }
 

@@ -92,7 +92,7 @@ void draw_keyspace_commands(GeneratorState& draft) {
   avoid_indeterminate_keys(options);
 }
 
-void draw_reading_transactions(GeneratorState& draft) {
+void draw_read_only_transactions(GeneratorState& draft) {
   WorldOptions& options = draft.options;
   if (!draft.sample_enabled() || options.workload.keyspace_ppm == 0) return;
   if (i64{options.node.minor} + first_version(options) >= 6) options.workload.exec_ro_ppm = 125'000;

@@ -50,14 +50,14 @@ void draw_accurate_clocks(GeneratorState& draft) {
   if (draft.options.node.leases) clock.majority_right = draft.prng.chance({1, 2});
 }
 
-void agree_on_time(GeneratorState& draft) { draft.options.node.agrees_on_time = true; }
+void enable_majority_clock(GeneratorState& draft) { draft.options.node.agrees_on_time = true; }
 
 void draw_leases(GeneratorState& draft) {
   if (draft.sample_enabled()) use_leases(draft.side_stream(3), draft.options);
 }
 
 /// Rounds event times and disables drift, so that timeouts coincide with other events.
-void draw_ticks(GeneratorState& draft) {
+void draw_time_rounding(GeneratorState& draft) {
   if (!draft.sample_enabled() || needs_steady_leader(draft.options)) return;
   draft.options.clock.tick = milliseconds(1);
   draft.options.clock.drift_ppm_max = 0;

@@ -101,7 +101,7 @@ void pause_between_writes(Prng prng, WorldOptions& options) {
 }
 
 /// Disks of a minority are damaged again and again, and nodes crash while they repair them.
-void damage_often(Prng prng, WorldOptions& options) {
+void corrupt_disks_often(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   faults.rot_nodes_max = minority_of(options.nodes);
   faults.rot_every = log_uniform(prng, milliseconds(20), milliseconds(400));
@@ -127,7 +127,7 @@ void damage_often(Prng prng, WorldOptions& options) {
 /// Corrupted nodes request snapshots while leaders of several terms coexist.
 void rebuild_during_elections(Prng prng, WorldOptions& options) {
   options.nodes = 5;
-  damage_often(prng, options);
+  corrupt_disks_often(prng, options);
   FaultOptions& faults = options.faults;
   faults.stale_read_every = log_uniform(prng, milliseconds(100), milliseconds(400));
   faults.coup_every = log_uniform(prng, milliseconds(500), seconds(2));

@@ -5,7 +5,7 @@
 
 namespace snowflk::sim::swarm {
 
-void draw_disk_times(GeneratorState& draft) {
+void draw_disk_latencies(GeneratorState& draft) {
   Prng& prng = draft.prng;
   DiskOptions& disk = draft.options.disk;
   disk.write_mean = log_uniform(prng, microseconds(5), microseconds(500));
@@ -27,7 +27,7 @@ void draw_disk_faults(GeneratorState& draft) {
   faults.disk_full_mean = log_uniform(draft.prng, milliseconds(100), seconds(4));
 }
 
-void draw_lane_faults(GeneratorState& draft) {
+void draw_disk_queue_faults(GeneratorState& draft) {
   draft.options.faults.lane_stall_every = draft.maybe(seconds(2), seconds(30));
   draft.options.faults.io_error_every = draft.maybe(seconds(2), seconds(30));
 }
@@ -51,7 +51,7 @@ void draw_reliable_disks(GeneratorState& draft) {
 }
 
 /// The leader's disk stalls after the clients' last write, and nodes that lack entries come back.
-void stall_when_all_is_written(Prng prng, WorldOptions& options) {
+void stall_after_last_write(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   faults.left_out_max = minority_of(options.nodes);
   faults.left_out_stalled_ppm = 1'000'000;

@@ -50,7 +50,7 @@ void enforce_fault_model(GeneratorState& draft) {
 
 /// Before protocol version 5, replicas could diverge at the state size limit, so keep the default
 /// limit there. A newly bootstrapped cluster also starts with the old behaviour.
-void fit_state_bound(GeneratorState& draft) {
+void fit_state_size_limit(GeneratorState& draft) {
   NodeSettings& node = draft.options.node;
   const bool is_older =
       minor_of(node.minor, first_version(draft.options)) < machine::kFullStateMinVersion;

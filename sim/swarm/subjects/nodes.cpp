@@ -40,7 +40,7 @@ void draw_small_segments(GeneratorState& draft) {
   draft.options.node.batch_bytes_max = log_uniform(draft.prng, 1 << 10, 16 << 10);
 }
 
-void draw_short_steps(GeneratorState& draft) {
+void draw_step_work_limits(GeneratorState& draft) {
   const u32 applies = draft.maybe(1, 32);
   const u64 reply_bytes = log_uniform(draft.prng, 4 << 10, 64 << 10);  // fits many error replies
   if (applies == 0) return;
@@ -49,7 +49,7 @@ void draw_short_steps(GeneratorState& draft) {
 }
 
 /// Lowers up to half of the node limits, to at most about 4 * sqrt(default).
-void draw_small_bounds(GeneratorState& draft) {
+void draw_small_limits(GeneratorState& draft) {
   Prng& prng = draft.prng;
   constexpr Ratio kShares[] = {{0, 1}, {1, 8}, {1, 4}, {1, 2}};
   const Ratio share = kShares[prng.below(std::size(kShares))];
@@ -62,7 +62,7 @@ void draw_small_bounds(GeneratorState& draft) {
   }
 }
 
-void draw_later_bounds(GeneratorState& draft) {
+void draw_newer_limits(GeneratorState& draft) {
   NodeSettings& node = draft.options.node;
   if (draft.sample_enabled()) node.changed_keys_max = log_uniform(draft.prng, u64{1}, u64{16});
   if (draft.sample_enabled()) {
@@ -92,7 +92,7 @@ void draw_log_end_records(GeneratorState& draft) {
   node.records_log_end = draft.sample_enabled() && node.minor >= kBaseProtocolVersion;
 }
 
-void draw_introductions(GeneratorState& draft) {
+void draw_directory_id_exchange(GeneratorState& draft) {
   draft.options.node.introductions = draft.sample_enabled();
 }
 

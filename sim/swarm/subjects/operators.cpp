@@ -45,7 +45,7 @@ void change_members(Prng prng, WorldOptions& options) {
 
 }  // namespace
 
-void draw_stops(GeneratorState& draft) {
+void draw_graceful_restarts(GeneratorState& draft) {
   draft.options.faults.stop_every = draft.maybe(seconds(1), seconds(16));
 }
 
@@ -61,7 +61,7 @@ void draw_member_changes(GeneratorState& draft) {
   change_members(draft.side_stream(1), options);
 }
 
-void draw_transfers(GeneratorState& draft) {
+void draw_leadership_transfers(GeneratorState& draft) {
   const Duration every = log_uniform(draft.prng, milliseconds(100), seconds(4));
   if (draft.sample_enabled() && !needs_steady_leader(draft.options)) {
     draft.options.faults.transfer_every = every;
@@ -87,7 +87,7 @@ void draw_upgrades(GeneratorState& draft) {
 
 /// Starts all nodes one protocol version behind. Skipped if disks are wiped, because the older
 /// version may not detect a wipe.
-void draw_older_start(GeneratorState& draft) {
+void draw_older_initial_version(GeneratorState& draft) {
   if (draft.sample_enabled() && draft.options.faults.wipe_every == Duration{0}) {
     draft.options.versions.assign(draft.options.nodes, -1);
   }
@@ -106,7 +106,7 @@ void draw_protocol_v6(GeneratorState& draft) {
 }
 
 /// An operator restarts one healthy node after another, as for an upgrade.
-void restart_one_by_one(Prng prng, WorldOptions& options) {
+void do_rolling_restarts(Prng prng, WorldOptions& options) {
   options.faults.stop_every = log_uniform(prng, milliseconds(250), seconds(2));
   options.faults.stop_one_by_one = true;
   options.faults.down_mean = log_uniform(prng, milliseconds(20), milliseconds(500));

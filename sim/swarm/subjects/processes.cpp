@@ -61,7 +61,7 @@ void crash_while_writing(Prng prng, WorldOptions& options) {
 }
 
 /// Silently corrupts the state machines of a minority during crashes and leader changes.
-void let_states_diverge(Prng prng, WorldOptions& options) {
+void inject_state_divergence(Prng prng, WorldOptions& options) {
   write_steadily(prng, options);
   FaultOptions& faults = options.faults;
   faults.rot_nodes_max = minority_of(options.nodes);

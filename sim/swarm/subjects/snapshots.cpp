@@ -55,7 +55,7 @@ void transfer_large_snapshots(Prng prng, WorldOptions& options) {
 }
 
 /// A user-defined state machine reaches its size limit, and nodes recover from its snapshots.
-void bound_state(Prng prng, WorldOptions& options) {
+void limit_state_size(Prng prng, WorldOptions& options) {
   options.node.state_bytes_max = log_uniform(prng, 16, 1'000);
   options.node.segment_bytes = 64 << 10;
   options.node.batch_bytes_max = 16 << 10;

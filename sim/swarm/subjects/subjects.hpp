@@ -26,15 +26,15 @@ void draw_crash_loops(GeneratorState& draft);
 void draw_permanent_faults(GeneratorState& draft);
 void crash_with_late_replies(Prng prng, WorldOptions& options);
 void crash_while_writing(Prng prng, WorldOptions& options);
-void let_states_diverge(Prng prng, WorldOptions& options);
+void inject_state_divergence(Prng prng, WorldOptions& options);
 
 // disks.cpp
-void draw_disk_times(GeneratorState& draft);
+void draw_disk_latencies(GeneratorState& draft);
 void draw_disk_faults(GeneratorState& draft);
-void draw_lane_faults(GeneratorState& draft);
+void draw_disk_queue_faults(GeneratorState& draft);
 void draw_slow_background(GeneratorState& draft);
 void draw_reliable_disks(GeneratorState& draft);
-void stall_when_all_is_written(Prng prng, WorldOptions& options);
+void stall_after_last_write(Prng prng, WorldOptions& options);
 void fill_disks(Prng prng, WorldOptions& options);
 void outgrow_segments(Prng prng, WorldOptions& options);
 void degrade_member_disks(Prng prng, WorldOptions& options);
@@ -50,38 +50,38 @@ void draw_unreadable_metadata(GeneratorState& draft);
 void misdirect_reads(Prng prng, WorldOptions& options);
 void fail_reads(Prng prng, WorldOptions& options);
 void pause_between_writes(Prng prng, WorldOptions& options);
-void damage_often(Prng prng, WorldOptions& options);
+void corrupt_disks_often(Prng prng, WorldOptions& options);
 void rebuild_during_elections(Prng prng, WorldOptions& options);
 void corrupt_single_node(Prng prng, WorldOptions& options);
 
 // snapshots.cpp
 void force_snapshot_transfers(Prng prng, WorldOptions& options);
 void transfer_large_snapshots(Prng prng, WorldOptions& options);
-void bound_state(Prng prng, WorldOptions& options);
+void limit_state_size(Prng prng, WorldOptions& options);
 
 // clocks.cpp
 void draw_clock_errors(GeneratorState& draft);
 void draw_drift_changes(GeneratorState& draft);
 void draw_clock_jumps(GeneratorState& draft);
 void draw_clock_leaps(GeneratorState& draft);
-void agree_on_time(GeneratorState& draft);
+void enable_majority_clock(GeneratorState& draft);
 void draw_leases(GeneratorState& draft);
-void draw_ticks(GeneratorState& draft);
+void draw_time_rounding(GeneratorState& draft);
 void draw_accurate_clocks(GeneratorState& draft);
 
 // operators.cpp
-void draw_stops(GeneratorState& draft);
+void draw_graceful_restarts(GeneratorState& draft);
 void draw_operator_commands(GeneratorState& draft);
 void draw_member_changes(GeneratorState& draft);
-void draw_transfers(GeneratorState& draft);
+void draw_leadership_transfers(GeneratorState& draft);
 void draw_wrong_bootstraps(GeneratorState& draft);
 void draw_wrong_members(GeneratorState& draft);
 void draw_wrong_replacements(GeneratorState& draft);
 void draw_upgrades(GeneratorState& draft);
-void draw_older_start(GeneratorState& draft);
+void draw_older_initial_version(GeneratorState& draft);
 void draw_older_protocol(GeneratorState& draft);
 void draw_protocol_v6(GeneratorState& draft);
-void restart_one_by_one(Prng prng, WorldOptions& options);
+void do_rolling_restarts(Prng prng, WorldOptions& options);
 void mix_versions(Prng prng, WorldOptions& options);
 void lose_metadata(Prng prng, WorldOptions& options);
 void restore_stale_backups(Prng prng, WorldOptions& options);
@@ -95,7 +95,7 @@ void draw_long_logs(GeneratorState& draft);
 void draw_all_commands(GeneratorState& draft);
 void draw_colliding_keys(GeneratorState& draft);
 void draw_keyspace_commands(GeneratorState& draft);
-void draw_reading_transactions(GeneratorState& draft);
+void draw_read_only_transactions(GeneratorState& draft);
 void draw_pipelines(GeneratorState& draft);
 void draw_readers(GeneratorState& draft);
 void draw_pinned_clients(GeneratorState& draft);
@@ -110,19 +110,19 @@ void write_steadily(Prng& prng, WorldOptions& options);
 void draw_timeouts_and_sizes(GeneratorState& draft);
 void draw_short_park_timeout(GeneratorState& draft);
 void draw_small_segments(GeneratorState& draft);
-void draw_short_steps(GeneratorState& draft);
-void draw_small_bounds(GeneratorState& draft);
-void draw_later_bounds(GeneratorState& draft);
+void draw_step_work_limits(GeneratorState& draft);
+void draw_small_limits(GeneratorState& draft);
+void draw_newer_limits(GeneratorState& draft);
 void draw_storage_features(GeneratorState& draft);
 void draw_server_storage(GeneratorState& draft);
 void draw_log_end_records(GeneratorState& draft);
-void draw_introductions(GeneratorState& draft);
+void draw_directory_id_exchange(GeneratorState& draft);
 void draw_request_batching(GeneratorState& draft);
 void draw_plain_raft(GeneratorState& draft);
 void draw_varied_settings(GeneratorState& draft);
 
 // mix.cpp
-void draw_size(GeneratorState& draft);
+void draw_size_and_duration(GeneratorState& draft);
 void draw_short_run(GeneratorState& draft);
 void draw_fault_free(GeneratorState& draft);
 void draw_fewer_faults(GeneratorState& draft);
@@ -140,7 +140,7 @@ WorldOptions with_faults_disabled(WorldOptions options);
 
 // limits.cpp
 void enforce_fault_model(GeneratorState& draft);
-void fit_state_bound(GeneratorState& draft);
+void fit_state_size_limit(GeneratorState& draft);
 /// Disables keyspace commands if a sole voter may be corrupted. They can leave keys in an unknown
 /// state (core/kv/damage.hpp), which the reference model does not implement.
 void avoid_indeterminate_keys(WorldOptions& options);

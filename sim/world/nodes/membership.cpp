@@ -18,8 +18,8 @@ NodeId Membership::after(NodeId id) const {
 
 u32 Membership::outsiders(std::span<const Host> hosts) const {
   u32 outsiders = 0;
-  for (const Host& at : hosts) {
-    if (!members().has(at.id)) outsiders |= 1U << (at.id.value - 1);
+  for (const Host& host : hosts) {
+    if (!members().has(host.id)) outsiders |= 1U << (host.id.value - 1);
   }
   return outsiders;
 }
@@ -28,9 +28,9 @@ bool Membership::is_majority(u32 nodes, std::span<const Host> hosts) const {
   const auto is_given = [&](NodeId id) {
     return id.value <= hosts.size() && (nodes >> (id.value - 1) & 1) != 0;
   };
-  const auto has_quorum = [&](const Host& at) {
-    const raft::Raft* raft = at.node->raft();
-    return !is_given(at.id) || raft == nullptr || raft->configuration_index() <= members_.index ||
+  const auto has_quorum = [&](const Host& host) {
+    const raft::Raft* raft = host.node->raft();
+    return !is_given(host.id) || raft == nullptr || raft->configuration_index() <= members_.index ||
            raft->configuration().holds_for_majority(is_given);
   };
   return members().holds_for_majority(is_given) && std::ranges::all_of(hosts, has_quorum);

@@ -50,17 +50,17 @@ class NodeSupervisor {
   [[nodiscard]] std::span<Host> hosts() { return hosts_; }
 
   /// Starts the node's process and returns its first input, which is valid until the next boot.
-  node::Booted boot(Host& at, const LifecycleContext& world);
+  node::Booted boot(Host& host, const LifecycleContext& world);
   /// Kills the node's process without scheduling a restart.
-  void end(Host& at, CrashKind kind, Unsynced unsynced, const LifecycleContext& world);
+  void end(Host& host, CrashKind kind, Unsynced unsynced, const LifecycleContext& world);
   /// Handles a voluntary exit, and schedules a restart if one can succeed.
-  void halt(Host& at, node::HaltKind kind, const LifecycleContext& world);
+  void halt(Host& host, node::HaltKind kind, const LifecycleContext& world);
 
   // ---- The supervisor ------------------------------------------------------------------------
 
   /// Schedules a restart after `down` or a random delay, unless the node rejected its data
   /// directory.
-  void boot_later(const Host& at, const LifecycleContext& world,
+  void boot_later(const Host& host, const LifecycleContext& world,
                   std::optional<Duration> down = {}) const;
   /// Disables automatic restarts until faults are healed.
   void disable_auto_restart() { restarts_ = false; }
@@ -70,7 +70,7 @@ class NodeSupervisor {
   [[nodiscard]] const CrashTriggers& traps() const { return traps_; }
   [[nodiscard]] CrashTriggers& traps() { return traps_; }
   /// Fires any crash trigger for `effect` of event `by`. Returns true if the crash precedes it.
-  bool fire_crash_trigger(const Host& at, std::string_view effect, EventId by, VirtualTime now);
+  bool fire_crash_trigger(const Host& host, std::string_view effect, EventId by, VirtualTime now);
   /// Whether a crash trigger has fired. If so, the crash is the next event.
   [[nodiscard]] bool crash_is_triggered() const { return fired_.has_value(); }
   /// The event that fired the crash trigger.

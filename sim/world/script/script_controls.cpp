@@ -30,9 +30,9 @@ void ScriptControls::order(Pending pending) {
 
 void ScriptControls::crash(NodeId id, CrashKind kind, Unsynced unsynced, bool comes_back,
                            u8 under_way) {
-  const Host& at = world_.host(id);
-  if (!at.running && kind == CrashKind::process) return;
-  at.schedule_crash(
+  const Host& host = world_.host(id);
+  if (!host.running && kind == CrashKind::process) return;
+  host.schedule_crash(
       {.kind = kind, .unsynced = unsynced, .comes_back = comes_back, .under_way = under_way},
       world_.schedule());
 }
@@ -47,11 +47,11 @@ void ScriptControls::power_cut(Unsynced unsynced, bool comes_back) {
 }
 
 void ScriptControls::restart(NodeId id, bool bootstrap, bool wrong_members) {
-  Host& at = world_.host(id);
-  if (at.running) return;
-  at.bootstraps = bootstrap;
-  at.misled = wrong_members;
-  order({.node = id.value, .incarnation = at.starts, .kind = EventKind::boot});
+  Host& host = world_.host(id);
+  if (host.running) return;
+  host.bootstraps = bootstrap;
+  host.misled = wrong_members;
+  order({.node = id.value, .incarnation = host.starts, .kind = EventKind::boot});
 }
 
 void ScriptControls::upgrade(NodeId id, i64 version, u8 under_way) {
@@ -75,33 +75,33 @@ void ScriptControls::leave_out(NodeId id, PermanentFault fault) {
 // ---- Time -----------------------------------------------------------------------------------
 
 void ScriptControls::hold_timers(NodeId id, bool held, bool with_work) {
-  Host& at = world_.host(id);
-  at.timers_held = held;
-  at.work_held = held && (with_work || !at.node->yields_between_tasks());
-  at.wake_at = kEndOfTime;
-  if (at.running) at.set_deadline(at.deadline, world_.schedule());
+  Host& host = world_.host(id);
+  host.timers_held = held;
+  host.work_held = held && (with_work || !host.node->yields_between_tasks());
+  host.wake_at = kEndOfTime;
+  if (host.running) host.set_deadline(host.deadline, world_.schedule());
 }
 
 void ScriptControls::pass_deadline(NodeId id) {
-  Host& at = world_.host(id);
-  if (!at.running || at.deadline == kNever) return;
-  const Instant shows = at.clock.monotonic(world_.now());
-  if (shows < at.deadline) at.clock.advance(world_.now(), at.deadline - shows);
+  Host& host = world_.host(id);
+  if (!host.running || host.deadline == kNever) return;
+  const Instant shows = host.clock.monotonic(world_.now());
+  if (shows < host.deadline) host.clock.advance(world_.now(), host.deadline - shows);
   give(id, ScriptedInput::deadline);
 }
 
 void ScriptControls::advance_clock(NodeId id, Duration by) {
-  Host& at = world_.host(id);
-  at.clock.advance(world_.now(), by);
-  at.set_drift(at.clock.drift_ppm(), world_.schedule());  // Reschedules the wake-up.
+  Host& host = world_.host(id);
+  host.clock.advance(world_.now(), by);
+  host.set_drift(host.clock.drift_ppm(), world_.schedule());  // Reschedules the wake-up.
 }
 
 void ScriptControls::give(NodeId id, ScriptedInput input, LogIndex up_to) {
-  const Host& at = world_.host(id);
-  if (!at.running) return;
+  const Host& host = world_.host(id);
+  if (!host.running) return;
   order({.argument = up_to.value << 8 | static_cast<u64>(input),
          .node = id.value,
-         .incarnation = at.starts,
+         .incarnation = host.starts,
          .kind = EventKind::scripted_input});
 }
 
@@ -140,8 +140,8 @@ bool ScriptControls::shape(NetworkShape shape, const NodeOrder& order) {
 
 void ScriptControls::heal_all(ReleaseOrder order) {
   world_.links().heal_all(order, world_.present());
-  for (Host& at : world_.supervisor().hosts()) {
-    if (at.clients_cut) at.cut_clients(false, world_.schedule());
+  for (Host& host : world_.supervisor().hosts()) {
+    if (host.clients_cut) host.cut_clients(false, world_.schedule());
   }
 }
 
