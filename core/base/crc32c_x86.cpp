@@ -179,7 +179,7 @@ SNOWFLK_VECTORS u64 reduce_lanes(__m512i lanes) {
 }
 
 /// Extends the CRC `state` over a long input. REQUIRES: size >= kVectorizedBytesMin.
-SNOWFLK_VECTORS u32 vectors(const std::byte* at, std::size_t size, u32 state) {
+SNOWFLK_VECTORS u32 crc_vectorized(const std::byte* at, std::size_t size, u32 state) {
   // Keep these `constexpr`. Otherwise clang 19 computes them on every call, which takes three
   // quarters of the simulator's run time.
   constexpr Fold kBy256 = fold_by(256);
@@ -217,7 +217,7 @@ u32 crc32c(Bytes bytes, u32 seed) {
   if (bytes.size() < kVectorizedBytesMin || !kCpuFeatures.vectors) {
     return ~crc_three_streams(bytes.data(), bytes.size(), ~seed);
   }
-  return ~vectors(bytes.data(), bytes.size(), ~seed);
+  return ~crc_vectorized(bytes.data(), bytes.size(), ~seed);
 }
 
 u32 crc32c_by_instruction(Bytes bytes, u32 seed) {
@@ -230,7 +230,7 @@ u32 crc32c_by_vectors(Bytes bytes, u32 seed) {
   if (bytes.size() < kVectorizedBytesMin) {
     return ~crc_three_streams(bytes.data(), bytes.size(), ~seed);
   }
-  return ~vectors(bytes.data(), bytes.size(), ~seed);
+  return ~crc_vectorized(bytes.data(), bytes.size(), ~seed);
 }
 
 }  // namespace snowflk

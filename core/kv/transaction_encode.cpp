@@ -14,15 +14,15 @@ std::expected<void, CommandError> TransactionEncoder::add(std::span<const Bytes>
   const auto checked_spec = command_table().check(args);
   if (!checked_spec) return std::unexpected{checked_spec.error()};
   const CommandSpec& spec = **checked_spec;
-  const auto say = [&](ReplyKind kind, std::string_view text) {
+  const auto add_constant_reply = [&](ReplyKind kind, std::string_view text) {
     const std::array words{Bytes{}, as_bytes(text)};
     return add_parsed({.op = Op::say, .keys = words, .operands = {static_cast<i64>(kind)}});
   };
-  if (spec.name == "unwatch") return say(ReplyKind::ok, "");
+  if (spec.name == "unwatch") return add_constant_reply(ReplyKind::ok, "");
   if (spec.name == "ping" || spec.name == "echo") {
-    if (args.size() > 2) return say(ReplyKind::error, wrong_arity(spec.name).text);
-    return args.size() == 1 ? say(ReplyKind::simple, "PONG")
-                            : say(ReplyKind::bulk, as_text(args[1]));
+    if (args.size() > 2) return add_constant_reply(ReplyKind::error, wrong_arity(spec.name).text);
+    return args.size() == 1 ? add_constant_reply(ReplyKind::simple, "PONG")
+                            : add_constant_reply(ReplyKind::bulk, as_text(args[1]));
   }
   const OpSpec* const op = find_op(spec.op);
   if (op == nullptr || op->has(kNotInTransaction)) {
@@ -30,7 +30,8 @@ std::expected<void, CommandError> TransactionEncoder::add(std::span<const Bytes>
   }
   ParsedCommand parsed_command;
   const auto read = read_call(spec, args.subspan(1), parsed_command);
-  return read ? add_parsed(parsed_command) : say(ReplyKind::error, read.error().text);
+  return read ? add_parsed(parsed_command)
+              : add_constant_reply(ReplyKind::error, read.error().text);
 }
 
 std::expected<void, CommandError> TransactionEncoder::add_unchanged(Bytes key, i64 token) {

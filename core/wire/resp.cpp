@@ -178,7 +178,7 @@ RequestParser::ParseStep RequestParser::fail(std::string_view why) {
   return ParseStep::fault;
 }
 
-bool RequestParser::line(Bytes unread, std::string_view& text, std::size_t& next) {
+bool RequestParser::read_line(Bytes unread, std::string_view& text, std::size_t& next) {
   const std::size_t from = std::max(at_, scanned_);
   const std::string_view all = as_text(unread);
   const std::size_t end = all.find('\n', from);
@@ -195,7 +195,7 @@ bool RequestParser::line(Bytes unread, std::string_view& text, std::size_t& next
 RequestParser::ParseStep RequestParser::inline_command(Bytes unread, RequestLimits limits) {
   std::string_view text;
   std::size_t next = 0;
-  const bool complete = line(unread, text, next);
+  const bool complete = read_line(unread, text, next);
   if ((complete ? next : unread.size()) - at_ >
       (limits.authenticated ? kInlineBytesMax : kUnauthenticatedBulkBytesMax)) {
     return fail("too big inline request");
@@ -215,7 +215,7 @@ RequestParser::ParseStep RequestParser::inline_command(Bytes unread, RequestLimi
 RequestParser::ParseStep RequestParser::count(Bytes unread, RequestLimits limits) {
   std::string_view text;
   std::size_t next = 0;
-  const bool complete = line(unread, text, next);
+  const bool complete = read_line(unread, text, next);
   if ((complete ? next : unread.size()) - at_ > kInlineBytesMax) {
     return fail("too big mbulk count string");
   }
@@ -256,7 +256,7 @@ RequestParser::ParseStep RequestParser::bulk_head(Bytes unread, RequestLimits li
   if (at_ < unread.size() && unread[at_] != std::byte{'$'}) return unexpected(unread[at_]);
   std::string_view text;
   std::size_t next = 0;
-  const bool complete = line(unread, text, next);
+  const bool complete = read_line(unread, text, next);
   if ((complete ? next : unread.size()) - at_ > kInlineBytesMax) {
     return fail("too big bulk count string");
   }

@@ -82,7 +82,7 @@ class RequestParser {
   ParseStep unexpected(std::byte got);
   ParseStep fail(std::string_view why);
   /// Sets `text` to the line at at_, without its newline. Returns false if the line is incomplete.
-  bool line(Bytes unread, std::string_view& text, std::size_t& next);
+  bool read_line(Bytes unread, std::string_view& text, std::size_t& next);
   void restart();
 
   std::vector<Range> ranges_;

@@ -155,7 +155,7 @@ ReplyParser::Status ReplyParser::parse(Bytes unread) {
     scanned_ = 0;
   }
   while (!done_) {
-    if (!item(unread)) return fault_.empty() ? Status::need_more : Status::fault;
+    if (!parse_item(unread)) return fault_.empty() ? Status::need_more : Status::fault;
   }
   consumed_ = at_;
   return Status::reply;
@@ -166,8 +166,8 @@ bool ReplyParser::fail(std::string_view why) {
   return false;
 }
 
-bool ReplyParser::item(Bytes unread) {
-  if (bulk_size_ >= 0) return sized(unread);
+bool ReplyParser::parse_item(Bytes unread) {
+  if (bulk_size_ >= 0) return parse_bulk_payload(unread);
   const std::string_view all = as_text(unread);
   const std::size_t end = all.find("\r\n", std::max(at_, scanned_));
   if (end == std::string_view::npos) {
@@ -232,7 +232,7 @@ bool ReplyParser::begin_aggregate(char type, std::string_view line) {
   return true;
 }
 
-bool ReplyParser::sized(Bytes unread) {
+bool ReplyParser::parse_bulk_payload(Bytes unread) {
   const auto size = static_cast<std::size_t>(bulk_size_);
   if (unread.size() - at_ < size + 2) return false;
   if (as_text(unread.subspan(at_ + size, 2)) != "\r\n") return fail("no line end after a bulk");

@@ -84,11 +84,11 @@ class ReplyParser {
     u64 left = 0;
   };
   /// Parses the next line or bulk payload. Returns false on error or if more bytes are needed.
-  bool item(Bytes unread);
+  bool parse_item(Bytes unread);
   bool begin(char type, std::string_view line);
   bool begin_bulk(char type, std::string_view line);
   bool begin_aggregate(char type, std::string_view line);
-  bool sized(Bytes unread);
+  bool parse_bulk_payload(Bytes unread);
   void finish(RespValue value);
   bool fail(std::string_view why);
 

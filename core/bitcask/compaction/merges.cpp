@@ -141,20 +141,20 @@ bool Merger::make_progress(Instant now, Records& records, Store& store, Output o
       }
       start_copying(store, out);
       return false;
-    case MergeStep::sizing: return size(now, store, out);
+    case MergeStep::sizing: return read_record_sizes(now, store, out);
     case MergeStep::copying: copy(now, store, out); return step_ == MergeStep::measuring;
     case MergeStep::checking: return false;
     case MergeStep::naming:
       while (table_ < end) find_corrupt_keys(keys);
       if (table_ == keys.tables_end()) step_ = MergeStep::moving;
       return true;
-    case MergeStep::moving: return move(records, bounds);
+    case MergeStep::moving: return relocate_keys(records, bounds);
   }
   return false;
 }
 
 /// Reads the next records to learn their sizes. Returns true if more work is ready immediately.
-bool Merger::size(Instant now, const Store& store, Output out) {
+bool Merger::read_record_sizes(Instant now, const Store& store, Output out) {
   if (reading_) return false;
   if (next_ == moves_.size()) {
     start_relocating();
@@ -355,7 +355,7 @@ void Merger::find_corrupt_keys(const Keydir& keys) {
   });
 }
 
-bool Merger::move(Records& records, const NodeBounds& bounds) {
+bool Merger::relocate_keys(Records& records, const NodeBounds& bounds) {
   const std::size_t end = std::min<u64>(moves_.size(), next_ + bounds.moves_per_step_max);
   const auto key_at = [&](std::size_t at) {
     return Bytes{keys_}.subspan(moves_[at].key_at, moves_[at].key_bytes);

@@ -88,7 +88,7 @@ class Merger {
   void choose(const NodeBounds& bounds);
   void collect_live_records(const Keydir& keys, u64 records_max);
   bool sort(u64 moves_max);
-  bool size(Instant now, const Store& store, Output out);
+  bool read_record_sizes(Instant now, const Store& store, Output out);
   bool throttle(Instant now, u64 bytes);
   void start_copying(Store& store, Output out);
   void copy(Instant now, const Store& store, Output out);
@@ -100,7 +100,7 @@ class Merger {
   void issue_read_back(Output out);
   void start_relocating();
   void find_corrupt_keys(const Keydir& keys);
-  bool move(Records& records, const NodeBounds& bounds);
+  bool relocate_keys(Records& records, const NodeBounds& bounds);
   void finish(bool made, const NodeBounds& bounds);
   void abort_merge(Store& store);
 

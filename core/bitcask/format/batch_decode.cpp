@@ -111,19 +111,21 @@ std::optional<BatchHeader> decode_header_sector(Bytes sector, u32 seed, u64 segm
 BodyState verify_body(const BatchHeader& header, Bytes batch, Bytes head, u32 seed) {
   SNOWFLK_ASSERT(batch.size() == header.blocks * kBlockBytes);
   const BatchLayout layout = layout_for_sectors(header.blocks * kSectorsPerBlock);
-  SectorVerifier verify(seed);
+  SectorVerifier verifier(seed);
   for (u64 group = 0; group < layout.checksums; ++group) {
     const Bytes checksums = batch.subspan((1 + group) * kDiskSectorBytes, kDiskSectorBytes);
-    if (!verify.verify(checksums, head.data() + kBatchHeaderBytes + group * sizeof(u32))) continue;
+    if (!verifier.verify(checksums, head.data() + kBatchHeaderBytes + group * sizeof(u32))) {
+      continue;
+    }
     const u64 first = group * kChecksumsPerSector;
     const u64 last = std::min(first + kChecksumsPerSector, layout.body);
     for (u64 sector = first; sector < last; ++sector) {
-      verify.verify(
+      verifier.verify(
           batch.subspan(layout.body_offset() + sector * kDiskSectorBytes, kDiskSectorBytes),
           checksums.data() + (sector - first) * sizeof(u32));
     }
   }
-  return verify.state();
+  return verifier.state();
 }
 
 bool decode_tables(const BatchHeader& header, Bytes batch, std::vector<EntryRow>& entries,

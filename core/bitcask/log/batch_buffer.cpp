@@ -94,7 +94,7 @@ BatchBody BatchBuffer::body(const BatchPrefix& prefix) const {
           .records = Bytes{records_}.first(prefix.record_bytes)};
 }
 
-void BatchBuffer::taken(const BatchPrefix& prefix) {
+void BatchBuffer::remove_prefix(const BatchPrefix& prefix) {
   first_index_ += prefix.entries;
   trunc_from_ = 0;
   trunc_ticket_ = 0;

@@ -48,7 +48,7 @@ class BatchBuffer {
   [[nodiscard]] BatchPrefix all() const;
   [[nodiscard]] BatchBody body(const BatchPrefix& prefix) const;
   /// Removes `prefix` and the pending truncation, once they have been encoded into a batch.
-  void taken(const BatchPrefix& prefix);
+  void remove_prefix(const BatchPrefix& prefix);
 
   /// The buffered derived records. Valid until the next modification.
   [[nodiscard]] std::span<const DerivedRow> derived() const { return derived_; }

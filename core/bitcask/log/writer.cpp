@@ -92,7 +92,7 @@ void Writer::write_batch(BatchHeader& header, const BatchBuffer::BatchPrefix& pr
   if (header.count != 0) written_last_ = LogIndex{header.first_index + header.count - 1};
   flight_.valid_last = written_last_.value;
   record_derived_locations(header, body);
-  gather_.taken(prefix);
+  gather_.remove_prefix(prefix);
   const FileId file{FileKind::segment, segment_.segment};
   flight_.first_operation =
       out.disk.issue(Lane::log, Write{.file = file, .offset = position_, .bytes = bytes_});

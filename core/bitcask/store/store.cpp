@@ -294,7 +294,7 @@ void Store::flush(Instant now, LogIndex commit, Output out) {
     static_cast<void>(ensure_segment_space(out));
   }
   maybe_write_batch(commit, out);
-  witness(now, commit, out);
+  maybe_write_sync_marker(now, commit, out);
   log_end_.flush(now, is_quiet(), out);
 }
 
@@ -337,7 +337,7 @@ void Store::make_next_segment(Output out) {
 
 // Writes a sync marker once the log is idle, so that later corruption of the last batch is not
 // mistaken for a torn write. If the segment is full, the marker goes into the next one.
-void Store::witness(Instant now, LogIndex commit, Output out) {
+void Store::maybe_write_sync_marker(Instant now, LogIndex commit, Output out) {
   if (writer_.flying() || writer_.batch_buffer().must_write() || !writer_.needs_sync_marker()) {
     witness_at_.reset();
     return;

@@ -328,7 +328,7 @@ class Store {
   void make_next_segment(Output out);
   bool ensure_segment_space(Output out);
   void maybe_write_batch(LogIndex commit, Output out);
-  void witness(Instant now, LogIndex commit, Output out);
+  void maybe_write_sync_marker(Instant now, LogIndex commit, Output out);
   void record_entry_locations();
   void after_edit();
   void end_damage_scan();
