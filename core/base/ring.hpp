@@ -22,7 +22,7 @@ class Ring {
   [[nodiscard]] bool empty() const { return count_ == 0; }
   [[nodiscard]] std::size_t size() const { return count_; }
 
-  /// The element at position `at`, counted from the front. REQUIRES: at < size().
+  /// The element at position `at`, counted from the front. REQUIRES: `at` < size().
   [[nodiscard]] T& operator[](std::size_t at) {
     SNOWFLK_ASSERT(at < count_);
     return slots_[(first_ + at) & (slots_.size() - 1)];

@@ -81,7 +81,8 @@ class RequestParser {
   ParseStep bulk_head(Bytes unread, RequestLimits limits);
   ParseStep unexpected(std::byte got);
   ParseStep fail(std::string_view why);
-  /// Sets `text` to the line at at_, without its newline. Returns false if the line is incomplete.
+  /// Sets `text` to the line at `at_`, without its newline. Returns false if the line is
+  /// incomplete.
   bool read_line(Bytes unread, std::string_view& text, std::size_t& next);
   void restart();
 

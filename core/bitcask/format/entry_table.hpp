@@ -48,7 +48,7 @@ class EntryTable {
     places_.push_back(
         {.packed = EntryLocation::kNoLocation, .size = size, .crc = crc, .time = time});
   }
-  /// Removes the entries at and after `from`. REQUIRES: from > floor().
+  /// Removes the entries at and after `from`. REQUIRES: `from` > floor().
   void truncate(LogIndex from) {
     SNOWFLK_ASSERT(from > floor_);
     if (from <= last_index()) places_.resize(from - floor_ - 1);
@@ -58,7 +58,7 @@ class EntryTable {
     SNOWFLK_ASSERT(index <= last_index());
     places_[index - floor_ - 1].packed = EntryLocation::pack(segment, offset);
   }
-  /// Forgets the entries up to `upto`. REQUIRES: floor() <= upto <= last_index().
+  /// Forgets the entries up to `upto`. REQUIRES: floor() <= `upto` <= last_index().
   void compact(LogIndex upto) {
     SNOWFLK_ASSERT(upto <= last_index());
     const auto count = static_cast<std::ptrdiff_t>(upto - floor_);

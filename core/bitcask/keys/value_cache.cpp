@@ -34,7 +34,7 @@ void ValueCache::put(RecordLocation location, Bytes value) {
   if (wrapped_) prefetch_slot(word_at(tail_));  // The next put is likely to evict the tail.
 }
 
-/// Evicts values until [head_, head_ + need) is free and within the bound.
+/// Evicts values until `need` bytes at `head_` are free and within the size limit.
 void ValueCache::ensure_capacity(u64 need) {
   while (true) {
     if (wrapped_) {
