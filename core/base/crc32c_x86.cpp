@@ -33,12 +33,12 @@ static_assert(power_of_x(32) == kCrc32cPolynomial);
 // The instruction takes three cycles, but a new one can start in each cycle. Three independent
 // streams use every cycle; a single one would use one in three.
 
-constexpr std::size_t kWord = 8;
+constexpr std::size_t kCrcWordBytes = 8;
 constexpr std::size_t kStreamWordsMax = 256;
 constexpr std::size_t kThreeStreamBytesMin = 160;  // bytes; a single stream is faster below this
 
-/// kShift[n]: x^(64n - 33), the factor that moves a CRC forward by n words.
-constexpr auto kShift = [] {
+/// kCrcShiftFactors[n]: x^(64n - 33), the factor that moves a CRC forward by n words.
+constexpr auto kCrcShiftFactors = [] {
   std::array<u32, 2 * kStreamWordsMax + 2> shift{};
   u32 power = power_of_x(64 - 33);
   for (std::size_t words = 1; words < shift.size(); ++words) {
@@ -49,7 +49,8 @@ constexpr auto kShift = [] {
   }
   return shift;
 }();
-static_assert(kShift[1] == power_of_x(31) && kShift[3] == power_of_x(3 * 64 - 33));
+static_assert(kCrcShiftFactors[1] == power_of_x(31) &&
+              kCrcShiftFactors[3] == power_of_x(3 * 64 - 33));
 
 struct CpuFeatures {
   bool instruction = false;
@@ -59,24 +60,25 @@ struct CpuFeatures {
 /// XCR0: the registers that the operating system saves for a process. REQUIRES: OSXSAVE.
 __attribute__((target("xsave"))) u64 os_saved_registers() { return static_cast<u64>(_xgetbv(0)); }
 
-CpuFeatures detect() {
-  constexpr unsigned kInstruction = bit_SSE4_2 | bit_PCLMUL;
+CpuFeatures detect_cpu_features() {
+  constexpr unsigned kRequiredCpuidBits = bit_SSE4_2 | bit_PCLMUL;
   constexpr u64 kVectorRegisters = 0xe6;  // SSE, AVX, and the three parts of AVX-512
   unsigned eax = 0;
   unsigned ebx = 0;
   unsigned ecx = 0;
   unsigned edx = 0;
-  CpuFeatures found;
-  if (__get_cpuid(1, &eax, &ebx, &ecx, &edx) == 0) return found;
-  found.instruction = (ecx & kInstruction) == kInstruction;
-  if (!found.instruction || (ecx & bit_OSXSAVE) == 0) return found;
-  if ((os_saved_registers() & kVectorRegisters) != kVectorRegisters) return found;
-  if (__get_cpuid_count(7, 0, &eax, &ebx, &ecx, &edx) == 0) return found;
-  found.vectors = (ebx & bit_AVX512F) != 0 && (ecx & bit_VPCLMULQDQ) != 0;
-  return found;
+  CpuFeatures features;
+  if (__get_cpuid(1, &eax, &ebx, &ecx, &edx) == 0) return features;
+  features.instruction = (ecx & kRequiredCpuidBits) == kRequiredCpuidBits;
+  if (!features.instruction || (ecx & bit_OSXSAVE) == 0) return features;
+  if ((os_saved_registers() & kVectorRegisters) != kVectorRegisters) return features;
+  if (__get_cpuid_count(7, 0, &eax, &ebx, &ecx, &edx) == 0) return features;
+  features.vectors = (ebx & bit_AVX512F) != 0 && (ecx & bit_VPCLMULQDQ) != 0;
+  return features;
 }
-// All false until detect() has run. An earlier caller gets the same CRC from the tables.
-const CpuFeatures kCpuFeatures = detect();
+// All false until detect_cpu_features() has run. An earlier caller gets the same CRC from the
+// tables.
+const CpuFeatures kCpuFeatures = detect_cpu_features();
 
 /// Returns the unreduced carry-less product of a CRC state and a power of x. The caller XORs the
 /// product into an input word, which the CRC32 instruction then reduces.
@@ -87,91 +89,95 @@ __attribute__((target("sse4.2,pclmul"))) u64 shift_crc(u64 state, u32 power) {
 }
 
 /// Extends the CRC `state` over a short input, in a single stream.
-__attribute__((target("sse4.2"))) u32 crc_one_stream(const std::byte* at, std::size_t size,
+__attribute__((target("sse4.2"))) u32 crc_one_stream(const std::byte* cursor, std::size_t size,
                                                      u64 state) {
-  for (; size >= kWord; size -= kWord, at += kWord) state = _mm_crc32_u64(state, load_le64(at));
+  for (; size >= kCrcWordBytes; size -= kCrcWordBytes, cursor += kCrcWordBytes) {
+    state = _mm_crc32_u64(state, load_le64(cursor));
+  }
   u32 tail = static_cast<u32>(state);
   if ((size & 4) != 0) {
     u32 word = 0;
-    std::memcpy(&word, at, sizeof word);
+    std::memcpy(&word, cursor, sizeof word);
     tail = _mm_crc32_u32(tail, word);
-    at += sizeof word;
+    cursor += sizeof word;
   }
-  for (size &= 3; size > 0; --size, ++at) tail = _mm_crc32_u8(tail, std::to_integer<u8>(*at));
+  for (size &= 3; size > 0; --size, ++cursor) {
+    tail = _mm_crc32_u8(tail, std::to_integer<u8>(*cursor));
+  }
   return tail;
 }
 
 /// Extends the CRC over an input of any length, in three interleaved streams.
-__attribute__((target("sse4.2,pclmul"))) u32 crc_three_streams(const std::byte* at,
+__attribute__((target("sse4.2,pclmul"))) u32 crc_three_streams(const std::byte* cursor,
                                                                std::size_t size, u32 seed_state) {
   u64 state = seed_state;
   while (size >= kThreeStreamBytesMin) {
     // Process three equally long runs, then combine their CRCs in the following word.
-    std::size_t words = (size - kWord) / (3 * kWord);
+    std::size_t words = (size - kCrcWordBytes) / (3 * kCrcWordBytes);
     if (words > kStreamWordsMax) words = kStreamWordsMax;
-    const std::byte* const second = at + words * kWord;
-    const std::byte* const third = second + words * kWord;
-    const std::byte* const combining_word = third + words * kWord;
+    const std::byte* const second = cursor + words * kCrcWordBytes;
+    const std::byte* const third = second + words * kCrcWordBytes;
+    const std::byte* const combining_word = third + words * kCrcWordBytes;
     u64 second_state = 0;
     u64 third_state = 0;
-    for (std::size_t byte = 0; byte < words * kWord; byte += kWord) {
-      state = _mm_crc32_u64(state, load_le64(at + byte));
+    for (std::size_t byte = 0; byte < words * kCrcWordBytes; byte += kCrcWordBytes) {
+      state = _mm_crc32_u64(state, load_le64(cursor + byte));
       second_state = _mm_crc32_u64(second_state, load_le64(second + byte));
       third_state = _mm_crc32_u64(third_state, load_le64(third + byte));
     }
-    const u64 before =
-        shift_crc(state, kShift[2 * words + 1]) ^ shift_crc(second_state, kShift[words + 1]);
-    state = _mm_crc32_u64(third_state, load_le64(combining_word) ^ before);
-    size -= static_cast<std::size_t>(combining_word + kWord - at);
-    at = combining_word + kWord;
+    const u64 shifted_crcs = shift_crc(state, kCrcShiftFactors[2 * words + 1]) ^
+                             shift_crc(second_state, kCrcShiftFactors[words + 1]);
+    state = _mm_crc32_u64(third_state, load_le64(combining_word) ^ shifted_crcs);
+    size -= static_cast<std::size_t>(combining_word + kCrcWordBytes - cursor);
+    cursor = combining_word + kCrcWordBytes;
   }
-  return crc_one_stream(at, size, state);
+  return crc_one_stream(cursor, size, state);
 }
 
 // ---- Vectors ---------------------------------------------------------------------------------
 
-constexpr std::size_t kVector = 64;
-constexpr std::size_t kVectorizedBytesMin = 4 * kVector;
+constexpr std::size_t kVectorBytes = 64;
+constexpr std::size_t kVectorizedBytesMin = 4 * kVectorBytes;
 
 #define SNOWFLK_VECTORS __attribute__((target("sse4.2,pclmul,avx512f,vpclmulqdq")))
 
 /// The multipliers that shift a 16-byte vector lane by a fixed distance, one per 64-bit half.
-struct Fold {
+struct FoldFactors {
   i64 first;
   i64 second;
 };
-constexpr Fold fold_by(unsigned bytes) {
+constexpr FoldFactors fold_by(unsigned bytes) {
   return {.first = power_of_x(8 * bytes + 64 - 33), .second = power_of_x(8 * bytes - 33)};
 }
 static_assert(fold_by(16).first == 0xf20c0dfe && fold_by(16).second == 0x493c7d27);
 
-SNOWFLK_VECTORS __m512i load(const std::byte* at) { return _mm512_loadu_si512(at); }
+SNOWFLK_VECTORS __m512i load_vector(const std::byte* cursor) { return _mm512_loadu_si512(cursor); }
 
-SNOWFLK_VECTORS __m512i broadcast_fold(Fold fold) {
+SNOWFLK_VECTORS __m512i broadcast_fold(FoldFactors fold) {
   return _mm512_set_epi64(fold.second, fold.first, fold.second, fold.first, fold.second, fold.first,
                           fold.second, fold.first);
 }
 
-/// Moves `lanes` forward by the distance of `fold`, and adds them to `onto`.
-SNOWFLK_VECTORS __m512i fold_lanes(__m512i lanes, __m512i fold, __m512i onto) {
+/// Moves `lanes` forward by the distance of `fold`, and adds them to `addend`.
+SNOWFLK_VECTORS __m512i fold_lanes(__m512i lanes, __m512i fold, __m512i addend) {
   const __m512i first = _mm512_clmulepi64_epi128(lanes, fold, 0x00);
   const __m512i second = _mm512_clmulepi64_epi128(lanes, fold, 0x11);
   constexpr int kXorOfThree = 0x96;
-  return _mm512_ternarylogic_epi64(first, second, onto, kXorOfThree);
+  return _mm512_ternarylogic_epi64(first, second, addend, kXorOfThree);
 }
 
 /// Folds the four lanes into one and reduces it.
 SNOWFLK_VECTORS u64 reduce_lanes(__m512i lanes) {
-  constexpr Fold kBy48 = fold_by(48);
-  constexpr Fold kBy32 = fold_by(32);
-  constexpr Fold kBy16 = fold_by(16);
-  const __m512i fold = _mm512_set_epi64(0, 0, kBy16.second, kBy16.first, kBy32.second, kBy32.first,
-                                        kBy48.second, kBy48.first);
+  constexpr FoldFactors kFoldBy48 = fold_by(48);
+  constexpr FoldFactors kFoldBy32 = fold_by(32);
+  constexpr FoldFactors kFoldBy16 = fold_by(16);
+  const __m512i fold = _mm512_set_epi64(0, 0, kFoldBy16.second, kFoldBy16.first, kFoldBy32.second,
+                                        kFoldBy32.first, kFoldBy48.second, kFoldBy48.first);
   const __m512i last = _mm512_maskz_mov_epi64(0xc0, lanes);  // the last lane needs no shift
-  const __m512i moved = fold_lanes(lanes, fold, last);
+  const __m512i folded = fold_lanes(lanes, fold, last);
   // (The unmasked forms read an undefined vector, and g++ 12 warns about that.)
-  const __m256i half = _mm256_xor_si256(_mm512_maskz_extracti64x4_epi64(0xf, moved, 0),
-                                        _mm512_maskz_extracti64x4_epi64(0xf, moved, 1));
+  const __m256i half = _mm256_xor_si256(_mm512_maskz_extracti64x4_epi64(0xf, folded, 0),
+                                        _mm512_maskz_extracti64x4_epi64(0xf, folded, 1));
   const __m128i lane =
       _mm_xor_si128(_mm256_castsi256_si128(half), _mm256_extracti128_si256(half, 1));
   const u64 state = _mm_crc32_u64(0, static_cast<u64>(_mm_extract_epi64(lane, 0)));
@@ -179,29 +185,31 @@ SNOWFLK_VECTORS u64 reduce_lanes(__m512i lanes) {
 }
 
 /// Extends the CRC `state` over a long input. REQUIRES: size >= kVectorizedBytesMin.
-SNOWFLK_VECTORS u32 crc_vectorized(const std::byte* at, std::size_t size, u32 state) {
+SNOWFLK_VECTORS u32 crc_vectorized(const std::byte* cursor, std::size_t size, u32 state) {
   // Keep these `constexpr`. Otherwise clang 19 computes them on every call, which takes three
   // quarters of the simulator's run time.
-  constexpr Fold kBy256 = fold_by(256);
-  constexpr Fold kBy64 = fold_by(64);
-  const __m512i by256 = broadcast_fold(kBy256);
-  const __m512i by64 = broadcast_fold(kBy64);
-  __m512i a = _mm512_xor_si512(load(at),
+  constexpr FoldFactors kFoldBy256 = fold_by(256);
+  constexpr FoldFactors kFoldBy64 = fold_by(64);
+  const __m512i fold_by_256 = broadcast_fold(kFoldBy256);
+  const __m512i fold_by_64 = broadcast_fold(kFoldBy64);
+  __m512i a = _mm512_xor_si512(load_vector(cursor),
                                _mm512_zextsi128_si512(_mm_cvtsi32_si128(static_cast<int>(state))));
-  __m512i b = load(at + kVector);
-  __m512i c = load(at + 2 * kVector);
-  __m512i d = load(at + 3 * kVector);
-  at += 4 * kVector;
-  size -= 4 * kVector;
-  for (; size >= 4 * kVector; size -= 4 * kVector, at += 4 * kVector) {
-    a = fold_lanes(a, by256, load(at));
-    b = fold_lanes(b, by256, load(at + kVector));
-    c = fold_lanes(c, by256, load(at + 2 * kVector));
-    d = fold_lanes(d, by256, load(at + 3 * kVector));
+  __m512i b = load_vector(cursor + kVectorBytes);
+  __m512i c = load_vector(cursor + 2 * kVectorBytes);
+  __m512i d = load_vector(cursor + 3 * kVectorBytes);
+  cursor += 4 * kVectorBytes;
+  size -= 4 * kVectorBytes;
+  for (; size >= 4 * kVectorBytes; size -= 4 * kVectorBytes, cursor += 4 * kVectorBytes) {
+    a = fold_lanes(a, fold_by_256, load_vector(cursor));
+    b = fold_lanes(b, fold_by_256, load_vector(cursor + kVectorBytes));
+    c = fold_lanes(c, fold_by_256, load_vector(cursor + 2 * kVectorBytes));
+    d = fold_lanes(d, fold_by_256, load_vector(cursor + 3 * kVectorBytes));
   }
-  a = fold_lanes(fold_lanes(fold_lanes(a, by64, b), by64, c), by64, d);
-  for (; size >= kVector; size -= kVector, at += kVector) a = fold_lanes(a, by64, load(at));
-  return crc_one_stream(at, size, reduce_lanes(a));
+  a = fold_lanes(fold_lanes(fold_lanes(a, fold_by_64, b), fold_by_64, c), fold_by_64, d);
+  for (; size >= kVectorBytes; size -= kVectorBytes, cursor += kVectorBytes) {
+    a = fold_lanes(a, fold_by_64, load_vector(cursor));
+  }
+  return crc_one_stream(cursor, size, reduce_lanes(a));
 }
 
 }  // namespace

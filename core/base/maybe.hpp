@@ -18,7 +18,7 @@ struct alignas(32) Mark {
 };
 static_assert(sizeof(Mark) == 32);
 
-using CoverageHandler = void (*)(const Mark&, bool holds);
+using CoverageHandler = void (*)(const Mark&, bool outcome);
 
 namespace detail {
 // NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables): never affects behaviour.

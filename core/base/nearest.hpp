@@ -7,9 +7,9 @@
 
 namespace snowflk {
 
-/// Returns the first word of `known` with the smallest edit distance to `word`. Returns nullopt if
-/// that distance exceeds both 2 and a third of the suggested word's length.
+/// Returns the first word of `candidates` with the smallest edit distance to `word`. Returns
+/// nullopt if that distance exceeds both 2 and a third of the suggested word's length.
 std::optional<std::string_view> nearest(std::string_view word,
-                                        std::span<const std::string_view> known);
+                                        std::span<const std::string_view> candidates);
 
 }  // namespace snowflk

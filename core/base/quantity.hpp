@@ -22,9 +22,9 @@ struct Decimal {
 std::optional<Decimal> parse_decimal(std::string_view text);
 
 /// Parses "250us", "1.5s", "2m" or "1h"; the units are ns, us, ms, s, m and h. Returns nullopt for
-/// malformed text, a fraction of a nanosecond, or a value above `longest`. REQUIRES: `longest` >=
-/// 0.
-std::optional<Duration> parse_duration(std::string_view text, Duration longest);
+/// malformed text, a fraction of a nanosecond, or a value above `max_duration`. REQUIRES:
+/// `max_duration` >= 0.
+std::optional<Duration> parse_duration(std::string_view text, Duration max_duration);
 
 /// The inverse of parse_duration(), for example "1.5s". A negative duration gets a minus sign,
 /// which parse_duration() rejects.

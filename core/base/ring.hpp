@@ -22,14 +22,14 @@ class Ring {
   [[nodiscard]] bool empty() const { return count_ == 0; }
   [[nodiscard]] std::size_t size() const { return count_; }
 
-  /// The element at position `at`, counted from the front. REQUIRES: `at` < size().
-  [[nodiscard]] T& operator[](std::size_t at) {
-    SNOWFLK_ASSERT(at < count_);
-    return slots_[(first_ + at) & (slots_.size() - 1)];
+  /// The element at position `index`, counted from the front. REQUIRES: `index` < size().
+  [[nodiscard]] T& operator[](std::size_t index) {
+    SNOWFLK_ASSERT(index < count_);
+    return slots_[(head_ + index) & (slots_.size() - 1)];
   }
-  [[nodiscard]] const T& operator[](std::size_t at) const {
-    SNOWFLK_ASSERT(at < count_);
-    return slots_[(first_ + at) & (slots_.size() - 1)];
+  [[nodiscard]] const T& operator[](std::size_t index) const {
+    SNOWFLK_ASSERT(index < count_);
+    return slots_[(head_ + index) & (slots_.size() - 1)];
   }
   [[nodiscard]] T& front() { return (*this)[0]; }
   [[nodiscard]] const T& front() const { return (*this)[0]; }
@@ -47,34 +47,34 @@ class Ring {
   /// The slot keeps the element's memory so that extend() can reuse it.
   void pop_front() {
     release(front());
-    first_ = (first_ + 1) & (slots_.size() - 1);
+    head_ = (head_ + 1) & (slots_.size() - 1);
     count_ -= 1;
   }
-  /// Shifts the elements before `at`, so erasing near the front is cheap.
-  void erase(std::size_t at) {
-    for (; at > 0; --at) (*this)[at] = std::move((*this)[at - 1]);
+  /// Shifts the elements before `index`, so erasing near the front is cheap.
+  void erase(std::size_t index) {
+    for (; index > 0; --index) (*this)[index] = std::move((*this)[index - 1]);
     pop_front();
   }
   void clear() {
-    for (std::size_t at = 0; at < count_; ++at) release((*this)[at]);
-    first_ = 0;
+    for (std::size_t index = 0; index < count_; ++index) release((*this)[index]);
+    head_ = 0;
     count_ = 0;
   }
 
   /// All slots, including unused ones. For memory accounting.
   [[nodiscard]] const std::vector<T>& slots() const { return slots_; }
 
-  /// Drops every element for which `unwanted` holds; the others keep their order.
+  /// Drops every element for which `should_remove` holds; the others keep their order.
   template <class Predicate>
-  void remove_if(Predicate unwanted) {
-    std::size_t kept = 0;
-    for (std::size_t at = 0; at < count_; ++at) {
-      if (unwanted((*this)[at])) continue;
-      if (kept != at) std::swap((*this)[kept], (*this)[at]);
-      kept += 1;
+  void remove_if(Predicate should_remove) {
+    std::size_t kept_count = 0;
+    for (std::size_t index = 0; index < count_; ++index) {
+      if (should_remove((*this)[index])) continue;
+      if (kept_count != index) std::swap((*this)[kept_count], (*this)[index]);
+      kept_count += 1;
     }
-    for (std::size_t at = kept; at < count_; ++at) release((*this)[at]);
-    count_ = kept;
+    for (std::size_t index = kept_count; index < count_; ++index) release((*this)[index]);
+    count_ = kept_count;
   }
 
  private:
@@ -82,14 +82,16 @@ class Ring {
     if constexpr (requires { element.release(); }) element.release();
   }
   void grow() {
-    std::vector<T> larger(slots_.empty() ? 8 : slots_.size() * 2);
-    for (std::size_t at = 0; at < count_; ++at) larger[at] = std::move((*this)[at]);
-    slots_ = std::move(larger);
-    first_ = 0;
+    std::vector<T> new_slots(slots_.empty() ? 8 : slots_.size() * 2);
+    for (std::size_t index = 0; index < count_; ++index) {
+      new_slots[index] = std::move((*this)[index]);
+    }
+    slots_ = std::move(new_slots);
+    head_ = 0;
   }
 
   std::vector<T> slots_;  // The vector's size is zero or a power of two.
-  std::size_t first_ = 0;
+  std::size_t head_ = 0;
   std::size_t count_ = 0;
 };
 

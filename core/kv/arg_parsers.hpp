@@ -8,20 +8,20 @@
 
 namespace snowflk::kv {
 
-using Reader = std::remove_pointer_t<ArgParser>;
-Reader read_incr;
-Reader read_decr;
-Reader read_decrby;
-Reader read_members;
-Reader read_set;
-Reader read_setex;
-Reader read_getex;
-Reader read_expire;
-Reader read_setrange;
-Reader read_bit;
-Reader read_bitcount;
-Reader read_copy;
-Reader read_flush;
-Reader read_scan;
+using ArgParserFunction = std::remove_pointer_t<ArgParser>;
+ArgParserFunction parse_incr_args;
+ArgParserFunction parse_decr_args;
+ArgParserFunction parse_decrby_args;
+ArgParserFunction parse_member_id_args;
+ArgParserFunction parse_set_args;
+ArgParserFunction parse_setex_args;
+ArgParserFunction parse_getex_args;
+ArgParserFunction parse_expire_args;
+ArgParserFunction parse_setrange_args;
+ArgParserFunction parse_bit_args;
+ArgParserFunction parse_bitcount_args;
+ArgParserFunction parse_copy_args;
+ArgParserFunction parse_flush_args;
+ArgParserFunction parse_scan_args;
 
 }  // namespace snowflk::kv

@@ -18,33 +18,34 @@ constexpr u32 kPrefetchDistance = 8;  // in entries
 
 u64 ChangedKeys::last_write_of(u64 hash) const {
   if (size_ == 0) return 0;
-  for (u32 at = chains_[chain_of(hash)]; at >= oldest_; at = entries_[at].older) {
-    if (entries_[at].row.hash == hash) return entries_[at].row.last_write;
+  for (u32 index = chain_heads_[bucket_of(hash)]; index >= oldest_;
+       index = entries_[index].next_in_chain) {
+    if (entries_[index].row.hash == hash) return entries_[index].row.last_write;
   }
   return 0;
 }
 
 void ChangedKeys::prefetch(u64 hash) const {
-  if (size_ != 0) bitcask::prefetch_line(&chains_[chain_of(hash)]);
+  if (size_ != 0) bitcask::prefetch_line(&chain_heads_[bucket_of(hash)]);
 }
 
 void ChangedKeys::put(const Row& row) {
   if (end_ >= entries_.size()) compact();
-  for (const u32 at : {oldest_, end_}) {
-    bitcask::prefetch_line(&entries_[(at + kPrefetchDistance) & (entries_.size() - 1)]);
+  for (const u32 index : {oldest_, end_}) {
+    bitcask::prefetch_line(&entries_[(index + kPrefetchDistance) & (entries_.size() - 1)]);
   }
-  u32& newest = chains_[chain_of(row.hash)];
+  u32& chain_head = chain_heads_[bucket_of(row.hash)];
   u32 length = 0;
-  for (u32* link = &newest; *link >= oldest_; link = &entries_[*link].older, ++length) {
+  for (u32* link = &chain_head; *link >= oldest_; link = &entries_[*link].next_in_chain, ++length) {
     Entry& entry = entries_[*link];
     if (entry.row.hash != row.hash) continue;
     entry.is_superseded = true;
-    *link = entry.older;
+    *link = entry.next_in_chain;
     size_ -= 1;
     break;
   }
-  entries_[end_] = {.row = row, .older = newest};
-  newest = end_++;
+  entries_[end_] = {.row = row, .next_in_chain = chain_head};
+  chain_head = end_++;
   size_ += 1;
   if (length > kChainLengthMax && !is_hardened()) {
     slot_hash_.harden();
@@ -52,7 +53,7 @@ void ChangedKeys::put(const Row& row) {
   }
 }
 
-ChangedKeys::Row ChangedKeys::take_oldest() {
+ChangedKeys::Row ChangedKeys::pop_oldest() {
   SNOWFLK_ASSERT(size_ > 0);
   while (entries_[oldest_].is_superseded) oldest_ += 1;
   size_ -= 1;
@@ -62,10 +63,11 @@ ChangedKeys::Row ChangedKeys::take_oldest() {
 /// Moves the live entries to the front, and leaves space for three times as many.
 void ChangedKeys::compact() {
   entries_.resize(std::max(entries_.size(), std::bit_ceil(4 * std::max<std::size_t>(size_, 2))));
-  chains_.assign(entries_.size(), 0);
+  chain_heads_.assign(entries_.size(), 0);
   u32 end = 1;
   for_each([&](Row row) {
-    entries_[end] = {.row = row, .older = std::exchange(chains_[chain_of(row.hash)], end)};
+    entries_[end] = {.row = row,
+                     .next_in_chain = std::exchange(chain_heads_[bucket_of(row.hash)], end)};
     end += 1;
   });
   oldest_ = 1;

@@ -29,13 +29,13 @@ class ChangedKeys {
   /// Inserts or updates a key, and moves it to the end of the eviction order.
   void put(const Row& row);
   /// Removes and returns the least recently written key. REQUIRES: size() > 0.
-  Row take_oldest();
+  Row pop_oldest();
   void clear() { *this = ChangedKeys{slot_hash_.secret()}; }
   /// Calls visit(Row) for each key, the oldest first.
   template <class Visit>
   void for_each(Visit visit) const {
-    for (u32 at = oldest_; at < end_; ++at) {
-      if (!entries_[at].is_superseded) visit(entries_[at].row);
+    for (u32 index = oldest_; index < end_; ++index) {
+      if (!entries_[index].is_superseded) visit(entries_[index].row);
     }
   }
   [[nodiscard]] bool is_hardened() const { return slot_hash_.is_hardened(); }
@@ -43,17 +43,17 @@ class ChangedKeys {
  private:
   struct Entry {
     Row row;
-    u32 older = 0;  // index of the next entry in the hash chain
+    u32 next_in_chain = 0;  // index of the next entry in the hash chain
     bool is_superseded = false;
   };
-  [[nodiscard]] std::size_t chain_of(u64 hash) const {
-    return slot_hash_.of(hash) & (chains_.size() - 1);
+  [[nodiscard]] std::size_t bucket_of(u64 hash) const {
+    return slot_hash_.of(hash) & (chain_heads_.size() - 1);
   }
   void compact();
 
   bitcask::SlotHash slot_hash_;
-  std::vector<Entry> entries_;  // [oldest_, end_) are in use; index 0 never is
-  std::vector<u32> chains_;     // head of each hash chain; the size is 0 or a power of two
+  std::vector<Entry> entries_;    // [oldest_, end_) are in use; index 0 never is
+  std::vector<u32> chain_heads_;  // head of each hash chain; the size is 0 or a power of two
   u32 oldest_ = 1;
   u32 end_ = 1;
   std::size_t size_ = 0;

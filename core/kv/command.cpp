@@ -17,17 +17,17 @@ bool flags_are_valid(const OpSpec& spec, u16 flags) {
   if ((flags & ~spec.flags) != 0) return false;
   const u16 condition = flags & (kIfAbsent | kIfPresent | kIfEqual);
   if ((condition & (condition - 1)) != 0) return false;  // More than one of NX, XX and IFEQ.
-  const u16 deadline = flags & (kHasExpiry | kKeepTtl);
-  if ((deadline & (deadline - 1)) != 0) return false;
+  const u16 expiry_flags = flags & (kHasExpiry | kKeepTtl);
+  if ((expiry_flags & (expiry_flags - 1)) != 0) return false;
   return (flags & kReturnInteger) == 0 || flags == (kIfAbsent | kReturnInteger);
 }
 
 bool key_count_is_valid(const OpSpec& spec, u32 count) {
   switch (spec.keys) {
-    case Keys::none: return count == 0;
-    case Keys::one: return count == 1;
-    case Keys::two: return count == 2;
-    case Keys::many: return count >= 1;
+    case KeyArity::none: return count == 0;
+    case KeyArity::one: return count == 1;
+    case KeyArity::two: return count == 2;
+    case KeyArity::many: return count >= 1;
   }
   return false;
 }
@@ -37,25 +37,25 @@ class RecordReader {
  public:
   explicit RecordReader(Bytes rest) : rest_(rest) {}
 
-  std::optional<CommandDecodeError> take_keys(u32 count, bool with_values) {
+  std::optional<CommandDecodeError> read_key_records(u32 count, bool with_values) {
     for (u32 i = 0; i < count; ++i) {
-      const auto record = take();
+      const auto record = read_next_record();
       if (!record) return record.error();
       if (!with_values && !record->value.empty()) return CommandDecodeError::shape;
     }
     return std::nullopt;
   }
   /// Takes a record that must have no key, and returns its value.
-  std::expected<Bytes, CommandDecodeError> take_value() {
-    const auto record = take();
+  std::expected<Bytes, CommandDecodeError> read_keyless_record() {
+    const auto record = read_next_record();
     if (!record) return std::unexpected(record.error());
     if (!record->key.empty()) return std::unexpected(CommandDecodeError::shape);
     return record->value;
   }
-  [[nodiscard]] std::size_t left() const { return rest_.size(); }
+  [[nodiscard]] std::size_t bytes_left() const { return rest_.size(); }
 
  private:
-  std::expected<bitcask::RecordView, CommandDecodeError> take() {
+  std::expected<bitcask::RecordView, CommandDecodeError> read_next_record() {
     const auto record = bitcask::decode_record(rest_);
     if (!record) return std::unexpected(CommandDecodeError::record);
     if (record->key.size() > machine::kKeyBytesMax) {
@@ -90,7 +90,7 @@ std::string_view name_of(CommandDecodeError fault) {
 i64 CommandView::operand(u32 at) const {
   if (at == 0) return operand_;
   SNOWFLK_ASSERT(at < spec().operands);
-  return bitcask::load_le<i64>(further_operands_.data() + (at - 1) * sizeof(i64));
+  return bitcask::load_le<i64>(extra_operands_.data() + (at - 1) * sizeof(i64));
 }
 
 CommandRecord CommandView::record_at(u32 offset) const {
@@ -98,12 +98,12 @@ CommandRecord CommandView::record_at(u32 offset) const {
   const std::byte* at = payload_.data() + offset;
   const u32 key_bytes = bitcask::load_le<u32>(at + 4);
   const u32 value_bytes = bitcask::load_le<u32>(at + 8);
-  const u32 key_at = offset + bitcask::kRecordHeaderBytes;
-  SNOWFLK_ASSERT(u64{key_at} + key_bytes + value_bytes <= payload_.size());
+  const u32 key_offset = offset + bitcask::kRecordHeaderBytes;
+  SNOWFLK_ASSERT(u64{key_offset} + key_bytes + value_bytes <= payload_.size());
   return CommandRecord{.offset = offset,
                        .length = bitcask::record_bytes(key_bytes, value_bytes),
-                       .key = payload_.subspan(key_at, key_bytes),
-                       .value = payload_.subspan(key_at + key_bytes, value_bytes)};
+                       .key = payload_.subspan(key_offset, key_bytes),
+                       .value = payload_.subspan(key_offset + key_bytes, value_bytes)};
 }
 
 u32 CommandView::next_record(const CommandRecord& record) { return record.offset + record.length; }
@@ -133,7 +133,7 @@ std::optional<CommandDecodeError> CommandView::read_header(Bytes payload, u32 of
   const OpSpec* const spec = find_op(static_cast<Op>(at[1]));
   if (spec == nullptr || spec->since > version) return CommandDecodeError::op;
   payload_ = payload;
-  records_at_ = offset + kCommandHeaderBytes;
+  records_offset_ = offset + kCommandHeaderBytes;
   op_ = spec->op;
   flags_ = bitcask::load_le<u16>(at + 2);
   count_ = bitcask::load_le<u32>(at + 4);
@@ -147,8 +147,8 @@ std::optional<CommandDecodeError> CommandView::read_parts(std::vector<CommandVie
   SNOWFLK_ASSERT(is_transaction(op_));
   SNOWFLK_ASSERT(parts.empty());
   u64 records = 0;
-  for (u32 at = records_at_; at < payload_.size(); at = parts.back().end_) {
-    const auto header = RecordReader{payload_.subspan(at)}.take_value();
+  for (u32 at = records_offset_; at < payload_.size(); at = parts.back().end_) {
+    const auto header = RecordReader{payload_.subspan(at)}.read_keyless_record();
     if (!header) return header.error();
     if (header->size() != kCommandHeaderBytes) return CommandDecodeError::shape;
     CommandView& part = parts.emplace_back();
@@ -176,9 +176,10 @@ std::vector<CommandView> CommandView::parts() const {
 
 std::optional<machine::AdminCommand> admin_command_of(const CommandView& command) {
   using Kind = machine::AdminCommand::Kind;
-  const bool replaces = command.op() == Op::replace_member;
-  if (!replaces && command.op() != Op::give_up) return std::nullopt;
-  machine::AdminCommand admin_command{.kind = replaces ? Kind::replace_member : Kind::give_up};
+  const bool is_replace_member = command.op() == Op::replace_member;
+  if (!is_replace_member && command.op() != Op::give_up) return std::nullopt;
+  machine::AdminCommand admin_command{.kind =
+                                          is_replace_member ? Kind::replace_member : Kind::give_up};
   for (u32 at = 0; at < command.spec().operands; ++at) {
     admin_command.operands[at] = command.operand(at);
   }
@@ -188,30 +189,32 @@ std::optional<machine::AdminCommand> admin_command_of(const CommandView& command
 /// Validates the records, and sets `end_` to the offset after the last one.
 std::optional<CommandDecodeError> CommandView::read_records(const OpSpec& spec) {
   SNOWFLK_ASSERT(!is_transaction(op_));
-  SNOWFLK_ASSERT(records_at_ <= payload_.size());
-  const bool compares = has(kIfEqual);
-  const u32 further_operands = spec.operands > 1 ? spec.operands - 1 : 0;
-  const u32 without_key = (compares ? 1U : 0U) + (further_operands > 0 ? 1U : 0U);
-  if (count_ < without_key) return CommandDecodeError::shape;
-  key_count_ = count_ - without_key;
+  SNOWFLK_ASSERT(records_offset_ <= payload_.size());
+  const bool has_expected_value = has(kIfEqual);
+  const u32 extra_operand_count = spec.operands > 1 ? spec.operands - 1 : 0;
+  const u32 keyless_records = (has_expected_value ? 1U : 0U) + (extra_operand_count > 0 ? 1U : 0U);
+  if (count_ < keyless_records) return CommandDecodeError::shape;
+  key_count_ = count_ - keyless_records;
   if (!key_count_is_valid(spec, key_count_)) return CommandDecodeError::shape;
 
-  RecordReader records(payload_.subspan(records_at_));
+  RecordReader records(payload_.subspan(records_offset_));
   const i64 deletions = op_ == Op::del_mset ? operand_ : 0;
   if (deletions < 0 || deletions > key_count_) return CommandDecodeError::shape;
-  if (const auto fault = records.take_keys(static_cast<u32>(deletions), false)) return fault;
-  const u32 others = key_count_ - static_cast<u32>(deletions);
-  if (const auto fault = records.take_keys(others, spec.has(kCarriesValues))) return fault;
-  if (compares) {
-    if (const auto expected = records.take_value(); !expected) return expected.error();
+  if (const auto fault = records.read_key_records(static_cast<u32>(deletions), false)) return fault;
+  const u32 non_deleted_keys = key_count_ - static_cast<u32>(deletions);
+  if (const auto fault = records.read_key_records(non_deleted_keys, spec.has(kCarriesValues))) {
+    return fault;
   }
-  if (further_operands > 0) {
-    const auto operands = records.take_value();
+  if (has_expected_value) {
+    if (const auto expected = records.read_keyless_record(); !expected) return expected.error();
+  }
+  if (extra_operand_count > 0) {
+    const auto operands = records.read_keyless_record();
     if (!operands) return operands.error();
-    if (operands->size() != further_operands * sizeof(i64)) return CommandDecodeError::shape;
-    further_operands_ = *operands;
+    if (operands->size() != extra_operand_count * sizeof(i64)) return CommandDecodeError::shape;
+    extra_operands_ = *operands;
   }
-  end_ = static_cast<u32>(payload_.size() - records.left());
+  end_ = static_cast<u32>(payload_.size() - records.bytes_left());
   return std::nullopt;
 }
 

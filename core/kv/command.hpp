@@ -111,11 +111,11 @@ class CommandView {
   template <class Visit>
   void for_each_read_key(Visit&& visit) const {
     if (!reads_values()) return;
-    visit_records(spec().keys == Keys::two ? 1 : key_count_,
+    visit_records(spec().keys == KeyArity::two ? 1 : key_count_,
                   [&](const CommandRecord& record) { visit(record.key); });
   }
   /// REQUIRES: count() > 0.
-  [[nodiscard]] CommandRecord first() const { return record_at(records_at_); }
+  [[nodiscard]] CommandRecord first() const { return record_at(records_offset_); }
   /// REQUIRES: count() > 1.
   [[nodiscard]] CommandRecord second() const { return record_at(next_record(first())); }
 
@@ -128,7 +128,7 @@ class CommandView {
   [[nodiscard]] static u32 next_record(const CommandRecord& record);
   template <class Visit>
   void visit_records(u32 count, Visit&& visit) const {
-    u32 at = records_at_;
+    u32 at = records_offset_;
     for (u32 i = 0; i < count; ++i) {
       const CommandRecord record = record_at(at);
       visit(record);
@@ -137,9 +137,9 @@ class CommandView {
   }
 
   Bytes payload_;
-  Bytes further_operands_;
+  Bytes extra_operands_;
   i64 operand_ = 0;
-  u32 records_at_ = 0;  // payload offset of the first record
+  u32 records_offset_ = 0;  // payload offset of the first record
   u32 end_ = 0;
   u32 count_ = 0;
   u32 key_count_ = 0;

@@ -49,9 +49,9 @@ class RespMapBuilder {
   u64 count_ = 0;
 };
 
-/// The type of an argument of `spec`, as Redis names it. `Described`: Argument, Choice or Word.
-template <class Described>
-std::string_view type_of(const Described& argument, const CommandSpec& spec) {
+/// The type of an argument of `spec`, as Redis names it. `SynopsisNode`: Argument, Choice or Word.
+template <class SynopsisNode>
+std::string_view argument_type_name(const SynopsisNode& argument, const CommandSpec& spec) {
   if constexpr (requires { argument.one_of; }) {
     if (argument.one_of) return "oneof";
   }
@@ -77,7 +77,7 @@ class CommandReplyWriter {
 
   void all() {
     wire::append_array(out_, table_.rows().size());
-    for (const CommandSpec& spec : table_.rows()) info(spec);
+    for (const CommandSpec& spec : table_.rows()) write_command_info(spec);
   }
   void count() {
     if (!subcommand_args().empty()) {
@@ -93,32 +93,32 @@ class CommandReplyWriter {
     for (const CommandSpec& spec : table_.rows()) wire::append_bulk(out_, spec.name);
   }
   /// COMMAND INFO: describes the named commands (default: all). An unknown name yields null.
-  void infos() {
+  void write_info_reply() {
     if (subcommand_args().empty()) return all();
     wire::append_array(out_, subcommand_args().size());
     for (const Bytes name : subcommand_args()) {
       if (const CommandSpec* spec = table_.find(name)) {
-        info(*spec);
+        write_command_info(*spec);
       } else {
         wire::append_null(out_, protocol_);
       }
     }
   }
   /// COMMAND DOCS: documents the named commands (default: all). Unknown names are skipped.
-  void docs() {
+  void write_docs_reply() {
     if (subcommand_args().empty()) {
       wire::append_map(out_, table_.rows().size(), protocol_);
-      for (const CommandSpec& spec : table_.rows()) doc(spec);
+      for (const CommandSpec& spec : table_.rows()) write_command_doc(spec);
       return;
     }
-    const auto known = std::ranges::count_if(
+    const auto known_count = std::ranges::count_if(
         subcommand_args(), [&](Bytes name) { return table_.find(name) != nullptr; });
-    wire::append_map(out_, static_cast<u64>(known), protocol_);
+    wire::append_map(out_, static_cast<u64>(known_count), protocol_);
     for (const Bytes name : subcommand_args()) {
-      if (const CommandSpec* spec = table_.find(name)) doc(*spec);
+      if (const CommandSpec* spec = table_.find(name)) write_command_doc(*spec);
     }
   }
-  void getkeys() {
+  void write_getkeys_reply() {
     if (subcommand_args().empty()) {
       return wire::append_error(out_, wrong_arity("command|getkeys").text);
     }
@@ -133,7 +133,7 @@ class CommandReplyWriter {
     keys(*spec);
   }
   void help() {
-    constexpr std::array kLines = std::to_array<std::string_view>({
+    constexpr std::array kHelpLines = std::to_array<std::string_view>({
         "COMMAND <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
         "(no subcommand)",
         "    Return details about all commands.",
@@ -150,8 +150,8 @@ class CommandReplyWriter {
         "HELP",
         "    Print this help.",
     });
-    wire::append_array(out_, kLines.size());
-    for (const std::string_view line : kLines) wire::append_simple(out_, line);
+    wire::append_array(out_, kHelpLines.size());
+    for (const std::string_view line : kHelpLines) wire::append_simple(out_, line);
   }
 
  private:
@@ -160,7 +160,7 @@ class CommandReplyWriter {
 
   /// Writes the ten-element COMMAND INFO entry of Redis 7. The last three elements (tips, key
   /// specifications and subcommands) are empty.
-  void info(const CommandSpec& spec) {
+  void write_command_info(const CommandSpec& spec) {
     wire::append_array(out_, 10);
     wire::append_bulk(out_, spec.name);
     wire::append_integer(out_, spec.arity);
@@ -168,10 +168,10 @@ class CommandReplyWriter {
     wire::append_integer(out_, spec.first_key);
     wire::append_integer(out_, spec.last_key);
     wire::append_integer(out_, spec.key_step);
-    categories(spec);
+    write_acl_categories(spec);
     for (int empty = 0; empty < 3; ++empty) wire::append_array(out_, 0);
   }
-  void names(const std::vector<std::string_view>& all, std::vector<std::byte>& out) const {
+  void write_name_set(const std::vector<std::string_view>& all, std::vector<std::byte>& out) const {
     wire::append_set(out, all.size(), protocol_);
     for (const std::string_view name : all) wire::append_simple(out, name);
   }
@@ -180,56 +180,58 @@ class CommandReplyWriter {
     for (const FlagName& row : kFlagNames) {
       if ((spec.flags & row.flag) != 0) all.push_back(row.flag_name);
     }
-    names(all, out_);
+    write_name_set(all, out_);
   }
-  void categories(const CommandSpec& spec) {
+  void write_acl_categories(const CommandSpec& spec) {
     std::vector<std::string_view> all;
     for (const FlagName& row : kFlagNames) {
       if ((spec.flags & row.flag) != 0 && !row.category.empty()) all.push_back(row.category);
     }
     if ((spec.flags & kFast) == 0) all.push_back("@slow");
     if ((spec.flags & (kWrite | kReadOnly)) != 0) {
-      const std::string_view other = spec.group == "bitmap" ? "@bitmap" : "@keyspace";
-      all.push_back(spec.group == "string" ? "@string" : other);
+      const std::string_view non_string_category = spec.group == "bitmap" ? "@bitmap" : "@keyspace";
+      all.push_back(spec.group == "string" ? "@string" : non_string_category);
     }
     if (spec.op == Op::flush || spec.op == Op::keys) all.push_back("@dangerous");
-    names(all, out_);
+    write_name_set(all, out_);
   }
-  void doc(const CommandSpec& spec) {
-    RespMapBuilder members;
-    wire::append_bulk(members.add("summary"), spec.summary);
-    wire::append_bulk(members.add("since"), spec.since);
-    wire::append_bulk(members.add("group"), spec.group);
+  void write_command_doc(const CommandSpec& spec) {
+    RespMapBuilder map_builder;
+    wire::append_bulk(map_builder.add("summary"), spec.summary);
+    wire::append_bulk(map_builder.add("since"), spec.since);
+    wire::append_bulk(map_builder.add("group"), spec.group);
     if (!spec.deprecated_since.empty()) {
-      names({"deprecated"}, members.add("doc_flags"));
-      wire::append_bulk(members.add("deprecated_since"), spec.deprecated_since);
-      wire::append_bulk(members.add("replaced_by"), spec.replaced_by);
+      write_name_set({"deprecated"}, map_builder.add("doc_flags"));
+      wire::append_bulk(map_builder.add("deprecated_since"), spec.deprecated_since);
+      wire::append_bulk(map_builder.add("replaced_by"), spec.replaced_by);
     }
     const auto all = arguments_of(spec.synopsis);
-    if (!all.empty()) arguments(all, spec, members.add("arguments"));
+    if (!all.empty()) write_argument_docs(all, spec, map_builder.add("arguments"));
     wire::append_bulk(out_, spec.name);
-    members.write(protocol_, out_);
+    map_builder.write(protocol_, out_);
   }
-  template <class Described>
-  void arguments(const std::vector<Described>& all, const CommandSpec& spec,
-                 std::vector<std::byte>& out) const {
+  template <class SynopsisNode>
+  void write_argument_docs(const std::vector<SynopsisNode>& all, const CommandSpec& spec,
+                           std::vector<std::byte>& out) const {
     wire::append_array(out, all.size());
-    for (const Described& argument : all) {
-      RespMapBuilder members;
-      wire::append_bulk(members.add("name"), argument.name);
-      wire::append_bulk(members.add("type"), type_of(argument, spec));
-      if (argument.name == "key") wire::append_integer(members.add("key_spec_index"), 0);
-      if (!argument.token.empty()) wire::append_bulk(members.add("token"), argument.token);
+    for (const SynopsisNode& argument : all) {
+      RespMapBuilder map_builder;
+      wire::append_bulk(map_builder.add("name"), argument.name);
+      wire::append_bulk(map_builder.add("type"), argument_type_name(argument, spec));
+      if (argument.name == "key") wire::append_integer(map_builder.add("key_spec_index"), 0);
+      if (!argument.token.empty()) wire::append_bulk(map_builder.add("token"), argument.token);
       if constexpr (requires { argument.optional; }) {
         std::vector<std::string_view> flags;
         if (argument.optional) flags.push_back("optional");
         if (argument.multiple) flags.push_back("multiple");
-        if (!flags.empty()) names(flags, members.add("flags"));
+        if (!flags.empty()) write_name_set(flags, map_builder.add("flags"));
       }
       if constexpr (requires { argument.parts; }) {
-        if (!argument.parts.empty()) arguments(argument.parts, spec, members.add("arguments"));
+        if (!argument.parts.empty()) {
+          write_argument_docs(argument.parts, spec, map_builder.add("arguments"));
+        }
       }
-      members.write(protocol_, out);
+      map_builder.write(protocol_, out);
     }
   }
   /// Writes the key arguments. REQUIRES: `spec` takes keys, and the request matches its arity.
@@ -252,17 +254,17 @@ class CommandReplyWriter {
 
 }  // namespace
 
-void answer_command(const CommandTable& table, std::span<const Bytes> args, wire::Protocol protocol,
-                    std::vector<std::byte>& out) {
+void write_command_introspection(const CommandTable& table, std::span<const Bytes> args,
+                                 wire::Protocol protocol, std::vector<std::byte>& out) {
   SNOWFLK_ASSERT(!args.empty());
-  CommandReplyWriter answer(table, args, protocol, out);
-  if (args.size() == 1) return answer.all();
-  if (is_word(args[1], "count")) return answer.count();
-  if (is_word(args[1], "list")) return answer.list();
-  if (is_word(args[1], "info")) return answer.infos();
-  if (is_word(args[1], "docs")) return answer.docs();
-  if (is_word(args[1], "getkeys")) return answer.getkeys();
-  if (is_word(args[1], "help")) return answer.help();
+  CommandReplyWriter writer(table, args, protocol, out);
+  if (args.size() == 1) return writer.all();
+  if (equals_ignore_case(args[1], "count")) return writer.count();
+  if (equals_ignore_case(args[1], "list")) return writer.list();
+  if (equals_ignore_case(args[1], "info")) return writer.write_info_reply();
+  if (equals_ignore_case(args[1], "docs")) return writer.write_docs_reply();
+  if (equals_ignore_case(args[1], "getkeys")) return writer.write_getkeys_reply();
+  if (equals_ignore_case(args[1], "help")) return writer.help();
   wire::append_error(out, unknown_subcommand("command", args[1]).text);
 }
 

@@ -12,7 +12,7 @@ namespace snowflk::kv {
 
 /// Appends the answer to COMMAND or to its subcommands COUNT, DOCS, GETKEYS, HELP, INFO and LIST,
 /// as RESP. Any other subcommand gets the error that Redis gives. `args`: the whole request.
-void answer_command(const CommandTable& table, std::span<const Bytes> args, wire::Protocol protocol,
-                    std::vector<std::byte>& out);
+void write_command_introspection(const CommandTable& table, std::span<const Bytes> args,
+                                 wire::Protocol protocol, std::vector<std::byte>& out);
 
 }  // namespace snowflk::kv

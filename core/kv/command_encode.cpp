@@ -12,15 +12,15 @@
 namespace snowflk::kv {
 namespace {
 
-CommandError too_large(std::string_view what, u64 size, u64 limit) {
+CommandError too_large_error(std::string_view what, u64 size, u64 limit) {
   return CommandError{"ERR " + std::string(what) + " is too large (" + std::to_string(size) +
                       " bytes; the limit is " + std::to_string(limit) + ")"};
 }
 
 /// Encodes all operands but the first as the value of one record. The header holds the first.
-class FurtherOperands {
+class ExtraOperands {
  public:
-  explicit FurtherOperands(const ParsedCommand& parsed_command) {
+  explicit ExtraOperands(const ParsedCommand& parsed_command) {
     for (u32 at = 1; at < spec_of(parsed_command.op).operands; ++at) {
       bitcask::store_le<i64>(bytes_.data() + size_, parsed_command.operands[at]);
       size_ += sizeof(i64);
@@ -36,40 +36,40 @@ class FurtherOperands {
 /// Calls visit(key, value) for each record of the command, in order.
 template <class Visit>
 void for_each_record(const ParsedCommand& parsed_command, Visit&& visit) {
-  const bool values = spec_of(parsed_command.op).has(kCarriesValues);
-  SNOWFLK_ASSERT(!values || parsed_command.keys.size() % 2 == 0);
-  for (std::size_t at = 0; at < parsed_command.keys.size(); at += values ? 2 : 1) {
-    visit(parsed_command.keys[at], values ? parsed_command.keys[at + 1] : Bytes{});
+  const bool carries_values = spec_of(parsed_command.op).has(kCarriesValues);
+  SNOWFLK_ASSERT(!carries_values || parsed_command.keys.size() % 2 == 0);
+  for (std::size_t at = 0; at < parsed_command.keys.size(); at += carries_values ? 2 : 1) {
+    visit(parsed_command.keys[at], carries_values ? parsed_command.keys[at + 1] : Bytes{});
   }
-  if (parsed_command.equal_to != nullptr) visit(Bytes{}, *parsed_command.equal_to);
-  const FurtherOperands operands(parsed_command);
+  if (parsed_command.expected_value != nullptr) visit(Bytes{}, *parsed_command.expected_value);
+  const ExtraOperands operands(parsed_command);
   if (!operands.bytes().empty()) visit(Bytes{}, operands.bytes());
 }
 
-struct Size {
+struct EncodedSize {
   u32 records = 0;
   u64 bytes = kCommandHeaderBytes;
 };
 
 /// Returns the encoded size, or an error if a key, a value or the whole command is too large.
-std::expected<Size, CommandError> measure(const ParsedCommand& parsed_command) {
-  Size size;
-  std::optional<CommandError> fault;
+std::expected<EncodedSize, CommandError> checked_encoded_size(const ParsedCommand& parsed_command) {
+  EncodedSize size;
+  std::optional<CommandError> size_error;
   for_each_record(parsed_command, [&](Bytes key, Bytes value) {
-    if (fault) return;
+    if (size_error) return;
     if (key.size() > machine::kKeyBytesMax) {
-      fault = too_large("key", key.size(), machine::kKeyBytesMax);
+      size_error = too_large_error("key", key.size(), machine::kKeyBytesMax);
     } else if (value.size() > machine::kValueBytesMax) {
-      fault = too_large("value", value.size(), machine::kValueBytesMax);
+      size_error = too_large_error("value", value.size(), machine::kValueBytesMax);
     } else {
       size.records += 1;
       size.bytes += bitcask::record_bytes(key.size(), value.size());
     }
   });
-  if (!fault && size.bytes > machine::kCommandBytesMax) {
-    fault = too_large("command", size.bytes, machine::kCommandBytesMax);
+  if (!size_error && size.bytes > machine::kCommandBytesMax) {
+    size_error = too_large_error("command", size.bytes, machine::kCommandBytesMax);
   }
-  if (fault) return std::unexpected(*std::move(fault));
+  if (size_error) return std::unexpected(*std::move(size_error));
   return size;
 }
 
@@ -77,7 +77,7 @@ std::expected<Size, CommandError> measure(const ParsedCommand& parsed_command) {
 
 std::expected<Op, CommandError> encode_parsed(const ParsedCommand& parsed_command,
                                               std::vector<std::byte>& out) {
-  const auto size = measure(parsed_command);
+  const auto size = checked_encoded_size(parsed_command);
   if (!size) return std::unexpected(size.error());
   const std::size_t start = out.size();
   out.resize(start + kCommandHeaderBytes);
@@ -122,26 +122,27 @@ std::expected<Op, CommandError> encode_command(std::span<const Bytes> args,
         CommandError{"ERR '" + std::string(spec.name) + "' is a command of the connection"});
   }
   if (is_transaction(spec.op)) {
-    if (const auto done = encode_exec(spec.op, args.subspan(1), out); !done) {
-      return std::unexpected(done.error());
+    if (const auto result = encode_exec(spec.op, args.subspan(1), out); !result) {
+      return std::unexpected(result.error());
     }
     return spec.op;
   }
   ParsedCommand parsed_command;
-  if (const auto done = read_call(spec, args.subspan(1), parsed_command); !done) {
-    return std::unexpected(done.error());
+  if (const auto result = parse_command_args(spec, args.subspan(1), parsed_command); !result) {
+    return std::unexpected(result.error());
   }
   return encode_parsed(parsed_command, out);
 }
 
-std::expected<void, CommandError> read_call(const CommandSpec& spec, std::span<const Bytes> words,
-                                            ParsedCommand& parsed_command) {
+std::expected<void, CommandError> parse_command_args(const CommandSpec& spec,
+                                                     std::span<const Bytes> words,
+                                                     ParsedCommand& parsed_command) {
   SNOWFLK_ASSERT(!is_transaction(spec.op));
   parsed_command.op = spec.op;
   parsed_command.flags = spec.op_flags;
   parsed_command.name = spec.name;
   const ArgParser read = spec.read != nullptr ? spec.read : parse_default_args;
-  if (auto done = read(words, parsed_command); !done) return done;
+  if (auto result = read(words, parsed_command); !result) return result;
   if (spec_of(parsed_command.op).has(kCarriesValues) && parsed_command.keys.size() % 2 != 0) {
     return std::unexpected(wrong_arity(spec.name));  // A key has no value: MSET a 1 b.
   }

@@ -11,7 +11,7 @@
 namespace snowflk::kv {
 namespace {
 
-constexpr u16 kServer = kConnection | kStale | kLoading | kFast;
+constexpr u16 kServerCommandFlags = kConnection | kStale | kLoading | kFast;
 
 /// Derives the arity, the read/write flag and the key positions from the synopsis and the op.
 constexpr CommandSpec with_derived_fields(CommandSpec spec) {
@@ -21,8 +21,8 @@ constexpr CommandSpec with_derived_fields(CommandSpec spec) {
   if (op->op == spec.op) spec.flags |= op->has(kMutates) ? kWrite : kReadOnly;
   if (!spec.synopsis.starts_with("key")) return spec;
   spec.first_key = 1;
-  spec.last_key = op->keys == Keys::many ? -1 : static_cast<i32>(op->keys);
-  spec.key_step = op->keys == Keys::many && op->has(kCarriesValues) ? 2 : 1;
+  spec.last_key = op->keys == KeyArity::many ? -1 : static_cast<i32>(op->keys);
+  spec.key_step = op->keys == KeyArity::many && op->has(kCarriesValues) ? 2 : 1;
   return spec;
 }
 
@@ -32,76 +32,79 @@ constexpr std::array kCommands = [] {
   auto rows = std::to_array<CommandSpec>({
       {"append", "key value", kDenyOom | kFast, "string", "2.0.0",
        "Appends a string to the value of a key.", Op::append},
-      {"asking", "", kServer, "cluster", "3.0.0",
+      {"asking", "", kServerCommandFlags, "cluster", "3.0.0",
        "Does nothing; accepted for Redis Cluster clients."},
-      {"auth", "[username] password", kServer | kNoAuth, "connection", "1.0.0",
+      {"auth", "[username] password", kServerCommandFlags | kNoAuth, "connection", "1.0.0",
        "Authenticates the connection."},
-      {"bgrewriteaof", "", kServer | kAdmin, "server", "1.0.0",
+      {"bgrewriteaof", "", kServerCommandFlags | kAdmin, "server", "1.0.0",
        "Takes a snapshot and merges files in the background."},
       {"bitcount", "key [start] [end] [BYTE | BIT]", 0, "bitmap", "2.6.0",
-       "Counts the bits of a value that are 1.", Op::bitcount, 0, read_bitcount},
-      {"client", "subcommand [argument ...]", kServer, "connection", "2.4.0",
+       "Counts the bits of a value that are 1.", Op::bitcount, 0, parse_bitcount_args},
+      {"client", "subcommand [argument ...]", kServerCommandFlags, "connection", "2.4.0",
        "Names and shows client connections."},
-      {"cluster", "subcommand [argument ...]", kServer, "cluster", "3.0.0",
+      {"cluster", "subcommand [argument ...]", kServerCommandFlags, "cluster", "3.0.0",
        "Answers that cluster mode is off."},
-      {"command", "[subcommand] [argument ...]", kServer, "server", "2.8.13",
+      {"command", "[subcommand] [argument ...]", kServerCommandFlags, "server", "2.8.13",
        "Describes the commands."},
-      {"config", "subcommand [argument ...]", kServer | kAdmin, "server", "2.0.0",
+      {"config", "subcommand [argument ...]", kServerCommandFlags | kAdmin, "server", "2.0.0",
        "Shows configuration."},
       {"copy", "key newkey [DB index] [REPLACE]", kDenyOom, "generic", "6.2.0",
-       "Copies a value and its expiry time to another key.", Op::copy, kIfAbsent, read_copy},
+       "Copies a value and its expiry time to another key.", Op::copy, kIfAbsent, parse_copy_args},
       {"dbsize", "", kFast, "server", "1.0.0", "Returns the number of keys.", Op::dbsize},
       {"decr", "key", kDenyOom | kFast, "string", "1.0.0",
-       "Subtracts one from the integer value of a key.", Op::incr_by, 0, read_decr},
+       "Subtracts one from the integer value of a key.", Op::incr_by, 0, parse_decr_args},
       {"decrby", "key decrement", kDenyOom | kFast, "string", "1.0.0",
-       "Subtracts a number from the integer value of a key.", Op::incr_by, 0, read_decrby},
+       "Subtracts a number from the integer value of a key.", Op::incr_by, 0, parse_decrby_args},
       {"del", "key [key ...]", 0, "generic", "1.0.0", "Deletes one or more keys.", Op::del},
       {"delifeq", "key comparison", kFast, "string", "7.2.0", "Deletes a key if it has this value.",
        Op::delifeq},
-      {"discard", "", kServer | kOverridable, "transactions", "2.0.0",
+      {"discard", "", kServerCommandFlags | kOverridable, "transactions", "2.0.0",
        "Discards the commands queued since MULTI."},
-      {"echo", "message", kServer, "connection", "1.0.0", "Returns the given string."},
-      {"exec", "", kServer | kOverridable, "transactions", "1.2.0",
+      {"echo", "message", kServerCommandFlags, "connection", "1.0.0", "Returns the given string."},
+      {"exec", "", kServerCommandFlags | kOverridable, "transactions", "1.2.0",
        "Atomically executes the commands queued since MULTI."},
       {"exists", "key [key ...]", kFast, "generic", "1.0.0", "Counts the given keys that exist.",
        Op::exists},
       {"expire", "key seconds [NX | XX | GT | LT]", kFast, "generic", "1.0.0",
-       "Sets a key's time to live in seconds.", Op::expire, kFromNow | kInSeconds, read_expire},
+       "Sets a key's time to live in seconds.", Op::expire, kRelativeExpiry | kInSeconds,
+       parse_expire_args},
       {"expireat", "key unix-seconds [NX | XX | GT | LT]", kFast, "generic", "1.2.0",
-       "Sets a key to expire at a Unix time in seconds.", Op::expire, kFromEpoch | kInSeconds,
-       read_expire},
+       "Sets a key to expire at a Unix time in seconds.", Op::expire, kAbsoluteExpiry | kInSeconds,
+       parse_expire_args},
       {"expiretime", "key", kFast, "generic", "7.0.0",
        "Returns the expiry time of a key as a Unix time in seconds.", Op::ttl,
-       kFromEpoch | kInSeconds},
+       kAbsoluteExpiry | kInSeconds},
       {"flushall", "[ASYNC | SYNC]", 0, "server", "1.0.0", "Deletes all keys.", Op::flush, 0,
-       read_flush},
+       parse_flush_args},
       {"flushdb", "[ASYNC | SYNC]", 0, "server", "1.0.0", "Deletes all keys.", Op::flush, 0,
-       read_flush},
-      {"function", "subcommand [argument ...]", kServer | kOverridable, "scripting", "7.0.0",
-       "Accepts FLUSH: there are no functions."},
+       parse_flush_args},
+      {"function", "subcommand [argument ...]", kServerCommandFlags | kOverridable, "scripting",
+       "7.0.0", "Accepts FLUSH: there are no functions."},
       {"get", "key", kFast, "string", "1.0.0", "Returns the value of a key.", Op::get},
       {"getbit", "key offset", kFast, "bitmap", "2.2.0", "Returns one bit of a value.", Op::getbit,
-       0, read_bit},
+       0, parse_bit_args},
       {"getdel", "key", kFast, "string", "6.2.0", "Returns the value of a key and deletes the key.",
        Op::getdel},
       {"getex",
        "key [EX seconds | PX milliseconds | EXAT unix-seconds | PXAT unix-milliseconds | PERSIST]",
        kFast, "string", "6.2.0", "Returns the value of a key and changes its expiry time.",
-       Op::getex, 0, read_getex},
+       Op::getex, 0, parse_getex_args},
       {"getrange", "key start end", 0, "string", "2.4.0", "Returns a part of the value of a key.",
        Op::getrange},
       {"getset", "key value", kDenyOom | kFast, "string", "1.0.0",
        "Sets the value of a key and returns its old value.", Op::set, kReturnOld, nullptr, "6.2.0",
        "`SET` with the `!GET` argument"},
-      {"hello", "[protover] [AUTH username password] [SETNAME clientname]", kServer | kNoAuth,
-       "connection", "6.0.0", "Selects the RESP version and returns server information."},
+      {"hello", "[protover] [AUTH username password] [SETNAME clientname]",
+       kServerCommandFlags | kNoAuth, "connection", "6.0.0",
+       "Selects the RESP version and returns server information."},
       {"incr", "key", kDenyOom | kFast, "string", "1.0.0",
-       "Adds one to the integer value of a key.", Op::incr_by, 0, read_incr},
+       "Adds one to the integer value of a key.", Op::incr_by, 0, parse_incr_args},
       {"incrby", "key increment", kDenyOom | kFast, "string", "1.0.0",
        "Adds a number to the integer value of a key.", Op::incr_by},
       {"incrbyfloat", "key amount", kDenyOom | kFast, "string", "2.6.0",
        "Adds a decimal number to the value of a key.", Op::incrbyfloat},
-      {"info", "[section ...]", kServer, "server", "1.0.0", "Shows the state of the server."},
+      {"info", "[section ...]", kServerCommandFlags, "server", "1.0.0",
+       "Shows the state of the server."},
       {"keys", "pattern", 0, "generic", "1.0.0", "Returns all keys that match a pattern.",
        Op::keys},
       {"mget", "key [key ...]", kFast, "string", "1.0.0", "Returns the values of one or more keys.",
@@ -110,68 +113,74 @@ constexpr std::array kCommands = [] {
        "Atomically sets the values of one or more keys.", Op::mset},
       {"msetnx", "key value [key value ...]", kDenyOom, "string", "1.0.1",
        "Sets the values of one or more keys if none of them exists.", Op::msetnx},
-      {"multi", "", kServer | kOverridable, "transactions", "1.2.0", "Begins a transaction."},
+      {"multi", "", kServerCommandFlags | kOverridable, "transactions", "1.2.0",
+       "Begins a transaction."},
       {"persist", "key", kFast, "generic", "2.2.0", "Removes the expiry time of a key.",
        Op::persist},
       {"pexpire", "key milliseconds [NX | XX | GT | LT]", kFast, "generic", "2.6.0",
-       "Sets a key's time to live in milliseconds.", Op::expire, kFromNow, read_expire},
+       "Sets a key's time to live in milliseconds.", Op::expire, kRelativeExpiry,
+       parse_expire_args},
       {"pexpireat", "key unix-milliseconds [NX | XX | GT | LT]", kFast, "generic", "2.6.0",
-       "Sets a key to expire at a Unix time in milliseconds.", Op::expire, kFromEpoch, read_expire},
+       "Sets a key to expire at a Unix time in milliseconds.", Op::expire, kAbsoluteExpiry,
+       parse_expire_args},
       {"pexpiretime", "key", kFast, "generic", "7.0.0",
-       "Returns the expiry time of a key as a Unix time in milliseconds.", Op::ttl, kFromEpoch},
+       "Returns the expiry time of a key as a Unix time in milliseconds.", Op::ttl,
+       kAbsoluteExpiry},
       {"ping", "[message]", kConnection | kStale | kFast, "connection", "1.0.0",
        "Returns PONG, or the given string."},
       {"psetex", "key milliseconds value", kDenyOom, "string", "2.6.0",
-       "Sets a value and its time to live in milliseconds.", Op::set, kFromNow, read_setex},
-      {"psubscribe", "pattern [pattern ...]", kServer | kOverridable, "pubsub", "2.0.0",
+       "Sets a value and its time to live in milliseconds.", Op::set, kRelativeExpiry,
+       parse_setex_args},
+      {"psubscribe", "pattern [pattern ...]", kServerCommandFlags | kOverridable, "pubsub", "2.0.0",
        "Listens to Sentinel's channels that match a pattern."},
       {"pttl", "key", kFast, "generic", "2.6.0", "Returns a key's time to live in milliseconds.",
-       Op::ttl, kFromNow},
-      {"punsubscribe", "[pattern ...]", kServer | kOverridable, "pubsub", "2.0.0",
+       Op::ttl, kRelativeExpiry},
+      {"punsubscribe", "[pattern ...]", kServerCommandFlags | kOverridable, "pubsub", "2.0.0",
        "Stops listening to patterns."},
-      {"quit", "[argument ...]", kServer | kNoAuth, "connection", "1.0.0",
+      {"quit", "[argument ...]", kServerCommandFlags | kNoAuth, "connection", "1.0.0",
        "Closes the connection."},
       {"raft.change", "verb member [argument ...]", kAdmin | kNodeCommand, "server", "7.0.0",
        "Adds, promotes or removes members, or changes their addresses."},
       {"raft.giveup", "member [member ...]", kAdmin | kFast, "server", "7.0.0",
        "Upgrades the cluster version without waiting for these members.", Op::give_up, 0,
-       read_members},
+       parse_member_id_args},
       {"raft.replace", "member directory", kAdmin | kFast, "server", "7.0.0",
        "Readmits a member that lost its disk, given the id of its new data directory.",
        Op::replace_member},
-      {"raft.status", "[option]", kServer | kAdmin, "server", "7.0.0",
+      {"raft.status", "[option]", kServerCommandFlags | kAdmin, "server", "7.0.0",
        "Lists the members and their last reported status."},
       {"raft.transfer", "[member]", kAdmin | kNodeCommand, "server", "7.0.0",
        "Transfers leadership to another voter."},
       {"randomkey", "", 0, "generic", "1.0.0", "Returns a random key.", Op::randomkey},
-      {"readonly", "", kServer, "cluster", "3.0.0",
+      {"readonly", "", kServerCommandFlags, "cluster", "3.0.0",
        "Does nothing; accepted for Redis Cluster clients."},
-      {"readwrite", "", kServer, "cluster", "3.0.0",
+      {"readwrite", "", kServerCommandFlags, "cluster", "3.0.0",
        "Does nothing; accepted for Redis Cluster clients."},
       {"rename", "key newkey", 0, "generic", "1.0.0",
        "Moves a value and its expiry time to another key.", Op::rename},
       {"renamenx", "key newkey", kFast, "generic", "1.0.0",
        "Moves a value and its expiry time to a key that does not exist.", Op::rename, kIfAbsent},
-      {"reset", "", kServer | kNoAuth, "connection", "6.2.0", "Resets the connection."},
-      {"role", "", kServer | kAdmin, "server", "2.8.12", "Shows the node's role."},
+      {"reset", "", kServerCommandFlags | kNoAuth, "connection", "6.2.0", "Resets the connection."},
+      {"role", "", kServerCommandFlags | kAdmin, "server", "2.8.12", "Shows the node's role."},
       {"scan", "cursor [MATCH pattern] [COUNT count] [TYPE type]", 0, "generic", "2.8.0",
-       "Returns some keys, and the cursor for the next ones.", Op::scan, 0, read_scan},
-      {"select", "index", kServer, "connection", "1.0.0", "Accepts database 0."},
-      {"sentinel", "subcommand [name]", kServer | kOverridable, "sentinel", "2.8.4",
+       "Returns some keys, and the cursor for the next ones.", Op::scan, 0, parse_scan_args},
+      {"select", "index", kServerCommandFlags, "connection", "1.0.0", "Accepts database 0."},
+      {"sentinel", "subcommand [name]", kServerCommandFlags | kOverridable, "sentinel", "2.8.4",
        "Reports the leader and the other members to Sentinel clients."},
       {"set",
        "key value [NX | XX | IFEQ comparison] [GET] [EX seconds | PX milliseconds | EXAT "
        "unix-seconds | PXAT unix-milliseconds | KEEPTTL]",
        kDenyOom, "string", "1.0.0", "Sets the value of a key, optionally on a condition.", Op::set,
-       0, read_set},
+       0, parse_set_args},
       {"setbit", "key offset bit", kDenyOom, "bitmap", "2.2.0",
-       "Sets one bit of a value and returns the old one.", Op::setbit, 0, read_bit},
+       "Sets one bit of a value and returns the old one.", Op::setbit, 0, parse_bit_args},
       {"setex", "key seconds value", kDenyOom, "string", "2.0.0",
-       "Sets a value and its time to live in seconds.", Op::set, kFromNow | kInSeconds, read_setex},
+       "Sets a value and its time to live in seconds.", Op::set, kRelativeExpiry | kInSeconds,
+       parse_setex_args},
       {"setnx", "key value", kDenyOom | kFast, "string", "1.0.0",
        "Sets the value of a key that does not exist.", Op::set, kIfAbsent | kReturnInteger},
       {"setrange", "key offset value", kDenyOom, "string", "2.2.0",
-       "Overwrites a part of the value of a key.", Op::setrange, 0, read_setrange},
+       "Overwrites a part of the value of a key.", Op::setrange, 0, parse_setrange_args},
       {"snowflk.call", "session sequence command [argument ...]", kNodeCommand | kWrite, "generic",
        "7.0.0", "Executes a command in a session, which deduplicates retries."},
       {"snowflk.exec", "[word ...]", 0, "transactions", "7.0.0",
@@ -184,24 +193,26 @@ constexpr std::array kCommands = [] {
        "Returns a token for each key, for a precondition of SNOWFLK.EXEC.", Op::watch},
       {"strlen", "key", kFast, "string", "2.2.0", "Returns the length of the value of a key.",
        Op::strlen},
-      {"subscribe", "channel [channel ...]", kServer | kOverridable, "pubsub", "2.0.0",
+      {"subscribe", "channel [channel ...]", kServerCommandFlags | kOverridable, "pubsub", "2.0.0",
        "Listens to Sentinel's channels."},
       {"substr", "key start end", 0, "string", "1.0.0", "Returns a part of the value of a key.",
        Op::getrange, 0, nullptr, "2.0.0", "`GETRANGE`"},
-      {"time", "", kServer, "server", "2.6.0", "Returns the time of the server's clock."},
+      {"time", "", kServerCommandFlags, "server", "2.6.0",
+       "Returns the time of the server's clock."},
       {"touch", "key [key ...]", kFast, "generic", "3.2.1", "Counts the given keys that exist.",
        Op::exists},
       {"ttl", "key", kFast, "generic", "1.0.0", "Returns a key's time to live in seconds.", Op::ttl,
-       kFromNow | kInSeconds},
+       kRelativeExpiry | kInSeconds},
       {"type", "key", kFast, "generic", "1.0.0", "Returns the type of the value of a key.",
        Op::type},
       {"unlink", "key [key ...]", kFast, "generic", "4.0.0", "Deletes one or more keys.", Op::del},
-      {"unsubscribe", "[channel ...]", kServer | kOverridable, "pubsub", "2.0.0",
+      {"unsubscribe", "[channel ...]", kServerCommandFlags | kOverridable, "pubsub", "2.0.0",
        "Stops listening to channels."},
-      {"unwatch", "", kServer | kOverridable, "transactions", "2.2.0", "Forgets all watched keys."},
-      {"wait", "replicas timeout", kServer | kOverridable, "generic", "3.0.0",
+      {"unwatch", "", kServerCommandFlags | kOverridable, "transactions", "2.2.0",
+       "Forgets all watched keys."},
+      {"wait", "replicas timeout", kServerCommandFlags | kOverridable, "generic", "3.0.0",
        "Returns how many followers have all acknowledged writes."},
-      {"watch", "key [key ...]", kServer | kOverridable, "transactions", "2.2.0",
+      {"watch", "key [key ...]", kServerCommandFlags | kOverridable, "transactions", "2.2.0",
        "Aborts the next transaction if one of these keys changes."},
   });
   for (CommandSpec& row : rows) row = with_derived_fields(row);
@@ -210,19 +221,19 @@ constexpr std::array kCommands = [] {
 
 static_assert(std::ranges::is_sorted(kCommands, {}, &CommandSpec::name));
 
-char lower(char letter) {
+char ascii_to_lower(char letter) {
   return letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
 }
-char upper(char letter) {
+char ascii_to_upper(char letter) {
   return letter >= 'a' && letter <= 'z' ? static_cast<char>(letter - 'a' + 'A') : letter;
 }
 
-/// Appends at most `shown` bytes of client input to an error message. Control characters become
+/// Appends at most `max_bytes` bytes of client input to an error message. Control characters become
 /// spaces, because an error must be one line and may be shown on a terminal.
-void append_sanitized(std::string& text, Bytes sent, std::size_t shown) {
-  for (const char letter : as_text(sent.first(std::min(sent.size(), shown)))) {
-    const bool control = static_cast<unsigned char>(letter) < ' ' || letter == '\x7f';
-    text += control ? ' ' : letter;
+void append_sanitized(std::string& text, Bytes client_input, std::size_t max_bytes) {
+  for (const char letter : as_text(client_input.first(std::min(client_input.size(), max_bytes)))) {
+    const bool is_control_char = static_cast<unsigned char>(letter) < ' ' || letter == '\x7f';
+    text += is_control_char ? ' ' : letter;
   }
 }
 
@@ -243,10 +254,10 @@ const CommandTable& command_table() {
 
 const CommandSpec* CommandTable::find(Bytes name) const {
   if (name.empty()) return nullptr;
-  const char initial = lower(as_text(name).front());
+  const char initial = ascii_to_lower(as_text(name).front());
   for (const CommandSpec& row : rows_.subspan(first_row_[static_cast<u8>(initial)])) {
     if (row.name.front() != initial) break;
-    if (row.name.size() == name.size() && is_word(name, row.name)) return &row;
+    if (row.name.size() == name.size() && equals_ignore_case(name, row.name)) return &row;
   }
   return nullptr;
 }
@@ -264,12 +275,12 @@ CommandError unknown_command(std::span<const Bytes> args) {
   std::string text = "ERR unknown command '";
   append_sanitized(text, args[0], kEchoedBytesMax);
   text += "', with args beginning with: ";
-  const std::size_t before = text.size();
+  const std::size_t prefix_size = text.size();
   for (const Bytes arg : args.subspan(1)) {
-    const std::size_t used = text.size() - before;
-    if (used >= kEchoedBytesMax) break;
+    const std::size_t echoed_bytes = text.size() - prefix_size;
+    if (echoed_bytes >= kEchoedBytesMax) break;
     text += '\'';
-    append_sanitized(text, arg, kEchoedBytesMax - used);
+    append_sanitized(text, arg, kEchoedBytesMax - echoed_bytes);
     text += "' ";
   }
   return CommandError{std::move(text)};
@@ -283,7 +294,7 @@ CommandError unknown_subcommand(std::string_view command, Bytes subcommand) {
   std::string text = "ERR unknown subcommand '";
   append_sanitized(text, subcommand, kEchoedBytesMax);
   text += "'. Try ";
-  for (const char letter : command) text += upper(letter);
+  for (const char letter : command) text += ascii_to_upper(letter);
   text += " HELP.";
   return CommandError{std::move(text)};
 }
@@ -296,10 +307,10 @@ CommandError unsupported_option(Bytes option) {
 
 CommandError syntax_error() { return CommandError{"ERR syntax error"}; }
 
-bool is_word(Bytes word, std::string_view lower_word) {
+bool equals_ignore_case(Bytes word, std::string_view lower_word) {
   const std::string_view text = as_text(word);
   return std::equal(text.begin(), text.end(), lower_word.begin(), lower_word.end(),
-                    [](char a, char b) { return lower(a) == b; });
+                    [](char a, char b) { return ascii_to_lower(a) == b; });
 }
 
 }  // namespace snowflk::kv

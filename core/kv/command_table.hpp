@@ -101,6 +101,6 @@ inline constexpr std::string_view kInvalidCursorText = "ERR invalid cursor";
 inline constexpr std::string_view kNotAnIntegerText = "ERR value is not an integer or out of range";
 
 /// Case-insensitive comparison. REQUIRES: `lower_word` is in lower case.
-bool is_word(Bytes word, std::string_view lower_word);
+bool equals_ignore_case(Bytes word, std::string_view lower_word);
 
 }  // namespace snowflk::kv

@@ -9,12 +9,12 @@
 
 namespace snowflk::kv {
 
-std::expected<void, CommandError> Multi::watch(std::span<const Bytes> keys,
-                                               std::vector<std::byte>& out) {
+std::expected<void, CommandError> TransactionState::watch(std::span<const Bytes> keys,
+                                                          std::vector<std::byte>& out) {
   constexpr std::size_t kWatchedBytesMax = 1 << 20;
   constexpr std::size_t kBytesPerWatch = 64;  // overhead in addition to the key
   SNOWFLK_ASSERT(!is_open);
-  const auto refuse = [&](std::string error) {
+  const auto fail_watch = [&](std::string error) {
     watch_failed = true;
     return std::unexpected{CommandError{std::move(error)}};
   };
@@ -27,58 +27,62 @@ std::expected<void, CommandError> Multi::watch(std::span<const Bytes> keys,
   }
   if (words.size() == 1) return {};
   if (bytes > kWatchedBytesMax) {
-    return refuse("ERR too many watched keys (the limit is " + std::to_string(kWatchedBytesMax) +
-                  " bytes, with " + std::to_string(kBytesPerWatch) + " for each key)");
+    return fail_watch("ERR too many watched keys (the limit is " +
+                      std::to_string(kWatchedBytesMax) + " bytes, with " +
+                      std::to_string(kBytesPerWatch) + " for each key)");
   }
-  if (const auto op = encode_command(words, out); !op) return refuse(op.error().text);
+  if (const auto op = encode_command(words, out); !op) return fail_watch(op.error().text);
   watched_bytes = bytes;
-  for (const Bytes key : std::span{words}.subspan(1)) awaited.emplace_back(as_text(key));
+  for (const Bytes key : std::span{words}.subspan(1)) pending_watch_keys.emplace_back(as_text(key));
   return {};
 }
 
-bool Multi::take_tokens(std::span<const i64> tokens) {
-  SNOWFLK_ASSERT(!awaited.empty());
-  const std::vector<std::string> keys = std::exchange(awaited, {});
-  bool is_good = tokens.size() == keys.size();
-  for (std::size_t at = 0; is_good && at < keys.size(); ++at) {
-    is_good = encoder.add_unchanged(as_bytes(keys[at]), tokens[at]).has_value();
+bool TransactionState::record_watch_tokens(std::span<const i64> tokens) {
+  SNOWFLK_ASSERT(!pending_watch_keys.empty());
+  const std::vector<std::string> keys = std::exchange(pending_watch_keys, {});
+  bool all_recorded = tokens.size() == keys.size();
+  for (std::size_t at = 0; all_recorded && at < keys.size(); ++at) {
+    all_recorded = encoder.add_watch_precondition(as_bytes(keys[at]), tokens[at]).has_value();
     watched.insert(keys[at]);
   }
-  if (!is_good) watch_failed = true;
-  return is_good;
+  if (!all_recorded) watch_failed = true;
+  return all_recorded;
 }
 
-bool Multi::queues(const CommandSpec& spec) const {
+bool TransactionState::should_queue(const CommandSpec& spec) const {
   if (!is_open) return false;
   constexpr auto kNeverQueued =
       std::to_array<std::string_view>({"multi", "exec", "discard", "watch", "reset", "quit"});
   return (spec.flags & kConnection) == 0 || std::ranges::count(kNeverQueued, spec.name) == 0;
 }
 
-std::expected<void, CommandError> Multi::queue(std::span<const Bytes> args) {
+std::expected<void, CommandError> TransactionState::queue(std::span<const Bytes> args) {
   SNOWFLK_ASSERT(is_open);
   if (is_refused) {
     return std::unexpected{
         CommandError{"ERR not carried out: MULTI was refused. Send EXEC or DISCARD to go on"}};
   }
-  auto added = encoder.add(args);
-  if (added) commands += 1;
-  return added;
+  auto result = encoder.add(args);
+  if (result) commands += 1;
+  return result;
 }
 
-bool can_pipeline(std::string_view last, bool reads, const CommandSpec& next) {
+bool can_pipeline(std::string_view last_command, bool reads_in_flight, const CommandSpec& next) {
   // Reads are served in FIFO order, so a pipeline of slow scans would delay all other clients.
   if (next.op == Op::keys || next.op == Op::scan) return false;
   // A read that follows a WATCH must not see an older state than the WATCH did.
-  if (last == "watch" || last == "snowflk.watch") return false;
+  if (last_command == "watch" || last_command == "snowflk.watch") return false;
   // A connection command, such as HELLO, must affect only later requests. Reads and writes are
   // never in flight together, so a read sees exactly the writes that precede it.
-  return (next.flags & (kConnection | kReadOnly | kWrite)) == (reads ? kReadOnly : kWrite);
+  return (next.flags & (kConnection | kReadOnly | kWrite)) ==
+         (reads_in_flight ? kReadOnly : kWrite);
 }
 
-u64 followers_with(LogIndex index, u64 majority, std::span<const LogIndex> matches) {
-  const auto known = std::ranges::count_if(matches, [&](LogIndex match) { return match >= index; });
-  return std::max(majority - 1, static_cast<u64>(known));
+u64 count_followers_with_entry(LogIndex index, u64 majority,
+                               std::span<const LogIndex> match_indexes) {
+  const auto matched_count =
+      std::ranges::count_if(match_indexes, [&](LogIndex match) { return match >= index; });
+  return std::max(majority - 1, static_cast<u64>(matched_count));
 }
 
 }  // namespace snowflk::kv

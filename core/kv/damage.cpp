@@ -14,7 +14,7 @@ constexpr std::string_view kCorruptValueText =
     "ERR outcome unknown: the value was found damaged after the command was logged";
 
 /// Whether the command is a blind write: its effect does not depend on the keys' previous state.
-bool overwrites(const CommandView& command) {
+bool is_blind_write(const CommandView& command) {
   const Op op = command.op();
   if (op == Op::set) return !command.has(kIfAbsent | kIfPresent | kIfEqual | kKeepTtl);
   return op == Op::mset || op == Op::del || op == Op::del_mset || op == Op::getdel;
@@ -22,7 +22,7 @@ bool overwrites(const CommandView& command) {
 
 bool depends_on_indeterminate_key(const CommandView& command, Bytes key,
                                   const bitcask::Records& records) {
-  return records.deadlines().of(key) == bitcask::kMaxExpiry && !overwrites(command) &&
+  return records.deadlines().of(key) == bitcask::kMaxExpiry && !is_blind_write(command) &&
          records.find(key).location == bitcask::kCorruptValueLocation;
 }
 
@@ -69,7 +69,7 @@ void run_with_corrupt_value(const CommandView& command, machine::Change& state,
   if (command.op() == Op::getdel) {
     keys.erase(key);
   } else if (command.op() != Op::set || command.has(kIfEqual)) {
-    state.put_unknown(key);
+    state.put_unknown_value(key);
     watches.touch(key, state.index(), WatchTable::Changed::maybe);
   } else if (!command.has(kIfAbsent)) {
     store_value({command, keys, state});

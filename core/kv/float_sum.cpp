@@ -15,9 +15,9 @@ namespace snowflk::kv {
 namespace {
 
 constexpr std::size_t kFloatCharsMax = 512;
-constexpr i64 kMagnitudeMax = 400;
+constexpr i64 kDecimalExponentMax = 400;
 constexpr i64 kSignificantBits = 64;
-constexpr i64 kDecimals = 17;
+constexpr i64 kPrintedDecimals = 17;
 
 /// An arbitrary-precision unsigned integer.
 class BigUnsigned {
@@ -42,14 +42,14 @@ class BigUnsigned {
   /// Returns the remainder.
   u32 divide(u32 divisor) {
     SNOWFLK_ASSERT(divisor != 0);
-    u64 rest = 0;
+    u64 partial_remainder = 0;
     for (std::size_t at = limbs_.size(); at-- > 0;) {
-      rest = rest << 32 | limbs_[at];
-      limbs_[at] = static_cast<u32>(rest / divisor);
-      rest %= divisor;
+      partial_remainder = partial_remainder << 32 | limbs_[at];
+      limbs_[at] = static_cast<u32>(partial_remainder / divisor);
+      partial_remainder %= divisor;
     }
     trim();
-    return static_cast<u32>(rest);
+    return static_cast<u32>(partial_remainder);
   }
   /// Multiplies by base^exponent, rounding down. Returns true if the result is inexact.
   bool scale(u32 base, i64 exponent) {
@@ -64,11 +64,11 @@ class BigUnsigned {
     return is_inexact;
   }
   /// Divides by 2^count, and rounds to the nearest, ties to even.
-  void drop_bits(i64 count) {
-    const bool is_above_half = scale(2, 1 - count);
-    const bool has_half = divide(2) != 0;
+  void shift_right_rounded(i64 count) {
+    const bool sticky_bit = scale(2, 1 - count);
+    const bool round_bit = divide(2) != 0;
     const bool is_odd = !limbs_.empty() && limbs_[0] % 2 != 0;
-    if (has_half && (is_above_half || is_odd)) multiply_add(1, 1);
+    if (round_bit && (sticky_bit || is_odd)) multiply_add(1, 1);
   }
   /// Adds `sign` * `other`, where `sign` is 1 or -1. REQUIRES: other <= *this.
   void add(const BigUnsigned& other, i64 sign) {
@@ -101,27 +101,27 @@ struct BigFloat {
   bool is_infinite = false;
 
   void round() {
-    const i64 excess = mantissa.bits() - kSignificantBits;
-    if (excess <= 0) return;
-    mantissa.drop_bits(excess);
-    exponent += excess;
+    const i64 excess_bits = mantissa.bits() - kSignificantBits;
+    if (excess_bits <= 0) return;
+    mantissa.shift_right_rounded(excess_bits);
+    exponent += excess_bits;
     SNOWFLK_ASSERT(mantissa.bits() <= kSignificantBits + 1);  // Rounding up may carry.
   }
 };
 
-i64 take_sign(std::string_view& text) {
+i64 consume_sign(std::string_view& text) {
   const bool is_negative = text.starts_with('-');
   if (is_negative || text.starts_with('+')) text.remove_prefix(1);
   return is_negative ? -1 : 1;
 }
 
 /// Removes an exponent suffix such as "e-3" from `text` and returns its value.
-std::optional<i64> take_exponent(std::string_view& text) {
+std::optional<i64> consume_exponent(std::string_view& text) {
   const std::size_t at = text.find_first_of("eE");
   if (at == std::string_view::npos) return 0;
   std::string_view digits = text.substr(at + 1);
   text = text.substr(0, at);
-  const i64 sign = take_sign(digits);
+  const i64 sign = consume_sign(digits);
   u32 power = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), power);
   if (error != std::errc{} || end != digits.data() + digits.size()) return std::nullopt;
@@ -130,12 +130,13 @@ std::optional<i64> take_exponent(std::string_view& text) {
 
 std::optional<BigFloat> parse_float(std::string_view text) {
   if (text.size() > kFloatCharsMax) return std::nullopt;
-  BigFloat number{.sign = take_sign(text)};
-  number.is_infinite = is_word(as_bytes(text), "inf") || is_word(as_bytes(text), "infinity");
+  BigFloat number{.sign = consume_sign(text)};
+  number.is_infinite =
+      equals_ignore_case(as_bytes(text), "inf") || equals_ignore_case(as_bytes(text), "infinity");
   if (number.is_infinite) return number;
-  const auto written_power = take_exponent(text);
-  if (!written_power || text.empty() || text == ".") return std::nullopt;
-  i64 power = *written_power;
+  const auto explicit_exponent = consume_exponent(text);
+  if (!explicit_exponent || text.empty() || text == ".") return std::nullopt;
+  i64 power = *explicit_exponent;
   i64 digits = 0;
   bool is_fraction = false;
   for (const char letter : text) {
@@ -146,7 +147,9 @@ std::optional<BigFloat> parse_float(std::string_view text) {
     if (is_fraction) power -= 1;
   }
   if (digits == 0) return number;
-  if (digits + power > kMagnitudeMax || digits + power <= -kMagnitudeMax) return std::nullopt;
+  if (digits + power > kDecimalExponentMax || digits + power <= -kDecimalExponentMax) {
+    return std::nullopt;
+  }
   // For correct rounding, compute guard bits and a sticky bit that records any remainder.
   const i64 guard_bits = kSignificantBits + 2 + 4 * std::max(-power, i64{0});
   number.mantissa.scale(2, guard_bits);
@@ -159,11 +162,11 @@ std::optional<BigFloat> parse_float(std::string_view text) {
 
 std::string print_float(BigFloat number) {
   SNOWFLK_ASSERT(!number.is_infinite);
-  number.mantissa.scale(10, kDecimals);
-  number.mantissa.drop_bits(-number.exponent);
+  number.mantissa.scale(10, kPrintedDecimals);
+  number.mantissa.shift_right_rounded(-number.exponent);
   if (number.mantissa.bits() == 0) return "0";
   std::string text;
-  for (i64 place = -kDecimals; place <= 0 || number.mantissa.bits() != 0; ++place) {
+  for (i64 place = -kPrintedDecimals; place <= 0 || number.mantissa.bits() != 0; ++place) {
     const u32 digit = number.mantissa.divide(10);
     if (place == 0 && !text.empty()) text += '.';
     if (place >= 0 || digit != 0 || !text.empty()) text += static_cast<char>('0' + digit);
@@ -176,11 +179,11 @@ std::string print_float(BigFloat number) {
 
 std::expected<std::string, std::string_view> float_sum(std::string_view left,
                                                        std::string_view right) {
-  constexpr std::string_view kInfinite = "ERR increment would produce NaN or Infinity";
+  constexpr std::string_view kNotFiniteText = "ERR increment would produce NaN or Infinity";
   auto sum = parse_float(left);
   auto other = parse_float(right);
   if (!sum || !other) return std::unexpected{"ERR value is not a valid float"};
-  if (sum->is_infinite || other->is_infinite) return std::unexpected{kInfinite};
+  if (sum->is_infinite || other->is_infinite) return std::unexpected{kNotFiniteText};
   const i64 exponent = std::min(sum->exponent, other->exponent);
   sum->mantissa.scale(2, sum->exponent - exponent);
   other->mantissa.scale(2, other->exponent - exponent);
@@ -189,7 +192,7 @@ std::expected<std::string, std::string_view> float_sum(std::string_view left,
   sum->exponent = exponent;
   sum->round();
   std::string text = print_float(*sum);
-  if (!parse_float(text)) return std::unexpected{kInfinite};
+  if (!parse_float(text)) return std::unexpected{kNotFiniteText};
   return text;
 }
 

@@ -9,18 +9,18 @@ namespace {
 bool match_char_class(std::string_view& pattern, char letter) {
   const bool is_negated = pattern.starts_with('^');
   if (is_negated) pattern.remove_prefix(1);
-  bool has = false;
+  bool in_class = false;
   while (!pattern.empty() && pattern[0] != ']') {
     const bool is_escaped = pattern[0] == '\\' && pattern.size() > 1;
     if (is_escaped) pattern.remove_prefix(1);
     const std::size_t last = !is_escaped && pattern.size() > 2 && pattern[1] == '-' ? 2 : 0;
     const auto [low, high] =
         std::minmax({static_cast<u8>(pattern[0]), static_cast<u8>(pattern[last])});
-    has = has || (low <= static_cast<u8>(letter) && static_cast<u8>(letter) <= high);
+    in_class = in_class || (low <= static_cast<u8>(letter) && static_cast<u8>(letter) <= high);
     pattern.remove_prefix(last + 1);
   }
   if (!pattern.empty()) pattern.remove_prefix(1);
-  return has != is_negated;
+  return in_class != is_negated;
 }
 
 /// Consumes one literal, '?' or character class. Returns whether it matches `letter`.
@@ -49,11 +49,11 @@ bool Glob::matches(std::string_view text) {
       continue;
     }
     if (text.empty()) return pattern.empty();
-    const std::size_t before = pattern.size();
-    const bool fits = match_one_char(pattern, text[0]);
-    steps_ += (before - pattern.size()) / 2;
+    const std::size_t pattern_size_before = pattern.size();
+    const bool char_matches = match_one_char(pattern, text[0]);
+    steps_ += (pattern_size_before - pattern.size()) / 2;
     text.remove_prefix(1);
-    if (fits) continue;
+    if (char_matches) continue;
     if (backtrack_text.empty()) return false;
     pattern = after_star;
     text = backtrack_text = backtrack_text.substr(1);

@@ -15,19 +15,20 @@ namespace {
 
 using machine::ApplyStatus;
 
-constexpr u64 kWorkPerRecord = 256;  // See machine::Query::spend().
+constexpr u64 kWorkPerRecord = 256;  // See machine::Query::charge_work().
 
 static_assert(kOperandsMax == machine::AdminCommand::kOperandsMax);
 
 /// Whether every value that the command reads is in memory. Requests disk reads for the others.
-bool has_values(const Call& call) {
-  if (call.command.op() == Op::mget && call.values_exceed_reply()) return true;
-  bool all = true;
-  call.command.for_each_read_key([&](Bytes key) { all = call.state.ensure_loaded(key) && all; });
-  return all;
+bool ensure_values_loaded(const CommandContext& call) {
+  if (call.command.op() == Op::mget && call.values_exceed_reply_limit()) return true;
+  bool all_loaded = true;
+  call.command.for_each_read_key(
+      [&](Bytes key) { all_loaded = call.state.ensure_loaded(key) && all_loaded; });
+  return all_loaded;
 }
 
-bool needs_damaged_value(const Call& call) {
+bool needs_damaged_value(const CommandContext& call) {
   return std::ranges::any_of(read_set_of({&call.command, 1}, call.state.records()),
                              [&](Bytes key) { return call.state.is_damaged(key); });
 }
@@ -35,11 +36,13 @@ bool needs_damaged_value(const Call& call) {
 /// Updates `info` for one part of a command: whether it only frees space, needs the current time,
 /// or sets a TTL.
 void classify_part(const CommandView& part, machine::CommandInfo& info) {
-  if (!is_read_only(part) && !part.spec().has(kFreesSpace)) info.frees = false;
-  if (!part.has(kFromNow)) return;
+  if (!is_read_only(part) && !part.spec().has(kFreesSpace)) info.frees_space = false;
+  if (!part.has(kRelativeExpiry)) return;
   if (part.op() == Op::ttl) info.needs_time = info.access == machine::Access::read;
   const i64 span = is_read_only(part) ? 0 : part.operand();
-  if (span > 0 && (info.span_ms == 0 || span < info.span_ms)) info.span_ms = span;
+  if (span > 0 && (info.shortest_ttl_ms == 0 || span < info.shortest_ttl_ms)) {
+    info.shortest_ttl_ms = span;
+  }
 }
 
 /// Peeks at the op byte of a command that has not been validated yet.
@@ -47,18 +50,19 @@ bool has_opcode(Bytes command, Op op) {
   return command.size() > 1 && static_cast<Op>(command[1]) == op;
 }
 
-class KeyValue final : public machine::Machine {
+class KeyValueMachine final : public machine::Machine {
  public:
   [[nodiscard]] machine::CommandInfo classify(Bytes command, u16 version) const override {
     const auto view = decode_command(command, version);
     if (!view) return {};
-    const bool reads = is_read_only(*view) && (view->op() != Op::watch || watches_.is_enabled());
-    machine::CommandInfo info{
-        .access = reads ? machine::Access::read : machine::Access::write,
-        .since = view->since(),
-        .admin_command = admin_command_of(*view),
-        .frees = !reads,
-        .needs = !reads && view->reads_values() ? std::optional{view->first().key} : std::nullopt};
+    const bool is_read = is_read_only(*view) && (view->op() != Op::watch || watches_.is_enabled());
+    machine::CommandInfo info{.access = is_read ? machine::Access::read : machine::Access::write,
+                              .since = view->since(),
+                              .admin_command = admin_command_of(*view),
+                              .frees_space = !is_read,
+                              .needs = !is_read && view->reads_values()
+                                           ? std::optional{view->first().key}
+                                           : std::nullopt};
     if (is_transaction(view->op())) {
       for (const CommandView& part : view->parts()) classify_part(part, info);
     } else {
@@ -87,15 +91,15 @@ class KeyValue final : public machine::Machine {
     if (version >= kExpiryMinVersion || !has_opcode(command, Op::set)) return {};
     const auto view = decode_command(command);
     if (!view || !view->has(kKeepTtl)) return {};
-    std::vector<std::byte> older{command.begin(), command.end()};
-    bitcask::store_le(older.data() + 2, static_cast<u16>(view->flags() - kKeepTtl));
-    return older;
+    std::vector<std::byte> downgraded{command.begin(), command.end()};
+    bitcask::store_le(downgraded.data() + 2, static_cast<u16>(view->flags() - kKeepTtl));
+    return downgraded;
   }
 
   ApplyStatus apply(Bytes command, u16 version, machine::Change& state) override {
     const auto view = decode_command(command, version);
     if (!view) return ApplyStatus::malformed;
-    state.spend(view->count() * kWorkPerRecord);
+    state.charge_work(view->count() * kWorkPerRecord);
     const Op op = view->op();
     if (op == Op::scan || op == Op::keys || op == Op::randomkey) return ApplyStatus::malformed;
     if (op == Op::exec_ro) return ApplyStatus::malformed;
@@ -103,8 +107,8 @@ class KeyValue final : public machine::Machine {
     if (op == Op::watch) watches_.begin();
     if (op == Op::replace_member) state.admin_command(*admin_command_of(*view));
     StoredKeys keys{state, watches_, bulk_keys_};
-    const Call call{*view, keys, state};
-    const bool is_ready = has_values(call);
+    const CommandContext call{*view, keys, state};
+    const bool is_ready = ensure_values_loaded(call);
     if ((!is_ready || may_have_indeterminate_keys(state.records())) && needs_damaged_value(call)) {
       run_with_corrupt_value(*view, state, watches_);
       return ApplyStatus::done;
@@ -117,11 +121,11 @@ class KeyValue final : public machine::Machine {
   [[nodiscard]] ApplyStatus read(Bytes command, const machine::Query& state) const override {
     const auto view = decode_command(command);
     SNOWFLK_ASSERT(view && is_read_only(*view));
-    state.spend(view->count() * kWorkPerRecord);
+    state.charge_work(view->count() * kWorkPerRecord);
     if (view->op() == Op::exec_ro) return read_transaction(view->parts(), state, watches_);
     StoredKeys keys{state};
-    const Call call{*view, keys, state};
-    if (!has_values(call)) return ApplyStatus::waits;
+    const CommandContext call{*view, keys, state};
+    if (!ensure_values_loaded(call)) return ApplyStatus::waits;
     run(call);
     return ApplyStatus::done;
   }
@@ -137,12 +141,12 @@ class KeyValue final : public machine::Machine {
 
   void save(std::vector<std::byte>& out) const override { watches_.save(out); }
   [[nodiscard]] u64 saved_bytes() const override { return watches_.saved_bytes(); }
-  [[nodiscard]] machine::LoadedScenario load(Bytes saved) override {
-    return watches_.load(saved) ? machine::LoadedScenario{} : Machine::load(saved);
+  [[nodiscard]] machine::LoadResult load(Bytes snapshot) override {
+    return watches_.load(snapshot) ? machine::LoadResult{} : Machine::load(snapshot);
   }
 
   [[nodiscard]] std::unique_ptr<machine::Machine> clone() const override {
-    return std::make_unique<KeyValue>(*this);
+    return std::make_unique<KeyValueMachine>(*this);
   }
 
  private:
@@ -155,7 +159,7 @@ class KeyValueType final : public Service {
   [[nodiscard]] std::string_view name() const override { return "the key-value store"; }
   [[nodiscard]] const CommandTable& commands() const override { return command_table(); }
   [[nodiscard]] std::unique_ptr<machine::Machine> make() const override {
-    return std::make_unique<KeyValue>();
+    return std::make_unique<KeyValueMachine>();
   }
 
  private:

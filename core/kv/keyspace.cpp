@@ -30,9 +30,9 @@ void StoredKeys::put_all(const CommandView& command) {
   bulk.flush();
 }
 
-void StoredKeys::put_computed(Bytes key, Bytes value, Bytes more) {
+void StoredKeys::put_computed(Bytes key, Bytes value, Bytes suffix) {
   SNOWFLK_ASSERT(change_ != nullptr);
-  change_->put_computed(key, value, more);
+  change_->put_computed(key, value, suffix);
   set_deadline(key, deadline_of(key));  // Clears an expiry time that has already passed.
 }
 

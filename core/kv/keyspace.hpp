@@ -34,8 +34,8 @@ class Keyspace {
   virtual void put_all(const CommandView& command) {
     command.for_each_key([&](const CommandRecord& record) { put(record); });
   }
-  /// Sets `key` to `value` followed by `more`. Keeps the key's expiry.
-  virtual void put_computed(Bytes key, Bytes value, Bytes more) = 0;
+  /// Sets `key` to `value` followed by `suffix`. Keeps the key's expiry.
+  virtual void put_computed(Bytes key, Bytes value, Bytes suffix) = 0;
   /// Sets the expiry time. Counts as a write for WATCH even if the time is unchanged. REQUIRES:
   /// has(key).
   virtual void set_deadline(Bytes key, WallTime deadline) = 0;
@@ -64,7 +64,7 @@ class StoredKeys final : public Keyspace {
 
   void put(const CommandRecord& record) override;
   void put_all(const CommandView& command) override;
-  void put_computed(Bytes key, Bytes value, Bytes more) override;
+  void put_computed(Bytes key, Bytes value, Bytes suffix) override;
   void set_deadline(Bytes key, WallTime deadline) override;
   bool erase(Bytes key) override;
   void erase_all() override { change_->erase_all(); }

@@ -58,7 +58,7 @@ enum class Op : u8 {
 constexpr bool is_transaction(Op op) { return op == Op::exec || op == Op::exec_ro; }
 
 /// How many keys a command takes. With `two`, only the first key's value is read.
-enum class Keys : u8 { none, one, two, many };
+enum class KeyArity : u8 { none, one, two, many };
 
 // The traits of an op.
 inline constexpr u8 kMutates = 1;        // a write, which goes through the log; reads use ReadIndex
@@ -69,20 +69,20 @@ inline constexpr u8 kNotInTransaction = 16;   // not allowed in a transaction
 inline constexpr u8 kOnlyInTransaction = 32;  // allowed only in a transaction
 
 // The flags of a command. A set has at most one of 1, 2 and 4, and one of 32, 64 and 128.
-inline constexpr u16 kIfAbsent = 1;          // NX; tests the TTL (expire) or target (rename, copy)
-inline constexpr u16 kIfPresent = 2;         // XX
-inline constexpr u16 kIfEqual = 4;           // IFEQ old
-inline constexpr u16 kReturnOld = 8;         // GET
-inline constexpr u16 kReturnInteger = 16;    // SETNX answers 1 or 0; only with NX, not with GET
-inline constexpr u16 kKeepTtl = 32;          // KEEPTTL
-inline constexpr u16 kFromNow = 64;          // the time is in ms from the entry's timestamp
-inline constexpr u16 kFromEpoch = 128;       // the time is in ms since the Unix epoch
-inline constexpr u16 kIfLater = 256;         // GT
-inline constexpr u16 kIfEarlier = 512;       // LT
-inline constexpr u16 kInSeconds = 1024;      // TTL answers in seconds
-inline constexpr u16 kInBits = 2048;         // the range of BITCOUNT counts bits
-inline constexpr u16 kNonStringType = 4096;  // SCAN with a TYPE other than string
-inline constexpr u16 kHasExpiry = kFromNow | kFromEpoch;
+inline constexpr u16 kIfAbsent = 1;           // NX; tests the TTL (expire) or target (rename, copy)
+inline constexpr u16 kIfPresent = 2;          // XX
+inline constexpr u16 kIfEqual = 4;            // IFEQ old
+inline constexpr u16 kReturnOld = 8;          // GET
+inline constexpr u16 kReturnInteger = 16;     // SETNX answers 1 or 0; only with NX, not with GET
+inline constexpr u16 kKeepTtl = 32;           // KEEPTTL
+inline constexpr u16 kRelativeExpiry = 64;    // the time is in ms from the entry's timestamp
+inline constexpr u16 kAbsoluteExpiry = 128;   // the time is in ms since the Unix epoch
+inline constexpr u16 kIfExpiryLater = 256;    // GT
+inline constexpr u16 kIfExpiryEarlier = 512;  // LT
+inline constexpr u16 kInSeconds = 1024;       // TTL answers in seconds
+inline constexpr u16 kRangeInBits = 2048;     // the range of BITCOUNT counts bits
+inline constexpr u16 kNonStringType = 4096;   // SCAN with a TYPE other than string
+inline constexpr u16 kHasExpiry = kRelativeExpiry | kAbsoluteExpiry;
 inline constexpr u16 kSetFlags =
     kIfAbsent | kIfPresent | kIfEqual | kReturnOld | kReturnInteger | kKeepTtl | kHasExpiry;
 /// The protocol version that added key expiry.
@@ -91,7 +91,7 @@ inline constexpr u16 kExpiryMinVersion = 5;
 struct OpSpec {
   Op op{};
   std::string_view name;  // spelled as in `Op`
-  Keys keys = Keys::none;
+  KeyArity keys = KeyArity::none;
   u8 traits = 0;
   u32 operands = 0;  // the number of integer operands
   u16 flags = 0;     // the allowed command flags
@@ -103,47 +103,48 @@ struct OpSpec {
 inline constexpr u32 kOperandsMax = 4;
 
 inline constexpr std::array kOps = std::to_array<OpSpec>({
-    {Op::get, "get", Keys::one, kReadsValues},
-    {Op::mget, "mget", Keys::many, kReadsValues},
-    {Op::exists, "exists", Keys::many},
-    {Op::strlen, "strlen", Keys::one, kReadsValues},
-    {Op::dbsize, "dbsize", Keys::none},
-    {Op::set, "set", Keys::one, kMutates | kCarriesValues, 0, kSetFlags},
-    {Op::mset, "mset", Keys::many, kMutates | kCarriesValues},
-    {Op::append, "append", Keys::one, kMutates | kCarriesValues | kReadsValues},
-    {Op::incr_by, "incr_by", Keys::one, kMutates | kReadsValues, 1},
-    {Op::del, "del", Keys::many, kMutates | kFreesSpace},
-    {Op::getdel, "getdel", Keys::one, kMutates | kReadsValues | kFreesSpace},
-    {Op::getrange, "getrange", Keys::one, kReadsValues, 2, 0, 4},
-    {Op::type, "type", Keys::one, 0, 0, 0, 4},
-    {Op::replace_member, "replace_member", Keys::none, kMutates | kNotInTransaction, 2, 0, 4},
-    {Op::give_up, "give_up", Keys::none, kMutates | kNotInTransaction, kOperandsMax, 0, 4},
-    {Op::msetnx, "msetnx", Keys::many, kMutates | kCarriesValues, 0, 0, 4},
-    {Op::del_mset, "del_mset", Keys::many, kMutates | kCarriesValues, 1, 0, 5},
-    {Op::flush, "flush", Keys::none, kMutates | kFreesSpace, 0, 0, 5},
-    {Op::expire, "expire", Keys::one, kMutates | kFreesSpace, 1,
-     kHasExpiry | kIfAbsent | kIfPresent | kIfLater | kIfEarlier, 5},
-    {Op::persist, "persist", Keys::one, kMutates | kFreesSpace, 0, 0, 5},
-    {Op::getex, "getex", Keys::one, kMutates | kReadsValues | kFreesSpace, 1, kHasExpiry | kKeepTtl,
+    {Op::get, "get", KeyArity::one, kReadsValues},
+    {Op::mget, "mget", KeyArity::many, kReadsValues},
+    {Op::exists, "exists", KeyArity::many},
+    {Op::strlen, "strlen", KeyArity::one, kReadsValues},
+    {Op::dbsize, "dbsize", KeyArity::none},
+    {Op::set, "set", KeyArity::one, kMutates | kCarriesValues, 0, kSetFlags},
+    {Op::mset, "mset", KeyArity::many, kMutates | kCarriesValues},
+    {Op::append, "append", KeyArity::one, kMutates | kCarriesValues | kReadsValues},
+    {Op::incr_by, "incr_by", KeyArity::one, kMutates | kReadsValues, 1},
+    {Op::del, "del", KeyArity::many, kMutates | kFreesSpace},
+    {Op::getdel, "getdel", KeyArity::one, kMutates | kReadsValues | kFreesSpace},
+    {Op::getrange, "getrange", KeyArity::one, kReadsValues, 2, 0, 4},
+    {Op::type, "type", KeyArity::one, 0, 0, 0, 4},
+    {Op::replace_member, "replace_member", KeyArity::none, kMutates | kNotInTransaction, 2, 0, 4},
+    {Op::give_up, "give_up", KeyArity::none, kMutates | kNotInTransaction, kOperandsMax, 0, 4},
+    {Op::msetnx, "msetnx", KeyArity::many, kMutates | kCarriesValues, 0, 0, 4},
+    {Op::del_mset, "del_mset", KeyArity::many, kMutates | kCarriesValues, 1, 0, 5},
+    {Op::flush, "flush", KeyArity::none, kMutates | kFreesSpace, 0, 0, 5},
+    {Op::expire, "expire", KeyArity::one, kMutates | kFreesSpace, 1,
+     kHasExpiry | kIfAbsent | kIfPresent | kIfExpiryLater | kIfExpiryEarlier, 5},
+    {Op::persist, "persist", KeyArity::one, kMutates | kFreesSpace, 0, 0, 5},
+    {Op::getex, "getex", KeyArity::one, kMutates | kReadsValues | kFreesSpace, 1,
+     kHasExpiry | kKeepTtl, 5},
+    {Op::ttl, "ttl", KeyArity::one, 0, 0, kHasExpiry | kInSeconds, 5},
+    {Op::rename, "rename", KeyArity::two, kMutates | kReadsValues, 0, kIfAbsent, 5},
+    {Op::copy, "copy", KeyArity::two, kMutates | kReadsValues, 0, kIfAbsent, 5},
+    {Op::delifeq, "delifeq", KeyArity::one, kMutates | kCarriesValues | kReadsValues | kFreesSpace,
+     0, 0, 5},
+    {Op::incrbyfloat, "incrbyfloat", KeyArity::one, kMutates | kCarriesValues | kReadsValues, 0, 0,
      5},
-    {Op::ttl, "ttl", Keys::one, 0, 0, kHasExpiry | kInSeconds, 5},
-    {Op::rename, "rename", Keys::two, kMutates | kReadsValues, 0, kIfAbsent, 5},
-    {Op::copy, "copy", Keys::two, kMutates | kReadsValues, 0, kIfAbsent, 5},
-    {Op::delifeq, "delifeq", Keys::one, kMutates | kCarriesValues | kReadsValues | kFreesSpace, 0,
-     0, 5},
-    {Op::incrbyfloat, "incrbyfloat", Keys::one, kMutates | kCarriesValues | kReadsValues, 0, 0, 5},
-    {Op::setrange, "setrange", Keys::one, kMutates | kCarriesValues | kReadsValues, 1, 0, 5},
-    {Op::setbit, "setbit", Keys::one, kMutates | kReadsValues, 2, 0, 5},
-    {Op::getbit, "getbit", Keys::one, kReadsValues, 1, 0, 5},
-    {Op::bitcount, "bitcount", Keys::one, kReadsValues, 2, kInBits, 5},
-    {Op::scan, "scan", Keys::one, kNotInTransaction, 2, kNonStringType, 5},
-    {Op::keys, "keys", Keys::one, kNotInTransaction, 0, 0, 5},
-    {Op::randomkey, "randomkey", Keys::none, kNotInTransaction, 0, 0, 5},
-    {Op::watch, "watch", Keys::many, kNotInTransaction, 0, 0, 5},
-    {Op::exec, "exec", Keys::none, kMutates | kNotInTransaction, 0, 0, 5},
-    {Op::unchanged, "unchanged", Keys::one, kOnlyInTransaction, 1, 0, 5},
-    {Op::say, "say", Keys::one, kCarriesValues | kOnlyInTransaction, 1, 0, 5},
-    {Op::exec_ro, "exec_ro", Keys::none, kNotInTransaction, 0, 0, 6},
+    {Op::setrange, "setrange", KeyArity::one, kMutates | kCarriesValues | kReadsValues, 1, 0, 5},
+    {Op::setbit, "setbit", KeyArity::one, kMutates | kReadsValues, 2, 0, 5},
+    {Op::getbit, "getbit", KeyArity::one, kReadsValues, 1, 0, 5},
+    {Op::bitcount, "bitcount", KeyArity::one, kReadsValues, 2, kRangeInBits, 5},
+    {Op::scan, "scan", KeyArity::one, kNotInTransaction, 2, kNonStringType, 5},
+    {Op::keys, "keys", KeyArity::one, kNotInTransaction, 0, 0, 5},
+    {Op::randomkey, "randomkey", KeyArity::none, kNotInTransaction, 0, 0, 5},
+    {Op::watch, "watch", KeyArity::many, kNotInTransaction, 0, 0, 5},
+    {Op::exec, "exec", KeyArity::none, kMutates | kNotInTransaction, 0, 0, 5},
+    {Op::unchanged, "unchanged", KeyArity::one, kOnlyInTransaction, 1, 0, 5},
+    {Op::say, "say", KeyArity::one, kCarriesValues | kOnlyInTransaction, 1, 0, 5},
+    {Op::exec_ro, "exec_ro", KeyArity::none, kNotInTransaction, 0, 0, 6},
 });
 
 /// Returns the spec of `op`, or null if the opcode is unknown, as it may be in untrusted input.
@@ -156,7 +157,7 @@ static_assert([] {
   for (const OpSpec& spec : kOps) {
     if (find_op(spec.op) != &spec || spec.operands > kOperandsMax) return false;
     // A write may read only one value, because `CommandInfo::needs` holds a single key.
-    if (spec.has(kMutates) && spec.has(kReadsValues) && spec.keys == Keys::many) return false;
+    if (spec.has(kMutates) && spec.has(kReadsValues) && spec.keys == KeyArity::many) return false;
   }
   return true;
 }());

@@ -20,41 +20,41 @@
 namespace snowflk::kv {
 namespace {
 
-using bitcask::kCoarseBits;
 using bitcask::KeyRange;
-using bitcask::kFineBits;
-using bitcask::kFineMask;
 using bitcask::kKeyPositionBits;
+using bitcask::kPrimaryHashBits;
+using bitcask::kTieBreakBits;
+using bitcask::kTieBreakMask;
 
 constexpr u64 kScanEnd = u64{1} << kKeyPositionBits;
 constexpr u64 kScanCountMax = 10'000;
-constexpr u64 kKeysMax = 100'000;
-constexpr u64 kWorkPerKey = 64;      // See machine::Query::spend().
+constexpr u64 kListedKeysMax = 100'000;
+constexpr u64 kWorkPerKey = 64;      // See machine::Query::charge_work().
 constexpr u64 kWorkPerGlobStep = 4;  // cost of one glob matching step
 
 /// Collects the keys that match the command's pattern.
 class KeyCollector {
  public:
-  explicit KeyCollector(const Call& call) : call_(call), glob_(as_text(call.key())) {}
+  explicit KeyCollector(const CommandContext& call) : call_(call), glob_(as_text(call.key())) {}
 
-  void offer(Bytes key) {
-    call_.state.spend(kWorkPerKey + key.size());
+  void add_if_matching(Bytes key) {
+    call_.state.charge_work(kWorkPerKey + key.size());
     if (exceeds_limits() || call_.state.records().deadlines().has_expired(key)) return;
     const u64 steps = glob_.steps();
     const bool is_match = !call_.command.has(kNonStringType) && glob_.matches(as_text(key));
-    call_.state.spend((glob_.steps() - steps) * kWorkPerGlobStep);
+    call_.state.charge_work((glob_.steps() - steps) * kWorkPerGlobStep);
     if (!is_match) return;
     keys_.push_back(as_text(key));
-    bytes_ += machine::ReplyWriter::kBulkHeadBytes + key.size();
+    bytes_ += machine::ReplyWriter::kBulkHeaderBytes + key.size();
   }
-  [[nodiscard]] bool is_too_slow() const { return glob_.is_exhausted(); }
+  [[nodiscard]] bool exceeds_glob_budget() const { return glob_.is_exhausted(); }
   [[nodiscard]] bool exceeds_limits() const {
-    return is_too_slow() || bytes_ > machine::kReplyBytesMax;
+    return exceeds_glob_budget() || bytes_ > machine::kReplyBytesMax;
   }
-  void refuse() const {
+  void reply_limit_error() const {
     SNOWFLK_ASSERT(exceeds_limits());
     call_.fail(
-        is_too_slow()
+        exceeds_glob_budget()
             ? "ERR the pattern takes too long to match: simplify it, or SCAN with a small COUNT"
             : "ERR reply is too large: use SCAN");
   }
@@ -66,7 +66,7 @@ class KeyCollector {
   }
 
  private:
-  const Call& call_;
+  const CommandContext& call_;
   Glob glob_;
   std::vector<std::string_view> keys_;
   u64 bytes_ = 64;  // reply size; starts with an allowance for array headers and the cursor
@@ -76,12 +76,12 @@ u64 cursor_salt_tag(const bitcask::Keydir& keys) { return keys.hash_of({}) >> 44
 
 u64 encode_cursor(u64 position, const bitcask::Keydir& keys) {
   if (position == kScanEnd) return 0;
-  if ((position & kFineMask) != 0) return kScanEnd + position;
-  return cursor_salt_tag(keys) << kCoarseBits | position >> kFineBits;
+  if ((position & kTieBreakMask) != 0) return kScanEnd + position;
+  return cursor_salt_tag(keys) << kPrimaryHashBits | position >> kTieBreakBits;
 }
 
 std::optional<u64> decode_cursor(u64 cursor, const bitcask::Keydir& keys) {
-  const u64 position = (cursor < kScanEnd ? cursor << kFineBits : cursor) % kScanEnd;
+  const u64 position = (cursor < kScanEnd ? cursor << kTieBreakBits : cursor) % kScanEnd;
   if (cursor != 0 && cursor != encode_cursor(position, keys)) return std::nullopt;
   return position;
 }
@@ -94,25 +94,29 @@ class ScanWindow {
         keys_(state.records().keydir()),
         position_(position),
         keys_max_(2 * count + 16) {
-    while (bits_ < kCoarseBits && keys_.size() >> bits_ > count) bits_ += 1;
-    if ((position & kFineMask) != 0) bits_ = kCoarseBits + 1;
-    collect();
+    while (prefix_bits_ < kPrimaryHashBits && keys_.size() >> prefix_bits_ > count) {
+      prefix_bits_ += 1;
+    }
+    if ((position & kTieBreakMask) != 0) prefix_bits_ = kPrimaryHashBits + 1;
+    collect_candidates();
   }
 
-  void offer_to(KeyCollector& collector) const {
-    for (const Candidate& candidate : candidates_) collector.offer(candidate.key);
+  void feed_collector(KeyCollector& collector) const {
+    for (const Candidate& candidate : candidates_) collector.add_if_matching(candidate.key);
   }
   [[nodiscard]] u64 end() const { return range().end(); }
   /// Whether hash collisions make the window much larger than COUNT.
   [[nodiscard]] bool exceeds_count() const { return candidates_.size() > keys_max_; }
   /// Narrows the range until it has fewer keys. Returns false if that is impossible.
   bool shrink() {
-    const std::size_t before = candidates_.size();
-    while (candidates_.size() == before && bits_ < kKeyPositionBits) {
-      halve();
-      if (bits_ == kCoarseBits + 1) collect();  // Reload the keys with full-precision positions.
+    const std::size_t old_count = candidates_.size();
+    while (candidates_.size() == old_count && prefix_bits_ < kKeyPositionBits) {
+      halve_range();
+      if (prefix_bits_ == kPrimaryHashBits + 1) {
+        collect_candidates();  // Reload the keys with full-precision positions.
+      }
     }
-    return candidates_.size() < before;
+    return candidates_.size() < old_count;
   }
 
  private:
@@ -121,39 +125,42 @@ class ScanWindow {
     u64 position = 0;
   };
 
-  [[nodiscard]] KeyRange range() const { return KeyRange::around(position_, bits_); }
-  void halve() {
-    bits_ += 1;
+  [[nodiscard]] KeyRange range() const { return KeyRange::around(position_, prefix_bits_); }
+  void halve_range() {
+    prefix_bits_ += 1;
     std::erase_if(candidates_, [&](const Candidate& it) { return it.position >= end(); });
   }
-  /// Loads the keys of the window. Narrows it beyond `kCoarseBits` only as a last resort, because
-  /// release 0.3 rejects the resulting cursors.
-  void collect() {
-    while (bits_ < kKeyPositionBits &&
-           keys_.is_crowded(range(), bits_ == kCoarseBits ? kKeysMax : keys_max_,
-                            2 * machine::kReplyBytesMax)) {
-      bits_ += 1;
+  /// Loads the keys of the window. Narrows it beyond `kPrimaryHashBits` only as a last resort,
+  /// because release 0.3 rejects the resulting cursors.
+  void collect_candidates() {
+    while (prefix_bits_ < kKeyPositionBits &&
+           keys_.range_exceeds_limits(range(),
+                                      prefix_bits_ == kPrimaryHashBits ? kListedKeysMax : keys_max_,
+                                      2 * machine::kReplyBytesMax)) {
+      prefix_bits_ += 1;
     }
     // Charge the cost of walking one hash table.
-    state_.spend(keys_.size() / keys_.tables() * kWorkPerKey);
+    state_.charge_work(keys_.size() / keys_.tables() * kWorkPerKey);
     candidates_.clear();
     keys_.for_each_in_range(range(), [&](Bytes key, u64 position) {
       if (position >= position_) candidates_.push_back({.key = key, .position = position});
     });
-    while (exceeds_count() && bits_ != kCoarseBits && bits_ < kKeyPositionBits) halve();
+    while (exceeds_count() && prefix_bits_ != kPrimaryHashBits && prefix_bits_ < kKeyPositionBits) {
+      halve_range();
+    }
   }
 
   const machine::Query& state_;
   const bitcask::Keydir& keys_;
   u64 position_;
   u64 keys_max_;
-  unsigned bits_ = 0;
+  unsigned prefix_bits_ = 0;
   std::vector<Candidate> candidates_;
 };
 
 }  // namespace
 
-void run_scan(const Call& call) {
+void run_scan(const CommandContext& call) {
   const bitcask::Keydir& keys = call.state.records().keydir();
   const auto position = decode_cursor(static_cast<u64>(call.command.operand(0)), keys);
   if (!position) return call.fail(kInvalidCursorText);
@@ -161,10 +168,12 @@ void run_scan(const Call& call) {
   ScanWindow window{call.state, *position, count};
   while (true) {
     KeyCollector collector{call};
-    window.offer_to(collector);
+    window.feed_collector(collector);
     if (collector.exceeds_limits()) {
-      if (collector.is_too_slow() && !window.exceeds_count()) return collector.refuse();
-      if (!window.shrink()) return collector.refuse();
+      if (collector.exceeds_glob_budget() && !window.exceeds_count()) {
+        return collector.reply_limit_error();
+      }
+      if (!window.shrink()) return collector.reply_limit_error();
       continue;
     }
     const u64 next = window.end();
@@ -176,29 +185,29 @@ void run_scan(const Call& call) {
   }
 }
 
-void run_keys(const Call& call) {
-  if (call.keys.size() > kKeysMax) {
-    return call.fail("ERR KEYS is refused with more than " + std::to_string(kKeysMax) +
+void run_keys(const CommandContext& call) {
+  if (call.keys.size() > kListedKeysMax) {
+    return call.fail("ERR KEYS is refused with more than " + std::to_string(kListedKeysMax) +
                      " keys: use SCAN");
   }
   KeyCollector collector{call};
-  call.state.records().keydir().for_each([&](Bytes key, u64) { collector.offer(key); });
-  collector.exceeds_limits() ? collector.refuse() : collector.write();
+  call.state.records().keydir().for_each([&](Bytes key, u64) { collector.add_if_matching(key); });
+  collector.exceeds_limits() ? collector.reply_limit_error() : collector.write();
 }
 
-void run_randomkey(const Call& call) {
+void run_randomkey(const CommandContext& call) {
   if (call.keys.size() == 0) return call.reply.nil();
   const bitcask::Records& records = call.state.records();
   const u64 random_bits = mix64(call.state.nonce() ^ mix64(call.state.index().value));
-  std::vector<Bytes> found;
-  for (u64 table = random_bits >> 32; found.empty();) {
+  std::vector<Bytes> live_keys;
+  for (u64 table = random_bits >> 32; live_keys.empty();) {
     table =
         records.keydir().for_each_in(table % records.keydir().tables_end(), [&](Bytes key, u64) {
-          call.state.spend(kWorkPerKey + key.size());
-          if (!records.deadlines().has_expired(key)) found.push_back(key);
+          call.state.charge_work(kWorkPerKey + key.size());
+          if (!records.deadlines().has_expired(key)) live_keys.push_back(key);
         });
   }
-  call.reply.bulk(found[random_bits % found.size()]);
+  call.reply.bulk(live_keys[random_bits % live_keys.size()]);
 }
 
 }  // namespace snowflk::kv

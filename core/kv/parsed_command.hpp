@@ -16,8 +16,8 @@ namespace snowflk::kv {
 struct ParsedCommand {
   Op op{};
   u16 flags = 0;
-  std::span<const Bytes> keys{};    // alternating keys and values if the op carries values
-  const Bytes* equal_to = nullptr;  // what IFEQ compares with
+  std::span<const Bytes> keys{};          // alternating keys and values if the op carries values
+  const Bytes* expected_value = nullptr;  // what IFEQ compares with
   std::array<i64, kOperandsMax> operands{};
   std::string_view name{};  // the command name that the client used
   /// Backing storage for `keys` if the arguments are not adjacent.
@@ -30,8 +30,9 @@ std::expected<void, CommandError> parse_default_args(std::span<const Bytes> word
                                                      ParsedCommand& parsed_command);
 
 /// Parses the arguments after the command name. REQUIRES: `spec` has an op.
-std::expected<void, CommandError> read_call(const CommandSpec& spec, std::span<const Bytes> words,
-                                            ParsedCommand& parsed_command);
+std::expected<void, CommandError> parse_command_args(const CommandSpec& spec,
+                                                     std::span<const Bytes> words,
+                                                     ParsedCommand& parsed_command);
 /// Appends the encoded command to `out`. Fails only if a size limit is exceeded.
 std::expected<Op, CommandError> encode_parsed(const ParsedCommand& parsed_command,
                                               std::vector<std::byte>& out);

@@ -15,9 +15,10 @@ using machine::MemberVerb;
 using machine::NodeCommand;
 using machine::NodeOp;
 using Words = std::span<const Bytes>;
-using Encoded = std::expected<void, CommandError>;
+using EncodeResult = std::expected<void, CommandError>;
 
-constexpr std::size_t kCallWords = 3;  // SNOWFLK.CALL, the session id and the sequence number
+constexpr std::size_t kSessionPrefixArgs =
+    3;  // SNOWFLK.CALL, the session id and the sequence number
 
 /// Parses an integer in [1, max_value]. Fails with the same error message as Redis.
 std::expected<u64, CommandError> parse_positive(Bytes word, i64 max_value = INT64_MAX) {
@@ -28,18 +29,18 @@ std::expected<u64, CommandError> parse_positive(Bytes word, i64 max_value = INT6
 
 /// Takes one change off the front of `words`: ADD member directory address, PROMOTE member,
 /// REMOVE member, or ADDRESS member address.
-std::expected<MemberChange, CommandError> take_change(Words& words) {
+std::expected<MemberChange, CommandError> parse_next_member_change(Words& words) {
   constexpr std::array kVerbs{MemberVerb::add, MemberVerb::promote, MemberVerb::remove,
                               MemberVerb::address};
-  const auto verb =
-      std::ranges::find_if(kVerbs, [&](MemberVerb it) { return is_word(words[0], name_of(it)); });
+  const auto verb = std::ranges::find_if(
+      kVerbs, [&](MemberVerb it) { return equals_ignore_case(words[0], name_of(it)); });
   if (verb == kVerbs.end()) return std::unexpected{syntax_error()};
-  const bool adds = *verb == MemberVerb::add;
-  const bool has_address = adds || *verb == MemberVerb::address;
-  const std::size_t count = 2 + (adds ? 1U : 0U) + (has_address ? 1U : 0U);
+  const bool is_add = *verb == MemberVerb::add;
+  const bool has_address = is_add || *verb == MemberVerb::address;
+  const std::size_t count = 2 + (is_add ? 1U : 0U) + (has_address ? 1U : 0U);
   if (words.size() < count) return std::unexpected{syntax_error()};
   const auto member = parse_positive(words[1], UINT32_MAX);
-  const auto directory = adds ? parse_positive(words[2]) : std::expected<u64, CommandError>{0};
+  const auto directory = is_add ? parse_positive(words[2]) : std::expected<u64, CommandError>{0};
   if (!member || !directory) return std::unexpected{member ? directory.error() : member.error()};
   const MemberChange change{.verb = *verb,
                             .member = {static_cast<u32>(*member)},
@@ -49,10 +50,10 @@ std::expected<MemberChange, CommandError> take_change(Words& words) {
   return change;
 }
 
-Encoded encode_changes(Words words, std::vector<std::byte>& out) {
+EncodeResult encode_member_changes(Words words, std::vector<std::byte>& out) {
   std::vector<std::byte> changes;
   for (std::size_t count = 0; !words.empty(); ++count) {
-    const auto change = take_change(words);
+    const auto change = parse_next_member_change(words);
     if (!change) return std::unexpected{change.error()};
     if (count == MemberChange::kChangesPerCommandMax ||
         change->address.size() > machine::kKeyBytesMax / 64) {
@@ -65,7 +66,7 @@ Encoded encode_changes(Words words, std::vector<std::byte>& out) {
 }
 
 /// Encodes a node command with an optional argument: a session id or a node id.
-Encoded encode_node_op(NodeOp op, Words words, i64 max_value, std::vector<std::byte>& out) {
+EncodeResult encode_node_op(NodeOp op, Words words, i64 max_value, std::vector<std::byte>& out) {
   const auto subject =
       words.empty() ? std::expected<u64, CommandError>{0} : parse_positive(words[0], max_value);
   if (!subject) return std::unexpected{subject.error()};
@@ -73,24 +74,25 @@ Encoded encode_node_op(NodeOp op, Words words, i64 max_value, std::vector<std::b
   return {};
 }
 
-Encoded encode_session(Words words, std::vector<std::byte>& out) {
-  const bool opens = is_word(words[0], "open") && words.size() == 1;
-  const bool closes = is_word(words[0], "close") && words.size() == 2;
-  if (!opens && !closes) {
+EncodeResult encode_session(Words words, std::vector<std::byte>& out) {
+  const bool is_open_request = equals_ignore_case(words[0], "open") && words.size() == 1;
+  const bool is_close_request = equals_ignore_case(words[0], "close") && words.size() == 2;
+  if (!is_open_request && !is_close_request) {
     return std::unexpected{CommandError{"ERR SNOWFLK.SESSION takes OPEN, or CLOSE and a session"}};
   }
-  return encode_node_op(opens ? NodeOp::open_session : NodeOp::close_session, words.subspan(1),
-                        INT64_MAX, out);
+  return encode_node_op(is_open_request ? NodeOp::open_session : NodeOp::close_session,
+                        words.subspan(1), INT64_MAX, out);
 }
 
 }  // namespace
 
 std::span<const Bytes> without_session(std::span<const Bytes> args) {
-  const bool is_call = args.size() > kCallWords && is_word(args[0], "snowflk.call");
-  return is_call ? args.subspan(kCallWords) : args;
+  const bool is_session_call =
+      args.size() > kSessionPrefixArgs && equals_ignore_case(args[0], "snowflk.call");
+  return is_session_call ? args.subspan(kSessionPrefixArgs) : args;
 }
 
-Encoded Service::encode(Words args, std::vector<std::byte>& out) const {
+EncodeResult Service::encode(Words args, std::vector<std::byte>& out) const {
   // Every node command has a dot in its name, so most requests can skip this table lookup.
   const bool has_dot = std::ranges::find(args[0], std::byte{'.'}) != args[0].end();
   const CommandSpec* const spec = has_dot ? commands().find(args[0]) : nullptr;
@@ -101,18 +103,18 @@ Encoded Service::encode(Words args, std::vector<std::byte>& out) const {
     return std::unexpected{checked_spec.error()};
   }
   const Words words = args.subspan(1);
-  if (spec->name == "snowflk.call") return encode_call(args, out);
+  if (spec->name == "snowflk.call") return encode_session_call(args, out);
   if (spec->name == "snowflk.session") return encode_session(words, out);
-  if (spec->name == "raft.change") return encode_changes(words, out);
+  if (spec->name == "raft.change") return encode_member_changes(words, out);
   if (words.size() > 1) return std::unexpected{wrong_arity(spec->name)};
   return encode_node_op(NodeOp::transfer, words, UINT32_MAX, out);
 }
 
-Encoded Service::encode_call(Words args, std::vector<std::byte>& out) const {
+EncodeResult Service::encode_session_call(Words args, std::vector<std::byte>& out) const {
   const auto session = parse_positive(args[1]);
   const auto sequence = parse_positive(args[2]);
   if (!session || !sequence) return std::unexpected{session ? sequence.error() : session.error()};
-  const Words words = args.subspan(kCallWords);
+  const Words words = args.subspan(kSessionPrefixArgs);
   const auto checked_spec = commands().check(words);
   if (!checked_spec) return std::unexpected{checked_spec.error()};
   if (((*checked_spec)->flags & (kConnection | kAdmin | kNodeCommand)) != 0 ||

@@ -52,8 +52,8 @@ class Service : public machine::Type {
   /// machine/node_command.hpp.
   virtual std::expected<void, CommandError> encode_machine_command(
       std::span<const Bytes> args, std::vector<std::byte>& out) const = 0;
-  std::expected<void, CommandError> encode_call(std::span<const Bytes> args,
-                                                std::vector<std::byte>& out) const;
+  std::expected<void, CommandError> encode_session_call(std::span<const Bytes> args,
+                                                        std::vector<std::byte>& out) const;
 };
 
 const Service& key_value_type();

@@ -17,30 +17,30 @@ class SparseSlots {
 
   [[nodiscard]] bool empty() const { return block_indexes_.empty(); }
   [[nodiscard]] u64 operator[](std::size_t slot) const {
-    const std::size_t number = block_indexes_[slot / kBlockSlots];
-    return number == 0 ? 0 : blocks_[number - 1][slot % kBlockSlots];
+    const std::size_t block_number = block_indexes_[slot / kBlockSlots];
+    return block_number == 0 ? 0 : blocks_[block_number - 1][slot % kBlockSlots];
   }
   void prefetch(std::size_t slot) const {
-    const std::size_t number = block_indexes_[slot / kBlockSlots];
-    if (number != 0) bitcask::prefetch_line(&blocks_[number - 1][slot % kBlockSlots]);
+    const std::size_t block_number = block_indexes_[slot / kBlockSlots];
+    if (block_number != 0) bitcask::prefetch_line(&blocks_[block_number - 1][slot % kBlockSlots]);
   }
   /// The reference is valid until the next call.
   u64& operator[](std::size_t slot) {
-    u16& number = block_indexes_[slot / kBlockSlots];
-    if (number == 0) {
+    u16& block_number = block_indexes_[slot / kBlockSlots];
+    if (block_number == 0) {
       blocks_.emplace_back();
-      number = static_cast<u16>(blocks_.size());
+      block_number = static_cast<u16>(blocks_.size());
     }
-    return blocks_[number - 1U][slot % kBlockSlots];
+    return blocks_[block_number - 1U][slot % kBlockSlots];
   }
   /// Calls visit(slot, value) for each slot that is not zero, in ascending order.
   template <class Visit>
   void for_each(Visit&& visit) const {
     for (std::size_t block = 0; block < block_indexes_.size(); ++block) {
       if (block_indexes_[block] == 0) continue;
-      for (std::size_t at = 0; at < kBlockSlots; ++at) {
-        const u64 value = blocks_[block_indexes_[block] - 1U][at];
-        if (value != 0) visit(block * kBlockSlots + at, value);
+      for (std::size_t offset = 0; offset < kBlockSlots; ++offset) {
+        const u64 value = blocks_[block_indexes_[block] - 1U][offset];
+        if (value != 0) visit(block * kBlockSlots + offset, value);
       }
     }
   }

@@ -17,7 +17,7 @@ std::vector<std::string_view> split(std::string_view text, std::string_view sepa
 }
 
 /// Parses "GET", "IFEQ old" or "AUTH user password".
-Choice choice_of(std::string_view text) {
+Choice parse_alternative(std::string_view text) {
   std::vector<std::string_view> words = split(text, " ");
   Choice choice{.name = words.back()};
   if (words[0][0] >= 'A' && words[0][0] <= 'Z') {
@@ -30,59 +30,60 @@ Choice choice_of(std::string_view text) {
   return choice;
 }
 
-Argument option_of(std::string_view text) {
+Argument parse_optional_argument(std::string_view text) {
   const std::vector<std::string_view> choices = split(text, " | ");
   if (choices.size() > 1) {
     Argument option{.name = "option", .optional = true, .one_of = true};
-    for (const std::string_view choice : choices) option.parts.push_back(choice_of(choice));
+    for (const std::string_view choice : choices) option.parts.push_back(parse_alternative(choice));
     return option;
   }
-  const Choice only = choice_of(text);
-  Argument option{.name = only.name, .token = only.token, .optional = true};
-  for (const Word& part : only.parts) option.parts.push_back({part.name, part.token});
+  const Choice only_choice = parse_alternative(text);
+  Argument option{.name = only_choice.name, .token = only_choice.token, .optional = true};
+  for (const Word& part : only_choice.parts) option.parts.push_back({part.name, part.token});
   return option;
 }
 
-/// Handles a repetition, "[names ...]". If the last elements of `all` have these names, marks them
-/// as repeatable. Otherwise appends a new optional, repeatable argument.
-void add_repetition(const std::vector<std::string_view>& names, std::vector<Argument>& all) {
+/// Handles a repetition, "[names ...]". If the last elements of `arguments` have these names, marks
+/// them as repeatable. Otherwise appends a new optional, repeatable argument.
+void add_repetition(const std::vector<std::string_view>& names, std::vector<Argument>& arguments) {
   Argument repeated{.name = names[0], .optional = true};
-  if (all.size() >= names.size() && all[all.size() - names.size()].name == names[0]) {
-    const auto first = all.end() - static_cast<std::ptrdiff_t>(names.size());
+  if (arguments.size() >= names.size() &&
+      arguments[arguments.size() - names.size()].name == names[0]) {
+    const auto first = arguments.end() - static_cast<std::ptrdiff_t>(names.size());
     if (names.size() == 1) {
       repeated = *first;
     } else {
       repeated = {.name = "group"};
-      std::for_each(first, all.end(), [&](const Argument& argument) {
+      std::for_each(first, arguments.end(), [&](const Argument& argument) {
         repeated.parts.push_back({argument.name, argument.token});
       });
     }
-    all.erase(first, all.end());
+    arguments.erase(first, arguments.end());
   }
   repeated.multiple = true;
-  all.push_back(std::move(repeated));
+  arguments.push_back(std::move(repeated));
 }
 
 }  // namespace
 
 std::vector<Argument> arguments_of(std::string_view synopsis) {
-  constexpr std::string_view kMore = " ...";
-  std::vector<Argument> all;
+  constexpr std::string_view kEllipsis = " ...";
+  std::vector<Argument> arguments;
   while (!synopsis.empty()) {
     const bool in_brackets = synopsis.front() == '[';
     const std::size_t end = std::min(synopsis.find(in_brackets ? ']' : ' '), synopsis.size());
     std::string_view text = synopsis.substr(0, end);
     if (!in_brackets) {
-      all.push_back({.name = text});
-    } else if (text.remove_prefix(1); text.ends_with(kMore)) {
-      text.remove_suffix(kMore.size());
-      add_repetition(split(text, " "), all);
+      arguments.push_back({.name = text});
+    } else if (text.remove_prefix(1); text.ends_with(kEllipsis)) {
+      text.remove_suffix(kEllipsis.size());
+      add_repetition(split(text, " "), arguments);
     } else {
-      all.push_back(option_of(text));
+      arguments.push_back(parse_optional_argument(text));
     }
     synopsis.remove_prefix(std::min(synopsis.size(), end + (in_brackets ? 2 : 1)));
   }
-  return all;
+  return arguments;
 }
 
 }  // namespace snowflk::kv

@@ -40,12 +40,12 @@ std::vector<Argument> arguments_of(std::string_view synopsis);
 constexpr i32 arity_of(std::string_view synopsis) {
   i32 words = 1;
   bool in_brackets = false;
-  char before = ' ';
+  char previous_char = ' ';
   for (const char letter : synopsis) {
     if (letter == '[') in_brackets = true;
-    if (before == ' ' && !in_brackets) words += 1;
+    if (previous_char == ' ' && !in_brackets) words += 1;
     if (letter == ']') in_brackets = false;
-    before = letter;
+    previous_char = letter;
   }
   return synopsis.find('[') == std::string_view::npos ? words : -words;
 }

@@ -15,11 +15,12 @@ namespace {
 /// Overlays a transaction's buffered writes on the replica's keys.
 class BufferedKeys final : public Keyspace {
  public:
-  explicit BufferedKeys(Keyspace& stored) : stored_(stored), size_(stored.size()) {}
+  explicit BufferedKeys(Keyspace& stored) : stored_keys_(stored), size_(stored.size()) {}
 
   [[nodiscard]] bool has(Bytes key) const override {
-    const Row* const row = find(key);
-    return row != nullptr ? row->value != Value::none : !flushed_ && stored_.has(key);
+    const BufferedWrite* const buffered = find(key);
+    return buffered != nullptr ? buffered->value != ValueSource::none
+                               : !flushed_ && stored_keys_.has(key);
   }
   [[nodiscard]] std::optional<Bytes> value_of(Bytes key) const override {
     const auto value = peek(key);
@@ -31,32 +32,32 @@ class BufferedKeys final : public Keyspace {
   }
   [[nodiscard]] WallTime deadline_of(Bytes key) const override {
     if (!has(key)) return kNoExpiry;
-    const Row* const row = find(key);
-    return row != nullptr ? row->deadline : stored_.deadline_of(key);
+    const BufferedWrite* const buffered = find(key);
+    return buffered != nullptr ? buffered->deadline : stored_keys_.deadline_of(key);
   }
   [[nodiscard]] u64 size() const override { return size_; }
 
   void put(const CommandRecord& record) override {
-    replace(record.key, {.value = Value::logged, .record = record});
+    replace(record.key, {.value = ValueSource::in_log_entry, .record = record});
   }
-  void put_computed(Bytes key, Bytes value, Bytes more) override {
-    bytes_ += value.size() + more.size();
-    replace(key, {.value = Value::computed,
+  void put_computed(Bytes key, Bytes value, Bytes suffix) override {
+    bytes_ += value.size() + suffix.size();
+    replace(key, {.value = ValueSource::computed,
                   .deadline = deadline_of(key),
-                  .computed = std::string{as_text(value)}.append(as_text(more))});
+                  .computed = std::string{as_text(value)}.append(as_text(suffix))});
   }
   void set_deadline(Bytes key, WallTime deadline) override {
-    rows_[as_text(key)].deadline = deadline;
+    writes_[as_text(key)].deadline = deadline;
   }
   bool erase(Bytes key) override {
     if (!has(key)) return false;
-    rows_[as_text(key)] = {.value = Value::none};
+    writes_[as_text(key)] = {.value = ValueSource::none};
     size_ -= 1;
     return true;
   }
   void erase_all() override {
-    for (const auto& [key, row] : rows_) flushed_keys_.push_back(key);
-    rows_.clear();
+    for (const auto& [key, buffered] : writes_) flushed_keys_.push_back(key);
+    writes_.clear();
     flushed_ = true;
     size_ = 0;
   }
@@ -64,46 +65,52 @@ class BufferedKeys final : public Keyspace {
   /// The total size of the values read or computed so far.
   [[nodiscard]] u64 bytes() const { return bytes_; }
 
-  void store(WatchTable& watches, LogIndex index) {
-    if (flushed_) stored_.erase_all();
+  void commit_writes(WatchTable& watches, LogIndex index) {
+    if (flushed_) stored_keys_.erase_all();
     for (const std::string_view key : flushed_keys_) watches.touch(as_bytes(key), index);
-    for (const auto& [name, row] : rows_) {
+    for (const auto& [name, buffered] : writes_) {
       const Bytes key = as_bytes(name);
       watches.touch(key, index);
-      if (row.value == Value::logged) stored_.put(row.record);
-      if (row.value == Value::computed) stored_.put_computed(key, as_bytes(row.computed), {});
-      if (row.value == Value::none) stored_.erase(key);
-      if (row.value != Value::none) stored_.set_deadline(key, row.deadline);
+      if (buffered.value == ValueSource::in_log_entry) stored_keys_.put(buffered.record);
+      if (buffered.value == ValueSource::computed) {
+        stored_keys_.put_computed(key, as_bytes(buffered.computed), {});
+      }
+      if (buffered.value == ValueSource::none) stored_keys_.erase(key);
+      if (buffered.value != ValueSource::none) stored_keys_.set_deadline(key, buffered.deadline);
     }
   }
 
  private:
-  enum class Value : u8 { as_stored, none, logged, computed };
-  struct Row {
-    Value value = Value::as_stored;
+  enum class ValueSource : u8 { unmodified, none, in_log_entry, computed };
+  struct BufferedWrite {
+    ValueSource value = ValueSource::unmodified;
     WallTime deadline = kNoExpiry;
     CommandRecord record{};
     std::string computed{};
   };
 
-  [[nodiscard]] const Row* find(Bytes key) const {
-    const auto found = rows_.find(as_text(key));
-    return found == rows_.end() ? nullptr : &found->second;
+  [[nodiscard]] const BufferedWrite* find(Bytes key) const {
+    const auto found = writes_.find(as_text(key));
+    return found == writes_.end() ? nullptr : &found->second;
   }
   [[nodiscard]] std::optional<Bytes> peek(Bytes key) const {
     if (!has(key)) return std::nullopt;
-    const Row* const row = find(key);
-    if (row == nullptr || row->value == Value::as_stored) return stored_.value_of(key);
-    return row->value == Value::logged ? row->record.value : as_bytes(row->computed);
+    const BufferedWrite* const buffered = find(key);
+    if (buffered == nullptr || buffered->value == ValueSource::unmodified) {
+      return stored_keys_.value_of(key);
+    }
+    return buffered->value == ValueSource::in_log_entry ? buffered->record.value
+                                                        : as_bytes(buffered->computed);
   }
-  void replace(Bytes key, Row row) {
-    SNOWFLK_ASSERT(row.value == Value::logged || row.value == Value::computed);
+  void replace(Bytes key, BufferedWrite buffered) {
+    SNOWFLK_ASSERT(buffered.value == ValueSource::in_log_entry ||
+                   buffered.value == ValueSource::computed);
     if (!has(key)) size_ += 1;
-    rows_[as_text(key)] = std::move(row);
+    writes_[as_text(key)] = std::move(buffered);
   }
 
-  Keyspace& stored_;
-  std::map<std::string_view, Row> rows_;  // The keys are borrowed from the entry.
+  Keyspace& stored_keys_;
+  std::map<std::string_view, BufferedWrite> writes_;  // The keys are borrowed from the entry.
   std::vector<std::string_view> flushed_keys_;
   bool flushed_ = false;
   u64 size_;
@@ -115,30 +122,30 @@ class BufferedKeys final : public Keyspace {
 WatchTable::Changed check_watched_keys(std::span<const CommandView> parts,
                                        const machine::Query& state, const WatchTable& watches,
                                        LogIndex applied) {
-  WatchTable::Changed worst = WatchTable::Changed::no;
+  WatchTable::Changed combined_result = WatchTable::Changed::no;
   for (const CommandView& part : parts) {
     if (part.op() != Op::unchanged) continue;
     const Bytes key = part.first().key;
-    const WatchToken seen = WatchToken::of(part.operand());
-    if (seen.index > applied) return WatchTable::Changed::yes;  // a token from another log
-    if (seen.existed && !state.has(key)) return WatchTable::Changed::yes;
-    worst = std::max(worst, watches.since(seen.index, key));
+    const WatchToken token = WatchToken::of(part.operand());
+    if (token.index > applied) return WatchTable::Changed::yes;  // a token from another log
+    if (token.existed && !state.has(key)) return WatchTable::Changed::yes;
+    combined_result = std::max(combined_result, watches.since(token.index, key));
   }
-  return worst;
+  return combined_result;
 }
 
 /// Executes the commands. Returns false, and discards the reply, if a size limit is exceeded.
-bool run_parts(std::span<const CommandView> parts, const machine::Query& state,
-               BufferedKeys& keys) {
-  const std::size_t reply_from = state.reply.position();
+bool run_queued_commands(std::span<const CommandView> parts, const machine::Query& state,
+                         BufferedKeys& keys) {
+  const std::size_t reply_start = state.reply.position();
   state.reply.array(static_cast<u32>(std::ssize(parts) -
                                      std::ranges::count(parts, Op::unchanged, &CommandView::op)));
   for (const CommandView& part : parts) {
     SNOWFLK_ASSERT(!part.spec().has(kNotInTransaction));
     run({part, keys, state});
     if (keys.bytes() > kTransactionBytesMax ||
-        state.reply.position() - reply_from > machine::kReplyBytesMax) {
-      state.reply.buffer().resize(reply_from);
+        state.reply.position() - reply_start > machine::kReplyBytesMax) {
+      state.reply.buffer().resize(reply_start);
       return false;
     }
   }
@@ -189,10 +196,10 @@ machine::ApplyStatus run_transaction(std::span<const CommandView> parts, machine
   }
   StoredKeys stored{state, watches};
   BufferedKeys keys{stored};
-  const bool fits = run_parts(parts, state, keys);
-  state.spend(keys.bytes());
-  if (!fits) return refuse_as_too_large(state);
-  keys.store(watches, state.index());
+  const bool within_limits = run_queued_commands(parts, state, keys);
+  state.charge_work(keys.bytes());
+  if (!within_limits) return refuse_as_too_large(state);
+  keys.commit_writes(watches, state.index());
   return ApplyStatus::done;
 }
 
@@ -209,7 +216,7 @@ machine::ApplyStatus read_transaction(std::span<const CommandView> parts,
   if (std::ranges::count_if(read_keys, is_unavailable) != 0) return ApplyStatus::waits;
   StoredKeys stored{state};
   BufferedKeys keys{stored};
-  return run_parts(parts, state, keys) ? ApplyStatus::done : refuse_as_too_large(state);
+  return run_queued_commands(parts, state, keys) ? ApplyStatus::done : refuse_as_too_large(state);
 }
 
 }  // namespace snowflk::kv

@@ -29,12 +29,12 @@ std::expected<void, CommandError> TransactionEncoder::add(std::span<const Bytes>
     return std::unexpected{CommandError{"ERR Command not allowed inside a transaction"}};
   }
   ParsedCommand parsed_command;
-  const auto read = read_call(spec, args.subspan(1), parsed_command);
-  return read ? add_parsed(parsed_command)
-              : add_constant_reply(ReplyKind::error, read.error().text);
+  const auto parse_result = parse_command_args(spec, args.subspan(1), parsed_command);
+  return parse_result ? add_parsed(parsed_command)
+                      : add_constant_reply(ReplyKind::error, parse_result.error().text);
 }
 
-std::expected<void, CommandError> TransactionEncoder::add_unchanged(Bytes key, i64 token) {
+std::expected<void, CommandError> TransactionEncoder::add_watch_precondition(Bytes key, i64 token) {
   return add_parsed({.op = Op::unchanged, .keys = {&key, 1}, .operands = {token}});
 }
 
@@ -50,25 +50,25 @@ std::expected<void, CommandError> TransactionEncoder::add_parsed(
     return std::unexpected{CommandError{"ERR transaction is too large (the limit is " +
                                         std::to_string(machine::kCommandBytesMax) + " bytes)"}};
   }
-  constexpr u32 kFloatSumsMax = 1000;  // One INCRBYFLOAT can take 200 microseconds.
-  if (parsed_command.op == Op::incrbyfloat && float_sums_ == kFloatSumsMax) {
+  constexpr u32 kIncrByFloatCountMax = 1000;  // One INCRBYFLOAT can take 200 microseconds.
+  if (parsed_command.op == Op::incrbyfloat && incrbyfloat_count_ == kIncrByFloatCountMax) {
     return std::unexpected{CommandError{"ERR a transaction takes at most " +
-                                        std::to_string(kFloatSumsMax) + " INCRBYFLOAT"}};
+                                        std::to_string(kIncrByFloatCountMax) + " INCRBYFLOAT"}};
   }
-  if (parsed_command.op == Op::incrbyfloat) float_sums_ += 1;
-  bitcask::encode_record({}, Bytes{command}.first(kCommandHeaderBytes), parts_);
-  parts_.insert(parts_.end(), command.begin() + kCommandHeaderBytes, command.end());
-  writes_ = writes_ || spec_of(parsed_command.op).has(kMutates);
-  records_ += 1 + bitcask::load_le<u32>(command.data() + 4);
+  if (parsed_command.op == Op::incrbyfloat) incrbyfloat_count_ += 1;
+  bitcask::encode_record({}, Bytes{command}.first(kCommandHeaderBytes), encoded_parts_);
+  encoded_parts_.insert(encoded_parts_.end(), command.begin() + kCommandHeaderBytes, command.end());
+  has_writes_ = has_writes_ || spec_of(parsed_command.op).has(kMutates);
+  record_count_ += 1 + bitcask::load_le<u32>(command.data() + 4);
   return {};
 }
 
 void TransactionEncoder::finish(Op op, std::vector<std::byte>& out) const {
-  SNOWFLK_ASSERT(kCommandHeaderBytes + parts_.size() <= machine::kCommandBytesMax);
-  SNOWFLK_ASSERT(parts_.empty() == (records_ == 0));
+  SNOWFLK_ASSERT(kCommandHeaderBytes + encoded_parts_.size() <= machine::kCommandBytesMax);
+  SNOWFLK_ASSERT(encoded_parts_.empty() == (record_count_ == 0));
   out.resize(out.size() + kCommandHeaderBytes);
-  store_header({.op = op}, records_, MutableBytes{out}.last(kCommandHeaderBytes));
-  out.insert(out.end(), parts_.begin(), parts_.end());
+  store_header({.op = op}, record_count_, MutableBytes{out}.last(kCommandHeaderBytes));
+  out.insert(out.end(), encoded_parts_.begin(), encoded_parts_.end());
 }
 
 std::expected<void, CommandError> encode_exec(Op op, std::span<const Bytes> words,
@@ -79,11 +79,12 @@ std::expected<void, CommandError> encode_exec(Op op, std::span<const Bytes> word
     if (count < 1 || count >= std::ssize(words)) return std::unexpected{syntax_error()};
     const auto args = words.subspan(1, static_cast<std::size_t>(count));
     words = words.subspan(1 + args.size());
-    const bool is_precondition = op == Op::exec && is_word(args[0], "unchanged");
+    const bool is_precondition = op == Op::exec && equals_ignore_case(args[0], "unchanged");
     const i64 token = count == 3 ? wire::parse_integer(as_text(args[2])).value_or(-1) : -1;
     if (is_precondition && token < 0) return std::unexpected{syntax_error()};
-    auto added = is_precondition ? encoder.add_unchanged(args[1], token) : encoder.add(args);
-    if (!added) return added;
+    auto result =
+        is_precondition ? encoder.add_watch_precondition(args[1], token) : encoder.add(args);
+    if (!result) return result;
   }
   if (op == Op::exec_ro && encoder.writes()) {
     return std::unexpected{CommandError{"ERR SNOWFLK.EXEC_RO takes only commands that read"}};

@@ -49,14 +49,14 @@ class WatchTable {
   }
   void set_bound(u64 keys) { keys_max_ = keys; }
   /// REQUIRES: !is_enabled().
-  void set_secret(u64 secret) { keys_ = ChangedKeys{secret}; }
+  void set_secret(u64 secret) { recent_keys_ = ChangedKeys{secret}; }
   /// Starts tracking recent keys by their full hash, in addition to the shared slots.
   void enable_exact_tracking();
   /// Prefetches what touch() will need.
   void prefetch(Bytes key) const;
-  void touch(Bytes key, LogIndex index, Changed how = Changed::yes) {
+  void touch(Bytes key, LogIndex index, Changed certainty = Changed::yes) {
     if (is_enabled()) {
-      record_change({hash64(key, 0), index.value * 2 + (how == Changed::maybe ? 1 : 0)});
+      record_change({hash64(key, 0), index.value * 2 + (certainty == Changed::maybe ? 1 : 0)});
     }
   }
   /// Whether an entry after `index` wrote `key`. If `index` is older than `horizon_`, a write to
@@ -65,17 +65,17 @@ class WatchTable {
 
   void save(std::vector<std::byte>& out) const;
   [[nodiscard]] u64 saved_bytes() const;
-  /// Restores the output of save(). Returns false if `saved` is malformed.
-  [[nodiscard]] bool load(Bytes saved);
+  /// Restores the output of save(). Returns false if `snapshot` is malformed.
+  [[nodiscard]] bool load(Bytes snapshot);
 
  private:
   void record_change(const ChangedKeys::Row& change);
 
   SparseSlots slots_;
   u64 used_slots_ = 0;
-  bool is_exact_ = false;
-  ChangedKeys keys_{0};
-  LogIndex horizon_;  // `keys_` tracks every write after this log index.
+  bool tracks_full_hashes_ = false;
+  ChangedKeys recent_keys_{0};
+  LogIndex horizon_;  // `recent_keys_` tracks every write after this log index.
   u64 keys_max_ = kShippedBounds.changed_keys_max;
 };
 

@@ -14,9 +14,9 @@ namespace snowflk::machine {
 constexpr ErrorKind error_kind_from_text(std::string_view error) {
   constexpr auto kRetryablePrefixes = std::to_array<std::string_view>(
       {"CLUSTERDOWN", "LOADING", "BUSY", "MISCONF", "ABORTED", "TIMEOUT no quorum"});
-  const auto begins = [&](std::string_view code) { return error.starts_with(code); };
-  if (std::ranges::any_of(kRetryablePrefixes, begins)) return ErrorKind::refused;
-  return begins("TIMEOUT") ? ErrorKind::unknown : ErrorKind::command;
+  const auto has_prefix = [&](std::string_view code) { return error.starts_with(code); };
+  if (std::ranges::any_of(kRetryablePrefixes, has_prefix)) return ErrorKind::refused;
+  return has_prefix("TIMEOUT") ? ErrorKind::unknown : ErrorKind::command;
 }
 
 /// The errors that a node returns when it cannot execute a request.
@@ -32,7 +32,7 @@ enum class NodeError : u8 {
 };
 inline constexpr std::array kNodeErrorTexts{
     kNoLeaderText,        kBusyText,           kLoadingText,   kDiskErrorText,
-    kNoQuorumForReadText, kOutcomeUnknownText, kMalformedText, kOverriddenText};
+    kNoQuorumForReadText, kOutcomeUnknownText, kMalformedText, kEntryOverwrittenText};
 static_assert(kNodeErrorTexts.size() == static_cast<std::size_t>(NodeError::overridden) + 1);
 
 constexpr std::string_view text_of(NodeError error) {

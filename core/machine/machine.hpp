@@ -34,7 +34,7 @@ class AnyMachine;
 namespace snowflk::machine {
 
 /// The index and term of a log entry, and the timestamp that its leader assigned.
-struct EntryHead {
+struct EntryMetadata {
   LogIndex index;
   Term term;
   WallTime time;
@@ -52,16 +52,20 @@ struct PayloadLocation {
 
 /// The values already read from disk for a command, and the locations still to be read.
 struct LoadedValues {
-  const bitcask::Operands& operands;
+  const bitcask::FetchedValues& operands;
   std::vector<bitcask::RecordLocation>& wanted;
 };
 
 /// The context of a read: access to the records, and the reply writer.
 class Query {
  public:
-  Query(const bitcask::Records& records, const LoadedValues& loaded, ReplyWriter& answer,
+  Query(const bitcask::Records& records, const LoadedValues& loaded, ReplyWriter& reply_writer,
         LogIndex index, u64 nonce = 0)
-      : reply(answer), records_(records), loaded_(loaded), index_(index), nonce_(nonce) {}
+      : reply(reply_writer),
+        records_(records),
+        loaded_values_(loaded),
+        index_(index),
+        nonce_(nonce) {}
 
   ReplyWriter& reply;
 
@@ -71,18 +75,19 @@ class Query {
   [[nodiscard]] u64 nonce() const { return nonce_; }
   [[nodiscard]] const bitcask::Records& records() const { return records_; }
   [[nodiscard]] bool has(Bytes key) const {
-    return records_.find(key).where != bitcask::Found::Where::absent;
+    return records_.find(key).where != bitcask::KeyLookup::Where::absent;
   }
   /// The number of unexpired keys.
   [[nodiscard]] u64 size() const { return records_.size(); }
   /// Returns true if the key is absent or its value is in memory. Otherwise the node reads the
   /// value and retries the command, so a command must change nothing until it has all its values.
   [[nodiscard]] bool ensure_loaded(Bytes key) const {
-    const bitcask::Found found = records_.find(key);
-    if (found.where != bitcask::Found::Where::file || loaded_.operands.find(found.location)) {
+    const bitcask::KeyLookup found = records_.find(key);
+    if (found.where != bitcask::KeyLookup::Where::file ||
+        loaded_values_.operands.find(found.location)) {
       return true;
     }
-    loaded_.wanted.push_back(found.location);
+    loaded_values_.wanted.push_back(found.location);
     return false;
   }
   /// Whether the key exists but its value is corrupt.
@@ -90,8 +95,8 @@ class Query {
   /// Returns nullopt if the key is absent. The bytes are valid until the records change. REQUIRES:
   /// `ensure_loaded(key)`.
   [[nodiscard]] std::optional<Bytes> value_of(Bytes key) const {
-    const auto value = records_.value_of(key, loaded_.operands);
-    if (value) spend(value->size());
+    const auto value = records_.value_of(key, loaded_values_.operands);
+    if (value) charge_work(value->size());
     return value;
   }
   /// The value's size if it is in memory, otherwise a lower bound. 0 if the key is absent.
@@ -99,12 +104,12 @@ class Query {
 
   /// Charges CPU work to the budget of the current node step. One unit is roughly the cost of
   /// processing one byte. Values that a command reads or computes are charged automatically.
-  void spend(u64 work) const { work_ += work; }
+  void charge_work(u64 work) const { work_ += work; }
   [[nodiscard]] u64 work() const { return work_; }
 
  private:
   const bitcask::Records& records_;
-  const LoadedValues loaded_;
+  const LoadedValues loaded_values_;
   LogIndex index_;
   u64 nonce_;
   mutable u64 work_ = 0;
@@ -122,23 +127,25 @@ struct AdminCommand {
 };
 
 /// Where a command puts its results.
-struct Outcome {
-  ReplyWriter& reply;                      // one reply is appended
-  std::vector<bitcask::Derived>& derived;  // receives computed values that must be written to disk
+struct ApplyOutputs {
+  ReplyWriter& reply;  // one reply is appended
+  std::vector<bitcask::DerivedValue>&
+      derived;  // receives computed values that must be written to disk
   std::optional<AdminCommand>& admin_command;  // set if the entry is an admin command
 };
 
 /// The context for applying a committed command. Adds write access to the records.
 class Change : public Query {
  public:
-  Change(bitcask::Records& records, const LoadedValues& loaded, const EntryHead& head,
-         const PayloadLocation& place, const Outcome& outcome, std::vector<std::byte>& computed)
+  Change(bitcask::Records& records, const LoadedValues& loaded, const EntryMetadata& head,
+         const PayloadLocation& payload_location, const ApplyOutputs& outcome,
+         std::vector<std::byte>& computed)
       : Query(records, loaded, outcome.reply, head.index),
         records_(records),
         head_(head),
-        place_(place),
+        payload_location_(payload_location),
         outcome_(outcome),
-        computed_(computed) {}
+        computed_bytes_(computed) {}
 
   /// The timestamp that the leader gave the entry. It is the only clock that all replicas share.
   [[nodiscard]] WallTime time() const { return head_.time; }
@@ -147,12 +154,14 @@ class Change : public Query {
   /// `length` bytes, at `offset` in the payload.
   void put(u32 offset, u32 length, Bytes key, Bytes value);
   /// Returns a batched form of put(), for commands with many keys.
-  bitcask::BulkPuts bulk() { return {records_, place_.segment, place_.offset}; }
-  /// Sets `key` to a computed value: `value` followed by `more`.
-  void put_computed(Bytes key, Bytes value, Bytes more = {});
+  bitcask::BulkPuts bulk() {
+    return {records_, payload_location_.segment, payload_location_.offset};
+  }
+  /// Sets `key` to a computed value: `value` followed by `suffix`.
+  void put_computed(Bytes key, Bytes value, Bytes suffix = {});
   /// Sets `key` when its new value cannot be computed because an input is corrupt. A node without
   /// peers reuses the result written before a restart, if any. Otherwise marks the key as damaged.
-  void put_unknown(Bytes key);
+  void put_unknown_value(Bytes key);
   /// Deletes `key`. Returns whether it existed.
   bool erase(Bytes key) { return records_.erase(key); }
   void erase_all() { records_.erase_all(); }
@@ -165,11 +174,11 @@ class Change : public Query {
   [[nodiscard]] std::optional<bitcask::RecordLocation> find_derived_record(u32 sub) const;
 
   bitcask::Records& records_;
-  const EntryHead& head_;
-  const PayloadLocation& place_;
-  const Outcome outcome_;
-  std::vector<std::byte>& computed_;
-  u32 next_sub_ = 0;
+  const EntryMetadata& head_;
+  const PayloadLocation& payload_location_;
+  const ApplyOutputs outcome_;
+  std::vector<std::byte>& computed_bytes_;
+  u32 next_derived_number_ = 0;
 };
 
 /// How a command is executed.
@@ -183,13 +192,14 @@ struct CommandInfo {
   Access access = Access::malformed;
   u16 since = 0;  // the protocol version that added the command; 0 if it has always existed
   std::optional<AdminCommand> admin_command = std::nullopt;
-  bool frees = false;  // stores no value, so it may use the reserved space when the disk is full
+  bool frees_space =
+      false;  // stores no value, so it may use the reserved space when the disk is full
   // The key whose current value a write reads. Points into the command.
   std::optional<Bytes> needs = std::nullopt;
   std::optional<NodeCommand> node_command = std::nullopt;  // set only by `Replica::classify()`
   u32 type_version = 1;     // minimum version of the user-defined state machine
   bool needs_time = false;  // a read whose reply depends on the current time, such as TTL
-  i64 span_ms = 0;          // the shortest relative TTL that the command sets, or 0
+  i64 shortest_ttl_ms = 0;  // the shortest relative TTL that the command sets, or 0
 };
 
 /// The result of an attempt to execute a command.
@@ -207,7 +217,7 @@ inline constexpr u64 kStateBytesMax = kShippedBounds.state_bytes_max;
 inline constexpr u16 kFullStateMinVersion = 5;
 
 /// The result of loading a state. An error is a clause to be embedded in a longer message.
-using LoadedScenario = std::expected<void, std::string>;
+using LoadResult = std::expected<void, std::string>;
 
 /// A replicated state machine. At each start, a node creates one, loads the snapshot and replays
 /// the later entries. save() must therefore include all state that affects apply().
@@ -253,8 +263,8 @@ class Machine {
   [[nodiscard]] virtual LogIndex upgraded_at() const { return {}; }
   /// Upgrades to the given type version, unless already on a later one. On error the machine is
   /// unchanged.
-  [[nodiscard]] virtual LoadedScenario switch_type(const TypeSwitch& /*wanted*/,
-                                                   const EntryHead& /*head*/) {
+  [[nodiscard]] virtual LoadResult switch_type(const TypeSwitch& /*wanted*/,
+                                               const EntryMetadata& /*head*/) {
     return std::unexpected{
         "it switches the type version, but this program has no user-defined type"};
   }
@@ -265,10 +275,10 @@ class Machine {
   /// A cheap estimate of the size of save()'s output.
   [[nodiscard]] virtual u64 saved_bytes() const { return 0; }
   /// Restores the output of save(), which may come from a different binary.
-  [[nodiscard]] virtual LoadedScenario load(Bytes saved);
+  [[nodiscard]] virtual LoadResult load(Bytes snapshot);
   /// save() and load() in the legacy positional format, used before `kFullStateMinVersion`.
   virtual void save_positional(std::vector<std::byte>& out) const { save(out); }
-  [[nodiscard]] virtual LoadedScenario load_positional(Bytes saved) { return load(saved); }
+  [[nodiscard]] virtual LoadResult load_positional(Bytes snapshot) { return load(snapshot); }
   /// The state of the user-defined type (core/typed), or null for other machines.
   [[nodiscard]] virtual const AnyMachine* typed() const { return nullptr; }
 

@@ -33,26 +33,27 @@ std::optional<NodeCommand> decode_node_command(Bytes command) {
 }
 
 std::optional<std::vector<MemberChange>> decode_changes(Bytes changes) {
-  std::vector<MemberChange> all;
+  std::vector<MemberChange> decoded_changes;
   do {
     const auto change = trace::decode<MemberChange>(changes);
-    if (!change || change->member.nobody() || all.size() == MemberChange::kChangesPerCommandMax) {
+    if (!change || change->member.nobody() ||
+        decoded_changes.size() == MemberChange::kChangesPerCommandMax) {
       return {};
     }
-    all.push_back(*change);
+    decoded_changes.push_back(*change);
   } while (!changes.empty());
-  return all;
+  return decoded_changes;
 }
 
 void add_session_tag(const SessionTag& tag, std::size_t start, std::vector<std::byte>& out) {
   SNOWFLK_ASSERT(start < out.size());
-  out[start] |= std::byte{kInSession};
+  out[start] |= std::byte{kSessionFlag};
   trace::encode(tag, out);
 }
 
 std::optional<SessionCall> decode_session_call(Bytes command) {
   if (command.size() <= SessionTag::kBytes || command.size() > kCommandBytesMax) return {};
-  if ((command.front() & std::byte{kInSession}) == std::byte{0}) return {};
+  if ((command.front() & std::byte{kSessionFlag}) == std::byte{0}) return {};
   Bytes tail = command.last(SessionTag::kBytes);
   const auto tag = trace::decode<SessionTag>(tail);
   if (!tag || tag->sequence == 0) return {};

@@ -28,11 +28,11 @@ namespace snowflk::machine {
 inline constexpr u16 kNodeCommandsMinVersion = 5;
 /// The first byte of a node command. State machine commands use lower values.
 inline constexpr u8 kNodeCommandVersion = 3;
-inline constexpr u8 kInSession = 0x80;
+inline constexpr u8 kSessionFlag = 0x80;
 
 /// Extracts the format version from a command's first byte by clearing the session bit.
 constexpr u8 version_in(std::byte first) {
-  return static_cast<u8>(std::to_integer<u8>(first) & ~kInSession);
+  return static_cast<u8>(std::to_integer<u8>(first) & ~kSessionFlag);
 }
 
 /// Limits of the session table. They travel in the log so that all replicas evict alike.

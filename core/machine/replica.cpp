@@ -12,22 +12,22 @@ namespace {
 
 /// Whether the session bit is set. Such a command may reach the machine only without its tag.
 bool has_session_bit(Bytes command) {
-  return !command.empty() && (command.front() & std::byte{kInSession}) != std::byte{0};
+  return !command.empty() && (command.front() & std::byte{kSessionFlag}) != std::byte{0};
 }
 
 /// Prefixes "ERR " to an error from a user-defined type that looks like a session error. Otherwise
 /// the client would retry the already executed command in a new session.
-void escape_session_error_prefix(ReplyWriter& reply, std::size_t from) {
-  const Bytes encoded = reply.since(from);
+void escape_session_error_prefix(ReplyWriter& reply, std::size_t start_offset) {
+  const Bytes encoded = reply.since(start_offset);
   if (encoded.empty() || encoded.front() != static_cast<std::byte>(ReplyKind::error)) return;
   const auto decoded = decode_reply(encoded);
   const std::string_view text = decoded ? as_text(decoded->head().bytes) : "";
-  const auto has_code_of = [&](std::string_view verdict) {
-    return text.starts_with(verdict.substr(0, verdict.find(' ')));
+  const auto has_same_error_code = [&](std::string_view error_text) {
+    return text.starts_with(error_text.substr(0, error_text.find(' ')));
   };
-  if (!has_code_of(kNoSessionText) && !has_code_of(kOutdatedCallText)) return;
+  if (!has_same_error_code(kNoSessionText) && !has_same_error_code(kOutdatedCallText)) return;
   const std::string escaped = std::string{"ERR "}.append(text);
-  reply.buffer().resize(from);
+  reply.buffer().resize(start_offset);
   reply.error(ErrorKind::command, escaped);
 }
 
@@ -35,8 +35,9 @@ void escape_session_error_prefix(ReplyWriter& reply, std::size_t from) {
 
 CommandInfo Replica::classify(Bytes command, u16 version) const {
   if (version >= kNodeCommandsMinVersion) {
-    if (const auto builtin = decode_node_command(command)) {
-      return {.access = Access::write, .since = kNodeCommandsMinVersion, .node_command = builtin};
+    if (const auto node_request = decode_node_command(command)) {
+      return {
+          .access = Access::write, .since = kNodeCommandsMinVersion, .node_command = node_request};
     }
     if (const auto call = decode_session_call(command)) {
       CommandInfo info = machine_->classify(call->command, version);
@@ -47,22 +48,23 @@ CommandInfo Replica::classify(Bytes command, u16 version) const {
   return has_session_bit(command) ? CommandInfo{} : machine_->classify(command, version);
 }
 
-ApplyStatus Replica::run(const EntryHead& head, Bytes command, u16 version, Change& change) {
+ApplyStatus Replica::run(const EntryMetadata& head, Bytes command, u16 version, Change& change) {
   if (version >= kNodeCommandsMinVersion) {
-    const auto builtin = decode_node_command(command);
-    if (builtin && builtin->op == NodeOp::open_session) {
+    const auto node_request = decode_node_command(command);
+    if (node_request && node_request->op == NodeOp::open_session) {
       change.reply.integer(
-          static_cast<i64>(sessions_.open(builtin->bounds, head.index, head.time)));
+          static_cast<i64>(sessions_.open(node_request->bounds, head.index, head.time)));
       return ApplyStatus::done;
     }
-    if (builtin && builtin->op == NodeOp::close_session) {
-      change.reply.integer(sessions_.close(builtin->subject, head.time) ? 1 : 0);
+    if (node_request && node_request->op == NodeOp::close_session) {
+      change.reply.integer(sessions_.close(node_request->subject, head.time) ? 1 : 0);
       return ApplyStatus::done;
     }
-    if (const auto wanted = builtin ? TypeSwitch::of(*builtin) : std::nullopt) {
-      const LoadedScenario switched = machine_->switch_type(*wanted, head);
-      switched ? change.reply.ok() : change.reply.error(ErrorKind::command, switched.error());
-      return switched ? ApplyStatus::done : ApplyStatus::stops;
+    if (const auto wanted = node_request ? TypeSwitch::of(*node_request) : std::nullopt) {
+      const LoadResult switch_result = machine_->switch_type(*wanted, head);
+      switch_result ? change.reply.ok()
+                    : change.reply.error(ErrorKind::command, switch_result.error());
+      return switch_result ? ApplyStatus::done : ApplyStatus::stops;
     }
     if (const auto call = decode_session_call(command)) {
       return run_in_session(head, *call, version, change);
@@ -74,46 +76,46 @@ ApplyStatus Replica::run(const EntryHead& head, Bytes command, u16 version, Chan
 
 // Thesis §6.3: "If it receives a command whose serial number has already been executed, it responds
 // immediately without re-executing the request."
-ApplyStatus Replica::run_in_session(const EntryHead& head, const SessionCall& call, u16 version,
+ApplyStatus Replica::run_in_session(const EntryMetadata& head, const SessionCall& call, u16 version,
                                     Change& change) {
   ReplyWriter& reply = change.reply;
   switch (sessions_.classify(call.tag, head.time)) {
     case Sessions::Verdict::expired: reply.error(ErrorKind::command, kNoSessionText); break;
     case Sessions::Verdict::outdated: reply.error(ErrorKind::command, kOutdatedCallText); break;
     case Sessions::Verdict::repeated: {
-      const Bytes stored = sessions_.reply_of(call.tag.session);
-      reply.buffer().insert(reply.buffer().end(), stored.begin(), stored.end());
+      const Bytes cached_reply = sessions_.reply_of(call.tag.session);
+      reply.buffer().insert(reply.buffer().end(), cached_reply.begin(), cached_reply.end());
       break;
     }
     case Sessions::Verdict::is_new: {
-      const std::size_t reply_from = reply.position();
+      const std::size_t reply_start = reply.position();
       const ApplyStatus status = machine_->apply(call.command, version, change);
       if (status != ApplyStatus::done) return status;
-      escape_session_error_prefix(reply, reply_from);
-      sessions_.record(call.tag, reply.since(reply_from), head.index, head.time);
+      escape_session_error_prefix(reply, reply_start);
+      sessions_.record(call.tag, reply.since(reply_start), head.index, head.time);
     }
   }
   return ApplyStatus::done;
 }
 
-ApplyStatus Replica::apply(const EntryHead& head, Bytes command, u16 version,
-                           const PayloadLocation& place, const LoadedValues& loaded,
-                           const Outcome& outcome) {
-  const std::size_t reply_from = outcome.reply.position();
-  Change change{records_, loaded, head, place, outcome, computed_};
-  const WallTime before = records_.deadlines().time();
+ApplyStatus Replica::apply(const EntryMetadata& head, Bytes command, u16 version,
+                           const PayloadLocation& payload_location, const LoadedValues& loaded,
+                           const ApplyOutputs& outcome) {
+  const std::size_t reply_start = outcome.reply.position();
+  Change change{records_, loaded, head, payload_location, outcome, computed_};
+  const WallTime previous_time = records_.deadlines().time();
   records_.set_time(head.time);
   const ApplyStatus status = run(head, command, version, change);
   if (status == ApplyStatus::waits || status == ApplyStatus::stops) {
-    records_.set_time(before);  // Reads and snapshots see the state before the entry.
+    records_.set_time(previous_time);  // Reads and snapshots see the state before the entry.
     return status;
   }
   last_work_ = command.size() + change.work();
-  chain(head, command, outcome.reply.since(reply_from));
+  extend_digest(head, command, outcome.reply.since(reply_start));
   return status;
 }
 
-void Replica::chain(const EntryHead& head, Bytes payload, Bytes reply) {
+void Replica::extend_digest(const EntryMetadata& head, Bytes payload, Bytes reply) {
   SNOWFLK_ASSERT(head.index == applied_.next());
   applied_ = head.index;
   u64 digest = mix64(digest_ ^ applied_.value);

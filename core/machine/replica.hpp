@@ -28,15 +28,16 @@ class Replica {
     return machine_->required_keys(call ? call->command : command, records_);
   }
   /// Applies the next entry. A malformed one is skipped, which is safe because every replica sees
-  /// the same bytes. REQUIRES: head.index == applied().next(), the entry is durable at `place`, and
-  /// neither `command` nor `loaded` points into this replica.
-  ApplyStatus apply(const EntryHead& head, Bytes command, u16 version, const PayloadLocation& place,
-                    const LoadedValues& loaded, const Outcome& outcome);
+  /// the same bytes. REQUIRES: head.index == applied().next(), the entry is durable at
+  /// `payload_location`, and neither `command` nor `loaded` points into this replica.
+  ApplyStatus apply(const EntryMetadata& head, Bytes command, u16 version,
+                    const PayloadLocation& payload_location, const LoadedValues& loaded,
+                    const ApplyOutputs& outcome);
   /// Passes over an entry that has no command. REQUIRES: head.index == applied().next().
-  void skip(const EntryHead& head) {
+  void skip(const EntryMetadata& head) {
     records_.set_time(head.time);
     last_work_ = 0;
-    chain(head, Bytes{}, Bytes{});
+    extend_digest(head, Bytes{}, Bytes{});
   }
   /// Restarts the hash chain, seeding it with the applied index.
   void restart_digest() { digest_ = applied_.value; }
@@ -47,7 +48,7 @@ class Replica {
     digest_ = digest;
   }
   /// Executes a read against the current state. If `work` is not null, it receives the cost (see
-  /// Query::spend). REQUIRES: the command is classified as `Access::read`.
+  /// Query::charge_work). REQUIRES: the command is classified as `Access::read`.
   ApplyStatus read(Bytes command, const LoadedValues& loaded, ReplyWriter& reply, u64 nonce = 0,
                    u64* work = nullptr) const {
     const auto call = decode_session_call(command);  // Reads need no deduplication: drop the tag.
@@ -56,7 +57,7 @@ class Replica {
     if (work != nullptr) *work = command.size() + query.work();
     return status;
   }
-  /// The cost of the last applied or skipped entry, in units of Query::spend().
+  /// The cost of the last applied or skipped entry, in units of Query::charge_work().
   [[nodiscard]] u64 last_work() const { return last_work_; }
   /// hash64(command, 0) of the last applied or skipped entry.
   [[nodiscard]] u64 last_hash() const { return last_hash_; }
@@ -76,10 +77,10 @@ class Replica {
   [[nodiscard]] Machine& machine() { return *machine_; }
 
  private:
-  ApplyStatus run(const EntryHead& head, Bytes command, u16 version, Change& change);
-  ApplyStatus run_in_session(const EntryHead& head, const SessionCall& call, u16 version,
+  ApplyStatus run(const EntryMetadata& head, Bytes command, u16 version, Change& change);
+  ApplyStatus run_in_session(const EntryMetadata& head, const SessionCall& call, u16 version,
                              Change& change);
-  void chain(const EntryHead& head, Bytes payload, Bytes reply);
+  void extend_digest(const EntryMetadata& head, Bytes payload, Bytes reply);
 
   bitcask::Records records_;
   MachineHolder machine_;

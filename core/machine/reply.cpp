@@ -17,36 +17,36 @@ void ReplyWriter::number(u32 count) {
 }
 
 void ReplyWriter::integer(i64 number) {
-  tag(ReplyKind::integer);
+  append_tag(ReplyKind::integer);
   const std::size_t start = out_->size();
   out_->resize(start + sizeof number);
   bitcask::store_le(out_->data() + start, number);
 }
 
-void ReplyWriter::sized(Bytes bytes) {
+void ReplyWriter::append_length_prefixed(Bytes bytes) {
   number(static_cast<u32>(bytes.size()));
   out_->insert(out_->end(), bytes.begin(), bytes.end());
 }
 
 void ReplyWriter::bulk(Bytes bytes) {
-  tag(ReplyKind::bulk);
-  sized(bytes);
+  append_tag(ReplyKind::bulk);
+  append_length_prefixed(bytes);
 }
 
 void ReplyWriter::simple(std::string_view text) {
-  tag(ReplyKind::simple);
-  sized(as_bytes(text));
+  append_tag(ReplyKind::simple);
+  append_length_prefixed(as_bytes(text));
 }
 
 void ReplyWriter::array(u32 count) {
-  tag(ReplyKind::array);
+  append_tag(ReplyKind::array);
   number(count);
 }
 
 void ReplyWriter::error(ErrorKind kind, std::string_view text) {
-  tag(ReplyKind::error);
+  append_tag(ReplyKind::error);
   out_->push_back(static_cast<std::byte>(kind));
-  sized(as_bytes(text));
+  append_length_prefixed(as_bytes(text));
 }
 
 // ---- Validation ----------------------------------------------------------------------------
@@ -59,15 +59,15 @@ class Cursor {
   explicit Cursor(Bytes rest) : rest_(rest) {}
   template <class Number>
   Number number() {
-    const Bytes taken = bytes(sizeof(Number));
-    return ok_ ? bitcask::load_le<Number>(taken.data()) : Number{0};
+    const Bytes consumed = bytes(sizeof(Number));
+    return ok_ ? bitcask::load_le<Number>(consumed.data()) : Number{0};
   }
   Bytes bytes(std::size_t size) {
     ok_ = ok_ && size <= rest_.size();
     if (!ok_) return {};
-    const Bytes taken = rest_.first(size);
+    const Bytes consumed = rest_.first(size);
     rest_ = rest_.subspan(size);
-    return taken;
+    return consumed;
   }
   [[nodiscard]] bool ok() const { return ok_; }
   [[nodiscard]] Bytes rest() const { return rest_; }
@@ -78,7 +78,7 @@ class Cursor {
 };
 
 /// Consumes one value from `rest`. Returns false if it is truncated or malformed.
-bool take_value(Bytes& rest, ReplyValue& value) {
+bool decode_next_value(Bytes& rest, ReplyValue& value) {
   Cursor cursor(rest);
   value = ReplyValue{};
   value.kind = static_cast<ReplyKind>(cursor.number<u8>());
@@ -130,12 +130,12 @@ void write_value(const ReplyValue& value, wire::Protocol protocol, std::vector<s
 std::optional<ReplyView> decode_reply(Bytes reply) {
   ReplyView view;
   Bytes rest = reply;
-  if (!take_value(rest, view.head_)) return std::nullopt;
+  if (!decode_next_value(rest, view.head_)) return std::nullopt;
   view.items_ = rest;
-  for (u64 left = view.head_.count; left > 0; --left) {
+  for (u64 items_left = view.head_.count; items_left > 0; --items_left) {
     ReplyValue item;
-    if (!take_value(rest, item)) return std::nullopt;
-    left += item.count;
+    if (!decode_next_value(rest, item)) return std::nullopt;
+    items_left += item.count;
   }
   if (!rest.empty()) return std::nullopt;
   return view;
@@ -143,8 +143,8 @@ std::optional<ReplyView> decode_reply(Bytes reply) {
 
 ReplyValue ReplyView::next(Bytes& rest) {
   ReplyValue value;
-  const bool taken = take_value(rest, value);
-  SNOWFLK_ASSERT(taken);  // decode_reply() has checked it.
+  const bool consumed = decode_next_value(rest, value);
+  SNOWFLK_ASSERT(consumed);  // decode_reply() has checked it.
   return value;
 }
 

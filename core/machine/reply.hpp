@@ -53,20 +53,20 @@ inline constexpr std::string_view kDiskFullText =
 inline constexpr std::string_view kNoQuorumForReadText = "TIMEOUT no quorum for read";
 inline constexpr std::string_view kOutcomeUnknownText = "TIMEOUT outcome unknown";
 inline constexpr std::string_view kMalformedText = "ERR malformed command";
-inline constexpr std::string_view kOverriddenText =
+inline constexpr std::string_view kEntryOverwrittenText =
     "ABORTED another command was committed in its place";
 
 /// Appends a reply to a buffer, which it borrows as long as it lives.
 class ReplyWriter {
  public:
-  static constexpr u32 kBulkHeadBytes = 5;
-  static constexpr u32 kArrayHeadBytes = 5;
+  static constexpr u32 kBulkHeaderBytes = 5;
+  static constexpr u32 kArrayHeaderBytes = 5;
 
   explicit ReplyWriter(std::vector<std::byte>& out) : out_(&out) {}
 
-  void nil() { tag(ReplyKind::nil); }
-  void nil_array() { tag(ReplyKind::nil_array); }
-  void ok() { tag(ReplyKind::ok); }
+  void nil() { append_tag(ReplyKind::nil); }
+  void nil_array() { append_tag(ReplyKind::nil_array); }
+  void ok() { append_tag(ReplyKind::ok); }
   void integer(i64 number);
   void bulk(Bytes bytes);
   /// A RESP simple string, such as the reply to TYPE. Must be one line.
@@ -82,9 +82,9 @@ class ReplyWriter {
   [[nodiscard]] Bytes since(std::size_t position) const { return Bytes{*out_}.subspan(position); }
 
  private:
-  void tag(ReplyKind kind) { out_->push_back(static_cast<std::byte>(kind)); }
+  void append_tag(ReplyKind kind) { out_->push_back(static_cast<std::byte>(kind)); }
   void number(u32 count);
-  void sized(Bytes bytes);
+  void append_length_prefixed(Bytes bytes);
   std::vector<std::byte>* out_;
 };
 

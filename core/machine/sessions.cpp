@@ -10,7 +10,7 @@ namespace {
 
 /// A session id combines its entry's index with this many timestamp bits. Indexes are reused after
 /// a restore from backup, and the extra bits make a collision with an old client's id unlikely.
-constexpr u64 kTimeBits = 16;
+constexpr u64 kSessionIdTimestampBits = 16;
 /// A session's reply buffer is reused only up to this capacity.
 constexpr std::size_t kReusedBufferBytesMax = 256;
 
@@ -48,28 +48,30 @@ u64 Sessions::open(const SessionBounds& bounds, LogIndex index, WallTime time) {
   // Expire under the old limits first, so that a longer idle timeout cannot revive a session.
   drop_if([&](const Session& session) { return has_expired(session, time); });
   bounds_ = bounds;
-  const u64 id =
-      index.value << kTimeBits | (static_cast<u64>(time.value) & ((1U << kTimeBits) - 1));
+  const u64 id = index.value << kSessionIdTimestampBits |
+                 (static_cast<u64>(time.value) & ((1U << kSessionIdTimestampBits) - 1));
   sessions_.push_back({.id = id, .used_in = index, .used_at = time});
   evict_over_limits();
   return id;
 }
 
 bool Sessions::close(u64 session, WallTime time) {
-  const std::size_t at = index_of(session);
-  if (at == sessions_.size()) return false;
-  const bool was_open = !has_expired(sessions_[at], time);
-  bytes_ -= sessions_[at].reply.size();
-  sessions_.erase(sessions_.begin() + static_cast<std::ptrdiff_t>(at));
+  const std::size_t position = index_of(session);
+  if (position == sessions_.size()) return false;
+  const bool was_open = !has_expired(sessions_[position], time);
+  bytes_ -= sessions_[position].reply.size();
+  sessions_.erase(sessions_.begin() + static_cast<std::ptrdiff_t>(position));
   if (sessions_.empty()) bounds_ = {};  // Match what save() and load() would yield.
   return was_open;
 }
 
 Sessions::Verdict Sessions::classify(const SessionTag& call, WallTime time) const {
-  const std::size_t at = index_of(call.session);
-  if (at == sessions_.size() || has_expired(sessions_[at], time)) return Verdict::expired;
-  if (call.sequence == sessions_[at].sequence) return Verdict::repeated;
-  return call.sequence < sessions_[at].sequence ? Verdict::outdated : Verdict::is_new;
+  const std::size_t position = index_of(call.session);
+  if (position == sessions_.size() || has_expired(sessions_[position], time)) {
+    return Verdict::expired;
+  }
+  if (call.sequence == sessions_[position].sequence) return Verdict::repeated;
+  return call.sequence < sessions_[position].sequence ? Verdict::outdated : Verdict::is_new;
 }
 
 void Sessions::record(const SessionTag& call, Bytes reply, LogIndex index, WallTime time) {
@@ -87,21 +89,23 @@ void Sessions::record(const SessionTag& call, Bytes reply, LogIndex index, WallT
 /// When a limit is exceeded, evicts least recently used sessions down to 7/8 of the limit, which
 /// amortizes the sort. The most recently used session always stays.
 void Sessions::evict_over_limits() {
-  const bool too_many = sessions_.size() > bounds_.sessions;
-  const bool too_large = bytes_ > bounds_.bytes;
-  if (!too_many && !too_large) return;
-  std::vector<std::pair<LogIndex, u64>> uses;
-  uses.reserve(sessions_.size());
-  for (const Session& session : sessions_) uses.emplace_back(session.used_in, session.reply.size());
-  std::ranges::sort(uses);
-  const u64 sessions_max = bounds_.sessions - (too_many ? bounds_.sessions / 8 : 0);
-  const u64 bytes_max = bounds_.bytes - (too_large ? bounds_.bytes / 8 : 0);
-  std::size_t first = 0;
-  for (u64 bytes = bytes_; first + 1 < uses.size(); ++first) {
-    if (uses.size() - first <= sessions_max && bytes <= bytes_max) break;
-    bytes -= uses[first].second;
+  const bool over_session_limit = sessions_.size() > bounds_.sessions;
+  const bool over_byte_limit = bytes_ > bounds_.bytes;
+  if (!over_session_limit && !over_byte_limit) return;
+  std::vector<std::pair<LogIndex, u64>> by_last_use;
+  by_last_use.reserve(sessions_.size());
+  for (const Session& session : sessions_) {
+    by_last_use.emplace_back(session.used_in, session.reply.size());
   }
-  drop_if([&](const Session& session) { return session.used_in < uses[first].first; });
+  std::ranges::sort(by_last_use);
+  const u64 sessions_max = bounds_.sessions - (over_session_limit ? bounds_.sessions / 8 : 0);
+  const u64 bytes_max = bounds_.bytes - (over_byte_limit ? bounds_.bytes / 8 : 0);
+  std::size_t first = 0;
+  for (u64 bytes = bytes_; first + 1 < by_last_use.size(); ++first) {
+    if (by_last_use.size() - first <= sessions_max && bytes <= bytes_max) break;
+    bytes -= by_last_use[first].second;
+  }
+  drop_if([&](const Session& session) { return session.used_in < by_last_use[first].first; });
 }
 
 void Sessions::save(std::vector<std::byte>& out) const {
@@ -112,14 +116,14 @@ void Sessions::save(std::vector<std::byte>& out) const {
   }
 }
 
-std::optional<Sessions> Sessions::load(Bytes saved) {
+std::optional<Sessions> Sessions::load(Bytes snapshot) {
   Sessions loaded;
-  if (saved.empty()) return loaded;
-  const auto bounds = trace::decode<SessionBounds>(saved);
+  if (snapshot.empty()) return loaded;
+  const auto bounds = trace::decode<SessionBounds>(snapshot);
   if (!bounds) return std::nullopt;
   loaded.bounds_ = *bounds;
-  while (!saved.empty()) {
-    const auto row = trace::decode<SavedSession>(saved);
+  while (!snapshot.empty()) {
+    const auto row = trace::decode<SavedSession>(snapshot);
     if (!row || (loaded.size() != 0 && row->id <= loaded.sessions_.back().id)) return std::nullopt;
     loaded.sessions_.push_back({.id = row->id,
                                 .sequence = row->sequence,

@@ -45,8 +45,8 @@ class Sessions {
 
   /// Serializes the sessions for a snapshot. Appends nothing if there are none.
   void save(std::vector<std::byte>& out) const;
-  /// Restores the output of save(). Returns nullopt if `saved` is malformed.
-  static std::optional<Sessions> load(Bytes saved);
+  /// Restores the output of save(). Returns nullopt if `snapshot` is malformed.
+  static std::optional<Sessions> load(Bytes snapshot);
 
  private:
   struct Session {

@@ -32,8 +32,8 @@ void Parts::on(const Context& context, const FrameReceived& input) {
     return;
   }
   if (phase_ != Phase::refusing) membership_.note_version(context, from, frame->minor);
-  if (const auto* has = std::get_if<wire::TypeVersion>(&frame->body)) {
-    return membership_.type_versions().on_frame(context, from, *has);
+  if (const auto* type_version = std::get_if<wire::TypeVersion>(&frame->body)) {
+    return membership_.type_versions().on_frame(context, from, *type_version);
   }
   if (const auto peer_message = membership_.decode_handshake(context, *frame)) {
     const auto* directories = std::get_if<wire::Directories>(&frame->body);
@@ -63,7 +63,7 @@ void Parts::on_directory_handshake(const Context& context, const PeerHandshake& 
     return discard_directory_id(context, peer_message.from);
   }
   if (phase_ == Phase::refusing) return;
-  if (peer_message.begun) auditor_.cap_think_time(context.now);
+  if (peer_message.begun) auditor_.schedule_early_round(context.now);
   update_phase(context);
 }
 
@@ -85,18 +85,18 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
   const Overloaded route{
       [&](const wire::AppendEntriesView& view) {
         requests_.on_leader_heard();
-        const bool takes =
-            disk_.takes_entries(context, view.message.entry_count, view.payloads().size());
-        replicator_.on_append_entries(context.now, *raft_, membership_, from, view, takes);
+        const bool has_capacity =
+            disk_.accepts_entries(context, view.message.entry_count, view.payloads().size());
+        replicator_.on_append_entries(context.now, *raft_, membership_, from, view, has_capacity);
         handle_raft_output(context, &view);
       },
       [&](const wire::Forward& forward) {
         requests_.on_forward(request_dependencies(context), from, forward);
       },
       [&](const wire::ForwardReply& reply) { requests_.on_forward_reply(context, from, reply); },
-      [&](const wire::InstallSnapshot& part) { installer_.on_part(context, from, part, {}); },
+      [&](const wire::InstallSnapshot& part) { installer_.on_chunk(context, from, part, {}); },
       [&](const wire::InstallState& state) {
-        installer_.on_part(context, from, state.part, StatePiece{state.offset, state.hash});
+        installer_.on_chunk(context, from, state.part, StatePiece{state.offset, state.hash});
       },
       [&](const wire::InstallSnapshotReply& reply) {
         if (!catch_up_.on_reply(context, from, reply)) return;
@@ -111,19 +111,27 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
         }
       },
       [&](const wire::DiskSpaceStatus& space) { record_peer_disk_status(context, from, space); },
-      [&](const wire::Compare& question) { auditor_.on_hash_request(context, from, question); },
+      [&](const wire::CompareRequest& hash_request) {
+        auditor_.on_hash_request(context, from, hash_request);
+      },
       [&](const wire::CompareReply& reply) { auditor_.on_reply(context.now, from, reply); },
       [&](const wire::ComparisonResult& table) {
         auditor_.on_round_hashes(context, membership_, from, table);
         update_phase(context);
       },
-      [&](const wire::Acknowledged& peer_message) {
+      [&](const wire::LastAcknowledged& peer_message) {
         if (Membership::proves_rollback(context, peer_message)) discard_directory_id(context, from);
       },
-      [&](const wire::FollowerBehind& notice) { on_behind(context, from, notice); },
-      [&](const wire::NoDiskSpace& notice) { catch_up_.on_no_room(context, from, notice); },
-      [&](const wire::ClockReading& it) { clock.voters().on_reading(context, from, it); },
-      [&](const wire::ClockProbe& it) { clock.voters().on_probe(context, from, it); },
+      [&](const wire::FollowerBehind& notice) { on_follower_behind(context, from, notice); },
+      [&](const wire::NoDiskSpace& notice) {
+        catch_up_.on_follower_out_of_space(context, from, notice);
+      },
+      [&](const wire::ClockReading& clock_message) {
+        clock.voters().on_reading(context, from, clock_message);
+      },
+      [&](const wire::ClockProbe& clock_message) {
+        clock.voters().on_probe(context, from, clock_message);
+      },
       kIgnoredWhileRunning,
       [&]<class Message>(const Message& message) {
         if constexpr (std::is_same_v<Message, raft::TimeoutNow>) {
@@ -151,38 +159,40 @@ void Parts::on_message_while_damaged(const Context& context, NodeId from, const 
   SNOWFLK_ASSERT(!raft_);
   if (membership_.directories().refuses(from) || !repairer_.has_begun()) return;
   if (installer_.is_installing() || repairer_.is_dropping()) return;
-  const auto take = [&](const wire::InstallSnapshot& part, const std::optional<StatePiece>& piece) {
-    if (repairer_.accepts_part(part)) installer_.take_part(context, from, part, piece);
+  const auto accept_chunk = [&](const wire::InstallSnapshot& part,
+                                const std::optional<StatePiece>& piece) {
+    if (repairer_.accepts_chunk(part)) installer_.store_chunk(context, from, part, piece);
   };
   const Overloaded route{
       [&](const wire::Repair& request) { on_repair(context, from, request); },
       [&](const wire::RepairReply& reply) { repairer_.on_reply(context, from, reply); },
       [&](const wire::RebuildReply& reply) { repairer_.on_reply(reply); },
-      [&](const wire::InstallSnapshot& part) { take(part, std::nullopt); },
+      [&](const wire::InstallSnapshot& part) { accept_chunk(part, std::nullopt); },
       [&](const wire::InstallState& state) {
-        take(state.part, StatePiece{state.offset, state.hash});
+        accept_chunk(state.part, StatePiece{state.offset, state.hash});
       },
-      [&](const wire::FollowerBehind& notice) { on_behind(context, from, notice); },
+      [&](const wire::FollowerBehind& notice) { on_follower_behind(context, from, notice); },
       [](const auto&) {},
   };
   std::visit(route, body);
 }
 
 void Parts::on_repair(const Context& context, NodeId from, const wire::Repair& request) {
-  compactor_.expect_repairs(context);
+  compactor_.retain_log_for_repairs(context);
   repairer_.on_request(context, from, request);
 }
 
-void Parts::on_behind(const Context& context, NodeId from, const wire::FollowerBehind& notice) {
+void Parts::on_follower_behind(const Context& context, NodeId from,
+                               const wire::FollowerBehind& notice) {
   const Installer::NodeStatus node_status{
       .is_merging = compactor_.is_merging(),
       .refuses_entries = disk_.out_of_space(context) || disk_.reserve_quota_exhausted(context),
       .may_drop_data = options_.repairs && options_.reserves && !stopping_,
       .can_be_rebuilt = repairer_.accepts({notice.held_term, notice.held_index}),
       .reserve_bytes = disk_.disk_space().reserve_bytes};
-  if (!installer_.on_behind(context, from, notice, node_status)) return;
+  if (!installer_.on_follower_behind(context, from, notice, node_status)) return;
   repairer_.begin_drop(context);
-  refuse(context);
+  go_out_of_service(context);
 }
 
 }  // namespace snowflk::node

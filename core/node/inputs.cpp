@@ -18,17 +18,17 @@ void Parts::step(const Now& now, const Input& input, Effects& effects) {
                         .replica = applier_.replica(),
                         .outbox = outbox_,
                         .effects = effects};
-  const bool ran = phase_ == Phase::running;
-  std::visit([&](const auto& happened) { on(context, happened); }, input);
+  const bool was_running = phase_ == Phase::running;
+  std::visit([&](const auto& typed_input) { on(context, typed_input); }, input);
   const auto* request = std::get_if<ClientRequest>(&input);
-  const bool more_follow = ran && request != nullptr && request->more_follow;
+  const bool more_follow = was_running && request != nullptr && request->more_follow;
   if (more_follow && requests_.can_batch_more(context) && !disk_.out_of_space(context)) {
-    end_effects(context);
+    finalize_effects(context);
     effects.deadline = Instant{0};
     return;
   }
-  settle(context, ran);
-  finish(context);
+  poll_components(context, was_running);
+  finish_step(context);
   SNOWFLK_ASSERT(raft_.has_value() == (phase_ == Phase::running));
   SNOWFLK_ASSERT(effects.halt.empty() == (phase_ != Phase::stopped));
 }
@@ -52,7 +52,7 @@ void Parts::on(const Context& context, const DeadlinePassed&) {
     membership_.wait_for_cluster(context);
   }
   if (phase_ != Phase::running || context.now < raft_->deadline()) return;
-  if (!context.leads() && (!is_fit_to_lead(context) || disk_.yields_election(context))) {
+  if (!context.is_leader() && (!is_fit_to_lead(context) || disk_.yields_election(context))) {
     return raft_->postpone_election(context.now);
   }
   raft_->on_deadline(context.now, replicator_.raft_output());
@@ -62,7 +62,7 @@ void Parts::on(const Context& context, const DeadlinePassed&) {
 void Parts::on(const Context& context, const PeerUp& input) {
   outbox_.peers().up(input.peer, input.epoch);
   if (outbox_.peers().epoch(input.peer) != input.epoch) return;
-  auditor_.cap_think_time(context.now);
+  auditor_.schedule_early_round(context.now);
   if (context.members.votes(input.peer)) replicator_.clock().expect_reading();
   membership_.on_peer_up(context, input.peer);
 }
@@ -74,7 +74,7 @@ void Parts::on(const Context& context, const PeerDown& input) {
 }
 
 void Parts::on(const Context& context, const ClientRequest& input) {
-  if (input.more_follow && raft_ && batches_proposals(options_)) replicator_.gather();
+  if (input.more_follow && raft_ && batches_proposals(options_)) replicator_.begin_batching();
   requests_.on_request(request_dependencies(context), input);
 }
 
@@ -84,7 +84,7 @@ void Parts::on(const Context& context, const Stop&) {
   stopping_ = true;
   stop_deadline_ = context.now + shutdown_timeout(options_);
   // A node that is restarting from a snapshot may still have pending requests.
-  if (phase_ == Phase::booting && requests_.under_way() + requests_.parked() > 0) return;
+  if (phase_ == Phase::booting && requests_.in_flight() + requests_.parked() > 0) return;
   if (phase_ != Phase::running) halt(context, HaltKind::stopped, "stopped as asked");
 }
 
@@ -105,10 +105,10 @@ void Parts::on(const Context& context, const DiskDone& input) {
   listing_.on_done(input.lane, input.up_to);
   if (input.lane == bitcask::Lane::background) {
     if (membership_.on_done(context, input.up_to)) {
-      const bool waited = phase_ == Phase::waiting;
+      const bool was_waiting = phase_ == Phase::waiting;
       update_phase(context);
       // If update_phase() started the node, start() has already announced the directory ids.
-      if (!waited || phase_ != Phase::running) membership_.send_handshake_to_all(context);
+      if (!was_waiting || phase_ != Phase::running) membership_.send_handshake_to_all(context);
     }
     compactor_.on_done(context, input.up_to);
     installer_.on_done(context, input.up_to);
@@ -129,26 +129,26 @@ void Parts::on(const Context& context, const DiskRefused& input) {
   }
   const bool in_background = input.lane == bitcask::Lane::background;
   if (in_background && disk_.on_disk_error(input.sequence)) return;
-  const bool no_room = in_background && input.error == bitcask::DiskError::no_space;
+  const bool is_out_of_space = in_background && input.error == bitcask::DiskError::no_space;
   // In this state the store ignores disk errors, so halt here.
-  if (is_repairing() && store_.survey() == nullptr && !no_room) {
+  if (is_repairing() && store_.damage_scan() == nullptr && !is_out_of_space) {
     return fail("the disk failed before a repair could begin");
   }
   if (in_background && membership_.owns(input.sequence)) {
     return fail("the members' data directory ids could not be stored");
   }
-  if (no_room && compactor_.on_copy_refused(input)) return;
+  if (is_out_of_space && compactor_.on_hint_copy_error(input)) return;
   if (in_background && (compactor_.on_disk_error(input) || installer_.on_disk_error(input))) {
     return disk_.on_no_space(context);
   }
-  if (no_room && store_.log_end().owns(input.sequence)) disk_.on_no_space(context);
+  if (is_out_of_space && store_.log_end().owns(input.sequence)) disk_.on_no_space(context);
   store_.on_disk_error(input.lane, input.sequence, input.error, context.out());
   if (store_.lacks_space()) disk_.on_no_space(context);
   update_phase(context);
 }
 
 void Parts::on(const Context& context, const ReadDone& input) {
-  disk_.read_ended();
+  disk_.on_read_completed();
   if (!store_.on_read(input.id, input.bytes, context.out())) {
     if (phase_ == Phase::running) {
       on_read_while_running(context, input);
@@ -170,32 +170,33 @@ void Parts::on_read_while_running(const Context& context, const ReadDone& input)
     return store_.enter_corrupt_state(*read.place, context.out());
   }
   // The remaining components handle their own read failures.
-  if (!read.is_mine()) read = requests_.on_read(context, input);
-  if (!read.is_mine()) read = replicator_.on_read(context, input);
-  if (!read.is_mine()) read = compactor_.on_read(context, input);
-  if (!read.is_mine()) read = catch_up_.on_read(context, input);
-  if (!read.is_mine()) read = auditor_.on_read(context, input);
-  if (!read.is_mine()) read = installer_.on_read(context, input);
-  if (!read.is_mine()) read = repairer_.on_read(context, input);
-  if (read.status != bitcask::ReadStatus::rot) return;
+  if (!read.was_handled()) read = requests_.on_read(context, input);
+  if (!read.was_handled()) read = replicator_.on_read(context, input);
+  if (!read.was_handled()) read = compactor_.on_read(context, input);
+  if (!read.was_handled()) read = catch_up_.on_read(context, input);
+  if (!read.was_handled()) read = auditor_.on_read(context, input);
+  if (!read.was_handled()) read = installer_.on_read(context, input);
+  if (!read.was_handled()) read = repairer_.on_read(context, input);
+  if (read.status != bitcask::ReadStatus::corruption) return;
   if (read.place) return on_corrupt_value(context, *read.place);
-  compactor_.renew_snapshot(context);
+  compactor_.replace_corrupt_snapshot(context);
 }
 
 void Parts::on_read_while_not_running(const Context& context, const ReadDone& input) {
   SNOWFLK_ASSERT(!raft_);
-  if (repairer_.on_read(context, input).is_mine() || installer_.on_read(context, input).is_mine()) {
+  if (repairer_.on_read(context, input).was_handled() ||
+      installer_.on_read(context, input).was_handled()) {
     return;
   }
-  if (const ReadResult read = logged_.on_read(context, input); read.is_mine()) {
+  if (const ReadResult read = logged_.on_read(context, input); read.was_handled()) {
     if (read.place) store_.enter_corrupt_state(*read.place, context.out());
     if (read.status != bitcask::ReadStatus::failed) return;
     return halt(context, HaltKind::disk_failed, "the disk could not read a log entry");
   }
   const bitcask::ReadStatus status =
       restore_.on_read(input.id, input.bytes, applier_.replica(), context.out());
-  if (status == bitcask::ReadStatus::rot) {
-    store_.enter_corrupt_state(restore_.rotten(), 0, context.out());
+  if (status == bitcask::ReadStatus::corruption) {
+    store_.enter_corrupt_state(restore_.corrupt_location(), 0, context.out());
   }
   if (status != bitcask::ReadStatus::failed) return;
   if (restore_.refusal().empty()) {
@@ -205,7 +206,9 @@ void Parts::on_read_while_not_running(const Context& context, const ReadDone& in
 }
 
 void Parts::on_corrupt_value(const Context& context, const bitcask::RecordLocation& location) {
-  if (!context.serves_with_damage()) return store_.enter_corrupt_state(location, context.out());
+  if (!context.tolerates_corrupt_values()) {
+    return store_.enter_corrupt_state(location, context.out());
+  }
   store_.report_corrupt_record(location, context.out());
   // Retire the corrupt segment, or the next recovery would reject the log. Skip this on a full
   // disk, where a new segment may not fit.

@@ -31,10 +31,12 @@ const Versions& Node::versions() const { return parts_->membership_.versions(); 
 const TypeVersions& Node::type_versions() const { return parts_->membership_.type_versions(); }
 const Comparison& Node::comparison() const { return parts_->auditor_.comparison(); }
 const SnapshotSender& Node::snapshot_sender() const { return parts_->catch_up_.sender(); }
-const Laggards& Node::laggards() const { return parts_->catch_up_.laggards(); }
+const LaggingFollowers& Node::lagging_followers() const {
+  return parts_->catch_up_.lagging_followers();
+}
 
 std::size_t Node::unanswered() const {
-  return parts_->requests_.under_way() + parts_->requests_.parked();
+  return parts_->requests_.in_flight() + parts_->requests_.parked();
 }
 std::size_t Node::proposed() const { return parts_->requests_.proposed(); }
 
@@ -42,13 +44,13 @@ bool Node::can_compact() const {
   return raft() != nullptr && parts_->membership_.can_compact(options(), *raft());
 }
 bool Node::is_compacting() const { return parts_->compactor_.is_active(); }
-bool Node::manual_compaction_pending() const { return parts_->compactor_.compacts_all(); }
+bool Node::manual_compaction_pending() const { return parts_->compactor_.is_compacting_manually(); }
 bool Node::is_snapshotting() const { return parts_->compactor_.is_snapshotting(); }
 bool Node::is_merging() const { return parts_->compactor_.is_merging(); }
 bool Node::is_installing() const {
   return snapshot_sender().active() || parts_->installer_.is_active();
 }
-const std::string& Node::refused_install() const {
+const std::string& Node::snapshot_refusal_reason() const {
   const std::string& received = parts_->installer_.refusal();
   return received.empty() ? parts_->catch_up_.refusal() : received;
 }
@@ -57,7 +59,7 @@ bool Node::is_full() const { return parts_->disk_.is_known_full(); }
 bool Node::is_low_on_space() const { return parts_->disk_.disk_space().is_low; }
 std::span<const bitcask::FoundFile> Node::files() const { return parts_->listing_.files(); }
 u64 Node::file_bytes() const { return parts_->listing_.bytes(); }
-bool Node::disk_is_settled() const { return parts_->disk_is_settled(); }
+bool Node::disk_is_idle() const { return parts_->disk_is_idle(); }
 
 std::string_view Node::refusing_reason() const { return parts_->refusing_reason_; }
 bool Node::is_repairing() const { return parts_->is_repairing(); }

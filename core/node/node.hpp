@@ -28,7 +28,7 @@
 namespace snowflk::node {
 
 class Comparison;
-class Laggards;
+class LaggingFollowers;
 class MemberDirectories;
 class Parts;
 class SnapshotSender;
@@ -70,7 +70,7 @@ class Node {
   [[nodiscard]] const TypeVersions& type_versions() const;
   [[nodiscard]] const Comparison& comparison() const;
   [[nodiscard]] const SnapshotSender& snapshot_sender() const;
-  [[nodiscard]] const Laggards& laggards() const;
+  [[nodiscard]] const LaggingFollowers& lagging_followers() const;
 
   /// Number of pending requests from clients and peers.
   [[nodiscard]] std::size_t unanswered() const;
@@ -87,7 +87,7 @@ class Node {
   /// Whether the node is sending, receiving or installing a snapshot.
   [[nodiscard]] bool is_installing() const;
   /// Why the node refuses to send or install a snapshot. Empty if it does not.
-  [[nodiscard]] const std::string& refused_install() const;
+  [[nodiscard]] const std::string& snapshot_refusal_reason() const;
 
   /// Whether the disk is full, apart from the reserve.
   [[nodiscard]] bool is_full() const;
@@ -97,7 +97,7 @@ class Node {
   [[nodiscard]] std::span<const bitcask::FoundFile> files() const;
   [[nodiscard]] u64 file_bytes() const;
   /// Whether all issued disk operations have completed.
-  [[nodiscard]] bool disk_is_settled() const;
+  [[nodiscard]] bool disk_is_idle() const;
 
   /// Why the node is out of service. Empty unless the phase is `refusing`.
   [[nodiscard]] std::string_view refusing_reason() const;

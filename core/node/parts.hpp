@@ -56,13 +56,13 @@ class Parts {
   void on_message(const Context& context, NodeId from, const wire::Body& body);
   void on_message_while_damaged(const Context& context, NodeId from, const wire::Body& body);
   void on_repair(const Context& context, NodeId from, const wire::Repair& request);
-  void on_behind(const Context& context, NodeId from, const wire::FollowerBehind& notice);
+  void on_follower_behind(const Context& context, NodeId from, const wire::FollowerBehind& notice);
 
   // settle.cpp: polls the components after each input.
-  void settle(const Context& context, bool ran);
+  void poll_components(const Context& context, bool was_running);
   void send_batched_proposals(const Context& context);
   void probe_followers_while_suspect(const Context& context);
-  void watch_transferee(const Context& context);
+  void check_transfer_target(const Context& context);
   void resign_leadership(const Context& context, raft::StepDownReason why, bool waits);
   void apply_committed(const Context& context);
   void compact(const Context& context);
@@ -71,8 +71,8 @@ class Parts {
   void install(const Context& context);
   void repair(const Context& context);
   void flush(const Context& context);
-  void finish(const Context& context);
-  void end_effects(const Context& context);
+  void finish_step(const Context& context);
+  void finalize_effects(const Context& context);
   [[nodiscard]] Instant deadline(const Context& context) const;
   void check_invariants(const Context& context);
 
@@ -82,12 +82,12 @@ class Parts {
   void update_phase(const Context& context);
   void start(const Context& context);
   void start_raft(const Context& context);
-  void refuse(const Context& context);
+  void go_out_of_service(const Context& context);
   void discard_directory_id(const Context& context, NodeId told_by);
   void leave_raft(const Context& context);
   void poll_shutdown(const Context& context);
   [[nodiscard]] bool can_halt_immediately() const;
-  void leave(const Context& context);
+  void fail_requests_and_halt(const Context& context);
   void halt(const Context& context, HaltKind kind, std::string_view reason);
 
   /// Must be called after every call into Raft that takes an `Output`.
@@ -110,7 +110,7 @@ class Parts {
     return !stopping_ && !disk_.is_full_or_stalled(context) &&
            !membership_.directories().is_removed();
   }
-  [[nodiscard]] bool disk_is_settled() const { return listing_.is_settled(outbox_.disk()); }
+  [[nodiscard]] bool disk_is_idle() const { return listing_.is_settled(outbox_.disk()); }
   /// Whether a compaction or snapshot install needs the released reserve, so that it must not be
   /// reallocated yet.
   [[nodiscard]] bool needs_reserve() const {

@@ -12,7 +12,8 @@ constexpr std::string_view kStateDiffersText =
     "the state of this node differs from that of the majority: it waits for the leader's snapshot";
 
 /// Builds Raft's log from the recovered entries. `terms` covers the entries up to the snapshot.
-raft::Log log_of(const bitcask::Recovered& recovered, const std::vector<raft::TermRun>& terms) {
+raft::Log build_raft_log(const bitcask::Recovered& recovered,
+                         const std::vector<raft::TermRun>& terms) {
   std::vector<raft::EntryInfo> entries;
   entries.reserve(recovered.entries.size());
   for (const bitcask::RecoveredEntry& entry : recovered.entries) {
@@ -54,7 +55,7 @@ void Parts::reopen(const Context& context) {
       Applier(*options_.type, records_options(options_, new_options.entropy), options_.version);
   cancel_background_work();
   membership_.versions().truncated(LogIndex{1});
-  disk_.size_segments(context);
+  disk_.update_segment_sizes(context);
   store_.open(listing_.files(), context.out());
   update_phase(context);
 }
@@ -77,7 +78,7 @@ void Parts::update_phase(const Context& context) {
   switch (store_.state()) {
     case bitcask::StoreState::opening: return;
     case bitcask::StoreState::refusing:
-      if (phase_ != Phase::refusing) refuse(context);
+      if (phase_ != Phase::refusing) go_out_of_service(context);
       return;
     case bitcask::StoreState::failed:
       return halt(context, store_.disk_failed() ? HaltKind::disk_failed : HaltKind::refused,
@@ -87,8 +88,8 @@ void Parts::update_phase(const Context& context) {
   if (installer_.is_installing() || reopens_ || !membership_.confirm_ids(context)) return;
   MemberDirectories& directories = membership_.directories();
   if (directories.differs()) {
-    store_.refuse_all(bitcask::rules::kStateDiffers, std::string{kStateDiffersText});
-    return refuse(context);
+    store_.mark_all_data_suspect(bitcask::rules::kStateDiffers, std::string{kStateDiffersText});
+    return go_out_of_service(context);
   }
   if (phase_ == Phase::booting && supports_directory_ids(options_) && !store_.recovered().has_ids) {
     directories.mark_legacy();
@@ -120,7 +121,7 @@ void Parts::start_raft(const Context& context) {
     // be trusted again.
     hard_state = {.current_term = directories.lost_votes(), .voted_for = options_.self};
   }
-  raft::Log log = log_of(recovered, restore_.terms());
+  raft::Log log = build_raft_log(recovered, restore_.terms());
   const auto configure = [&](const raft::Configured& entry) {
     log.configure(entry.index,
                   membership_.effective_configuration(entry.index, entry.configuration));
@@ -133,7 +134,7 @@ void Parts::start_raft(const Context& context) {
   const DirectoryTable& table = directories.table();
   if (table.has_changed()) raft_->require_entry(table.as_of, table.as_of_term);
   if (directories.promise() != Duration{}) raft_->keep_promise(context.now + directories.promise());
-  membership_.take_configuration(*raft_);
+  membership_.adopt_configuration(*raft_);
 }
 
 void Parts::start(const Context& context) {
@@ -162,10 +163,10 @@ void Parts::start(const Context& context) {
   store_.require_format(meta_format_of(versions.last_activation_at(store_.last_index()).second));
   auditor_.start(membership_);
   installer_.start(context);
-  store_.forget_recovered();
-  if (restore_.used_copy()) compactor_.renew_snapshot(context);
+  store_.release_recovered_entries();
+  if (restore_.used_copy()) compactor_.replace_corrupt_snapshot(context);
   compactor_.start(context, restore_.last_hint_lacks_rows());
-  compactor_.expect_repairs(context);
+  compactor_.retain_log_for_repairs(context);
   repairer_.pause_scrub(context);
   phase_ = Phase::running;
   membership_.send_handshake_to_all(context);
@@ -174,7 +175,7 @@ void Parts::start(const Context& context) {
 
 /// Takes the node out of service after corruption or divergence. Its data cannot be trusted, so it
 /// must not vote, lead or serve. Clients get the reason as an error until it is repaired.
-void Parts::refuse(const Context& context) {
+void Parts::go_out_of_service(const Context& context) {
   SNOWFLK_ASSERT(store_.state() == bitcask::StoreState::refusing);
   refusing_reason_ = store_.reason();
   phase_ = Phase::refusing;
@@ -213,24 +214,24 @@ void Parts::leave_raft(const Context& context) {
 void Parts::poll_shutdown(const Context& context) {
   SNOWFLK_ASSERT(stopping_ && phase_ == Phase::running);
   const Instant now = context.now;
-  const auto reaches = [&](NodeId peer) { return context.peers().epoch(peer) != 0; };
-  if (hand_over_deadline_ != kNever && !raft_->leader().nobody() && !context.leads()) {
+  const auto is_connected = [&](NodeId peer) { return context.peers().epoch(peer) != 0; };
+  if (hand_over_deadline_ != kNever && !raft_->leader().nobody() && !context.is_leader()) {
     hand_over_deadline_ = std::min(hand_over_deadline_, now + options_.heartbeat_interval);
   }
-  const bool answers_peers = !context.leads() && requests_.proposed() > 0;
-  if (std::exchange(answers_peers_, answers_peers) && !answers_peers) {
+  const bool has_unanswered_proposals = !context.is_leader() && requests_.proposed() > 0;
+  if (std::exchange(answers_peers_, has_unanswered_proposals) && !has_unanswered_proposals) {
     hand_over_deadline_ = std::min(stop_deadline_, now + options_.heartbeat_interval);
   }
-  const bool handed_over = now >= hand_over_deadline_;
-  if (handed_over || std::ranges::none_of(context.members.ids(), reaches)) {
+  const bool transfer_wait_over = now >= hand_over_deadline_;
+  if (transfer_wait_over || std::ranges::none_of(context.members.ids(), is_connected)) {
     hand_over_deadline_ = kNever;
   }
   if (hand_over_deadline_ != kNever) return;
-  if (requests_.under_way() == 0) store_.close();
+  if (requests_.in_flight() == 0) store_.close();
   if (!store_.log_end().is_settled() && now < stop_deadline_) return;
-  const bool has_pending = requests_.under_way() > 0 || store_.durable_ticket() < store_.ticket();
+  const bool has_pending = requests_.in_flight() > 0 || store_.durable_ticket() < store_.ticket();
   if (has_pending && now < stop_deadline_) return;
-  leave(context);
+  fail_requests_and_halt(context);
 }
 
 /// A stopping node that has dropped out of Raft has nothing to drain and can halt immediately.
@@ -239,9 +240,9 @@ bool Parts::can_halt_immediately() const {
 }
 
 /// Fails all pending requests and halts.
-void Parts::leave(const Context& context) {
+void Parts::fail_requests_and_halt(const Context& context) {
   SNOWFLK_ASSERT(stopping_);
-  const u64 given_up = requests_.under_way();
+  const u64 given_up = requests_.in_flight();
   requests_.expire(request_dependencies(context), kNever);
   halt(context, HaltKind::stopped, "stopped as asked");
   context.effects.halt.back().given_up = given_up;

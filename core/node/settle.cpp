@@ -26,13 +26,14 @@ bool awaits_derived_flush(const Context& context) {
 /// Whether the leader may need to append entries on its own: ticks for key expiry, or type
 /// upgrades.
 bool may_append_internal_entry(const Context& context, const Membership& membership) {
-  return context.leads() && (context.records().deadlines().next() != bitcask::kNoExpiry ||
-                             membership.type_versions().is_due(context));
+  return context.is_leader() && (context.records().deadlines().next() != bitcask::kNoExpiry ||
+                                 membership.type_versions().is_due(context));
 }
 
 /// Runs the consistency check. Returns true if snapshot sending must be polled again: a leader
 /// stops sending while it suspects that its state has diverged, and resumes once that is resolved.
-bool audit(const Context& context, Auditor& auditor, Membership& membership, bool is_sending) {
+bool run_consistency_check(const Context& context, Auditor& auditor, Membership& membership,
+                           bool is_sending) {
   const bool was_suspect = auditor.comparison().is_state_suspect();
   auditor.make_progress(context, membership);
   return auditor.comparison().is_state_suspect() ? is_sending : was_suspect;
@@ -40,14 +41,17 @@ bool audit(const Context& context, Auditor& auditor, Membership& membership, boo
 
 }  // namespace
 
-/// `ran` is true if the node was running before this input. A node that has only just started does
-/// not complete a shutdown in the same step, so that observers can see its recovered state.
-void Parts::settle(const Context& context, bool ran) {
+/// `was_running` is true if the node was running before this input. A node that has only just
+/// started does not complete a shutdown in the same step, so that observers can see its recovered
+/// state.
+void Parts::poll_components(const Context& context, bool was_running) {
   more_work_ = false;
-  if (phase_ == Phase::booting && context.now >= stop_deadline_) return leave(context);
-  if (can_halt_immediately()) return leave(context);
+  if (phase_ == Phase::booting && context.now >= stop_deadline_) {
+    return fail_requests_and_halt(context);
+  }
+  if (can_halt_immediately()) return fail_requests_and_halt(context);
   if (reopens_ && phase_ == Phase::booting && !membership_.directories().must_persist_exclusion() &&
-      disk_is_settled()) {
+      disk_is_idle()) {
     reopen(context);
   }
   if (is_repairing()) repair(context);
@@ -58,7 +62,7 @@ void Parts::settle(const Context& context, bool ran) {
   const Requests::Dependencies deps = request_dependencies(context);
   send_batched_proposals(context);
   membership_.allow_leases(context, *raft_);
-  watch_transferee(context);
+  check_transfer_target(context);
   probe_followers_while_suspect(context);
   do {
     while (replicator_.has_durable_message(store_)) {
@@ -68,26 +72,26 @@ void Parts::settle(const Context& context, bool ran) {
     activate_version_if_due(deps, requests_);
     apply_committed(context);
     if (phase_ == Phase::stopped) return;
-    requests_.propose_switch(deps);
+    requests_.propose_type_upgrade(deps);
     const LogIndex configured = raft_->configuration_index();
     requests_.make_progress(deps);
     // A smaller quorum may have confirmed a ReadIndex round after the reads were polled.
     if (raft_->configuration_index() != configured) more_work_ = true;
   } while (replicator_.has_durable_message(store_));
-  if (requests_.wants_round(context)) more_work_ = true;
+  if (requests_.needs_read_index_round(context)) more_work_ = true;
   reaper_.make_progress(context.now, context.records(), options_.bounds);
   poll_storage(context);
   if (phase_ != Phase::running) return;
   // A stopping leader transfers leadership, even if it was only just elected. It drains its
   // requests first, because the next leader could overwrite uncommitted entries. A sole voter has
   // no successor and keeps leading.
-  if (stopping_ && context.leads() && !context.is_only_voter() &&
+  if (stopping_ && context.is_leader() && !context.is_only_voter() &&
       requests_.proposed() + requests_.reading() == 0) {
     hand_over_deadline_ = std::min(stop_deadline_, context.now + options_.election_timeout_max * 2);
     resign_leadership(context, raft::StepDownReason::stopping, true);
   }
-  more_work_ |= audit(context, auditor_, membership_, catch_up_.sender().active());
-  if (stopping_ && ran) poll_shutdown(context);
+  more_work_ |= run_consistency_check(context, auditor_, membership_, catch_up_.sender().active());
+  if (stopping_ && was_running) poll_shutdown(context);
 }
 
 void Parts::send_batched_proposals(const Context& context) {
@@ -113,15 +117,17 @@ void Parts::probe_followers_while_suspect(const Context& context) {
 void Parts::poll_storage(const Context& context) {
   // The reserve and the compactor depend on snapshot transfers but are polled first, so detect
   // changes and request another step.
-  const auto installs = [&] { return std::pair{needs_reserve(), catch_up_.sender().index()}; };
-  const auto before = installs();
+  const auto snapshot_transfer_state = [&] {
+    return std::pair{needs_reserve(), catch_up_.sender().index()};
+  };
+  const auto before = snapshot_transfer_state();
   if (disk_.poll_free_space(context, needs_reserve())) compactor_.compact_all(context, membership_);
-  const auto strands_member = [&] {
+  const auto blocks_follower_snapshot = [&] {
     return compactor_.lacks_space_to_rewrite(store_) && CatchUp::follower_needs_snapshot(context) &&
            !membership_.successor(context).nobody();
   };
-  const bool strands = strands_member();
-  if (strands || disk_.should_yield_leadership(context)) {
+  const bool blocks_snapshot = blocks_follower_snapshot();
+  if (blocks_snapshot || disk_.should_yield_leadership(context)) {
     resign_leadership(context, raft::StepDownReason::disk_full, true);
   }
   if (options_.compacts) compact(context);
@@ -132,8 +138,8 @@ void Parts::poll_storage(const Context& context) {
                            .has_snapshot = compactor_.has_intact_snapshot(store_)});
   receive_snapshot(context);
   if (phase_ != Phase::running) return;
-  if (installs() != before) more_work_ = true;
-  if (!strands && strands_member()) more_work_ = true;
+  if (snapshot_transfer_state() != before) more_work_ = true;
+  if (!blocks_snapshot && blocks_follower_snapshot()) more_work_ = true;
   const bool awaited_space = disk_.awaits_space();
   if (const auto why = disk_.check_for_stall(context)) resign_leadership(context, *why, false);
   if (!awaited_space || disk_.awaits_space()) return;
@@ -144,7 +150,7 @@ void Parts::poll_storage(const Context& context) {
 /// false, sends TimeoutNow only to a successor that is already caught up, and steps down
 /// immediately.
 void Parts::resign_leadership(const Context& context, raft::StepDownReason why, bool waits) {
-  SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(context.is_leader());
   if (std::exchange(handed_over_in_, context.term()) != context.term()) {
     const NodeId next = membership_.successor(context);
     if (!next.nobody()) raft_->transfer(context.now, next, replicator_.raft_output());
@@ -157,7 +163,7 @@ void Parts::resign_leadership(const Context& context, raft::StepDownReason why, 
 
 /// Handles an unreachable transfer target. A leader that has to resign picks another target;
 /// otherwise the transfer is aborted.
-void Parts::watch_transferee(const Context& context) {
+void Parts::check_transfer_target(const Context& context) {
   if (raft_->transferee().nobody() || !Membership::is_unreachable(context, raft_->transferee())) {
     return;
   }
@@ -174,7 +180,7 @@ void Parts::watch_transferee(const Context& context) {
 
 void Parts::apply_committed(const Context& context) {
   SNOWFLK_ASSERT(phase_ == Phase::running);
-  applier_.set_has_peers(!context.is_alone());
+  applier_.set_has_peers(!context.is_only_member());
   // A majority may commit an entry before it is durable here. Wait for local durability, because
   // the keydir points to values inside the log files.
   const LogIndex last = std::min(raft_->commit_index(), store_.durable_index());
@@ -192,7 +198,7 @@ void Parts::apply_committed(const Context& context) {
     // the digest at every non-command entry, such as a version entry or a new leader's no-op.
     const raft::EntryKind kind = raft_->log().entry(entry->index).kind;
     if (kind != raft::EntryKind::command &&
-        membership_.versions().in_use(entry->index) >= wire::Compare::kSince) {
+        membership_.versions().in_use(entry->index) >= wire::CompareRequest::kSince) {
       context.replica.restart_digest();
     }
     if (entry->needed_corrupt_value) context.emit(CorruptValueSkipped{.index = entry->index});
@@ -216,7 +222,7 @@ void Parts::apply_committed(const Context& context) {
 }
 
 void Parts::compact(const Context& context) {
-  disk_.monitor_free_space(context, catch_up_.keeps_files(context, disk_.disk_space()),
+  disk_.monitor_free_space(context, catch_up_.retains_files(context, disk_.disk_space()),
                            listing_.bytes());
   const DiskSpace disk_space = disk_.disk_space();
   const bool was_sending = catch_up_.sender().active();
@@ -227,12 +233,12 @@ void Parts::compact(const Context& context) {
   const Compactor::Outcome outcome =
       compactor_.make_progress(context, membership_,
                                {.disk_space = disk_space,
-                                .kept_after = catch_up_.kept_after(context, disk_space),
-                                .rebuild_waits = catch_up_.rebuild_waits(context),
+                                .retain_after = catch_up_.retain_after(context, disk_space),
+                                .rebuild_needs_snapshot = catch_up_.rebuild_needs_snapshot(context),
                                 .last_timestamp = replicator_.clock().applied_timestamp(context),
                                 .files = listing_.files()});
   if (outcome.has_more_work || outcome.took_snapshot) more_work_ = true;
-  if (outcome.compaction_idle) catch_up_.on_merged();
+  if (outcome.compaction_idle) catch_up_.on_compaction_idle();
   if (outcome.took_snapshot) replicator_.forget_pending_sends();
 }
 
@@ -252,21 +258,21 @@ void Parts::receive_snapshot(const Context& context) {
   raft_.reset();
   replicator_.cancel();
   requests_.fail_proposals(context);  // A snapshot does not reveal the proposals' outcomes.
-  catch_up_.end_install(store_);
+  catch_up_.end_snapshot_send(store_);
 }
 
 void Parts::install(const Context& context) {
   SNOWFLK_ASSERT(installer_.is_installing());
   SNOWFLK_ASSERT(!raft_);
   if (store_.installed()) {
-    if (!disk_is_settled()) return;
+    if (!disk_is_idle()) return;
     membership_.directories().set_diverged(false);
     membership_.directories().set_suspect_slice(0);
     return reopen(context);
   }
-  if (compactor_.busy() || !store_.at_rest()) return;
+  if (compactor_.busy() || !store_.is_quiescent()) return;
   if (phase_ == Phase::refusing) {
-    if (!disk_is_settled()) return;
+    if (!disk_is_idle()) return;
     repairer_.cancel_block_repair();
   }
   installer_.install(context);
@@ -277,14 +283,14 @@ void Parts::repair(const Context& context) {
   if (installer_.is_installing()) return;
   if (repairer_.is_dropping()) {
     // After the deletion, recovery finds the data missing and requests a snapshot.
-    if (!disk_is_settled()) return;
+    if (!disk_is_idle()) return;
     cancel_background_work();
     if (!repairer_.data_drop().make_progress(listing_.files(), context.out().disk)) return;
     phase_ = Phase::booting;  // Keeps reopen() from emitting `Repaired`.
     return reopen(context);
   }
-  const bool settled = disk_is_settled() && !membership_.directories().must_persist_exclusion();
-  if (store_.survey() == nullptr) {
+  const bool settled = disk_is_idle() && !membership_.directories().must_persist_exclusion();
+  if (store_.damage_scan() == nullptr) {
     if (store_.is_scanning_damage() || !settled) return;
     cancel_background_work();
     return store_.begin_damage_scan(listing_.files(), context.out());
@@ -300,34 +306,34 @@ void Parts::flush(const Context& context) {
   if (!raft_) return store_.flush(context.now, LogIndex{}, context.out());
   const std::size_t operations = outbox_.disk().operations().size();
   const std::size_t sealed = store_.sealed_segments();
-  const bool was_quiet = store_.is_quiet();
+  const bool was_idle = store_.is_quiet();
   const bool had_space = !disk_.out_of_space(context);
-  const bool awaited = awaits_derived_flush(context);
+  const bool awaited_derived_flush = awaits_derived_flush(context);
   store_.flush(context.now, raft_->commit_index(), context.out());
-  if (awaited && !awaits_derived_flush(context)) more_work_ = true;
+  if (awaited_derived_flush && !awaits_derived_flush(context)) more_work_ = true;
   if (had_space && disk_.out_of_space(context)) more_work_ = true;  // A leader must step down.
   // Writing a batch frees append capacity. A sealed segment or a sync marker may trigger a
   // snapshot.
   if (disk_.awaits_space() && outbox_.disk().operations().size() != operations) more_work_ = true;
   if (!options_.compacts) return;
-  if (store_.sealed_segments() != sealed || (store_.is_quiet() && !was_quiet)) more_work_ = true;
+  if (store_.sealed_segments() != sealed || (store_.is_quiet() && !was_idle)) more_work_ = true;
 }
 
-void Parts::finish(const Context& context) {
+void Parts::finish_step(const Context& context) {
   const bool waits = phase_ == Phase::booting || phase_ == Phase::waiting;
   if (phase_ == Phase::running || waits || is_repairing()) {
     flush(context);
     update_phase(context);
   }
   membership_.store_ids(context);
-  end_effects(context);
+  finalize_effects(context);
   context.effects.deadline = deadline(context);
   if (phase_ == Phase::running) check_invariants(context);
 }
 
-void Parts::end_effects(const Context& context) {
+void Parts::finalize_effects(const Context& context) {
   for (const bitcask::DiskOp& op : outbox_.disk().operations()) listing_.issued(op);
-  disk_.reads_begun(outbox_.disk().reads().size());
+  disk_.on_reads_started(outbox_.disk().reads().size());
   outbox_.end_step(context.effects);
 }
 
@@ -345,7 +351,7 @@ Instant Parts::deadline(const Context& context) const {
       return std::min(repairer_.deadline(), installer_.deadline());
     case Phase::running: break;
   }
-  if (context.outbox.budget().spent()) return Instant{0};  // Work may have been deferred.
+  if (context.outbox.budget().is_exhausted()) return Instant{0};  // Work may have been deferred.
   return std::min({stop_deadline_, hand_over_deadline_, raft_->deadline(), store_.deadline(),
                    requests_.deadline(), compactor_.deadline(), catch_up_.deadline(),
                    installer_.deadline(), repairer_.scrub_deadline(), auditor_.deadline(),

@@ -13,7 +13,7 @@ void Raft::on(Instant now, NodeId from, const AppendEntries& m, const Entries& e
   if (from == options_.self) return;
 
   // 1. "Reply false if term < currentTerm (§5.1)"
-  if (m.term < hard_state_.current_term) return refuse(from, m, out);
+  if (m.term < hard_state_.current_term) return reject_append(from, m, out);
 
   SNOWFLK_ASSERT(role_ != Role::leader);  // Election Safety: one leader per term.
   // "If AppendEntries RPC received from new leader: convert to follower"
@@ -25,11 +25,11 @@ void Raft::on(Instant now, NodeId from, const AppendEntries& m, const Entries& e
   //    prevLogTerm (§5.3)"
   if (!log_.contains(m.prev_log_index, m.prev_log_term)) {
     SNOWFLK_ASSERT(m.prev_log_index > commit_index_);  // Leader Completeness.
-    return refuse(from, m, out);
+    return reject_append(from, m, out);
   }
 
   const LogIndex configured = configuration_index();
-  store(m.prev_log_index, entries.infos, out);  // Rules 3 and 4.
+  append_new_entries(m.prev_log_index, entries.infos, out);  // Rules 3 and 4.
   adopt_configurations(entries, configured, out);
   const LogIndex match = m.prev_log_index + m.entry_count;
   SNOWFLK_MAYBE(match < log_.last_index());  // A newer message came first, or our tail conflicts.
@@ -51,7 +51,7 @@ void Raft::on(Instant now, NodeId from, const AppendEntries& m, const Entries& e
 // 3. "If an existing entry conflicts with a new one (same index but different terms), delete the
 //    existing entry and all that follow it (§5.3)"
 // 4. "Append any new entries not already in the log"
-void Raft::store(LogIndex prev, std::span<const EntryInfo> entries, Output& out) {
+void Raft::append_new_entries(LogIndex prev, std::span<const EntryInfo> entries, Output& out) {
   u32 skipped = 0;
   while (skipped < entries.size() && log_.contains(prev + skipped + 1, entries[skipped].term)) {
     skipped += 1;
@@ -82,7 +82,7 @@ void Raft::store(LogIndex prev, std::span<const EntryInfo> entries, Output& out)
 
 /// Rejects `m` with a hint: the last index at which the logs can match. This lets the leader skip a
 /// whole term per rejection (§5.3: "the follower can include the term of the conflicting entry").
-void Raft::refuse(NodeId from, const AppendEntries& m, Output& out) {
+void Raft::reject_append(NodeId from, const AppendEntries& m, Output& out) {
   const LogIndex bound = log_.agreement_bound(m.prev_log_index, m.prev_log_term);
   SNOWFLK_MAYBE(m.prev_log_index <= log_.last_index());  // Term conflict, or missing entry.
   send(from, Gate::durable,

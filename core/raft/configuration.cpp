@@ -8,24 +8,25 @@
 namespace snowflk::raft {
 namespace {
 
-// A configuration entry's payload is a `Head`, followed by one `Row` per member.
-struct Head {
+// A configuration entry's payload is a `ConfigurationHeader`, followed by one `EncodedMember` per
+// member.
+struct ConfigurationHeader {
   static constexpr std::string_view kName = "configuration";
   NodeId highest;
   u32 members = 0;
-  SNOWFLK_FIELDS(Head, highest, members);
+  SNOWFLK_FIELDS(ConfigurationHeader, highest, members);
 };
-struct Row {
+struct EncodedMember {
   static constexpr std::string_view kName = "member";
   NodeId id;
   bool is_voter = false;
   bool is_outgoing = false;
   u64 directory = 0;
   Bytes address;
-  SNOWFLK_FIELDS(Row, id, is_voter, is_outgoing, directory, address);
+  SNOWFLK_FIELDS(EncodedMember, id, is_voter, is_outgoing, directory, address);
 };
 
-Row row_of(const Member& member) {
+EncodedMember encoded_member(const Member& member) {
   return {.id = member.id,
           .is_voter = member.is_voter,
           .is_outgoing = member.is_outgoing,
@@ -59,12 +60,12 @@ std::optional<Configuration> Configuration::of(std::vector<Member> members, Node
   const auto count = [&](auto has) {
     return static_cast<std::size_t>(std::ranges::count_if(members, has));
   };
-  const auto is_wrong = [&](const Member& member) {
+  const auto is_invalid = [&](const Member& member) {
     return member.id.nobody() || member.id > highest || member.address.size() > kAddressBytesMax;
   };
   const std::size_t voters = count(&Member::is_voter);
   if (voters == 0 || voters > kVotersMax || count(&Member::is_outgoing) > kVotersMax) return {};
-  if (members.size() > kMembersMax || count(is_wrong) != 0) return {};
+  if (members.size() > kMembersMax || count(is_invalid) != 0) return {};
   if (std::ranges::adjacent_find(members, std::greater_equal<>{}, &Member::id) != members.end()) {
     return {};
   }
@@ -72,11 +73,11 @@ std::optional<Configuration> Configuration::of(std::vector<Member> members, Node
 }
 
 std::optional<Configuration> Configuration::decode(Bytes payload) {
-  const auto head = trace::decode<Head>(payload);
+  const auto head = trace::decode<ConfigurationHeader>(payload);
   if (!head || head->members > kMembersMax) return {};
   std::vector<Member> members;
   for (u32 i = 0; i < head->members; ++i) {
-    const auto row = trace::decode<Row>(payload);
+    const auto row = trace::decode<EncodedMember>(payload);
     if (!row) return {};
     members.push_back({.id = row->id,
                        .is_voter = row->is_voter,
@@ -89,13 +90,14 @@ std::optional<Configuration> Configuration::decode(Bytes payload) {
 }
 
 void Configuration::encode(std::vector<std::byte>& out) const {
-  trace::encode(Head{.highest = highest_, .members = static_cast<u32>(members_.size())}, out);
-  for (const Member& member : members_) trace::encode(row_of(member), out);
+  trace::encode(
+      ConfigurationHeader{.highest = highest_, .members = static_cast<u32>(members_.size())}, out);
+  for (const Member& member : members_) trace::encode(encoded_member(member), out);
 }
 
 u32 Configuration::encoded_bytes() const {
-  std::size_t bytes = trace::kEncodedSize<Head>;
-  for (const Member& member : members_) bytes += trace::encoded_size(row_of(member));
+  std::size_t bytes = trace::kEncodedSize<ConfigurationHeader>;
+  for (const Member& member : members_) bytes += trace::encoded_size(encoded_member(member));
   return static_cast<u32>(bytes);
 }
 

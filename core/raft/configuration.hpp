@@ -82,20 +82,21 @@ class Configuration {
     return (voters_ | outgoing_) == 1U << position(node);
   }
 
-  /// The highest value that a quorum has reached, where `reached(position)` is a voter's value.
-  template <class Reached>
-  [[nodiscard]] auto majority_at(Reached reached) const {
-    const auto of_voters = reached_among(voters_, reached);
-    return is_joint() ? std::min(of_voters, reached_among(outgoing_, reached)) : of_voters;
+  /// The highest value that a quorum has reached, where `get_value(position)` is a voter's value.
+  template <class GetValue>
+  [[nodiscard]] auto majority_at(GetValue get_value) const {
+    const auto new_voters_value = majority_value_among(voters_, get_value);
+    return is_joint() ? std::min(new_voters_value, majority_value_among(outgoing_, get_value))
+                      : new_voters_value;
   }
-  /// Like majority_at(), but calls `reached(id)`.
-  template <class Reached>
-  [[nodiscard]] auto majority_reached(Reached reached) const {
-    return majority_at([&](std::size_t at) { return reached(ids_[at]); });
+  /// Like majority_at(), but calls `get_value(id)`.
+  template <class GetValue>
+  [[nodiscard]] auto majority_reached(GetValue get_value) const {
+    return majority_at([&](std::size_t at) { return get_value(ids_[at]); });
   }
   /// Whether holds(id) is true for a majority.
-  template <class Holds>
-  [[nodiscard]] bool holds_for_majority(Holds holds) const {
+  template <class Predicate>
+  [[nodiscard]] bool holds_for_majority(Predicate holds) const {
     return majority_reached([&](NodeId voter) -> bool { return holds(voter); });
   }
   [[nodiscard]] bool is_majority(VoteSet votes) const {
@@ -119,15 +120,16 @@ class Configuration {
  private:
   Configuration(std::vector<Member> members, NodeId highest);
 
-  template <class Reached>
-  static std::invoke_result_t<Reached, std::size_t> reached_among(u32 positions, Reached reached) {
-    using Value = std::invoke_result_t<Reached, std::size_t>;
-    std::array<Value, kVotersMax> all{};
+  template <class GetValue>
+  static std::invoke_result_t<GetValue, std::size_t> majority_value_among(u32 positions,
+                                                                          GetValue get_value) {
+    using Value = std::invoke_result_t<GetValue, std::size_t>;
+    std::array<Value, kVotersMax> values{};
     std::size_t count = 0;
     for (std::size_t at = 0; positions >> at != 0; ++at) {
-      if ((positions >> at & 1U) != 0) all[count++] = reached(at);
+      if ((positions >> at & 1U) != 0) values[count++] = get_value(at);
     }
-    return reached_by_majority<Value>(std::span{all}.first(count));
+    return reached_by_majority<Value>(std::span{values}.first(count));
   }
 
   std::vector<Member> members_;

@@ -17,7 +17,7 @@ std::optional<Contradiction> Raft::contradiction(NodeId from, const Message& mes
   // elections.
   if (term.value > current.value + kTermLeapMax) return Contradiction::leaps_in_terms;
   if (const auto* append = std::get_if<AppendEntries>(&message)) {
-    return contradiction_of(from, *append, entries);
+    return find_append_contradiction(from, *append, entries);
   }
   return answers_our_request(message) ? std::nullopt
                                       : std::optional(Contradiction::answers_what_was_not_asked);
@@ -27,17 +27,17 @@ std::optional<Contradiction> Raft::contradiction(NodeId from, const Message& mes
 /// carry a newer term.
 bool Raft::answers_our_request(const Message& message) const {
   const Term current = hard_state_.current_term;
-  const bool leads = role_ == Role::leader;
+  const bool is_leader = role_ == Role::leader;
   return std::visit(
       Overloaded{
           [&](const RequestVoteReply& m) { return !m.vote_granted || m.term <= current; },
           [&](const AppendEntriesReply& m) {
             if (!m.success) return true;
-            if (leads && m.term == current) return m.match_index <= log_.last_index();
+            if (is_leader && m.term == current) return m.match_index <= log_.last_index();
             return m.term <= current;
           },
           [&](const ReadRoundReply& m) {
-            if (leads && m.term == current) return m.round <= read_round_;
+            if (is_leader && m.term == current) return m.round <= read_round_;
             return m.term <= current;
           },
           [](const auto&) { return true; },
@@ -45,18 +45,18 @@ bool Raft::answers_our_request(const Message& message) const {
       message);
 }
 
-std::optional<Contradiction> Raft::contradiction_of(NodeId from, const AppendEntries& m,
-                                                    std::span<const EntryInfo> entries) const {
+std::optional<Contradiction> Raft::find_append_contradiction(
+    NodeId from, const AppendEntries& m, std::span<const EntryInfo> entries) const {
   if (m.term < hard_state_.current_term) return std::nullopt;  // Rejected later as stale.
   // Election Safety: "at most one leader can be elected in a given term."
-  const NodeId known = leader_of_term(m.term);
-  if (!known.nobody() && known != from) return Contradiction::second_leader_of_a_term;
+  const NodeId known_leader = leader_of_term(m.term);
+  if (!known_leader.nobody() && known_leader != from) return Contradiction::second_leader_of_a_term;
 
   // Leader Completeness: "if a log entry is committed in a given term, then that entry will be
   // present in the logs of the leaders for all higher-numbered terms."
   const LogIndex prev = m.prev_log_index;
-  const bool before_our_log = prev.next() < log_.first_index();
-  if (!before_our_log && prev <= commit_index_ && !log_.contains(prev, m.prev_log_term)) {
+  const bool prev_is_compacted = prev.next() < log_.first_index();
+  if (!prev_is_compacted && prev <= commit_index_ && !log_.contains(prev, m.prev_log_term)) {
     return Contradiction::lacks_a_committed_entry;
   }
   for (std::size_t i = 0; i < entries.size(); ++i) {

@@ -17,7 +17,7 @@ void Raft::on(Instant now, NodeId from, const RequestVote& m, Output& out) {
   //    receiver's log, grant vote (§5.2, §5.4)"
   const bool free_to_vote = hard_state_.voted_for.nobody() || hard_state_.voted_for == from;
   const bool granted = m.term == hard_state_.current_term && free_to_vote &&
-                       is_eligible(m.last_log_term, m.last_log_index) && !is_promised(now);
+                       is_log_eligible(m.last_log_term, m.last_log_index) && !is_promised(now);
   SNOWFLK_MAYBE(free_to_vote);
   SNOWFLK_MAYBE(log_.up_to_date(m.last_log_term, m.last_log_index));
   if (granted) {
@@ -53,7 +53,7 @@ bool Raft::count_vote(NodeId voter) {
 }
 
 /// The election restriction (§5.4.1): whether a candidate with this last entry may get our vote.
-bool Raft::is_eligible(Term last_term, LogIndex last_index) const {
+bool Raft::is_log_eligible(Term last_term, LogIndex last_index) const {
   const bool has_required =
       std::pair{last_term, last_index} >= std::pair{required_.term, required_.last};
   return has_required && log_.up_to_date(last_term, last_index);
@@ -61,8 +61,8 @@ bool Raft::is_eligible(Term last_term, LogIndex last_index) const {
 
 void Raft::require_entry(LogIndex index, Term term) { required_ = {.last = index, .term = term}; }
 
-bool Raft::may_stand(Instant now) const {
-  return is_needed_as_candidate() && is_eligible(log_.last_term(), log_.last_index()) &&
+bool Raft::may_campaign(Instant now) const {
+  return is_needed_as_candidate() && is_log_eligible(log_.last_term(), log_.last_index()) &&
          !is_promised(now);
 }
 
@@ -70,9 +70,9 @@ bool Raft::may_stand(Instant now) const {
 // that they would be willing to grant the candidate their votes".
 void Raft::on(Instant now, NodeId from, const PreVote& m, Output& out) {
   if (from == options_.self) return;
-  const bool granted = m.term > hard_state_.current_term && !hears_leader(now) &&
-                       is_eligible(m.last_log_term, m.last_log_index) && !is_promised(now);
-  SNOWFLK_MAYBE(hears_leader(now));
+  const bool granted = m.term > hard_state_.current_term && !has_active_leader(now) &&
+                       is_log_eligible(m.last_log_term, m.last_log_index) && !is_promised(now);
+  SNOWFLK_MAYBE(has_active_leader(now));
   // A rejection carries our term, so that a lagging pre-candidate adopts it and retries.
   const Term term = granted ? m.term : hard_state_.current_term;
   send(from, Gate::durable, PreVoteReply{.term = term, .vote_granted = granted}, out);
@@ -131,7 +131,7 @@ void Raft::start_election(Instant now, Output& out, bool is_transfer) {
 }
 
 void Raft::campaign(Instant now, Output& out) {
-  if (role_ == Role::leader || !may_stand(now)) return;
+  if (role_ == Role::leader || !may_campaign(now)) return;
   start_election(now, out);
 }
 
@@ -184,7 +184,7 @@ void Raft::reset_election_deadline(Instant now) {
 
 /// Whether there is a current leader: this server, or the leader of this term if it was heard from
 /// within the minimum election timeout. Meanwhile no vote is granted for a newer term.
-bool Raft::hears_leader(Instant now) const {
+bool Raft::has_active_leader(Instant now) const {
   if (!options_.leader_stickiness) return false;
   if (role_ == Role::leader) return true;
   if (leader_.nobody()) return false;

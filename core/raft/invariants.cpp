@@ -26,20 +26,20 @@ void Raft::check_invariants() {
   check_state();
   if (role_ == Role::leader) check_leader();
   if (options_.check_expensive_invariants) check_log();
-  check_delta();
-  seen_ = see();
+  check_transition();
+  seen_ = capture_state();
   seen_.log_changes = log_.changes();
 }
 
-Raft::Seen Raft::see() const {
+Raft::CheckedState Raft::capture_state() const {
   const bool same_term = hard_state_.current_term == seen_.hard_state.current_term;
-  return Seen{.hard_state = hard_state_,
-              .commit_index = commit_index_,
-              .commit_term = log_.term_at(commit_index_),
-              .last_index = log_.last_index(),
-              .last_term = log_.last_term(),
-              .leader = same_term && leader_.nobody() ? seen_.leader : leader_,
-              .role = role_};
+  return CheckedState{.hard_state = hard_state_,
+                      .commit_index = commit_index_,
+                      .commit_term = log_.term_at(commit_index_),
+                      .last_index = log_.last_index(),
+                      .last_term = log_.last_term(),
+                      .leader = same_term && leader_.nobody() ? seen_.leader : leader_,
+                      .role = role_};
 }
 
 void Raft::check_state() const {
@@ -111,10 +111,10 @@ void Raft::check_log() const {
 }
 
 void Raft::check_terms() const {
-  constexpr u64 kWindow = 64;
+  constexpr u64 kCheckedEntries = 64;
   const LogIndex last = log_.last_index();
   LogIndex index = log_.first_index();
-  if (last.value > kWindow) index = std::max(index, LogIndex{last.value - kWindow});
+  if (last.value > kCheckedEntries) index = std::max(index, LogIndex{last.value - kCheckedEntries});
   // Terms never decrease within a log.
   Term before = log_.term_at(index.previous());
   for (const EntryInfo& entry : log_.entries_from(index)) {
@@ -123,7 +123,7 @@ void Raft::check_terms() const {
   }
 }
 
-void Raft::check_delta() const {
+void Raft::check_transition() const {
   // "latest term server has seen (... increases monotonically)"
   SNOWFLK_ASSERT(hard_state_.current_term >= seen_.hard_state.current_term);
   // "index of highest log entry known to be committed (... increases monotonically)"

@@ -10,11 +10,11 @@
 namespace snowflk::raft {
 namespace {
 
-/// The minimum length of a lease of `promised` on the leader's clock, assuming that the voter's
+/// The minimum length of a lease of `granted` on the leader's clock, assuming that the voter's
 /// clock runs fast and the leader's slow.
-Duration drift_adjusted(Duration promised, u32 drift_ppm) {
+Duration drift_adjusted(Duration granted, u32 drift_ppm) {
   constexpr i64 kMillion = 1'000'000;
-  return promised / (kMillion + drift_ppm) * (kMillion - drift_ppm);
+  return granted / (kMillion + drift_ppm) * (kMillion - drift_ppm);
 }
 
 }  // namespace
@@ -30,7 +30,7 @@ bool Raft::has_lease(Instant now) const {
 }
 
 /// The lease is no longer than the minimum election timeout, so it does not delay elections.
-void Raft::ask_for_promises(Instant now, Output& out) {
+void Raft::request_leases(Instant now, Output& out) {
   if (!wants_lease()) return;
   const LeaseRequest request{.term = hard_state_.current_term,
                              .sent_at = now,

@@ -12,9 +12,9 @@ namespace snowflk::raft {
 std::optional<ChangeRefusal> Raft::change(Instant now, const Configuration& next, Output& out) {
   SNOWFLK_ASSERT(!next.is_joint());
   if (const auto refusal = refusal_of(now, next)) return refusal;
-  const std::size_t changed = configuration().voters_changed_by(next);
-  const bool is_direct = changed == 0 || (changed == 1 && !options_.joint_changes);
-  auto first = is_direct ? std::optional{next} : configuration().joint_with(next);
+  const std::size_t changed_voters = configuration().voters_changed_by(next);
+  const bool skips_joint = changed_voters == 0 || (changed_voters == 1 && !options_.joint_changes);
+  auto first = skips_joint ? std::optional{next} : configuration().joint_with(next);
   if (!first) return ChangeRefusal{.reason = ChangeRefusal::Reason::too_many};
   append_configuration(now, *std::move(first), out);
   return std::nullopt;
@@ -54,15 +54,15 @@ void Raft::append_configuration(Instant now, Configuration next, Output& out) {
   SNOWFLK_ASSERT(out.configured == LogIndex{});
   append_as_leader(EntryKind::configuration, next.encoded_bytes(), out);
   out.configured = log_.last_index();
-  Progress unknown;
-  unknown.next_index = log_.last_index();
-  unknown.last_contact = now;
-  std::vector<Progress> kept;
-  kept.reserve(next.ids().size());
+  Progress initial_progress;
+  initial_progress.next_index = log_.last_index();
+  initial_progress.last_contact = now;
+  std::vector<Progress> new_progress;
+  new_progress.reserve(next.ids().size());
   for (const NodeId member : next.ids()) {
-    kept.push_back(configuration().has(member) ? progress(member) : unknown);
+    new_progress.push_back(configuration().has(member) ? progress(member) : initial_progress);
   }
-  progress_ = std::move(kept);
+  progress_ = std::move(new_progress);
   log_.configure(log_.last_index(), std::move(next));
   report_configuration(out);
   if (!configuration().stays_voter(transferee_)) end_transfer();
@@ -70,7 +70,7 @@ void Raft::append_configuration(Instant now, Configuration next, Output& out) {
   // The quorum has changed, so re-evaluate the commit index and the pending reads.
   advance_commit_as_leader(out);
   answer_confirmed_reads(out);
-  if (confirmed_round() < read_round_) ask_for_echoes(out);
+  if (confirmed_round() < read_round_) broadcast_read_round(out);
 }
 
 /// Adopts the configurations among the `entries` that a follower has just appended. `before` is its
@@ -78,21 +78,22 @@ void Raft::append_configuration(Instant now, Configuration next, Output& out) {
 void Raft::adopt_configurations(const Entries& entries, LogIndex before, Output& out) {
   if (out.stored.count == 0) return;
   bool config_changed = configuration_index() != before;
-  std::size_t given = 0;
+  std::size_t configurations_seen = 0;
   for (u32 at = 0; at < entries.infos.size(); ++at) {
     if (entries.infos[at].kind != EntryKind::configuration) continue;
-    SNOWFLK_ASSERT(given < entries.configurations.size());
-    given += 1;
+    SNOWFLK_ASSERT(configurations_seen < entries.configurations.size());
+    configurations_seen += 1;
     if (at < out.stored.skipped) continue;
-    log_.configure(out.stored.first + (at - out.stored.skipped), entries.configurations[given - 1]);
+    log_.configure(out.stored.first + (at - out.stored.skipped),
+                   entries.configurations[configurations_seen - 1]);
     config_changed = true;
   }
   if (config_changed) report_configuration(out);
 }
 
 void Raft::report_configuration(Output& out) const {
-  const auto count = [&](auto is) {
-    return static_cast<u32>(std::ranges::count_if(configuration().members(), is));
+  const auto count = [&](auto predicate) {
+    return static_cast<u32>(std::ranges::count_if(configuration().members(), predicate));
   };
   out.events.emplace_back(
       ConfigurationUsed{.index = configuration_index(),
@@ -104,7 +105,7 @@ void Raft::report_configuration(Output& out) const {
 /// Leaves a committed joint configuration, or resigns if this leader was removed. Must be called
 /// whenever the leader's commit index may have advanced. An earlier leader may have started the
 /// change.
-void Raft::finish_change(Instant now, Output& out) {
+void Raft::finish_membership_change(Instant now, Output& out) {
   if (configuration_index() == LogIndex{} || configuration_index() > commit_index_) return;
   if (!committed_in_current_term()) return;
   if (configuration().is_joint()) {

@@ -7,7 +7,7 @@ namespace snowflk::raft {
 
 void Inflight::add(LogIndex last, u64 bytes) {
   SNOWFLK_ASSERT(count_ < kMessagesMax);
-  sent_[(first_ + count_) % kMessagesMax] = Sent{.last = last, .bytes = bytes};
+  sent_[(first_ + count_) % kMessagesMax] = SentMessage{.last = last, .bytes = bytes};
   count_ += 1;
   bytes_ += bytes;
 }

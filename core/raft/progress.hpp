@@ -40,12 +40,12 @@ class Inflight {
   }
 
  private:
-  struct Sent {
+  struct SentMessage {
     LogIndex last;
     u64 bytes = 0;
     SNOWFLK_STATE(last, bytes);
   };
-  std::array<Sent, kMessagesMax> sent_{};
+  std::array<SentMessage, kMessagesMax> sent_{};
   std::size_t first_ = 0;
   std::size_t count_ = 0;
   u64 bytes_ = 0;

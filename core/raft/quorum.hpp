@@ -20,20 +20,20 @@ inline constexpr std::size_t kMembersMax = 2 * kVotersMax;
 /// The smallest size at which any two sets of voters share a member.
 constexpr std::size_t majority(std::size_t voters) { return voters / 2 + 1; }
 
-/// The highest value that a majority of `reached` is at or above. REQUIRES: 1 to kVotersMax values.
+/// The highest value that a majority of `values` is at or above. REQUIRES: 1 to kVotersMax values.
 template <class T>
-constexpr T reached_by_majority(std::span<const T> reached) {
-  SNOWFLK_ASSERT(!reached.empty());
-  SNOWFLK_ASSERT(reached.size() <= kVotersMax);
+constexpr T reached_by_majority(std::span<const T> values) {
+  SNOWFLK_ASSERT(!values.empty());
+  SNOWFLK_ASSERT(values.size() <= kVotersMax);
   // Insertion sort, because std::sort triggers a g++ 14 warning in its code for longer ranges.
   std::array<T, kVotersMax> sorted{};
-  for (std::size_t count = 0; count < reached.size(); ++count) {
+  for (std::size_t count = 0; count < values.size(); ++count) {
     std::size_t at = count;
-    for (; at > 0 && reached[count] < sorted[at - 1]; --at) sorted[at] = sorted[at - 1];
-    sorted[at] = reached[count];
+    for (; at > 0 && values[count] < sorted[at - 1]; --at) sorted[at] = sorted[at - 1];
+    sorted[at] = values[count];
   }
   // The smallest value within the top majority.
-  return sorted[reached.size() - majority(reached.size())];
+  return sorted[values.size() - majority(values.size())];
 }
 
 static_assert(majority(1) == 1);

@@ -37,7 +37,7 @@ Raft::Raft(const Options& options, const HardState& hard_state, Log log, LogInde
   for (LogIndex i = commit_index_.next(); i <= log_.last_index(); i = i.next()) {
     uncommitted_bytes_ += log_.entry(i).size;
   }
-  seen_ = see();
+  seen_ = capture_state();
   reset_election_deadline(now);
   // A single voter starts an election at once: there is no leader to wait for, and no vote to
   // split. This holds only at the start: after stepping down, perhaps because the disk is full, it
@@ -49,15 +49,15 @@ Raft::Raft(const Options& options, const HardState& hard_state, Log log, LogInde
 // configurations."
 void Raft::on(Instant now, NodeId from, const Message& message, const Entries& entries,
               Output& out) {
-  if (const auto contradicts = contradiction(from, message, entries.infos)) {
-    out.events.emplace_back(MessageRefused{.from = from, .contradiction = *contradicts});
+  if (const auto violation = contradiction(from, message, entries.infos)) {
+    out.events.emplace_back(MessageRefused{.from = from, .contradiction = *violation});
     return;
   }
   const Term term = term_of(message);
   if (term > hard_state_.current_term && !has_proposed_term(message)) {
     // Thesis §4.2.3: "if a server receives a RequestVote request within the minimum election
     // timeout of hearing from a current leader, it does not update its term or grant its vote."
-    if (std::holds_alternative<RequestVote>(message) && hears_leader(now)) return;
+    if (std::holds_alternative<RequestVote>(message) && has_active_leader(now)) return;
     if (std::holds_alternative<RequestVote>(message) && is_promised(now)) return;
     // The previous leader gave up its lease when it sent TimeoutNow, so it is safe to vote.
     if (std::holds_alternative<TransferVote>(message)) promised_until_ = kLongAgo;
@@ -78,7 +78,7 @@ void Raft::on_deadline(Instant now, Output& out) {
   // §5.2: "If a follower receives no communication over a period of time called the election
   // timeout, then it assumes there is no viable leader and begins an election".
   if (now < election_deadline_) return;
-  if (may_stand(now)) return start_pre_vote(now, out);
+  if (may_campaign(now)) return start_pre_vote(now, out);
   if (!is_promised(now)) set_leader(NodeId{}, out);
   reset_election_deadline(now);
 }

@@ -230,7 +230,7 @@ class Raft {
   };
 
   // The state at the previous invariant check, used to check transitions.
-  struct Seen {
+  struct CheckedState {
     HardState hard_state;
     LogIndex commit_index;
     Term commit_term;  // term of the entry at `commit_index`
@@ -253,7 +253,7 @@ class Raft {
   // contradiction.cpp
   [[nodiscard]] std::optional<Contradiction> contradiction(
       NodeId from, const Message& message, std::span<const EntryInfo> entries) const;
-  [[nodiscard]] std::optional<Contradiction> contradiction_of(
+  [[nodiscard]] std::optional<Contradiction> find_append_contradiction(
       NodeId from, const AppendEntries& m, std::span<const EntryInfo> entries) const;
   [[nodiscard]] bool answers_our_request(const Message& message) const;
   [[nodiscard]] NodeId leader_of_term(Term term) const;
@@ -266,21 +266,21 @@ class Raft {
   void start_pre_vote(Instant now, Output& out);
   void start_election(Instant now, Output& out, bool is_transfer = false);
   [[nodiscard]] bool count_vote(NodeId voter);
-  [[nodiscard]] bool may_stand(Instant now) const;
-  [[nodiscard]] bool is_eligible(Term last_term, LogIndex last_index) const;
+  [[nodiscard]] bool may_campaign(Instant now) const;
+  [[nodiscard]] bool is_log_eligible(Term last_term, LogIndex last_index) const;
   void become_leader(Instant now, Output& out);
   void reset_election_deadline(Instant now);
   void check_quorum(Instant now, Output& out);
-  [[nodiscard]] bool hears_leader(Instant now) const;
+  [[nodiscard]] bool has_active_leader(Instant now) const;
 
   // append_entries.cpp
   void on(Instant now, NodeId from, const AppendEntries& m, const Entries& entries, Output& out);
-  void store(LogIndex prev, std::span<const EntryInfo> entries, Output& out);
-  void refuse(NodeId from, const AppendEntries& m, Output& out);
+  void append_new_entries(LogIndex prev, std::span<const EntryInfo> entries, Output& out);
+  void reject_append(NodeId from, const AppendEntries& m, Output& out);
 
   // replication.cpp
   void on(Instant now, NodeId from, const AppendEntriesReply& m, Output& out);
-  void on_refusal(Progress& progress, const AppendEntriesReply& m);
+  void on_append_rejected(Progress& progress, const AppendEntriesReply& m);
   void append_as_leader(EntryKind kind, u32 size, Output& out);
   void append_unacknowledged(EntryKind kind, u32 size, Output& out);
   void acknowledge_own_log(Output& out);
@@ -302,7 +302,7 @@ class Raft {
   void answer_read(const PendingRead& pending, Output& out);
   void start_waiting_reads(Output& out);
   void start_read_round(Output& out);
-  void ask_for_echoes(Output& out);
+  void broadcast_read_round(Output& out);
   void answer_confirmed_reads(Output& out);
   void release_reads(u64 confirmed, Output& out);
   void abandon_reads(Output& out);
@@ -313,7 +313,7 @@ class Raft {
   void append_configuration(Instant now, Configuration next, Output& out);
   void adopt_configurations(const Entries& entries, LogIndex before, Output& out);
   void report_configuration(Output& out) const;
-  void finish_change(Instant now, Output& out);
+  void finish_membership_change(Instant now, Output& out);
   [[nodiscard]] bool is_needed_as_candidate() const;
   [[nodiscard]] bool is_removed() const { return !is_changing() && !is_voter(); }
   [[nodiscard]] bool is_voter() const { return configuration().votes(options_.self); }
@@ -321,13 +321,13 @@ class Raft {
   // transfer.cpp
   void on(Instant now, NodeId from, const TimeoutNow& m, Output& out);
   void on(Instant now, NodeId from, const TransferVote& m, Output& out);
-  void send_timeout_now(bool again, Output& out);
+  void send_timeout_now(bool resend, Output& out);
   void end_transfer();
 
   // lease.cpp
   void on(Instant now, NodeId from, const LeaseRequest& m, Output& out);
   void on(Instant now, NodeId from, const LeaseGrant& m, Output& out);
-  void ask_for_promises(Instant now, Output& out);
+  void request_leases(Instant now, Output& out);
   [[nodiscard]] bool wants_lease() const;
 
   // invariants.cpp
@@ -338,9 +338,9 @@ class Raft {
   void check_reads() const;
   void check_log() const;
   void check_terms() const;
-  void check_delta() const;
+  void check_transition() const;
   void check_same_term() const;
-  [[nodiscard]] Seen see() const;
+  [[nodiscard]] CheckedState capture_state() const;
 
   Options options_;
   Configuration first_configuration_;
@@ -374,7 +374,7 @@ class Raft {
   bool uses_leases_ = false;
   Term lease_ended_in_;
 
-  Seen seen_;
+  CheckedState seen_;
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_, first_configuration_), hard_state_, log_, commit_index_,
                 role_, leader_, votes_, random_, election_deadline_, leader_heard_at_,
                 uncommitted_bytes_, required_, promised_until_, promise_max_, progress_,

@@ -70,7 +70,7 @@ void Raft::start_read_round(Output& out) {
   SNOWFLK_ASSERT(read_round_wanted_);
   read_round_ += 1;
   read_round_wanted_ = false;
-  ask_for_echoes(out);
+  broadcast_read_round(out);
 }
 
 u64 Raft::call_roll(Output& out) {
@@ -83,7 +83,7 @@ u64 Raft::call_roll(Output& out) {
   return read_round_;
 }
 
-void Raft::ask_for_echoes(Output& out) {
+void Raft::broadcast_read_round(Output& out) {
   for (const NodeId voter : configuration().ids()) {
     if (!configuration().votes(voter)) continue;
     if (voter == options_.self || progress_[position(voter)].read_round == read_round_) continue;

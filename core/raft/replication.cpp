@@ -41,9 +41,9 @@ void Raft::replicate(NodeId to, Output& out) {
   if (!configuration().votes(to) && !committed_in_current_term()) return;
   Progress& progress = progress_[position(to)];
   const bool compacted = progress.next_index < log_.first_index();
-  const bool agrees = progress.next_index == progress.match_index.next();
-  const bool found = progress.state == ProgressState::replicate || agrees;
-  if (compacted && found) progress.await_snapshot();
+  const bool next_follows_match = progress.next_index == progress.match_index.next();
+  const bool match_is_known = progress.state == ProgressState::replicate || next_follows_match;
+  if (compacted && match_is_known) progress.await_snapshot();
   if (progress.state == ProgressState::snapshot) {
     if (compacted) return;
     progress.probe_from(progress.next_index);
@@ -129,8 +129,10 @@ void Raft::broadcast_heartbeat(Instant now, Output& out) {
       send_heartbeat(member, out);
     }
   }
-  if (confirmed_round() < read_round_) ask_for_echoes(out);  // Resend in case of message loss.
-  ask_for_promises(now, out);
+  if (confirmed_round() < read_round_) {
+    broadcast_read_round(out);  // Resend in case of message loss.
+  }
+  request_leases(now, out);
   send_timeout_now(true, out);
 }
 
@@ -157,25 +159,27 @@ void Raft::on(Instant now, NodeId from, const AppendEntriesReply& m, Output& out
     // "If successful: update nextIndex and matchIndex for follower (§5.3)"
     if (progress.advance(m.match_index)) advance_commit_as_leader(out);
   } else {
-    on_refusal(progress, m);
+    on_append_rejected(progress, m);
   }
   if (from != options_.self) replicate(from, out);
   start_waiting_reads(out);
   answer_confirmed_reads(out);
-  finish_change(now, out);
+  finish_membership_change(now, out);
   send_timeout_now(false, out);
 }
 
 // "If AppendEntries fails because of log inconsistency: decrement nextIndex and retry (§5.3)". The
 // follower's hint lets the leader skip whole terms.
-void Raft::on_refusal(Progress& progress, const AppendEntriesReply& m) {
-  const LogIndex refused = m.match_index;
-  if (refused <= progress.match_index) return;  // Stale: the index has matched since.
+void Raft::on_append_rejected(Progress& progress, const AppendEntriesReply& m) {
+  const LogIndex rejected_index = m.match_index;
+  if (rejected_index <= progress.match_index) return;  // Stale: the index has matched since.
   const bool probing = progress.state == ProgressState::probe;
   SNOWFLK_MAYBE(probing);
-  if (probing && refused != progress.next_index.previous()) return;  // Answers an older probe.
-  if (refused > log_.last_index()) return;                           // Not sent in this term.
-  const LogIndex highest = std::min(m.conflict_index, refused.previous());
+  if (probing && rejected_index != progress.next_index.previous()) {
+    return;  // Answers an older probe.
+  }
+  if (rejected_index > log_.last_index()) return;  // Not sent in this term.
+  const LogIndex highest = std::min(m.conflict_index, rejected_index.previous());
   const LogIndex agreement = log_.agreement_bound(highest, m.conflict_term);
   progress.probe_from(std::max(agreement, progress.match_index).next());
 }

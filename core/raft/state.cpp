@@ -39,8 +39,8 @@ void Raft::resume(const State& state, Instant now) {
   election_deadline_ = now + options_.election_timeout_max;
   quorum_deadline_ = now + options_.election_timeout_max;
   heartbeat_deadline_ = now + options_.heartbeat_interval;
-  seen_ = Seen{};
-  seen_ = see();
+  seen_ = CheckedState{};
+  seen_ = capture_state();
   seen_.leader = state.leader_of_term;
 }
 

@@ -16,9 +16,9 @@ void Raft::transfer(Instant now, NodeId target, Output& out) {
 }
 
 /// Sends TimeoutNow once the target has caught up and the whole log is committed, so that the
-/// leader can still report the outcome of every write. `again` resends a possibly lost message.
-void Raft::send_timeout_now(bool again, Output& out) {
-  if (transferee_.nobody() || (timeout_sent_ && !again)) return;
+/// leader can still report the outcome of every write. `resend` resends a possibly lost message.
+void Raft::send_timeout_now(bool resend, Output& out) {
+  if (transferee_.nobody() || (timeout_sent_ && !resend)) return;
   if (progress(transferee_).match_index < log_.last_index()) return;
   if (commit_index_ < log_.last_index()) return;
   // TimeoutNow may arrive at any later time and lets voters ignore the lease, so stop using it.
@@ -31,7 +31,7 @@ void Raft::send_timeout_now(bool again, Output& out) {
 void Raft::on(Instant now, NodeId from, const TimeoutNow& m, Output& out) {
   if (m.term < hard_state_.current_term || from != leader_ || role_ == Role::leader) return;
   promised_until_ = kLongAgo;
-  if (may_stand(now)) start_election(now, out, true);
+  if (may_campaign(now)) start_election(now, out, true);
 }
 
 void Raft::on(Instant now, NodeId from, const TransferVote& m, Output& out) {

@@ -79,39 +79,40 @@ template <class T>
   requires(detail::has_fixed_size<T>())
 inline constexpr std::size_t kEncodedSize = detail::min_encoded_size<T>();
 
-/// Encodes `value` at `at` and returns the end. REQUIRES: encoded_size(value) writable bytes.
+/// Encodes `value` at `cursor` and returns the end. REQUIRES: encoded_size(value) writable bytes.
 template <class T>
-std::byte* store(std::byte* at, const T& value) {
+std::byte* store(std::byte* cursor, const T& value) {
   if constexpr (detail::kIsBytes<T>) {
     SNOWFLK_ASSERT(value.size() <= UINT32_MAX);
-    at = store(at, static_cast<u32>(value.size()));
-    if (!value.empty()) std::memcpy(at, value.data(), value.size());
-    return at + value.size();
+    cursor = store(cursor, static_cast<u32>(value.size()));
+    if (!value.empty()) std::memcpy(cursor, value.data(), value.size());
+    return cursor + value.size();
   } else if constexpr (Described<T>) {
-    for_each_field(value, [&](std::string_view, const auto& member) { at = store(at, member); });
-    return at;
+    for_each_field(value,
+                   [&](std::string_view, const auto& member) { cursor = store(cursor, member); });
+    return cursor;
   } else if constexpr (Scalar<T>) {
-    return store(at, value.value);
+    return store(cursor, value.value);
   } else if constexpr (std::is_same_v<T, bool>) {
-    return store(at, value ? u8{1} : u8{0});
+    return store(cursor, value ? u8{1} : u8{0});
   } else if constexpr (std::is_enum_v<T>) {
-    return store(at, static_cast<std::underlying_type_t<T>>(value));
+    return store(cursor, static_cast<std::underlying_type_t<T>>(value));
   } else {
     const auto word = detail::little_endian(static_cast<std::make_unsigned_t<T>>(value));
-    std::memcpy(at, &word, sizeof word);
-    return at + sizeof word;
+    std::memcpy(cursor, &word, sizeof word);
+    return cursor + sizeof word;
   }
 }
 
-/// Decodes the integer or scalar at `at`. REQUIRES: sizeof(T) readable bytes.
+/// Decodes the integer or scalar at `cursor`. REQUIRES: sizeof(T) readable bytes.
 template <class T>
-T loaded(const std::byte* at) {
+T loaded(const std::byte* cursor) {
   if constexpr (Scalar<T>) {
-    return T{loaded<decltype(T::value)>(at)};
+    return T{loaded<decltype(T::value)>(cursor)};
   } else {
     static_assert(std::is_integral_v<T> && !std::is_same_v<T, bool>);
     std::make_unsigned_t<T> word{};
-    std::memcpy(&word, at, sizeof word);
+    std::memcpy(&word, cursor, sizeof word);
     return static_cast<T>(detail::little_endian(word));
   }
 }
@@ -134,9 +135,9 @@ constexpr std::size_t encoded_size(const T& value) {
 /// Appends the encoded `value` to `out`. REQUIRES: each `Bytes` field is shorter than 4 GiB.
 template <Described T>
 void encode(const T& value, std::vector<std::byte>& out) {
-  const std::size_t before = out.size();
-  out.resize(before + encoded_size(value));
-  const std::byte* end = store(out.data() + before, value);
+  const std::size_t start_offset = out.size();
+  out.resize(start_offset + encoded_size(value));
+  const std::byte* end = store(out.data() + start_offset, value);
   SNOWFLK_ASSERT(end == out.data() + out.size());
 }
 
@@ -150,8 +151,8 @@ class Reader {
   template <class T>
   void read(T& value) {
     if constexpr (detail::has_fixed_size<T>()) {
-      const Bytes taken = take(detail::min_encoded_size<T>());
-      if (ok()) load(taken.data(), value);
+      const Bytes consumed = take(detail::min_encoded_size<T>());
+      if (ok()) load(consumed.data(), value);
     } else if constexpr (detail::kIsBytes<T>) {
       u32 size = 0;
       read(size);
@@ -165,9 +166,9 @@ class Reader {
   Bytes take(std::size_t size) {
     if (rest_.size() < size) fail(DecodeFault::too_short);
     if (!ok()) return {};
-    const Bytes taken = rest_.first(size);
+    const Bytes consumed = rest_.first(size);
     rest_ = rest_.subspan(size);
-    return taken;
+    return consumed;
   }
 
   [[nodiscard]] bool ok() const { return !failed_; }
@@ -180,26 +181,26 @@ class Reader {
 
  private:
   template <class T>
-  const std::byte* load(const std::byte* at, T& value) {
+  const std::byte* load(const std::byte* cursor, T& value) {
     if constexpr (Described<T>) {
-      for_each_field(value, [&](std::string_view, auto& member) { at = load(at, member); });
-      return at;
+      for_each_field(value, [&](std::string_view, auto& member) { cursor = load(cursor, member); });
+      return cursor;
     } else if constexpr (std::is_same_v<T, bool>) {
-      const u8 byte = std::to_integer<u8>(*at);
+      const u8 byte = std::to_integer<u8>(*cursor);
       if (byte > 1) fail(DecodeFault::bad_value);
       value = byte == 1;
-      return at + 1;
+      return cursor + 1;
     } else if constexpr (std::is_enum_v<T>) {
       std::underlying_type_t<T> number{};
-      at = load(at, number);
+      cursor = load(cursor, number);
       value = static_cast<T>(number);
       if constexpr (NamedEnum<T>) {
         if (!is_named(value)) fail(DecodeFault::bad_value);
       }
-      return at;
+      return cursor;
     } else {
-      value = loaded<T>(at);
-      return at + sizeof value;
+      value = loaded<T>(cursor);
+      return cursor + sizeof value;
     }
   }
 

@@ -36,7 +36,7 @@ void add(Digest& digest, const T& value) {
 /// Adds the active alternative of a variant. Variants may be nested.
 template <class... Ts>
 void add(Digest& digest, const std::variant<Ts...>& value) {
-  std::visit([&](const auto& held) { add(digest, held); }, value);
+  std::visit([&](const auto& alternative) { add(digest, alternative); }, value);
 }
 
 }  // namespace snowflk::trace

@@ -30,15 +30,15 @@ class JsonWriter {
 
   /// REQUIRES: within an object; the member's value comes next.
   JsonWriter& key(std::string_view name) {
-    separate();
+    write_separator();
     append_json_string(*out_, as_bytes(name));
     *out_ += ':';
-    first_ = true;  // No comma between a key and its value.
+    omit_comma_ = true;  // No comma between a key and its value.
     return *this;
   }
 
   JsonWriter& value(std::string_view text) {
-    separate();
+    write_separator();
     append_json_string(*out_, as_bytes(text));
     return *this;
   }
@@ -48,74 +48,74 @@ class JsonWriter {
   template <std::integral I>
     requires(!std::is_same_v<I, bool>)
   JsonWriter& value(I number) {
-    separate();
+    write_separator();
     append_number(*out_, number);
     return *this;
   }
   JsonWriter& null() { return raw("null"); }
   /// Appends `json` verbatim. REQUIRES: it is one valid JSON value.
   JsonWriter& raw(std::string_view json) {
-    separate();
+    write_separator();
     *out_ += json;
     return *this;
   }
 
   template <class T>
-  JsonWriter& member(std::string_view name, const T& of) {
+  JsonWriter& member(std::string_view name, const T& field_value) {
     key(name);
-    return value(of);
+    return value(field_value);
   }
 
-  /// Writes each field of `described` as a member of the current object.
+  /// Writes each field of `object_value` as a member of the current object.
   template <Described T>
-  JsonWriter& members(const T& described) {
-    for_each_field(described, [&](std::string_view name, const auto& member_value) {
+  JsonWriter& members(const T& object_value) {
+    for_each_field(object_value, [&](std::string_view name, const auto& member_value) {
       key(name);
-      field(member_value);
+      write_field_value(member_value);
     });
     return *this;
   }
 
  private:
   template <class T>
-  void field(const T& of) {
+  void write_field_value(const T& field_value) {
     if constexpr (Described<T>) {
       begin_object();
-      members(of);
+      members(field_value);
       end_object();
     } else if constexpr (NamedEnum<T>) {
-      value(name_of(of));
+      value(name_of(field_value));
     } else if constexpr (std::is_enum_v<T>) {
-      value(static_cast<std::underlying_type_t<T>>(of));
+      value(static_cast<std::underlying_type_t<T>>(field_value));
     } else if constexpr (Scalar<T>) {
-      value(of.value);
+      value(field_value.value);
     } else {
-      value(of);
+      value(field_value);
     }
   }
 
   JsonWriter& open(char bracket) {
-    separate();
+    write_separator();
     *out_ += bracket;
     depth_ += 1;
-    first_ = true;
+    omit_comma_ = true;
     return *this;
   }
   JsonWriter& close(char bracket) {
     SNOWFLK_ASSERT(depth_ > 0);
     *out_ += bracket;
     depth_ -= 1;
-    first_ = false;
+    omit_comma_ = false;
     return *this;
   }
-  void separate() {
-    if (!first_) *out_ += ',';
-    first_ = false;
+  void write_separator() {
+    if (!omit_comma_) *out_ += ',';
+    omit_comma_ = false;
   }
 
   std::string* out_;
   u32 depth_ = 0;
-  bool first_ = true;
+  bool omit_comma_ = true;
 };
 
 /// Appends {"event":"name","key":value,…}.
@@ -128,7 +128,7 @@ void append_json(std::string& out, const T& value) {
 /// Appends the active alternative of a variant. Variants may be nested.
 template <class... Ts>
 void append_json(std::string& out, const std::variant<Ts...>& value) {
-  std::visit([&](const auto& held) { append_json(out, held); }, value);
+  std::visit([&](const auto& alternative) { append_json(out, alternative); }, value);
 }
 
 template <class T>

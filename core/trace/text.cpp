@@ -35,14 +35,14 @@ void append_escaped(std::string& out, Bytes bytes, std::string_view byte_prefix)
   for (const char ch : as_text(bytes)) append_escaped_char(out, ch, byte_prefix);
 }
 
-void append_quoted(std::string& out, Bytes bytes, std::size_t shown_max) {
-  const std::size_t shown = std::min(bytes.size(), shown_max);
+void append_quoted(std::string& out, Bytes bytes, std::size_t max_printed_bytes) {
+  const std::size_t printed_bytes = std::min(bytes.size(), max_printed_bytes);
   out += '"';
-  append_escaped(out, bytes.first(shown), "\\x");
+  append_escaped(out, bytes.first(printed_bytes), "\\x");
   out += '"';
-  if (shown == bytes.size()) return;
+  if (printed_bytes == bytes.size()) return;
   out += '+';
-  append_number(out, bytes.size() - shown);
+  append_number(out, bytes.size() - printed_bytes);
 }
 
 }  // namespace snowflk::trace

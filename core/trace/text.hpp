@@ -14,7 +14,7 @@
 namespace snowflk::trace {
 
 /// Longer values are truncated, and followed by the number of omitted bytes: "abc"+17.
-inline constexpr std::size_t kTextBytesShown = 64;
+inline constexpr std::size_t kPrintedBytesMax = 64;
 
 /// Appends `number` in decimal.
 template <std::integral I>
@@ -32,7 +32,7 @@ void append_hex(std::string& out, u64 word);
 void append_escaped(std::string& out, Bytes bytes, std::string_view byte_prefix);
 
 /// Appends `bytes` in double quotes. What is not printable ASCII becomes \n, \r, \t or \xHH.
-void append_quoted(std::string& out, Bytes bytes, std::size_t shown_max = kTextBytesShown);
+void append_quoted(std::string& out, Bytes bytes, std::size_t max_printed_bytes = kPrintedBytesMax);
 
 /// Appends one leaf value: a number, bool, enum, scalar or `Bytes`.
 template <class T>
@@ -80,7 +80,7 @@ void append_text(std::string& out, const T& value) {
 /// Appends the active alternative of a variant. Variants may be nested.
 template <class... Ts>
 void append_text(std::string& out, const std::variant<Ts...>& value) {
-  std::visit([&](const auto& held) { append_text(out, held); }, value);
+  std::visit([&](const auto& alternative) { append_text(out, alternative); }, value);
 }
 
 template <class T>

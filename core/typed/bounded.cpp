@@ -9,7 +9,7 @@
 namespace snowflk::typed {
 namespace {
 
-/// At least `bound_` / `kMeasureIntervalDivisor` bytes of commands are applied between two
+/// At least `max_bytes_` / `kMeasureIntervalDivisor` bytes of commands are applied between two
 /// measurements.
 constexpr u64 kMeasureIntervalDivisor = 256;
 constexpr u64 kCommandOverheadBytes = 64;  // charged per command, in addition to its fields
@@ -33,9 +33,9 @@ BoundedState::BoundedState(const AnyType& type) : type_(&type), state_(type.make
 BoundedState::BoundedState(const BoundedState& other)
     : type_(other.type_),
       state_(other.state_->clone()),
-      bound_(other.bound_),
+      max_bytes_(other.max_bytes_),
       saves_full_state_(other.saves_full_state_),
-      bytes_(other.bytes_),
+      measured_bytes_(other.measured_bytes_),
       bytes_since_measured_(other.bytes_since_measured_),
       rejections_(other.rejections_) {}
 
@@ -44,28 +44,31 @@ BoundedState::BoundedState(const BoundedState& other)
 void BoundedState::begin_version(u16 version) {
   if (saves_full_state_ || version < machine::kFullStateMinVersion) return;
   saves_full_state_ = true;
-  measure();
+  measure_size();
 }
 
 void BoundedState::replace(const AnyType& type, std::unique_ptr<AnyMachine> state) {
   type_ = &type;
   state_ = std::move(state);
   rejections_.clear();
-  measure();
+  measure_size();
 }
 
-void BoundedState::measure() {
+void BoundedState::measure_size() {
   dry_run_state_.reset();
-  bytes_ = state_->records() == nullptr ? state_->saved_size() : 0;
+  measured_bytes_ = state_->records() == nullptr ? state_->saved_size() : 0;
   bytes_since_measured_ = 0;
 }
 
 bool BoundedState::apply(std::size_t command, std::string_view fields, const Context& context,
                          Answer& answer) {
-  if (bytes_ > bound_) return apply_over_limit(command, fields, context, answer);
+  if (measured_bytes_ > max_bytes_) return apply_over_limit(command, fields, context, answer);
   if (!state_->apply(command, fields, context, answer)) return false;
   bytes_since_measured_ += kCommandOverheadBytes + fields.size();
-  if (bytes_since_measured_ >= std::max(bound_ / kMeasureIntervalDivisor, bytes_ / 4)) measure();
+  if (bytes_since_measured_ >=
+      std::max(max_bytes_ / kMeasureIntervalDivisor, measured_bytes_ / 4)) {
+    measure_size();
+  }
   return true;
 }
 
@@ -74,61 +77,64 @@ bool BoundedState::apply_over_limit(std::size_t command, std::string_view fields
   const i64 now = context.time.time_since_epoch().count();
   if (command < rejections_.size()) {
     const auto [size, until] = rejections_[command];
-    if (now < until && fields.size() >= size) return refuse(answer);
+    if (now < until && fields.size() >= size) return reject_over_limit(answer);
   }
   if (dry_run_state_ == nullptr) dry_run_state_ = state_->clone();
   DiscardedAnswer discarded;
   if (!dry_run_state_->apply(command, fields, context, discarded)) return false;
-  const u64 after = dry_run_state_->saved_size();
-  if (after > bytes_) {
+  const u64 new_bytes = dry_run_state_->saved_size();
+  if (new_bytes > measured_bytes_) {
     dry_run_state_.reset();
     if (saves_full_state_) {
       rejections_.resize(std::max(rejections_.size(), command + 1), {0, INT64_MIN});
       rejections_[command] = {fields.size(),
                               std::min(now, INT64_MAX - kRejectionCacheMs) + kRejectionCacheMs};
     }
-    return refuse(answer);
+    return reject_over_limit(answer);
   }
-  bytes_ = after;
-  if (bytes_ <= bound_) {
+  measured_bytes_ = new_bytes;
+  if (measured_bytes_ <= max_bytes_) {
     dry_run_state_.reset();
     rejections_.clear();
   }
   return state_->apply(command, fields, context, answer);
 }
 
-bool BoundedState::refuse(Answer& answer) const {
-  answer.error("OOM the state of " + std::string{type_->name()} + " has " + std::to_string(bytes_) +
-               " bytes, and may have " + std::to_string(bound_) +
-               ": only commands that add nothing are done");
+bool BoundedState::reject_over_limit(Answer& answer) const {
+  answer.error("OOM the state of " + std::string{type_->name()} + " has " +
+               std::to_string(measured_bytes_) + " bytes, and may have " +
+               std::to_string(max_bytes_) + ": only commands that add nothing are done");
   return true;
 }
 
 void BoundedState::save(std::string& out) const {
   Encoder encoder{out};
   encoder.add(std::string{type_->shape()});
-  encoder.add(std::tie(saves_full_state_, bytes_, bytes_since_measured_, rejections_));
+  encoder.add(std::tie(saves_full_state_, measured_bytes_, bytes_since_measured_, rejections_));
   state_->save_by_name(out);
 }
 
-machine::LoadedScenario BoundedState::load(std::string_view saved) {
+machine::LoadResult BoundedState::load(std::string_view saved) {
   Decoder decoder{saved};
   std::string shape;
-  std::tuple<bool, u64, u64, std::vector<CachedRejection>> counts;
+  std::tuple<bool, u64, u64, std::vector<CachedRejection>> counters;
   decoder.take(shape);
-  decoder.take(counts);
+  decoder.take(counters);
   if (decoder.ok()) {
-    if (auto why = schema_mismatch(*type_, shape)) return std::unexpected{*std::move(why)};
+    if (auto mismatch = schema_mismatch(*type_, shape)) {
+      return std::unexpected{*std::move(mismatch)};
+    }
   }
   if (!decoder.ok() || !state_->load_by_name(decoder.rest())) {
     return std::unexpected{"it holds no valid state of " + std::string{type_->name()}};
   }
   dry_run_state_.reset();
-  std::tie(saves_full_state_, bytes_, bytes_since_measured_, rejections_) = std::move(counts);
+  std::tie(saves_full_state_, measured_bytes_, bytes_since_measured_, rejections_) =
+      std::move(counters);
   return {};
 }
 
-machine::LoadedScenario BoundedState::load_positional(std::string_view saved) {
+machine::LoadResult BoundedState::load_positional(std::string_view saved) {
   dry_run_state_.reset();
   if (state_->load(saved)) return {};
   std::string names;

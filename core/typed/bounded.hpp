@@ -31,13 +31,13 @@ class BoundedState {
   ~BoundedState() = default;
 
   /// See the corresponding methods of machine::Machine.
-  void set_bound(u64 bytes) { bound_ = bytes; }
+  void set_bound(u64 bytes) { max_bytes_ = bytes; }
   void begin_version(u16 version);
   void save(std::string& out) const;
-  [[nodiscard]] u64 saved_bytes() const { return bytes_; }
-  [[nodiscard]] machine::LoadedScenario load(std::string_view saved);
+  [[nodiscard]] u64 saved_bytes() const { return measured_bytes_; }
+  [[nodiscard]] machine::LoadResult load(std::string_view saved);
   void save_positional(std::string& out) const { state_->save(out); }
-  [[nodiscard]] machine::LoadedScenario load_positional(std::string_view saved);
+  [[nodiscard]] machine::LoadResult load_positional(std::string_view saved);
 
   [[nodiscard]] bool saves_full_state() const { return saves_full_state_; }
   /// Replaces the state with one of another version of the type.
@@ -53,16 +53,16 @@ class BoundedState {
 
   bool apply_over_limit(std::size_t command, std::string_view fields, const Context& context,
                         Answer& answer);
-  void measure();
-  bool refuse(Answer& answer) const;
+  void measure_size();
+  bool reject_over_limit(Answer& answer) const;
 
   const AnyType* type_;
   std::unique_ptr<AnyMachine> state_;
   /// A copy of `state_` that is reused between dry runs, or null. Purely an optimization.
   std::unique_ptr<AnyMachine> dry_run_state_;
-  u64 bound_ = machine::kStateBytesMax;
+  u64 max_bytes_ = machine::kStateBytesMax;
   bool saves_full_state_ = false;            // the cluster has reached `kFullStateMinVersion`
-  u64 bytes_ = 0;                            // state size at the last measurement
+  u64 measured_bytes_ = 0;                   // state size at the last measurement
   u64 bytes_since_measured_ = 0;             // command bytes applied since the last measurement
   std::vector<CachedRejection> rejections_;  // indexed by command
 };

@@ -17,7 +17,7 @@ std::string_view take_line(std::string_view& text) {
 
 constexpr std::string_view kVersionSeparator = " version ";
 
-std::string first_line(std::string_view name, u32 version) {
+std::string type_header_line(std::string_view name, u32 version) {
   if (version == 1) return std::string{name};
   return std::string{name}.append(kVersionSeparator).append(std::to_string(version));
 }
@@ -36,14 +36,14 @@ bool extends_command(std::string_view local, std::string_view remote) {
 
 std::string quoted(std::string_view line) { return "'" + std::string{line.substr(0, 200)} + "'"; }
 
-struct ShapeLine {
+struct SchemaField {
   std::string_view path;
   std::string_view kind;
-  friend bool operator==(const ShapeLine&, const ShapeLine&) = default;
+  friend bool operator==(const SchemaField&, const SchemaField&) = default;
 };
 
-std::vector<ShapeLine> shape_lines(std::string_view shape) {
-  std::vector<ShapeLine> lines;
+std::vector<SchemaField> parse_schema(std::string_view shape) {
+  std::vector<SchemaField> lines;
   while (!shape.empty()) {
     const std::string_view line = take_line(shape);
     const std::string_view path = line.substr(0, line.find('='));
@@ -53,11 +53,11 @@ std::vector<ShapeLine> shape_lines(std::string_view shape) {
 }
 
 /// The first field of `lines` that `others` lacks, or null.
-const ShapeLine* first_extra(const std::vector<ShapeLine>& lines,
-                             const std::vector<ShapeLine>& others) {
-  for (const ShapeLine& line : lines) {
-    const auto count = [&](const auto& in) {
-      return std::ranges::count(in, line.path, &ShapeLine::path);
+const SchemaField* first_extra_field(const std::vector<SchemaField>& lines,
+                                     const std::vector<SchemaField>& others) {
+  for (const SchemaField& line : lines) {
+    const auto count = [&](const auto& list) {
+      return std::ranges::count(list, line.path, &SchemaField::path);
     };
     if (count(lines) > count(others)) return &line;
   }
@@ -67,15 +67,15 @@ const ShapeLine* first_extra(const std::vector<ShapeLine>& lines,
 }  // namespace
 
 std::string describe(const AnyType& type, u32 version) {
-  const SupportedVersions program{type};
-  version = std::clamp(version, program.oldest(), program.newest());
-  std::string text = first_line(type.name(), version) + "\n";
-  for (const CommandShape& command : program.type(version).commands()) {
+  const SupportedVersions versions{type};
+  version = std::clamp(version, versions.oldest(), versions.newest());
+  std::string text = type_header_line(type.name(), version) + "\n";
+  for (const CommandShape& command : versions.type(version).commands()) {
     text += command.name;
-    std::string_view before = " ";
+    std::string_view separator = " ";
     for (const FieldShape& field : command.fields) {
-      text.append(before).append(field.name).append("=").append(field.full);
-      before = ", ";
+      text.append(separator).append(field.name).append("=").append(field.full);
+      separator = ", ";
     }
     text += "\n";
   }
@@ -100,16 +100,16 @@ std::string one_line(std::string_view text) {
   return line;
 }
 
-bool is_other_version(const AnyType* own, std::string_view other) {
+bool is_unsupported_version(const AnyType* own, std::string_view other) {
   const u32 version = version_in(other);
   return own != nullptr && !SupportedVersions{*own}.has(version) &&
-         take_line(other) == first_line(own->name(), version);
+         take_line(other) == type_header_line(own->name(), version);
 }
 
 std::optional<std::string> type_mismatch(const AnyType* own, std::string_view other,
                                          Growth growth) {
   const u32 version = version_in(other);
-  if (is_other_version(own, other)) {
+  if (is_unsupported_version(own, other)) {
     return "it replicates " + SupportedVersions{*own}.unsupported_version_text(version);
   }
   return difference(own != nullptr ? describe(*own, version) : "", other, growth);
@@ -127,22 +127,22 @@ std::optional<std::string> difference(std::string_view own, std::string_view oth
     const std::string_view remote = take_line(other);
     if (local == remote) continue;
     if (growth == Growth::allowed && extends_command(local, remote)) continue;
-    const std::string what = "its " + theirs + " differs from that of this program: ";
-    if (remote.empty()) return what + "it lacks the command " + quoted(local);
-    if (local.empty()) return what + "it also has the command " + quoted(remote);
-    return what + "it has " + quoted(remote) + ", and not " + quoted(local);
+    const std::string error_prefix = "its " + theirs + " differs from that of this program: ";
+    if (remote.empty()) return error_prefix + "it lacks the command " + quoted(local);
+    if (local.empty()) return error_prefix + "it also has the command " + quoted(remote);
+    return error_prefix + "it has " + quoted(remote) + ", and not " + quoted(local);
   }
   return std::nullopt;
 }
 
 std::optional<std::string> schema_mismatch(const AnyType& type, std::string_view other) {
-  const std::vector<ShapeLine> local = shape_lines(type.shape());
-  const std::vector<ShapeLine> remote = shape_lines(other);
+  const std::vector<SchemaField> local = parse_schema(type.shape());
+  const std::vector<SchemaField> remote = parse_schema(other);
   const std::string prefix = "its " + std::string{type.name()};
-  if (const ShapeLine* removed = first_extra(remote, local)) {
+  if (const SchemaField* removed = first_extra_field(remote, local)) {
     return prefix + " has the field " + quoted(removed->path) + ", which this program's type lacks";
   }
-  if (const ShapeLine* added = first_extra(local, remote)) {
+  if (const SchemaField* added = first_extra_field(local, remote)) {
     return prefix + " lacks the field " + quoted(added->path) + ", which this program's type has";
   }
   const auto [ours, theirs] = std::ranges::mismatch(local, remote);

@@ -14,7 +14,7 @@
 #include <string_view>
 
 #include "core/base/types.hpp"
-#include "core/typed/program.hpp"
+#include "core/typed/supported_versions.hpp"
 
 namespace snowflk::typed {
 
@@ -38,7 +38,7 @@ std::optional<std::string> difference(std::string_view own, std::string_view oth
 /// key-value store.
 std::optional<std::string> type_mismatch(const AnyType* own, std::string_view other, Growth growth);
 /// Whether `other` describes a version of `own` that this binary does not support.
-bool is_other_version(const AnyType* own, std::string_view other);
+bool is_unsupported_version(const AnyType* own, std::string_view other);
 
 /// Compares the state schema of `type` with `other` (snowflk/shape.hpp). On a mismatch, returns an
 /// error message that names the field.

@@ -15,53 +15,58 @@
 namespace snowflk::typed {
 namespace {
 
-constexpr u8 kVersion = 2;
+constexpr u8 kTypedCommandFormat = 2;
 constexpr std::size_t kTypeVersionOffset = 8;
 
 /// Encodes the result of user code as a reply. Error messages are reduced to one line, and an
 /// oversized reply is replaced by an error.
-class ReplyAnswer final : public Answer {
+class ReplyEncoder final : public Answer {
  public:
-  explicit ReplyAnswer(std::vector<std::byte>& out) : out_(out), from_(out.size()), reply_(out) {}
+  explicit ReplyEncoder(std::vector<std::byte>& out)
+      : out_(out), reply_start_(out.size()), reply_(out) {}
 
   void done() override { reply_.ok(); }
   void nothing() override { reply_.nil(); }
   void number(std::int64_t number) override { reply_.integer(number); }
   void text(std::string_view text) override {
-    bytes_ += text.size();
-    if (bytes_ <= machine::kReplyBytesMax) reply_.bulk(as_bytes(text));
+    text_bytes_ += text.size();
+    if (text_bytes_ <= machine::kReplyBytesMax) reply_.bulk(as_bytes(text));
   }
   void list(std::size_t elements) override { reply_.array(static_cast<u32>(elements)); }
   void error(std::string_view text) override {
-    reply_.error(machine::ErrorKind::command, (has_code(text) ? "" : "ERR ") + one_line(text));
+    reply_.error(machine::ErrorKind::command,
+                 (has_error_prefix(text) ? "" : "ERR ") + one_line(text));
   }
   void finish() {
-    if (out_.size() - from_ <= machine::kReplyBytesMax && bytes_ <= machine::kReplyBytesMax) return;
-    out_.resize(from_);
+    if (out_.size() - reply_start_ <= machine::kReplyBytesMax &&
+        text_bytes_ <= machine::kReplyBytesMax) {
+      return;
+    }
+    out_.resize(reply_start_);
     reply_.error(machine::ErrorKind::command, "ERR reply is too large");
   }
 
  private:
   /// Whether the text begins with a Redis error prefix such as "WRONGTYPE".
-  static bool has_code(std::string_view text) {
+  static bool has_error_prefix(std::string_view text) {
     const std::size_t end = text.find(' ');
     return end != text.npos && end >= 3 &&
            std::ranges::all_of(text.substr(0, end), [](char c) { return c >= 'A' && c <= 'Z'; });
   }
 
   std::vector<std::byte>& out_;
-  std::size_t from_;
-  u64 bytes_ = 0;
+  std::size_t reply_start_;
+  u64 text_bytes_ = 0;
   machine::ReplyWriter reply_;
 };
 
 /// Publishes the executing command in `RunningCommand` for the duration of a scope.
 class RunningScope {
  public:
-  RunningScope(RunningCommand now, RunningCommand* running) : running_(running) {
+  RunningScope(RunningCommand command_state, RunningCommand* running) : running_(running) {
     if (running_ == nullptr) return;
-    now.begun = running_->begun + 1;
-    *running_ = now;
+    command_state.begun = running_->begun + 1;
+    *running_ = command_state;
   }
   ~RunningScope() {
     if (running_ != nullptr) *running_ = {.begun = running_->begun};
@@ -83,7 +88,7 @@ std::optional<kv::CommandView> decode_admin_command(Bytes payload, u16 version) 
 /// The minimum type version for `payload`, or 0 if it is not a command of a user-defined type.
 u32 required_type_version(Bytes payload) {
   if (payload.size() <= bitcask::kPayloadPrefixBytes || payload[1] != std::byte{0} ||
-      machine::version_in(payload[0]) != kVersion) {
+      machine::version_in(payload[0]) != kTypedCommandFormat) {
     return 0;
   }
   return std::max(bitcask::load_le<u32>(payload.data() + kTypeVersionOffset), 1U);
@@ -93,7 +98,7 @@ class TypedMachine final : public machine::Machine {
  public:
   TypedMachine(const SupportedVersions& program, RunningCommand* running,
                std::vector<AppliedCall>* applied)
-      : type_(program.type()), running_(running), applied_(applied), state_(program) {}
+      : type_(program.type()), running_(running), applied_calls_(applied), state_(program) {}
 
   [[nodiscard]] machine::CommandInfo classify(Bytes command, u16 version) const override {
     if (const auto admin_command = decode_admin_command(command, version)) {
@@ -104,13 +109,13 @@ class TypedMachine final : public machine::Machine {
     const SupportedVersions& program = state_.program();
     const u32 needs = std::max(required_type_version(command), program.oldest());
     if (needs > program.newest()) return {.access = machine::Access::write, .type_version = needs};
-    const auto call = read_call(type_, command);
+    const auto call = decode_call(type_, command);
     if (!call) return {};
     const bool reads = type_.commands()[call->command].reads;
     return {.access = reads ? machine::Access::read : machine::Access::write,
-            .frees = type_.commands()[call->command].stored == StoredAs::erase,
+            .frees_space = type_.commands()[call->command].stored == StoredAs::erase,
             .type_version = needs,
-            .span_ms = type_.commands()[call->command].begins_span ? 1 : 0};
+            .shortest_ttl_ms = type_.commands()[call->command].begins_span ? 1 : 0};
   }
 
   machine::ApplyStatus apply(Bytes command, u16 version, machine::Change& change) override {
@@ -125,27 +130,27 @@ class TypedMachine final : public machine::Machine {
           "it is a command of " + program.unsupported_version_text(state_.version()));
       return machine::ApplyStatus::stops;
     }
-    const auto call = read_call(type_, command);
+    const auto call = decode_call(type_, command);
     if (!call) return machine::ApplyStatus::malformed;
     Context context = Context::at(change.index().value, change.time().value);
     context.version = state_.version();
-    const std::size_t reply_from = change.reply.position();
+    const std::size_t reply_offset = change.reply.position();
     const machine::ApplyStatus status = run(*call, context, change);
-    if (applied_ != nullptr && status == machine::ApplyStatus::done) {
-      const Bytes reply = change.reply.since(reply_from);
-      applied_->push_back({.context = context,
-                           .command = call->command,
-                           .fields = std::string{call->fields},
-                           .reply = {reply.begin(), reply.end()}});
+    if (applied_calls_ != nullptr && status == machine::ApplyStatus::done) {
+      const Bytes reply = change.reply.since(reply_offset);
+      applied_calls_->push_back({.context = context,
+                                 .command = call->command,
+                                 .fields = std::string{call->fields},
+                                 .reply = {reply.begin(), reply.end()}});
     }
     return status;
   }
 
   [[nodiscard]] machine::ApplyStatus read(Bytes command,
                                           const machine::Query& query) const override {
-    const auto call = read_call(type_, command);
+    const auto call = decode_call(type_, command);
     SNOWFLK_ASSERT(call.has_value());
-    if (is_stored(*call)) return run_stored(*call, query, nullptr);
+    if (is_disk_backed(*call)) return run_disk_backed(*call, query, nullptr);
     if (!typed::read(state_, *call, query.reply.buffer(), running_)) {
       query.reply.error(machine::ErrorKind::command, machine::kMalformedText);
     }
@@ -159,46 +164,47 @@ class TypedMachine final : public machine::Machine {
   void begin_version(u16 version) override { state_.begin_version(version); }
   [[nodiscard]] u32 type_version() const override { return state_.version(); }
   [[nodiscard]] LogIndex upgraded_at() const override { return state_.upgraded_at(); }
-  [[nodiscard]] machine::LoadedScenario switch_type(const machine::TypeSwitch& wanted,
-                                                    const machine::EntryHead& head) override {
-    const RunningScope current{{.upgrades_to = wanted.version}, running_};
-    return state_.switch_to(wanted, Context::at(head.index.value, head.time.value));
+  [[nodiscard]] machine::LoadResult switch_type(const machine::TypeSwitch& type_switch,
+                                                const machine::EntryMetadata& head) override {
+    const RunningScope current{{.upgrades_to = type_switch.version}, running_};
+    return state_.switch_to(type_switch, Context::at(head.index.value, head.time.value));
   }
 
   void save(std::vector<std::byte>& out) const override { append(&VersionedState::save, out); }
   [[nodiscard]] u64 saved_bytes() const override { return state_.saved_bytes(); }
-  [[nodiscard]] machine::LoadedScenario load(Bytes saved) override {
+  [[nodiscard]] machine::LoadResult load(Bytes saved) override {
     return state_.load(as_text(saved));
   }
   void save_positional(std::vector<std::byte>& out) const override {
     append(&VersionedState::save_positional, out);
   }
-  [[nodiscard]] machine::LoadedScenario load_positional(Bytes saved) override {
+  [[nodiscard]] machine::LoadResult load_positional(Bytes saved) override {
     return state_.load_positional(as_text(saved));
   }
   [[nodiscard]] const AnyMachine* typed() const override { return &state_.state(); }
 
  private:
-  void append(void (VersionedState::*form)(std::string&) const, std::vector<std::byte>& out) const {
+  void append(void (VersionedState::*save_method)(std::string&) const,
+              std::vector<std::byte>& out) const {
     std::string bytes;
-    (state_.*form)(bytes);
+    (state_.*save_method)(bytes);
     const Bytes saved = as_bytes(bytes);
     out.insert(out.end(), saved.begin(), saved.end());
   }
 
   machine::ApplyStatus run(const Call& call, const Context& context, machine::Change& change) {
-    if (is_stored(call)) return run_stored(call, change, &change);
+    if (is_disk_backed(call)) return run_disk_backed(call, change, &change);
     const bool done = typed::apply(state_, call, context, change.reply.buffer(), running_);
     return done ? machine::ApplyStatus::done : machine::ApplyStatus::malformed;
   }
 
-  [[nodiscard]] bool is_stored(const Call& call) const {
+  [[nodiscard]] bool is_disk_backed(const Call& call) const {
     return type_.commands()[call.command].stored != StoredAs::nothing;
   }
 
   /// Executes a command of a disk-backed type against the records. `change` is null for a read.
-  machine::ApplyStatus run_stored(const Call& call, const machine::Query& query,
-                                  machine::Change* change) const {
+  machine::ApplyStatus run_disk_backed(const Call& call, const machine::Query& query,
+                                       machine::Change* change) const {
     const Bytes key = as_bytes(call.fields).first(type_.key_bytes(call.command, call.fields));
     const Bytes value = as_bytes(call.fields).subspan(key.size());
     switch (type_.commands()[call.command].stored) {
@@ -212,12 +218,14 @@ class TypedMachine final : public machine::Machine {
         return query.reply.integer(change->erase(key) ? 1 : 0), machine::ApplyStatus::done;
       case StoredAs::get: {
         if (!query.ensure_loaded(key)) return machine::ApplyStatus::waits;
-        const auto held = query.value_of(key);
-        if (!held) return query.reply.nil(), machine::ApplyStatus::done;
-        ReplyAnswer answer{query.reply.buffer()};
-        const bool good = type_.answer_value(as_text(*held), answer);
+        const auto stored_value = query.value_of(key);
+        if (!stored_value) return query.reply.nil(), machine::ApplyStatus::done;
+        ReplyEncoder answer{query.reply.buffer()};
+        const bool is_decoded = type_.answer_value(as_text(*stored_value), answer);
         answer.finish();
-        if (!good) query.reply.error(machine::ErrorKind::command, "ERR the value has another type");
+        if (!is_decoded) {
+          query.reply.error(machine::ErrorKind::command, "ERR the value has another type");
+        }
         return machine::ApplyStatus::done;
       }
       case StoredAs::exists:
@@ -231,7 +239,7 @@ class TypedMachine final : public machine::Machine {
 
   const AnyType& type_;
   RunningCommand* running_;
-  std::vector<AppliedCall>* applied_;  // may be null
+  std::vector<AppliedCall>* applied_calls_;  // may be null
   VersionedState state_;
 };
 
@@ -239,52 +247,52 @@ class TypedService final : public kv::Service {
  public:
   TypedService(const SupportedVersions& program, RunningCommand* running,
                std::vector<AppliedCall>* applied)
-      : program_(program),
+      : versions_(program),
         type_(program.type()),
         running_(running),
-        applied_(applied),
+        applied_calls_(applied),
         name_(type_.name()) {
     const AnyType& type = type_;
     for (const kv::CommandSpec& spec : kv::command_table().rows()) {
       if (is_builtin(spec) &&
           std::ranges::count(type.commands(), spec.name, &CommandShape::name) == 0) {
-        rows_.push_back(spec);
+        specs_.push_back(spec);
       }
     }
-    synopses_.reserve(type.commands().size());  // `rows_` holds views: must not reallocate.
+    synopses_.reserve(type.commands().size());  // `specs_` holds views: must not reallocate.
     for (const CommandShape& shape : type.commands()) {
       std::string& synopsis = synopses_.emplace_back();
       for (const FieldShape& field : shape.fields) {
         synopsis += (synopsis.empty() ? "" : " ") + field.name;
       }
       const auto number = static_cast<u32>(&shape - type.commands().data());
-      const std::size_t fewest = fewest_fields(number);
-      const auto arity = static_cast<i32>(fewest) + 1;
-      rows_.push_back({.name = shape.name,
-                       .synopsis = synopsis,
-                       .flags = shape.reads ? kv::kReadOnly : kv::kWrite,
-                       .group = name_,
-                       .since = "0.1.0",
-                       .summary = shape.help,
-                       .arity = fewest < shape.fields.size() ? -arity : arity,
-                       .number = number});
+      const std::size_t min_fields = min_field_count(number);
+      const auto arity = static_cast<i32>(min_fields) + 1;
+      specs_.push_back({.name = shape.name,
+                        .synopsis = synopsis,
+                        .flags = shape.reads ? kv::kReadOnly : kv::kWrite,
+                        .group = name_,
+                        .since = "0.1.0",
+                        .summary = shape.help,
+                        .arity = min_fields < shape.fields.size() ? -arity : arity,
+                        .number = number});
     }
-    std::ranges::sort(rows_, {}, &kv::CommandSpec::name);
-    table_ = kv::CommandTable{rows_};
+    std::ranges::sort(specs_, {}, &kv::CommandSpec::name);
+    table_ = kv::CommandTable{specs_};
   }
 
   /// Builds the service for the newest version of `type`, chained to one for each older version.
   static std::unique_ptr<TypedService> of(const AnyType& type, RunningCommand* running,
                                           std::vector<AppliedCall>* applied) {
-    const SupportedVersions all{type};
-    std::unique_ptr<TypedService> made;
-    for (u32 version = all.oldest(); all.has(version); ++version) {
+    const SupportedVersions versions{type};
+    std::unique_ptr<TypedService> service;
+    for (u32 version = versions.oldest(); versions.has(version); ++version) {
       auto newer =
           std::make_unique<TypedService>(SupportedVersions{type, version}, running, applied);
-      newer->older_ = std::move(made);
-      made = std::move(newer);
+      newer->older_ = std::move(service);
+      service = std::move(newer);
     }
-    return made;
+    return service;
   }
 
   static bool is_builtin(const kv::CommandSpec& spec) {
@@ -297,56 +305,63 @@ class TypedService final : public kv::Service {
   [[nodiscard]] RunningCommand* running() const override { return running_; }
   [[nodiscard]] std::string description() const override {
     std::string text;
-    for (u32 version = program_.oldest(); program_.has(version); ++version) {
+    for (u32 version = versions_.oldest(); versions_.has(version); ++version) {
       text += describe(type_, version);
     }
     return text;
   }
   [[nodiscard]] const kv::Service* older() const override { return older_.get(); }
-  [[nodiscard]] u32 oldest_version() const override { return program_.oldest(); }
-  [[nodiscard]] u32 newest_version() const override { return program_.newest(); }
+  [[nodiscard]] u32 oldest_version() const override { return versions_.oldest(); }
+  [[nodiscard]] u32 newest_version() const override { return versions_.newest(); }
   [[nodiscard]] u64 schema_hash(u32 version) const override {
-    return hash64(as_bytes(describe(type_, version).append(program_.type(version).shape())), 0);
+    return hash64(as_bytes(describe(type_, version).append(versions_.type(version).shape())), 0);
   }
   [[nodiscard]] std::unique_ptr<machine::Machine> make() const override {
-    return std::make_unique<TypedMachine>(program_, running_, applied_);
+    return std::make_unique<TypedMachine>(versions_, running_, applied_calls_);
   }
 
  private:
-  [[nodiscard]] std::size_t fewest_fields(u32 command) const {
-    std::size_t fewest = 0;
-    for (const AnyType* one = &type_; one != nullptr; one = one->previous()) {
-      if (command < one->commands().size()) fewest = one->commands()[command].fields.size();
+  [[nodiscard]] std::size_t min_field_count(u32 command) const {
+    std::size_t min_fields = 0;
+    for (const AnyType* candidate = &type_; candidate != nullptr;
+         candidate = candidate->previous()) {
+      if (command < candidate->commands().size()) {
+        min_fields = candidate->commands()[command].fields.size();
+      }
     }
-    return fewest;
+    return min_fields;
   }
 
   /// The oldest version of the type in which the command has `fields` fields, or null.
   [[nodiscard]] const AnyType* oldest_version_with(u32 command, std::size_t fields) const {
     const AnyType* first = nullptr;
-    for (const AnyType* one = &type_; one != nullptr; one = one->previous()) {
-      const std::vector<CommandShape>& shapes = one->commands();
-      if (command < shapes.size() && shapes[command].fields.size() == fields) first = one;
+    for (const AnyType* candidate = &type_; candidate != nullptr;
+         candidate = candidate->previous()) {
+      const std::vector<CommandShape>& shapes = candidate->commands();
+      if (command < shapes.size() && shapes[command].fields.size() == fields) first = candidate;
     }
     return first;
   }
 
   /// Drops trailing fields that have their default values, so that older type versions can apply
-  /// the command. On entry, `fields` is `words` as encoded by `first`. Returns the minimum version.
-  u32 drop_default_fields(u32 command, std::span<const std::string_view> words,
+  /// the command. On entry, `fields` is `arguments` as encoded by `first`. Returns the minimum
+  /// version.
+  u32 drop_default_fields(u32 command, std::span<const std::string_view> arguments,
                           const AnyType* first, std::string& fields) const {
     const auto decoded_args = [&](std::string_view encoded) {
       std::vector<std::string> decoded;
       static_cast<void>(type_.words_of(command, encoded, decoded));
       return decoded;
     };
-    for (const AnyType* one = first->previous(); one != nullptr; one = one->previous()) {
-      if (command >= one->commands().size()) break;
+    for (const AnyType* candidate = first->previous(); candidate != nullptr;
+         candidate = candidate->previous()) {
+      if (command >= candidate->commands().size()) break;
       std::string shorter;
-      one->encode(command, words.first(one->commands()[command].fields.size()), shorter);
+      candidate->encode(command, arguments.first(candidate->commands()[command].fields.size()),
+                        shorter);
       if (decoded_args(shorter) != decoded_args(fields)) break;
       fields = std::move(shorter);
-      first = one;
+      first = candidate;
     }
     return first->version().since;
   }
@@ -361,16 +376,16 @@ class TypedService final : public kv::Service {
       return {};
     }
     const u32 number = (*checked_spec)->number;
-    std::vector<std::string_view> words;
-    for (const Bytes arg : args.subspan(1)) words.push_back(as_text(arg));
-    const AnyType* const first = oldest_version_with(number, words.size());
+    std::vector<std::string_view> arguments;
+    for (const Bytes arg : args.subspan(1)) arguments.push_back(as_text(arg));
+    const AnyType* const first = oldest_version_with(number, arguments.size());
     if (first == nullptr) return std::unexpected{kv::wrong_arity((*checked_spec)->name)};
     std::string fields;
-    const std::size_t parsed_count = first->encode(number, words, fields);
-    if (parsed_count < words.size()) {
-      return std::unexpected{invalid_argument_error(number, parsed_count, words[parsed_count])};
+    const std::size_t parsed_count = first->encode(number, arguments, fields);
+    if (parsed_count < arguments.size()) {
+      return std::unexpected{invalid_argument_error(number, parsed_count, arguments[parsed_count])};
     }
-    const u32 needs = drop_default_fields(number, words, first, fields);
+    const u32 needs = drop_default_fields(number, arguments, first, fields);
     if (fields.size() > machine::kValueBytesMax) {
       return std::unexpected{kv::CommandError{
           "ERR command is too large (" + std::to_string(fields.size()) + " bytes; the limit is " +
@@ -378,7 +393,7 @@ class TypedService final : public kv::Service {
     }
     const std::size_t start = out.size();
     out.resize(start + bitcask::kPayloadPrefixBytes);
-    out[start] = std::byte{kVersion};
+    out[start] = std::byte{kTypedCommandFormat};
     bitcask::store_le<u16>(out.data() + start + 2, static_cast<u16>(number));
     bitcask::store_le<u32>(out.data() + start + 4, 1);
     bitcask::store_le<u32>(out.data() + start + kTypeVersionOffset, needs == 1 ? 0 : needs);
@@ -394,27 +409,27 @@ class TypedService final : public kv::Service {
 
   /// The error for an argument that does not parse as the type of field `at`.
   [[nodiscard]] kv::CommandError invalid_argument_error(u32 number, std::size_t at,
-                                                        std::string_view word) const {
+                                                        std::string_view argument) const {
     const CommandShape& shape = type_.commands()[number];
     const FieldShape& field = shape.fields[at];
-    return {"ERR " + shape.name + ": '" + one_line(word.substr(0, 128)) + "' does not fit '" +
+    return {"ERR " + shape.name + ": '" + one_line(argument.substr(0, 128)) + "' does not fit '" +
             field.name + "' (" + field.kind + ")"};
   }
 
-  SupportedVersions program_;
+  SupportedVersions versions_;
   const AnyType& type_;  // the newest version
   RunningCommand* running_;
-  std::vector<AppliedCall>* applied_;
+  std::vector<AppliedCall>* applied_calls_;
   std::unique_ptr<TypedService> older_;
   std::string name_;
   std::vector<std::string> synopses_;
-  std::vector<kv::CommandSpec> rows_;
+  std::vector<kv::CommandSpec> specs_;
   kv::CommandTable table_{{}};
 };
 
 }  // namespace
 
-std::optional<Call> read_call(const AnyType& type, Bytes payload) {
+std::optional<Call> decode_call(const AnyType& type, Bytes payload) {
   constexpr std::size_t kPrefix = bitcask::kPayloadPrefixBytes;
   const u32 needs = required_type_version(payload);
   if (needs == 0) return std::nullopt;
@@ -435,14 +450,17 @@ std::optional<Call> read_call(const AnyType& type, Bytes payload) {
 
 std::string phrase(const AnyType& type, const Call& call) {
   constexpr std::size_t kArgBytesShown = 40;  // bytes shown per argument
-  std::vector<std::string> words;
-  static_cast<void>(type.words_of(call.command, call.fields, words));
-  const std::vector<CommandShape>& sent = SupportedVersions{type}.type(call.needs).commands();
-  if (call.command < sent.size() && words.size() > sent[call.command].fields.size()) {
-    words.resize(sent[call.command].fields.size());  // Omit fields added by newer versions.
+  std::vector<std::string> arguments;
+  static_cast<void>(type.words_of(call.command, call.fields, arguments));
+  const std::vector<CommandShape>& sender_commands =
+      SupportedVersions{type}.type(call.needs).commands();
+  if (call.command < sender_commands.size() &&
+      arguments.size() > sender_commands[call.command].fields.size()) {
+    arguments.resize(
+        sender_commands[call.command].fields.size());  // Omit fields added by newer versions.
   }
   std::string text = type.commands()[call.command].name;
-  for (const std::string& word : words) text += " " + word.substr(0, kArgBytesShown);
+  for (const std::string& argument : arguments) text += " " + argument.substr(0, kArgBytesShown);
   return text;
 }
 
@@ -451,7 +469,7 @@ bool apply(VersionedState& machine, const Call& call, const Context& context,
   // The leader rejects such commands before an upgrade.
   if (call.needs > machine.version()) return false;
   const RunningScope current{{.call = &call, .index = context.index}, running};
-  ReplyAnswer answer{reply};
+  ReplyEncoder answer{reply};
   if (!machine.apply(call.command, call.fields, context, answer)) return false;
   answer.finish();
   return true;
@@ -460,7 +478,7 @@ bool apply(VersionedState& machine, const Call& call, const Context& context,
 bool read(const VersionedState& machine, const Call& call, std::vector<std::byte>& reply,
           RunningCommand* running) {
   const RunningScope current{{.call = &call}, running};
-  ReplyAnswer answer{reply};
+  ReplyEncoder answer{reply};
   if (const u32 needs = std::max(call.needs, machine.program().oldest());
       needs > machine.version()) {
     answer.error("this command needs version " + std::to_string(needs) +
@@ -477,16 +495,19 @@ std::optional<std::string> invalid(const AnyType& type) {
   const std::string of_type = " of " + std::string{type.name()};
   if (commands.empty()) return "the type" + of_type + " has no commands";
   for (const CommandShape& shape : commands) {
-    const std::string what = "the command " + shape.name + of_type;
-    const bool plain = !shape.name.empty() && std::ranges::all_of(shape.name, [](char c) {
+    const std::string error_prefix = "the command " + shape.name + of_type;
+    const bool is_valid_name = !shape.name.empty() && std::ranges::all_of(shape.name, [](char c) {
       return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '.' || c == '-';
     });
-    if (!plain) return what + " needs a name of lower-case letters, digits, '_', '.' and '-'";
-    const kv::CommandSpec* const known = kv::command_table().find(as_bytes(shape.name));
+    if (!is_valid_name) {
+      return error_prefix + " needs a name of lower-case letters, digits, '_', '.' and '-'";
+    }
+    const kv::CommandSpec* const server_command = kv::command_table().find(as_bytes(shape.name));
     // Overridable server commands are newer, so existing user types may already use their names.
-    const bool is_overridable = known != nullptr && (known->flags & kv::kOverridable) != 0;
-    if (known != nullptr && TypedService::is_builtin(*known) && !is_overridable) {
-      return what + " has the name of a built-in command: give it a command_name";
+    const bool is_overridable =
+        server_command != nullptr && (server_command->flags & kv::kOverridable) != 0;
+    if (server_command != nullptr && TypedService::is_builtin(*server_command) && !is_overridable) {
+      return error_prefix + " has the name of a built-in command: give it a command_name";
     }
     if (std::ranges::count(commands, shape.name, &CommandShape::name) > 1) {
       return "two commands" + of_type + " are named " + shape.name;

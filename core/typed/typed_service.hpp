@@ -31,7 +31,7 @@ struct Call {
   u32 needs = 1;  // the minimum type version
 };
 /// Decodes untrusted bytes. Returns nullopt if they are malformed or name an unknown command.
-std::optional<Call> read_call(const AnyType& type, Bytes payload);
+std::optional<Call> decode_call(const AnyType& type, Bytes payload);
 
 /// Formats a command as a client would type it, such as "add 5". Truncates long arguments.
 std::string phrase(const AnyType& type, const Call& call);

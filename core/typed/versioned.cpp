@@ -21,24 +21,25 @@ bool VersionedState::apply(std::size_t command, std::string_view fields, Context
                            Answer& answer) {
   context.version = version();
   if (!state_.apply(command, fields, context, answer)) return false;
-  if (state_.saves_full_state()) last_ = context;
+  if (state_.saves_full_state()) last_context_ = context;
   return true;
 }
 
-machine::LoadedScenario VersionedState::switch_to(const machine::TypeSwitch& wanted,
-                                                  const Context& context) {
-  if (wanted.version <= version()) return {};
-  if (!program_.has(wanted.version)) {
-    return std::unexpected{"it switches to " + program_.unsupported_version_text(wanted.version)};
+machine::LoadResult VersionedState::switch_to(const machine::TypeSwitch& type_switch,
+                                              const Context& context) {
+  if (type_switch.version <= version()) return {};
+  if (!versions_.has(type_switch.version)) {
+    return std::unexpected{"it switches to " +
+                           versions_.unsupported_version_text(type_switch.version)};
   }
-  if (!wanted.from_scratch && !program_.has(version())) {
+  if (!type_switch.from_scratch && !versions_.has(version())) {
     return std::unexpected{"it upgrades the state of " +
-                           program_.unsupported_version_text(version())};
+                           versions_.unsupported_version_text(version())};
   }
-  const AnyType& type = program_.type(wanted.version);
-  std::unique_ptr<AnyMachine> new_state = wanted.from_scratch ? type.make() : nullptr;
-  for (const AnyType* at = new_state ? &type : &program_.type(version()); at != &type;) {
-    at = &program_.type(at->version().number + 1);
+  const AnyType& type = versions_.type(type_switch.version);
+  std::unique_ptr<AnyMachine> new_state = type_switch.from_scratch ? type.make() : nullptr;
+  for (const AnyType* at = new_state ? &type : &versions_.type(version()); at != &type;) {
+    at = &versions_.type(at->version().number + 1);
     std::string error;
     new_state = at->upgrade(new_state ? *new_state : state(), error);
     if (new_state != nullptr) continue;
@@ -46,46 +47,48 @@ machine::LoadedScenario VersionedState::switch_to(const machine::TypeSwitch& wan
                            std::string{at->name()} + " has thrown: " + one_line(error)};
   }
   state_.replace(type, new_state ? std::move(new_state) : state().clone());
-  last_ = context;
-  last_.version = wanted.version;
-  if (!wanted.from_scratch) upgraded_at_ = context.index;
+  last_context_ = context;
+  last_context_.version = type_switch.version;
+  if (!type_switch.from_scratch) upgraded_at_ = context.index;
   return {};
 }
 
 void VersionedState::save(std::string& out) const {
-  const bool has_state = program_.has(version());
+  const bool has_state = versions_.has(version());
   Encoder encoder{out};
   encoder.add(std::string{kHeaderMarker});
-  encoder.add(StateHeader{has_state ? version() : 0, last_.index,
-                          last_.time.time_since_epoch().count(), upgraded_at_});
+  encoder.add(StateHeader{has_state ? version() : 0, last_context_.index,
+                          last_context_.time.time_since_epoch().count(), upgraded_at_});
   if (has_state) state_.save(out);
 }
 
-machine::LoadedScenario VersionedState::load(std::string_view saved) {
+machine::LoadResult VersionedState::load(std::string_view saved) {
   Decoder decoder{saved};
   std::string marker;
-  StateHeader head{1, 0, 0, 0};
+  StateHeader header{1, 0, 0, 0};
   decoder.take(marker);
   if (marker == kHeaderMarker) {
-    decoder.take(head);
+    decoder.take(header);
     saved = decoder.ok() ? decoder.rest() : std::string_view{};
   }
-  const auto [version, index, time, upgraded_at] = head;
-  const bool is_start = version == 0 && decoder.ok();
-  if (!is_start && !program_.has(version)) {
-    return std::unexpected{"it holds " + program_.unsupported_version_text(version)};
+  const auto [version, index, time, upgraded_at] = header;
+  const bool is_initial_state = version == 0 && decoder.ok();
+  if (!is_initial_state && !versions_.has(version)) {
+    return std::unexpected{"it holds " + versions_.unsupported_version_text(version)};
   }
-  state_.replace(program_.type(version), program_.type(version).make());
+  state_.replace(versions_.type(version), versions_.type(version).make());
   upgraded_at_ = upgraded_at;
-  last_ = Context::at(index, time);
-  last_.version = is_start ? 1 : version;
-  if (!is_start) return state_.load(saved);
+  last_context_ = Context::at(index, time);
+  last_context_.version = is_initial_state ? 1 : version;
+  if (!is_initial_state) return state_.load(saved);
   state_.begin_version(machine::kFullStateMinVersion);
   return {};
 }
 
-machine::LoadedScenario VersionedState::load_positional(std::string_view saved) {
-  if (!program_.has(1)) return std::unexpected{"it holds " + program_.unsupported_version_text(1)};
+machine::LoadResult VersionedState::load_positional(std::string_view saved) {
+  if (!versions_.has(1)) {
+    return std::unexpected{"it holds " + versions_.unsupported_version_text(1)};
+  }
   return state_.load_positional(saved);
 }
 

@@ -23,43 +23,43 @@
 #include <string>
 
 #include "core/typed/bounded.hpp"
-#include "core/typed/program.hpp"
+#include "core/typed/supported_versions.hpp"
 
 namespace snowflk::typed {
 
 class VersionedState {
  public:
   explicit VersionedState(const SupportedVersions& program)
-      : program_(program), state_(program.type(1)) {}
+      : versions_(program), state_(program.type(1)) {}
 
   /// See the corresponding methods of machine::Machine.
   void set_bound(u64 bytes) { state_.set_bound(bytes); }
   void begin_version(u16 version) { state_.begin_version(version); }
-  [[nodiscard]] u32 version() const { return last_.version; }
-  [[nodiscard]] machine::LoadedScenario switch_to(const machine::TypeSwitch& wanted,
-                                                  const Context& context);
+  [[nodiscard]] u32 version() const { return last_context_.version; }
+  [[nodiscard]] machine::LoadResult switch_to(const machine::TypeSwitch& type_switch,
+                                              const Context& context);
   [[nodiscard]] LogIndex upgraded_at() const { return {upgraded_at_}; }
   void save(std::string& out) const;
   [[nodiscard]] u64 saved_bytes() const { return state_.saved_bytes(); }
-  [[nodiscard]] machine::LoadedScenario load(std::string_view saved);
+  [[nodiscard]] machine::LoadResult load(std::string_view saved);
   void save_positional(std::string& out) const { state_.save_positional(out); }
-  [[nodiscard]] machine::LoadedScenario load_positional(std::string_view saved);
+  [[nodiscard]] machine::LoadResult load_positional(std::string_view saved);
 
   /// See the corresponding methods of AnyMachine. REQUIRES: this binary supports version().
   bool apply(std::size_t command, std::string_view fields, Context context, Answer& answer);
   bool read(std::size_t command, std::string_view fields, Answer& answer) const {
-    return state().read_at(command, fields, last_, answer);
+    return state().read_at(command, fields, last_context_, answer);
   }
 
-  [[nodiscard]] const SupportedVersions& program() const { return program_; }
+  [[nodiscard]] const SupportedVersions& program() const { return versions_; }
   [[nodiscard]] const AnyMachine& state() const { return state_.state(); }
 
  private:
-  SupportedVersions program_;
+  SupportedVersions versions_;
   BoundedState state_;
   /// The context of the last command or upgrade, which is passed to reads. Its index and time stay
   /// 0 until the cluster's snapshot format can store them.
-  Context last_;
+  Context last_context_;
   u64 upgraded_at_ = 0;
 };
 

@@ -10,7 +10,7 @@
 namespace snowflk::wire {
 
 /// Requests a hash of the receiver's state at log index `index` (core/node/audit/comparison.hpp).
-struct Compare {
+struct CompareRequest {
   static constexpr std::string_view kName = "compare";
   static constexpr u8 kFrameKind = 25;
   static constexpr u16 kSince = 5;
@@ -18,7 +18,7 @@ struct Compare {
   /// The key range whose values are hashed (core/node/audit/state_hash.hpp). The upper 32 bits are
   /// a key hash prefix, and the lowest 6 bits are its length, at most 32.
   u64 slice = 0;
-  SNOWFLK_FIELDS(Compare, index, slice);
+  SNOWFLK_FIELDS(CompareRequest, index, slice);
   [[nodiscard]] constexpr bool is_possible() const { return index.value > 0; }
 };
 
@@ -52,14 +52,14 @@ struct ComparisonResult {
 /// AppendEntries suggests that the receiver has lost it
 /// (core/node/membership/member_directories.hpp). A receiver that lacks the entry and is not in a
 /// later term is running on a stale copy of its data directory.
-struct Acknowledged {
+struct LastAcknowledged {
   static constexpr std::string_view kName = "acknowledged";
   static constexpr u8 kFrameKind = 28;
   static constexpr u16 kSince = 5;
   Term term{};
   LogIndex index{};
   Term entry_term{};
-  SNOWFLK_FIELDS(Acknowledged, term, index, entry_term);
+  SNOWFLK_FIELDS(LastAcknowledged, term, index, entry_term);
   [[nodiscard]] constexpr bool is_possible() const {
     return index.value > 0 && entry_term.value > 0 && entry_term <= term;
   }

@@ -52,27 +52,27 @@ bool counters_in_range(u64 count) { return count <= kCountMax; }
 /// Whether all terms and indexes are small enough that incrementing them cannot overflow.
 template <Described T>
 bool counters_in_range(const T& body) {
-  bool all = true;
+  bool all_in_range = true;
   for_each_field(body, [&](std::string_view, const auto& member) {
     using Member = std::remove_cvref_t<decltype(member)>;
     if constexpr (std::is_same_v<Member, Term> || std::is_same_v<Member, LogIndex>) {
-      all = all && counters_in_range(member.value);
+      all_in_range = all_in_range && counters_in_range(member.value);
     }
   });
-  return all;
+  return all_in_range;
 }
 
 /// Decodes a T. Returns false if bytes are missing or left over, or if a field is invalid.
 template <Described T>
-[[gnu::flatten]] bool decode_exact(Bytes bytes, T& into) {
+[[gnu::flatten]] bool decode_exact(Bytes bytes, T& result) {
   trace::Reader reader(bytes);
-  reader.read(into);
-  return reader.ok() && reader.rest().empty() && counters_in_range(into) && into.is_possible();
+  reader.read(result);
+  return reader.ok() && reader.rest().empty() && counters_in_range(result) && result.is_possible();
 }
 
 /// Terms never decrease along a log, and no entry has a newer term than the leader that sends it.
-bool is_valid_entry_row(const raft::EntryInfo& row, Term before, Term leader) {
-  if (row.term < before || row.term > leader || row.term.value == 0) return false;
+bool is_valid_entry_row(const raft::EntryInfo& row, Term previous_term, Term leader_term) {
+  if (row.term < previous_term || row.term > leader_term || row.term.value == 0) return false;
   if (row.size > kEntryBytesMax) return false;
   if (row.kind == raft::EntryKind::none || !is_named(row.kind)) return false;
   const bool has_payload =
@@ -82,46 +82,46 @@ bool is_valid_entry_row(const raft::EntryInfo& row, Term before, Term leader) {
 
 }  // namespace
 
-bool decode_append_entries(Bytes body, AppendEntriesView& into) {
+bool decode_append_entries(Bytes body, AppendEntriesView& result) {
   trace::Reader reader(body);
-  reader.read(into.message);
+  reader.read(result.message);
   if (!reader.ok()) return false;
-  const raft::AppendEntries& message = into.message;
+  const raft::AppendEntries& message = result.message;
   if (!counters_in_range(message) || !message.is_possible()) return false;
   if (message.entry_count > kEntriesPerMessageMax) return false;
-  into.rows_ = reader.take(message.entry_count * kEntryRowBytes);
+  result.rows_ = reader.take(message.entry_count * kEntryRowBytes);
   if (!reader.ok()) return false;
-  into.payloads_ = reader.rest();
+  result.payloads_ = reader.rest();
 
   u64 payload_bytes = 0;
-  Term before = message.prev_log_term;
+  Term previous_term = message.prev_log_term;
   for (u32 i = 0; i < message.entry_count; ++i) {
-    const raft::EntryInfo row = into.info(i);
-    if (!is_valid_entry_row(row, before, message.term)) return false;
+    const raft::EntryInfo row = result.info(i);
+    if (!is_valid_entry_row(row, previous_term, message.term)) return false;
     if (row.kind == raft::EntryKind::configuration) {
-      if (payload_bytes + row.size > into.payloads_.size()) return false;
-      const Bytes payload = into.payloads_.subspan(payload_bytes, row.size);
+      if (payload_bytes + row.size > result.payloads_.size()) return false;
+      const Bytes payload = result.payloads_.subspan(payload_bytes, row.size);
       if (!raft::Configuration::decode(payload)) return false;
-      into.version_ = std::max(into.version_, raft::kWholeRaftSince);
+      result.version_ = std::max(result.version_, raft::kWholeRaftSince);
     }
     payload_bytes += row.size;
-    into.version_ = std::max(into.version_, raft::version_of(row.kind));
-    before = row.term;
+    result.version_ = std::max(result.version_, raft::version_of(row.kind));
+    previous_term = row.term;
   }
-  return payload_bytes == into.payloads_.size();
+  return payload_bytes == result.payloads_.size();
 }
 
 namespace {
 
-bool decode_exact(Bytes bytes, AppendEntriesView& into) {
-  return decode_append_entries(bytes, into);
+bool decode_exact(Bytes bytes, AppendEntriesView& result) {
+  return decode_append_entries(bytes, result);
 }
 
 /// The protocol version that introduced each message type; UINT16_MAX for unknown types.
 constexpr auto kIntroducedInVersion = []<class... T>(std::type_identity<std::variant<T...>>) {
   std::array<u16, UINT8_MAX + 1> since{};
   since.fill(UINT16_MAX);
-  ((since[T::kFrameKind] = kSinceOf<T>), ...);
+  ((since[T::kFrameKind] = kMinVersionOf<T>), ...);
   return since;
 }(std::type_identity<Body>{});
 
@@ -130,16 +130,16 @@ std::optional<FrameKind> kind_of(const FrameHeader& header, u16 minor) {
   return static_cast<FrameKind>(header.kind);
 }
 
-bool decode_body(FrameKind kind, Bytes bytes, Body& into) {
-  bool complete = false;
+bool decode_body(FrameKind kind, Bytes bytes, Body& result) {
+  bool is_decoded = false;
   visit_kind(kind, [&]<class T>(std::type_identity<T>) {
-    complete = decode_exact(bytes, into.emplace<T>());
+    is_decoded = decode_exact(bytes, result.emplace<T>());
   });
-  return complete;
+  return is_decoded;
 }
 
-/// Validates `bytes` and decodes them into `into`, whose contents are unspecified on error.
-std::optional<FrameFault> decode_into(ClusterId cluster, Bytes bytes, u16 minor, Frame& into) {
+/// Validates `bytes` and decodes them into `result`, whose contents are unspecified on error.
+std::optional<FrameFault> decode_into(ClusterId cluster, Bytes bytes, u16 minor, Frame& result) {
   if (bytes.size() < kFrameHeaderBytes) return FrameFault::too_short;
   const FrameHeader header = read_header(bytes);
   if (const auto fault = check_preamble(header, minor)) return fault;
@@ -151,10 +151,10 @@ std::optional<FrameFault> decode_into(ClusterId cluster, Bytes bytes, u16 minor,
   if (header.from.nobody()) return FrameFault::sender;
   const auto kind = kind_of(header, minor);
   if (!kind) return FrameFault::kind;
-  into.from = header.from;
-  into.minor = header.minor;
-  if (!decode_body(*kind, body, into.body)) return FrameFault::body;
-  const auto* entries = std::get_if<AppendEntriesView>(&into.body);
+  result.from = header.from;
+  result.minor = header.minor;
+  if (!decode_body(*kind, body, result.body)) return FrameFault::body;
+  const auto* entries = std::get_if<AppendEntriesView>(&result.body);
   if (entries != nullptr && entries->version() > minor) return FrameFault::entry;
   return std::nullopt;
 }
@@ -183,10 +183,10 @@ std::expected<Frame, FrameFault> decode(ClusterId cluster, Bytes bytes, u16 mino
 
 std::optional<FrameKind> frame_kind(Bytes frame) {
   if (frame.size() < kFrameHeaderBytes) return std::nullopt;
-  return kind_of(read_header(frame), kFrameMinor);
+  return kind_of(read_header(frame), kProtocolVersion);
 }
 
-std::optional<u16> frame_minor(Bytes frame) {
+std::optional<u16> frame_protocol_version(Bytes frame) {
   if (frame.size() < kFrameHeaderBytes) return std::nullopt;
   return read_header(frame).minor;
 }
@@ -194,11 +194,13 @@ std::optional<u16> frame_minor(Bytes frame) {
 std::expected<std::optional<u32>, FrameFault> frame_length(ClusterId cluster, Bytes stream) {
   std::byte magic[sizeof(u32)];
   trace::store(magic, kFrameMagic);
-  const std::size_t seen = std::min(stream.size(), sizeof magic);
-  if (!std::equal(magic, magic + seen, stream.begin())) return std::unexpected(FrameFault::magic);
+  const std::size_t magic_bytes_available = std::min(stream.size(), sizeof magic);
+  if (!std::equal(magic, magic + magic_bytes_available, stream.begin())) {
+    return std::unexpected(FrameFault::magic);
+  }
   if (stream.size() < kFrameHeaderBytes) return std::nullopt;
   const FrameHeader header = read_header(stream);
-  if (const auto fault = check_preamble(header, kFrameMinor)) return std::unexpected(*fault);
+  if (const auto fault = check_preamble(header, kProtocolVersion)) return std::unexpected(*fault);
   if (header.cluster != cluster) return std::unexpected(FrameFault::cluster);
   return static_cast<u32>(kFrameHeaderBytes) + header.body_length;
 }

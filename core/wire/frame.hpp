@@ -52,17 +52,18 @@ namespace snowflk::wire {
 
 inline constexpr u32 kFrameMagic = 0x4b464e53;  // "SNFK" in wire byte order
 inline constexpr u16 kFrameMajor = 0;           // 0: the format may change without an upgrade path
-inline constexpr u16 kFrameMinor = 6;
-inline constexpr u16 kFirstMinor = 3;  // last protocol version without version negotiation
+inline constexpr u16 kProtocolVersion = 6;
+inline constexpr u16 kBaseProtocolVersion = 3;  // last protocol version without version negotiation
 
 /// A message type number. There are no enumerators; use `kKindOf`.
 enum class FrameKind : u8 {};
 /// The kind of frame whose body is a T.
 template <class T>
 inline constexpr FrameKind kKindOf{T::kFrameKind};
-/// The protocol version that introduced message T; 0 if it already existed in `kFirstMinor`.
+/// The protocol version that introduced message T; 0 if it already existed in
+/// `kBaseProtocolVersion`.
 template <class T>
-inline constexpr u16 kSinceOf = [] {
+inline constexpr u16 kMinVersionOf = [] {
   if constexpr (requires { T::kSince; }) return u16{T::kSince};
   return u16{0};
 }();
@@ -71,7 +72,7 @@ struct FrameHeader {
   static constexpr std::string_view kName = "frame_header";
   u32 magic = kFrameMagic;
   u16 major = kFrameMajor;
-  u16 minor = kFrameMinor;
+  u16 minor = kProtocolVersion;
   ClusterId cluster;
   u32 kind = 0;  // a FrameKind once it is validated
   NodeId from;
@@ -244,7 +245,7 @@ struct InstallSnapshot {
   Term last_included_term;
   u64 part = 0;
   bool done = false;
-  Bytes data;  // core/node/snapshot/snapshot_parts.hpp
+  Bytes data;  // core/node/snapshot/snapshot_chunks.hpp
   SNOWFLK_FIELDS(InstallSnapshot, term, last_included_index, last_included_term, part, done, data);
   [[nodiscard]] constexpr bool is_possible() const {
     return last_included_index.value > 0 && last_included_term.value > 0 &&
@@ -280,11 +281,12 @@ struct InstallSnapshotReply {
 };
 
 /// All peer messages that are not in `raft::Message`.
-using Message = std::variant<Forward, ForwardReply, Hello, Ping, Introduction, ReplicatedTypeInfo,
-                             InstallSnapshot, InstallSnapshotReply, Repair, RepairReply, Rebuild,
-                             RebuildReply, DiskSpaceStatus, Compare, CompareReply, ComparisonResult,
-                             Acknowledged, InstallState, FollowerBehind, NoDiskSpace, Directories,
-                             Report, TypeVersion, ClockReading, ClockProbe>;
+using Message =
+    std::variant<Forward, ForwardReply, Hello, Ping, Introduction, ReplicatedTypeInfo,
+                 InstallSnapshot, InstallSnapshotReply, Repair, RepairReply, Rebuild, RebuildReply,
+                 DiskSpaceStatus, CompareRequest, CompareReply, ComparisonResult, LastAcknowledged,
+                 InstallState, FollowerBehind, NoDiskSpace, Directories, Report, TypeVersion,
+                 ClockReading, ClockProbe>;
 
 /// A log entry on the wire: its Raft metadata, the leader's timestamp and the payload.
 struct Entry {
@@ -335,7 +337,7 @@ class AppendEntriesView {
   void copy_infos(std::vector<raft::EntryInfo>& infos) const;
 
  private:
-  friend bool decode_append_entries(Bytes body, AppendEntriesView& into);
+  friend bool decode_append_entries(Bytes body, AppendEntriesView& result);
   [[nodiscard]] const std::byte* row(u32 i) const {
     SNOWFLK_ASSERT(i < size());
     return rows_.data() + i * kEntryRowBytes;
@@ -348,13 +350,14 @@ class AppendEntriesView {
 
 namespace detail {
 
-template <class OfRaft, class Others>
+template <class RaftMessages, class OtherMessages>
 struct BodyOf;
 template <class... R, class... M>
 struct BodyOf<std::variant<R...>, std::variant<M...>> {
   template <class T>
-  using Received = std::conditional_t<std::is_same_v<T, raft::AppendEntries>, AppendEntriesView, T>;
-  using Type = std::variant<Received<R>..., M...>;
+  using DecodedType =
+      std::conditional_t<std::is_same_v<T, raft::AppendEntries>, AppendEntriesView, T>;
+  using Type = std::variant<DecodedType<R>..., M...>;
 };
 
 }  // namespace detail
@@ -390,14 +393,15 @@ struct Frame {
 
 /// Validates and decodes the untrusted `bytes`, which must be exactly one frame. `minor` is the
 /// receiver's protocol version; messages and entries introduced after it are rejected.
-std::expected<Frame, FrameFault> decode(ClusterId cluster, Bytes bytes, u16 minor = kFrameMinor);
+std::expected<Frame, FrameFault> decode(ClusterId cluster, Bytes bytes,
+                                        u16 minor = kProtocolVersion);
 
 /// Peeks at the message type without validating the frame. Returns nullopt if the header is
 /// incomplete or the type is unknown.
 std::optional<FrameKind> frame_kind(Bytes frame);
 
 /// Peeks at the sender's protocol version. Returns nullopt if the header is incomplete.
-std::optional<u16> frame_minor(Bytes frame);
+std::optional<u16> frame_protocol_version(Bytes frame);
 
 /// Returns the length of the first frame in `stream`, or nullopt if its header is incomplete. On an
 /// error (magic, version, too_long or cluster), framing is lost and the connection must be closed.
@@ -409,7 +413,7 @@ std::expected<std::optional<u32>, FrameFault> frame_length(ClusterId cluster, By
 struct Sender {
   ClusterId cluster;
   NodeId self;
-  u16 minor = kFrameMinor;
+  u16 minor = kProtocolVersion;
 };
 
 // Each overload appends one frame to `out`, so several frames can share a buffer. REQUIRES: the

@@ -18,14 +18,14 @@ namespace snowflk::wire {
 /// The words of an inline command or of a line on the terminal, without their quotes.
 class Words {
  public:
-  [[nodiscard]] std::size_t size() const { return ends_.size(); }
+  [[nodiscard]] std::size_t size() const { return word_ends_.size(); }
   [[nodiscard]] Bytes operator[](std::size_t i) const;
   void clear();
 
  private:
   friend bool split_line(std::string_view line, Words& words);
   std::vector<std::byte> text_;
-  std::vector<u32> ends_;
+  std::vector<u32> word_ends_;
 };
 
 /// Splits `line` into words at whitespace, as Redis does. Double quotes allow the escapes \n, \r,
@@ -60,8 +60,8 @@ class RequestParser {
   std::span<const Bytes> args(Bytes unread);
 
   /// Heap memory used for the argument lists.
-  [[nodiscard]] std::size_t held_bytes() const {
-    return ranges_.capacity() * sizeof(Range) + args_.capacity() * sizeof(Bytes);
+  [[nodiscard]] std::size_t argument_heap_bytes() const {
+    return arg_ranges_.capacity() * sizeof(Range) + args_.capacity() * sizeof(Bytes);
   }
 
   /// The error to send to the client: "ERR Protocol error: …". REQUIRES: parse() returned `fault`.
@@ -72,31 +72,31 @@ class RequestParser {
     u32 from = 0;
     u32 size = 0;
   };
-  enum class ParseStep : u8 { request, more, done, fault };
+  enum class ParseStep : u8 { request, incomplete, advanced, fault };
 
-  ParseStep start(Bytes unread, RequestLimits limits);
-  ParseStep inline_command(Bytes unread, RequestLimits limits);
-  ParseStep count(Bytes unread, RequestLimits limits);
-  ParseStep bulk(Bytes unread, RequestLimits limits);
-  ParseStep bulk_head(Bytes unread, RequestLimits limits);
-  ParseStep unexpected(std::byte got);
-  ParseStep fail(std::string_view why);
-  /// Sets `text` to the line at `at_`, without its newline. Returns false if the line is
+  ParseStep parse_next_part(Bytes unread, RequestLimits limits);
+  ParseStep parse_inline_command(Bytes unread, RequestLimits limits);
+  ParseStep parse_array_header(Bytes unread, RequestLimits limits);
+  ParseStep parse_bulk(Bytes unread, RequestLimits limits);
+  ParseStep parse_bulk_header(Bytes unread, RequestLimits limits);
+  ParseStep fail_unexpected_byte(std::byte actual);
+  ParseStep fail(std::string_view message);
+  /// Sets `text` to the line at `position_`, without its newline. Returns false if the line is
   /// incomplete.
   bool read_line(Bytes unread, std::string_view& text, std::size_t& next);
   void restart();
 
-  std::vector<Range> ranges_;
+  std::vector<Range> arg_ranges_;
   std::vector<Bytes> args_;
   Words words_;
   std::string fault_;
   std::size_t consumed_ = 0;
-  std::size_t at_ = 0;       // the first byte not parsed yet
-  std::size_t scanned_ = 0;  // The search for a newline resumes here.
-  u32 bulks_left_ = 0;       // elements remaining in the current array
-  i64 bulk_size_ = -1;       // length of the current bulk string; -1 if not parsed yet
-  bool inline_ = false;      // the request just returned was an inline command
-  bool returned_ = false;    // the last call returned a request
+  std::size_t position_ = 0;       // the first byte not parsed yet
+  std::size_t scan_position_ = 0;  // The search for a newline resumes here.
+  u32 bulks_left_ = 0;             // elements remaining in the current array
+  i64 bulk_size_ = -1;             // length of the current bulk string; -1 if not parsed yet
+  bool is_inline_ = false;         // the request just returned was an inline command
+  bool returned_request_ = false;  // the last call returned a request
 };
 
 }  // namespace snowflk::wire

@@ -19,7 +19,7 @@ void append_text(std::vector<std::byte>& out, std::string_view text) {
 
 /// Appends a type byte, a number and CRLF.
 template <std::integral I>
-void append_head(std::vector<std::byte>& out, char type, I number) {
+void append_number_line(std::vector<std::byte>& out, char type, I number) {
   char head[24] = {type};
   char* const end = std::to_chars(head + 1, std::end(head) - 2, number).ptr;
   append_text(out, {head, std::copy_n("\r\n", 2, end)});
@@ -44,25 +44,27 @@ void append_error(std::vector<std::byte>& out, std::string_view text) {
 void append_null_array(std::vector<std::byte>& out, Protocol protocol) {
   append_text(out, protocol == Protocol::resp2 ? "*-1\r\n" : "_\r\n");
 }
-void append_integer(std::vector<std::byte>& out, i64 number) { append_head(out, ':', number); }
+void append_integer(std::vector<std::byte>& out, i64 number) {
+  append_number_line(out, ':', number);
+}
 void append_bulk(std::vector<std::byte>& out, Bytes bytes) {
-  append_head(out, '$', bytes.size());
+  append_number_line(out, '$', bytes.size());
   out.insert(out.end(), bytes.begin(), bytes.end());
   append_text(out, "\r\n");
 }
 void append_null(std::vector<std::byte>& out, Protocol protocol) {
   append_text(out, protocol == Protocol::resp3 ? "_\r\n" : "$-1\r\n");
 }
-void append_array(std::vector<std::byte>& out, u64 count) { append_head(out, '*', count); }
+void append_array(std::vector<std::byte>& out, u64 count) { append_number_line(out, '*', count); }
 void append_map(std::vector<std::byte>& out, u64 pairs, Protocol protocol) {
   if (protocol == Protocol::resp3) {
-    append_head(out, '%', pairs);
+    append_number_line(out, '%', pairs);
   } else {
     append_array(out, 2 * pairs);
   }
 }
 void append_set(std::vector<std::byte>& out, u64 count, Protocol protocol) {
-  append_head(out, protocol == Protocol::resp3 ? '~' : '*', count);
+  append_number_line(out, protocol == Protocol::resp3 ? '~' : '*', count);
 }
 void append_request(std::vector<std::byte>& out, std::span<const Bytes> args) {
   append_array(out, args.size());
@@ -94,7 +96,7 @@ std::string_view name_of(RespValue::Kind kind) {
 
 namespace {
 
-enum class Framing : u8 { line, sized, counted, none };
+enum class Framing : u8 { line, sized, aggregate, none };
 
 /// Returns how a value with this type byte is delimited.
 Framing framing_of(char type) {
@@ -112,7 +114,7 @@ Framing framing_of(char type) {
     case '*':
     case '%':
     case '~':
-    case '>': return Framing::counted;
+    case '>': return Framing::aggregate;
   }
   return Framing::none;
 }
@@ -126,7 +128,7 @@ RespValue integer_value(RespValue::Kind kind, i64 number) {
 }
 
 /// Parses a single-line value. Returns nullopt if `line` is invalid for `type`.
-std::optional<RespValue> line_value(char type, std::string_view line) {
+std::optional<RespValue> parse_line_value(char type, std::string_view line) {
   using enum RespValue::Kind;
   switch (type) {
     case '+': return text_value(simple, line);
@@ -151,34 +153,34 @@ ReplyParser::Status ReplyParser::parse(Bytes unread) {
   consumed_ = 0;
   if (done_) {
     done_ = false;
-    at_ = 0;
-    scanned_ = 0;
+    position_ = 0;
+    scan_position_ = 0;
   }
   while (!done_) {
     if (!parse_item(unread)) return fault_.empty() ? Status::need_more : Status::fault;
   }
-  consumed_ = at_;
+  consumed_ = position_;
   return Status::reply;
 }
 
-bool ReplyParser::fail(std::string_view why) {
-  fault_ = why;
+bool ReplyParser::fail(std::string_view message) {
+  fault_ = message;
   return false;
 }
 
 bool ReplyParser::parse_item(Bytes unread) {
   if (bulk_size_ >= 0) return parse_bulk_payload(unread);
-  const std::string_view all = as_text(unread);
-  const std::size_t end = all.find("\r\n", std::max(at_, scanned_));
+  const std::string_view input = as_text(unread);
+  const std::size_t end = input.find("\r\n", std::max(position_, scan_position_));
   if (end == std::string_view::npos) {
     // The last byte may be the CR of a CRLF.
-    scanned_ = unread.empty() ? 0 : unread.size() - 1;
-    if (unread.size() - at_ > kBulkBytesMax) return fail("a line that is too long");
+    scan_position_ = unread.empty() ? 0 : unread.size() - 1;
+    if (unread.size() - position_ > kBulkBytesMax) return fail("a line that is too long");
     return false;
   }
-  const std::string_view line = all.substr(at_, end - at_);
-  at_ = end + 2;
-  scanned_ = at_;
+  const std::string_view line = input.substr(position_, end - position_);
+  position_ = end + 2;
+  scan_position_ = position_;
   if (line.empty()) return fail("an empty line where a value should be");
   return begin(line.front(), line.substr(1));
 }
@@ -187,13 +189,13 @@ bool ReplyParser::begin(char type, std::string_view line) {
   switch (framing_of(type)) {
     case Framing::none: return fail("a value of an unknown type");
     case Framing::line: {
-      auto value = line_value(type, line);
+      auto value = parse_line_value(type, line);
       if (!value) return fail("a value that does not match its type");
-      finish(std::move(*value));
+      complete_value(std::move(*value));
       return true;
     }
     case Framing::sized: return begin_bulk(type, line);
-    case Framing::counted: return begin_aggregate(type, line);
+    case Framing::aggregate: return begin_aggregate(type, line);
   }
   return false;
 }
@@ -202,7 +204,7 @@ bool ReplyParser::begin_bulk(char type, std::string_view line) {
   const auto size = parse_integer(line);
   if (!size || *size < -1 || *size > i64{kBulkBytesMax}) return fail("an invalid bulk length");
   if (*size < 0) {
-    finish(RespValue{});
+    complete_value(RespValue{});
     return true;
   }
   bulk_size_ = *size;
@@ -214,7 +216,7 @@ bool ReplyParser::begin_aggregate(char type, std::string_view line) {
   const auto count = parse_integer(line);
   if (!count || *count < -1 || *count > i64{kArgumentsMax}) return fail("an invalid count");
   if (*count < 0) {
-    finish(RespValue{});
+    complete_value(RespValue{});
     return true;
   }
   const bool map = type == '%';
@@ -223,40 +225,43 @@ bool ReplyParser::begin_aggregate(char type, std::string_view line) {
                   .text = {},
                   .items = {}};
   if (*count == 0) {
-    finish(std::move(value));
+    complete_value(std::move(value));
     return true;
   }
-  if (open_.size() >= kReplyDepthMax) return fail("arrays nested too deep");
-  const u64 left = static_cast<u64>(*count) * (map ? 2 : 1);
-  open_.push_back(PartialAggregate{.value = std::move(value), .left = left});
+  if (open_aggregates_.size() >= kReplyDepthMax) return fail("arrays nested too deep");
+  const u64 items_left = static_cast<u64>(*count) * (map ? 2 : 1);
+  open_aggregates_.push_back(PartialAggregate{.value = std::move(value), .items_left = items_left});
   return true;
 }
 
 bool ReplyParser::parse_bulk_payload(Bytes unread) {
   const auto size = static_cast<std::size_t>(bulk_size_);
-  if (unread.size() - at_ < size + 2) return false;
-  if (as_text(unread.subspan(at_ + size, 2)) != "\r\n") return fail("no line end after a bulk");
-  std::string_view text = as_text(unread.subspan(at_, size));
-  at_ += size + 2;
-  scanned_ = at_;
+  if (unread.size() - position_ < size + 2) return false;
+  if (as_text(unread.subspan(position_ + size, 2)) != "\r\n") {
+    return fail("no line end after a bulk");
+  }
+  std::string_view text = as_text(unread.subspan(position_, size));
+  position_ += size + 2;
+  scan_position_ = position_;
   bulk_size_ = -1;
   if (bulk_type_ == '=') {
     if (text.size() < 4 || text[3] != ':') return fail("verbatim text without its format");
     text.remove_prefix(4);
   }
-  finish(text_value(bulk_type_ == '!' ? RespValue::Kind::error : RespValue::Kind::bulk, text));
+  complete_value(
+      text_value(bulk_type_ == '!' ? RespValue::Kind::error : RespValue::Kind::bulk, text));
   return true;
 }
 
 /// Puts a complete value into the innermost array, which may then be complete itself.
-void ReplyParser::finish(RespValue value) {
-  while (!open_.empty()) {
-    PartialAggregate& innermost = open_.back();
+void ReplyParser::complete_value(RespValue value) {
+  while (!open_aggregates_.empty()) {
+    PartialAggregate& innermost = open_aggregates_.back();
     innermost.value.items.push_back(std::move(value));
-    innermost.left -= 1;
-    if (innermost.left > 0) return;
+    innermost.items_left -= 1;
+    if (innermost.items_left > 0) return;
     value = std::move(innermost.value);
-    open_.pop_back();
+    open_aggregates_.pop_back();
   }
   reply_ = std::move(value);
   done_ = true;
@@ -267,7 +272,7 @@ void ReplyParser::finish(RespValue value) {
 namespace {
 
 /// An array or map that is being printed, the next item, and its indentation.
-struct Level {
+struct PrintLevel {
   const RespValue* value;
   std::size_t next;
   std::size_t indent;
@@ -277,7 +282,7 @@ struct Level {
 };
 
 /// Prints what precedes the next item: its number on a new line, or "=>" before a map's value.
-void print_before_item(const Level& level, std::string& out) {
+void print_before_item(const PrintLevel& level, std::string& out) {
   if (level.map() && level.next % 2 == 1) {
     out += " => ";
     return;
@@ -288,7 +293,8 @@ void print_before_item(const Level& level, std::string& out) {
 }
 
 /// Prints a single value, or opens a new level for an array or a map.
-void print(const RespValue& value, std::size_t indent, std::vector<Level>& open, std::string& out) {
+void print(const RespValue& value, std::size_t indent, std::vector<PrintLevel>& open,
+           std::string& out) {
   using enum RespValue::Kind;
   switch (value.kind) {
     case null: out += "(nil)"; return;
@@ -307,18 +313,18 @@ void print(const RespValue& value, std::size_t indent, std::vector<Level>& open,
     out += value.kind == map ? "(empty hash)" : "(empty array)";
     return;
   }
-  open.push_back(
-      Level{.value = &value, .next = 0, .indent = indent, .width = std::to_string(count).size()});
+  open.push_back(PrintLevel{
+      .value = &value, .next = 0, .indent = indent, .width = std::to_string(count).size()});
 }
 
 }  // namespace
 
 std::string to_text(const RespValue& value) {
   std::string out;
-  std::vector<Level> open;
+  std::vector<PrintLevel> open;
   print(value, 0, open, out);
   while (!open.empty()) {
-    Level& innermost = open.back();
+    PrintLevel& innermost = open.back();
     if (innermost.next == innermost.value->items.size()) {
       open.pop_back();
       continue;

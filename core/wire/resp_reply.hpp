@@ -81,7 +81,7 @@ class ReplyParser {
  private:
   struct PartialAggregate {
     RespValue value;
-    u64 left = 0;
+    u64 items_left = 0;
   };
   /// Parses the next line or bulk payload. Returns false on error or if more bytes are needed.
   bool parse_item(Bytes unread);
@@ -89,15 +89,16 @@ class ReplyParser {
   bool begin_bulk(char type, std::string_view line);
   bool begin_aggregate(char type, std::string_view line);
   bool parse_bulk_payload(Bytes unread);
-  void finish(RespValue value);
-  bool fail(std::string_view why);
+  void complete_value(RespValue value);
+  bool fail(std::string_view message);
 
-  std::vector<PartialAggregate> open_;  // arrays whose items are not complete, outermost first
+  std::vector<PartialAggregate>
+      open_aggregates_;  // arrays whose items are not complete, outermost first
   RespValue reply_;
   std::string_view fault_;
   std::size_t consumed_ = 0;
-  std::size_t at_ = 0;
-  std::size_t scanned_ = 0;
+  std::size_t position_ = 0;
+  std::size_t scan_position_ = 0;
   i64 bulk_size_ = -1;
   char bulk_type_ = '$';
   bool done_ = false;

@@ -27,29 +27,29 @@ using Extensions = std::vector<std::pair<int, std::string>>;
 /// Pass a null `signer` for a self-signed certificate.
 Result<KeyPair> make_key_pair(const std::string& subject, int days, Extensions extensions,
                               const KeyPair* signer) {
-  KeyPair made{openssl::Owned<X509>{X509_new()},
-               openssl::Owned<EVP_PKEY>{EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256")}};
-  if (signer == nullptr) signer = &made;
-  X509* const it = made.certificate.get();
+  KeyPair generated{openssl::Owned<X509>{X509_new()},
+                    openssl::Owned<EVP_PKEY>{EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256")}};
+  if (signer == nullptr) signer = &generated;
+  X509* const x509 = generated.certificate.get();
   // Backdate the certificate by a day, because other machines' clocks may be behind.
-  bool good =
-      it != nullptr && made.key && X509_set_version(it, X509_VERSION_3) == 1 &&
-      ASN1_INTEGER_set_uint64(X509_get_serialNumber(it), entropy() | 1U) == 1 &&
-      X509_time_adj_ex(X509_getm_notBefore(it), std::min(days, 0) - 1, 0, nullptr) != nullptr &&
-      X509_time_adj_ex(X509_getm_notAfter(it), days, 0, nullptr) != nullptr &&
-      X509_NAME_add_entry_by_NID(X509_get_subject_name(it), NID_commonName, MBSTRING_ASC,
+  bool succeeded =
+      x509 != nullptr && generated.key && X509_set_version(x509, X509_VERSION_3) == 1 &&
+      ASN1_INTEGER_set_uint64(X509_get_serialNumber(x509), entropy() | 1U) == 1 &&
+      X509_time_adj_ex(X509_getm_notBefore(x509), std::min(days, 0) - 1, 0, nullptr) != nullptr &&
+      X509_time_adj_ex(X509_getm_notAfter(x509), days, 0, nullptr) != nullptr &&
+      X509_NAME_add_entry_by_NID(X509_get_subject_name(x509), NID_commonName, MBSTRING_ASC,
                                  reinterpret_cast<const u8*>(subject.c_str()), -1, -1, 0) == 1 &&
-      X509_set_issuer_name(it, X509_get_subject_name(signer->certificate.get())) == 1 &&
-      X509_set_pubkey(it, made.key.get()) == 1;
+      X509_set_issuer_name(x509, X509_get_subject_name(signer->certificate.get())) == 1 &&
+      X509_set_pubkey(x509, generated.key.get()) == 1;
   X509V3_CTX context{};
-  X509V3_set_ctx(&context, signer->certificate.get(), it, nullptr, nullptr, 0);
+  X509V3_set_ctx(&context, signer->certificate.get(), x509, nullptr, nullptr, 0);
   extensions.emplace_back(NID_subject_key_identifier, "hash");
   for (const auto& [id, value] : extensions) {
     const openssl::Owned<X509_EXTENSION> extension{
-        good ? X509V3_EXT_conf_nid(nullptr, &context, id, value.c_str()) : nullptr};
-    good = extension && X509_add_ext(it, extension.get(), -1) == 1;
+        succeeded ? X509V3_EXT_conf_nid(nullptr, &context, id, value.c_str()) : nullptr};
+    succeeded = extension && X509_add_ext(x509, extension.get(), -1) == 1;
   }
-  if (good && X509_sign(it, signer->key.get(), EVP_sha256()) > 0) return made;
+  if (succeeded && X509_sign(x509, signer->key.get(), EVP_sha256()) > 0) return generated;
   return permanent_failure("cannot create the certificate " + subject + ": " +
                            openssl::take_error());
 }
@@ -104,10 +104,12 @@ Result<KeyPair> read_ca(const std::string& directory) {
 }
 
 std::string alternative_names(PeerName peer, const std::vector<std::string>& hosts) {
-  std::set<std::string> all{"localhost", "127.0.0.1", "::1"};
-  all.insert(hosts.begin(), hosts.end());
+  std::set<std::string> all_hosts{"localhost", "127.0.0.1", "::1"};
+  all_hosts.insert(hosts.begin(), hosts.end());
   std::string names = "URI:" + uri_of(peer);
-  for (const std::string& host : all) names += (is_numeric(host) ? ",IP:" : ",DNS:") + host;
+  for (const std::string& host : all_hosts) {
+    names += (is_ip_address(host) ? ",IP:" : ",DNS:") + host;
+  }
   return names;
 }
 
@@ -130,7 +132,7 @@ Result<void> CertificateRequest::check() const {
         "'{:.80}' is not a name of up to {} letters, digits and -._", name, kCommonNameBytesMax));
   }
   for (const std::string& host : hosts) {
-    if (is_numeric(host) || is_simple_name(host, kHostBytesMax)) continue;
+    if (is_ip_address(host) || is_simple_name(host, kHostBytesMax)) continue;
     return permanent_failure(fmt::format("'{:.80}' is not a host name or an IP address", host));
   }
   return {};
@@ -158,13 +160,13 @@ Result<bool> create_ca(const std::string& directory) {
   if (std::filesystem::exists(files.cert, error) || std::filesystem::exists(files.key, error)) {
     return false;
   }
-  const auto made =
+  const auto generated =
       make_key_pair(fmt::format("snowflk authority {:016x}", entropy()), kCaValidityDays,
                     {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
                      {NID_key_usage, "critical,keyCertSign,cRLSign"}},
                     nullptr);
-  if (!made) return std::unexpected{made.error()};
-  if (auto saved = save_key_pair(*made, files); !saved) return std::unexpected{saved.error()};
+  if (!generated) return std::unexpected{generated.error()};
+  if (auto saved = save_key_pair(*generated, files); !saved) return std::unexpected{saved.error()};
   return true;
 }
 
@@ -180,10 +182,11 @@ Result<TlsFiles> issue_certificate(const std::string& directory,
   if (request.peer) {
     extensions.emplace_back(NID_subject_alt_name, alternative_names(*request.peer, request.hosts));
   }
-  const auto made = make_key_pair(request.name, request.days, std::move(extensions), &*authority);
-  if (!made) return std::unexpected{made.error()};
+  const auto generated =
+      make_key_pair(request.name, request.days, std::move(extensions), &*authority);
+  if (!generated) return std::unexpected{generated.error()};
   TlsFiles files = certificate_paths(directory, request.name);
-  if (auto saved = save_key_pair(*made, files); !saved) return std::unexpected{saved.error()};
+  if (auto saved = save_key_pair(*generated, files); !saved) return std::unexpected{saved.error()};
   return files;
 }
 

@@ -22,13 +22,13 @@ Owned<BIO> memory_bio(const std::string& text) {
 Result<std::string> read_pem(const std::string& path) {
   const auto text = read_text_file(path);
   if (!text) return std::unexpected{text.error()};
-  std::string plain;
+  std::string stripped;
   std::istringstream lines{*text};
   for (std::string line; std::getline(lines, line);) {
     line.erase(0, line.find_first_not_of(" \t\xef\xbb\xbf"));
-    if (!line.starts_with('#')) plain.append(line).append("\n");
+    if (!line.starts_with('#')) stripped.append(line).append("\n");
   }
-  return plain;
+  return stripped;
 }
 
 /// Counts the BEGIN CERTIFICATE and END CERTIFICATE delimiters in `text`.
@@ -55,7 +55,7 @@ AlternativeNames subject_alt_names(const X509* certificate) {
   if (certificate == nullptr) return {};
   const Owned<GENERAL_NAMES> names{static_cast<GENERAL_NAMES*>(
       X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr))};
-  AlternativeNames found;
+  AlternativeNames alt_names;
   int peers = 0;
   for (int at = 0; at < sk_GENERAL_NAME_num(names.get()); ++at) {
     int type = 0;
@@ -65,12 +65,12 @@ AlternativeNames subject_alt_names(const X509* certificate) {
     const std::string text{reinterpret_cast<const char*>(ASN1_STRING_get0_data(string)),
                            static_cast<std::size_t>(ASN1_STRING_length(string))};
     if (type != GEN_URI) {
-      found.hosts.push_back(type == GEN_DNS ? text : address_text(text));
+      alt_names.hosts.push_back(type == GEN_DNS ? text : address_text(text));
     } else if (const auto peer = parse_peer_name(text)) {
-      found.peer = ++peers == 1 ? peer : std::nullopt;
+      alt_names.peer = ++peers == 1 ? peer : std::nullopt;
     }
   }
-  return found;
+  return alt_names;
 }
 
 std::string take_error() {
@@ -84,21 +84,23 @@ Result<std::vector<Owned<X509>>> read_certificates(const std::string& path) {
   const auto text = read_pem(path);
   if (!text) return std::unexpected{text.error()};
   const Owned<BIO> reader = memory_bio(*text);
-  std::vector<Owned<X509>> all;
+  std::vector<Owned<X509>> certificates;
   while (X509* next = PEM_read_bio_X509(reader.get(), nullptr, no_passphrase, nullptr)) {
-    all.emplace_back(next);
+    certificates.emplace_back(next);
   }
   const bool reached_eof = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
   const std::string why = take_error();
   if (!reached_eof) return permanent_failure(path + " has a damaged certificate: " + why);
-  if (all.empty()) return permanent_failure(path + " has no certificate in the PEM format");
-  if (count_pem_delimiters(*text) != 2 * all.size() || text->contains('\0')) {
+  if (certificates.empty()) {
+    return permanent_failure(path + " has no certificate in the PEM format");
+  }
+  if (count_pem_delimiters(*text) != 2 * certificates.size() || text->contains('\0')) {
     return permanent_failure(
         path +
         " has a certificate that cannot be read: each must be text, between the "
         "lines -----BEGIN CERTIFICATE----- and -----END CERTIFICATE-----");
   }
-  return all;
+  return certificates;
 }
 
 Result<Owned<EVP_PKEY>> read_private_key(const std::string& path) {

@@ -12,12 +12,12 @@
 namespace snowflk::real::openssl {
 
 struct Free {
-  void operator()(BIO* it) const { BIO_free(it); }
-  void operator()(EVP_PKEY* it) const { EVP_PKEY_free(it); }
-  void operator()(GENERAL_NAMES* it) const { GENERAL_NAMES_free(it); }
-  void operator()(X509* it) const { X509_free(it); }
-  void operator()(X509_EXTENSION* it) const { X509_EXTENSION_free(it); }
-  void operator()(X509_STORE_CTX* it) const { X509_STORE_CTX_free(it); }
+  void operator()(BIO* handle) const { BIO_free(handle); }
+  void operator()(EVP_PKEY* handle) const { EVP_PKEY_free(handle); }
+  void operator()(GENERAL_NAMES* handle) const { GENERAL_NAMES_free(handle); }
+  void operator()(X509* handle) const { X509_free(handle); }
+  void operator()(X509_EXTENSION* handle) const { X509_EXTENSION_free(handle); }
+  void operator()(X509_STORE_CTX* handle) const { X509_STORE_CTX_free(handle); }
 };
 template <class T>
 using Owned = std::unique_ptr<T, Free>;

@@ -23,7 +23,7 @@ struct Library {
   std::array<void*, kSymbolNames.size()> addresses{};
 };
 
-Library& the_library() {
+Library& library_instance() {
   static constinit Library library;
   return library;
 }
@@ -31,7 +31,7 @@ Library& the_library() {
 }  // namespace
 
 Result<void> load() {
-  Library& library = the_library();
+  Library& library = library_instance();
   const std::lock_guard lock{library.loading};
   if (library.is_loaded) return {};
   // libssl pulls in libcrypto. Neither is ever unloaded.
@@ -47,9 +47,9 @@ Result<void> load() {
 }
 
 void* address_of(Symbol symbol) {
-  const bool is_loaded = the_library().is_loaded || load().has_value();
+  const bool is_loaded = library_instance().is_loaded || load().has_value();
   SNOWFLK_ASSERT(is_loaded);
-  return the_library().addresses[std::to_underlying(symbol)];
+  return library_instance().addresses[std::to_underlying(symbol)];
 }
 
 }  // namespace snowflk::real::openssl

@@ -28,8 +28,8 @@ const char* read_hex_digits(const char* at, std::span<u8> bytes) {
 
 }  // namespace
 
-bool constant_time_equal(const PasswordDigest& one, const PasswordDigest& other) {
-  return CRYPTO_memcmp(one.data(), other.data(), one.size()) == 0;
+bool constant_time_equal(const PasswordDigest& lhs, const PasswordDigest& rhs) {
+  return CRYPTO_memcmp(lhs.data(), rhs.data(), lhs.size()) == 0;
 }
 
 Result<PasswordHash> PasswordHash::make(std::string_view password) {
@@ -62,10 +62,10 @@ std::string PasswordHash::text() const {
 
 std::optional<PasswordDigest> PasswordHash::derive(std::string_view password) const {
   PasswordDigest digest{};
-  const int done =
+  const int result =
       EVP_PBE_scrypt(password.data(), password.size(), salt_.data(), salt_.size(), u64{1} << cost_,
                      kScryptBlocks, 1, UINT32_MAX, digest.data(), digest.size());
-  return done == 1 ? std::optional{digest} : std::nullopt;
+  return result == 1 ? std::optional{digest} : std::nullopt;
 }
 
 bool PasswordHash::accepts(std::string_view password) const {
@@ -74,11 +74,11 @@ bool PasswordHash::accepts(std::string_view password) const {
 }
 
 // The password is the key of the HMAC, as it is in scrypt.
-PasswordDigest PasswordHash::quick_digest(std::string_view password) const {
+PasswordDigest PasswordHash::login_cache_digest(std::string_view password) const {
   PasswordDigest digest{};
-  const u8* const done = HMAC(EVP_sha256(), password.data(), static_cast<int>(password.size()),
-                              salt_.data(), salt_.size(), digest.data(), nullptr);
-  SNOWFLK_ASSERT(done != nullptr);
+  const u8* const result = HMAC(EVP_sha256(), password.data(), static_cast<int>(password.size()),
+                                salt_.data(), salt_.size(), digest.data(), nullptr);
+  SNOWFLK_ASSERT(result != nullptr);
   return digest;
 }
 
@@ -87,7 +87,7 @@ Result<std::string> parse_password(std::string_view text, const std::string& ori
   if (!plain) return std::unexpected{plain.error()};
   const std::string_view line = plain->substr(0, plain->find_first_of("\r\n"));
   if (line.empty()) return permanent_failure(origin + " has no password in its first line");
-  if (!is_password(line)) {
+  if (!is_valid_password(line)) {
     return permanent_failure(fmt::format("{}: a password has at most {} bytes, and no zero byte",
                                          origin, kPasswordBytesMax));
   }

@@ -13,13 +13,13 @@ namespace snowflk::real {
 
 inline constexpr std::size_t kPasswordBytesMax = 1024;
 /// NUL bytes are not allowed, because the hash would ignore trailing ones.
-inline bool is_password(std::string_view text) {
+inline bool is_valid_password(std::string_view text) {
   return !text.empty() && text.size() <= kPasswordBytesMax && !text.contains('\0');
 }
 
 using PasswordDigest = std::array<u8, 32>;
 /// Constant-time comparison.
-bool constant_time_equal(const PasswordDigest& one, const PasswordDigest& other);
+bool constant_time_equal(const PasswordDigest& lhs, const PasswordDigest& rhs);
 
 class PasswordHash {
  public:
@@ -33,7 +33,7 @@ class PasswordHash {
   [[nodiscard]] bool accepts(std::string_view password) const;
   /// A fast HMAC for caching successful logins. All passwords that accepts() allows have the same
   /// digest. It is never written to disk.
-  [[nodiscard]] PasswordDigest quick_digest(std::string_view password) const;
+  [[nodiscard]] PasswordDigest login_cache_digest(std::string_view password) const;
 
   friend auto operator<=>(const PasswordHash&, const PasswordHash&) = default;
 

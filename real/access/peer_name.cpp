@@ -7,19 +7,19 @@
 namespace snowflk::real {
 namespace {
 
-constexpr std::string_view kPeerUriStart = "urn:snowflk:cluster:";
+constexpr std::string_view kPeerUriPrefix = "urn:snowflk:cluster:";
 
 }  // namespace
 
 std::string uri_of(PeerName name) {
-  return fmt::format("{}{}:node:{}", kPeerUriStart, name.cluster.value, name.node.value);
+  return fmt::format("{}{}:node:{}", kPeerUriPrefix, name.cluster.value, name.node.value);
 }
 
 std::optional<PeerName> parse_peer_name(std::string_view uri) {
-  if (!uri.starts_with(kPeerUriStart)) return std::nullopt;
+  if (!uri.starts_with(kPeerUriPrefix)) return std::nullopt;
   PeerName name;
   const char* const end = uri.data() + uri.size();
-  std::from_chars(uri.data() + kPeerUriStart.size(), end, name.cluster.value);
+  std::from_chars(uri.data() + kPeerUriPrefix.size(), end, name.cluster.value);
   std::from_chars(uri.data() + uri.rfind(':') + 1, end, name.node.value);
   if (uri != uri_of(name)) return std::nullopt;
   return name;

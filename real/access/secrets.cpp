@@ -30,7 +30,7 @@ Result<TlsContext> read_own_certificate(const Config& config) {
     return permanent_failure(fmt::format("{} names {}, but this is {}, whose URI is {}", path,
                                          text_of(context->name()), text_of(self), uri_of(self)));
   }
-  if (const std::string why = context->why_untrusted(); !why.empty()) {
+  if (const std::string why = context->verification_error(); !why.empty()) {
     return permanent_failure(fmt::format("{} is not valid under {}: {}", path, config.tls.ca, why));
   }
   return context;
@@ -42,25 +42,25 @@ Result<void> Secrets::read(const Config& config) {
   // A pipe could block the event loop, and could not be read again on reload.
   for (const std::string& path :
        {config.users_file, config.tls.cert, config.tls.key, config.tls.ca}) {
-    std::error_code unknown;
-    if (std::filesystem::is_other(path, unknown)) {
+    std::error_code ignored_error;
+    if (std::filesystem::is_other(path, ignored_error)) {
       return permanent_failure(path + " is not a regular file");
     }
   }
   std::string errors;
   if (!config.users_file.empty()) {
-    if (auto next = read_users(config.users_file)) {
-      users = std::move(*next);
+    if (auto loaded = read_users(config.users_file)) {
+      users = std::move(*loaded);
     } else {
-      errors = next.error().text;
+      errors = loaded.error().text;
     }
   }
   if (config.tls_clients != TlsMode::off || config.tls_peers != TlsMode::off) {
-    if (auto next = read_own_certificate(config)) {
-      certificate_expiry = next->expires_at();
-      tls = std::move(*next);
+    if (auto loaded = read_own_certificate(config)) {
+      certificate_expiry = loaded->expires_at();
+      tls = std::move(*loaded);
     } else {
-      errors += (errors.empty() ? "" : "; ") + next.error().text;
+      errors += (errors.empty() ? "" : "; ") + loaded.error().text;
     }
   }
   if (!errors.empty()) return permanent_failure(errors);
@@ -76,11 +76,12 @@ std::string Secrets::summary(const Config& config) const {
   return tls ? text + "a certificate that expires at " + utc_text(certificate_expiry) + "Z" : text;
 }
 
-std::vector<std::string> exposure_warnings(OpenPorts open, const Config& config,
+std::vector<std::string> exposure_warnings(ExposedPorts open, const Config& config,
                                            const Users& users) {
   std::vector<std::string> warnings;
-  const auto warn = [&](std::string_view port, std::string_view what) {
-    warnings.push_back(fmt::format("other machines can reach the port for {}, and {}", port, what));
+  const auto warn = [&](std::string_view port, std::string_view problem) {
+    warnings.push_back(
+        fmt::format("other machines can reach the port for {}, and {}", port, problem));
   };
   if (open.clients && users.anonymous() && config.tls_clients != TlsMode::mutual) {
     warn("clients", config.users_file.empty() ? "it needs no password: set users_file"

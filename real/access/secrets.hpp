@@ -24,13 +24,13 @@ struct Secrets {
 };
 
 /// The ports that other machines can reach.
-struct OpenPorts {
+struct ExposedPorts {
   bool clients = false;
   bool peers = false;
   bool metrics = false;
 };
 /// Returns a warning for each reachable port that lacks authentication or encryption.
-std::vector<std::string> exposure_warnings(OpenPorts open, const Config& config,
+std::vector<std::string> exposure_warnings(ExposedPorts open, const Config& config,
                                            const Users& users);
 
 }  // namespace snowflk::real

@@ -22,16 +22,17 @@ i64 certificate_expiry_of(const X509* certificate) {
 
 /// Verifies the context's own certificate. The result has the error, and the chain that was found.
 Owned<X509_STORE_CTX> verify_own_certificate(SSL_CTX* context, int purpose) {
-  Owned<X509_STORE_CTX> check{X509_STORE_CTX_new()};
+  Owned<X509_STORE_CTX> verification{X509_STORE_CTX_new()};
   STACK_OF(X509)* chain = nullptr;
   SSL_CTX_get0_chain_certs(context, static_cast<void*>(&chain));
-  const bool ready = check && X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context),
-                                                  SSL_CTX_get0_certificate(context), chain) == 1;
+  const bool ready =
+      verification && X509_STORE_CTX_init(verification.get(), SSL_CTX_get_cert_store(context),
+                                          SSL_CTX_get0_certificate(context), chain) == 1;
   SNOWFLK_ASSERT(ready);
-  X509_STORE_CTX_set_purpose(check.get(), purpose);
-  X509_verify_cert(check.get());
+  X509_STORE_CTX_set_purpose(verification.get(), purpose);
+  X509_verify_cert(verification.get());
   ERR_clear_error();
-  return check;
+  return verification;
 }
 
 Result<void> load_trusted_cas(SSL_CTX* context, const std::string& path) {
@@ -62,12 +63,12 @@ Result<void> use_certificate(SSL_CTX* context, const TlsFiles& files) {
     return permanent_failure(files.key + " is not the key of the first certificate in " +
                              files.cert);
   }
-  bool used = SSL_CTX_use_certificate(context, chain->front().get()) == 1 &&
-              SSL_CTX_use_PrivateKey(context, key->get()) == 1;
+  bool configured = SSL_CTX_use_certificate(context, chain->front().get()) == 1 &&
+                    SSL_CTX_use_PrivateKey(context, key->get()) == 1;
   for (const auto& intermediate : std::span{*chain}.subspan(1)) {
-    used = used && SSL_CTX_add1_chain_cert(context, intermediate.get()) == 1;
+    configured = configured && SSL_CTX_add1_chain_cert(context, intermediate.get()) == 1;
   }
-  if (!used) return permanent_failure(files.cert + ": " + openssl::take_error());
+  if (!configured) return permanent_failure(files.cert + ": " + openssl::take_error());
   return {};
 }
 
@@ -110,8 +111,12 @@ Result<TlsContext> TlsContext::load(const TlsFiles& files) {
   SSL_CTX_set_num_tickets(context, 0);
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN);
   SSL_CTX_set_max_cert_list(context, kChainBytesMax);
-  if (auto used = load_trusted_cas(context, files.ca); !used) return std::unexpected{used.error()};
-  if (auto used = use_certificate(context, files); !used) return std::unexpected{used.error()};
+  if (auto configured = load_trusted_cas(context, files.ca); !configured) {
+    return std::unexpected{configured.error()};
+  }
+  if (auto configured = use_certificate(context, files); !configured) {
+    return std::unexpected{configured.error()};
+  }
   return loaded;
 }
 
@@ -120,16 +125,16 @@ std::optional<PeerName> TlsContext::name() const {
 }
 
 i64 TlsContext::expires_at() const {
-  const auto check = verify_own_certificate(context_.get(), X509_PURPOSE_SSL_SERVER);
-  const auto* chain = X509_STORE_CTX_get0_chain(check.get());
-  i64 first = certificate_expiry_of(SSL_CTX_get0_certificate(context_.get()));
+  const auto verification = verify_own_certificate(context_.get(), X509_PURPOSE_SSL_SERVER);
+  const auto* chain = X509_STORE_CTX_get0_chain(verification.get());
+  i64 earliest = certificate_expiry_of(SSL_CTX_get0_certificate(context_.get()));
   for (int at = 0; at < sk_X509_num(chain); ++at) {
-    first = std::min(first, certificate_expiry_of(sk_X509_value(chain, at)));
+    earliest = std::min(earliest, certificate_expiry_of(sk_X509_value(chain, at)));
   }
-  return first;
+  return earliest;
 }
 
-std::string TlsContext::why_untrusted() const {
+std::string TlsContext::verification_error() const {
   for (const int purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
     if (purpose == X509_PURPOSE_SSL_SERVER && !name()) continue;  // client certificate
     const int error =
@@ -147,38 +152,38 @@ BIO* TlsSession::make_bio() {
   static const BIO_METHOD* const kMethod = [] {
     BIO_METHOD* method = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "snowflk");
     SNOWFLK_ASSERT(method != nullptr);
-    BIO_meth_set_read_ex(method, [](BIO* pipe, char* to, std::size_t most, std::size_t* count) {
-      Bytes& received = static_cast<TlsSession*>(BIO_get_data(pipe))->received_;
-      *count = as_text(received).copy(to, most);
+    BIO_meth_set_read_ex(method, [](BIO* bio, char* to, std::size_t max_bytes, std::size_t* count) {
+      Bytes& received = static_cast<TlsSession*>(BIO_get_data(bio))->received_;
+      *count = as_text(received).copy(to, max_bytes);
       received = received.subspan(*count);
-      BIO_set_retry_read(pipe);
+      BIO_set_retry_read(bio);
       return *count > 0 ? 1 : 0;
     });
     BIO_meth_set_write_ex(method,
-                          [](BIO* pipe, const char* from, std::size_t size, std::size_t* count) {
-                            Buffer& wire = *static_cast<TlsSession*>(BIO_get_data(pipe))->wire_;
+                          [](BIO* bio, const char* from, std::size_t size, std::size_t* count) {
+                            Buffer& wire = *static_cast<TlsSession*>(BIO_get_data(bio))->wire_;
                             const Bytes bytes = as_bytes(std::string_view{from, size});
                             wire.insert(wire.end(), bytes.begin(), bytes.end());
                             *count = size;
                             return 1;
                           });
-    BIO_meth_set_ctrl(method,
-                      [](BIO*, int what, long, void*) { return what == BIO_CTRL_FLUSH ? 1L : 0L; });
+    BIO_meth_set_ctrl(
+        method, [](BIO*, int command, long, void*) { return command == BIO_CTRL_FLUSH ? 1L : 0L; });
     return method;
   }();
-  BIO* const pipe = BIO_new(kMethod);
-  if (pipe != nullptr) BIO_set_data(pipe, this);
-  return pipe;
+  BIO* const bio = BIO_new(kMethod);
+  if (bio != nullptr) BIO_set_data(bio, this);
+  return bio;
 }
 
 TlsSession::TlsSession(const TlsContext& context, const TlsRole& role)
     : ssl_(SSL_new(context.context_.get())) {
-  BIO* const pipe = ssl_ != nullptr && expect_host(ssl_, role.host) ? make_bio() : nullptr;
-  if (pipe == nullptr) {
+  BIO* const bio = ssl_ != nullptr && expect_host(ssl_, role.host) ? make_bio() : nullptr;
+  if (bio == nullptr) {
     failure_ = "cannot start TLS: " + openssl::take_error();
     return;
   }
-  SSL_set_bio(ssl_, pipe, pipe);
+  SSL_set_bio(ssl_, bio, bio);
   if (role.needs_certificate) {
     SSL_set_verify(ssl_, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
   }
@@ -195,14 +200,14 @@ bool TlsSession::decrypt(Bytes received, Buffer& data, Buffer& wire) {
   // Only the bytes that OpenSSL wrote are read.  NOLINTNEXTLINE(*-pro-type-member-init)
   std::array<std::byte, SSL3_RT_MAX_PLAIN_LENGTH> record;
   for (;;) {
-    const int got = SSL_read(ssl_, record.data(), static_cast<int>(record.size()));
+    const int bytes_read = SSL_read(ssl_, record.data(), static_cast<int>(record.size()));
     established_ = established_ || SSL_is_init_finished(ssl_) == 1;
-    if (got > 0) {
-      data.insert(data.end(), record.begin(), record.begin() + got);
+    if (bytes_read > 0) {
+      data.insert(data.end(), record.begin(), record.begin() + bytes_read);
       if (received_.empty()) return true;
       continue;
     }
-    const int error = SSL_get_error(ssl_, got);
+    const int error = SSL_get_error(ssl_, bytes_read);
     if (error == SSL_ERROR_ZERO_RETURN) return false;
     if (error != SSL_ERROR_WANT_READ) return fail();
     if (received_.empty()) return true;
@@ -214,8 +219,8 @@ bool TlsSession::encrypt(Bytes data, Buffer& wire) {
   if (!failure_.empty()) return false;
   wire_ = &wire;
   received_ = {};
-  std::size_t taken = 0;
-  return SSL_write_ex(ssl_, data.data(), data.size(), &taken) == 1 || fail();
+  std::size_t bytes_written = 0;
+  return SSL_write_ex(ssl_, data.data(), data.size(), &bytes_written) == 1 || fail();
 }
 
 void TlsSession::close(Buffer& wire) {

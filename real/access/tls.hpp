@@ -30,7 +30,7 @@ class TlsContext {
   /// The earliest expiry in the certificate chain, in Unix seconds.
   [[nodiscard]] i64 expires_at() const;
   /// Why a peer with the same CAs would reject this certificate now. Empty if it is valid.
-  [[nodiscard]] std::string why_untrusted() const;
+  [[nodiscard]] std::string verification_error() const;
 
   friend bool operator==(const TlsContext&, const TlsContext&) = default;
 

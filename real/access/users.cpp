@@ -18,13 +18,13 @@ std::expected<std::optional<User>, std::string_view> parse_user_line(const std::
   std::string name;
   std::string rights;
   std::string hash;
-  std::string more;
-  std::istringstream{line.substr(0, line.find('#'))} >> name >> rights >> hash >> more;
+  std::string extra_field;
+  std::istringstream{line.substr(0, line.find('#'))} >> name >> rights >> hash >> extra_field;
   if (name.empty()) return std::nullopt;
-  if (hash.empty() || !more.empty()) {
+  if (hash.empty() || !extra_field.empty()) {
     return std::unexpected{"expected NAME RIGHTS HASH, as snowflk password prints it"};
   }
-  if (!is_user_name(name)) return std::unexpected{kUserNameRule};
+  if (!is_valid_user_name(name)) return std::unexpected{kUserNameRule};
   const auto granted = parse_rights(rights);
   if (!granted) return std::unexpected{"the rights must be one word: read, write or admin"};
   User user{.name = name, .rights = *granted, .password = PasswordHash::parse(hash)};
@@ -43,11 +43,12 @@ std::optional<Rights> parse_rights(std::string_view word) {
   return std::nullopt;
 }
 
-bool is_user_name(std::string_view name) {
-  const auto fits = [](char c) {
+bool is_valid_user_name(std::string_view name) {
+  const auto is_allowed_char = [](char c) {
     return (c > ' ' && c < '~' && std::isalnum(c) != 0) || std::string_view{"-._@"}.contains(c);
   };
-  return !name.empty() && name.size() <= kUserNameBytesMax && std::ranges::all_of(name, fits);
+  return !name.empty() && name.size() <= kUserNameBytesMax &&
+         std::ranges::all_of(name, is_allowed_char);
 }
 
 std::string User::line() const {

@@ -20,7 +20,7 @@ std::optional<Rights> parse_rights(std::string_view word);
 inline constexpr std::string_view kDefaultUser = "default";
 inline constexpr std::size_t kUserNameBytesMax = 64;
 inline constexpr std::string_view kUserNameRule = "a name has 1 to 64 letters, digits and -._@";
-bool is_user_name(std::string_view name);
+bool is_valid_user_name(std::string_view name);
 
 struct User {
   std::string name{kDefaultUser};

@@ -20,8 +20,8 @@ std::size_t open_file_budget() {
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return 0;
   const rlimit raised{.rlim_cur = limit.rlim_max, .rlim_max = limit.rlim_max};
   if (::setrlimit(RLIMIT_NOFILE, &raised) == 0) limit = raised;
-  constexpr rlim_t kOthers = FileTable::kOpenMax + 16;
-  return (std::max(limit.rlim_cur, kOthers) - kOthers) / 2;
+  constexpr rlim_t kReservedDescriptors = FileTable::kOpenMax + 16;
+  return (std::max(limit.rlim_cur, kReservedDescriptors) - kReservedDescriptors) / 2;
 }
 
 Fd open_to_read(const std::string& directory, bitcask::FileId file) {
@@ -32,7 +32,7 @@ Fd open_to_read(const std::string& directory, bitcask::FileId file) {
 }  // namespace
 
 AdminResult<DataDirectory> DataDirectory::open(const std::string& path) {
-  const auto names = names_in(path);
+  const auto names = list_directory(path);
   if (!names && (names.error().error == ENOENT || names.error().error == ENOTDIR)) {
     return admin_error(AdminError::bad_argument, path + ": not a directory");
   }
@@ -64,8 +64,8 @@ AdminResult<DataDirectory> DataDirectory::open(const std::string& path) {
 AdminResult<DataDirectory> DataDirectory::open(const std::string& path, const AnyType* type) {
   auto directory = open(path);
   if (!directory) return directory;
-  const auto other = typed::type_mismatch(type, read_type(path), typed::Growth::allowed);
-  if (other) return admin_error(AdminError::bad_argument, path + ": " + *other);
+  const auto mismatch = typed::type_mismatch(type, read_type(path), typed::Growth::allowed);
+  if (mismatch) return admin_error(AdminError::bad_argument, path + ": " + *mismatch);
   return directory;
 }
 
@@ -79,13 +79,13 @@ std::expected<Bytes, bitcask::DiskError> DataDirectory::read(bitcask::FileId fil
   const auto found = files_.find(file);
   if (found == files_.end()) return std::unexpected{bitcask::DiskError::io};
   buffer_.resize(length);
-  const Fd& kept = found->second.fd;
-  const Fd opened = kept.open() ? Fd{} : open_to_read(path_, file);
-  const int fd = kept.open() ? kept.get() : opened.get();
-  const auto got = fd < 0 ? std::unexpected{errno} : read_whole(fd, buffer_, offset);
-  if (got) return Bytes{buffer_}.first(*got);
+  const Fd& cached_fd = found->second.fd;
+  const Fd opened = cached_fd.open() ? Fd{} : open_to_read(path_, file);
+  const int fd = cached_fd.open() ? cached_fd.get() : opened.get();
+  const auto bytes_read = fd < 0 ? std::unexpected{errno} : pread_fully(fd, buffer_, offset);
+  if (bytes_read) return Bytes{buffer_}.first(*bytes_read);
   if (!failure_) {
-    failure_ = {AdminError::io, read_failure(path_, file, offset, got.error()).text};
+    failure_ = {AdminError::io, read_failure(path_, file, offset, bytes_read.error()).text};
   }
   return std::unexpected{bitcask::DiskError::io};
 }
@@ -100,9 +100,9 @@ bitcask::MetaChoice DataDirectory::meta() {
 }
 
 std::optional<bitcask::Manifest> DataDirectory::manifest(const bitcask::Meta& meta) {
-  const bitcask::FileId named{bitcask::FileKind::manifest, meta.manifest};
-  const u64 size = std::min(size_of(named).value_or(0), bitcask::kManifestBytesMax);
-  const Bytes bytes = read(named, 0, size).value_or(Bytes{});
+  const bitcask::FileId manifest_file{bitcask::FileKind::manifest, meta.manifest};
+  const u64 size = std::min(size_of(manifest_file).value_or(0), bitcask::kManifestBytesMax);
+  const Bytes bytes = read(manifest_file, 0, size).value_or(Bytes{});
   auto found = bitcask::decode_manifest(bytes);
   if (!found || bitcask::manifest_crc(bytes) != meta.manifest_crc) return std::nullopt;
   return *std::move(found);
@@ -110,8 +110,8 @@ std::optional<bitcask::Manifest> DataDirectory::manifest(const bitcask::Meta& me
 
 u64 DataDirectory::id() {
   const auto stored = ids();
-  const auto listed = manifest(meta().meta);
-  return stored && listed ? bitcask::own_id(*stored, listed->members) : 0;
+  const auto current_manifest = manifest(meta().meta);
+  return stored && current_manifest ? bitcask::own_id(*stored, current_manifest->members) : 0;
 }
 
 bitcask::Recovery DataDirectory::recover() {

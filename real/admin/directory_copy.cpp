@@ -37,8 +37,8 @@ std::vector<bitcask::FileId> listed_files(const bitcask::Manifest& manifest,
 std::expected<CopySource, std::string> read_source(DataDirectory& directory) {
   // Read LOG_END first, so that a running node cannot record a batch that the copy will lack.
   const u64 id = directory.id();
-  const auto recorded = directory.read(bitcask::kLogEndFile, 0, bitcask::kLogEndBytes);
-  const bitcask::LogEndSlots log_end = bitcask::decode_log_end(recorded.value_or(Bytes{}), id);
+  const auto log_end_bytes = directory.read(bitcask::kLogEndFile, 0, bitcask::kLogEndBytes);
+  const bitcask::LogEndSlots log_end = bitcask::decode_log_end(log_end_bytes.value_or(Bytes{}), id);
   const bitcask::MetaChoice choice = directory.meta();
   if (choice.kind != bitcask::MetaChoice::Kind::found) return std::unexpected{"the metadata"};
   auto manifest = directory.manifest(choice.meta);
@@ -79,9 +79,9 @@ u64 log_fingerprint(bitcask::Recovery& recovery, DataDirectory& directory) {
 /// Builds a LOG_END record for the last batch that is not a sync marker. The directory id is left
 /// 0.
 std::optional<bitcask::LogEndRecord> last_batch_of(const bitcask::Recovery& recovery) {
-  const bitcask::LogAnalysis& classes = recovery.analysis();
-  for (auto kept = classes.kept.rbegin(); kept != classes.kept.rend(); ++kept) {
-    const bitcask::ClassifiedRegion& classified = classes.regions[*kept];
+  const bitcask::LogAnalysis& log_analysis = recovery.analysis();
+  for (auto kept = log_analysis.kept.rbegin(); kept != log_analysis.kept.rend(); ++kept) {
+    const bitcask::ClassifiedRegion& classified = log_analysis.regions[*kept];
     const bitcask::SegmentScan& scan = recovery.scans()[classified.segment];
     const bitcask::SegmentRegion& region = scan.regions[classified.region];
     if ((region.header.flags & bitcask::kSyncMarkerFlag) != 0) continue;
@@ -95,18 +95,20 @@ std::optional<bitcask::LogEndRecord> last_batch_of(const bitcask::Recovery& reco
 
 class Copier {
  public:
-  Copier(CopySource& source, const Directory& to, const std::optional<RestoreTarget>& restore)
-      : source_(source), to_(to), files_(to), restore_(restore) {}
+  Copier(CopySource& source, const Directory& destination,
+         const std::optional<RestoreTarget>& restore)
+      : source_(source), destination_(destination), files_(destination), restore_(restore) {}
 
   /// The backup marker is written first and removed last, so that no node starts on a partial copy.
   AdminResult<CopyStats> run() {
-    const Fd marker{::openat(to_.fd(), kBackupMarkerFile, O_WRONLY | O_CREAT | O_CLOEXEC, 0600)};
+    const Fd marker{
+        ::openat(destination_.fd(), kBackupMarkerFile, O_WRONLY | O_CREAT | O_CLOEXEC, 0600)};
     if (!marker.open()) fail(system_failure(std::string{"make "} + kBackupMarkerFile).text);
     const std::string type = read_type(source_.directory.path());
-    const auto typed = type.empty() ? Result<void>{} : write_type(to_, type);
-    if (!typed) fail(typed.error().text);
+    const auto type_written = type.empty() ? Result<void>{} : write_type(destination_, type);
+    if (!type_written) fail(type_written.error().text);
     perform(bitcask::SyncDirectory{});
-    find_end();
+    find_log_end();
     for (const bitcask::FileId file : listed_files(source_.manifest, source_.directory)) copy(file);
     write_metadata();
     write_log_end(source_.log_end, 0);  // verify() fails if the source has lost the end of its log.
@@ -121,7 +123,7 @@ class Copier {
 
  private:
   void fail(const std::string& what) {
-    if (!error_) error_ = {AdminError::io, to_.path() + ": " + what};
+    if (!error_) error_ = {AdminError::io, destination_.path() + ": " + what};
   }
   void fail_source(AdminError::Kind kind, const std::string& what) {
     if (!error_) error_ = source_.directory.failure();
@@ -146,7 +148,7 @@ class Copier {
 
   /// Finds the last complete batch of a log that may still be growing. The bytes up to its end are
   /// immutable. A backup does not grow, so a restore copies and verifies all of it.
-  void find_end() {
+  void find_log_end() {
     if (restore_) return;
     const auto& rows = source_.manifest.segments;
     for (auto row = rows.rbegin();
@@ -162,7 +164,7 @@ class Copier {
                                                        return true;
                                                      });
       if (!read) return;
-      u64& end = ends_[file] = bitcask::kSegmentHeaderBytes;
+      u64& end = segment_ends_[file] = bitcask::kSegmentHeaderBytes;
       for (const bitcask::SegmentRegion& region : scan.regions) {
         if (region.head == bitcask::HeadState::both) end = region.offset + region.bytes;
       }
@@ -172,7 +174,7 @@ class Copier {
 
   void copy(bitcask::FileId file) {
     const u64 size = source_.directory.size_of(file).value_or(0);
-    const u64 end = ends_.contains(file) ? ends_[file] : size;
+    const u64 end = segment_ends_.contains(file) ? segment_ends_[file] : size;
     if (!perform(bitcask::Create{.file = file, .size = size})) return;
     const bool read = source_.directory.read_range(file, 0, end, [&](u64 offset, Bytes bytes) {
       return bitcask::all_zero(bytes) ||
@@ -268,15 +270,15 @@ class Copier {
   /// marks corrupt values as lost and then verifies again.
   void verify(bool mark_corrupt) {
     if (error_) return;
-    auto copied = DataDirectory::open(to_.path());
-    if (!copied) {
-      error_ = copied.error();
+    auto copied_directory = DataDirectory::open(destination_.path());
+    if (!copied_directory) {
+      error_ = copied_directory.error();
       return;
     }
-    bitcask::Recovery recovery = copied->recover();
+    bitcask::Recovery recovery = copied_directory->recover();
     const SnapshotReport snapshot =
-        check_snapshot(recovery.manifest(), *copied, RecordFilter::corrupt);
-    error_ = copied->failure();
+        check_snapshot(recovery.manifest(), *copied_directory, RecordFilter::corrupt);
+    error_ = copied_directory->failure();
     if (mark_corrupt && !error_ && recovery.reason().empty() && !snapshot.corrupt_keys.empty()) {
       mark_corrupt_values();
       return verify(false);
@@ -287,7 +289,7 @@ class Copier {
     }
     stats_.last_index = recovery.log().last_index();
     last_batch_ = last_batch_of(recovery);
-    if (restore_) fingerprint_ = log_fingerprint(recovery, *copied);
+    if (restore_) fingerprint_ = log_fingerprint(recovery, *copied_directory);
     stats_.corrupt_values = snapshot.marked_keys.size();
   }
 
@@ -315,21 +317,21 @@ class Copier {
       ids.restored = stats_.last_index;
     }
     for (const NodeId member : restore_->members) {
-      const bool own = member == ids.identity.node;
-      ids.ids.push_back(own ? bitcask::restored_id(entropy(), fingerprint_) : 0);
+      const bool is_self = member == ids.identity.node;
+      ids.ids.push_back(is_self ? bitcask::restored_id(entropy(), fingerprint_) : 0);
     }
     if (!write_ids(ids)) return;
-    if (::unlinkat(to_.fd(), kBackupMarkerFile, 0) != 0) {
+    if (::unlinkat(destination_.fd(), kBackupMarkerFile, 0) != 0) {
       fail(system_failure(std::string{"remove "} + kBackupMarkerFile).text);
     }
     perform(bitcask::SyncDirectory{});
   }
 
   CopySource& source_;
-  const Directory& to_;
+  const Directory& destination_;
   FileTable files_;
   const std::optional<RestoreTarget>& restore_;
-  std::map<bitcask::FileId, u64> ends_;  // end offsets of segments that may still grow
+  std::map<bitcask::FileId, u64> segment_ends_;  // end offsets of segments that may still grow
   CopyStats stats_;
   std::optional<bitcask::LogEndRecord> last_batch_;
   u64 fingerprint_ = 0;
@@ -351,9 +353,9 @@ std::vector<std::filesystem::path> contents_of(const std::string& path) {
 
 std::vector<NodeId> CopySource::members() const {
   if (!ids || ids->members.empty()) return manifest.members;
-  std::vector<NodeId> known;
-  for (const bitcask::KnownDirectory& row : ids->members) known.push_back(row.member);
-  return known;
+  std::vector<NodeId> member_ids;
+  for (const bitcask::KnownDirectory& row : ids->members) member_ids.push_back(row.member);
+  return member_ids;
 }
 
 AdminResult<CopySource> CopySource::open(const std::string& path, const AnyType* type) {
@@ -370,19 +372,21 @@ AdminResult<CopySource> CopySource::open(const std::string& path, const AnyType*
   }
 }
 
-AdminResult<CopyStats> copy_directory(CopySource& source, const std::string& to,
+AdminResult<CopyStats> copy_directory(CopySource& source, const std::string& destination,
                                       const std::optional<RestoreTarget>& restore) {
   const AdminError not_empty{AdminError::bad_argument,
-                             to + ": it is not empty; name a new directory"};
-  if (to.empty()) return admin_error(AdminError::bad_argument, "name a new directory");
-  if (!contents_of(to).empty()) return std::unexpected{not_empty};
-  const auto directory = Directory::open(to, true);
+                             destination + ": it is not empty; name a new directory"};
+  if (destination.empty()) return admin_error(AdminError::bad_argument, "name a new directory");
+  if (!contents_of(destination).empty()) return std::unexpected{not_empty};
+  const auto directory = Directory::open(destination, true);
   if (!directory) return admin_error(AdminError::io, directory.error().text);
-  if (!contents_of(to).empty()) return std::unexpected{not_empty};  // again, now under the lock
+  if (!contents_of(destination).empty()) {
+    return std::unexpected{not_empty};  // again, now under the lock
+  }
   auto stats = Copier{source, *directory, restore}.run();
   if (stats) return stats;
   std::error_code error;
-  for (const auto& file : contents_of(to)) std::filesystem::remove(file, error);
+  for (const auto& file : contents_of(destination)) std::filesystem::remove(file, error);
   return stats;
 }
 

@@ -38,9 +38,9 @@ struct CopyStats {
   u64 corrupt_values = 0;  // values that the copy marks as lost to corruption
 };
 
-/// Writes, syncs and verifies the copy. `to` must be new or empty, and stays empty after a failure.
-/// Without `restore`, the copy is a backup, on which no node starts.
-AdminResult<CopyStats> copy_directory(CopySource& source, const std::string& to,
+/// Writes, syncs and verifies the copy. `destination` must be new or empty, and stays empty after a
+/// failure. Without `restore`, the copy is a backup, on which no node starts.
+AdminResult<CopyStats> copy_directory(CopySource& source, const std::string& destination,
                                       const std::optional<RestoreTarget>& restore);
 
 }  // namespace snowflk::real

@@ -20,8 +20,8 @@ using bitcask::SegmentRegion;
 using bitcask::SegmentScan;
 using Json = nlohmann::ordered_json;
 
-Json piece_as_json(const SegmentScan& scan, const SegmentRegion& region,
-                   const ClassifiedRegion& classified) {
+Json region_as_json(const SegmentScan& scan, const SegmentRegion& region,
+                    const ClassifiedRegion& classified) {
   Json json;
   json["file"] = file_name({FileKind::segment, scan.header.segment});
   json["offset"] = region.offset;
@@ -30,7 +30,7 @@ Json piece_as_json(const SegmentScan& scan, const SegmentRegion& region,
   json["batch"] = classified.sequence;
   json["class"] = name_of(classified.classification.verdict);
   json["rule"] = classified.classification.rule;
-  json["standing"] = name_of(classified.standing);
+  json["standing"] = name_of(classified.durability);
   json["head"] = name_of(region.head);
   json["body"] = name_of(region.body);
   if (!region.has_header()) return json;
@@ -47,8 +47,8 @@ Json piece_as_json(const SegmentScan& scan, const SegmentRegion& region,
   return json;
 }
 
-std::string piece_as_line(const SegmentScan& scan, const SegmentRegion& region,
-                          const ClassifiedRegion& classified) {
+std::string region_as_line(const SegmentScan& scan, const SegmentRegion& region,
+                           const ClassifiedRegion& classified) {
   std::string line =
       fmt::format("{}  offset={:<8} batch={}/{} class={:<6} rule={}",
                   file_name({FileKind::segment, scan.header.segment}), region.offset,
@@ -88,7 +88,7 @@ const char* count_label(bitcask::FileId file) {
 }
 
 Json snapshot_as_json(const bitcask::Manifest& manifest, const SnapshotReport& snapshot) {
-  const auto common = [](const SnapshotReport::Item& classified) {
+  const auto common_fields = [](const SnapshotReport::Item& classified) {
     return Json{{"file", file_name(classified.file)},
                 {"bytes", classified.bytes},
                 {"class", name_of(classified.classification.verdict)},
@@ -101,12 +101,12 @@ Json snapshot_as_json(const bitcask::Manifest& manifest, const SnapshotReport& s
             {"records", Json::array()},
             {"marked", snapshot.marked_keys}};
   for (const auto& file : snapshot.files) {
-    json["files"].emplace_back(common(file))[count_label(file.file)] = file.count;
+    json["files"].emplace_back(common_fields(file))[count_label(file.file)] = file.count;
   }
   for (const auto& record : snapshot.records) {
-    Json& added = json["records"].emplace_back(common(record));
-    added["offset"] = record.offset;
-    added["key"] = record.key;
+    Json& record_json = json["records"].emplace_back(common_fields(record));
+    record_json["offset"] = record.offset;
+    record_json["key"] = record.key;
   }
   return json;
 }
@@ -135,7 +135,7 @@ std::string snapshot_as_lines(const bitcask::Manifest& manifest, const SnapshotR
 
 }  // namespace
 
-std::string inspect_as_json(Recovery& recovery, const LogAnalysis& classes,
+std::string inspect_as_json(Recovery& recovery, const LogAnalysis& log_analysis,
                             const SnapshotReport& snapshot) {
   const Meta& meta = recovery.meta();
   Json json;
@@ -144,32 +144,32 @@ std::string inspect_as_json(Recovery& recovery, const LogAnalysis& classes,
   json["cluster"] = meta.identity.cluster.value;
   json["node"] = meta.identity.node.value;
   json["generation"] = meta.generation;
-  json["term"] = std::max(meta.term, classes.term).value;
+  json["term"] = std::max(meta.term, log_analysis.term).value;
   json["entries"] = recovery.log().last_index().value;
-  json["commit"] = classes.commit;
-  json["witnessed"] = {classes.witnessed.incarnation.value, classes.witnessed.sequence};
+  json["commit"] = log_analysis.commit;
+  json["witnessed"] = {log_analysis.witnessed.incarnation.value, log_analysis.witnessed.sequence};
   if (const auto end = recovery.log_end().newest()) {
     json["log_end"] = {end->batch.incarnation.value, end->batch.sequence};
   }
   json["batches"] = Json::array();
-  for (const ClassifiedRegion& classified : classes.regions) {
+  for (const ClassifiedRegion& classified : log_analysis.regions) {
     const SegmentScan& scan = recovery.scans()[classified.segment];
-    json["batches"].push_back(piece_as_json(scan, scan.regions[classified.region], classified));
+    json["batches"].push_back(region_as_json(scan, scan.regions[classified.region], classified));
   }
   json["snapshot"] = snapshot_as_json(recovery.manifest(), snapshot);
   return json.dump();
 }
 
-std::string inspect_as_text(Recovery& recovery, const LogAnalysis& classes,
+std::string inspect_as_text(Recovery& recovery, const LogAnalysis& log_analysis,
                             const SnapshotReport& snapshot) {
   const Meta& meta = recovery.meta();
   std::string text =
       fmt::format("node={} cluster={} generation={} term={} vote={} incarnation={}",
                   meta.identity.node.value, meta.identity.cluster.value, meta.generation,
                   meta.term.value, meta.vote.value, meta.incarnation.value);
-  for (const ClassifiedRegion& classified : classes.regions) {
+  for (const ClassifiedRegion& classified : log_analysis.regions) {
     const SegmentScan& scan = recovery.scans()[classified.segment];
-    text += "\n" + piece_as_line(scan, scan.regions[classified.region], classified);
+    text += "\n" + region_as_line(scan, scan.regions[classified.region], classified);
   }
   if (const auto end = recovery.log_end().newest()) {
     text += fmt::format("\nlog_end={}/{}", end->batch.incarnation.value, end->batch.sequence);
@@ -178,7 +178,7 @@ std::string inspect_as_text(Recovery& recovery, const LogAnalysis& classes,
   const std::string reason = reason_of(recovery, snapshot);
   if (!reason.empty()) text += "\n" + reason;
   text += fmt::format("\nverdict={} entries={} commit={}", verdict_of(recovery, snapshot),
-                      recovery.log().last_index().value, classes.commit);
+                      recovery.log().last_index().value, log_analysis.commit);
   return text;
 }
 

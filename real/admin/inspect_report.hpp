@@ -9,11 +9,12 @@
 
 namespace snowflk::real {
 
-// REQUIRES: `recovery` has finished, successfully or not, and `classes` covers all that it read.
-std::string inspect_as_json(bitcask::Recovery& recovery, const bitcask::LogAnalysis& classes,
+// REQUIRES: `recovery` has finished, successfully or not, and `log_analysis` covers all that it
+// read.
+std::string inspect_as_json(bitcask::Recovery& recovery, const bitcask::LogAnalysis& log_analysis,
                             const SnapshotReport& snapshot = {});
 /// Returns several lines, without a trailing newline.
-std::string inspect_as_text(bitcask::Recovery& recovery, const bitcask::LogAnalysis& classes,
+std::string inspect_as_text(bitcask::Recovery& recovery, const bitcask::LogAnalysis& log_analysis,
                             const SnapshotReport& snapshot = {});
 
 }  // namespace snowflk::real

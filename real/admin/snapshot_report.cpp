@@ -17,8 +17,8 @@ using bitcask::Classification;
 
 constexpr Classification kIntactBytes{bitcask::Verdict::ok, "intact"};
 constexpr Classification kNotRead{bitcask::Verdict::ok, "listed-and-not-read"};
-constexpr Classification kUnused{bitcask::Verdict::dead, "no-key-points-here"};
-constexpr Classification kCorruptBytes{bitcask::Verdict::rotten, bitcask::rules::kReadBack};
+constexpr Classification kUnreferencedFile{bitcask::Verdict::dead, "no-key-points-here"};
+constexpr Classification kCorruptBytes{bitcask::Verdict::rotten, bitcask::rules::kReadBackMismatch};
 constexpr Classification kMissingFile{bitcask::Verdict::rotten, bitcask::rules::kSegmentMissing};
 
 class SnapshotChecker {
@@ -28,31 +28,34 @@ class SnapshotChecker {
 
   SnapshotReport run(const bitcask::Manifest& manifest) {
     for (const bitcask::ManifestFile& hint : manifest.hints) check_hint(hint);
-    const u64 counted = manifest.key_count.keys;
-    if (report_.hint_error.empty() && counted != 0 && counted != keys_.size()) {
-      report_.hint_error =
-          fmt::format("the hints have {} keys, but the manifest counts {}", keys_.size(), counted);
+    const u64 manifest_key_count = manifest.key_count.keys;
+    if (report_.hint_error.empty() && manifest_key_count != 0 &&
+        manifest_key_count != keys_.size()) {
+      report_.hint_error = fmt::format("the hints have {} keys, but the manifest counts {}",
+                                       keys_.size(), manifest_key_count);
     }
     if (!report_.hint_error.empty()) return std::move(report_);  // The live keys are unknown.
     report_.keys = keys_.size();
-    keys_.for_each([&](Bytes key, u64 place) {
-      if (place == bitcask::kCorruptValueLocation.pack()) {
+    keys_.for_each([&](Bytes key, u64 location) {
+      if (location == bitcask::kCorruptValueLocation.pack()) {
         trace::append_escaped(report_.marked_keys.emplace_back(), key, "\\x");
       } else {
-        live_[bitcask::RecordLocation::unpack(place).segment].push_back({place, key});
+        live_records_[bitcask::RecordLocation::unpack(location).segment].push_back({location, key});
       }
     });
     for (const bitcask::ManifestSegment& row : manifest.segments) {
-      if (row.compacted && !row.doomed) live_.try_emplace(row.segment);
+      if (row.compacted && !row.doomed) live_records_.try_emplace(row.segment);
     }
-    for (const auto& file : manifest.merged) live_.try_emplace(file.number | bitcask::kMergedBit);
-    for (auto& [number, records] : live_) check_file(bitcask::data_file(number), records);
+    for (const auto& file : manifest.merged) {
+      live_records_.try_emplace(file.number | bitcask::kMergedBit);
+    }
+    for (auto& [number, records] : live_records_) check_file(bitcask::data_file(number), records);
     return std::move(report_);
   }
 
  private:
   struct LiveRecord {
-    u64 place = 0;
+    u64 location = 0;
     Bytes key;
   };
 
@@ -72,10 +75,10 @@ class SnapshotChecker {
   bool read_hint(bitcask::FileKind kind, const bitcask::ManifestFile& hint) {
     SnapshotReport::Item item{.file = {kind, hint.number}, .bytes = hint.bytes};
     bitcask::HintDecoder decoder{hint.number};
-    const auto apply_row = [&](Bytes key, u64 place) {
+    const auto apply_row = [&](Bytes key, u64 location) {
       item.count += 1;
-      if (bitcask::Records::is_on_disk(place)) {
-        keys_.put(key, place);
+      if (bitcask::Records::is_on_disk(location)) {
+        keys_.put(key, location);
       } else {
         keys_.erase(key);
       }
@@ -92,26 +95,26 @@ class SnapshotChecker {
 
   void check_file(bitcask::FileId file, std::vector<LiveRecord>& records) {
     const auto size = directory_.size_of(file);
-    Classification found = records.empty() ? kUnused : kNotRead;
+    Classification file_classification = records.empty() ? kUnreferencedFile : kNotRead;
     if (!records.empty() && filter_ != RecordFilter::none) {
-      std::ranges::sort(records, {}, &LiveRecord::place);
-      found = kIntactBytes;
+      std::ranges::sort(records, {}, &LiveRecord::location);
+      file_classification = kIntactBytes;
       for (const LiveRecord& live : records) {
-        if (!check_record(file, live)) found = kCorruptBytes;
+        if (!check_record(file, live)) file_classification = kCorruptBytes;
       }
     }
     report_.files.push_back({.file = file,
                              .bytes = size.value_or(0),
                              .count = records.size(),
-                             .classification = size ? found : kMissingFile});
+                             .classification = size ? file_classification : kMissingFile});
   }
 
   /// Returns whether the record is intact.
   bool check_record(bitcask::FileId file, const LiveRecord& live) {
-    const auto place = bitcask::RecordLocation::unpack(live.place);
-    const Bytes bytes = directory_.read(file, place.offset, place.length).value_or(Bytes{});
+    const auto location = bitcask::RecordLocation::unpack(live.location);
+    const Bytes bytes = directory_.read(file, location.offset, location.length).value_or(Bytes{});
     const auto record =
-        bitcask::decode_record(bytes, bitcask::location_mask(place.segment, place.offset));
+        bitcask::decode_record(bytes, bitcask::location_mask(location.segment, location.offset));
     const bool intact = record && std::ranges::equal(record->key, live.key);
     if (intact && filter_ != RecordFilter::all) return true;
     std::string key;
@@ -119,11 +122,11 @@ class SnapshotChecker {
     if (!intact) report_.corrupt_keys.emplace_back(snowflk::as_text(live.key));
     if (!intact && report_.record_error.empty()) {
       report_.record_error = fmt::format("{} at offset {}: a value of key \"{:.60}\" is damaged",
-                                         file_name(file), place.offset, key);
+                                         file_name(file), location.offset, key);
     }
     report_.records.push_back({.file = file,
-                               .offset = place.offset,
-                               .bytes = intact ? record->bytes : place.length,
+                               .offset = location.offset,
+                               .bytes = intact ? record->bytes : location.length,
                                .key = std::move(key),
                                .classification = intact ? kIntactBytes : kCorruptBytes});
     return intact;
@@ -132,7 +135,7 @@ class SnapshotChecker {
   DataDirectory& directory_;
   RecordFilter filter_;
   bitcask::Keydir keys_{0, kShippedBounds.table_keys_max, entropy()};
-  std::map<u64, std::vector<LiveRecord>> live_;  // keyed by file number
+  std::map<u64, std::vector<LiveRecord>> live_records_;  // keyed by file number
   SnapshotReport report_;
 };
 

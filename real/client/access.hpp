@@ -15,9 +15,9 @@ struct ClientAccess {
   std::optional<TlsContext> tls{};  // nullopt to connect without TLS
   friend bool operator==(const ClientAccess&, const ClientAccess&) = default;
 
-  /// Enables TLS if `wanted` is true or any of the files is given.
-  Result<void> use_tls(bool wanted, const TlsFiles& files) {
-    if (!wanted && files.cert.empty() && files.key.empty() && files.ca.empty()) return {};
+  /// Enables TLS if `requested` is true or any of the files is given.
+  Result<void> use_tls(bool requested, const TlsFiles& files) {
+    if (!requested && files.cert.empty() && files.key.empty() && files.ca.empty()) return {};
     auto context = TlsContext::load(files);
     if (!context) return std::unexpected{context.error()};
     tls = std::move(*context);

@@ -10,10 +10,10 @@
 namespace snowflk::real {
 namespace {
 
-constexpr Duration kContactTimeout = seconds(2);
+constexpr Duration kAdminConnectTimeout = seconds(2);
 constexpr Duration kCallTimeout = seconds(10);
 constexpr Duration kReportTimeout = milliseconds(500);
-constexpr std::size_t kContactsMax = 64;
+constexpr std::size_t kKnownAddressesMax = 64;
 
 bool can_report(const StatusReport& node) {
   return node.number("connected") != 0 && node.number("minor") >= wire::Report::kSince;
@@ -78,10 +78,10 @@ std::vector<StatusReport> ClusterView::members_except(NodeId id) const {
 }
 
 std::vector<NodeId> ClusterView::joining_nodes() const {
-  const std::vector<NodeId> listed = members();
+  const std::vector<NodeId> member_ids = members();
   std::vector<NodeId> ids;
   for (const StatusReport& node : nodes) {
-    const bool is_member = std::ranges::find(listed, node.id("id")) != listed.end();
+    const bool is_member = std::ranges::find(member_ids, node.id("id")) != member_ids.end();
     if (!is_member && node.text("state") == "waiting") ids.push_back(node.id("id"));
   }
   return ids;
@@ -89,34 +89,36 @@ std::vector<NodeId> ClusterView::joining_nodes() const {
 
 /// Prefers the peer address known to the queried node, and the client address that `id` reports.
 std::optional<Member> ClusterView::addresses_of(NodeId id) const {
-  const auto known = parse_addresses(id, of(id).text("address"));
-  const auto own = parse_addresses(id, of(id).text("own_address"));
-  if (known && known->address.can_be_dialled()) {
-    return own && own->address == known->address ? *own : *known;
+  const auto known_addresses = parse_addresses(id, of(id).text("address"));
+  const auto self_reported = parse_addresses(id, of(id).text("own_address"));
+  if (known_addresses && known_addresses->address.can_be_dialled()) {
+    return self_reported && self_reported->address == known_addresses->address ? *self_reported
+                                                                               : *known_addresses;
   }
-  if (own && own->address.can_be_dialled()) return *own;
+  if (self_reported && self_reported->address.can_be_dialled()) return *self_reported;
   return std::nullopt;
 }
 
 Result<wire::RespValue> AdminClient::call(std::span<const std::string> words) {
-  if (direct_) return direct_(words);
-  const auto failed = [&](const Failure& failure) {
+  if (in_process_call_) return in_process_call_(words);
+  const auto disconnect_and_fail = [&](const Failure& failure) {
     client_.reset();
     return fail_at_node(failure.text, failure.permanent);
   };
   if (!client_) {
-    auto connected = RespClient::connect(addresses_[current_], kContactTimeout, access_);
-    if (!connected) return failed(connected.error());
+    auto connected = RespClient::connect(addresses_[current_], kAdminConnectTimeout, access_);
+    if (!connected) return disconnect_and_fail(connected.error());
     client_ = std::move(*connected);
   }
   const std::vector<std::string_view> views{words.begin(), words.end()};
   // RAFT.STATUS is answered locally. Other commands wait for a quorum.
-  auto answer = client_->call(views, words[0] == "RAFT.STATUS" ? kContactTimeout : kCallTimeout);
-  if (!answer) return failed(answer.error());
-  if (answer->is_error() && is_access_denied(answer->text)) {
-    return failed({.text = answer->text.substr(0, 200), .permanent = true});
+  auto reply =
+      client_->call(views, words[0] == "RAFT.STATUS" ? kAdminConnectTimeout : kCallTimeout);
+  if (!reply) return disconnect_and_fail(reply.error());
+  if (reply->is_error() && is_access_denied(reply->text)) {
+    return disconnect_and_fail({.text = reply->text.substr(0, 200), .permanent = true});
   }
-  return answer;
+  return reply;
 }
 
 void AdminClient::try_next_node() {
@@ -124,24 +126,24 @@ void AdminClient::try_next_node() {
   current_ = (current_ + 1) % addresses_.size();
 }
 
-Result<ClusterView> AdminClient::ask(std::span<const std::string> words) {
-  const auto answer = call(words);
-  if (!answer) return std::unexpected{answer.error()};
-  if (answer->is_error() && !answer->text.starts_with("ERR unknown command")) {
-    return fail_at_node(answer->text.substr(0, 200));
+Result<ClusterView> AdminClient::request_status(std::span<const std::string> words) {
+  const auto reply = call(words);
+  if (!reply) return std::unexpected{reply.error()};
+  if (reply->is_error() && !reply->text.starts_with("ERR unknown command")) {
+    return fail_at_node(reply->text.substr(0, 200));
   }
-  if (answer->items.size() < 3) {
+  if (reply->items.size() < 3) {
     return fail_at_node("it is not a snowflk node, or it runs an older version: upgrade it first",
                         true);
   }
   ClusterView view{
-      .type = answer->items[0].text, .cluster = StatusReport{answer->items[1].text}, .nodes = {}};
-  for (const wire::RespValue& item : std::span{answer->items}.subspan(2)) {
+      .type = reply->items[0].text, .cluster = StatusReport{reply->items[1].text}, .nodes = {}};
+  for (const wire::RespValue& item : std::span{reply->items}.subspan(2)) {
     view.nodes.emplace_back(item.text);
   }
   // Check the cluster id: a remote member's loopback address may reach an unrelated local server.
-  if (cluster_ == 0) cluster_ = view.cluster.number("cluster");
-  if (cluster_ != view.cluster.number("cluster")) {
+  if (cluster_id_ == 0) cluster_id_ = view.cluster.number("cluster");
+  if (cluster_id_ != view.cluster.number("cluster")) {
     return fail_at_node("it belongs to another cluster");
   }
   return view;
@@ -152,10 +154,10 @@ Result<ClusterView> AdminClient::fetch_view() {
   for (Duration pause = milliseconds(1);; pause = pause * 2) {
     // The node computes report ages after this point, so any report from before `started_at` is
     // discarded.
-    const Duration passed = monotonic_now() - started_at;
-    auto view = ask(std::array<std::string, 1>{"RAFT.STATUS"});
+    const Duration elapsed = monotonic_now() - started_at;
+    auto view = request_status(std::array<std::string, 1>{"RAFT.STATUS"});
     if (!view) return view;
-    if (drop_stale_reports(view->nodes, passed) || passed >= kReportTimeout) {
+    if (drop_stale_reports(view->nodes, elapsed) || elapsed >= kReportTimeout) {
       learn_addresses(*view);
       return view;
     }
@@ -164,7 +166,7 @@ Result<ClusterView> AdminClient::fetch_view() {
 }
 
 Result<NodeId> AdminClient::assign_node_id() {
-  const auto view = ask(std::array<std::string, 2>{"RAFT.STATUS", "NEWCOMER"});
+  const auto view = request_status(std::array<std::string, 2>{"RAFT.STATUS", "NEWCOMER"});
   if (!view) return std::unexpected{view.error()};
   return view->cluster.id("offered");
 }
@@ -172,7 +174,9 @@ Result<NodeId> AdminClient::assign_node_id() {
 void AdminClient::learn_addresses(const ClusterView& view) {
   for (const NodeId id : view.members()) {
     const auto member = view.addresses_of(id);
-    if (!member || !member->clients.can_be_dialled() || addresses_.size() >= kContactsMax) continue;
+    if (!member || !member->clients.can_be_dialled() || addresses_.size() >= kKnownAddressesMax) {
+      continue;
+    }
     if (std::ranges::find(addresses_, member->clients) != addresses_.end()) continue;
     addresses_.push_back(member->clients);
   }

@@ -42,8 +42,9 @@ class AdminClient {
   explicit AdminClient(Address first, ClientAccess access = {})
       : addresses_{std::move(first)}, access_(std::move(access)) {}
   /// Sends a command to a node in this process. There is no failover in this mode.
-  using Direct = std::function<Result<wire::RespValue>(std::span<const std::string> words)>;
-  explicit AdminClient(Direct direct) : addresses_(1), direct_(std::move(direct)) {}
+  using InProcessCall = std::function<Result<wire::RespValue>(std::span<const std::string> words)>;
+  explicit AdminClient(InProcessCall in_process_call)
+      : addresses_(1), in_process_call_(std::move(in_process_call)) {}
 
   /// Fetches the cluster's status, waiting briefly for fresh reports from all connected nodes.
   Result<ClusterView> fetch_view();
@@ -58,7 +59,7 @@ class AdminClient {
   void try_next_node();
 
  private:
-  Result<ClusterView> ask(std::span<const std::string> words);
+  Result<ClusterView> request_status(std::span<const std::string> words);
   /// Returns a failure prefixed with the current node's address.
   [[nodiscard]] std::unexpected<Failure> fail_at_node(const std::string& why,
                                                       bool permanent = false) const {
@@ -68,10 +69,10 @@ class AdminClient {
 
   std::vector<Address> addresses_;
   ClientAccess access_;
-  Direct direct_;  // may be null
+  InProcessCall in_process_call_;  // may be null
   std::size_t current_ = 0;
   std::optional<RespClient> client_;
-  u64 cluster_ = 0;  // cluster id from the first reply
+  u64 cluster_id_ = 0;  // cluster id from the first reply
 };
 
 /// The "name:value" lines of a reply to INFO.

@@ -19,8 +19,8 @@ constexpr Duration kJoinTimeout = seconds(3);
 
 /// Explicit settings win. If they do not match the directory, the node reports that at startup.
 void apply_stored_identity(Config& config, const bitcask::Identity& identity) {
-  if (!config.given("cluster_id")) config.options.cluster = identity.cluster;
-  if (!config.given("node_id")) config.options.self = identity.node;
+  if (!config.is_set("cluster_id")) config.options.cluster = identity.cluster;
+  if (!config.is_set("node_id")) config.options.self = identity.node;
 }
 
 /// Treats the identity in the node's certificate as explicitly configured.
@@ -34,7 +34,7 @@ void apply_certificate_identity(Config& config, PeerName name) {
 Result<void> check_own_address(const Config& config) {
   const Address own = own_addresses(config).address;
   if (own.can_be_dialled()) return {};
-  if (!own.given()) {
+  if (!own.is_set()) {
     return permanent_failure(
         "listen_peers is missing: where do the other members reach this node?");
   }
@@ -52,7 +52,8 @@ Result<void> check_cluster(ClusterId own, const ClusterView& view) {
       "it belongs to cluster {}, but this node belongs to cluster {}", cluster, own.value));
 }
 
-Result<std::vector<Member>> members_in(const ClusterView& view, const Address& asked) {
+Result<std::vector<Member>> members_from_view(const ClusterView& view,
+                                              const Address& queried_address) {
   if (view.most_up_to_date().text("members").empty()) {
     return fail("its cluster has not bootstrapped, or it cannot reach a running member");
   }
@@ -60,10 +61,10 @@ Result<std::vector<Member>> members_in(const ClusterView& view, const Address& a
   for (const NodeId id : view.members()) {
     Member member = view.addresses_of(id).value_or(Member{.id = id, .address = {}});
     // The queried node may know only its wildcard listen address. Use the host we reached it at.
-    if (!member.address.given() && id == view.cluster.id("asked")) {
+    if (!member.address.is_set() && id == view.cluster.id("asked")) {
       const auto listen_addresses = parse_addresses(id, view.of(id).text("own_address"));
       if (listen_addresses) {
-        member.address = {.host = asked.host, .port = listen_addresses->address.port};
+        member.address = {.host = queried_address.host, .port = listen_addresses->address.port};
       }
     }
     members.push_back(std::move(member));
@@ -72,12 +73,14 @@ Result<std::vector<Member>> members_in(const ClusterView& view, const Address& a
 }
 
 Result<void> apply_cluster_view(Config& config, const ClusterView& view) {
-  if (auto same = check_cluster(config.options.cluster, view); !same) return same;
+  if (auto cluster_check = check_cluster(config.options.cluster, view); !cluster_check) {
+    return cluster_check;
+  }
   const AnyType* const own_type = config.service().type();
   if (auto why = typed::type_mismatch(own_type, view.type, typed::Growth::refused)) {
     return permanent_failure(*std::move(why));
   }
-  auto members = members_in(view, config.join);
+  auto members = members_from_view(view, config.join);
   if (!members) return std::unexpected{members.error()};
   config.options.cluster = {view.cluster.number("cluster")};
   if (config.founders.empty()) config.founders = view.cluster.ids("founders");
@@ -87,30 +90,30 @@ Result<void> apply_cluster_view(Config& config, const ClusterView& view) {
 
 /// Chooses or validates the node id for a new data directory. Using an existing member's id means
 /// that this directory replaces a lost one.
-Result<void> assign_node_id(Config& config, const ClusterView& view, AdminClient& contact) {
+Result<void> assign_node_id(Config& config, const ClusterView& view, AdminClient& admin_client) {
   NodeId& self = config.options.self;
   if (view.of(self).number("connected") != 0) {
     return fail(fmt::format(
         "node {} is already running: stop it, or {}", self.value,
         config.tls.cert.empty() ? "leave node_id out" : "issue a certificate for a new node id"));
   }
-  const StatusReport& known = view.most_up_to_date();
-  if (known.lists("members", self)) return {};
+  const StatusReport& newest_report = view.most_up_to_date();
+  if (newest_report.field_contains("members", self)) return {};
   const Address own = own_addresses(config).address;
   for (const Member& member : config.discovered_members) {
-    if (member.address != own || config.given("node_id")) continue;
+    if (member.address != own || config.is_set("node_id")) continue;
     return permanent_failure(fmt::format(
         "{0} is the address of member {1}. If this node has lost its disk, give --node-id {1}",
         text_of(own), member.id.value));
   }
-  if (known.number("uses") < raft::kWholeRaftSince) {
+  if (newest_report.number("uses") < raft::kWholeRaftSince) {
     return fail("its cluster accepts new nodes only when all members are upgraded");
   }
-  const NodeId highest = known.id("highest");
-  if (!config.given("node_id")) {
-    const auto offered = contact.assign_node_id();
-    if (!offered) return std::unexpected{offered.error()};
-    self = std::max(*offered, NodeId{highest.value + 1});
+  const NodeId highest = newest_report.id("highest");
+  if (!config.is_set("node_id")) {
+    const auto assigned_id = admin_client.assign_node_id();
+    if (!assigned_id) return std::unexpected{assigned_id.error()};
+    self = std::max(*assigned_id, NodeId{highest.value + 1});
   }
   if (self > highest) return {};
   return permanent_failure(fmt::format(
@@ -118,46 +121,47 @@ Result<void> assign_node_id(Config& config, const ClusterView& view, AdminClient
 }
 
 /// The query does not compare the replicated types, because the peer handshake does.
-JoinQuery make_query(Config config, const ClientAccess& access) {
+JoinQuery make_join_query(Config config, const ClientAccess& access) {
   config.options.type = nullptr;  // The query may outlive the type.
   return [config = std::move(config), access]() mutable -> Result<JoinAnswer> {
     auto view = AdminClient{config.join, access}.fetch_view();
     if (!view && view.error().permanent) {  // The password or a certificate may have been renewed.
-      if (const auto renewed = prepare_to_join(config)) {
-        view = AdminClient{config.join, *renewed}.fetch_view();
+      if (const auto renewed_access = prepare_to_join(config)) {
+        view = AdminClient{config.join, *renewed_access}.fetch_view();
       }
     }
     if (!view) return std::unexpected{view.error()};
-    const Result<void> same = check_cluster(config.options.cluster, *view);
-    auto members = same ? members_in(*view, config.join) : std::unexpected{same.error()};
+    const Result<void> cluster_check = check_cluster(config.options.cluster, *view);
+    auto members = cluster_check ? members_from_view(*view, config.join)
+                                 : std::unexpected{cluster_check.error()};
     if (!members) return fail(text_of(config.join) + ": " + members.error().text);
     return JoinAnswer{.members = *std::move(members),
                       .directory = view->of(config.options.self).number("directory")};
   };
 }
 
-Result<void> query_cluster(Config& config, const ClientAccess& access, bool is_new) {
-  AdminClient contact{config.join, access};
-  const auto view = contact.fetch_view();
+Result<void> query_cluster(Config& config, const ClientAccess& access, bool is_new_directory) {
+  AdminClient admin_client{config.join, access};
+  const auto view = admin_client.fetch_view();
   if (!view && view.error().text.contains(": NOAUTH ")) {
     return permanent_failure(text_of(config.join) +
                              ": it needs a login: set join_user and join_password_file");
   }
   if (!view) return std::unexpected{view.error()};
-  Result<void> learned = apply_cluster_view(config, *view);
-  if (learned && is_new) learned = assign_node_id(config, *view, contact);
-  if (!learned) learned.error().text.insert(0, text_of(config.join) + ": ");
-  return learned;
+  Result<void> query_result = apply_cluster_view(config, *view);
+  if (query_result && is_new_directory) query_result = assign_node_id(config, *view, admin_client);
+  if (!query_result) query_result.error().text.insert(0, text_of(config.join) + ": ");
+  return query_result;
 }
 
 /// Used when the node cannot start without a reply from the cluster.
-Result<void> query_with_retries(Config& config, const ClientAccess& access, bool is_new) {
+Result<void> query_with_retries(Config& config, const ClientAccess& access, bool is_new_directory) {
   const Instant end = monotonic_now() + kJoinTimeout;
   for (Duration backoff = milliseconds(25);; backoff = std::min(backoff * 2, milliseconds(400))) {
-    Result<void> learned = query_cluster(config, access, is_new);
-    if (learned) return learned;
-    if (learned.error().permanent || monotonic_now() >= end) {
-      return fail("cannot join " + learned.error().text, learned.error().permanent);
+    Result<void> query_result = query_cluster(config, access, is_new_directory);
+    if (query_result) return query_result;
+    if (query_result.error().permanent || monotonic_now() >= end) {
+      return fail("cannot join " + query_result.error().text, query_result.error().permanent);
     }
     sleep_for(backoff);
   }
@@ -166,8 +170,8 @@ Result<void> query_with_retries(Config& config, const ClientAccess& access, bool
 }  // namespace
 
 Result<ClientAccess> prepare_to_join(Config& config) {
-  if (auto settled = finalize_tls_config(config); !settled) {
-    return permanent_failure(settled.error().text);
+  if (auto finalized = finalize_tls_config(config); !finalized) {
+    return permanent_failure(finalized.error().text);
   }
   ClientAccess access{.user = config.join_user};
   if (config.tls_clients != TlsMode::off || config.tls_peers != TlsMode::off) {
@@ -176,9 +180,11 @@ Result<ClientAccess> prepare_to_join(Config& config) {
     if (config.tls_clients != TlsMode::off) access.tls = *context;
     if (const auto name = context->name()) apply_certificate_identity(config, *name);
   }
-  if (auto reached = check_own_address(config); !reached) return std::unexpected{reached.error()};
+  if (auto address_check = check_own_address(config); !address_check) {
+    return std::unexpected{address_check.error()};
+  }
   if (config.join_password_file.empty()) {
-    if (!config.given("join_user")) return access;
+    if (!config.is_set("join_user")) return access;
     return permanent_failure("join_password_file is missing: what is the password of join_user?");
   }
   if (config.users_file.empty()) {
@@ -192,7 +198,7 @@ Result<ClientAccess> prepare_to_join(Config& config) {
 }
 
 Result<void> discover_cluster(Config& config, std::string& warning) {
-  const bool joins = config.join.given();
+  const bool joins = config.join.is_set();
   if (config.data_dir.empty()) {
     if (!joins) return {};
     return permanent_failure("data_dir is missing: set it to the node's data directory");
@@ -204,7 +210,7 @@ Result<void> discover_cluster(Config& config, std::string& warning) {
   }
   if (!joins || (ids && ids->begun && !ids->members.empty())) return {};
   if (config.founders.empty()) {
-    if (const auto found = manifest_in(config.data_dir)) {
+    if (const auto found = read_current_manifest(config.data_dir)) {
       apply_stored_identity(config, found->identity);
       config.founders = found->members;
     }
@@ -213,11 +219,14 @@ Result<void> discover_cluster(Config& config, std::string& warning) {
   if (!access) return std::unexpected{access.error()};
   if (!ids) config.options.bootstrap = true;
   if (config.founders.empty()) {
-    if (auto learned = query_with_retries(config, *access, !ids); !learned) return learned;
-  } else if (const Result<void> learned = query_cluster(config, *access, false); !learned) {
-    warning = learned.error().text + ". Starting with the locally known members";
+    if (auto query_result = query_with_retries(config, *access, !ids); !query_result) {
+      return query_result;
+    }
+  } else if (const Result<void> query_result = query_cluster(config, *access, false);
+             !query_result) {
+    warning = query_result.error().text + ". Starting with the locally known members";
   }
-  config.join_query = make_query(config, *access);
+  config.join_query = make_join_query(config, *access);
   if (warning.empty() && ids && !ids->begun && !ids->founders.empty()) {
     const auto answer = config.join_query();
     if (answer) return answer->check_node_id(config.options.self, ids->ids.front());

@@ -24,19 +24,19 @@
 namespace snowflk::real {
 namespace {
 
-constexpr std::string_view kClusterId = "cluster_id: ";
-constexpr std::string_view kJoin = "join: ";
+constexpr std::string_view kClusterIdLinePrefix = "cluster_id: ";
+constexpr std::string_view kJoinLinePrefix = "join: ";
 constexpr const char* kRemovedMarkerSuffix = ".removed";
 
 /// Reuses the cluster id of an earlier demo in this directory, even if the directory has moved.
 /// Otherwise derives one from the path, so that another cluster that reuses our ports has a
 /// different id.
-u64 cluster_id(const LocalOptions& options, const LocalNode& node) {
+u64 cluster_id(const LocalClusterOptions& options, const LocalNode& node) {
   std::ifstream file{node.config};
   std::string line;
   u64 found = 0;
-  if (std::getline(file, line) && line.starts_with(kClusterId)) {
-    std::from_chars(line.data() + kClusterId.size(), line.data() + line.size(), found);
+  if (std::getline(file, line) && line.starts_with(kClusterIdLinePrefix)) {
+    std::from_chars(line.data() + kClusterIdLinePrefix.size(), line.data() + line.size(), found);
   }
   return found != 0 ? found : hash64(as_bytes(options.directory), 0) | 1;
 }
@@ -58,7 +58,7 @@ LocalNode make_local_node(const std::string& directory, std::size_t id) {
 bool has_joined(const LocalNode& node) {
   std::ifstream file{node.config};
   for (std::string line; std::getline(file, line);) {
-    if (line.starts_with(kJoin)) return true;
+    if (line.starts_with(kJoinLinePrefix)) return true;
   }
   return false;
 }
@@ -103,17 +103,19 @@ Result<std::vector<u16>> free_ports(u16 first, std::size_t count) {
 
 Result<ReservedPort> reserve_port(u16 first) {
   for (unsigned port = first; port <= UINT16_MAX; ++port) {
-    const auto unused = free_ports(static_cast<u16>(port), 1);
-    if (!unused) return std::unexpected{unused.error()};
-    port = unused->front();
-    auto claim = claim_port(unused->front());
-    if (claim) return ReservedPort{.port = unused->front(), .claim = std::move(*claim)};
-    if (claim.error().error != EADDRINUSE) return std::unexpected{claim.error()};
+    const auto candidates = free_ports(static_cast<u16>(port), 1);
+    if (!candidates) return std::unexpected{candidates.error()};
+    port = candidates->front();
+    auto lock_socket = claim_port(candidates->front());
+    if (lock_socket) {
+      return ReservedPort{.port = candidates->front(), .lock_socket = std::move(*lock_socket)};
+    }
+    if (lock_socket.error().error != EADDRINUSE) return std::unexpected{lock_socket.error()};
   }
   return fail("no port from " + std::to_string(first) + " on is free");
 }
 
-Result<LocalCluster> LocalCluster::make(const LocalOptions& options) {
+Result<LocalCluster> LocalCluster::make(const LocalClusterOptions& options) {
   auto lock = lock_cluster_directory(options.directory);
   if (!lock) return std::unexpected{lock.error()};
   LocalCluster cluster{options, std::move(*lock)};
@@ -123,14 +125,16 @@ Result<LocalCluster> LocalCluster::make(const LocalOptions& options) {
     if (nodes.size() >= options.nodes && !has_joined(node)) break;
     nodes.push_back(std::move(node));
   }
-  if (auto taken = cluster.allocate_ports(); !taken) return std::unexpected{taken.error()};
+  if (auto allocated = cluster.allocate_ports(); !allocated) {
+    return std::unexpected{allocated.error()};
+  }
   cluster.cluster_id_ = cluster_id(options, nodes.front());
   // After a membership change, `peers` no longer lists the initial members.
-  const bool changed = std::ranges::any_of(
+  const bool membership_changed = std::ranges::any_of(
       nodes, [](const LocalNode& node) { return node.removed || has_joined(node); });
   const auto member = std::ranges::find(nodes, false, &LocalNode::removed);
   for (LocalNode& node : nodes) {
-    node.joins = changed && member != nodes.end();
+    node.joins = membership_changed && member != nodes.end();
     auto written = cluster.write_config(node, node.joins ? member->port : u16{0});
     if (!written) return std::unexpected{written.error()};
   }
@@ -138,50 +142,50 @@ Result<LocalCluster> LocalCluster::make(const LocalOptions& options) {
 }
 
 Result<void> LocalCluster::allocate_port(u16& port) {
-  auto held = reserve_port(ports_.empty() ? options_.first_port : ports_.back().port);
-  if (!held) return std::unexpected{held.error()};
-  port = held->port;
-  ports_.push_back(std::move(*held));
+  auto reservation = reserve_port(ports_.empty() ? options_.first_port : ports_.back().port);
+  if (!reservation) return std::unexpected{reservation.error()};
+  port = reservation->port;
+  ports_.push_back(std::move(*reservation));
   return {};
 }
 
 Result<void> LocalCluster::allocate_ports() {
   for (LocalNode& node : nodes_) {
-    if (auto taken = allocate_port(node.port); !taken) return taken;
-    const u32 wanted = options_.first_port + node.id.value - 1;
-    if (options_.exact_ports && node.port != wanted) {
-      return fail("port " + std::to_string(wanted) + " is in use");
+    if (auto allocated = allocate_port(node.port); !allocated) return allocated;
+    const u32 expected_port = options_.first_port + node.id.value - 1;
+    if (options_.exact_ports && node.port != expected_port) {
+      return fail("port " + std::to_string(expected_port) + " is in use");
     }
   }
   for (LocalNode& node : nodes_) {
-    if (auto taken = allocate_port(node.peer_port); !taken) return taken;
+    if (auto allocated = allocate_port(node.peer_port); !allocated) return allocated;
   }
   return {};
 }
 
 Result<TlsFiles> LocalCluster::issue_node_certificate(LocalNode& node) const {
-  if (auto made = create_ca(certificates()); !made) return std::unexpected{made.error()};
+  if (auto created = create_ca(certificates()); !created) return std::unexpected{created.error()};
   auto files =
       issue_certificate(certificates(), CertificateRequest::for_node({{cluster_id_}, node.id}));
   if (!files) return files;
   node.authority = files->ca;
-  if (auto used = node.access.use_tls(true, {.ca = files->ca}); !used) {
-    return std::unexpected{used.error()};
+  if (auto tls_enabled = node.access.use_tls(true, {.ca = files->ca}); !tls_enabled) {
+    return std::unexpected{tls_enabled.error()};
   }
   return files;
 }
 
-Result<void> LocalCluster::write_config(LocalNode& node, u16 join_at) const {
+Result<void> LocalCluster::write_config(LocalNode& node, u16 join_port) const {
   const auto tls = options_.tls ? issue_node_certificate(node) : TlsFiles{};
   if (!tls) return std::unexpected{tls.error()};
   std::ofstream file{node.config, std::ios::trunc};
-  file << kClusterId << cluster_id_ << "\nnode_id: " << node.id.value << "\npeers:\n";
+  file << kClusterIdLinePrefix << cluster_id_ << "\nnode_id: " << node.id.value << "\npeers:\n";
   for (const auto& peer : nodes_) {
     if (peer.removed) continue;
     file << "  - { id: " << peer.id.value << ", address: 127.0.0.1:" << peer.peer_port
          << ", clients: 127.0.0.1:" << peer.port << " }\n";
   }
-  if (node.joins) file << kJoin << "127.0.0.1:" << join_at << "\n";
+  if (node.joins) file << kJoinLinePrefix << "127.0.0.1:" << join_port << "\n";
   file << "data_dir: " << std::quoted(node.data) << "\n";
   if (options_.journals) file << "journal: " << std::quoted(node.journal) << "\n";
   if (options_.tls) {
@@ -199,13 +203,17 @@ Result<LocalNode*> LocalCluster::add() {
   node.joins = true;
   node.authority = nodes_.front().authority;
   node.access = nodes_.front().access;
-  if (auto taken = allocate_port(node.port); !taken) return std::unexpected{taken.error()};
-  if (auto taken = allocate_port(node.peer_port); !taken) return std::unexpected{taken.error()};
+  if (auto allocated = allocate_port(node.port); !allocated) {
+    return std::unexpected{allocated.error()};
+  }
+  if (auto allocated = allocate_port(node.peer_port); !allocated) {
+    return std::unexpected{allocated.error()};
+  }
   return &nodes_.emplace_back(std::move(node));
 }
 
-Result<void> LocalCluster::join(LocalNode& node, u16 at) {
-  if (auto written = write_config(node, at); !written) return written;
+Result<void> LocalCluster::join(LocalNode& node, u16 member_port) {
+  if (auto written = write_config(node, member_port); !written) return written;
   return start(node);
 }
 
@@ -216,10 +224,10 @@ void LocalCluster::retire(LocalNode& node) {
 }
 
 Result<void> LocalCluster::start(LocalNode& node) {
-  std::vector<std::string> words{options_.program, "serve", "--config", node.config};
-  if (!node.joins && !std::filesystem::exists(node.data)) words.emplace_back("--bootstrap");
-  words.insert(words.end(), options_.extra_args.begin(), options_.extra_args.end());
-  auto process = Process::start(words, node.log);
+  std::vector<std::string> argv{options_.program, "serve", "--config", node.config};
+  if (!node.joins && !std::filesystem::exists(node.data)) argv.emplace_back("--bootstrap");
+  argv.insert(argv.end(), options_.extra_args.begin(), options_.extra_args.end());
+  auto process = Process::start(argv, node.log);
   if (!process) return std::unexpected{process.error()};
   node.process = std::move(*process);
   return {};
@@ -242,8 +250,8 @@ void LocalCluster::stop_all(int milliseconds) {
   const Instant end = monotonic_now() + nanoseconds(i64{milliseconds} * 1'000'000);
   for (auto& node : nodes_) {
     if (!node.process) continue;
-    const Duration left = end - monotonic_now();
-    node.process->wait(static_cast<int>(std::max<i64>(0, left.value / 1'000'000)));
+    const Duration remaining = end - monotonic_now();
+    node.process->wait(static_cast<int>(std::max<i64>(0, remaining.value / 1'000'000)));
     node.process.reset();  // kills it if it still runs
   }
 }
@@ -278,23 +286,24 @@ StatusReport LocalCluster::status(LocalNode& node, Duration timeout) {
   return info && !info->is_error() ? info_fields(*info) : StatusReport{};
 }
 
-LocalNode* LocalCluster::wait_for_leader(Duration timeout, const std::function<bool()>& give_up) {
+LocalNode* LocalCluster::wait_for_leader(Duration timeout,
+                                         const std::function<bool()>& should_stop) {
   const Instant end = monotonic_now() + timeout;
   constexpr Duration kStatusTimeout = milliseconds(200);
-  while (monotonic_now() < end && !(give_up && give_up())) {
+  while (monotonic_now() < end && !(should_stop && should_stop())) {
     LocalNode* leader = nullptr;
     u64 term = 0;
-    std::map<std::pair<NodeId, u64>, std::size_t> supporters;  // by leader and term
+    std::map<std::pair<NodeId, u64>, std::size_t> follower_counts;  // by leader and term
     for (auto& node : nodes_) {
       const StatusReport info = status(node, kStatusTimeout);
       const u64 node_term = info.number("raft_current_term");
-      supporters[{info.id("raft_leader_id"), node_term}] += 1;
+      follower_counts[{info.id("raft_leader_id"), node_term}] += 1;
       if (info.text("role") == "master" && node_term >= term) {
         leader = &node;
         term = node_term;
       }
     }
-    if (leader != nullptr && supporters[{leader->id, term}] >= majority()) return leader;
+    if (leader != nullptr && follower_counts[{leader->id, term}] >= majority()) return leader;
     ::usleep(20'000);
   }
   return nullptr;

@@ -15,7 +15,7 @@
 
 namespace snowflk::real {
 
-struct LocalOptions {
+struct LocalClusterOptions {
   std::string program;                       // the path of `snowflk`
   std::string directory;                     // must exist; for configurations, logs and data
   unsigned nodes = 3;                        // 1 to 9
@@ -31,7 +31,7 @@ struct LocalOptions {
 /// reuse its ports after a restart, and lets clusters start concurrently.
 struct ReservedPort {
   u16 port = 0;
-  Fd claim;
+  Fd lock_socket;
 };
 /// Reserves the first free port at or above `first`.
 Result<ReservedPort> reserve_port(u16 first);
@@ -57,15 +57,16 @@ class LocalCluster {
  public:
   /// Locks the directory against other clusters and writes the configurations. Starts no node.
   /// Membership changes from earlier runs in this directory are preserved.
-  static Result<LocalCluster> make(const LocalOptions& options);
+  static Result<LocalCluster> make(const LocalClusterOptions& options);
 
   /// Starts a node that is not running. Bootstraps it if it has no data directory yet.
   Result<void> start(LocalNode& node);
   Result<void> start_all();
   /// Adds a node without starting it. Invalidates references to other nodes.
   Result<LocalNode*> add();
-  /// Starts a node returned by add(). It joins through the member whose client port is `at`.
-  Result<void> join(LocalNode& node, u16 at);
+  /// Starts a node returned by add(). It joins through the member whose client port is
+  /// `member_port`.
+  Result<void> join(LocalNode& node, u16 member_port);
   /// Kills a node that was removed from the cluster, and marks it so that it is never restarted.
   void retire(LocalNode& node);
   /// Asks all nodes to stop, and kills those that still run after `milliseconds`.
@@ -75,9 +76,9 @@ class LocalCluster {
 
   /// The replication and Raft fields of INFO. Empty if `node` does not answer in time.
   static StatusReport status(LocalNode& node, Duration timeout);
-  /// Waits until a node leads and a majority follows it. Null after `timeout`, or once `give_up`
-  /// returns true.
-  LocalNode* wait_for_leader(Duration timeout, const std::function<bool()>& give_up = {});
+  /// Waits until a node leads and a majority follows it. Null after `timeout`, or once
+  /// `should_stop` returns true.
+  LocalNode* wait_for_leader(Duration timeout, const std::function<bool()>& should_stop = {});
 
   std::vector<LocalNode>& nodes() { return nodes_; }
   LocalNode* find(u64 id);
@@ -85,15 +86,15 @@ class LocalCluster {
   [[nodiscard]] std::size_t majority() const;
 
  private:
-  LocalCluster(LocalOptions options, Fd lock)
+  LocalCluster(LocalClusterOptions options, Fd lock)
       : options_(std::move(options)), lock_(std::move(lock)) {}
   Result<void> allocate_port(u16& port);
   Result<void> allocate_ports();
-  [[nodiscard]] Result<void> write_config(LocalNode& node, u16 join_at) const;
+  [[nodiscard]] Result<void> write_config(LocalNode& node, u16 join_port) const;
   [[nodiscard]] Result<TlsFiles> issue_node_certificate(LocalNode& node) const;
   [[nodiscard]] std::string certificates() const { return options_.directory + "/demo-certs"; }
 
-  LocalOptions options_;
+  LocalClusterOptions options_;
   Fd lock_;  // directory lock; the kernel releases it on exit
   u64 cluster_id_ = 0;
   std::vector<ReservedPort> ports_;

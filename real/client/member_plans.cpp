@@ -23,43 +23,43 @@ using StepKind = PlanStep::Kind;
 
 // ---- Executing steps -------------------------------------------------------------------------
 
-PlanStep step_after_error(const std::string& error, AdminClient& contact) {
+PlanStep step_after_error(const std::string& error, AdminClient& admin_client) {
   const std::string why = error.substr(error.find(' ') + 1);
   if (error.starts_with("ERR ")) {
     return {error.contains("no majority") ? StepKind::tentative_refusal : StepKind::refuse, why};
   }
   if (error.starts_with("BUSY ")) return {StepKind::wait, why};
-  contact.try_next_node();
+  admin_client.try_next_node();
   return {StepKind::wait, error};
 }
 
-PlanStep send_step(PlanStep step, AdminClient& contact) {
-  const auto answer = contact.call(step.words);
-  if (!answer) {
-    return {answer.error().permanent ? StepKind::refuse : StepKind::wait, answer.error().text};
+PlanStep send_step(PlanStep step, AdminClient& admin_client) {
+  const auto reply = admin_client.call(step.words);
+  if (!reply) {
+    return {reply.error().permanent ? StepKind::refuse : StepKind::wait, reply.error().text};
   }
-  return answer->is_error() ? step_after_error(answer->text, contact) : step;
+  return reply->is_error() ? step_after_error(reply->text, admin_client) : step;
 }
 
-PlanStep plan_step(const Result<ClusterView>& view, AdminClient& contact, const Planner& plan,
-                   u64 accepted) {
+PlanStep plan_step(const Result<ClusterView>& view, AdminClient& admin_client, const Planner& plan,
+                   u64 accepted_count) {
   const u64 protocol_version = view ? view->most_up_to_date().number("uses") : 0;
   if (protocol_version != 0 && protocol_version < raft::kWholeRaftSince) {
     return {StepKind::tentative_refusal, "not all members know this command: upgrade them first"};
   }
   const StatusReport* leader = view ? view->leader() : nullptr;
   if (leader == nullptr) {
-    contact.try_next_node();
+    admin_client.try_next_node();
     return {StepKind::wait, view ? "there is no leader" : view.error().text};
   }
   if (leader->number("changing") != 0) {
     return {StepKind::wait, "a membership change is in progress"};
   }
-  if (!leader->id("transferee").nobody() || !leader->lists("voters", leader->id("id"))) {
+  if (!leader->id("transferee").nobody() || !leader->field_contains("voters", leader->id("id"))) {
     return {StepKind::wait, "a leadership transfer is in progress"};
   }
-  PlanStep step = plan(*view, *leader, accepted);
-  return step.kind == StepKind::send ? send_step(std::move(step), contact) : step;
+  PlanStep step = plan(*view, *leader, accepted_count);
+  return step.kind == StepKind::send ? send_step(std::move(step), admin_client) : step;
 }
 
 /// Decides when a command gives up.
@@ -100,7 +100,7 @@ class PlanTimeout {
 /// Keeps the `ids` that are in the leader's list `name` (if `listed`) or not in it (otherwise).
 std::vector<NodeId> filter_by_list(std::vector<NodeId> ids, const StatusReport& leader,
                                    std::string_view name, bool listed) {
-  std::erase_if(ids, [&](NodeId id) { return leader.lists(name, id) != listed; });
+  std::erase_if(ids, [&](NodeId id) { return leader.field_contains(name, id) != listed; });
   return ids;
 }
 
@@ -161,8 +161,9 @@ PlanStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId
   std::vector<NodeId> ids = leader.ids("without_address");
   ids.insert(ids.end(), added.begin(), added.end());
   // A joining node may take over the address of a member that it replaces.
-  std::vector<NodeId> staying = leader.ids("members");
-  std::erase_if(staying, [&](NodeId id) { return std::ranges::binary_search(removed, id); });
+  std::vector<NodeId> remaining_members = leader.ids("members");
+  std::erase_if(remaining_members,
+                [&](NodeId id) { return std::ranges::binary_search(removed, id); });
   for (const NodeId id : ids) {
     const auto member = view.addresses_of(id);
     if (!member && std::ranges::binary_search(removed, id)) continue;
@@ -173,8 +174,10 @@ PlanStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId
     }
     const bool is_new = std::ranges::binary_search(added, id);
     if (is_new) {
-      if (auto taken = check_address_unused(*member, staying, view)) return *std::move(taken);
-      staying.push_back(id);
+      if (auto conflict = check_address_unused(*member, remaining_members, view)) {
+        return *std::move(conflict);
+      }
+      remaining_members.push_back(id);
     }
     step.words.insert(step.words.end(), {is_new ? "ADD" : "ADDRESS", std::to_string(id.value)});
     if (is_new) step.words.push_back(std::to_string(view.of(id).number("directory")));
@@ -204,65 +207,65 @@ PlanStep change_voters(const std::vector<NodeId>& promoted, const std::vector<No
   return step;
 }
 
-/// Returns an id in `wanted` that is not a member, if any. Ids to remove are accepted up to the
+/// Returns an id in `requested` that is not a member, if any. Ids to remove are accepted up to the
 /// highest ever used, because an earlier run of this command may have removed them.
-NodeId unknown_member(const WantedMembers& wanted, const StatusReport& leader) {
-  for (const NodeId id : wanted.removed) {
+NodeId unknown_member(const RequestedMembership& requested, const StatusReport& leader) {
+  for (const NodeId id : requested.removed) {
     if (id > leader.id("highest")) return id;
   }
-  for (const NodeId id : filter_by_list(wanted.promoted, leader, "members", false)) {
-    if (!std::ranges::binary_search(wanted.added, id)) return id;
+  for (const NodeId id : filter_by_list(requested.promoted, leader, "members", false)) {
+    if (!std::ranges::binary_search(requested.added, id)) return id;
   }
   return {};
 }
 
-PlanStep plan_change(const WantedMembers& wanted, const ClusterView& view,
-                     const StatusReport& leader, u64 accepted) {
-  if (const NodeId id = unknown_member(wanted, leader); !id.nobody()) {
+PlanStep plan_change(const RequestedMembership& requested, const ClusterView& view,
+                     const StatusReport& leader, u64 accepted_count) {
+  if (const NodeId id = unknown_member(requested, leader); !id.nobody()) {
     return {StepKind::refuse, "there is no " + node::text_of({id})};
   }
-  if (wanted.moved && accepted == 0) {
-    auto taken = check_address_unused(*wanted.moved, leader.ids("members"), view);
-    if (taken) return *std::move(taken);
-    const std::string id = std::to_string(wanted.moved->id.value);
-    Member moved = *wanted.moved;
-    const auto before = view.addresses_of(moved.id);
-    if (before && !moved.clients.given()) moved.clients = before->clients;
+  if (requested.moved && accepted_count == 0) {
+    auto conflict = check_address_unused(*requested.moved, leader.ids("members"), view);
+    if (conflict) return *std::move(conflict);
+    const std::string id = std::to_string(requested.moved->id.value);
+    Member moved = *requested.moved;
+    const auto old_addresses = view.addresses_of(moved.id);
+    if (old_addresses && !moved.clients.is_set()) moved.clients = old_addresses->clients;
     const std::string address = addresses_of(moved);
     return {StepKind::send,
             fmt::format("member {} has the address {}", id, address),
             {"RAFT.CHANGE", "ADDRESS", id, address}};
   }
-  const auto added = filter_by_list(wanted.added, leader, "members", false);
+  const auto added = filter_by_list(requested.added, leader, "members", false);
   for (const NodeId id : added) {
     const auto why = weak_security_error(id, view);
-    if (why && !wanted.allows_weaker) return {StepKind::refuse, *why};
+    if (why && !requested.allow_weaker_security) return {StepKind::refuse, *why};
   }
-  if (!added.empty()) return add_learners(added, wanted.removed, view, leader);
-  for (const NodeId id : wanted.promoted.empty() ? wanted.added : wanted.promoted) {
+  if (!added.empty()) return add_learners(added, requested.removed, view, leader);
+  for (const NodeId id : requested.promoted.empty() ? requested.added : requested.promoted) {
     auto wait = wait_for_member(id, leader.number("configuration"), view, leader);
     if (wait) return *std::move(wait);
   }
-  const auto promoted = filter_by_list(wanted.promoted, leader, "voters", false);
-  const auto removed = filter_by_list(wanted.removed, leader, "members", true);
+  const auto promoted = filter_by_list(requested.promoted, leader, "voters", false);
+  const auto removed = filter_by_list(requested.removed, leader, "members", true);
   if (promoted.empty() && removed.empty()) return {StepKind::done, members_text(leader)};
   return change_voters(promoted, removed);
 }
 
 }  // namespace
 
-Result<std::string> execute_plan(AdminClient& contact, Duration timeout, const Planner& plan,
-                                 const std::function<void(const PlanStep&)>& show) {
-  auto view = contact.fetch_view();
+Result<std::string> execute_plan(AdminClient& admin_client, Duration timeout, const Planner& plan,
+                                 const std::function<void(const PlanStep&)>& on_step) {
+  auto view = admin_client.fetch_view();
   if (!view) return std::unexpected{view.error()};
   PlanTimeout plan_timeout{timeout};
-  for (u64 accepted = 0;; view = contact.fetch_view()) {
-    const PlanStep step = plan_step(view, contact, plan, accepted);
+  for (u64 accepted_count = 0;; view = admin_client.fetch_view()) {
+    const PlanStep step = plan_step(view, admin_client, plan, accepted_count);
     if (step.kind == StepKind::done) return step.text;
     if (auto failure = plan_timeout.check_step(step)) return std::unexpected{*std::move(failure)};
-    show(step);
+    on_step(step);
     if (step.kind == StepKind::send) {
-      accepted += 1;
+      accepted_count += 1;
     } else {
       sleep_for(kPlanPollInterval);
     }
@@ -293,22 +296,24 @@ std::optional<std::string> weak_security_error(NodeId id, const ClusterView& vie
       id.value, weakness);
 }
 
-Planner plan_members(const WantedMembers& wanted) { return std::bind_front(plan_change, wanted); }
+Planner plan_members(const RequestedMembership& requested) {
+  return std::bind_front(plan_change, requested);
+}
 
 Planner plan_transfer(NodeId target) {
-  return [target, first = NodeId{}](const ClusterView& view, const StatusReport& leader,
-                                    u64 accepted) mutable -> PlanStep {
+  return [target, initial_leader = NodeId{}](const ClusterView& view, const StatusReport& leader,
+                                             u64 accepted_count) mutable -> PlanStep {
     const NodeId current_leader = leader.id("id");
-    if (first.nobody()) first = current_leader;
-    if (target.nobody() ? current_leader != first : current_leader == target) {
+    if (initial_leader.nobody()) initial_leader = current_leader;
+    if (target.nobody() ? current_leader != initial_leader : current_leader == target) {
       return {StepKind::done, fmt::format("member {} leads in term {}", current_leader.value,
                                           leader.number("term"))};
     }
-    if (accepted == kTransfersMax) {
+    if (accepted_count == kTransfersMax) {
       return {StepKind::fail, fmt::format("member {} still leads, after {} failed transfers",
-                                          current_leader.value, accepted)};
+                                          current_leader.value, accepted_count)};
     }
-    if (leader.lists("voters", target) && view.of(target).text("state") != "running") {
+    if (leader.field_contains("voters", target) && view.of(target).text("state") != "running") {
       return {StepKind::tentative_refusal,
               node::text_of({target}) + " does not answer, or does not run"};
     }

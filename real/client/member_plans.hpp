@@ -31,31 +31,33 @@ struct PlanStep {
   u64 progress = 0;                  // for `wait`: a value that changes while there is progress
 };
 
-/// Computes the next step. `accepted` counts the plan's commands that the cluster has accepted.
+/// Computes the next step. `accepted_count` counts the plan's commands that the cluster has
+/// accepted.
 using Planner =
-    std::function<PlanStep(const ClusterView&, const StatusReport& leader, u64 accepted)>;
+    std::function<PlanStep(const ClusterView&, const StatusReport& leader, u64 accepted_count)>;
 
 /// The requested membership change. All lists are in ascending order.
-struct WantedMembers {
+struct RequestedMembership {
   std::vector<NodeId> added{};  // nodes to add as learners
   std::vector<NodeId> promoted{};
   std::vector<NodeId> removed{};  // members to remove, in the same change as the promotions
   std::optional<Member> moved{};
-  bool allows_weaker = false;  // Admit nodes whose security settings are weaker than the members'.
+  bool allow_weaker_security =
+      false;  // Admit nodes whose security settings are weaker than the members'.
 };
 
 /// Returns an error message if the security settings of `id` are weaker than the members'.
 std::optional<std::string> weak_security_error(NodeId id, const ClusterView& view);
-Planner plan_members(const WantedMembers& wanted);
+Planner plan_members(const RequestedMembership& requested);
 /// Plans a leadership transfer. An unset `target` means any other voter.
 Planner plan_transfer(NodeId target);
 /// Returns a `wait` step, or nullopt once `id` has applied the entry at `index`.
 std::optional<PlanStep> wait_for_member(NodeId id, u64 index, const ClusterView& view,
                                         const StatusReport& leader);
 
-/// Executes `plan`, passing each step but the last to `show`, and returns the last step's message.
-/// Fails after `timeout` without progress. A rejected plan is a permanent failure.
-Result<std::string> execute_plan(AdminClient& contact, Duration timeout, const Planner& plan,
-                                 const std::function<void(const PlanStep&)>& show);
+/// Executes `plan`, passing each step but the last to `on_step`, and returns the last step's
+/// message. Fails after `timeout` without progress. A rejected plan is a permanent failure.
+Result<std::string> execute_plan(AdminClient& admin_client, Duration timeout, const Planner& plan,
+                                 const std::function<void(const PlanStep&)>& on_step);
 
 }  // namespace snowflk::real

@@ -6,20 +6,20 @@ namespace snowflk::real {
 
 Received received(wire::RespValue value) {
   using Kind = wire::RespValue::Kind;
-  Received made;
+  Received converted;
   if (value.kind == Kind::simple) {
-    made.kind = Received::Kind::done;
+    converted.kind = Received::Kind::done;
   } else if (value.kind == Kind::integer) {
-    made.kind = Received::Kind::number;
-    made.number = value.integer;
+    converted.kind = Received::Kind::number;
+    converted.number = value.integer;
   } else if (value.kind == Kind::array) {
-    made.kind = Received::Kind::list;
-    for (wire::RespValue& item : value.items) made.items.push_back(received(std::move(item)));
+    converted.kind = Received::Kind::list;
+    for (wire::RespValue& item : value.items) converted.items.push_back(received(std::move(item)));
   } else if (value.kind != Kind::null) {
-    made.kind = Received::Kind::text;
-    made.text = std::move(value.text);
+    converted.kind = Received::Kind::text;
+    converted.text = std::move(value.text);
   }
-  return made;
+  return converted;
 }
 
 }  // namespace snowflk::real

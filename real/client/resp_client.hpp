@@ -36,10 +36,10 @@ class RespClient {
 
  private:
   explicit RespClient(Fd fd) : fd_(std::move(fd)) {}
-  Result<void> run_handshake(const TlsContext& context, const std::string& host, Instant end);
+  Result<void> run_handshake(const TlsContext& context, const std::string& host, Instant deadline);
   Result<void> log_in(const ClientAccess& access, Duration timeout);
-  Result<void> receive(Instant end);
-  Result<void> decrypt(Bytes received, Instant end);
+  Result<void> receive(Instant deadline);
+  Result<void> decrypt(Bytes received, Instant deadline);
 
   Fd fd_;
   std::unique_ptr<TlsSession> tls_;  // may be null

@@ -47,17 +47,18 @@ real::Address address_of(const std::string& text) {
   return {.host = has_brackets ? text.substr(1, colon - 2) : text.substr(0, colon), .port = port};
 }
 
-real::ClientAccess access_from_credentials(const Credentials& given) {
-  real::ClientAccess access{.user = given.user, .password = given.password};
-  const auto loaded =
-      access.use_tls(given.tls, {.cert = given.tls_cert, .key = given.tls_key, .ca = given.tls_ca});
+real::ClientAccess access_from_credentials(const Credentials& credentials) {
+  real::ClientAccess access{.user = credentials.user, .password = credentials.password};
+  const auto loaded = access.use_tls(
+      credentials.tls,
+      {.cert = credentials.tls_cert, .key = credentials.tls_key, .ca = credentials.tls_ca});
   if (!loaded) throw std::invalid_argument{loaded.error().text};
   return access;
 }
 
 /// Extracts the server's type description (core/typed/description.hpp) from INFO. Returns the
-/// newest version that `own` also has, or else the oldest.
-std::string parse_server_type(const std::string& info, const AnyType& own) {
+/// newest version that `client_type` also has, or else the oldest.
+std::string parse_server_type(const std::string& info, const AnyType& client_type) {
   std::vector<std::string> versions(1);
   for (std::size_t at = 0; at < info.size();) {
     const std::size_t end = std::min(info.find("\r\n", at), info.size());
@@ -69,7 +70,9 @@ std::string parse_server_type(const std::string& info, const AnyType& own) {
     }
     at = end + 2;
   }
-  while (versions.size() > 1 && typed::is_other_version(&own, versions.back())) versions.pop_back();
+  while (versions.size() > 1 && typed::is_unsupported_version(&client_type, versions.back())) {
+    versions.pop_back();
+  }
   return versions.back();
 }
 
@@ -83,17 +86,17 @@ class EndpointRotation {
 
   real::Result<real::Endpoint> current() {
     if (endpoints_.empty()) {
-      auto found = real::Endpoint::find(addresses_[address_]);
+      auto found = real::Endpoint::find(addresses_[address_index_]);
       if (!found) return std::unexpected{found.error()};
       endpoints_ = std::move(*found);
     }
-    return endpoints_[endpoint_];
+    return endpoints_[endpoint_index_];
   }
   void advance() {
-    if (++endpoint_ < endpoints_.size()) return;
+    if (++endpoint_index_ < endpoints_.size()) return;
     endpoints_.clear();
-    endpoint_ = 0;
-    address_ = (address_ + 1) % addresses_.size();
+    endpoint_index_ = 0;
+    address_index_ = (address_index_ + 1) % addresses_.size();
   }
   /// Whether there is no other node to ask.
   [[nodiscard]] bool is_single_endpoint() const {
@@ -102,18 +105,20 @@ class EndpointRotation {
 
  private:
   std::vector<real::Address> addresses_;
-  std::size_t address_ = 0;
+  std::size_t address_index_ = 0;
   std::vector<real::Endpoint> endpoints_;  // the current address's IPs; empty until resolved
-  std::size_t endpoint_ = 0;
+  std::size_t endpoint_index_ = 0;
 };
 
 /// The deadline of one call, and the timeout for each attempt within it.
 class CallDeadline {
  public:
-  explicit CallDeadline(Duration timeout) : end_(real::monotonic_now() + timeout) {}
+  explicit CallDeadline(Duration timeout) : deadline_(real::monotonic_now() + timeout) {}
 
-  [[nodiscard]] Duration left() const { return end_ - real::monotonic_now(); }
-  [[nodiscard]] Duration attempt_timeout() const { return std::min(attempt_timeout_, left() / 2); }
+  [[nodiscard]] Duration remaining() const { return deadline_ - real::monotonic_now(); }
+  [[nodiscard]] Duration attempt_timeout() const {
+    return std::min(attempt_timeout_, remaining() / 2);
+  }
   /// Doubles the per-attempt timeout if this attempt timed out, in case all nodes are slow.
   void finish_attempt(Instant started_at) {
     if (real::monotonic_now() - started_at >= attempt_timeout_) {
@@ -122,14 +127,14 @@ class CallDeadline {
   }
 
  private:
-  Instant end_;
+  Instant deadline_;
   Duration attempt_timeout_ = milliseconds(500);
 };
 
-using NodeAnswer = real::Result<wire::RespValue>;
+using ReplyResult = real::Result<wire::RespValue>;
 
 /// Converts an error reply into a failure.
-NodeAnswer error_to_failure(NodeAnswer answer) {
+ReplyResult error_to_failure(ReplyResult answer) {
   if (answer && answer->is_error()) return real::fail(answer->text);
   return answer;
 }
@@ -157,58 +162,61 @@ struct AnyClient::State {
   Duration timeout;
   real::ClientAccess access;
   std::optional<real::RespClient> connection;
-  bool reserves_codes = false;  // the connected node reserves its error prefixes
+  bool reserves_error_prefixes = false;  // the connected node reserves its error prefixes
   ClientSession session{};
 
   /// The timeout for a request that can be retried on another node.
-  [[nodiscard]] Duration wait(const CallDeadline& time) const {
-    return nodes.is_single_endpoint() ? time.left() : time.attempt_timeout();
+  [[nodiscard]] Duration retry_timeout(const CallDeadline& deadline) const {
+    return nodes.is_single_endpoint() ? deadline.remaining() : deadline.attempt_timeout();
   }
 
   /// Connects to the current node, and checks what it replicates.
-  NodeAnswer connect(const CallDeadline& time) {
+  ReplyResult connect(const CallDeadline& deadline) {
     const auto endpoint = nodes.current();
     if (!endpoint) return std::unexpected{endpoint.error()};
-    auto made = real::RespClient::dial(*endpoint, wait(time), access);
-    NodeAnswer info = made ? error_to_failure(made->call({"INFO", "server"}, wait(time)))
-                           : std::unexpected{made.error()};
+    auto new_connection = real::RespClient::dial(*endpoint, retry_timeout(deadline), access);
+    ReplyResult info =
+        new_connection
+            ? error_to_failure(new_connection->call({"INFO", "server"}, retry_timeout(deadline)))
+            : std::unexpected{new_connection.error()};
     if (!info &&
         (info.error().text.starts_with("WRONGPASS") || real::is_access_denied(info.error().text))) {
       throw CommandError{endpoint->text() + ": " + info.error().text};
     }
     if (!info && info.error().permanent) info.error().text.insert(0, endpoint->text() + ": ");
     if (!info) return info;
-    const auto other =
+    const auto mismatch =
         typed::type_mismatch(&type, parse_server_type(info->text, type), typed::Growth::refused);
-    if (other) throw CommandError{endpoint->text() + ": " + *other};
-    reserves_codes = info->text.contains("\nerror_codes:reserved\r");
-    connection = std::move(*made);
+    if (mismatch) throw CommandError{endpoint->text() + ": " + *mismatch};
+    reserves_error_prefixes = info->text.contains("\nerror_codes:reserved\r");
+    connection = std::move(*new_connection);
     return info;
   }
 
   /// Classifies `error`: the command failed, was not executed, or has an unknown outcome.
-  ErrorKind kind_of(const std::string& error, const CallDeadline& time) {
+  ErrorKind classify_error(const std::string& error, const CallDeadline& deadline) {
     const ErrorKind prefix_kind = machine::error_kind_from_text(error);
-    if (reserves_codes) return prefix_kind;
+    if (reserves_error_prefixes) return prefix_kind;
     if (std::ranges::find(kErrorsOfOlderServers, error) != kErrorsOfOlderServers.end()) {
       return prefix_kind;
     }
     // A node with corrupt data appends a reason to this prefix, and reports the same reason in
     // INFO.
-    constexpr std::string_view kDamaged = "MISCONF ";
-    if (!error.starts_with(kDamaged)) return ErrorKind::command;
-    const auto info = error_to_failure(connection->call({"INFO", "raft"}, time.left()));
+    constexpr std::string_view kCorruptionPrefix = "MISCONF ";
+    if (!error.starts_with(kCorruptionPrefix)) return ErrorKind::command;
+    const auto info = error_to_failure(connection->call({"INFO", "raft"}, deadline.remaining()));
     if (!info) return ErrorKind::unknown;
-    const std::string line = "\nraft_refusing_reason:" + error.substr(kDamaged.size()) + "\r";
+    const std::string line =
+        "\nraft_refusing_reason:" + error.substr(kCorruptionPrefix.size()) + "\r";
     return info->text.contains(line) ? ErrorKind::refused : ErrorKind::command;
   }
 
-  NodeAnswer read(Request request, const CallDeadline& time) {
+  ReplyResult read(Request request, const CallDeadline& deadline) {
     if (!connection) {
-      if (auto info = connect(time); !info) return info;
+      if (auto info = connect(deadline); !info) return info;
     }
-    NodeAnswer reply = connection->call(request, wait(time));
-    if (reply && reply->is_error() && kind_of(reply->text, time) == ErrorKind::command) {
+    ReplyResult reply = connection->call(request, retry_timeout(deadline));
+    if (reply && reply->is_error() && classify_error(reply->text, deadline) == ErrorKind::command) {
       throw CommandError{reply->text};
     }
     return error_to_failure(std::move(reply));
@@ -217,22 +225,24 @@ struct AnyClient::State {
   /// Opens a session if there is none, or else sends PING. This checks that the node is alive
   /// before it gets a write: since the last call it may have been paused or have closed the
   /// connection.
-  NodeAnswer prepare_write(const CallDeadline& time) {
+  ReplyResult prepare_write(const CallDeadline& deadline) {
     if (!connection) {
-      if (auto info = connect(time); !info || session.is_open()) return info;
+      if (auto info = connect(deadline); !info || session.is_open()) return info;
     }
-    if (session.is_open()) return error_to_failure(connection->call({"PING"}, wait(time)));
-    NodeAnswer opened = connection->call({"SNOWFLK.SESSION", "OPEN"}, wait(time));
+    if (session.is_open()) {
+      return error_to_failure(connection->call({"PING"}, retry_timeout(deadline)));
+    }
+    ReplyResult opened = connection->call({"SNOWFLK.SESSION", "OPEN"}, retry_timeout(deadline));
     if (opened && opened->kind == Kind::integer) session = {.id = std::to_string(opened->integer)};
     if (!opened || !opened->is_error()) return opened;
     return real::sessions_unavailable(opened->text) ? opened : error_to_failure(std::move(opened));
   }
 
-  NodeAnswer write_without_session(Request request, const CallDeadline& time) {
-    NodeAnswer reply = connection->call(request, time.left());
+  ReplyResult write_without_session(Request request, const CallDeadline& deadline) {
+    ReplyResult reply = connection->call(request, deadline.remaining());
     if (reply && !reply->is_error()) return reply;
     const std::string why = reply ? reply->text : reply.error().text;
-    const ErrorKind kind = reply ? kind_of(why, time) : ErrorKind::unknown;
+    const ErrorKind kind = reply ? classify_error(why, deadline) : ErrorKind::unknown;
     if (kind == ErrorKind::command) throw CommandError{why};
     if (kind == ErrorKind::refused) return real::fail(why);
     try_next_endpoint();
@@ -241,17 +251,17 @@ struct AnyClient::State {
 
   /// `indeterminate_error` holds the error of an earlier attempt whose outcome is unknown, or is
   /// empty.
-  NodeAnswer write_in_session(Request request, const CallDeadline& time,
-                              std::string& indeterminate_error) {
+  ReplyResult write_in_session(Request request, const CallDeadline& deadline,
+                               std::string& indeterminate_error) {
     const std::string sequence = std::to_string(session.sequence);
     std::vector<std::string_view> call{"SNOWFLK.CALL", session.id, sequence};
     call.insert(call.end(), request.begin(), request.end());
-    NodeAnswer reply = connection->call(call, wait(time));
+    ReplyResult reply = connection->call(call, retry_timeout(deadline));
     if (reply && !reply->is_error()) return reply;
     const std::string why = reply ? reply->text : reply.error().text;
     // No node can append a call this large to its log, so earlier attempts had no effect either.
     if (why == "ERR command is too large for a session") {
-      return write_without_session(request, time);
+      return write_without_session(request, deadline);
     }
     const ErrorKind kind = reply ? machine::error_kind_from_text(why) : ErrorKind::unknown;
     if (kind == ErrorKind::unknown) indeterminate_error = why;
@@ -268,30 +278,31 @@ struct AnyClient::State {
     return real::fail(why);
   }
 
-  NodeAnswer write(Request request, const CallDeadline& time, std::string& indeterminate_error) {
+  ReplyResult write(Request request, const CallDeadline& deadline,
+                    std::string& indeterminate_error) {
     try {
-      if (auto ready = prepare_write(time); !ready) return ready;
-    } catch (const CommandError& other_type) {
+      if (auto ready = prepare_write(deadline); !ready) return ready;
+    } catch (const CommandError& connect_failure) {
       if (indeterminate_error.empty()) throw;
-      return real::fail(other_type.what());
+      return real::fail(connect_failure.what());
     }
-    return session.is_open() ? write_in_session(request, time, indeterminate_error)
-                             : write_without_session(request, time);
+    return session.is_open() ? write_in_session(request, deadline, indeterminate_error)
+                             : write_without_session(request, deadline);
   }
 
   /// Tries the nodes in turn until one replies. Throws on a timeout or a non-retryable error.
   wire::RespValue call_with_retries(const CommandShape& shape, Request request) {
-    CallDeadline time{timeout};
+    CallDeadline deadline{timeout};
     std::string why = "no node could be reached";
     std::string indeterminate_error;
-    while (time.left() > Duration{0}) {
+    while (deadline.remaining() > Duration{0}) {
       const Instant started_at = real::monotonic_now();
-      NodeAnswer reply =
-          shape.reads ? read(request, time) : write(request, time, indeterminate_error);
+      ReplyResult reply =
+          shape.reads ? read(request, deadline) : write(request, deadline, indeterminate_error);
       if (reply) return std::move(*reply);
       if (connection || reply.error().permanent) why = reply.error().text;
       if (ends_session(reply.error().text)) continue;
-      time.finish_attempt(started_at);
+      deadline.finish_attempt(started_at);
       try_next_endpoint();
       real::sleep_for(kNextNodeDelay);
     }

@@ -113,7 +113,7 @@ std::string flag_of(const Key& key) {
   return flag;
 }
 
-std::string variable_of(const Key& key) {
+std::string env_variable_of(const Key& key) {
   std::string variable = "SNOWFLK_" + std::string{key.name};
   for (char& letter : variable) {
     letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
@@ -121,10 +121,10 @@ std::string variable_of(const Key& key) {
   return variable;
 }
 
-Result<void> set_from(Config& config, const Key& key, std::string_view text,
-                      const std::string& origin) {
-  if (auto done = set(config, key, text); !done) {
-    return fail(origin + ": " + std::string{key.name} + ": " + done.error().text);
+Result<void> set_with_origin(Config& config, const Key& key, std::string_view text,
+                             const std::string& origin) {
+  if (auto result = set(config, key, text); !result) {
+    return fail(origin + ": " + std::string{key.name} + ": " + result.error().text);
   }
   config.origins.insert_or_assign(std::string{key.name}, origin);
   return {};

@@ -23,14 +23,14 @@ namespace snowflk::real {
 struct Address {
   std::string host;
   u16 port = 0;
-  [[nodiscard]] bool given() const { return !host.empty(); }
+  [[nodiscard]] bool is_set() const { return !host.empty(); }
   /// Whether this is the wildcard address. Neither this nor is_loopback() resolves names.
   [[nodiscard]] bool is_wildcard() const { return host == "0.0.0.0" || host == "::"; }
   [[nodiscard]] bool is_loopback() const {
     return host == "localhost" || host == "::1" || host.starts_with("127.");
   }
   /// Whether another node can connect to this address.
-  [[nodiscard]] bool can_be_dialled() const { return given() && !is_wildcard() && port != 0; }
+  [[nodiscard]] bool can_be_dialled() const { return is_set() && !is_wildcard() && port != 0; }
   friend bool operator==(const Address&, const Address&) = default;
 };
 
@@ -44,7 +44,7 @@ struct Member {
 
 inline constexpr std::size_t kHostBytesMax = 255;
 /// Whether `host` is an IP address rather than a name to resolve.
-bool is_numeric(const std::string& host);
+bool is_ip_address(const std::string& host);
 /// Reads "host:port".
 Result<Address> parse_address(std::string_view text);
 std::string text_of(const Address& address);
@@ -129,7 +129,7 @@ struct Config {
   /// Where each explicitly set key came from, e.g. "node.yml:3:7" or "--node-id".
   std::map<std::string, std::string, std::less<>> origins;
 
-  [[nodiscard]] bool given(std::string_view key) const { return origins.contains(key); }
+  [[nodiscard]] bool is_set(std::string_view key) const { return origins.contains(key); }
 };
 
 /// A slot points to a key's value in `Config`. Its type determines how the value is parsed and
@@ -145,7 +145,7 @@ using Slot = std::variant<ClusterId*, NodeId*, std::vector<Member>*, Address*, s
 
 struct Key {
   std::string_view name;
-  std::string_view meaning;  // description shown by --help
+  std::string_view help_text;  // description shown by --help
   Slot (*slot)(Config&);
 };
 
@@ -156,17 +156,17 @@ std::span<const Key> keys();
 /// address for clients may follow behind an @: 1=10.0.0.1:7001@10.0.0.1:6379.
 Result<void> set(Config& config, const Key& key, std::string_view text);
 /// Like set(), but records `origin` and includes it in error messages.
-Result<void> set_from(Config& config, const Key& key, std::string_view text,
-                      const std::string& origin);
-/// Like set_from(), by key name. The error for an unknown name suggests the closest match.
-Result<void> set_named(Config& config, std::string_view name, std::string_view text,
-                       const std::string& origin);
+Result<void> set_with_origin(Config& config, const Key& key, std::string_view text,
+                             const std::string& origin);
+/// Like set_with_origin(), by key name. The error for an unknown name suggests the closest match.
+Result<void> set_by_name(Config& config, std::string_view name, std::string_view text,
+                         const std::string& origin);
 /// Formats the current value as text that set() accepts.
 std::string show(const Config& config, const Key& key);
 
 /// The key's flag (--node-id) and variable (SNOWFLK_NODE_ID).
 std::string flag_of(const Key& key);
-std::string variable_of(const Key& key);
+std::string env_variable_of(const Key& key);
 
 /// Sets the keys that the YAML `text` gives. The failure says "NAME:LINE:COLUMN: what is wrong".
 Result<void> read_yaml(Config& config, const std::string& text, std::string_view name);

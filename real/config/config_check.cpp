@@ -30,13 +30,13 @@ constexpr u64 kPeerBufferBytesMin = 2ULL * wire::kFrameBytesMax;
 
 using RuleError = std::optional<std::string>;
 
-std::string shown(const Config& config, std::string_view name) {
+std::string value_text(const Config& config, std::string_view name) {
   return show(config, *std::ranges::find(keys(), name, &Key::name));
 }
 
-RuleError expect(bool holds, const std::string& what) {
-  if (holds) return std::nullopt;
-  return "expected " + what;
+RuleError expect(bool condition, const std::string& expectation) {
+  if (condition) return std::nullopt;
+  return "expected " + expectation;
 }
 RuleError expect_positive(Duration span) {
   return expect(span > Duration{0}, "a time longer than 0s");
@@ -56,14 +56,14 @@ RuleError validate_peers(const Config& config) {
   if (duplicate != config.peers.end()) {
     return fmt::format("member {} is named twice", duplicate->id.value);
   }
-  std::map<std::string, u64> taken;
+  std::map<std::string, u64> id_by_address;
   for (const Member& member : config.peers) {
     const u64 id = member.id.value;
     for (const Address& address : {member.address, member.clients}) {
-      if (!address.given()) continue;
+      if (!address.is_set()) continue;
       const std::string port = ":" + std::to_string(address.port);
       for (const std::string& host : hosts_of(address)) {
-        const u64 other = taken.emplace(host + port, id).first->second;
+        const u64 other = id_by_address.emplace(host + port, id).first->second;
         if (other != id) {
           return fmt::format("members {} and {} have the same address, {}", other, id,
                              address.host + port);
@@ -91,8 +91,8 @@ RuleError validate_node_id(const Config& config) {
 RuleError validate_log_level(const Config& config) {
   if (std::ranges::find(kLogLevels, config.log_level) != kLogLevels.end()) return std::nullopt;
   std::string text = "expected trace, debug, info, warn, error or off";
-  if (const auto near = nearest(config.log_level, kLogLevels)) {
-    text += " (did you mean '" + std::string{*near} + "'?)";
+  if (const auto suggestion = nearest(config.log_level, kLogLevels)) {
+    text += " (did you mean '" + std::string{*suggestion} + "'?)";
   }
   return text;
 }
@@ -102,13 +102,13 @@ RuleError validate_batch_size(const Config& config) {
   const u64 bytes = config.options.batch_bytes_max;
   return expect(bytes >= 1 && bytes <= max_bytes,
                 "a size from 1B to 4MiB, and to a quarter of segment_size (" +
-                    shown(config, "segment_size") + ")");
+                    value_text(config, "segment_size") + ")");
 }
 
 struct Rule {
   std::string key;
   RuleError violation;
-  std::string_view related = {};  // another key that the rule compares with
+  std::string_view related_key = {};  // another key that the rule compares with
 };
 
 /// The outcomes of all rules, in the order in which errors are reported.
@@ -124,7 +124,7 @@ std::vector<Rule> apply_rules(const Config& config) {
       {"node_id", validate_node_id(config)},
       {"log_level", validate_log_level(config)},
       {"sentinel_name",
-       expect(!config.sentinel_name.empty() && is_graphic(config.sentinel_name), "one word")},
+       expect(!config.sentinel_name.empty() && is_visible_ascii(config.sentinel_name), "one word")},
       {"log_format",
        expect(config.log_format == "text" || config.log_format == "json", "text or json")},
       {"login_timeout", expect_positive(limits.login_timeout)},
@@ -166,23 +166,23 @@ std::vector<Rule> apply_rules(const Config& config) {
 }
 
 Result<void> check_rules(const Config& config) {
-  for (const auto& [key, violation, related] : apply_rules(config)) {
+  for (const auto& [key, violation, related_key] : apply_rules(config)) {
     if (!violation) continue;
     // If the invalid value is a default, point to where the related key was set.
-    const auto origin = config.origins.find(config.given(key) ? key : related);
+    const auto origin = config.origins.find(config.is_set(key) ? key : related_key);
     const std::string where = origin == config.origins.end() ? "" : origin->second + ": ";
-    const std::string found = key == "peers" ? "" : ", found '" + shown(config, key) + "'";
+    const std::string found = key == "peers" ? "" : ", found '" + value_text(config, key) + "'";
     return fail(fmt::format("{}{}: {}{}", where, key, *violation, found));
   }
   return {};
 }
 
 /// Fails if a required key is not set.
-Result<void> find_missing(const Config& config) {
-  if (config.options.cluster.value == 0 && !config.given("cluster_id")) {
+Result<void> check_required_keys(const Config& config) {
+  if (config.options.cluster.value == 0 && !config.is_set("cluster_id")) {
     return fail("cluster_id is missing: set it to the same positive integer on all nodes");
   }
-  const bool self = !config.options.self.nobody() || config.given("node_id");
+  const bool self = !config.options.self.nobody() || config.is_set("node_id");
   if (!self) return fail("node_id is missing: which of the peers is this node?");
   if (config.peers.empty() && config.founders.empty()) {
     return fail("peers is missing: which nodes make up the cluster?");
@@ -196,10 +196,10 @@ Result<void> find_missing(const Config& config) {
 /// Adapts defaults that would contradict the given values.
 void adjust_defaults(Config& config) {
   auto& options = config.options;
-  if (!config.given("batch_size")) {
+  if (!config.is_set("batch_size")) {
     options.batch_bytes_max = std::min<u64>(options.batch_bytes_max, options.segment_bytes / 4);
   }
-  if (!config.given("election_timeout_max")) {
+  if (!config.is_set("election_timeout_max")) {
     options.election_timeout_max =
         std::max(options.election_timeout_max, options.election_timeout_min * 2);
   }
@@ -208,8 +208,8 @@ void adjust_defaults(Config& config) {
 void fill_in_addresses(Config& config) {
   const auto self = std::ranges::find(config.peers, config.options.self, &Member::id);
   if (self == config.peers.end()) return;
-  if (!config.listen_peers.given()) config.listen_peers = self->address;
-  if (!config.given("listen_clients") && self->clients.given()) {
+  if (!config.listen_peers.is_set()) config.listen_peers = self->address;
+  if (!config.is_set("listen_clients") && self->clients.is_set()) {
     config.listen_clients = self->clients;
   }
 }
@@ -217,10 +217,10 @@ void fill_in_addresses(Config& config) {
 }  // namespace
 
 Member own_addresses(const Config& config) {
-  const auto listed = std::ranges::find(config.peers, config.options.self, &Member::id);
+  const auto own_entry = std::ranges::find(config.peers, config.options.self, &Member::id);
   Member own{.id = config.options.self, .address = config.listen_peers};
-  if (listed != config.peers.end()) own = *listed;
-  if (own.clients.given()) return own;
+  if (own_entry != config.peers.end()) own = *own_entry;
+  if (own.clients.is_set()) return own;
   const Address& clients = config.listen_clients;
   if (clients.is_wildcard()) {
     own.clients = {.host = own.address.host, .port = clients.port};
@@ -238,26 +238,27 @@ bool is_own_host(const Config& config, const std::string& host) {
 Result<void> finalize_tls_config(Config& config) {
   // Reject empty paths: an unset shell variable must not disable authentication or TLS.
   for (const std::string key : {"users_file", "tls_cert", "tls_key", "tls_ca"}) {
-    if (!config.given(key) || !shown(config, key).empty()) continue;
+    if (!config.is_set(key) || !value_text(config, key).empty()) continue;
     return fail(config.origins.at(key) + ": " + key + ": expected a path, found nothing");
   }
   const TlsFiles& files = config.tls;
   const bool has_file = !files.cert.empty() || !files.key.empty() || !files.ca.empty();
-  if (has_file && !config.given("tls_clients")) config.tls_clients = TlsMode::on;
-  if (has_file && !config.given("tls_peers")) config.tls_peers = TlsMode::on;
+  if (has_file && !config.is_set("tls_clients")) config.tls_clients = TlsMode::on;
+  if (has_file && !config.is_set("tls_peers")) config.tls_peers = TlsMode::on;
   if (config.tls_clients == TlsMode::off && config.tls_peers == TlsMode::off) return {};
   if (files.cert.empty()) return fail("tls_cert is missing: create one with 'snowflk certs'");
   if (files.key.empty()) return fail("tls_key is missing: which file has the key of tls_cert?");
-  const bool verifies = config.tls_peers != TlsMode::off || config.tls_clients == TlsMode::mutual;
-  if (verifies && files.ca.empty()) {
+  const bool verifies_certificates =
+      config.tls_peers != TlsMode::off || config.tls_clients == TlsMode::mutual;
+  if (verifies_certificates && files.ca.empty()) {
     return fail("tls_ca is missing: set it to the CA certificate that verifies peers and clients");
   }
   return {};
 }
 
 Result<void> settle(Config& config) {
-  if (auto settled = finalize_tls_config(config); !settled) return settled;
-  if (auto missing = find_missing(config); !missing) return missing;
+  if (auto finalized = finalize_tls_config(config); !finalized) return finalized;
+  if (auto missing = check_required_keys(config); !missing) return missing;
   std::ranges::sort(config.peers, {}, &Member::id);
   adjust_defaults(config);
   if (auto checked = check_rules(config); !checked) return checked;
@@ -268,7 +269,7 @@ Result<void> settle(Config& config) {
     for (const auto& member : config.peers) config.options.voters.push_back(member.id);
   }
   fill_in_addresses(config);
-  if (!config.listen_peers.given()) {
+  if (!config.listen_peers.is_set()) {
     return fail("listen_peers is missing: at which address do the other members reach this node?");
   }
   const Address& metrics = config.listen_metrics;

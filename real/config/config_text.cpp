@@ -18,22 +18,22 @@ struct Unit {
   u64 factor;
 };
 // Largest first: a value is shown in the largest unit that divides it.
-constexpr std::array<Unit, 4> kSizes{
+constexpr std::array<Unit, 4> kSizeUnits{
     {{"GiB", 1ULL << 30}, {"MiB", 1ULL << 20}, {"KiB", 1024}, {"B", 1}}};
 constexpr Duration kLongestTime = seconds(24 * 3600);
 constexpr u64 kLargestSize = 1ULL << 40;
 
-std::unexpected<Failure> value_error(std::string_view what, std::string_view got) {
-  constexpr std::size_t kShownMax = 60;
-  std::string shown{got.substr(0, kShownMax)};
-  if (got.size() > kShownMax) shown += "...";
-  return fail("expected " + std::string{what} + ", found '" + shown + "'");
+std::unexpected<Failure> value_error(std::string_view expectation, std::string_view actual) {
+  constexpr std::size_t kExcerptBytesMax = 60;
+  std::string excerpt{actual.substr(0, kExcerptBytesMax)};
+  if (actual.size() > kExcerptBytesMax) excerpt += "...";
+  return fail("expected " + std::string{expectation} + ", found '" + excerpt + "'");
 }
 
 std::string_view trim_whitespace(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t\r\n";
-  text = text.substr(0, text.find_last_not_of(kBlanks) + 1);
-  return text.substr(std::min(text.find_first_not_of(kBlanks), text.size()));
+  constexpr std::string_view kWhitespace = " \t\r\n";
+  text = text.substr(0, text.find_last_not_of(kWhitespace) + 1);
+  return text.substr(std::min(text.find_first_not_of(kWhitespace), text.size()));
 }
 
 /// Strips the trailing newline that environment files, secrets and YAML blocks leave. If the
@@ -57,8 +57,8 @@ Result<Duration> parse_time(std::string_view text) {
 Result<u64> parse_size(std::string_view text) {
   const auto digits = std::min(text.find_first_not_of("0123456789"), text.size());
   const auto count = parse_int<u64>(text.substr(0, digits));
-  const auto unit = std::ranges::find(kSizes, text.substr(digits), &Unit::name);
-  if (!count || unit == kSizes.end() || *count > kLargestSize / unit->factor) {
+  const auto unit = std::ranges::find(kSizeUnits, text.substr(digits), &Unit::name);
+  if (!count || unit == kSizeUnits.end() || *count > kLargestSize / unit->factor) {
     return value_error("a size up to 1024GiB such as 64MiB or 4096B", text);
   }
   return *count * unit->factor;
@@ -66,17 +66,17 @@ Result<u64> parse_size(std::string_view text) {
 
 std::string size_text(u64 value) {
   if (value == 0) return "0B";
-  const auto unit = std::ranges::find_if(kSizes, [&](Unit u) { return value % u.factor == 0; });
+  const auto unit = std::ranges::find_if(kSizeUnits, [&](Unit u) { return value % u.factor == 0; });
   return std::to_string(value / unit->factor) + std::string{unit->name};
 }
 
 Result<Member> parse_member(std::string_view text) {
-  const auto sign = text.find('=');
-  const NodeId id{parse_int<u32>(text.substr(0, sign)).value_or(0)};
-  if (sign == std::string_view::npos || id.nobody()) {
+  const auto equals_pos = text.find('=');
+  const NodeId id{parse_int<u32>(text.substr(0, equals_pos)).value_or(0)};
+  if (equals_pos == std::string_view::npos || id.nobody()) {
     return value_error("id=host:port such as 1=127.0.0.1:7001", text);
   }
-  return parse_addresses(id, text.substr(sign + 1));
+  return parse_addresses(id, text.substr(equals_pos + 1));
 }
 
 Result<std::vector<Member>> parse_members(std::string_view text) {
@@ -90,14 +90,14 @@ Result<std::vector<Member>> parse_members(std::string_view text) {
 }
 
 /// Programs that write YAML may turn `on` into `true`.
-Result<bool> parse_switch(std::string_view text) {
+Result<bool> parse_on_off(std::string_view text) {
   if (text == "on" || text == "true") return true;
   if (text == "off" || text == "false") return false;
   return value_error("on or off", text);
 }
 
 Result<TlsMode> parse_tls_mode(std::string_view text) {
-  if (const auto on = parse_switch(text)) return *on ? TlsMode::on : TlsMode::off;
+  if (const auto on = parse_on_off(text)) return *on ? TlsMode::on : TlsMode::off;
   for (const TlsMode mode : {TlsMode::optional, TlsMode::mutual}) {
     if (text == name_of(mode)) return mode;
   }
@@ -105,9 +105,9 @@ Result<TlsMode> parse_tls_mode(std::string_view text) {
 }
 
 template <class T>
-Result<void> assign(T& to, Result<T> value) {
+Result<void> assign(T& target, Result<T> value) {
   if (!value) return std::unexpected{value.error()};
-  to = std::move(*value);
+  target = std::move(*value);
   return {};
 }
 
@@ -122,7 +122,7 @@ std::string peers_text(const std::vector<Member>& members) {
 
 }  // namespace
 
-bool is_numeric(const std::string& host) {
+bool is_ip_address(const std::string& host) {
   in6_addr address{};  // large enough for IPv4 and IPv6
   return ::inet_pton(AF_INET, host.c_str(), &address) == 1 ||
          ::inet_pton(AF_INET6, host.c_str(), &address) == 1;
@@ -137,14 +137,14 @@ Result<Address> parse_address(std::string_view text) {
   if (host.front() == '[' && host.back() == ']') host = host.substr(1, host.size() - 2);
   const auto port = parse_int<u16>(text.substr(colon + 1));
   if (!port) return value_error("a port from 0 to 65535", text);
-  if (host.empty() || host.size() > kHostBytesMax || !is_graphic(host)) {
+  if (host.empty() || host.size() > kHostBytesMax || !is_visible_ascii(host)) {
     return value_error("host:port such as 127.0.0.1:7001", text);
   }
   return Address{.host = std::string{host}, .port = *port};
 }
 
 std::string text_of(const Address& address) {
-  if (!address.given()) return "";
+  if (!address.is_set()) return "";
   const bool is_ipv6 = address.host.find(':') != std::string::npos;
   return (is_ipv6 ? "[" + address.host + "]" : address.host) + ":" + std::to_string(address.port);
 }
@@ -160,7 +160,7 @@ Result<Member> parse_addresses(NodeId id, std::string_view text) {
 }
 
 std::string addresses_of(const Member& member) {
-  return text_of(member.address) + (member.clients.given() ? "@" + text_of(member.clients) : "");
+  return text_of(member.address) + (member.clients.is_set() ? "@" + text_of(member.clients) : "");
 }
 
 Result<void> set(Config& config, const Key& key, std::string_view text) {
@@ -177,7 +177,7 @@ Result<void> set(Config& config, const Key& key, std::string_view text) {
           [&](SizeSlot slot) { return assign(*slot.bytes, parse_size(text)); },
           [&](CountSlot slot) { return assign(*slot.count, parse_count<u64>(text)); },
           [&](TlsMode* mode) { return assign(*mode, parse_tls_mode(text)); },
-          [&](bool* on) { return assign(*on, parse_switch(text)); }},
+          [&](bool* on) { return assign(*on, parse_on_off(text)); }},
       key.slot(config));
 }
 

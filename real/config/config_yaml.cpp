@@ -28,10 +28,11 @@ std::unexpected<Failure> yaml_error(std::string_view name, const YAML::Mark& mar
   return fail(source_position(name, mark) + ": " + std::string{what});
 }
 
-std::string unknown(std::string_view word, std::span<const std::string_view> known) {
-  std::string text = "unknown key '" + std::string{word.substr(0, 60)} + "'";
-  if (const auto near = nearest(word, known)) {
-    text += "; did you mean '" + std::string{*near} + "'?";
+std::string unknown_key_message(std::string_view key_name,
+                                std::span<const std::string_view> known_keys) {
+  std::string text = "unknown key '" + std::string{key_name.substr(0, 60)} + "'";
+  if (const auto suggestion = nearest(key_name, known_keys)) {
+    text += "; did you mean '" + std::string{*suggestion} + "'?";
   }
   return text;
 }
@@ -46,7 +47,7 @@ Result<void> for_each_pair(const YAML::Node& map, std::string_view name, Each&& 
     if (!seen.insert(key).second) {
       return yaml_error(name, pair.first.Mark(), "'" + key + "' is given twice");
     }
-    if (auto done = each(key, pair.first, pair.second); !done) return done;
+    if (auto result = each(key, pair.first, pair.second); !result) return result;
   }
   return {};
 }
@@ -54,17 +55,19 @@ Result<void> for_each_pair(const YAML::Node& map, std::string_view name, Each&& 
 /// Converts { id: 1, address: 127.0.0.1:7001, clients: 127.0.0.1:6379 } to
 /// "1=127.0.0.1:7001@127.0.0.1:6379".
 Result<std::string> member_text(const YAML::Node& node, std::string_view name) {
-  static constexpr std::array<std::string_view, 3> kWords{"id", "address", "clients"};
+  static constexpr std::array<std::string_view, 3> kPeerFields{"id", "address", "clients"};
   if (!node.IsMap()) {
     return yaml_error(name, node.Mark(), "a peer is { id: 1, address: host:port }");
   }
   std::array<std::string, 3> values;
-  const auto read_field = [&](const std::string& key, const YAML::Node& at,
+  const auto read_field = [&](const std::string& key, const YAML::Node& key_node,
                               const YAML::Node& value) -> Result<void> {
-    const auto word = std::ranges::find(kWords, key);
-    if (word == kWords.end()) return yaml_error(name, at.Mark(), unknown(key, kWords));
+    const auto key_name = std::ranges::find(kPeerFields, key);
+    if (key_name == kPeerFields.end()) {
+      return yaml_error(name, key_node.Mark(), unknown_key_message(key, kPeerFields));
+    }
     if (!value.IsScalar()) return yaml_error(name, value.Mark(), key + " must be one value");
-    values[static_cast<std::size_t>(word - kWords.begin())] = value.Scalar();
+    values[static_cast<std::size_t>(key_name - kPeerFields.begin())] = value.Scalar();
     return {};
   };
   const auto read = for_each_pair(node, name, read_field);
@@ -80,8 +83,8 @@ Result<void> read_members(Config& config, const Key& key, const YAML::Node& valu
   for (const auto& node : value) {
     const auto text = member_text(node, name);
     if (!text) return std::unexpected{text.error()};
-    if (auto one = set(config, key, *text); !one) {
-      return yaml_error(name, node.Mark(), one.error().text);
+    if (auto parsed = set(config, key, *text); !parsed) {
+      return yaml_error(name, node.Mark(), parsed.error().text);
     }
     members.insert(members.end(), config.peers.begin(), config.peers.end());
   }
@@ -89,29 +92,31 @@ Result<void> read_members(Config& config, const Key& key, const YAML::Node& valu
   return {};
 }
 
-std::string unknown_key(const std::string& word) {
-  std::vector<std::string_view> known;
-  for (const auto& each : keys()) known.push_back(each.name);
-  return unknown(word, known);
+std::string unknown_config_key_message(const std::string& key_name) {
+  std::vector<std::string_view> known_keys;
+  for (const auto& each : keys()) known_keys.push_back(each.name);
+  return unknown_key_message(key_name, known_keys);
 }
 
-Result<void> read_pair(Config& config, const std::string& word, const YAML::Node& at,
+Result<void> read_pair(Config& config, const std::string& key_name, const YAML::Node& key_node,
                        const YAML::Node& value, std::string_view name) {
-  const auto key = std::ranges::find(keys(), word, &Key::name);
-  if (key == keys().end()) return yaml_error(name, at.Mark(), unknown_key(word));
+  const auto key = std::ranges::find(keys(), key_name, &Key::name);
+  if (key == keys().end()) {
+    return yaml_error(name, key_node.Mark(), unknown_config_key_message(key_name));
+  }
   const bool members = std::holds_alternative<std::vector<Member>*>(key->slot(config));
   // For a missing value, yaml-cpp gives the position of the next token, so report the key's.
-  if (value.IsNull()) return yaml_error(name, at.Mark(), word + " has no value");
+  if (value.IsNull()) return yaml_error(name, key_node.Mark(), key_name + " has no value");
   if (members && value.IsSequence()) {
-    config.origins.insert_or_assign(word, source_position(name, at.Mark()));
+    config.origins.insert_or_assign(key_name, source_position(name, key_node.Mark()));
     return read_members(config, *key, value, name);
   }
   if (!value.IsScalar()) {
     return yaml_error(
         name, value.Mark(),
-        members ? "peers must be a list of { id, address }" : word + " must be one value");
+        members ? "peers must be a list of { id, address }" : key_name + " must be one value");
   }
-  return set_from(config, *key, value.Scalar(), source_position(name, value.Mark()));
+  return set_with_origin(config, *key, value.Scalar(), source_position(name, value.Mark()));
 }
 
 /// Reads a document without building a tree. It refuses too deep nesting, and remembers where the
@@ -174,8 +179,9 @@ Result<void> read_document(Config& config, const std::string& text, std::string_
     if (root.IsNull()) return {};
     if (!root.IsMap()) return yaml_error(name, root.Mark(), "expected 'key: value' lines");
     return for_each_pair(
-        root, name, [&](const std::string& word, const YAML::Node& at, const YAML::Node& value) {
-          return read_pair(config, word, at, value, name);
+        root, name,
+        [&](const std::string& key_name, const YAML::Node& key_node, const YAML::Node& value) {
+          return read_pair(config, key_name, key_node, value, name);
         });
   } catch (const YAML::Exception& error) {
     return yaml_error(name, error.mark, error.msg);
@@ -198,11 +204,11 @@ std::string paste_hint(const std::string& text) {
 
 }  // namespace
 
-Result<void> set_named(Config& config, std::string_view name, std::string_view text,
-                       const std::string& origin) {
+Result<void> set_by_name(Config& config, std::string_view name, std::string_view text,
+                         const std::string& origin) {
   const auto key = std::ranges::find(keys(), name, &Key::name);
-  if (key != keys().end()) return set_from(config, *key, text, origin);
-  return fail(origin + ": " + unknown_key(std::string{name}));
+  if (key != keys().end()) return set_with_origin(config, *key, text, origin);
+  return fail(origin + ": " + unknown_config_key_message(std::string{name}));
 }
 
 Result<void> read_yaml(Config& config, const std::string& text, std::string_view name) {

@@ -22,18 +22,18 @@ namespace {
 constexpr const char* kRefusedMarkerFile = "REFUSED";
 constexpr mode_t kDirectoryMode = 0700;
 
-/// Creates a directory and any missing parents, appending each new path to `made`.
-Result<void> make_directory(const std::filesystem::path& path, std::vector<std::string>& made) {
+/// Creates a directory and any missing parents, appending each new path to `created`.
+Result<void> make_directory(const std::filesystem::path& path, std::vector<std::string>& created) {
   const auto parent = path.parent_path();
   const auto make = [&] { return ::mkdir(path.c_str(), kDirectoryMode) == 0; };
-  bool is_made = make();
-  if (!is_made && errno == ENOENT && parent != path) {
-    if (auto above = make_directory(parent, made); !above) return above;
-    is_made = make();
+  bool is_created = make();
+  if (!is_created && errno == ENOENT && parent != path) {
+    if (auto above = make_directory(parent, created); !above) return above;
+    is_created = make();
   }
-  if (!is_made && errno == EEXIST) return {};
-  if (!is_made) return fail_errno("make the directory " + path.native());
-  made.push_back(path.native());
+  if (!is_created && errno == EEXIST) return {};
+  if (!is_created) return fail_errno("make the directory " + path.native());
+  created.push_back(path.native());
   // Sync the parent: if the directory entry is lost, so is everything in the directory.
   const Fd above{::open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (!above.open() || ::fsync(above.get()) != 0) {
@@ -53,41 +53,41 @@ bool is_journal_file(const std::string& path, const std::string& name,
 /// Refuses to bootstrap among foreign files: the path is probably mistyped. If one of our own files
 /// is there, an earlier bootstrap was interrupted, or is complete.
 Result<void> reject_foreign_files(const std::string& path, const std::string& journal) {
-  const auto names = names_in(path);
+  const auto names = list_directory(path);
   if (!names) return std::unexpected{names.error()};
-  std::string foreign;
+  std::string foreign_name;
   for (const std::string& name : *names) {
     if (bitcask::parse_file_name(name)) return {};
     // Allow a stale lock file, TYPE files from an interrupted bootstrap, and lost+found.
     const bool harmless =
         name == "LOCK" || name == "TYPE" || name == "TYPE.new" || name == "lost+found";
     if (harmless || is_journal_file(path, name, journal)) continue;
-    if (foreign.empty() || name < foreign) foreign = name;
+    if (foreign_name.empty() || name < foreign_name) foreign_name = name;
   }
-  if (foreign.empty()) return {};
-  return permanent_failure("the directory " + path + " holds '" + foreign.substr(0, 60) +
+  if (foreign_name.empty()) return {};
+  return permanent_failure("the directory " + path + " holds '" + foreign_name.substr(0, 60) +
                            "', which is not a snowflk file: bootstrap in a new or empty directory");
 }
 
-/// Reads the beginning of a file. A missing one leaves `into` as it is.
-Result<void> read_if_exists(const std::string& path, MutableBytes into) {
+/// Reads the beginning of a file. A missing one leaves `out` as it is.
+Result<void> read_if_exists(const std::string& path, MutableBytes out) {
   const Fd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (!fd.open() && errno == ENOENT) return {};
   if (!fd.open()) return fail_errno("open " + path);
-  const auto got = read_whole(fd.get(), into, 0);
-  if (!got) return fail_errno("read " + path, got.error());
+  const auto bytes_read = pread_fully(fd.get(), out, 0);
+  if (!bytes_read) return fail_errno("read " + path, bytes_read.error());
   return {};
 }
 
-/// Reads one of the two ids files into its slice of `all`.
-Result<void> read_ids_file(const std::string& directory, u64 file, MutableBytes all) {
+/// Reads one of the two ids files into its slice of `both_files`.
+Result<void> read_ids_file(const std::string& directory, u64 file, MutableBytes both_files) {
   return read_if_exists(path_of(directory, {bitcask::FileKind::ids, file}),
-                        all.subspan(file * bitcask::kIdsFileBytes, bitcask::kIdsFileBytes));
+                        both_files.subspan(file * bitcask::kIdsFileBytes, bitcask::kIdsFileBytes));
 }
 
 }  // namespace
 
-Result<std::vector<std::string>> names_in(const std::string& path) {
+Result<std::vector<std::string>> list_directory(const std::string& path) {
   std::vector<std::string> names;
   std::error_code error;
   std::filesystem::directory_iterator at{path, error};
@@ -107,7 +107,7 @@ std::optional<bitcask::DirectoryIds> read_directory_ids(const std::string& path)
   return bitcask::decode_ids(bytes);
 }
 
-std::optional<bitcask::Manifest> manifest_in(const std::string& path) {
+std::optional<bitcask::Manifest> read_current_manifest(const std::string& path) {
   const auto contents = [&](bitcask::FileId file) {
     std::error_code error;
     const auto size = std::filesystem::file_size(path_of(path, file), error);
@@ -132,13 +132,13 @@ Result<void> check_type_is_readable(const std::string& path) {
   return read_if_exists(path + "/" + kTypeFile, first);
 }
 
-bool take_lock(int fd, Duration timeout, bool shared) {
-  constexpr Duration kPause = milliseconds(20);
+bool acquire_flock(int fd, Duration timeout, bool shared) {
+  constexpr Duration kLockRetryDelay = milliseconds(20);
   for (const Instant end = monotonic_now() + timeout;;) {
     if (::flock(fd, (shared ? LOCK_SH : LOCK_EX) | LOCK_NB) == 0) return true;
     if (errno == EINTR) continue;
     if (errno != EWOULDBLOCK || monotonic_now() >= end) return false;
-    sleep_for(kPause);
+    sleep_for(kLockRetryDelay);
   }
 }
 
@@ -146,15 +146,16 @@ Result<Directory> Directory::open(const std::string& path, bool create, Duration
                                   const std::string& journal) {
   Directory directory{path};
   if (create) {
-    const auto whole = std::filesystem::absolute(path).lexically_normal();
+    const auto absolute_path = std::filesystem::absolute(path).lexically_normal();
     // A slash at the end would make the directory its own parent.
-    const auto named = whole.has_filename() ? whole : whole.parent_path();
-    if (auto made = make_directory(named, directory.created_paths_); !made) {
+    const auto normalized_path =
+        absolute_path.has_filename() ? absolute_path : absolute_path.parent_path();
+    if (auto created = make_directory(normalized_path, directory.created_paths_); !created) {
       directory.undo_open();
-      return std::unexpected{made.error()};
+      return std::unexpected{created.error()};
     }
-    if (auto ours = reject_foreign_files(path, journal); !ours) {
-      return std::unexpected{ours.error()};
+    if (auto checked = reject_foreign_files(path, journal); !checked) {
+      return std::unexpected{checked.error()};
     }
   }
   const auto locked = directory.lock(timeout);
@@ -175,9 +176,9 @@ Result<Directory> Directory::open_to_read(const std::string& path) {
 int Directory::open_flags() const { return (is_read_only_ ? O_RDONLY : O_RDWR) | O_CLOEXEC; }
 
 Result<void> Directory::mark_refused() const {
-  const Fd mark{
+  const Fd marker_file{
       ::openat(fd(), kRefusedMarkerFile, O_WRONLY | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR)};
-  if (mark.open() && ::fsync(fd()) == 0) return {};
+  if (marker_file.open() && ::fsync(fd()) == 0) return {};
   return fail_errno("write " + path_ + "/" + kRefusedMarkerFile);
 }
 
@@ -196,7 +197,7 @@ Result<void> Directory::lock(Duration timeout) {
   const Failure in_use{"another server uses the directory " + path_};
   // Lock the directory itself too, because the file LOCK may have been removed. Some network file
   // systems cannot lock a directory, so other errors are ignored.
-  if (!take_lock(fd(), timeout, is_read_only_) && errno == EWOULDBLOCK) {
+  if (!acquire_flock(fd(), timeout, is_read_only_) && errno == EWOULDBLOCK) {
     return std::unexpected{in_use};
   }
   const std::string lock = path_ + "/LOCK";
@@ -206,7 +207,7 @@ Result<void> Directory::lock(Duration timeout) {
   }
   lock_ = Fd{::openat(fd(), "LOCK", open_flags() | (is_read_only_ ? 0 : O_CREAT), kFileMode)};
   if (!lock_.open()) return fail_errno("open " + lock);
-  if (take_lock(lock_.get(), timeout, is_read_only_)) return {};
+  if (acquire_flock(lock_.get(), timeout, is_read_only_)) return {};
   return std::unexpected{errno == EWOULDBLOCK ? in_use : system_failure("lock " + lock)};
 }
 
@@ -216,7 +217,7 @@ void Directory::undo_open() const {
 }
 
 Result<std::vector<bitcask::FoundFile>> Directory::files() const {
-  const auto names = names_in(path_);
+  const auto names = list_directory(path_);
   if (!names) return std::unexpected{names.error()};
   std::vector<bitcask::FoundFile> found;
   for (const std::string& name : *names) {
@@ -235,11 +236,11 @@ Result<std::vector<bitcask::FoundFile>> Directory::files() const {
 Result<BootFiles> Directory::boot_files() const {
   auto found = files();
   if (!found) return std::unexpected{found.error()};
-  for (const bitcask::FoundFile& each : *found) {
-    const Fd file{::openat(fd(), bitcask::file_name(each.file).c_str(), open_flags())};
+  for (const bitcask::FoundFile& found_file : *found) {
+    const Fd file{::openat(fd(), bitcask::file_name(found_file.file).c_str(), open_flags())};
     // Leave media errors to recovery, which may have a second copy.
     if (file.open() || is_unreadable(errno)) continue;
-    return fail_errno("open " + path_of(path_, each.file));
+    return fail_errno("open " + path_of(path_, found_file.file));
   }
   if (auto type = check_type_is_readable(path_); !type) return std::unexpected{type.error()};
   BootFiles boot{.files = std::move(*found), .ids = {}, .warning = {}};
@@ -249,16 +250,16 @@ Result<BootFiles> Directory::boot_files() const {
 
 /// A node that finds no ids generates a new directory id, which its cluster then rejects for good.
 /// A read error therefore aborts startup unless the other copy is intact.
-Result<void> Directory::read_ids(BootFiles& into) const {
-  into.ids.resize(bitcask::kIdsFiles * bitcask::kIdsFileBytes);
+Result<void> Directory::read_ids(BootFiles& out) const {
+  out.ids.resize(bitcask::kIdsFiles * bitcask::kIdsFileBytes);
   for (u64 file = 0; file < bitcask::kIdsFiles; ++file) {
-    auto read = read_ids_file(path_, file, into.ids);
+    auto read = read_ids_file(path_, file, out.ids);
     if (read) continue;
     if (!is_unreadable(read.error().error)) return read;
-    into.warning = read.error().text;
+    out.warning = read.error().text;
   }
-  if (into.warning.empty() || bitcask::decode_ids(into.ids)) return {};
-  return fail(into.warning);
+  if (out.warning.empty() || bitcask::decode_ids(out.ids)) return {};
+  return fail(out.warning);
 }
 
 bool Directory::lacks_metadata() const {

@@ -57,7 +57,7 @@ class Directory {
  private:
   explicit Directory(std::string path) : path_(std::move(path)) {}
   Result<void> lock(Duration timeout);
-  Result<void> read_ids(BootFiles& into) const;
+  Result<void> read_ids(BootFiles& out) const;
 
   std::string path_;
   Fd directory_;
@@ -67,20 +67,20 @@ class Directory {
 };
 
 /// The names of all entries of the directory `path`.
-Result<std::vector<std::string>> names_in(const std::string& path);
+Result<std::vector<std::string>> list_directory(const std::string& path);
 
 /// Reads the directory ids stored in `path` without locking. Returns nullopt if they are
 /// unreadable.
 std::optional<bitcask::DirectoryIds> read_directory_ids(const std::string& path);
 
 /// Reads the current manifest in `path` without locking. Returns nullopt if it is unreadable.
-std::optional<bitcask::Manifest> manifest_in(const std::string& path);
+std::optional<bitcask::Manifest> read_current_manifest(const std::string& path);
 
 /// Fails if the directory `path` has a file TYPE that cannot be read.
 Result<void> check_type_is_readable(const std::string& path);
 
 /// Takes a flock, waiting up to `timeout` for another process to release it. On failure returns
 /// false and sets errno (EWOULDBLOCK for a timeout).
-bool take_lock(int fd, Duration timeout, bool shared = false);
+bool acquire_flock(int fd, Duration timeout, bool shared = false);
 
 }  // namespace snowflk::real

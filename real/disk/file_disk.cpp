@@ -25,7 +25,7 @@ bool is_transient_failure(const ReadResult& result) {
   return !result.bytes && !is_unreadable(result.bytes.error().error);
 }
 
-unsigned at(bitcask::Lane lane) { return static_cast<unsigned>(lane); }
+unsigned lane_index(bitcask::Lane lane) { return static_cast<unsigned>(lane); }
 
 void signal_eventfd(int eventfd) {
   const int result = ::eventfd_write(eventfd, 1);
@@ -67,7 +67,7 @@ Result<std::unique_ptr<FileDisk>> FileDisk::start(const Directory& directory,
 // Leaves one descriptor for the read thread and one for the thread that syncs LOG_END.
 FileDisk::FileDisk(const Directory& directory, Fd ready, std::size_t open_max)
     : directory_(directory),
-      ready_(std::move(ready)),
+      ready_eventfd_(std::move(ready)),
       operations_open_max_(std::min(FileTable::kOpenMax, open_max / 2)),
       read_files_(directory, open_max - operations_open_max_ - 2) {}
 
@@ -76,9 +76,9 @@ FileDisk::~FileDisk() {
     const std::lock_guard lock{mutex_};
     stopping_ = true;
   }
-  work_.notify_one();
-  read_work_.notify_one();
-  sync_work_.notify_one();
+  operations_cv_.notify_one();
+  reads_cv_.notify_one();
+  sync_cv_.notify_one();
 }
 
 void FileDisk::submit(const bitcask::DiskRead& read) {
@@ -89,28 +89,28 @@ void FileDisk::submit(const bitcask::DiskRead& read) {
   queued_reads_.push_back({.read = read, .file = read_files_.open(read.file)});
 }
 
-void FileDisk::kick() {
+void FileDisk::submit_queued() {
   if (!queued_ops_.empty() || !queued_reads_.empty()) {
     const std::lock_guard lock{mutex_};
     for (const auto& op : queued_ops_) {
       // The last close of an unlinked file frees its blocks. Close ours first, so that the event
       // loop does not pay for that.
       if (std::holds_alternative<bitcask::Unlink>(op.action)) read_files_.forget(op.action);
-      lanes_[at(op.lane)].push_back(op);
-      unfinished_[at(op.lane)].push_back(op);
+      lanes_[lane_index(op.lane)].push_back(op);
+      ops_in_flight_[lane_index(op.lane)].push_back(op);
     }
     for (auto& read : queued_reads_) reads_.push_back(std::move(read));
   }
-  if (!queued_ops_.empty()) work_.notify_one();
-  if (!queued_reads_.empty()) read_work_.notify_one();
+  if (!queued_ops_.empty()) operations_cv_.notify_one();
+  if (!queued_reads_.empty()) reads_cv_.notify_one();
   queued_ops_.clear();
   queued_reads_.clear();
-  if (!cached_reads_.empty()) signal_eventfd(ready_.get());
+  if (!cached_reads_.empty()) signal_eventfd(ready_eventfd_.get());
 }
 
 void FileDisk::collect(std::vector<DiskResult>& results) {
   eventfd_t count = 0;
-  ::eventfd_read(ready_.get(), &count);
+  ::eventfd_read(ready_eventfd_.get(), &count);
   for (auto& read : cached_reads_) results.emplace_back(std::move(read));
   cached_reads_.clear();
   const std::size_t first = results.size();
@@ -122,7 +122,7 @@ void FileDisk::collect(std::vector<DiskResult>& results) {
   }
   // Later reads must open a renamed or replaced file again.
   const auto finish = [&](bitcask::Lane lane, u64 up_to) {
-    auto& unfinished = unfinished_[at(lane)];
+    auto& unfinished = ops_in_flight_[lane_index(lane)];
     while (!unfinished.empty() && unfinished.front().sequence <= up_to) {
       read_files_.forget(unfinished.front().action);
       unfinished.erase(unfinished.begin());
@@ -145,11 +145,12 @@ Histogram FileDisk::sync_latency() {
 void FileDisk::run_operations() {
   FileTable files{directory_, operations_open_max_};
   std::unique_lock lock{mutex_};
-  auto& log = lanes_[at(bitcask::Lane::log)];
-  auto& background = lanes_[at(bitcask::Lane::background)];
+  auto& log = lanes_[lane_index(bitcask::Lane::log)];
+  auto& background = lanes_[lane_index(bitcask::Lane::background)];
   for (;;) {
-    work_.wait(lock,
-               [&] { return stopping_ || !log.empty() || (!background.empty() && !delegated_); });
+    operations_cv_.wait(lock, [&] {
+      return stopping_ || !log.empty() || (!background.empty() && !delegated_sync_);
+    });
     if (stopping_) return;
     auto& lane = log.empty() ? background : log;
     const bitcask::DiskOp op = lane.front();
@@ -158,10 +159,10 @@ void FileDisk::run_operations() {
     lock.unlock();
     const Instant started_at = monotonic_now();
     const auto op_failure = files.perform(op.action);
-    const Duration took = monotonic_now() - started_at;
+    const Duration latency = monotonic_now() - started_at;
     lock.lock();
-    if (std::holds_alternative<bitcask::Sync>(op.action)) sync_latency_.add(took);
-    post(result_of(op, op_failure));
+    if (std::holds_alternative<bitcask::Sync>(op.action)) sync_latency_.add(latency);
+    post_result(result_of(op, op_failure));
     // The core waits only for a batch's sync, so skip the wakeup for its write.
     const bool sync_follows = &lane == &log && std::holds_alternative<bitcask::Write>(op.action) &&
                               !log.empty() &&
@@ -176,23 +177,23 @@ bool FileDisk::delegate_sync(const bitcask::DiskOp& op, FileTable& files) {
   if (sync == nullptr || sync->file != bitcask::kLogEndFile) return false;
   auto shared = files.share(sync->file);
   if (!shared) return false;
-  delegated_.emplace(DelegatedSync{op, *std::move(shared)});
-  sync_work_.notify_one();
+  delegated_sync_.emplace(DelegatedSync{op, *std::move(shared)});
+  sync_cv_.notify_one();
   return true;
 }
 
 void FileDisk::run_delegated_syncs() {
   std::unique_lock lock{mutex_};
   for (;;) {
-    sync_work_.wait(lock, [&] { return stopping_ || delegated_; });
+    sync_cv_.wait(lock, [&] { return stopping_ || delegated_sync_; });
     if (stopping_) return;
-    DelegatedSync& sync = *delegated_;
+    DelegatedSync& sync = *delegated_sync_;
     lock.unlock();
     const auto failure = sync.files.perform(sync.op.action);
     lock.lock();
-    post(result_of(sync.op, failure));
-    delegated_.reset();
-    work_.notify_one();
+    post_result(result_of(sync.op, failure));
+    delegated_sync_.reset();
+    operations_cv_.notify_one();
     wake_loop(lock);
   }
 }
@@ -200,19 +201,20 @@ void FileDisk::run_delegated_syncs() {
 void FileDisk::run_reads() {
   std::unique_lock lock{mutex_};
   for (;;) {
-    read_work_.wait(lock, [&] { return stopping_ || !reads_.empty(); });
+    reads_cv_.wait(lock, [&] { return stopping_ || !reads_.empty(); });
     if (stopping_) return;
     const PendingRead pending = std::move(reads_.front());
     reads_.erase(reads_.begin());
     lock.unlock();
     ReadResult result{
         .id = pending.read.id, .file = pending.read.file, .bytes = read_from_disk(pending)};
-    for (int tried = 1; tried < kTransientReadAttempts && is_transient_failure(result); ++tried) {
+    for (int attempts = 1; attempts < kTransientReadAttempts && is_transient_failure(result);
+         ++attempts) {
       sleep_for(kTransientReadDelay);
       result.bytes = read_from_disk(pending);
     }
     lock.lock();
-    post(std::move(result));
+    post_result(std::move(result));
     wake_loop(lock);
   }
 }
@@ -222,24 +224,24 @@ Result<std::vector<std::byte>> FileDisk::read_from_disk(const PendingRead& pendi
   const auto failed = [&](int error) {
     return std::unexpected{read_failure(directory_.path(), read.file, read.offset, error)};
   };
-  FileTable own{directory_};
+  FileTable local_files{directory_};
   std::shared_ptr<Fd> file = pending.file.lock();
-  if (!file) file = own.open(read.file);
+  if (!file) file = local_files.open(read.file);
   if (!file) return failed(errno);
   std::vector<std::byte> bytes(read.length);
-  const auto got = read_whole(file->get(), bytes, read.offset);
-  if (!got) return failed(got.error());
-  bytes.resize(*got);
+  const auto bytes_read = pread_fully(file->get(), bytes, read.offset);
+  if (!bytes_read) return failed(bytes_read.error());
+  bytes.resize(*bytes_read);
   return bytes;
 }
 
 /// Queues a result. DiskDone is cumulative, so consecutive ones of a lane are merged. REQUIRES:
 /// mutex_ is held.
-void FileDisk::post(DiskResult result) {
+void FileDisk::post_result(DiskResult result) {
   auto* done = std::get_if<node::DiskDone>(&result);
-  auto* before = results_.empty() ? nullptr : std::get_if<node::DiskDone>(&results_.back());
-  if (done != nullptr && before != nullptr && before->lane == done->lane) {
-    before->up_to = done->up_to;
+  auto* previous = results_.empty() ? nullptr : std::get_if<node::DiskDone>(&results_.back());
+  if (done != nullptr && previous != nullptr && previous->lane == done->lane) {
+    previous->up_to = done->up_to;
   } else {
     results_.push_back(std::move(result));
   }
@@ -249,7 +251,7 @@ void FileDisk::post(DiskResult result) {
 void FileDisk::wake_loop(std::unique_lock<std::mutex>& lock) {
   if (std::exchange(wakeup_pending_, true)) return;
   lock.unlock();
-  signal_eventfd(ready_.get());
+  signal_eventfd(ready_eventfd_.get());
   lock.lock();
 }
 
@@ -258,9 +260,10 @@ std::optional<ReadResult> FileDisk::read_from_cache(const bitcask::DiskRead& rea
   const auto file = read_files_.open(read.file);
   if (!file) return std::nullopt;  // The reader's thread will report the error.
   std::vector<std::byte> bytes(read.length);
-  const iovec into{.iov_base = bytes.data(), .iov_len = bytes.size()};
-  const ssize_t got = ::preadv2(file->get(), &into, 1, static_cast<off_t>(read.offset), RWF_NOWAIT);
-  if (got < 0 || static_cast<std::size_t>(got) != bytes.size()) return std::nullopt;
+  const iovec buffer{.iov_base = bytes.data(), .iov_len = bytes.size()};
+  const ssize_t bytes_read =
+      ::preadv2(file->get(), &buffer, 1, static_cast<off_t>(read.offset), RWF_NOWAIT);
+  if (bytes_read < 0 || static_cast<std::size_t>(bytes_read) != bytes.size()) return std::nullopt;
   return ReadResult{.id = read.id, .file = read.file, .bytes = std::move(bytes)};
 }
 

@@ -53,13 +53,13 @@ class FileDisk {
   FileDisk& operator=(const FileDisk&) = delete;
 
   /// Readable while there are results to collect. A batch's write is signalled only with its sync.
-  [[nodiscard]] int ready_fd() const { return ready_.get(); }
+  [[nodiscard]] int ready_fd() const { return ready_eventfd_.get(); }
 
-  /// Queues `op` until the next kick().
+  /// Queues `op` until the next submit_queued().
   void submit(const bitcask::DiskOp& op) { queued_ops_.push_back(op); }
   void submit(const bitcask::DiskRead& read);
   /// Hands the queued operations to the threads.
-  void kick();
+  void submit_queued();
   /// Appends all available results to `results`, preserving the order within each lane.
   void collect(std::vector<DiskResult>& results);
   /// The histogram of file sync latencies.
@@ -72,7 +72,7 @@ class FileDisk {
   bool delegate_sync(const bitcask::DiskOp& op, FileTable& files);
   void run_delegated_syncs();
   void run_reads();
-  void post(DiskResult result);
+  void post_result(DiskResult result);
   void wake_loop(std::unique_lock<std::mutex>& lock);
   std::optional<ReadResult> read_from_cache(const bitcask::DiskRead& read);
 
@@ -92,7 +92,7 @@ class FileDisk {
   [[nodiscard]] Result<std::vector<std::byte>> read_from_disk(const PendingRead& pending) const;
 
   const Directory& directory_;
-  Fd ready_;
+  Fd ready_eventfd_;
   std::size_t operations_open_max_;
 
   // Used only by the event loop thread:
@@ -100,19 +100,19 @@ class FileDisk {
   std::vector<bitcask::DiskOp> queued_ops_;
   std::vector<PendingRead> queued_reads_;
   std::vector<ReadResult> cached_reads_;
-  Queue<bitcask::DiskOp> unfinished_[bitcask::kLaneCount];
+  Queue<bitcask::DiskOp> ops_in_flight_[bitcask::kLaneCount];
 
   std::mutex mutex_;
-  std::condition_variable work_;
-  std::condition_variable read_work_;
-  std::condition_variable sync_work_;
+  std::condition_variable operations_cv_;
+  std::condition_variable reads_cv_;
+  std::condition_variable sync_cv_;
   // Under mutex_:
   bool stopping_ = false;
   bool wakeup_pending_ = false;  // the event loop was woken since the last collect()
   Histogram sync_latency_;
   Queue<bitcask::DiskOp> lanes_[bitcask::kLaneCount];
   Queue<PendingRead> reads_;
-  std::optional<DelegatedSync> delegated_;
+  std::optional<DelegatedSync> delegated_sync_;
   std::vector<DiskResult> results_;
 
   // The last members, so that they are joined before the others are destroyed.

@@ -23,15 +23,16 @@ constexpr u64 kZerosAheadBytes = 64 << 10;
 
 bool write_all(int fd, Bytes bytes, u64 offset) {
   while (!bytes.empty()) {
-    const ssize_t wrote = ::pwrite(fd, bytes.data(), bytes.size(), static_cast<off_t>(offset));
-    if (wrote < 0 && errno == EINTR) continue;
-    if (wrote < 0) return false;
-    if (wrote == 0) {
+    const ssize_t bytes_written =
+        ::pwrite(fd, bytes.data(), bytes.size(), static_cast<off_t>(offset));
+    if (bytes_written < 0 && errno == EINTR) continue;
+    if (bytes_written < 0) return false;
+    if (bytes_written == 0) {
       errno = EIO;
       return false;
     }
-    bytes = bytes.subspan(static_cast<std::size_t>(wrote));
-    offset += static_cast<u64>(wrote);
+    bytes = bytes.subspan(static_cast<std::size_t>(bytes_written));
+    offset += static_cast<u64>(bytes_written);
   }
   return true;
 }
@@ -39,19 +40,19 @@ bool write_all(int fd, Bytes bytes, u64 offset) {
 bool write_zeros(int fd, u64 from, u64 end) {
   static constexpr std::array<std::byte, 65536> kZeros{};
   for (u64 at = from; at < end; at += kZeros.size()) {
-    const auto piece = std::min<u64>(kZeros.size(), end - at);
-    if (!write_all(fd, std::span{kZeros}.first(piece), at)) return false;
+    const auto chunk_bytes = std::min<u64>(kZeros.size(), end - at);
+    if (!write_all(fd, std::span{kZeros}.first(chunk_bytes), at)) return false;
   }
   return true;
 }
 
-bool has_type(const struct statfs& disk, u32 magic) {
+bool is_filesystem_type(const struct statfs& disk, u32 magic) {
   return static_cast<u32>(disk.f_type) == magic;
 }
 
 /// Whether a second write to a block is known to need no new space.
 bool overwrites_in_place(const struct statfs& disk) {
-  return has_type(disk, EXT4_SUPER_MAGIC) || has_type(disk, XFS_SUPER_MAGIC);
+  return is_filesystem_type(disk, EXT4_SUPER_MAGIC) || is_filesystem_type(disk, XFS_SUPER_MAGIC);
 }
 
 /// Whether the core overwrites files of this kind in normal operation, as it does to store a vote.
@@ -72,8 +73,9 @@ void disable_copy_on_write(int fd) {
 /// first. XFS and btrfs fail atomically, and their free counts omit the space of recently removed
 /// files, so compare with their total size instead.
 bool cannot_fit(const struct statfs& disk, u64 size) {
-  const bool frees_late = has_type(disk, XFS_SUPER_MAGIC) || has_type(disk, BTRFS_SUPER_MAGIC);
-  const u64 blocks = frees_late ? disk.f_blocks : disk.f_bfree;
+  const bool frees_space_lazily =
+      is_filesystem_type(disk, XFS_SUPER_MAGIC) || is_filesystem_type(disk, BTRFS_SUPER_MAGIC);
+  const u64 blocks = frees_space_lazily ? disk.f_blocks : disk.f_bfree;
   return disk.f_blocks != 0 && size > blocks * static_cast<u64>(disk.f_frsize);
 }
 
@@ -105,19 +107,19 @@ std::string describe_action(const std::string& directory, const bitcask::DiskAct
   const auto path = [&](bitcask::FileId file) { return path_of(directory, file); };
   const auto bytes = [](u64 count) { return std::to_string(count) + " bytes"; };
   return std::visit(
-      Overloaded{[&](const bitcask::Create& it) {
-                   return "make " + path(it.file) + " of " + bytes(it.size);
+      Overloaded{[&](const bitcask::Create& op) {
+                   return "make " + path(op.file) + " of " + bytes(op.size);
                  },
-                 [&](const bitcask::Write& it) {
-                   return "write " + bytes(it.bytes.size()) + " to " + path(it.file) + " at byte " +
-                          std::to_string(it.offset);
+                 [&](const bitcask::Write& op) {
+                   return "write " + bytes(op.bytes.size()) + " to " + path(op.file) + " at byte " +
+                          std::to_string(op.offset);
                  },
-                 [&](const bitcask::Sync& it) { return "sync " + path(it.file); },
+                 [&](const bitcask::Sync& op) { return "sync " + path(op.file); },
                  [&](const bitcask::SyncDirectory&) { return "sync the directory " + directory; },
-                 [&](const bitcask::Rename& it) {
-                   return "rename " + path(it.from) + " to " + bitcask::file_name(it.to);
+                 [&](const bitcask::Rename& op) {
+                   return "rename " + path(op.from) + " to " + bitcask::file_name(op.to);
                  },
-                 [&](const bitcask::Unlink& it) { return "remove " + path(it.file); }},
+                 [&](const bitcask::Unlink& op) { return "remove " + path(op.file); }},
       action);
 }
 
@@ -137,17 +139,17 @@ bool is_unreadable(int error) {
   return error == ENOENT || error == EIO || error == EBADMSG || error == EUCLEAN;
 }
 
-std::expected<std::size_t, int> read_whole(int fd, MutableBytes into, u64 offset) {
-  std::size_t got = 0;
-  while (got < into.size()) {
-    const ssize_t count =
-        ::pread(fd, into.data() + got, into.size() - got, static_cast<off_t>(offset + got));
+std::expected<std::size_t, int> pread_fully(int fd, MutableBytes buffer, u64 offset) {
+  std::size_t bytes_read = 0;
+  while (bytes_read < buffer.size()) {
+    const ssize_t count = ::pread(fd, buffer.data() + bytes_read, buffer.size() - bytes_read,
+                                  static_cast<off_t>(offset + bytes_read));
     if (count < 0 && errno == EINTR) continue;
     if (count < 0) return std::unexpected{errno};
     if (count == 0) break;
-    got += static_cast<std::size_t>(count);
+    bytes_read += static_cast<std::size_t>(count);
   }
-  return got;
+  return bytes_read;
 }
 
 Failure read_failure(const std::string& directory, bitcask::FileId file, u64 offset, int error) {
@@ -156,29 +158,29 @@ Failure read_failure(const std::string& directory, bitcask::FileId file, u64 off
 }
 
 std::optional<Failure> FileTable::perform(const bitcask::DiskAction& action) {
-  const bool done = std::visit(
-      Overloaded{[&](const bitcask::Create& it) { return create(it); },
-                 [&](const bitcask::Write& it) { return write(it); },
-                 [&](const bitcask::Sync& it) { return sync(it); },
+  const bool succeeded = std::visit(
+      Overloaded{[&](const bitcask::Create& op) { return create(op); },
+                 [&](const bitcask::Write& op) { return write(op); },
+                 [&](const bitcask::Sync& op) { return sync(op); },
                  [&](const bitcask::SyncDirectory&) { return ::fsync(directory_.fd()) == 0; },
-                 [&](const bitcask::Rename& it) { return rename(it); },
-                 [&](const bitcask::Unlink& it) { return unlink(it); }},
+                 [&](const bitcask::Rename& op) { return rename(op); },
+                 [&](const bitcask::Unlink& op) { return unlink(op); }},
       action);
-  if (done) return std::nullopt;
+  if (succeeded) return std::nullopt;
   const int error = errno;
   return system_failure(describe_action(directory_.path(), action), error);
 }
 
 std::shared_ptr<Fd> FileTable::open(bitcask::FileId file) {
-  const OpenFile* const taken = get_or_open(file);
-  return taken == nullptr ? nullptr : taken->fd;
+  const OpenFile* const open_file = get_or_open(file);
+  return open_file == nullptr ? nullptr : open_file->fd;
 }
 
 /// Returns null and sets errno if the file cannot be opened.
 FileTable::OpenFile* FileTable::get_or_open(bitcask::FileId file, int flags) {
-  auto known = open_.find(file);
-  if (known == open_.end()) {
-    if (open_.size() >= open_max_) evict_one();
+  auto cached = open_files_.find(file);
+  if (cached == open_files_.end()) {
+    if (open_files_.size() >= open_max_) evict_one();
     const std::string name = bitcask::file_name(file);
     const auto try_to_open = [&] {
       return ::openat(directory_.fd(), name.c_str(), directory_.open_flags() | flags, kFileMode);
@@ -186,47 +188,47 @@ FileTable::OpenFile* FileTable::get_or_open(bitcask::FileId file, int flags) {
     int fd = try_to_open();
     for (; fd < 0; fd = try_to_open()) {
       if (errno == EINTR) continue;
-      if ((errno != EMFILE && errno != ENFILE) || open_.empty()) return nullptr;
+      if ((errno != EMFILE && errno != ENFILE) || open_files_.empty()) return nullptr;
       evict_one();
     }
-    known = open_.emplace(file, OpenFile{.fd = std::make_shared<Fd>(fd)}).first;
+    cached = open_files_.emplace(file, OpenFile{.fd = std::make_shared<Fd>(fd)}).first;
   }
-  known->second.used = ++access_counter_;
-  return &known->second;
+  cached->second.last_access = ++access_counter_;
+  return &cached->second;
 }
 
 /// Evicts the least recently used file. Unsynced files go last, because the kernel may forget a
 /// writeback error once nobody has the file open.
 void FileTable::evict_one() {
-  open_.erase(std::ranges::min_element(open_, {}, [](const auto& entry) {
-    return std::pair{entry.second.unsynced, entry.second.used};
+  open_files_.erase(std::ranges::min_element(open_files_, {}, [](const auto& entry) {
+    return std::pair{entry.second.unsynced, entry.second.last_access};
   }));
 }
 
 void FileTable::forget(const bitcask::DiskAction& action) {
-  std::visit(
-      Overloaded{[&](const bitcask::Create& it) { open_.erase(it.file); },
-                 [&](const bitcask::Rename& it) {
-                   open_.erase(it.from);
-                   open_.erase(it.to);
-                 },
-                 [&](const bitcask::Unlink& it) { open_.erase(it.file); }, [](const auto&) {}},
-      action);
+  std::visit(Overloaded{[&](const bitcask::Create& op) { open_files_.erase(op.file); },
+                        [&](const bitcask::Rename& op) {
+                          open_files_.erase(op.from);
+                          open_files_.erase(op.to);
+                        },
+                        [&](const bitcask::Unlink& op) { open_files_.erase(op.file); },
+                        [](const auto&) {}},
+             action);
 }
 
 std::optional<FileTable> FileTable::share(bitcask::FileId file) {
-  const auto known = open_.find(file);
-  if (known == open_.end() || open_.size() <= bitcask::kLaneCount) return std::nullopt;
+  const auto cached = open_files_.find(file);
+  if (cached == open_files_.end() || open_files_.size() <= bitcask::kLaneCount) return std::nullopt;
   FileTable shared{directory_};
-  shared.open_.insert(*known);
-  known->second.unsynced = false;  // The other table keeps it open.
+  shared.open_files_.insert(*cached);
+  cached->second.unsynced = false;  // The other table keeps it open.
   return shared;
 }
 
 bool FileTable::create(const bitcask::Create& create) {
   forget(create);
   // An empty reserve file records that the disk is full, so keep the file if refilling it fails.
-  const bool refills =
+  const bool is_refilling_reserve =
       create.file.kind == bitcask::FileKind::reserve &&
       ::faccessat(directory_.fd(), bitcask::file_name(create.file).c_str(), F_OK, 0) == 0;
   OpenFile* const file = get_or_open(create.file, O_CREAT | O_TRUNC);
@@ -237,13 +239,13 @@ bool FileTable::create(const bitcask::Create& create) {
   if (create.file.kind == bitcask::FileKind::segment && overwrites_in_place(disk)) {
     file->unwritten_end = create.size;
   }
-  if (has_type(disk, BTRFS_SUPER_MAGIC) && is_overwritten(create.file.kind)) {
+  if (is_filesystem_type(disk, BTRFS_SUPER_MAGIC) && is_overwritten(create.file.kind)) {
     disable_copy_on_write(fd);
   }
   if (preallocate(fd, create.size, disk)) return true;
   const int error = errno;
   // A partially allocated file would only waste space.
-  if (!refills || ::ftruncate(fd, 0) != 0) unlink({.file = create.file});
+  if (!is_refilling_reserve || ::ftruncate(fd, 0) != 0) unlink({.file = create.file});
   errno = error;
   return false;
 }

@@ -30,8 +30,8 @@ bitcask::DiskError disk_error_of(const Failure& failure);
 /// mistaken for corruption.
 bool is_unreadable(int error);
 
-/// Reads until `into` is full or the file ends. Returns how many bytes, or the errno.
-std::expected<std::size_t, int> read_whole(int fd, MutableBytes into, u64 offset);
+/// Reads until `buffer` is full or the file ends. Returns how many bytes, or the errno.
+std::expected<std::size_t, int> pread_fully(int fd, MutableBytes buffer, u64 offset);
 
 /// Builds the failure "cannot read <path> at byte <offset>: <strerror(error)>".
 Failure read_failure(const std::string& directory, bitcask::FileId file, u64 offset, int error);
@@ -64,7 +64,7 @@ class FileTable {
  private:
   struct OpenFile {
     std::shared_ptr<Fd> fd;
-    u64 used = 0;  // value of access_counter_ at the last access, for LRU eviction
+    u64 last_access = 0;  // value of access_counter_ at the last access, for LRU eviction
     bool unsynced = false;
     u64 small_writes = 0;  // consecutive small writes
     // The preallocated range that is still unwritten. Known only if this table created the segment.
@@ -84,7 +84,7 @@ class FileTable {
   const Directory& directory_;
   std::size_t open_max_;
   u64 access_counter_ = 0;
-  std::map<bitcask::FileId, OpenFile> open_;
+  std::map<bitcask::FileId, OpenFile> open_files_;
 };
 
 }  // namespace snowflk::real

@@ -29,10 +29,10 @@ MappedFiles::Mapping MappedFiles::map(const Fd* file) {
   struct stat status{};
   if (file == nullptr || ::fstat(file->get(), &status) != 0) return {};
   const auto size = static_cast<std::size_t>(status.st_size);
-  void* const at = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, file->get(), 0);
-  if (at == MAP_FAILED) return {};
-  ::madvise(at, size, MADV_RANDOM);
-  return {.bytes = {static_cast<std::byte*>(at), size},
+  void* const address = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, file->get(), 0);
+  if (address == MAP_FAILED) return {};
+  ::madvise(address, size, MADV_RANDOM);
+  return {.bytes = {static_cast<std::byte*>(address), size},
           .loaded = std::vector<bool>(size / page_bytes() + 1)};
 }
 

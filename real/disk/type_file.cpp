@@ -14,13 +14,15 @@ namespace snowflk::real {
 
 Result<void> write_type(const Directory& directory, const std::string& text) {
   const auto failed = [&] { return fail_errno("write " + directory.path() + "/" + kTypeFile); };
-  const std::string made = std::string{kTypeFile} + ".new";
-  const Fd fd{::openat(directory.fd(), made.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC,
+  const std::string temp_name = std::string{kTypeFile} + ".new";
+  const Fd fd{::openat(directory.fd(), temp_name.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC,
                        S_IRUSR | S_IWUSR | S_IRGRP | S_IROTH)};
   if (!fd.open()) return failed();
-  const ssize_t wrote = ::write(fd.get(), text.data(), text.size());
-  if (wrote != static_cast<ssize_t>(text.size()) || ::fsync(fd.get()) != 0) return failed();
-  if (::renameat(directory.fd(), made.c_str(), directory.fd(), kTypeFile) != 0) return failed();
+  const ssize_t bytes_written = ::write(fd.get(), text.data(), text.size());
+  if (bytes_written != static_cast<ssize_t>(text.size()) || ::fsync(fd.get()) != 0) return failed();
+  if (::renameat(directory.fd(), temp_name.c_str(), directory.fd(), kTypeFile) != 0) {
+    return failed();
+  }
   if (::fsync(directory.fd()) != 0) return failed();
   return {};
 }
@@ -35,10 +37,10 @@ Result<std::string> read_type_file(const std::string& directory) {
   if (!fd.open() && errno == ENOENT) return text;
   std::array<char, 4096> buffer{};
   while (fd.open()) {
-    const ssize_t got = ::read(fd.get(), buffer.data(), buffer.size());
-    if (got == 0) return text;
-    if (got < 0) break;
-    text.append(buffer.data(), static_cast<std::size_t>(got));
+    const ssize_t bytes_read = ::read(fd.get(), buffer.data(), buffer.size());
+    if (bytes_read == 0) return text;
+    if (bytes_read < 0) break;
+    text.append(buffer.data(), static_cast<std::size_t>(bytes_read));
   }
   return fail_errno("read " + path);
 }
@@ -49,25 +51,25 @@ std::string read_type(const std::string& path) { return read_type_file(path).val
 
 Result<void> check_or_record_type(const Directory& directory, const AnyType* type) {
   const std::string description = type != nullptr ? typed::describe(*type, 1) : "";
-  const auto held = read_type_file(directory.path());
-  if (!held) return std::unexpected{held.error()};
-  if (*held == description) return {};
+  const auto stored_description = read_type_file(directory.path());
+  if (!stored_description) return std::unexpected{stored_description.error()};
+  if (*stored_description == description) return {};
   const auto files = directory.files();
   if (!files) return std::unexpected{files.error()};
-  if (held->empty() && files->empty()) return write_type(directory, description);
-  const auto why = typed::type_mismatch(type, *held, typed::Growth::allowed);
+  if (stored_description->empty() && files->empty()) return write_type(directory, description);
+  const auto why = typed::type_mismatch(type, *stored_description, typed::Growth::allowed);
   if (why) return permanent_failure("the directory " + directory.path() + " is refused: " + *why);
   return {};
 }
 
-Result<void> TypeFileUpdater::follow(const node::Node& node, const Directory& directory) {
+Result<void> TypeFileUpdater::update(const node::Node& node, const Directory& directory) {
   const AnyType* const type = kv::service_of(node.options().type).type();
   if (type == nullptr) return {};
   if (version_ == 0) version_ = typed::version_in(read_type(directory.path()));
   if (const u32 active_version = node.replica().machine().type_version();
       active_version > version_) {
     version_ = active_version;
-    done_ = true;
+    is_up_to_date_ = true;
     log_message_ =
         "uses version " + std::to_string(active_version) + " of " + std::string{type->name()};
     // A failure here (e.g. a full disk) is not fatal: an older program would stop at the log entry
@@ -78,10 +80,10 @@ Result<void> TypeFileUpdater::follow(const node::Node& node, const Directory& di
           ". The TYPE file will be updated at the next startup: " + written.error().text;
     }
   }
-  if (done_) return {};
+  if (is_up_to_date_) return {};
   // A node with corrupt data has no Raft instance, but may receive a snapshot from a leader.
-  done_ = node.raft() != nullptr ? !node.raft()->leader().nobody() : node.is_installing();
-  if (!done_) return {};
+  is_up_to_date_ = node.raft() != nullptr ? !node.raft()->leader().nobody() : node.is_installing();
+  if (!is_up_to_date_) return {};
   const std::string description = typed::describe(*type, version_);
   if (read_type(directory.path()) == description) return {};
   return write_type(directory, description);

@@ -39,7 +39,7 @@ class TypeFileUpdater {
  public:
   /// To be called after each step of `node`, before its effects are performed. REQUIRES:
   /// check_or_record_type() has succeeded.
-  Result<void> follow(const node::Node& node, const Directory& directory);
+  Result<void> update(const node::Node& node, const Directory& directory);
   /// The newest type version that has been activated in this directory.
   [[nodiscard]] u32 version() const { return version_; }
   /// Returns a log message once after each change of version(), and otherwise an empty string.
@@ -47,7 +47,7 @@ class TypeFileUpdater {
 
  private:
   u32 version_ = 0;  // 0: TYPE is not read yet
-  bool done_ = false;
+  bool is_up_to_date_ = false;
   std::string log_message_;
 };
 

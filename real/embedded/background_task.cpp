@@ -30,9 +30,9 @@ bool install_fork_handler() {
     task_threads().all.clear();
     task_threads().forks += 1;
   };
-  const auto after = [] { task_threads().mutex.unlock(); };
-  static const bool kWait = ::pthread_atfork(before, after, after) == 0;
-  return kWait;
+  const auto after_fork = [] { task_threads().mutex.unlock(); };
+  static const bool kInstalled = ::pthread_atfork(before, after_fork, after_fork) == 0;
+  return kInstalled;
 }
 
 bool start_thread(const BackgroundTask* task, std::packaged_task<void()>& work) {

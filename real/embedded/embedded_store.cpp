@@ -20,7 +20,7 @@ namespace {
 // A server configured as node 1 of single-node cluster 1 can open the same directory.
 constexpr ClusterId kCluster{1};
 constexpr NodeId kSelf{1};
-constexpr node::ClientId kCaller{1};
+constexpr node::ClientId kEmbeddedClientId{1};
 
 /// With this many commands or bytes in flight, the caller waits for all but the last command.
 constexpr u64 kCommandsInFlightMax = 256;
@@ -29,11 +29,11 @@ constexpr u64 kCommandBytesInFlightMax = real::WriteBuffer::kBytesMax / 2;
 static_assert(Bitcask::Batch::kChangeBytes >= bitcask::kRecordHeaderBytes + bitcask::kRecordAlign);
 static_assert(Bitcask::Batch::kBytesMax + kv::kCommandHeaderBytes <= machine::kCommandBytesMax);
 
-node::Options node_options(const Bitcask::Options& wanted) {
-  if (wanted.segment_bytes < bitcask::kSegmentBytesMin ||
-      wanted.segment_bytes > bitcask::kSegmentBytesMax ||
-      wanted.segment_bytes % bitcask::kBlockBytes != 0) {
-    throw BitcaskError{"segment_bytes is " + std::to_string(wanted.segment_bytes) +
+node::Options node_options(const Bitcask::Options& store_options) {
+  if (store_options.segment_bytes < bitcask::kSegmentBytesMin ||
+      store_options.segment_bytes > bitcask::kSegmentBytesMax ||
+      store_options.segment_bytes % bitcask::kBlockBytes != 0) {
+    throw BitcaskError{"segment_bytes is " + std::to_string(store_options.segment_bytes) +
                        ", but must be a multiple of 4096 from 64 KiB to 1 GiB"};
   }
   node::Options options;
@@ -42,25 +42,26 @@ node::Options node_options(const Bitcask::Options& wanted) {
   options.self = kSelf;
   options.voters = {kSelf};
   // A read-only store keeps recovery's writes in memory, so make them as small as possible.
-  options.bootstrap = options.compacts = options.reserves = !wanted.read_only;
-  options.segment_bytes = wanted.read_only ? bitcask::kSegmentBytesMin : wanted.segment_bytes;
+  options.bootstrap = options.compacts = options.reserves = !store_options.read_only;
+  options.segment_bytes =
+      store_options.read_only ? bitcask::kSegmentBytesMin : store_options.segment_bytes;
   options.batch_bytes_max = std::min(options.batch_bytes_max, options.segment_bytes / 4);
   options.value_cache_bytes = 8 * real::WriteBuffer::kBytesMax;    // Gets use the page cache.
   options.park_timeout = options.request_timeout = seconds(3600);  // The caller waits for the disk.
   return options;
 }
 
-real::InlineDriver open_driver(const std::string& path, const Bitcask::Options& wanted) {
-  const node::Options options = node_options(wanted);
-  auto directory =
-      wanted.read_only ? real::Directory::open_to_read(path) : real::Directory::open(path, true);
+real::InlineDriver open_driver(const std::string& path, const Bitcask::Options& store_options) {
+  const node::Options options = node_options(store_options);
+  auto directory = store_options.read_only ? real::Directory::open_to_read(path)
+                                           : real::Directory::open(path, true);
   if (!directory) throw real::store_error(directory.error().text);
   const auto boot = directory->boot_files();
   if (!boot) throw BitcaskError{boot.error().text};
   if (!real::read_type(path).empty()) {
     throw BitcaskError{"the directory " + path + " holds a replicated type, not keys and values"};
   }
-  if (wanted.read_only && boot->files.empty()) {
+  if (store_options.read_only && boot->files.empty()) {
     throw BitcaskError{"the directory " + path + " holds no store"};
   }
   return {options, *std::move(directory), *boot};
@@ -119,7 +120,8 @@ struct Bitcask::State {
 
   void send_request(Bytes encoded) {
     submitted += 1;
-    driver.step(node::ClientRequest{.client = kCaller, .request = {submitted}, .command = encoded});
+    driver.step(node::ClientRequest{
+        .client = kEmbeddedClientId, .request = {submitted}, .command = encoded});
   }
 
   void apply_backpressure() {
@@ -132,24 +134,24 @@ struct Bitcask::State {
   /// Blocks until the first `count` commands are durable and applied, or rejected.
   void wait_for(u64 count) {
     if (driver.answered() == submitted) return;
-    const Instant begun = real::monotonic_now();
+    const Instant started_at = real::monotonic_now();
     driver.wait_until([&] { return driver.answered() >= count; });
     bytes_in_flight = 0;
     driver.begin_write();
-    driver.run_maintenance(begun);
+    driver.run_maintenance(started_at);
   }
 
-  void finish() {
+  void flush_and_wait() {
     submit();
     wait_for(submitted);
-    driver.record_log_end(real::LogEndWrite::cached);  // The next call may be hours away.
+    driver.record_log_end(real::LogEndWriteMode::cached);  // The next call may be hours away.
     const std::string error = driver.take_error();
     if (!error.empty()) throw real::store_error(error);
   }
 
   void close() {
     try {
-      finish();
+      flush_and_wait();
       // A program that runs only briefly would otherwise never complete a snapshot.
       const node::Node& node = driver.node();
       while ((node.is_snapshotting() || !node.store().can_edit()) && driver.advance()) {
@@ -157,10 +159,10 @@ struct Bitcask::State {
       driver.write_sync_marker();
     } catch (const BitcaskError&) {
       // A full disk rejects the latest changes, but the earlier ones are stored.
-      driver.record_log_end(real::LogEndWrite::durable);
+      driver.record_log_end(real::LogEndWriteMode::durable);
       throw;
     }
-    driver.record_log_end(real::LogEndWrite::durable);
+    driver.record_log_end(real::LogEndWriteMode::durable);
   }
 
   [[nodiscard]] const bitcask::Records& records() const {
@@ -168,8 +170,8 @@ struct Bitcask::State {
   }
 
   /// Returns nullopt if the value is corrupt.
-  std::optional<std::string_view> value_of(const bitcask::Found& found) {
-    if (found.where == bitcask::Found::Where::memory) return as_text(found.value);
+  std::optional<std::string_view> value_of(const bitcask::KeyLookup& found) {
+    if (found.where == bitcask::KeyLookup::Where::memory) return as_text(found.value);
     const auto value = driver.value_at(found.location);
     return value ? std::optional{as_text(*value)} : std::nullopt;
   }
@@ -179,7 +181,7 @@ struct Bitcask::State {
   /// REQUIRES: no command is in flight.
   void trigger_corruption_check(std::string_view key) {
     if (driver.is_read_only()) return;
-    const std::string earlier = driver.take_error();
+    const std::string earlier_error = driver.take_error();
     command.clear();
     const auto encoded = kv::encode_command(std::array{std::string_view{"STRLEN"}, key}, command);
     SNOWFLK_ASSERT(encoded.has_value());
@@ -187,9 +189,9 @@ struct Bitcask::State {
     const node::Node& node = driver.node();
     driver.wait_until([&] {
       if (driver.answered() != submitted || node.phase() != node::Phase::running) return false;
-      return !node.store().is_retiring() || node.is_full();
+      return !node.store().has_retired_segment() || node.is_full();
     });
-    driver.set_error(earlier);
+    driver.set_error(earlier_error);
   }
 
   real::InlineDriver driver;
@@ -225,8 +227,8 @@ Bitcask::~Bitcask() {
 Bitcask::Bitcask(Bitcask&&) noexcept = default;
 
 Bitcask& Bitcask::operator=(Bitcask&& other) noexcept {
-  Bitcask former{std::move(other)};
-  std::swap(state_, former.state_);  // The destructor of `former` syncs the old store.
+  Bitcask previous{std::move(other)};
+  std::swap(state_, previous.state_);  // The destructor of `previous` syncs the old store.
   return *this;
 }
 
@@ -251,16 +253,17 @@ void Bitcask::write(const Batch& batch) {
     throw BitcaskError{"the batch takes " + std::to_string(batch.bytes()) +
                        " bytes, and the limit is " + std::to_string(Batch::kBytesMax)};
   }
-  state_->finish();  // The batch may depend on earlier puts, so throw now if one was rejected.
+  state_->flush_and_wait();  // The batch may depend on earlier puts, so throw now if one was
+                             // rejected.
   if (batch.empty()) return;
   state_->command.clear();
   const auto encoded = kv::encode_del_mset(erased, pairs, state_->command);
   SNOWFLK_ASSERT(encoded.has_value());
   state_->send_write(state_->command);
-  state_->finish();
+  state_->flush_and_wait();
 }
 
-void Bitcask::sync() { state_->finish(); }
+void Bitcask::sync() { state_->flush_and_wait(); }
 
 std::optional<std::string> Bitcask::get(std::string_view key) {
   if (const auto change = state_->write_buffer.find(as_bytes(key))) {
@@ -268,43 +271,46 @@ std::optional<std::string> Bitcask::get(std::string_view key) {
     return std::string{as_text(*change->value)};
   }
   state_->wait_for(state_->submitted);
-  const bitcask::Found found = state_->records().find(as_bytes(key));
-  if (found.where == bitcask::Found::Where::absent) return std::nullopt;
+  const bitcask::KeyLookup found = state_->records().find(as_bytes(key));
+  if (found.where == bitcask::KeyLookup::Where::absent) return std::nullopt;
   if (const auto value = state_->value_of(found)) return std::string{*value};
   state_->trigger_corruption_check(key);
   throw corrupt_value_error(key, found.location);
 }
 
 void Bitcask::fold(const std::function<void(std::string_view, std::string_view)>& visit) {
-  state_->finish();
+  state_->flush_and_wait();
   std::string value;  // A copy, because `visit` may call get() and invalidate the view.
-  std::vector<std::pair<std::string, bitcask::RecordLocation>> damaged;
-  state_->records().for_each([&](Bytes key, const bitcask::Found& found) {
+  std::vector<std::pair<std::string, bitcask::RecordLocation>> corrupt_records;
+  state_->records().for_each([&](Bytes key, const bitcask::KeyLookup& found) {
     if (const auto intact = state_->value_of(found)) {
       value = *intact;
       visit(as_text(key), value);
     } else {
-      damaged.emplace_back(as_text(key), found.location);
+      corrupt_records.emplace_back(as_text(key), found.location);
     }
   });
-  for (const auto& [key, location] : damaged) state_->trigger_corruption_check(key);
-  if (!damaged.empty()) throw corrupt_value_error(damaged.front().first, damaged.front().second);
+  for (const auto& [key, location] : corrupt_records) state_->trigger_corruption_check(key);
+  if (!corrupt_records.empty()) {
+    throw corrupt_value_error(corrupt_records.front().first, corrupt_records.front().second);
+  }
 }
 
 std::uint64_t Bitcask::size() {
-  state_->finish();
+  state_->flush_and_wait();
   return state_->records().size();
 }
 
 void Bitcask::merge() {
   state_->check_writable();
-  state_->finish();
+  state_->flush_and_wait();
   real::InlineDriver& driver = state_->driver;
   driver.step(node::Compact{});
   driver.wait_until([&] { return !driver.node().is_compacting(); });
   // Wait until the node has probed whether the merge freed enough space.
-  const u64 before = driver.disk_failures();
-  driver.wait_until([&] { return !driver.node().is_full() || driver.disk_failures() != before; });
+  const u64 failures_before = driver.disk_failures();
+  driver.wait_until(
+      [&] { return !driver.node().is_full() || driver.disk_failures() != failures_before; });
 }
 
 }  // namespace snowflk

@@ -24,7 +24,7 @@ constexpr off_t kAsyncFileBytesMin = 1 << 20;
 /// segments than this is meant to stay small, so it does that work inline.
 constexpr u64 kAsyncSegmentBytesMin = 32U << 20;
 /// Each lane's background task may hold one more file open.
-constexpr std::size_t kOwnFilesMax = FileTable::kOpenMax - bitcask::kLaneCount;
+constexpr std::size_t kForegroundFilesMax = FileTable::kOpenMax - bitcask::kLaneCount;
 
 bool is_large(const Directory& directory, bitcask::FileId file) {
   struct stat status{};
@@ -42,16 +42,16 @@ bool needs_no_file(const bitcask::DiskOp& op) {
 InlineDriver::OffloadedOps::OffloadedOps(FileTable files,
                                          std::span<const bitcask::DiskOp> operations)
     : task([this, table = std::move(files),
-            all = std::vector(operations.begin(), operations.end())]() mutable {
-        for (; done < all.size(); ++done) {
-          failure = table.perform(all[done].action);
+            owned_ops = std::vector(operations.begin(), operations.end())]() mutable {
+        for (; done < owned_ops.size(); ++done) {
+          failure = table.perform(owned_ops[done].action);
           if (failure) return;
         }
       }) {}
 
 InlineDriver::InlineDriver(const node::Options& options, Directory directory, const BootFiles& boot)
     : directory_(std::move(directory)),
-      files_(directory_, kOwnFilesMax),
+      files_(directory_, kForegroundFilesMax),
       overlay_(directory_),
       node_(options) {
   step(node::Booted{.entropy = entropy(), .files = boot.files, .ids = boot.ids});
@@ -73,7 +73,7 @@ node::Now InlineDriver::node_time() const {
   return {.monotonic = monotonic_now() + clock_offset_, .wall = wall_now()};
 }
 
-void InlineDriver::check_node() const {
+void InlineDriver::throw_if_failed() const {
   if (!halt_reason_.empty()) throw store_error(halt_reason_);
   if (!node_.refusing_reason().empty() && !node_.is_repairing()) {
     throw store_error(node_.refusing_reason());
@@ -81,8 +81,8 @@ void InlineDriver::check_node() const {
 }
 
 void InlineDriver::step(const node::Input& input) {
-  check_node();
-  forks_ = fork_count();
+  throw_if_failed();
+  last_fork_count_ = fork_count();
   node_.step(node_time(), input, effects_);
   queue_effects();
 }
@@ -91,7 +91,7 @@ void InlineDriver::queue_effects() {
   for (const auto& op : effects_.disk) lane_queue(op.lane).push_back(op);
   reads_.insert(reads_.end(), effects_.reads.begin(), effects_.reads.end());
   for (const auto& reply : effects_.replies) {
-    answered_ += 1;
+    reply_count_ += 1;
     const auto view = machine::decode_reply(reply.reply);
     if (view && view->head().kind == machine::ReplyKind::error && error_.empty()) {
       error_ = as_text(view->head().bytes);
@@ -110,17 +110,17 @@ void InlineDriver::step_after_failure(const node::Input& input, const Failure& f
 /// Executes the next operation of `lane` and reports it to the node. Returns false if there is
 /// none.
 bool InlineDriver::execute_next(bitcask::Lane lane) {
-  check_node();
-  auto& waiting = lane_queue(lane);
-  if (waiting.empty()) return false;
+  throw_if_failed();
+  auto& queued_ops = lane_queue(lane);
+  if (queued_ops.empty()) return false;
   const bool is_log_lane = lane == bitcask::Lane::log;
-  if (is_log_lane ? batch_sync_ : background_) {
+  if (is_log_lane ? batch_sync_ : background_ops_) {
     is_log_lane ? end_batch_sync() : finish_background_task();
     return true;
   }
-  const bitcask::DiskAction action = waiting.front().action;
+  const bitcask::DiskAction action = queued_ops.front().action;
   release_unlinked_file(action);
-  report(lane, is_read_only() ? overlay_.perform(action) : files_.perform(action));
+  report_result(lane, is_read_only() ? overlay_.perform(action) : files_.perform(action));
   const auto* write = std::get_if<bitcask::Write>(&action);
   if (is_log_lane && write != nullptr && write->bytes.size() >= kAsyncBatchBytesMin) {
     begin_batch_sync();
@@ -129,10 +129,10 @@ bool InlineDriver::execute_next(bitcask::Lane lane) {
 }
 
 /// Reports the result of the first operation of `lane` to the node.
-void InlineDriver::report(bitcask::Lane lane, const std::optional<Failure>& failure) {
-  auto& waiting = lane_queue(lane);
-  const bitcask::DiskOp op = waiting.front();
-  waiting.erase(waiting.begin());
+void InlineDriver::report_result(bitcask::Lane lane, const std::optional<Failure>& failure) {
+  auto& queued_ops = lane_queue(lane);
+  const bitcask::DiskOp op = queued_ops.front();
+  queued_ops.erase(queued_ops.begin());
   if (failure) {
     disk_failures_ += 1;
     last_disk_error_ = failure->text;
@@ -145,14 +145,14 @@ void InlineDriver::report(bitcask::Lane lane, const std::optional<Failure>& fail
 }
 
 void InlineDriver::begin_batch_sync() {
-  const auto& waiting = lane_queue(bitcask::Lane::log);
-  if (waiting.empty() || is_read_only() || !halt_reason_.empty()) return;
-  const auto* sync = std::get_if<bitcask::Sync>(&waiting.front().action);
+  const auto& queued_ops = lane_queue(bitcask::Lane::log);
+  if (queued_ops.empty() || is_read_only() || !halt_reason_.empty()) return;
+  const auto* sync = std::get_if<bitcask::Sync>(&queued_ops.front().action);
   if (sync == nullptr) return;
   if (auto files = files_.share(sync->file)) {
     // Start writeback while the thread is being created. The sync reports any write error.
     ::sync_file_range(files->open(sync->file)->get(), 0, 0, SYNC_FILE_RANGE_WRITE);
-    batch_sync_.emplace(*std::move(files), std::span{waiting}.first(1));
+    batch_sync_.emplace(*std::move(files), std::span{queued_ops}.first(1));
   }
 }
 
@@ -161,52 +161,52 @@ void InlineDriver::begin_batch_sync() {
 /// sync halts the node anyway.
 void InlineDriver::end_batch_sync() {
   SNOWFLK_ASSERT(batch_sync_.has_value());
-  auto& waiting = lane_queue(bitcask::Lane::log);
-  const node::DiskDone synced{.lane = bitcask::Lane::log, .up_to = waiting.front().sequence};
+  auto& queued_ops = lane_queue(bitcask::Lane::log);
+  const node::DiskDone synced{.lane = bitcask::Lane::log, .up_to = queued_ops.front().sequence};
   halt_reason_ =
       machine::kDiskErrorText;  // If an exception skips the wait, the node must stay halted.
   node_.step(node_time(), synced, effects_);
   batch_sync_->task.wait();
   halt_reason_ = batch_sync_->failure ? batch_sync_->failure->text : "";
   batch_sync_.reset();
-  check_node();
-  waiting.erase(waiting.begin());
+  throw_if_failed();
+  queued_ops.erase(queued_ops.begin());
   queue_effects();
 }
 
 /// Starts a background task if the next operation on the background lane is slow. Returns whether
 /// such a task is running.
 bool InlineDriver::offload_background() {
-  check_node();
-  if (background_) return !background_->task.is_done();
-  const auto& waiting = lane_queue(bitcask::Lane::background);
-  if (waiting.empty() || is_read_only()) return false;
+  throw_if_failed();
+  if (background_ops_) return !background_ops_->task.is_done();
+  const auto& queued_ops = lane_queue(bitcask::Lane::background);
+  if (queued_ops.empty() || is_read_only()) return false;
   if (node_.options().segment_bytes < kAsyncSegmentBytesMin) return false;
-  const auto* sync = std::get_if<bitcask::Sync>(&waiting.front().action);
-  const auto* unlink = std::get_if<bitcask::Unlink>(&waiting.front().action);
+  const auto* sync = std::get_if<bitcask::Sync>(&queued_ops.front().action);
+  const auto* unlink = std::get_if<bitcask::Unlink>(&queued_ops.front().action);
   if (sync == nullptr && unlink == nullptr) return false;
   if (!is_large(directory_, sync != nullptr ? sync->file : unlink->file)) return false;
   auto files = sync != nullptr ? files_.share(sync->file) : FileTable{directory_};
   if (!files) return false;
-  const std::span operations{waiting.begin(),
-                             std::find_if_not(waiting.begin() + 1, waiting.end(), needs_no_file)};
+  const std::span operations{queued_ops.begin(), std::find_if_not(queued_ops.begin() + 1,
+                                                                  queued_ops.end(), needs_no_file)};
   for (const bitcask::DiskOp& op : operations) release_unlinked_file(op.action);
-  background_.emplace(*std::move(files), operations);
+  background_ops_.emplace(*std::move(files), operations);
   return true;
 }
 
 void InlineDriver::finish_background_task() {
-  SNOWFLK_ASSERT(background_.has_value());
-  background_->task.wait();
-  const std::size_t done = background_->done;
-  const std::optional<Failure> failure = background_->failure;
-  background_.reset();
+  SNOWFLK_ASSERT(background_ops_.has_value());
+  background_ops_->task.wait();
+  const std::size_t done = background_ops_->done;
+  const std::optional<Failure> failure = background_ops_->failure;
+  background_ops_.reset();
   for (std::size_t at = 0; at < done; ++at) {
     release_unlinked_file(
         lane_queue(bitcask::Lane::background).front().action);  // A read may have reopened it.
-    report(bitcask::Lane::background, std::nullopt);
+    report_result(bitcask::Lane::background, std::nullopt);
   }
-  if (failure) report(bitcask::Lane::background, failure);
+  if (failure) report_result(bitcask::Lane::background, failure);
 }
 
 /// Closes and unmaps a file that `action` unlinks, so that its disk space is released.
@@ -218,8 +218,10 @@ void InlineDriver::release_unlinked_file(const bitcask::DiskAction& action) {
 }
 
 void InlineDriver::begin_write() {
-  const auto& waiting = lane_queue(bitcask::Lane::log);
-  if (waiting.empty() || !std::holds_alternative<bitcask::Write>(waiting.front().action)) return;
+  const auto& queued_ops = lane_queue(bitcask::Lane::log);
+  if (queued_ops.empty() || !std::holds_alternative<bitcask::Write>(queued_ops.front().action)) {
+    return;
+  }
   execute_next(bitcask::Lane::log);
 }
 
@@ -232,9 +234,10 @@ Result<Bytes> InlineDriver::read(const bitcask::DiskRead& read) {
   if (buffer_.size() < read.length) buffer_.resize(read.length);
   const auto file = files_.open(read.file);
   if (!file) return failed(errno);
-  const auto got = read_whole(file->get(), MutableBytes{buffer_}.first(read.length), read.offset);
-  if (!got) return failed(got.error());
-  return Bytes{buffer_}.first(*got);
+  const auto bytes_read =
+      pread_fully(file->get(), MutableBytes{buffer_}.first(read.length), read.offset);
+  if (!bytes_read) return failed(bytes_read.error());
+  return Bytes{buffer_}.first(*bytes_read);
 }
 
 void InlineDriver::complete_read(const bitcask::DiskRead& wanted) {
@@ -253,35 +256,35 @@ bool InlineDriver::advance() {
   return execute_next(bitcask::Lane::log) || advance_background(true);
 }
 
-/// With `waits`, blocks on slow operations instead of leaving them to a background task.
-bool InlineDriver::advance_background(bool waits) {
+/// With `blocking`, blocks on slow operations instead of leaving them to a background task.
+bool InlineDriver::advance_background(bool blocking) {
   if (!reads_.empty()) {
     const bitcask::DiskRead next = reads_.front();
     reads_.erase(reads_.begin());
     complete_read(next);
     return true;
   }
-  if ((waits || !offload_background()) && execute_next(bitcask::Lane::background)) return true;
+  if ((blocking || !offload_background()) && execute_next(bitcask::Lane::background)) return true;
   if (effects_.deadline > monotonic_now()) return false;
   step(node::DeadlinePassed{});
   return true;
 }
 
 void InlineDriver::wait_until(const std::function<bool()>& done) {
-  const u64 before = disk_failures_;
+  const u64 failures_before = disk_failures_;
   while (!done()) {
     if (advance()) continue;
-    if (disk_failures_ - before > kDiskFailuresMax) {
+    if (disk_failures_ - failures_before > kDiskFailuresMax) {
       throw store_error(std::string{machine::kDiskFullText} + " (" + last_disk_error_ + ")");
     }
-    const i64 left = (effects_.deadline - monotonic_now()).value / 1'000'000;
-    ::poll(nullptr, 0, static_cast<int>(std::clamp<i64>(left, 1, 100)));
+    const i64 remaining_ms = (effects_.deadline - monotonic_now()).value / 1'000'000;
+    ::poll(nullptr, 0, static_cast<int>(std::clamp<i64>(remaining_ms, 1, 100)));
   }
 }
 
-void InlineDriver::run_maintenance(Instant begun) {
+void InlineDriver::run_maintenance(Instant started_at) {
   const Instant now = monotonic_now();
-  const Instant end = now + std::max(now - begun, kMaintenanceSliceMin);
+  const Instant end = now + std::max(now - started_at, kMaintenanceSliceMin);
   // On a full disk, wait for unlinks, because the caller needs the space now.
   while (advance_background(node_.is_full()) && monotonic_now() < end) {
   }
@@ -290,7 +293,7 @@ void InlineDriver::run_maintenance(Instant begun) {
 // The node writes a sync marker after an idle delay, which is skipped by advancing its clock. If
 // the segment is full, it first creates a new one and then needs a second delay.
 void InlineDriver::write_sync_marker() {
-  if (forks_ != fork_count()) return;  // The other process may have appended to the log.
+  if (last_fork_count_ != fork_count()) return;  // The other process may have appended to the log.
   const auto has_sync_marker = [this] {
     while (execute_next(bitcask::Lane::log)) {
     }
@@ -304,24 +307,26 @@ void InlineDriver::write_sync_marker() {
   }
 }
 
-void InlineDriver::record_log_end(LogEndWrite how) {
+void InlineDriver::record_log_end(LogEndWriteMode mode) {
   const bitcask::LogEndRecord& last = node_.store().log_end().wanted();
   // After a failed sync, the node wrongly considers the batch durable (see `end_batch_sync`).
   if (!halt_reason_.empty() || last.batch.sequence == 0 || is_read_only()) return;
-  if (std::exchange(recorded_, last.batch) == last.batch && how == LogEndWrite::cached) return;
-  static_cast<void>(real::record_log_end(files_, last, how));
+  if (std::exchange(recorded_batch_, last.batch) == last.batch && mode == LogEndWriteMode::cached) {
+    return;
+  }
+  static_cast<void>(real::record_log_end(files_, last, mode));
 }
 
-std::optional<Bytes> InlineDriver::value_at(const bitcask::RecordLocation& place) {
-  if (place == bitcask::kCorruptValueLocation) return std::nullopt;
+std::optional<Bytes> InlineDriver::value_at(const bitcask::RecordLocation& location) {
+  if (location == bitcask::kCorruptValueLocation) return std::nullopt;
   const bitcask::DiskRead wanted{.id = {},
-                                 .file = bitcask::data_file(place.segment),
-                                 .offset = place.offset,
-                                 .length = place.length};
+                                 .file = bitcask::data_file(location.segment),
+                                 .offset = location.offset,
+                                 .length = location.length};
   const auto mapped = overlay_.has(wanted.file) ? std::nullopt : mapped_.read(wanted, files_);
   const Result<Bytes> bytes = mapped ? Result<Bytes>{*mapped} : read(wanted);
   if (!bytes) throw BitcaskError{bytes.error().text};
-  const auto record = node_.store().check_record(place, *bytes);
+  const auto record = node_.store().check_record(location, *bytes);
   return record ? std::optional{record->value} : std::nullopt;
 }
 

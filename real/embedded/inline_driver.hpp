@@ -32,21 +32,21 @@ class InlineDriver {
   void wait_until(const std::function<bool()>& done);
   /// Writes the pending batch. A large batch is then synced in the background.
   void begin_write();
-  /// Runs merges and snapshots for as long as foreground work has taken since `begun`. With a
+  /// Runs merges and snapshots for as long as foreground work has taken since `started_at`. With a
   /// smaller share of the time they would fall ever further behind.
-  void run_maintenance(Instant begun);
+  void run_maintenance(Instant started_at);
   /// Writes a sync marker after the last batch, if there is space. Without it, later corruption of
   /// that batch could look like a torn write. Only record_log_end() may be called afterwards.
   void write_sync_marker();
   /// Records the last durable batch in LOG_END, if the disk allows. This leaves the log alone, so
   /// it is safe after a fork(), whichever process continues to write.
-  void record_log_end(LogEndWrite how);
+  void record_log_end(LogEndWriteMode mode);
 
   /// Reads a record's value, valid until the next call. Returns nullopt if it is corrupt.
-  std::optional<Bytes> value_at(const bitcask::RecordLocation& place);
+  std::optional<Bytes> value_at(const bitcask::RecordLocation& location);
 
   /// How many requests the node has answered.
-  [[nodiscard]] u64 answered() const { return answered_; }
+  [[nodiscard]] u64 answered() const { return reply_count_; }
   /// The first error reply since the last call, or an empty string.
   std::string take_error() { return std::exchange(error_, {}); }
   void set_error(std::string error) { error_ = std::move(error); }
@@ -67,16 +67,16 @@ class InlineDriver {
     return lanes_[static_cast<unsigned>(lane)];
   }
   [[nodiscard]] node::Now node_time() const;
-  void check_node() const;
+  void throw_if_failed() const;
   void queue_effects();
   bool execute_next(bitcask::Lane lane);
-  void report(bitcask::Lane lane, const std::optional<Failure>& failure);
+  void report_result(bitcask::Lane lane, const std::optional<Failure>& failure);
   void begin_batch_sync();
   void end_batch_sync();
   bool offload_background();
   void finish_background_task();
   void release_unlinked_file(const bitcask::DiskAction& action);
-  bool advance_background(bool waits);
+  bool advance_background(bool blocking);
   void step_after_failure(const node::Input& input, const Failure& failure);
   Result<Bytes> read(const bitcask::DiskRead& read);
   void complete_read(const bitcask::DiskRead& wanted);
@@ -92,15 +92,15 @@ class InlineDriver {
   std::vector<std::byte> buffer_;  // holds the result of the last read
   std::string halt_reason_;
   std::string error_;
-  u64 answered_ = 0;
+  u64 reply_count_ = 0;
   u64 disk_failures_ = 0;
   std::string last_disk_error_;
-  u64 forks_ = 0;              // fork_count() at the last step
-  Duration clock_offset_;      // how far the node's clock was advanced to skip timers
-  bitcask::BatchId recorded_;  // the last batch written by record_log_end()
+  u64 last_fork_count_ = 0;          // fork_count() at the last step
+  Duration clock_offset_;            // how far the node's clock was advanced to skip timers
+  bitcask::BatchId recorded_batch_;  // the last batch written by record_log_end()
   // Declared last, so that their threads are joined while the directory is still locked.
   std::optional<OffloadedOps> batch_sync_;
-  std::optional<OffloadedOps> background_;
+  std::optional<OffloadedOps> background_ops_;
 };
 
 }  // namespace snowflk::real

@@ -5,11 +5,11 @@
 namespace snowflk::real {
 
 std::optional<Failure> record_log_end(FileTable& files, const bitcask::LogEndRecord& record,
-                                      LogEndWrite how) {
+                                      LogEndWriteMode mode) {
   using bitcask::kLogEndFile;
   std::vector<std::byte> bytes(bitcask::kLogEndBytes);
   const auto file = files.open(kLogEndFile);
-  const bool exists = file && read_whole(file->get(), bytes, 0) == bytes.size();
+  const bool exists = file && pread_fully(file->get(), bytes, 0) == bytes.size();
   bitcask::LogEndSlots found =
       bitcask::decode_log_end(exists ? Bytes{bytes} : Bytes{}, record.directory);
   for (auto& slot : found.slots) {
@@ -23,7 +23,7 @@ std::optional<Failure> record_log_end(FileTable& files, const bitcask::LogEndRec
   bitcask::encode_log_end(record, bytes);
   const bitcask::Write write{
       .file = kLogEndFile, .offset = found.older_slot() * bytes.size(), .bytes = bytes};
-  if (how == LogEndWrite::cached) return exists ? files.perform(write) : std::nullopt;
+  if (mode == LogEndWriteMode::cached) return exists ? files.perform(write) : std::nullopt;
   const bitcask::DiskAction actions[] = {
       bitcask::Create{.file = kLogEndFile, .size = bitcask::kLogEndBytes}, write,
       bitcask::Sync{.file = kLogEndFile}, bitcask::SyncDirectory{}};

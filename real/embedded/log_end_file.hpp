@@ -10,7 +10,7 @@
 
 namespace snowflk::real {
 
-enum class LogEndWrite : u8 {
+enum class LogEndWriteMode : u8 {
   cached,  // unsynced, and only if the file exists; survives a process crash
   durable,
 };
@@ -18,6 +18,6 @@ enum class LogEndWrite : u8 {
 /// Writes `record`, unless the file already names a later batch of the same incarnation. The caller
 /// holds the directory's lock. REQUIRES: the batch is durable.
 std::optional<Failure> record_log_end(FileTable& files, const bitcask::LogEndRecord& record,
-                                      LogEndWrite how);
+                                      LogEndWriteMode mode);
 
 }  // namespace snowflk::real

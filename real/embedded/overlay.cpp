@@ -12,7 +12,7 @@ std::optional<Failure> Overlay::perform(const bitcask::DiskAction& action) {
   std::optional<Failure> failure;
   if (const auto* write = std::get_if<bitcask::Write>(&action)) failure = load(write->file);
   if (const auto* rename = std::get_if<bitcask::Rename>(&action)) failure = load(rename->from);
-  if (!failure) changed_.perform(action);
+  if (!failure) modified_files_.perform(action);
   return failure;
 }
 
@@ -25,9 +25,9 @@ std::optional<Failure> Overlay::load(bitcask::FileId file) {
     return read_failure(directory_.path(), file, 0, errno);
   }
   bitcask::FileBytes bytes(static_cast<std::size_t>(status.st_size));
-  const auto got = read_whole(fd.get(), bytes, 0);
-  if (!got) return read_failure(directory_.path(), file, 0, got.error());
-  changed_.files()[file] = std::move(bytes);
+  const auto bytes_read = pread_fully(fd.get(), bytes, 0);
+  if (!bytes_read) return read_failure(directory_.path(), file, 0, bytes_read.error());
+  modified_files_.files()[file] = std::move(bytes);
   return std::nullopt;
 }
 

@@ -18,17 +18,19 @@ class Overlay {
 
   /// Fails if it cannot read a file of the directory that `action` changes.
   std::optional<Failure> perform(const bitcask::DiskAction& action);
-  [[nodiscard]] bool has(bitcask::FileId file) const { return changed_.files().contains(file); }
+  [[nodiscard]] bool has(bitcask::FileId file) const {
+    return modified_files_.files().contains(file);
+  }
   /// Returns nullopt if the file is unmodified. The bytes are valid until the next action.
   [[nodiscard]] std::optional<Bytes> read(const bitcask::DiskRead& read) const {
-    return has(read.file) ? std::optional{changed_.read(read)} : std::nullopt;
+    return has(read.file) ? std::optional{modified_files_.read(read)} : std::nullopt;
   }
 
  private:
   std::optional<Failure> load(bitcask::FileId file);
 
   const Directory& directory_;
-  bitcask::MemoryDisk changed_;
+  bitcask::MemoryDisk modified_files_;
 };
 
 }  // namespace snowflk::real

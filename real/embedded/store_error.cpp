@@ -35,15 +35,15 @@ constexpr auto kSuffixRewordings = std::to_array<Rewording>({
 }  // namespace
 
 BitcaskError store_error(std::string_view text) {
-  std::string worded{text};
+  std::string reworded{text};
   for (const auto& [node_text, store_text] : kPrefixRewordings) {
-    if (worded.starts_with(node_text)) worded.replace(0, node_text.size(), store_text);
+    if (reworded.starts_with(node_text)) reworded.replace(0, node_text.size(), store_text);
   }
   for (const auto& [node_text, store_text] : kSuffixRewordings) {
-    if (!worded.ends_with(node_text)) continue;
-    worded.replace(worded.size() - node_text.size(), node_text.size(), store_text);
+    if (!reworded.ends_with(node_text)) continue;
+    reworded.replace(reworded.size() - node_text.size(), node_text.size(), store_text);
   }
-  return BitcaskError{worded};
+  return BitcaskError{reworded};
 }
 
 }  // namespace snowflk::real

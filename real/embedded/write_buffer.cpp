@@ -10,7 +10,8 @@ namespace snowflk::real {
 
 bool WriteBuffer::can_add(const Change& change) const {
   if (empty()) return true;
-  return erases_ != change.value.has_value() && spans_.size() < (erases_ ? kErasesMax : kPutsMax) &&
+  return holds_erases_ != change.value.has_value() &&
+         spans_.size() < (holds_erases_ ? kErasesMax : kPutsMax) &&
          bytes_ + change.key.size() + change.value.value_or(Bytes{}).size() <= kBytesMax;
 }
 
@@ -21,23 +22,25 @@ void WriteBuffer::add(const Change& change) {
   const Bytes value = change.value.value_or(Bytes{});
   const std::size_t at = command_.size();
   bitcask::encode_record(change.key, value, command_);
-  spans_.push_back({.key_at = at + bitcask::kRecordHeaderBytes,
+  spans_.push_back({.key_offset = at + bitcask::kRecordHeaderBytes,
                     .key_bytes = static_cast<u32>(change.key.size()),
                     .value_bytes = static_cast<u32>(value.size())});
-  erases_ = !change.value;
+  holds_erases_ = !change.value;
   bytes_ += change.key.size() + value.size();
 }
 
-WriteBuffer::Change WriteBuffer::change_at(const RecordSpan& place) const {
-  const Bytes both = Bytes{command_}.subspan(place.key_at, place.key_bytes + place.value_bytes);
-  return {.key = both.first(place.key_bytes),
-          .value = erases_ ? std::nullopt : std::optional{both.last(place.value_bytes)}};
+WriteBuffer::Change WriteBuffer::change_at(const RecordSpan& record_span) const {
+  const Bytes key_and_value = Bytes{command_}.subspan(
+      record_span.key_offset, record_span.key_bytes + record_span.value_bytes);
+  return {.key = key_and_value.first(record_span.key_bytes),
+          .value = holds_erases_ ? std::nullopt
+                                 : std::optional{key_and_value.last(record_span.value_bytes)}};
 }
 
 std::optional<WriteBuffer::Change> WriteBuffer::find(Bytes key) {
   if (empty()) return std::nullopt;
-  for (; indexed_ < spans_.size(); ++indexed_) {
-    index_.put(change_at(spans_[indexed_]).key, indexed_);
+  for (; indexed_count_ < spans_.size(); ++indexed_count_) {
+    index_.put(change_at(spans_[indexed_count_]).key, indexed_count_);
   }
   const auto found = index_.find(key);
   return found ? std::optional{change_at(spans_[*found])} : std::nullopt;
@@ -45,9 +48,9 @@ std::optional<WriteBuffer::Change> WriteBuffer::find(Bytes key) {
 
 Bytes WriteBuffer::take_command() {
   SNOWFLK_ASSERT(!empty());
-  kv::store_header({.op = erases_ ? kv::Op::del : kv::Op::mset, .keys = {}},
+  kv::store_header({.op = holds_erases_ ? kv::Op::del : kv::Op::mset, .keys = {}},
                    static_cast<u32>(spans_.size()), command_);
-  if (std::exchange(indexed_, 0) != 0) index_.clear();
+  if (std::exchange(indexed_count_, 0) != 0) index_.clear();
   spans_.clear();
   bytes_ = 0;
   return command_;

@@ -34,19 +34,19 @@ class WriteBuffer {
 
  private:
   struct RecordSpan {
-    std::size_t key_at = 0;  // offset in command_; the value follows the key
+    std::size_t key_offset = 0;  // offset in command_; the value follows the key
     u32 key_bytes = 0;
     u32 value_bytes = 0;
   };
-  [[nodiscard]] Change change_at(const RecordSpan& place) const;
+  [[nodiscard]] Change change_at(const RecordSpan& record_span) const;
 
-  bool erases_ = false;
+  bool holds_erases_ = false;
   std::size_t bytes_ = 0;  // total size of keys and values
   std::vector<std::byte> command_;
   std::vector<RecordSpan> spans_;
   // Maps keys to indexes in `spans_`. Built lazily, so write-only callers do not pay for it.
   bitcask::Keydir index_{0, kShippedBounds.table_keys_max, entropy()};
-  std::size_t indexed_ = 0;
+  std::size_t indexed_count_ = 0;
 };
 
 }  // namespace snowflk::real

@@ -9,12 +9,12 @@
 namespace snowflk::real {
 namespace {
 
-/// Returns the text before the delimiter `end`, and removes both from `rest`.
-std::string_view take_until(std::string_view& rest, std::string_view end) {
-  const std::size_t at = rest.find(end);
-  const std::string_view taken = rest.substr(0, at);
-  rest.remove_prefix(at == rest.npos ? rest.size() : at + end.size());
-  return taken;
+/// Returns the text before the delimiter `delimiter`, and removes both from `rest`.
+std::string_view take_until(std::string_view& rest, std::string_view delimiter) {
+  const std::size_t at = rest.find(delimiter);
+  const std::string_view prefix = rest.substr(0, at);
+  rest.remove_prefix(at == rest.npos ? rest.size() : at + delimiter.size());
+  return prefix;
 }
 
 /// Returns nullopt if a % is not followed by two hex digits.
@@ -53,10 +53,10 @@ std::string_view reason_of(int status) {
 
 std::optional<HttpRequest> parse_http(std::string_view head) {
   HttpRequest request;
-  std::string_view first = take_until(head, "\r\n");
-  request.method = take_until(first, " ");
-  std::string_view target = take_until(first, " ");
-  if (!first.starts_with("HTTP/1.") || !target.starts_with('/')) return std::nullopt;
+  std::string_view request_line = take_until(head, "\r\n");
+  request.method = take_until(request_line, " ");
+  std::string_view target = take_until(request_line, " ");
+  if (!request_line.starts_with("HTTP/1.") || !target.starts_with('/')) return std::nullopt;
   request.path = take_until(target, "?");
   while (!target.empty()) {
     std::string_view pair = take_until(target, "&");
@@ -70,8 +70,8 @@ std::optional<HttpRequest> parse_http(std::string_view head) {
     if (line.empty()) break;
     const Bytes name = as_bytes(take_until(line, ":"));
     while (line.starts_with(' ')) line.remove_prefix(1);
-    if (kv::is_word(name, "host")) request.host = line;
-    if (kv::is_word(name, "origin")) request.origin = line;
+    if (kv::equals_ignore_case(name, "host")) request.host = line;
+    if (kv::equals_ignore_case(name, "origin")) request.origin = line;
   }
   return request;
 }

@@ -15,37 +15,37 @@ namespace {
 /// Returns the request, or the error response to send.
 std::expected<HttpRequest, HttpResponse> read_request(int fd, std::span<std::byte> buffer,
                                                       Instant end) {
-  const auto refuse = [](int status, const char* why) {
+  const auto error_response = [](int status, const char* why) {
     return std::unexpected{HttpResponse{.status = status, .body = why}};
   };
   std::size_t size = 0;
   while (!as_text(buffer.first(size)).contains("\r\n\r\n")) {
-    if (size == buffer.size()) return refuse(431, "The request exceeds 8 KiB.\n");
-    const auto got = receive_some(fd, buffer.subspan(size), end);
-    if (!got) return refuse(408, "The request timed out.\n");
-    if (got->empty()) return refuse(400, "The request is incomplete.\n");
-    size += got->size();
+    if (size == buffer.size()) return error_response(431, "The request exceeds 8 KiB.\n");
+    const auto chunk = receive_some(fd, buffer.subspan(size), end);
+    if (!chunk) return error_response(408, "The request timed out.\n");
+    if (chunk->empty()) return error_response(400, "The request is incomplete.\n");
+    size += chunk->size();
   }
   auto request = parse_http(as_text(buffer.first(size)));
-  if (!request) return refuse(400, "Malformed HTTP request.\n");
+  if (!request) return error_response(400, "Malformed HTTP request.\n");
   return std::move(*request);
 }
 
 }  // namespace
 
-HttpServer::HttpServer(Poller poller, RequestHandler answer, Duration timeout)
+HttpServer::HttpServer(Poller poller, RequestHandler handler, Duration timeout)
     : poller_(std::move(poller)),
-      handler_(std::move(answer)),
+      handler_(std::move(handler)),
       timeout_(timeout),
-      wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {}
+      wakeup_fd_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {}
 
-Result<std::unique_ptr<HttpServer>> HttpServer::start(const Address& address, RequestHandler answer,
-                                                      Duration timeout) {
+Result<std::unique_ptr<HttpServer>> HttpServer::start(const Address& address,
+                                                      RequestHandler handler, Duration timeout) {
   auto poller = Poller::make();
   if (!poller) return std::unexpected{poller.error()};
   std::unique_ptr<HttpServer> server{
-      new HttpServer{std::move(*poller), std::move(answer), timeout}};
-  if (auto added = server->poller_.add(server->wake_.get(), {}); !added) {
+      new HttpServer{std::move(*poller), std::move(handler), timeout}};
+  if (auto added = server->poller_.add(server->wakeup_fd_.get(), {}); !added) {
     return std::unexpected{added.error()};
   }
   auto port = ListeningPort::start(address, Source::client_listener, server->poller_);
@@ -61,26 +61,28 @@ Result<std::unique_ptr<HttpServer>> HttpServer::start(const Address& address, Re
 
 HttpServer::~HttpServer() {
   thread_.request_stop();
-  ::eventfd_write(wake_.get(), 1);
+  ::eventfd_write(wakeup_fd_.get(), 1);
 }
 
 /// Shutting the socket down unblocks the connection's thread.
 HttpServer::Connection::~Connection() { ::shutdown(fd.get(), SHUT_RDWR); }
 
 void HttpServer::serve(const std::stop_token& stop) {
-  const ThreadLog silence{"off", {}};  // Do not write to the log of an embedding application.
+  const ThreadLog muted_log{"off", {}};  // Do not write to the log of an embedding application.
   while (!stop.stop_requested()) {
     poller_.wait(ListeningPort::kAcceptRetryDelay);
-    port_->on_time(monotonic_now());
-    connections_.remove_if([](const Connection& it) { return it.stage == Stage::done; });
-    if (auto fd = port_->accept(monotonic_now())) adopt(std::move(*fd));
+    port_->on_timer(monotonic_now());
+    connections_.remove_if(
+        [](const Connection& candidate) { return candidate.stage == Stage::done; });
+    if (auto fd = port_->accept(monotonic_now())) start_connection(std::move(*fd));
   }
 }
 
-void HttpServer::adopt(Fd fd) {
+void HttpServer::start_connection(Fd fd) {
   if (connections_.size() == kConnectionsMax) {
-    const auto idle = std::ranges::find_if(
-        connections_, [](const Connection& it) { return it.stage != Stage::answering; });
+    const auto idle = std::ranges::find_if(connections_, [](const Connection& candidate) {
+      return candidate.stage != Stage::answering;
+    });
     connections_.erase(idle != connections_.end() ? idle : connections_.begin());
   }
   Connection& connection = connections_.emplace_back(std::move(fd));

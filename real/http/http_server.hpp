@@ -22,16 +22,16 @@ class HttpServer {
   static constexpr std::size_t kHeadBytesMax = 8192;
 
   using RequestHandler = std::function<HttpResponse(const HttpRequest&)>;
-  /// `answer` is called concurrently from several threads. `timeout` applies separately to reading
+  /// `handler` is called concurrently from several threads. `timeout` applies separately to reading
   /// the request and to sending the response.
-  static Result<std::unique_ptr<HttpServer>> start(const Address& address, RequestHandler answer,
+  static Result<std::unique_ptr<HttpServer>> start(const Address& address, RequestHandler handler,
                                                    Duration timeout = seconds(5));
   HttpServer(const HttpServer&) = delete;
   HttpServer& operator=(const HttpServer&) = delete;
   /// Waits for running handlers.
   ~HttpServer();
 
-  [[nodiscard]] std::string listening_at() const { return port_->text(); }
+  [[nodiscard]] std::string listen_addresses_text() const { return port_->text(); }
   [[nodiscard]] bool is_exposed() const { return port_->is_exposed(); }
 
  private:
@@ -47,15 +47,15 @@ class HttpServer {
     std::jthread thread;
   };
 
-  HttpServer(Poller poller, RequestHandler answer, Duration timeout);
+  HttpServer(Poller poller, RequestHandler handler, Duration timeout);
   void serve(const std::stop_token& stop);
-  void adopt(Fd fd);
+  void start_connection(Fd fd);
   void handle_connection(Connection& connection) const;
 
   Poller poller_;
   RequestHandler handler_;
   Duration timeout_;
-  Fd wake_;
+  Fd wakeup_fd_;
   std::unique_ptr<ListeningPort> port_;
   std::list<Connection> connections_;  // the oldest first
   std::jthread thread_;                // declared last, because it uses the other members

@@ -9,7 +9,7 @@ namespace snowflk::real {
 Result<ListeningPort> ListeningPort::start(const Address& address, Source source, Poller& poller,
                                            bool may_bind_wildcard) {
   ListeningPort port{address, source, poller};
-  if (!address.given()) return port;
+  if (!address.is_set()) return port;
   const auto endpoints = Endpoint::find(address);
   if (!endpoints && !may_bind_wildcard) {
     return fail("cannot listen at " + text_of(address) + ": " + endpoints.error().text);
@@ -18,17 +18,17 @@ Result<ListeningPort> ListeningPort::start(const Address& address, Source source
     // The name may resolve later, on this machine or on others, so listen at all addresses.
     log(LogLevel::warn, "{}; listens at all addresses of this machine", endpoints.error().text);
   }
-  const auto listens =
+  const auto listen_result =
       port.listen(endpoints ? *endpoints : std::vector{Endpoint::wildcard(address.port)});
-  if (!listens) return std::unexpected{listens.error()};
-  port.loopback_only_name_ = endpoints && !is_numeric(address.host) &&
+  if (!listen_result) return std::unexpected{listen_result.error()};
+  port.loopback_only_name_ = endpoints && !is_ip_address(address.host) &&
                              std::ranges::all_of(*endpoints, &Endpoint::is_loopback);
   return port;
 }
 
 Result<void> ListeningPort::listen(const std::vector<Endpoint>& endpoints) {
   std::vector<Fd> sockets;
-  int absent = 0;
+  int last_errno = 0;
   for (const Endpoint& endpoint : endpoints) {
     auto fd = endpoint.listen(endpoints.size() > 1);
     if (fd) {
@@ -36,12 +36,12 @@ Result<void> ListeningPort::listen(const std::vector<Endpoint>& endpoints) {
       continue;
     }
     // Skip addresses that this machine does not have, e.g. if IPv6 is disabled.
-    absent = fd.error();
-    if (absent != EADDRNOTAVAIL && absent != EAFNOSUPPORT) {
-      return fail_errno("listen at " + endpoint.text(), absent);
+    last_errno = fd.error();
+    if (last_errno != EADDRNOTAVAIL && last_errno != EAFNOSUPPORT) {
+      return fail_errno("listen at " + endpoint.text(), last_errno);
     }
   }
-  if (sockets.empty()) return fail_errno("listen at " + endpoints.front().text(), absent);
+  if (sockets.empty()) return fail_errno("listen at " + endpoints.front().text(), last_errno);
   for (const Fd& fd : sockets) {
     if (auto added = poller_->add(fd.get(), {.source = source_}); !added) return added;
   }
@@ -62,9 +62,9 @@ void ListeningPort::set_open(bool open) {
 }
 
 std::optional<Fd> ListeningPort::accept(Instant now) {
-  for (const Fd& listening : sockets_) {
+  for (const Fd& listener : sockets_) {
     int error = 0;
-    auto fd = accept_one(listening.get(), error);
+    auto fd = accept_one(listener.get(), error);
     if (fd) {
       failure_logged_ = false;
       return fd;
@@ -81,7 +81,7 @@ std::optional<Fd> ListeningPort::accept(Instant now) {
   return std::nullopt;
 }
 
-void ListeningPort::on_time(Instant now) {
+void ListeningPort::on_timer(Instant now) {
   if (now >= paused_until_) pause_until(kNever);
 }
 
@@ -98,12 +98,12 @@ void ListeningPort::close() {
 Result<void> ListeningPort::rebind_to_wildcard() {
   loopback_only_name_ = false;
   sockets_.clear();  // Release the port before rebinding it.
-  auto widened = listen({Endpoint::wildcard(address_.port)});
-  if (widened) return widened;
-  if (const auto before = Endpoint::find(address_)) {
-    if (auto restored = listen(*before); !restored) return restored;
+  auto rebound = listen({Endpoint::wildcard(address_.port)});
+  if (rebound) return rebound;
+  if (const auto old_endpoints = Endpoint::find(address_)) {
+    if (auto restored = listen(*old_endpoints); !restored) return restored;
   }
-  return widened;
+  return rebound;
 }
 
 std::string ListeningPort::text() const {

@@ -37,7 +37,7 @@ class ListeningPort {
   void close();
   /// Returns the next pending connection, if any.
   std::optional<Fd> accept(Instant now);
-  void on_time(Instant now);
+  void on_timer(Instant now);
   [[nodiscard]] Instant deadline() const { return paused_until_; }
 
   /// Whether the host is a name that resolves only to loopback addresses.

@@ -26,10 +26,10 @@ epoll_event make_epoll_event(Token token, bool readable, bool writable) {
   return event;
 }
 
-int whole_milliseconds(Duration timeout) {
-  constexpr i64 kLongest = 60'000;
+int ceil_milliseconds(Duration timeout) {
+  constexpr i64 kWaitMsMax = 60'000;
   const i64 rounded_up = (timeout.value + 999'999) / 1'000'000;
-  return static_cast<int>(std::clamp<i64>(rounded_up, 0, kLongest));
+  return static_cast<int>(std::clamp<i64>(rounded_up, 0, kWaitMsMax));
 }
 
 }  // namespace
@@ -56,7 +56,7 @@ void Poller::change(int fd, Token token, bool readable, bool writable) {
 
 std::span<const Ready> Poller::wait(Duration timeout) {
   const int count = ::epoll_wait(epoll_.get(), events_.data(), static_cast<int>(kReadyMax),
-                                 whole_milliseconds(timeout));
+                                 ceil_milliseconds(timeout));
   if (count < 0) {
     SNOWFLK_ASSERT(errno == EINTR);
     return {};

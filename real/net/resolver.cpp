@@ -25,8 +25,8 @@ void Resolver::Results::add(ResolvedHost host) {
   ::eventfd_write(ready.get(), 1);
 }
 
-void Resolver::ask(NodeId member, const Address& address) {
-  if (is_numeric(address.host)) {
+void Resolver::start_lookup(NodeId member, const Address& address) {
+  if (is_ip_address(address.host)) {
     return results_->add({.member = member, .endpoints = Endpoint::find(address)});
   }
   try {

@@ -23,7 +23,7 @@ class Resolver {
   static Result<Resolver> start(Poller& poller);
 
   /// Starts a lookup. Lookups still running at shutdown are abandoned.
-  void ask(NodeId member, const Address& address);
+  void start_lookup(NodeId member, const Address& address);
   /// The results since the last call.
   std::vector<ResolvedHost> collect();
 

@@ -56,13 +56,13 @@ Result<std::vector<Endpoint>> Endpoint::find(const Address& address) {
     return fail("cannot find the host " + address.host + ": " + ::gai_strerror(error));
   }
   std::vector<Endpoint> endpoints;
-  for (const addrinfo* each = found; each != nullptr; each = each->ai_next) {
+  for (const addrinfo* info = found; info != nullptr; info = info->ai_next) {
     Endpoint endpoint;
-    endpoint.family_ = each->ai_family;
-    endpoint.bytes_.assign(reinterpret_cast<const char*>(each->ai_addr), each->ai_addrlen);
+    endpoint.family_ = info->ai_family;
+    endpoint.bytes_.assign(reinterpret_cast<const char*>(info->ai_addr), info->ai_addrlen);
     endpoint.text_ = address.host + ":" + port;
-    const auto same = std::ranges::find(endpoints, endpoint.bytes_, &Endpoint::bytes_);
-    if (same == endpoints.end()) endpoints.push_back(std::move(endpoint));
+    const auto duplicate = std::ranges::find(endpoints, endpoint.bytes_, &Endpoint::bytes_);
+    if (duplicate == endpoints.end()) endpoints.push_back(std::move(endpoint));
   }
   ::freeaddrinfo(found);
   return endpoints;
@@ -148,10 +148,10 @@ int connect_error(int fd) {
 
 Result<void> wait_for(int fd, short events, Instant end) {
   for (;;) {
-    const Duration left = end - monotonic_now();
-    if (left <= Duration{0}) return fail("no answer in time");
+    const Duration remaining = end - monotonic_now();
+    if (remaining <= Duration{0}) return fail("no answer in time");
     pollfd state{.fd = fd, .events = events, .revents = 0};
-    const int ready = ::poll(&state, 1, static_cast<int>(left.value / 1'000'000) + 1);
+    const int ready = ::poll(&state, 1, static_cast<int>(remaining.value / 1'000'000) + 1);
     if (ready > 0) return {};
     if (ready < 0 && errno != EINTR) return fail_errno("wait");
   }
@@ -176,8 +176,8 @@ Result<Bytes> receive_some(int fd, std::span<std::byte> buffer, Instant end) {
     if (auto readable = wait_for(fd, POLLIN, end); !readable) {
       return std::unexpected{readable.error()};
     }
-    const ssize_t got = ::recv(fd, buffer.data(), buffer.size(), 0);
-    if (got >= 0) return buffer.first(static_cast<std::size_t>(got));
+    const ssize_t bytes_received = ::recv(fd, buffer.data(), buffer.size(), 0);
+    if (bytes_received >= 0) return buffer.first(static_cast<std::size_t>(bytes_received));
     if (errno != EAGAIN && errno != EINTR) return fail_errno("receive");
   }
 }

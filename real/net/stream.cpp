@@ -13,24 +13,24 @@ namespace {
 constexpr std::size_t kReceiveBytes = 64 << 10;   // limit per recv() call
 constexpr std::size_t kReceivesPerIteration = 4;  // so that one stream cannot starve the others
 constexpr std::size_t kIdleBufferBytesMax = 256 << 10;  // memory that an empty buffer may keep
-constexpr std::size_t kEncryptedBytes = 64 << 10;       // plaintext encrypted at a time
+constexpr std::size_t kEncryptChunkBytes = 64 << 10;    // plaintext encrypted at a time
 
-bool try_again() { return errno == EAGAIN || errno == EINTR; }
+bool is_retryable_errno() { return errno == EAGAIN || errno == EINTR; }
 
 }  // namespace
 
 void ByteQueue::consume(std::size_t count) {
   SNOWFLK_ASSERT(count <= size());
-  from_ += count;
-  if (from_ < bytes_.size() - from_) return;
-  bytes_.erase(bytes_.begin(), bytes_.begin() + static_cast<std::ptrdiff_t>(from_));
-  from_ = 0;
+  read_offset_ += count;
+  if (read_offset_ < bytes_.size() - read_offset_) return;
+  bytes_.erase(bytes_.begin(), bytes_.begin() + static_cast<std::ptrdiff_t>(read_offset_));
+  read_offset_ = 0;
 }
 
 void ByteQueue::shrink_if_empty() {
   if (!empty() || bytes_.capacity() <= kIdleBufferBytesMax) return;
   bytes_ = std::vector<std::byte>{};  // Assigning {} would keep the capacity.
-  from_ = 0;
+  read_offset_ = 0;
 }
 
 Result<Stream> Stream::adopt(Fd fd, Poller& poller, Token token, bool connecting) {
@@ -48,15 +48,15 @@ void Stream::start_tls(const TlsContext& context) {
   on_received({});
 }
 
-void Stream::offer_tls(const TlsContext& context, bool needs_certificate) {
+void Stream::accept_tls(const TlsContext& context, bool needs_certificate) {
   context_ = &context;
   needs_certificate_ = needs_certificate;
 }
 
 void Stream::end_tls() {
   if (!tls_) return;
-  tls_->close(records_.back());
-  send_from(records_);
+  tls_->close(tls_output_.back());
+  send_from(tls_output_);
 }
 
 /// Appends received bytes to `input`, decrypting them if needed. Returns false if the stream must
@@ -72,8 +72,8 @@ bool Stream::on_received(Bytes received) {
         std::make_unique<TlsSession>(*context_, TlsRole{.needs_certificate = needs_certificate_});
   }
   // TLS replies to some records by itself. Bound that output in case the remote side never reads.
-  return tls_->decrypt(received, input.back(), records_.back()) &&
-         records_.size() < 2 * kEncryptedBytes;
+  return tls_->decrypt(received, input.back(), tls_output_.back()) &&
+         tls_output_.size() < 2 * kEncryptChunkBytes;
 }
 
 Stream::Health Stream::receive(std::size_t max_bytes) {
@@ -81,11 +81,11 @@ Stream::Health Stream::receive(std::size_t max_bytes) {
   std::array<std::byte, kReceiveBytes> scratch;
   for (std::size_t i = 0; i < kReceivesPerIteration && input.size() < max_bytes; ++i) {
     const std::size_t capacity = std::min(kReceiveBytes, max_bytes - input.size());
-    const ssize_t got = ::recv(fd_.get(), scratch.data(), capacity, 0);
-    if (got == 0) return Health::closed;
-    if (got < 0) return try_again() ? Health::open : fail();
-    const auto count = static_cast<std::size_t>(got);
-    received_ += count;
+    const ssize_t bytes_received = ::recv(fd_.get(), scratch.data(), capacity, 0);
+    if (bytes_received == 0) return Health::closed;
+    if (bytes_received < 0) return is_retryable_errno() ? Health::open : fail();
+    const auto count = static_cast<std::size_t>(bytes_received);
+    bytes_received_ += count;
     if (!on_received(std::span{scratch}.first(count))) return Health::closed;
     if (count < capacity) break;
   }
@@ -94,12 +94,12 @@ Stream::Health Stream::receive(std::size_t max_bytes) {
 
 Stream::Health Stream::send_from(ByteQueue& queue) {
   while (!queue.empty()) {
-    const Bytes waiting = queue.unread();
-    const ssize_t bytes_sent = ::send(fd_.get(), waiting.data(), waiting.size(), MSG_NOSIGNAL);
+    const Bytes pending = queue.unread();
+    const ssize_t bytes_sent = ::send(fd_.get(), pending.data(), pending.size(), MSG_NOSIGNAL);
     if (bytes_sent < 0 && errno == EINTR) continue;
-    if (bytes_sent < 0 && !try_again()) return fail();
+    if (bytes_sent < 0 && !is_retryable_errno()) return fail();
     if (bytes_sent < 0) break;
-    sent_ += static_cast<u64>(bytes_sent);
+    bytes_sent_ += static_cast<u64>(bytes_sent);
     queue.consume(static_cast<std::size_t>(bytes_sent));
   }
   return Health::open;
@@ -107,12 +107,14 @@ Stream::Health Stream::send_from(ByteQueue& queue) {
 
 Stream::Health Stream::flush_tls() {
   while (tls_) {
-    if (send_from(records_) == Health::closed || !tls_->failure().empty()) return Health::closed;
-    if (!records_.empty()) break;
-    output.consume(std::exchange(encrypted_, 0));
+    if (send_from(tls_output_) == Health::closed || !tls_->failure().empty()) return Health::closed;
+    if (!tls_output_.empty()) break;
+    output.consume(std::exchange(encrypted_bytes_, 0));
     if (output.empty() || !tls_->is_established()) break;
-    encrypted_ = std::min(output.size(), kEncryptedBytes);
-    if (!tls_->encrypt(output.unread().first(encrypted_), records_.back())) return Health::closed;
+    encrypted_bytes_ = std::min(output.size(), kEncryptChunkBytes);
+    if (!tls_->encrypt(output.unread().first(encrypted_bytes_), tls_output_.back())) {
+      return Health::closed;
+    }
   }
   return Health::open;
 }
@@ -120,7 +122,7 @@ Stream::Health Stream::flush_tls() {
 Stream::Health Stream::flush() {
   if ((is_plain() ? send_from(output) : flush_tls()) == Health::closed) return Health::closed;
   output.shrink_if_empty();
-  update_poller(watches_input_, !(is_plain() ? output : records_).empty());
+  update_poller(watches_input_, !(is_plain() ? output : tls_output_).empty());
   return Health::open;
 }
 
@@ -129,14 +131,14 @@ Stream::Health Stream::fail() {
   return Health::closed;
 }
 
-std::string Stream::why_closed() const {
+std::string Stream::close_error() const {
   if (tls_ && !tls_->failure().empty()) return tls_->failure();
   if (tls_ && !tls_->is_established()) return "it closed the connection in the TLS handshake";
   if (error_ == 0 || error_ == ECONNRESET || error_ == EPIPE) return "it closed the connection";
   return system_failure("use the connection", error_).text;
 }
 
-void Stream::want_input(bool wanted) { update_poller(wanted, watches_output_); }
+void Stream::set_read_enabled(bool enabled) { update_poller(enabled, watches_output_); }
 
 void Stream::update_poller(bool readable, bool writable) {
   if (readable == watches_input_ && writable == watches_output_) return;

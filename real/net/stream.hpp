@@ -17,8 +17,8 @@ namespace snowflk::real {
 /// A queue of bytes: append at the back, consume at the front.
 class ByteQueue {
  public:
-  [[nodiscard]] Bytes unread() const { return Bytes{bytes_}.subspan(from_); }
-  [[nodiscard]] std::size_t size() const { return bytes_.size() - from_; }
+  [[nodiscard]] Bytes unread() const { return Bytes{bytes_}.subspan(read_offset_); }
+  [[nodiscard]] std::size_t size() const { return bytes_.size() - read_offset_; }
   [[nodiscard]] bool empty() const { return size() == 0; }
   /// Drops `count` bytes, compacting the buffer once half of it is consumed. REQUIRES: count <=
   /// size().
@@ -31,10 +31,10 @@ class ByteQueue {
 
  private:
   std::vector<std::byte> bytes_;
-  std::size_t from_ = 0;
+  std::size_t read_offset_ = 0;
 };
 
-inline constexpr std::string_view kDistrustedText = "its certificate's CA is no longer in tls_ca";
+inline constexpr std::string_view kUntrustedCaText = "its certificate's CA is no longer in tls_ca";
 
 class Stream {
  public:
@@ -44,12 +44,12 @@ class Stream {
   /// the stream. Set `connecting` if a connect is still in progress.
   static Result<Stream> adopt(Fd fd, Poller& poller, Token token, bool connecting);
 
-  // To use TLS, call `start_tls` or `offer_tls` before any I/O. `context` must outlive the stream,
+  // To use TLS, call `start_tls` or `accept_tls` before any I/O. `context` must outlive the stream,
   // and may be reloaded.
   /// Starts a client handshake. `output` is held back until it completes.
   void start_tls(const TlsContext& context);
   /// Server side: detects TLS from the first byte received. To require TLS, check is_plain().
-  void offer_tls(const TlsContext& context, bool needs_certificate);
+  void accept_tls(const TlsContext& context, bool needs_certificate);
 
   [[nodiscard]] bool is_plain() const { return context_ == nullptr; }
   /// Whether TLS detection or the handshake is still pending.
@@ -58,7 +58,7 @@ class Stream {
   }
   /// The TLS session, or null until a handshake has begun.
   [[nodiscard]] const TlsSession* tls() const { return tls_.get(); }
-  [[nodiscard]] bool is_distrusted() const { return tls_ && tls_->is_distrusted_by(*context_); }
+  [[nodiscard]] bool has_untrusted_ca() const { return tls_ && tls_->is_distrusted_by(*context_); }
   /// Sends a TLS close_notify, if that is possible without blocking.
   void end_tls();
 
@@ -68,13 +68,13 @@ class Stream {
   /// Sends as much of `output` as the socket accepts, and polls for writability if some remains.
   Health flush();
   /// Why receive() or flush() returned `closed`, for the log.
-  [[nodiscard]] std::string why_closed() const;
+  [[nodiscard]] std::string close_error() const;
   /// Enables or disables reading. Disabling it applies TCP backpressure to the sender.
-  void want_input(bool wanted);
+  void set_read_enabled(bool enabled);
 
   /// The number of bytes sent so far.
-  [[nodiscard]] u64 sent() const { return sent_; }
-  [[nodiscard]] u64 received() const { return received_; }
+  [[nodiscard]] u64 sent() const { return bytes_sent_; }
+  [[nodiscard]] u64 received() const { return bytes_received_; }
   [[nodiscard]] int fd() const { return fd_.get(); }
 
   ByteQueue input;
@@ -95,11 +95,12 @@ class Stream {
   const TlsContext* context_ = nullptr;
   bool needs_certificate_ = false;
   std::unique_ptr<TlsSession> tls_;
-  ByteQueue records_;  // TLS records not yet sent
-  /// Bytes at the front of `output` that are encrypted in records_. Consumed once those are sent.
-  std::size_t encrypted_ = 0;
-  u64 sent_ = 0;
-  u64 received_ = 0;
+  ByteQueue tls_output_;  // TLS records not yet sent
+  /// Bytes at the front of `output` that are encrypted in tls_output_. Consumed once those are
+  /// sent.
+  std::size_t encrypted_bytes_ = 0;
+  u64 bytes_sent_ = 0;
+  u64 bytes_received_ = 0;
   int error_ = 0;  // errno of the failed call
   bool watches_input_ = true;
   bool watches_output_ = false;

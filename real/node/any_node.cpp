@@ -16,7 +16,7 @@
 namespace snowflk {
 namespace {
 
-std::atomic<std::size_t>& count_of_nodes() {
+std::atomic<std::size_t>& running_node_count() {
   static std::atomic<std::size_t> count = 0;
   return count;
 }
@@ -41,7 +41,7 @@ NodeId checked_member_id(std::uint32_t id) {
 
 }  // namespace
 
-std::size_t real::running_nodes() { return count_of_nodes(); }
+std::size_t real::running_nodes() { return running_node_count(); }
 
 struct AnyNode::State {
   const AnyType& type;
@@ -51,13 +51,14 @@ struct AnyNode::State {
   real::NodeThread thread;
   std::atomic<bool> is_counted = true;
 
-  State(const AnyType& of, const NodeConfig& config, detail::AnyCallbacks given)
-      : type(of),
+  State(const AnyType& replicated_type, const NodeConfig& config,
+        detail::AnyCallbacks user_callbacks)
+      : type(replicated_type),
         reserved_ports(config.reserved_ports),
         limiter(config),
         callbacks(config),
-        thread(type, config, std::move(given), callbacks) {
-    count_of_nodes() += 1;
+        thread(type, config, std::move(user_callbacks), callbacks) {
+    running_node_count() += 1;
   }
   State(const State&) = delete;
   State& operator=(const State&) = delete;
@@ -68,7 +69,7 @@ struct AnyNode::State {
     limiter.close();
     thread.stop();
     callbacks.finish();
-    if (is_counted.exchange(false)) count_of_nodes() -= 1;
+    if (is_counted.exchange(false)) running_node_count() -= 1;
   }
 
   /// Encodes a command and its arguments for the core. Throws CommandError if they are invalid.
@@ -83,7 +84,7 @@ struct AnyNode::State {
   }
 
   /// Builds the reply to RAFT.STATUS, with an empty type description.
-  wire::RespValue reports() {
+  wire::RespValue status_reply() {
     using Kind = wire::RespValue::Kind;
     wire::RespValue answer{.kind = Kind::array, .text = {}, .items = {{}}};
     for (const real::StatusReport& report : thread.cluster_reports()) {
@@ -107,27 +108,28 @@ struct AnyNode::State {
     return {.kind = wire::RespValue::Kind::error, .text = end.error().text, .items = {}};
   }
 
-  /// Executes `plan`. `leaving` is the member that it removes; if that is this node, the final
+  /// Executes `plan`. `removed_id` is the member that it removes; if that is this node, the final
   /// result may never arrive.
-  void follow(const real::Planner& plan, std::chrono::milliseconds timeout, NodeId leaving = {}) {
+  void run_plan(const real::Planner& plan, std::chrono::milliseconds timeout,
+                NodeId removed_id = {}) {
     bool has_sent = false;
-    real::AdminClient contact{[&](std::span<const std::string> words) {
+    real::AdminClient admin_client{[&](std::span<const std::string> words) {
       if (thread.status().state == "removed") throw Unavailable{std::string{machine::kRemovedText}};
-      if (words[0] == "RAFT.STATUS") return reports();
+      if (words[0] == "RAFT.STATUS") return status_reply();
       has_sent = true;
       return admin_command(words);
     }};
-    const std::chrono::milliseconds longest = std::chrono::hours{24};
+    const std::chrono::milliseconds max_timeout = std::chrono::hours{24};
     try {
-      const auto done =
-          real::execute_plan(contact, milliseconds(std::min(timeout, longest).count()), plan,
-                             [](const real::PlanStep&) {});
-      if (done) return;
-      if (done.error().permanent) throw CommandError{done.error().text};
-      throw Unavailable{done.error().text};
+      const auto plan_result =
+          real::execute_plan(admin_client, milliseconds(std::min(timeout, max_timeout).count()),
+                             plan, [](const real::PlanStep&) {});
+      if (plan_result) return;
+      if (plan_result.error().permanent) throw CommandError{plan_result.error().text};
+      throw Unavailable{plan_result.error().text};
     } catch (const Unavailable& error) {
       const NodeStatus status = thread.status();
-      if (status.state == "removed" && status.id == leaving.value) return;
+      if (status.state == "removed" && status.id == removed_id.value) return;
       if (has_sent) throw OutcomeUnknown{error.what()};
       throw;
     }
@@ -156,11 +158,12 @@ void AnyNode::call(std::size_t command, const std::vector<std::string>& words,
                    std::shared_ptr<detail::PendingCall> pending) {
   State& state = *state_;
   const CommandShape& shape = state.type.commands()[command];
-  auto end = [&state, &shape, pending = std::move(pending)](real::LocalCallResult how) mutable {
-    complete_call(*pending, shape.name, std::move(how));
-    if (!pending->has_callback()) return state.limiter.leave();
+  auto end = [&state, &shape,
+              pending = std::move(pending)](real::LocalCallResult call_result) mutable {
+    complete_call(*pending, shape.name, std::move(call_result));
+    if (!pending->has_callback()) return state.limiter.release_slot();
     state.callbacks.post(0, [&state, pending = std::move(pending)] {
-      state.limiter.leave();
+      state.limiter.release_slot();
       pending->call_back();
     });
   };
@@ -169,11 +172,11 @@ void AnyNode::call(std::size_t command, const std::vector<std::string>& words,
                        .command = state.encode(shape.name, words),
                        .deadline = {},
                        .end = std::move(end)};
-  state.limiter.enter(state.callbacks.is_current());
+  state.limiter.acquire_slot(state.callbacks.is_current());
   try {
     state.thread.send(std::move(call));
   } catch (...) {
-    state.limiter.leave();
+    state.limiter.release_slot();
     throw;
   }
 }
@@ -185,25 +188,25 @@ NodeStatus AnyNode::status() const {
 }
 
 void AnyNode::add_learner(std::uint32_t id, std::chrono::milliseconds timeout) {
-  state_->follow(real::plan_members({.added = {checked_member_id(id)}}), timeout);
+  state_->run_plan(real::plan_members({.added = {checked_member_id(id)}}), timeout);
 }
 
 void AnyNode::promote(std::uint32_t id, std::chrono::milliseconds timeout) {
-  state_->follow(real::plan_members({.promoted = {checked_member_id(id)}}), timeout);
+  state_->run_plan(real::plan_members({.promoted = {checked_member_id(id)}}), timeout);
 }
 
 void AnyNode::add_member(std::uint32_t id, std::chrono::milliseconds timeout) {
   const NodeId member = checked_member_id(id);
-  state_->follow(real::plan_members({.added = {member}, .promoted = {member}}), timeout);
+  state_->run_plan(real::plan_members({.added = {member}, .promoted = {member}}), timeout);
 }
 
 void AnyNode::remove_member(std::uint32_t id, std::chrono::milliseconds timeout) {
   const NodeId member = checked_member_id(id);
-  state_->follow(real::plan_members({.removed = {member}}), timeout, member);
+  state_->run_plan(real::plan_members({.removed = {member}}), timeout, member);
 }
 
 void AnyNode::transfer(std::uint32_t id, std::chrono::milliseconds timeout) {
-  state_->follow(real::plan_transfer({id}), timeout);
+  state_->run_plan(real::plan_transfer({id}), timeout);
 }
 
 }  // namespace snowflk

@@ -32,23 +32,23 @@ Leadership leadership_at(const node::Node& node) {
 
 std::unique_ptr<kv::Service> CallbackNotifier::make_service(const AnyType& type) {
   if (const auto why = typed::invalid(type)) throw std::invalid_argument{*why};
-  return callbacks_->on_applied ? typed::make_recording_service(type, applied_)
+  return callbacks_->on_applied ? typed::make_recording_service(type, applied_calls_)
                                 : typed::make_service(type);
 }
 
-bool CallbackNotifier::follow(const node::Node& node, std::span<const node::Event> events) {
+bool CallbackNotifier::on_step(const node::Node& node, std::span<const node::Event> events) {
   for (const node::Event& event : events) {
     const auto* restored = std::get_if<node::Restored>(std::get_if<node::NodeEvent>(&event));
     if (restored != nullptr && restored->index.value > highest_applied_) {
-      skipped_ = restored->index.value;
+      last_skipped_index_ = restored->index.value;
     }
   }
-  const Leadership before = std::exchange(leadership_, leadership_at(node));
-  catch_up();
-  for (typed::AppliedCall& call : applied_) {
+  const Leadership previous_leadership = std::exchange(leadership_, leadership_at(node));
+  flush_deferred();
+  for (typed::AppliedCall& call : applied_calls_) {
     if (call.context.index <= highest_applied_) continue;
-    if (skipped_ != 0 || thread_.is_full()) {
-      skipped_ = call.context.index;
+    if (last_skipped_index_ != 0 || thread_.is_full()) {
+      last_skipped_index_ = call.context.index;
       continue;
     }
     const std::size_t bytes = call.fields.size() + call.reply.size();
@@ -56,17 +56,20 @@ bool CallbackNotifier::follow(const node::Node& node, std::span<const node::Even
       callbacks->on_applied(entry_of(std::move(call)));
     });
   }
-  applied_.clear();
+  applied_calls_.clear();
   highest_applied_ = std::max(highest_applied_, node.applied_index().value);
-  return before != leadership_;
+  return previous_leadership != leadership_;
 }
 
-void CallbackNotifier::catch_up() {
-  if ((skipped_ != 0 || leadership_ != reported_leadership_) && !thread_.is_full()) post_deferred();
+void CallbackNotifier::flush_deferred() {
+  if ((last_skipped_index_ != 0 || leadership_ != reported_leadership_) && !thread_.is_full()) {
+    post_deferred();
+  }
 }
 
 void CallbackNotifier::post_deferred() {
-  if (const u64 index = std::exchange(skipped_, 0); index != 0 && callbacks_->on_skipped) {
+  if (const u64 index = std::exchange(last_skipped_index_, 0);
+      index != 0 && callbacks_->on_skipped) {
     thread_.post(0, [callbacks = callbacks_, index] { callbacks->on_skipped(index); });
   }
   if (std::exchange(reported_leadership_, leadership_) != leadership_ && callbacks_->on_leader) {

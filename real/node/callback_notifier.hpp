@@ -24,9 +24,9 @@ class CallbackNotifier {
   /// outlive it. Throws std::invalid_argument if `type` is invalid.
   std::unique_ptr<kv::Service> make_service(const AnyType& type);
   /// Call after each step. Returns whether the leader has changed.
-  bool follow(const node::Node& node, std::span<const node::Event> events);
+  bool on_step(const node::Node& node, std::span<const node::Event> events);
   /// Posts the deferred notifications if the backlog is no longer full.
-  void catch_up();
+  void flush_deferred();
   /// Call when the node has stopped. `failure` is the error, or empty for a requested stop.
   void end(const std::string& failure);
 
@@ -35,9 +35,9 @@ class CallbackNotifier {
 
   std::shared_ptr<const detail::AnyCallbacks> callbacks_;
   CallbackThread& thread_;
-  std::vector<typed::AppliedCall> applied_;  // commands applied in the current step
-  u64 highest_applied_ = 0;  // highest index applied; filters entries reapplied after a repair
-  u64 skipped_ = 0;          // index still to be reported to on_skipped, or 0
+  std::vector<typed::AppliedCall> applied_calls_;  // commands applied in the current step
+  u64 highest_applied_ = 0;     // highest index applied; filters entries reapplied after a repair
+  u64 last_skipped_index_ = 0;  // index still to be reported to on_skipped, or 0
   Leadership leadership_;
   Leadership reported_leadership_;
 };

@@ -5,7 +5,7 @@
 namespace snowflk::real {
 namespace {
 
-constexpr std::size_t kTaskBytes = 200;  // estimated overhead per task
+constexpr std::size_t kTaskOverheadBytes = 200;  // estimated overhead per task
 
 }  // namespace
 
@@ -30,8 +30,8 @@ void CallbackThread::start() {
 void CallbackThread::post(std::size_t bytes, Task task) {
   {
     const std::lock_guard lock{shared_->mutex};
-    shared_->tasks.emplace_back(bytes + kTaskBytes, std::move(task));
-    shared_->bytes += bytes + kTaskBytes;
+    shared_->tasks.emplace_back(bytes + kTaskOverheadBytes, std::move(task));
+    shared_->bytes += bytes + kTaskOverheadBytes;
     if (shared_->bytes >= shared_->bytes_max) shared_->is_full = true;
   }
   shared_->changed.notify_one();
@@ -75,9 +75,9 @@ void CallbackThread::Shared::run() {
     try {
       task();
     } catch (const std::exception& error) {
-      note_error(error.what());
+      record_error(error.what());
     } catch (...) {
-      note_error("an exception not derived from std::exception");
+      record_error("an exception not derived from std::exception");
     }
   }
   const std::lock_guard lock{mutex};
@@ -96,7 +96,7 @@ CallbackThread::Task CallbackThread::Shared::next() {
   return std::move(task);
 }
 
-void CallbackThread::Shared::note_error(const std::string& what) {
+void CallbackThread::Shared::record_error(const std::string& what) {
   {
     const std::lock_guard lock{mutex};
     last_error = what;

@@ -54,7 +54,7 @@ class CallbackThread {
 
     void run();
     Task next();
-    void note_error(const std::string& what);
+    void record_error(const std::string& what);
   };
 
   std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();

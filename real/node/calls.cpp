@@ -47,14 +47,14 @@ LocalCallTracker::LocalCallTracker(std::size_t sessions, Duration timeout)
 
 void LocalCallTracker::add(LocalCall call) {
   expire_at_ = std::min(expire_at_, call.deadline);
-  if (call.kind == LocalCall::Kind::write) return queued_.push_back(std::move(call));
-  due_.push_back({.call = std::move(call)});
+  if (call.kind == LocalCall::Kind::write) return awaiting_session_.push_back(std::move(call));
+  unsent_calls_.push_back({.call = std::move(call)});
 }
 
 void LocalCallTracker::take(std::span<const node::Reply> replies) {
   for (const node::Reply& reply : replies) {
     const u64 client = reply.client.value;
-    if (sent_.contains(client)) replies_.emplace_back(client, decode_call_result(reply.reply));
+    if (in_flight_.contains(client)) replies_.emplace_back(client, decode_call_result(reply.reply));
   }
 }
 
@@ -76,10 +76,10 @@ Instant LocalCallTracker::deadline() const {
 
 void LocalCallTracker::handle_replies(Instant now) {
   for (auto& [client, reply] : std::exchange(replies_, {})) {
-    auto found = sent_.extract(client);
+    auto found = in_flight_.extract(client);
     if (found.empty()) continue;  // The attempt was abandoned in the meantime.
     ActiveCall& active = found.mapped();
-    if (active.attempt == Attempt::opening) {
+    if (active.attempt == Attempt::opening_session) {
       on_session_opened(std::move(active), reply, now);
     } else if (reply || active.call.kind == LocalCall::Kind::admin_command) {
       finish(std::move(active), std::move(reply));
@@ -93,19 +93,19 @@ void LocalCallTracker::on_session_opened(ActiveCall active, const LocalCallResul
                                          Instant now) {
   if (reply) {
     active.tag = {.session = static_cast<u64>(reply->integer), .sequence = 1};
-    return try_again(std::move(active), now);
+    return schedule_retry(std::move(active), now);
   }
   active.last_error = reply.error().text;
   active.skip_session = sessions_unavailable(active.last_error);
-  const Instant when = active.skip_session ? now : now + kRetryPause;
-  try_again(std::move(active), when);
+  const Instant send_time = active.skip_session ? now : now + kRetryPause;
+  schedule_retry(std::move(active), send_time);
 }
 
 void LocalCallTracker::handle_error(ActiveCall active, CallError error, Instant now) {
   if (active.attempt == Attempt::in_session && ends_session(error.text)) {
     active.tag = {};
-    if (!active.indeterminate_error.empty()) return give_up(std::move(active), error.text);
-    return try_again(std::move(active), now);
+    if (!active.indeterminate_error.empty()) return fail_call(std::move(active), error.text);
+    return schedule_retry(std::move(active), now);
   }
   const bool is_permanent = machine::error_kind_from_text(error.text) == ErrorKind::command;
   if (error.kind == ErrorKind::command || (is_permanent && active.indeterminate_error.empty())) {
@@ -114,16 +114,16 @@ void LocalCallTracker::handle_error(ActiveCall active, CallError error, Instant 
   }
   if (error.kind == ErrorKind::unknown && active.may_modify_state()) {
     active.indeterminate_error = error.text;
-    if (active.attempt == Attempt::plain) return give_up(std::move(active), error.text);
+    if (active.attempt == Attempt::sessionless) return fail_call(std::move(active), error.text);
   }
   active.last_error = std::move(error.text);
-  try_again(std::move(active), now + kRetryPause);
+  schedule_retry(std::move(active), now + kRetryPause);
 }
 
-void LocalCallTracker::try_again(ActiveCall active, Instant when) {
-  if (!close_reason_.empty()) return give_up(std::move(active), close_reason_);
-  active.not_before = when;
-  due_.push_back(std::move(active));
+void LocalCallTracker::schedule_retry(ActiveCall active, Instant send_time) {
+  if (!close_reason_.empty()) return fail_call(std::move(active), close_reason_);
+  active.not_before = send_time;
+  unsent_calls_.push_back(std::move(active));
 }
 
 void LocalCallTracker::finish(ActiveCall active, LocalCallResult end) {
@@ -132,7 +132,7 @@ void LocalCallTracker::finish(ActiveCall active, LocalCallResult end) {
   active.call.end(std::move(end));
 }
 
-void LocalCallTracker::give_up(ActiveCall active, const std::string& why) {
+void LocalCallTracker::fail_call(ActiveCall active, const std::string& why) {
   const ErrorKind kind =
       active.indeterminate_error.empty() ? ErrorKind::refused : ErrorKind::unknown;
   finish(std::move(active), std::unexpected{CallError{kind, why}});
@@ -142,42 +142,43 @@ void LocalCallTracker::give_up(ActiveCall active, const std::string& why) {
 
 void LocalCallTracker::expire(const node::Node& node, StepTarget& target, Instant now) {
   const std::string unavailable{unavailable_reason(node)};
-  const std::string late =
+  const std::string timeout_error =
       unavailable.empty() ? "TIMEOUT there was no answer in time" : unavailable;
   expire_at_ = kNever;
   const auto is_expired = [&](const LocalCall& call) {
     if (call.deadline > now) expire_at_ = std::min(expire_at_, call.deadline);
     return call.deadline <= now;
   };
-  for (auto at = sent_.begin(); at != sent_.end();) {
-    const auto here = at++;
-    if (!is_expired(here->second.call)) continue;
-    target.step(node::ClientGone{.client = {here->first}});
-    ActiveCall active = std::move(sent_.extract(here).mapped());
-    if (active.may_modify_state()) active.indeterminate_error = late;
-    give_up(std::move(active), late);
+  for (auto at = in_flight_.begin(); at != in_flight_.end();) {
+    const auto current = at++;
+    if (!is_expired(current->second.call)) continue;
+    target.step(node::ClientGone{.client = {current->first}});
+    ActiveCall active = std::move(in_flight_.extract(current).mapped());
+    if (active.may_modify_state()) active.indeterminate_error = timeout_error;
+    fail_call(std::move(active), timeout_error);
   }
-  for (ActiveCall& active : std::exchange(due_, {})) {
+  for (ActiveCall& active : std::exchange(unsent_calls_, {})) {
     if (!is_expired(active.call)) {
-      due_.push_back(std::move(active));
+      unsent_calls_.push_back(std::move(active));
       continue;
     }
     const std::string why =
-        unavailable.empty() && !active.last_error.empty() ? active.last_error : late;
-    give_up(std::move(active), why);
+        unavailable.empty() && !active.last_error.empty() ? active.last_error : timeout_error;
+    fail_call(std::move(active), why);
   }
-  for (; !queued_.empty() && is_expired(queued_.front()); queued_.pop_front()) {
+  for (; !awaiting_session_.empty() && is_expired(awaiting_session_.front());
+       awaiting_session_.pop_front()) {
     const std::string why = unavailable.empty()
                                 ? "BUSY timed out waiting for earlier submits to complete"
                                 : unavailable;
-    queued_.front().end(std::unexpected{CallError{ErrorKind::refused, why}});
+    awaiting_session_.front().end(std::unexpected{CallError{ErrorKind::refused, why}});
   }
 }
 
 void LocalCallTracker::close(const std::string& why) {
   close_reason_ = why;
-  for (ActiveCall& active : std::exchange(due_, {})) give_up(std::move(active), why);
-  for (LocalCall& call : std::exchange(queued_, {})) {
+  for (ActiveCall& active : std::exchange(unsent_calls_, {})) fail_call(std::move(active), why);
+  for (LocalCall& call : std::exchange(awaiting_session_, {})) {
     call.end(std::unexpected{CallError{ErrorKind::refused, why}});
   }
 }
@@ -185,9 +186,9 @@ void LocalCallTracker::close(const std::string& why) {
 void LocalCallTracker::abandon(const std::string& why) {
   close(why);
   handle_replies(Instant{0});
-  for (auto& [client, active] : std::exchange(sent_, {})) {
+  for (auto& [client, active] : std::exchange(in_flight_, {})) {
     if (active.may_modify_state()) active.indeterminate_error = why;
-    give_up(std::move(active), why);
+    fail_call(std::move(active), why);
   }
 }
 
@@ -198,19 +199,21 @@ void LocalCallTracker::abandon(const std::string& why) {
 void LocalCallTracker::resend_on_leader_change(const node::Node& node, StepTarget& target) {
   const Term term = node.raft()->hard_state().current_term;
   if (std::exchange(term_, term) == term) return;
-  for (auto at = sent_.begin(); at != sent_.end();) {
-    const auto here = at++;
-    if (here->second.attempt == Attempt::plain) continue;
-    target.step(node::ClientGone{.client = {here->first}});
-    ActiveCall active = std::move(sent_.extract(here).mapped());
+  for (auto at = in_flight_.begin(); at != in_flight_.end();) {
+    const auto current = at++;
+    if (current->second.attempt == Attempt::sessionless) continue;
+    target.step(node::ClientGone{.client = {current->first}});
+    ActiveCall active = std::move(in_flight_.extract(current).mapped());
     if (active.may_modify_state()) active.indeterminate_error = "the leader has changed";
-    due_.push_back(std::move(active));
+    unsent_calls_.push_back(std::move(active));
   }
 }
 
 void LocalCallTracker::assign_sessions() {
-  for (; !queued_.empty() && active_writes_ < sessions_max_; queued_.pop_front()) {
-    ActiveCall& active = due_.emplace_back(ActiveCall{.call = std::move(queued_.front())});
+  for (; !awaiting_session_.empty() && active_writes_ < sessions_max_;
+       awaiting_session_.pop_front()) {
+    ActiveCall& active =
+        unsent_calls_.emplace_back(ActiveCall{.call = std::move(awaiting_session_.front())});
     active_writes_ += 1;
     if (idle_sessions_.empty()) continue;
     active.tag = {.session = idle_sessions_.back().session,
@@ -220,19 +223,19 @@ void LocalCallTracker::assign_sessions() {
 }
 
 void LocalCallTracker::send_due(StepTarget& target, Instant now) {
-  for (std::size_t left = due_.size(); left > 0; --left) {
-    ActiveCall active = std::move(due_.front());
-    due_.pop_front();
-    const Instant when = std::max(active.not_before, held_until_);
+  for (std::size_t remaining = unsent_calls_.size(); remaining > 0; --remaining) {
+    ActiveCall active = std::move(unsent_calls_.front());
+    unsent_calls_.pop_front();
+    const Instant send_time = std::max(active.not_before, held_until_);
     // Skip attempts close to the deadline: a timeout would turn a definite failure into an unknown
     // outcome.
-    const bool is_late = active.call.deadline - now < min_attempt_time_;
-    if (when <= now && !is_late) {
+    const bool is_near_deadline = active.call.deadline - now < min_attempt_time_;
+    if (send_time <= now && !is_near_deadline) {
       send(std::move(active), target);
       continue;
     }
-    if (!is_late) send_at_ = std::min(send_at_, when);
-    due_.push_back(std::move(active));
+    if (!is_near_deadline) send_at_ = std::min(send_at_, send_time);
+    unsent_calls_.push_back(std::move(active));
   }
 }
 
@@ -240,10 +243,10 @@ void LocalCallTracker::send_due(StepTarget& target, Instant now) {
 void LocalCallTracker::send(ActiveCall active, StepTarget& target) {
   std::vector<std::byte> command;
   if (active.call.kind != LocalCall::Kind::write || std::exchange(active.skip_session, false)) {
-    active.attempt = Attempt::plain;
+    active.attempt = Attempt::sessionless;
     command = active.call.command;
   } else if (active.tag.session == 0) {
-    active.attempt = Attempt::opening;
+    active.attempt = Attempt::opening_session;
     trace::encode(machine::NodeCommand{.op = machine::NodeOp::open_session}, command);
   } else {
     active.attempt = Attempt::in_session;
@@ -251,7 +254,7 @@ void LocalCallTracker::send(ActiveCall active, StepTarget& target) {
     machine::add_session_tag(active.tag, 0, command);
   }
   last_client_ += 1;
-  sent_.emplace(last_client_, std::move(active));
+  in_flight_.emplace(last_client_, std::move(active));
   target.step(node::ClientRequest{.client = {last_client_}, .request = {1}, .command = command});
 }
 

@@ -60,30 +60,30 @@ class LocalCallTracker {
  private:
   /// The kind of request most recently sent for a call.
   enum class Attempt : u8 {
-    plain,       // the command without a session
-    opening,     // a request to open a session
-    in_session,  // the command in its session
+    sessionless,      // the command without a session
+    opening_session,  // a request to open a session
+    in_session,       // the command in its session
   };
   struct ActiveCall {
     LocalCall call;
     machine::SessionTag tag{};  // for writes; the session id is 0 until one is open
-    Attempt attempt = Attempt::plain;
+    Attempt attempt = Attempt::sessionless;
     bool skip_session = false;  // sessions are unavailable, so the next attempt uses none
     Instant not_before{0};
     std::string last_error{};           // the error of the last attempt
     std::string indeterminate_error{};  // nonempty if an attempt has an unknown outcome; says why
 
     [[nodiscard]] bool may_modify_state() const {
-      return call.kind != LocalCall::Kind::read && attempt != Attempt::opening;
+      return call.kind != LocalCall::Kind::read && attempt != Attempt::opening_session;
     }
   };
 
   void handle_replies(Instant now);
   void on_session_opened(ActiveCall active, const LocalCallResult& reply, Instant now);
   void handle_error(ActiveCall active, CallError error, Instant now);
-  void try_again(ActiveCall active, Instant when);
+  void schedule_retry(ActiveCall active, Instant send_time);
   void finish(ActiveCall active, LocalCallResult end);
-  void give_up(ActiveCall active, const std::string& why);
+  void fail_call(ActiveCall active, const std::string& why);
   void resend_on_leader_change(const node::Node& node, StepTarget& target);
   void expire(const node::Node& node, StepTarget& target, Instant now);
   void assign_sessions();
@@ -92,12 +92,12 @@ class LocalCallTracker {
 
   std::size_t sessions_max_;
   Duration min_attempt_time_;      // minimum time left to start another attempt
-  std::size_t active_writes_ = 0;  // writes in due_ and sent_
+  std::size_t active_writes_ = 0;  // writes in unsent_calls_ and in_flight_
   std::vector<machine::SessionTag>
-      idle_sessions_;               // unused sessions, with their last sequence numbers
-  std::deque<LocalCall> queued_;    // writes that wait for a session
-  std::deque<ActiveCall> due_;      // calls waiting for a leader or for a retry delay
-  std::map<u64, ActiveCall> sent_;  // calls in flight, keyed by the attempt's client id
+      idle_sessions_;                       // unused sessions, with their last sequence numbers
+  std::deque<LocalCall> awaiting_session_;  // writes that wait for a session
+  std::deque<ActiveCall> unsent_calls_;     // calls waiting for a leader or for a retry delay
+  std::map<u64, ActiveCall> in_flight_;     // calls in flight, keyed by the attempt's client id
   std::vector<std::pair<u64, LocalCallResult>> replies_;
   u64 last_client_ = InProcessClient::kFirstClient;
   Term term_;  // term of the last known leader

@@ -15,52 +15,52 @@ constexpr std::size_t kSessionsMax = 512;
 static_assert(kSessionsMax * raft::kMembersMax <= kShippedBounds.sessions_max);
 constexpr u16 kFirstLocalPort = 17001;  // below the kernel's ephemeral port range
 
-void require(const real::Result<void>& done) {
-  if (!done) throw std::invalid_argument{done.error().text};
+void require(const real::Result<void>& result) {
+  if (!result) throw std::invalid_argument{result.error().text};
 }
 
-void require(bool holds, const std::string& message) {
-  if (!holds) throw std::invalid_argument{message};
+void require(bool condition, const std::string& message) {
+  if (!condition) throw std::invalid_argument{message};
 }
 
-void validate_node_limits(const NodeConfig& given) {
-  require(given.patience.count() > 0 && given.patience <= std::chrono::hours{24},
+void validate_node_limits(const NodeConfig& user_config) {
+  require(user_config.patience.count() > 0 && user_config.patience <= std::chrono::hours{24},
           "patience: expected a time from 1ms to 24h");
-  require(given.sessions >= 1 && given.sessions <= kSessionsMax,
+  require(user_config.sessions >= 1 && user_config.sessions <= kSessionsMax,
           "sessions: expected a number from 1 to " + std::to_string(kSessionsMax));
-  require(given.pending_max >= 1, "pending_max: expected a positive integer");
-  require(given.backlog_bytes_max >= 1, "backlog_bytes_max: expected a positive integer");
+  require(user_config.pending_max >= 1, "pending_max: expected a positive integer");
+  require(user_config.backlog_bytes_max >= 1, "backlog_bytes_max: expected a positive integer");
 }
 
-/// The fields of `given` that are also configuration keys, as text. Unset fields are empty.
-std::map<std::string, std::string> settings_from_fields(const NodeConfig& given) {
+/// The fields of `user_config` that are also configuration keys, as text. Unset fields are empty.
+std::map<std::string, std::string> settings_from_fields(const NodeConfig& user_config) {
   const auto number = [](u64 value) { return value == 0 ? "" : std::to_string(value); };
   std::string peers;
-  for (const auto& [id, address] : given.peers) {
+  for (const auto& [id, address] : user_config.peers) {
     peers += (peers.empty() ? "" : ",") + std::to_string(id) + "=" + address;
   }
-  return {{"cluster_id", number(given.cluster_id)},
-          {"node_id", number(given.node_id)},
+  return {{"cluster_id", number(user_config.cluster_id)},
+          {"node_id", number(user_config.node_id)},
           {"peers", peers},
-          {"data_dir", given.data_dir},
-          {"join", given.join},
-          {"listen_peers", given.listen_peers},
-          {"listen_clients", given.listen_clients}};
+          {"data_dir", user_config.data_dir},
+          {"join", user_config.join},
+          {"listen_peers", user_config.listen_peers},
+          {"listen_clients", user_config.listen_clients}};
 }
 
 /// A node configuration with two free loopback ports.
 NodeConfig local_node(const std::string& data_dir) {
-  const auto held = std::make_shared<std::vector<real::ReservedPort>>();
-  const auto take_address = [&] {
+  const auto reservations = std::make_shared<std::vector<real::ReservedPort>>();
+  const auto reserve_address = [&] {
     auto port = real::reserve_port(kFirstLocalPort);
     if (!port) throw std::runtime_error{port.error().text};
-    return "127.0.0.1:" + std::to_string(held->emplace_back(std::move(*port)).port);
+    return "127.0.0.1:" + std::to_string(reservations->emplace_back(std::move(*port)).port);
   };
   return {.data_dir = data_dir,
-          .listen_peers = take_address(),
-          .listen_clients = take_address(),
+          .listen_peers = reserve_address(),
+          .listen_clients = reserve_address(),
           .settings = {{"segment_size", "1MiB"}},
-          .reserved_ports = held};
+          .reserved_ports = reservations};
 }
 
 }  // namespace
@@ -90,19 +90,19 @@ NodeConfig local_newcomer(const NodeConfig& member, const std::string& data_dir)
   return config;
 }
 
-real::Config real::read_node_config(const NodeConfig& given, const kv::Service& service) {
-  validate_node_limits(given);
+real::Config real::read_node_config(const NodeConfig& user_config, const kv::Service& service) {
+  validate_node_limits(user_config);
   Config config;
   config.options.type = &service;
-  config.options.bootstrap = given.bootstrap;
-  config.options.trusts_state = given.trust_state;
+  config.options.bootstrap = user_config.bootstrap;
+  config.options.trusts_state = user_config.trust_state;
   config.listen_clients = {};
-  if (!given.file.empty()) require(read_config_file(config, given.file));
-  for (const auto& [name, text] : given.settings) {
-    require(set_named(config, name, text, "settings"));
+  if (!user_config.file.empty()) require(read_config_file(config, user_config.file));
+  for (const auto& [name, text] : user_config.settings) {
+    require(set_by_name(config, name, text, "settings"));
   }
-  for (const auto& [name, text] : settings_from_fields(given)) {
-    if (!text.empty()) require(set_named(config, name, text, "NodeConfig"));
+  for (const auto& [name, text] : settings_from_fields(user_config)) {
+    if (!text.empty()) require(set_by_name(config, name, text, "NodeConfig"));
   }
   require(config.journal.empty(), "journal: supported only by the serve command, not by a Node");
   // The program may change its working directory while the node runs.
@@ -115,8 +115,8 @@ real::Config real::read_node_config(const NodeConfig& given, const kv::Service& 
 
 void real::complete_node_config(Config& config) {
   std::string warning;
-  if (const auto learned = discover_cluster(config, warning); !learned) {
-    throw std::runtime_error{learned.error().text};
+  if (const auto discovered = discover_cluster(config, warning); !discovered) {
+    throw std::runtime_error{discovered.error().text};
   }
   if (!warning.empty()) log(LogLevel::warn, "{}", warning);
   require(settle(config));

@@ -6,9 +6,9 @@
 
 namespace snowflk::real {
 
-/// Merges the configuration file, the settings map and the fields of `given`; later sources win.
-/// Throws std::invalid_argument for an invalid value.
-Config read_node_config(const NodeConfig& given, const kv::Service& service);
+/// Merges the configuration file, the settings map and the fields of `user_config`; later sources
+/// win. Throws std::invalid_argument for an invalid value.
+Config read_node_config(const NodeConfig& user_config, const kv::Service& service);
 /// Completes `config` from the directory and the cluster, and checks it. Throws as the constructor
 /// of a Node does.
 void complete_node_config(Config& config);

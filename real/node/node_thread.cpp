@@ -18,7 +18,7 @@ constexpr std::string_view kBootstrapAdvice =
     "; set bootstrap for the first start of a new cluster. If the cluster already exists, or this "
     "node's disk was lost, set join";
 
-snowflk::NodeStatus status_for_user(const Server& server, NodeId self) {
+snowflk::NodeStatus public_status(const Server& server, NodeId self) {
   const NodeStatus node = server.status();
   const StatusReport report = server.report();
   snowflk::NodeStatus status{.id = self.value,
@@ -36,7 +36,7 @@ snowflk::NodeStatus status_for_user(const Server& server, NodeId self) {
   for (const Member& member : node.members) {
     status.members.push_back({.id = member.id.value,
                               .address = text_of(member.address),
-                              .votes = report.lists("voters", member.id)});
+                              .votes = report.field_contains("voters", member.id)});
   }
   return status;
 }
@@ -51,8 +51,8 @@ NodeThread::NodeThread(const AnyType& type, const NodeConfig& config,
       config_(read_node_config(config, *service_)),
       timeout_(milliseconds(config.patience.count())),
       calls_(config.sessions, timeout_),
-      wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-  if (!wake_.open()) throw std::runtime_error{system_failure("create an eventfd").text};
+      wakeup_fd_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
+  if (!wakeup_fd_.open()) throw std::runtime_error{system_failure("create an eventfd").text};
 }
 
 void NodeThread::close() {
@@ -69,7 +69,7 @@ void NodeThread::stop() {
   if (thread_.joinable()) thread_.join();
 }
 
-void NodeThread::wake() { ::eventfd_write(wake_.get(), 1); }
+void NodeThread::wake() { ::eventfd_write(wakeup_fd_.get(), 1); }
 
 void NodeThread::send(LocalCall call) {
   {
@@ -101,9 +101,7 @@ bool NodeThread::run_on_server(const std::function<void(Server&)>& action) {
 
 snowflk::NodeStatus NodeThread::status() {
   snowflk::NodeStatus status;
-  const auto action = [&](Server& server) {
-    status = status_for_user(server, config_.options.self);
-  };
+  const auto action = [&](Server& server) { status = public_status(server, config_.options.self); };
   if (run_on_server(action)) return status;
   const std::lock_guard lock{mutex_};
   return last_status_;
@@ -133,16 +131,16 @@ void NodeThread::run() {
   try {
     failure = serve();
   } catch (const std::exception& error) {
-    if (!has_started_) return start_.set_exception(std::current_exception());
+    if (!has_started_) return start_promise_.set_exception(std::current_exception());
     failure = error.what();
   } catch (...) {
     failure = "a command has thrown an exception not derived from std::exception";
   }
   if (!has_started_) {
-    return start_.set_exception(std::make_exception_ptr(std::runtime_error{failure}));
+    return start_promise_.set_exception(std::make_exception_ptr(std::runtime_error{failure}));
   }
   const std::string why = std::string{kStoppedText} + (failure.empty() ? "" : ": " + failure);
-  std::vector<LocalCall> late;
+  std::vector<LocalCall> unstarted_calls;
   {
     const std::lock_guard lock{mutex_};
     close_reason_ = why;
@@ -152,9 +150,9 @@ void NodeThread::run() {
     last_status_.leadership = {};
     last_status_.problem = failure;
     tasks_.clear();
-    late.swap(new_calls_);
+    unstarted_calls.swap(new_calls_);
   }
-  for (LocalCall& call : late) calls_.add(std::move(call));
+  for (LocalCall& call : unstarted_calls) calls_.add(std::move(call));
   calls_.abandon(why);
   notifier_.end(failure);
 }
@@ -162,30 +160,31 @@ void NodeThread::run() {
 /// Returns why the node has failed; empty if it was asked to stop.
 std::string NodeThread::serve() {
   complete_node_config(config_);
-  std::error_code unreachable;  // Such an error is reported later, when the directory is opened.
-  if (!config_.options.bootstrap && !std::filesystem::exists(config_.data_dir, unreachable) &&
-      !unreachable) {
+  std::error_code stat_error;  // Such an error is reported later, when the directory is opened.
+  if (!config_.options.bootstrap && !std::filesystem::exists(config_.data_dir, stat_error) &&
+      !stat_error) {
     return "there is no directory " + config_.data_dir + std::string{kBootstrapAdvice};
   }
   const DescriptorBudget descriptors = embedded_descriptor_budget(config_);
-  const auto server = Server::start(config_, {.descriptors = descriptors,
-                                              .control = wake_.get(),
-                                              .on_control = [this](Server& it) { on_wake(it); },
-                                              .watcher = nullptr,
-                                              .in_process_client = this});
+  const auto server =
+      Server::start(config_, {.descriptors = descriptors,
+                              .control = wakeup_fd_.get(),
+                              .on_control = [this](Server& woken_server) { on_wake(woken_server); },
+                              .step_observer = nullptr,
+                              .in_process_client = this});
   if (!server) return server.error().text;
   const node::Halt end = (*server)->run();
-  snowflk::NodeStatus status = status_for_user(**server, config_.options.self);
+  snowflk::NodeStatus status = public_status(**server, config_.options.self);
   const std::lock_guard lock{mutex_};
   last_status_ = std::move(status);
   if (end.kind == node::HaltKind::stopped) return {};
-  const bool is_empty = end.reason.ends_with("not told to bootstrap");
-  return is_empty ? end.reason + std::string{kBootstrapAdvice} : end.reason;
+  const bool needs_bootstrap = end.reason.ends_with("not told to bootstrap");
+  return needs_bootstrap ? end.reason + std::string{kBootstrapAdvice} : end.reason;
 }
 
 void NodeThread::on_wake(Server& server) {
   eventfd_t count = 0;
-  ::eventfd_read(wake_.get(), &count);
+  ::eventfd_read(wakeup_fd_.get(), &count);
   std::unique_lock lock{mutex_};
   std::vector<LocalCall> calls = std::exchange(new_calls_, {});
   std::vector<Task> tasks = std::exchange(tasks_, {});
@@ -200,15 +199,15 @@ void NodeThread::on_wake(Server& server) {
 
 void NodeThread::after(const node::Node& node, const node::Effects& effects) {
   calls_.take(effects.replies);
-  if (notifier_.follow(node, effects.events)) leader_changed_ = true;
+  if (notifier_.on_step(node, effects.events)) leader_changed_ = true;
 }
 
 void NodeThread::settle(const node::Node& node, StepTarget& target, Instant now) {
   const bool has_booted =
       node.phase() != node::Phase::booting && node.phase() != node::Phase::stopped;
-  if (has_booted && !std::exchange(has_started_, true)) start_.set_value();
+  if (has_booted && !std::exchange(has_started_, true)) start_promise_.set_value();
   leader_changed_ = false;
-  notifier_.catch_up();
+  notifier_.flush_deferred();
   calls_.settle(node, target, now);
 }
 

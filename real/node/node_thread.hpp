@@ -66,9 +66,9 @@ class NodeThread final : private InProcessClient {
   Config config_;
   Duration timeout_;
   LocalCallTracker calls_;
-  Fd wake_;
-  std::promise<void> start_;
-  std::shared_future<void> started_ = start_.get_future();
+  Fd wakeup_fd_;
+  std::promise<void> start_promise_;
+  std::shared_future<void> started_ = start_promise_.get_future();
   bool has_started_ = false;
   bool is_stopping_ = false;
   bool leader_changed_ = false;  // the leader changed, so pending calls must be polled

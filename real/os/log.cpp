@@ -25,7 +25,7 @@ auto level_of(LogLevel level) { return static_cast<spdlog::level::level_enum>(le
 // NOLINTNEXTLINE(*-avoid-non-const-global-variables): each thread has its own.
 thread_local const ThreadLog* thread_log = nullptr;
 
-std::atomic<u64>& count_of_dropped() {
+std::atomic<u64>& dropped_line_counter() {
   static std::atomic<u64> count = 0;
   return count;
 }
@@ -39,13 +39,13 @@ class DroppingSink final : public spdlog::sinks::base_sink<std::mutex> {
   void sink_it_(const spdlog::details::log_msg& entry) override {
     spdlog::memory_buf_t text;
     if (suppressed_ != 0) {
-      const std::string gap = fmt::format(
+      const std::string drop_notice = fmt::format(
           "{} lines were dropped here, because nobody read the log in time", suppressed_);
-      append_line({entry.logger_name, spdlog::level::warn, gap}, text);
+      append_line({entry.logger_name, spdlog::level::warn, drop_notice}, text);
     }
     append_line(entry, text);
     suppressed_ = write_({text.data(), text.size()}) ? 0 : suppressed_ + 1;
-    if (suppressed_ != 0) count_of_dropped() += 1;
+    if (suppressed_ != 0) dropped_line_counter() += 1;
   }
   void flush_() override {}
 
@@ -98,9 +98,9 @@ void start_log(std::string_view level, NodeId self, bool as_json,
 
 void end_log() { spdlog::default_logger_raw()->set_level(spdlog::level::off); }
 
-u64 dropped_log_lines() { return count_of_dropped(); }
+u64 dropped_log_lines() { return dropped_line_counter(); }
 
-bool logs(LogLevel level) {
+bool should_log_level(LogLevel level) {
   return thread_log != nullptr ? thread_log->is_enabled(level)
                                : spdlog::should_log(level_of(level));
 }

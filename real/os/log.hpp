@@ -46,12 +46,12 @@ class ThreadLog {
 };
 
 /// Whether lines of `level` are written.
-bool logs(LogLevel level);
+bool should_log_level(LogLevel level);
 void log_line(LogLevel level, std::string_view line);
 
 template <class... Args>
 void log(LogLevel level, fmt::format_string<Args...> format, Args&&... args) {
-  if (logs(level)) log_line(level, fmt::format(format, std::forward<Args>(args)...));
+  if (should_log_level(level)) log_line(level, fmt::format(format, std::forward<Args>(args)...));
 }
 
 }  // namespace snowflk::real

@@ -12,24 +12,24 @@ constexpr Duration kLogBackoffResetAfter = seconds(10);
 
 }  // namespace
 
-std::optional<std::string> LogRateLimiter::next_line(Instant now, std::string_view what) {
-  if (now - last_ >= kLogBackoffResetAfter) {
-    next_ = now;
-    wait_ = Duration{0};
+std::optional<std::string> LogRateLimiter::next_line(Instant now, std::string_view description) {
+  if (now - last_occurrence_ >= kLogBackoffResetAfter) {
+    next_log_at_ = now;
+    backoff_ = Duration{0};
     suppressed_ = 0;
   }
-  last_ = now;
-  if (now < next_) {
+  last_occurrence_ = now;
+  if (now < next_log_at_) {
     suppressed_ += 1;
     return std::nullopt;
   }
-  std::string text{what};
+  std::string text{description};
   if (suppressed_ > 0) {
     text += " (and " + std::to_string(suppressed_) + " times since the last line about it)";
   }
   suppressed_ = 0;
-  wait_ = std::clamp(wait_ * 2, kLogBackoffMin, kLogBackoffMax);
-  next_ = now + wait_;
+  backoff_ = std::clamp(backoff_ * 2, kLogBackoffMin, kLogBackoffMax);
+  next_log_at_ = now + backoff_;
   return text;
 }
 

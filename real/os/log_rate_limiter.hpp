@@ -14,12 +14,12 @@ namespace snowflk::real {
 class LogRateLimiter {
  public:
   /// Returns the line to log for an occurrence at `now`, or nullopt if it is suppressed.
-  std::optional<std::string> next_line(Instant now, std::string_view what);
+  std::optional<std::string> next_line(Instant now, std::string_view description);
 
  private:
-  Instant last_{0};
-  Instant next_{0};
-  Duration wait_{0};
+  Instant last_occurrence_{0};
+  Instant next_log_at_{0};
+  Duration backoff_{0};
   u64 suppressed_ = 0;
 };
 

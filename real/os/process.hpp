@@ -17,7 +17,7 @@ struct ProcessExit {
   int signal = 0;  // the terminating signal, or 0 for a normal exit
 };
 /// Formats an exit status, e.g. "with exit code 2" or "by signal 9".
-std::string text_of(ProcessExit end);
+std::string text_of(ProcessExit exit_status);
 
 /// Optional settings for a child process.
 struct ProcessSettings {
@@ -27,9 +27,9 @@ struct ProcessSettings {
 
 class Process {
  public:
-  /// Runs the command line `words` in a new process group, appending its standard output and error
+  /// Runs the command line `args` in a new process group, appending its standard output and error
   /// to the file `log`. The kernel kills the child when the calling thread exits.
-  static Result<Process> start(std::vector<std::string> words, const std::string& log,
+  static Result<Process> start(std::vector<std::string> args, const std::string& log,
                                const ProcessSettings& settings = {});
 
   Process(Process&& other) noexcept;
@@ -51,7 +51,7 @@ class Process {
  private:
   explicit Process(pid_t id) : id_(id) {}
   pid_t id_ = 0;
-  std::optional<ProcessExit> end_;
+  std::optional<ProcessExit> exit_status_;
 };
 
 }  // namespace snowflk::real

@@ -29,7 +29,7 @@ inline std::string_view take_field(std::string_view& rest, char separator) {
 }
 
 /// Whether `text` has only printable ASCII characters other than the space.
-inline bool is_graphic(std::string_view text) {
+inline bool is_visible_ascii(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
 }
 

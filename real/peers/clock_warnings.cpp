@@ -11,12 +11,12 @@ constexpr i64 kLogTimeAheadWarnMs = 1000;
 constexpr i64 kClockSkewWarnMs =
     400;  // With default timeouts, a skew of 500 ms can get writes rejected.
 
-WallTime time_in(const StatusReport& node, std::string_view line) {
-  return {static_cast<i64>(std::min<u64>(node.number(line), INT64_MAX / 4))};
+WallTime time_field(const StatusReport& node, std::string_view field) {
+  return {static_cast<i64>(std::min<u64>(node.number(field), INT64_MAX / 4))};
 }
 
 i64 estimated_wall_ms(const StatusReport& node) {
-  return time_in(node, "wall_ms").value + time_in(node, "age_us").value / 1000;
+  return time_field(node, "wall_ms").value + time_field(node, "age_us").value / 1000;
 }
 
 }  // namespace
@@ -31,23 +31,23 @@ std::string log_time_warning(WallTime timestamp, WallTime wall) {
 
 std::string clock_skew_warning(const StatusReport& node, std::span<const StatusReport> members) {
   if (node.number("wall_ms") == 0) return {};
-  int agreeing = 0;  // members that agree, minus those that disagree
-  const StatusReport* other = nullptr;
+  int agreement_margin = 0;  // members that agree, minus those that disagree
+  const StatusReport* disagreeing_member = nullptr;
   for (const StatusReport& member : members) {
     if (member.number("wall_ms") == 0) continue;
     const bool agrees =
         std::abs(estimated_wall_ms(member) - estimated_wall_ms(node)) <= kClockSkewWarnMs;
-    agreeing += agrees ? 1 : -1;
-    if (!agrees) other = &member;
+    agreement_margin += agrees ? 1 : -1;
+    if (!agrees) disagreeing_member = &member;
   }
-  if (agreeing > 0 || other == nullptr) {
-    return log_time_warning(time_in(node, "stamp_ms"), time_in(node, "wall_ms"));
+  if (agreement_margin > 0 || disagreeing_member == nullptr) {
+    return log_time_warning(time_field(node, "stamp_ms"), time_field(node, "wall_ms"));
   }
-  const i64 ms = std::abs(estimated_wall_ms(*other) - estimated_wall_ms(node));
+  const i64 skew_ms = std::abs(estimated_wall_ms(*disagreeing_member) - estimated_wall_ms(node));
   return fmt::format(
       "its clock differs from that of member {} by {}.{} s. While a voter is down, EX and PX may "
       "be refused",
-      other->number("id"), ms / 1000, ms % 1000 / 100);
+      disagreeing_member->number("id"), skew_ms / 1000, skew_ms % 1000 / 100);
 }
 
 }  // namespace snowflk::real

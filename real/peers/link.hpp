@@ -47,7 +47,7 @@ struct Link {
   Instant last_ping;                   // when we last sent a ping
   bool skipped_unknown_frame = false;  // a frame of an unknown kind was skipped and logged
   StatusReport report;                 // the peer's latest status report
-  Instant reported = kNever;           // when that report arrived
+  Instant reported_at = kNever;        // when that report arrived
   bool report_pending = false;         // a status request is outstanding
   std::string close_reason;  // if nonempty, why the link will be closed in this loop iteration
 };

@@ -22,7 +22,7 @@ Links::Links(const Config& config, const Secrets& secrets, Poller& poller, StepT
       sender_{.cluster = config.options.cluster, .self = config.options.self},
       port_(std::move(port)),
       resolver_(std::move(resolver)) {
-  follow(config.peers, DialPolicy::lower_ids, Instant{0});
+  update(config.peers, DialPolicy::lower_ids, Instant{0});
   port_.set_open(false);
 }
 
@@ -37,7 +37,7 @@ Result<std::unique_ptr<Links>> Links::start(const Config& config, const Secrets&
 }
 
 void Links::open() {
-  open_ = true;
+  is_open_ = true;
   port_.set_open(true);
 }
 
@@ -49,7 +49,7 @@ void Links::cut_off(bool cut) {
 
 void Links::on_secrets_reloaded() {
   for (auto& [number, link] : links_) {
-    if (link.stream.is_distrusted()) end(link, kDistrustedText);
+    if (link.stream.has_untrusted_ca()) end(link, kUntrustedCaText);
   }
 }
 
@@ -65,7 +65,7 @@ Link* Links::adopt(Fd fd, bool connecting, Instant now) {
   if (links_.size() >= kReservedMemberLinks + config_.limits.non_member_connections_max) {
     return nullptr;
   }
-  const u64 number = ++last_number_;
+  const u64 number = ++last_link_number_;
   limit_unsent_bytes(fd.get());
   auto stream =
       Stream::adopt(std::move(fd), poller_, {.source = Source::peer, .number = number}, connecting);
@@ -93,10 +93,10 @@ void Links::check_liveness(Link& link, Instant now) {
                link.stream.output.back());
 }
 
-void Links::on_time(Instant now) {
+void Links::on_timer(Instant now) {
   for (auto& [number, link] : links_) check_liveness(link, now);
-  port_.on_time(now);
-  if (!open_) return;
+  port_.on_timer(now);
+  if (!is_open_) return;
   for (auto& peer : peers_) {
     if (needs_address(peer) && peer.dial_at <= now) resolve_address(peer, now);
   }
@@ -105,12 +105,12 @@ void Links::on_time(Instant now) {
 Instant Links::deadline() const {
   Instant first = port_.deadline();
   for (const auto& [number, link] : links_) {
-    const Instant asks =
+    const Instant ping_at =
         std::max(link.last_received, link.last_ping) + config_.limits.peer_timeout / 4;
-    const Instant ends = link.last_received + config_.limits.peer_timeout;
-    first = std::min({first, ends, link.state == LinkState::up ? asks : ends});
+    const Instant timeout_at = link.last_received + config_.limits.peer_timeout;
+    first = std::min({first, timeout_at, link.state == LinkState::up ? ping_at : timeout_at});
   }
-  if (!open_) return first;
+  if (!is_open_) return first;
   for (const auto& peer : peers_) {
     if (needs_address(peer)) first = std::min(first, peer.dial_at);
   }
@@ -124,12 +124,14 @@ bool Links::settle(Instant now) {
   for (auto& [number, link] : links_) {
     const bool is_connected = link.state != LinkState::connecting;
     // Flush even a closing link, so that the peer can log what went wrong.
-    if (is_connected && link.flush() == Stream::Health::closed) end(link, link.stream.why_closed());
+    if (is_connected && link.flush() == Stream::Health::closed) {
+      end(link, link.stream.close_error());
+    }
     if (!link.close_reason.empty()) closing_.push_back(number);
   }
   bool stepped = false;
   for (const u64 number : closing_) stepped = close(number, now) || stepped;
-  if (!closing_.empty()) forget_unlisted();
+  if (!closing_.empty()) drop_unlisted_peers();
   return stepped;
 }
 
@@ -153,9 +155,9 @@ bool Links::close(u64 number, Instant now) {
   }
   if (peer->link == number || peer->dialled == number) {
     (peer->link == number ? peer->link : peer->dialled) = 0;
-    dial_later(*peer, now);
+    schedule_redial(*peer, now);
   }
-  if (has_failed_tls) peer->tries_plain = config_.tls_peers == TlsMode::optional;
+  if (has_failed_tls) peer->use_plaintext_next = config_.tls_peers == TlsMode::optional;
   // Reset the count, so that a lost link and each new kind of TLS failure is logged once.
   if (was_up || (has_failed_tls && std::exchange(peer->last_tls_error, why) != why)) {
     peer->failures = 0;

@@ -54,7 +54,7 @@ class Links {
   void set_type_version(u32 version) { type_version_ = version; }
   /// Replaces the peer list. Existing links stay open, so that a removed member can learn of its
   /// removal.
-  void follow(std::span<const Member> listed, DialPolicy dialling, Instant now);
+  void update(std::span<const Member> listed, DialPolicy dial_policy, Instant now);
   /// Call after reloading certificates. Closes links whose CA is no longer trusted.
   void on_secrets_reloaded();
   /// Starts or ends a simulated partition that isolates this node from all peers.
@@ -62,13 +62,13 @@ class Links {
   [[nodiscard]] bool is_cut_off() const { return cut_off_; }
 
   // ---- Events of the poller -----------------------------------------------------------------
-  void on_listener(Instant now);
+  void on_listener_ready(Instant now);
   /// Handles completed DNS lookups.
   void on_resolved(Instant now);
   void on_ready(const Ready& ready, Instant now);
   /// Dials peers, pings silent ones, and closes links that were silent for too long.
-  void on_time(Instant now);
-  /// When to call on_time() at the latest.
+  void on_timer(Instant now);
+  /// When to call on_timer() at the latest.
   [[nodiscard]] Instant deadline() const;
 
   // ---- Effects of the core ------------------------------------------------------------------
@@ -87,10 +87,10 @@ class Links {
   // ---- Reports -------------------------------------------------------------------------------
   /// Sets the function that builds this node's status report when a peer requests it.
   void set_report_provider(std::function<StatusReport()> describe) {
-    describe_ = std::move(describe);
+    report_provider_ = std::move(describe);
   }
-  void ask_for_report(NodeId peer);
-  void ask_for_reports();
+  void request_report(NodeId peer);
+  void request_reports();
   /// The sorted ids of all connected peers, including non-members.
   [[nodiscard]] std::vector<NodeId> connected() const;
   /// Node ids that two nodes appear to be using at the same time.
@@ -104,7 +104,7 @@ class Links {
   [[nodiscard]] u64 handshakes_refused() const { return handshakes_refused_; }
   [[nodiscard]] bool is_exposed() const { return port_.is_exposed(); }
   [[nodiscard]] bool is_up(NodeId peer) const { return link_to(peer) != nullptr; }
-  [[nodiscard]] std::string listening_at() const { return port_.text(); }
+  [[nodiscard]] std::string listen_addresses_text() const { return port_.text(); }
   /// Whether the port was rebound to the wildcard address, because this node's name resolves to
   /// loopback while another member is remote.
   [[nodiscard]] bool is_rebound_to_wildcard() const { return rebound_to_wildcard_; }
@@ -112,19 +112,19 @@ class Links {
  private:
   struct Peer {
     NodeId id;
-    Address address{};             // unset if unknown
-    bool listed = false;           // unlisted peers are dropped when their link closes
-    bool resolving = false;        // a DNS lookup is in progress
-    std::size_t tries = 0;         // number of connection attempts
-    u64 link = 0;                  // number of the established link, or 0
-    u64 dialled = 0;               // number of the outgoing link that is not up yet, or 0
-    u64 last_epoch = 0;            // epoch of the latest link
-    Instant dial_at{0};            // time of the next connection attempt
-    Duration backoff{0};           // current reconnect delay
-    bool tries_plain = false;      // TLS is optional and the last handshake failed
-    std::string last_tls_error{};  // the last TLS error that was logged
-    u64 failures = 0;              // failures since the link was last up
-    u64 takeovers = 0;             // times in quick succession that a new link replaced a live one
+    Address address{};                // unset if unknown
+    bool listed = false;              // unlisted peers are dropped when their link closes
+    bool resolving = false;           // a DNS lookup is in progress
+    std::size_t dial_attempts = 0;    // number of connection attempts
+    u64 link = 0;                     // number of the established link, or 0
+    u64 dialled = 0;                  // number of the outgoing link that is not up yet, or 0
+    u64 last_epoch = 0;               // epoch of the latest link
+    Instant dial_at{0};               // time of the next connection attempt
+    Duration backoff{0};              // current reconnect delay
+    bool use_plaintext_next = false;  // TLS is optional and the last handshake failed
+    std::string last_tls_error{};     // the last TLS error that was logged
+    u64 failures = 0;                 // failures since the link was last up
+    u64 takeovers = 0;  // times in quick succession that a new link replaced a live one
     Instant duplicate_id_until{0};
 
     [[nodiscard]] bool has_duplicate_id(Instant now) const {
@@ -138,9 +138,10 @@ class Links {
   Link* find_link(NodeId id) { return const_cast<Link*>(link_to(id)); }
   Peer* find_peer(NodeId id);
   Peer& find_or_add(NodeId id);
-  void forget_unlisted();
-  [[nodiscard]] bool dials(const Peer& peer) const {
-    return dialling_ == DialPolicy::all || (dialling_ == DialPolicy::lower_ids && peer.id < self_);
+  void drop_unlisted_peers();
+  [[nodiscard]] bool should_dial(const Peer& peer) const {
+    return dial_policy_ == DialPolicy::all ||
+           (dial_policy_ == DialPolicy::lower_ids && peer.id < self_);
   }
   [[nodiscard]] u64 count_unlisted() const;
   [[nodiscard]] std::string_view rejection_reason(const Link& link, NodeId from) const;
@@ -149,9 +150,9 @@ class Links {
   void resolve_address(Peer& peer, Instant now);
   void dial(Peer& peer, const Endpoint& endpoint, Instant now);
   void log_failure(Peer& peer, std::string_view why, Instant now);
-  void note_new_link(Peer& peer, const Link& link);
+  void record_new_link(Peer& peer, const Link& link);
   void rebind_to_wildcard(const Peer& peer, const Endpoint& endpoint);
-  void dial_later(Peer& peer, Instant now) const;
+  void schedule_redial(Peer& peer, Instant now) const;
   Link* adopt(Fd fd, bool connecting, Instant now);
   bool evict_pending_handshake(Instant now);
   void check_tls(Link& link);
@@ -162,7 +163,7 @@ class Links {
   void read_frames(Link& link, Instant now);
   void on_frame(Link& link, Bytes frame, Instant now);
   void on_hello(Link& link, Bytes bytes);
-  void on_type(Link& link, Bytes bytes);
+  void on_type_announcement(Link& link, Bytes bytes);
   void on_ping(Link& link, Bytes bytes);
   void on_report(Link& link, Bytes bytes);
   void establish(Link& link);
@@ -180,16 +181,16 @@ class Links {
   u32 type_version_ = 1;
   ListeningPort port_;
   Resolver resolver_;
-  bool open_ = false;
+  bool is_open_ = false;
   bool rebound_to_wildcard_ = false;
   bool cut_off_ = false;
   u64 frames_skipped_ = 0;
   u64 handshakes_refused_ = 0;
   RateLimitedLog limited_log_;
-  u64 last_number_ = 0;
+  u64 last_link_number_ = 0;
   u64 dropped_epoch_max_ = 0;  // highest epoch of any dropped peer, so that epochs are not reused
-  DialPolicy dialling_ = DialPolicy::lower_ids;
-  std::function<StatusReport()> describe_;
+  DialPolicy dial_policy_ = DialPolicy::lower_ids;
+  std::function<StatusReport()> report_provider_;
   std::vector<Peer> peers_;  // sorted by id
   std::map<u64, Link> links_;
   std::vector<u64> closing_;  // scratch list of links to close

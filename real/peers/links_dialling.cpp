@@ -33,8 +33,8 @@ Links::Peer& Links::find_or_add(NodeId id) {
   return *peers_.insert(at, {.id = id, .last_epoch = dropped_epoch_max_});
 }
 
-void Links::follow(std::span<const Member> listed, DialPolicy dialling, Instant now) {
-  const bool dialled_all = std::exchange(dialling_, dialling) == DialPolicy::all;
+void Links::update(std::span<const Member> listed, DialPolicy dial_policy, Instant now) {
+  const bool dialled_all = std::exchange(dial_policy_, dial_policy) == DialPolicy::all;
   for (Peer& peer : peers_) peer.listed = false;
   for (const Member& member : listed) {
     if (member.id == self_) continue;
@@ -43,12 +43,12 @@ void Links::follow(std::span<const Member> listed, DialPolicy dialling, Instant 
     if (peer.address == member.address && (dialled_all || peer.id < self_)) continue;
     peer.address = member.address;
     peer.backoff = Duration{0};
-    peer.dial_at = peer.id > self_ && dials(peer) ? now + kLowerIdDialDelay : now;
+    peer.dial_at = peer.id > self_ && should_dial(peer) ? now + kLowerIdDialDelay : now;
   }
-  forget_unlisted();
+  drop_unlisted_peers();
 }
 
-void Links::forget_unlisted() {
+void Links::drop_unlisted_peers() {
   std::erase_if(peers_, [&](const Peer& peer) {
     if (peer.listed || peer.resolving || peer.link != 0 || peer.dialled != 0) return false;
     dropped_epoch_max_ = std::max(dropped_epoch_max_, peer.last_epoch);
@@ -57,8 +57,8 @@ void Links::forget_unlisted() {
 }
 
 u64 Links::count_unlisted() const {
-  return static_cast<u64>(
-      std::ranges::count_if(peers_, [](const Peer& it) { return !it.listed && it.link != 0; }));
+  return static_cast<u64>(std::ranges::count_if(
+      peers_, [](const Peer& candidate) { return !candidate.listed && candidate.link != 0; }));
 }
 
 std::vector<NodeId> Links::connected() const {
@@ -71,9 +71,10 @@ std::vector<NodeId> Links::connected() const {
 
 // ---- Dialling ---------------------------------------------------------------------------------
 
-void Links::dial_later(Peer& peer, Instant now) const {
-  const Duration least = peer.id > self_ && dials(peer) ? kLowerIdDialDelay : kBackoffMin;
-  peer.backoff = std::clamp(peer.backoff * 2, least, kBackoffMax);
+void Links::schedule_redial(Peer& peer, Instant now) const {
+  const Duration min_backoff =
+      peer.id > self_ && should_dial(peer) ? kLowerIdDialDelay : kBackoffMin;
+  peer.backoff = std::clamp(peer.backoff * 2, min_backoff, kBackoffMax);
   if (config_.options.voters == std::vector{peer.id}) peer.backoff = kSoleInitialMemberRedial;
   peer.dial_at = now + peer.backoff;
 }
@@ -81,16 +82,16 @@ void Links::dial_later(Peer& peer, Instant now) const {
 /// Whether to look up the address of `peer`: to dial it, or to learn whether it is on another
 /// machine.
 bool Links::needs_address(const Peer& peer) const {
-  if (!peer.listed || !peer.address.given() || peer.link != 0 || peer.dialled != 0) return false;
-  return dials(peer) || port_.is_loopback_only_name();
+  if (!peer.listed || !peer.address.is_set() || peer.link != 0 || peer.dialled != 0) return false;
+  return should_dial(peer) || port_.is_loopback_only_name();
 }
 
 /// Names are looked up for each dial, because their addresses may change or come later.
 void Links::resolve_address(Peer& peer, Instant now) {
-  dial_later(peer, now);
+  schedule_redial(peer, now);
   if (peer.resolving) return;
   peer.resolving = true;
-  resolver_.ask(peer.id, peer.address);
+  resolver_.start_lookup(peer.id, peer.address);
 }
 
 void Links::on_resolved(Instant now) {
@@ -101,35 +102,36 @@ void Links::on_resolved(Instant now) {
       log_failure(peer, host.endpoints.error().text, now);
       continue;
     }
-    const Endpoint& endpoint = (*host.endpoints)[peer.tries % host.endpoints->size()];
+    const Endpoint& endpoint = (*host.endpoints)[peer.dial_attempts % host.endpoints->size()];
     if (port_.is_loopback_only_name() && !endpoint.is_loopback()) {
       rebind_to_wildcard(peer, endpoint);
     }
-    if (dials(peer) && needs_address(peer)) dial(peer, endpoint, now);
+    if (should_dial(peer) && needs_address(peer)) dial(peer, endpoint, now);
   }
-  forget_unlisted();
+  drop_unlisted_peers();
 }
 
 void Links::rebind_to_wildcard(const Peer& peer, const Endpoint& endpoint) {
-  const std::string before = port_.text();
-  const auto widened = port_.rebind_to_wildcard();
-  if (!widened) {
+  const std::string old_addresses = port_.text();
+  const auto rebound = port_.rebind_to_wildcard();
+  if (!rebound) {
     return log(LogLevel::error,
                "this node's name {} resolves only to a loopback address ({}), and {}",
-               config_.listen_peers.host, before, widened.error().text);
+               config_.listen_peers.host, old_addresses, rebound.error().text);
   }
   rebound_to_wildcard_ = true;
   log(LogLevel::warn,
       "this node's name {} resolves only to a loopback address ({}), but peer {} is at {}: listens "
       "at all addresses instead ({}). See /etc/hosts, or set listen_peers",
-      config_.listen_peers.host, before, peer.id.value, endpoint.numeric_text(), port_.text());
+      config_.listen_peers.host, old_addresses, peer.id.value, endpoint.numeric_text(),
+      port_.text());
 }
 
 void Links::dial(Peer& peer, const Endpoint& endpoint, Instant now) {
-  if (cut_off_) return dial_later(peer, now);
-  peer.tries += 1;
+  if (cut_off_) return schedule_redial(peer, now);
+  peer.dial_attempts += 1;
   auto fd = endpoint.dial();
-  if (!fd) return log_failure(peer, fd.error().text, now);  // on_time() tries again.
+  if (!fd) return log_failure(peer, fd.error().text, now);  // on_timer() tries again.
   Link* link = adopt(std::move(*fd), true, now);
   if (link == nullptr) return;
   link->state = LinkState::connecting;

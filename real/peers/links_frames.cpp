@@ -37,7 +37,7 @@ void Links::on_ready(const Ready& ready, Instant now) {
   const auto health = link.stream.receive(kInputMax);
   if (link.state != LinkState::up) check_tls(link);
   read_frames(link, now);
-  if (health == Stream::Health::closed) end(link, link.stream.why_closed());
+  if (health == Stream::Health::closed) end(link, link.stream.close_error());
 }
 
 void Links::read_frames(Link& link, Instant now) {
@@ -59,7 +59,7 @@ void Links::on_frame(Link& link, Bytes frame, Instant now) {
   const auto kind = wire::frame_kind(frame);
   if (kind == wire::kKindOf<wire::Hello>) return on_hello(link, frame);
   if (link.state == LinkState::awaiting_type || kind == wire::kKindOf<wire::ReplicatedTypeInfo>) {
-    return on_type(link, frame);
+    return on_type_announcement(link, frame);
   }
   if (link.state != LinkState::up) return end(link, "it sent a frame before its hello");
   if (header->from != link.peer) return end(link, "it sent a frame with the id of another node");
@@ -84,25 +84,25 @@ void Links::on_report(Link& link, Bytes bytes) {
   const auto& message = std::get<wire::Report>(frame->body);
   if (!message.asks) {
     link.report = StatusReport{as_text(message.text)};
-    link.reported = link.last_received;
+    link.reported_at = link.last_received;
     link.report_pending = false;
     return;
   }
-  if (!describe_ || link.waiting() > 2 * config_.limits.peer_backlog_bytes_max) return;
-  const StatusReport own = describe_();
-  const std::string_view text = own.lines().substr(0, wire::Report::kTextBytesMax);
+  if (!report_provider_ || link.waiting() > 2 * config_.limits.peer_backlog_bytes_max) return;
+  const StatusReport local_report = report_provider_();
+  const std::string_view text = local_report.lines().substr(0, wire::Report::kTextBytesMax);
   wire::encode(sender_, wire::Report{.text = as_bytes(text)}, link.stream.output.back());
 }
 
-void Links::ask_for_report(NodeId peer) {
+void Links::request_report(NodeId peer) {
   Link* link = find_link(peer);
   if (link == nullptr || link->report_pending || link->minor < wire::Report::kSince) return;
   link->report_pending = true;
   wire::encode(sender_, wire::Report{.asks = true}, link->stream.output.back());
 }
 
-void Links::ask_for_reports() {
-  for (const Peer& peer : peers_) ask_for_report(peer.id);
+void Links::request_reports() {
+  for (const Peer& peer : peers_) request_report(peer.id);
 }
 
 // ---- Frames out ------------------------------------------------------------------------------

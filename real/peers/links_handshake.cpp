@@ -8,14 +8,14 @@
 
 namespace snowflk::real {
 
-void Links::on_listener(Instant now) {
+void Links::on_listener_ready(Instant now) {
   // Accept one per loop iteration, so that a member can finish its handshake before a connection
   // flood evicts it.
   auto fd = port_.accept(now);
   if (!fd || cut_off_ || !evict_pending_handshake(now)) return;  // Dropping `fd` closes it.
   Link* const link = adopt(std::move(*fd), false, now);
   if (link != nullptr && config_.tls_peers != TlsMode::off) {
-    link->stream.offer_tls(*secrets_.tls, true);
+    link->stream.accept_tls(*secrets_.tls, true);
   }
 }
 
@@ -47,12 +47,12 @@ void Links::check_tls(Link& link) {
 
 void Links::check_certificate(Link& link, NodeId from) {
   if (link.stream.is_plain()) return;
-  if (link.stream.is_distrusted()) return refuse_tls(link, kDistrustedText);
+  if (link.stream.has_untrusted_ca()) return refuse_tls(link, kUntrustedCaText);
   const PeerName claimed{sender_.cluster, from};
-  const auto named = link.stream.tls()->peer();
-  if (named == claimed) return;
+  const auto certified = link.stream.tls()->peer();
+  if (certified == claimed) return;
   refuse_tls(link, fmt::format("it says that it is {}, but its certificate names {}",
-                               text_of(claimed), text_of(named)));
+                               text_of(claimed), text_of(certified)));
 }
 
 void Links::refuse_tls(Link& link, std::string_view why) {
@@ -64,8 +64,10 @@ void Links::on_connected(Link& link) {
   const int error = connect_error(link.stream.fd());
   if (error != 0) return end(link, std::generic_category().message(error));
   link.state = LinkState::awaiting_hello;
-  const bool tries_plain = std::exchange(find_peer(link.peer)->tries_plain, false);
-  if (config_.tls_peers != TlsMode::off && !tries_plain) link.stream.start_tls(*secrets_.tls);
+  const bool use_plaintext_next = std::exchange(find_peer(link.peer)->use_plaintext_next, false);
+  if (config_.tls_peers != TlsMode::off && !use_plaintext_next) {
+    link.stream.start_tls(*secrets_.tls);
+  }
   send_hello(link, link.peer);
 }
 
@@ -74,8 +76,9 @@ void Links::send_hello(Link& link, NodeId to) {
   wire::encode(sender_, hello, link.stream.output.back());
   const AnyType* const type = config_.service().type();
   if (type == nullptr) return;
-  const std::string own = typed::describe(*type, type_version_);
-  wire::encode(sender_, wire::ReplicatedTypeInfo{.type = as_bytes(own)}, link.stream.output.back());
+  const std::string local_type = typed::describe(*type, type_version_);
+  wire::encode(sender_, wire::ReplicatedTypeInfo{.type = as_bytes(local_type)},
+               link.stream.output.back());
 }
 
 void Links::on_hello(Link& link, Bytes bytes) {
@@ -103,14 +106,16 @@ void Links::on_hello(Link& link, Bytes bytes) {
 }
 
 /// Handles the frame after the hello, if either side replicates a user-defined type.
-void Links::on_type(Link& link, Bytes bytes) {
+void Links::on_type_announcement(Link& link, Bytes bytes) {
   const auto frame = wire::decode(sender_.cluster, bytes);
   const auto* message = frame ? std::get_if<wire::ReplicatedTypeInfo>(&frame->body) : nullptr;
-  const std::string theirs{message != nullptr ? as_text(message->type) : std::string_view{}};
+  const std::string peer_type{message != nullptr ? as_text(message->type) : std::string_view{}};
   // Allow other versions of the same type. A node halts if the log needs a version that it lacks.
-  const AnyType* const own = config_.service().type();
-  const auto differs = typed::type_mismatch(own, theirs, typed::Growth::refused);
-  if (differs && !typed::is_other_version(own, theirs)) return end(link, *differs);
+  const AnyType* const local_type = config_.service().type();
+  const auto mismatch = typed::type_mismatch(local_type, peer_type, typed::Growth::refused);
+  if (mismatch && !typed::is_unsupported_version(local_type, peer_type)) {
+    return end(link, *mismatch);
+  }
   if (link.state != LinkState::awaiting_type) {
     return end(link, "it announced its replicated type twice");
   }
@@ -120,9 +125,11 @@ void Links::on_type(Link& link, Bytes bytes) {
 
 /// Returns why `link` must not become the link to `from`, or empty if it may.
 std::string_view Links::rejection_reason(const Link& link, NodeId from) const {
-  const auto dialled_by_higher_id = [&](const Link& it) { return it.dialled == (from < self_); };
-  if (const Link* older = link_to(from)) {
-    if (!older->close_reason.empty() || !dialled_by_higher_id(*older) ||
+  const auto dialled_by_higher_id = [&](const Link& candidate) {
+    return candidate.dialled == (from < self_);
+  };
+  if (const Link* existing = link_to(from)) {
+    if (!existing->close_reason.empty() || !dialled_by_higher_id(*existing) ||
         dialled_by_higher_id(link)) {
       return {};
     }
@@ -136,10 +143,11 @@ std::string_view Links::rejection_reason(const Link& link, NodeId from) const {
 
 /// Logs the new link and detects duplicate node ids. A restarted node replaces its link once, but
 /// two nodes with the same id keep replacing each other's.
-void Links::note_new_link(Peer& peer, const Link& link) {
+void Links::record_new_link(Peer& peer, const Link& link) {
   const Instant now = link.last_received;
   const std::string from = remote_name(link.stream.fd());
-  if (const Link* older = link_to(peer.id); older != nullptr && older->close_reason.empty()) {
+  if (const Link* existing = link_to(peer.id);
+      existing != nullptr && existing->close_reason.empty()) {
     peer.takeovers = now < peer.duplicate_id_until ? peer.takeovers + 1 : 1;
     constexpr Duration kTakeoverWindow = seconds(3);
     peer.duplicate_id_until = now + kTakeoverWindow;
@@ -148,7 +156,7 @@ void Links::note_new_link(Peer& peer, const Link& link) {
           LogLevel::error, now, "contested",
           fmt::format("two nodes have the id {}, and keep replacing each other's "
                       "connection: {} and {}. Stop one of them",
-                      peer.id.value, remote_name(older->stream.fd()), from));
+                      peer.id.value, remote_name(existing->stream.fd()), from));
     }
   }
   const std::string line = fmt::format("peer {} is up ({}){}", peer.id.value, from,
@@ -166,15 +174,15 @@ std::vector<NodeId> Links::duplicate_ids(Instant now) const {
 
 void Links::establish(Link& link) {
   Peer& peer = find_or_add(link.peer);
-  note_new_link(peer, link);
+  record_new_link(peer, link);
   if (peer.dialled == link.number) peer.dialled = 0;
-  if (const auto older = links_.find(peer.link); older != links_.end()) {
+  if (const auto existing = links_.find(peer.link); existing != links_.end()) {
     // The peer restarted, so the old connection is half-open. The core gets PeerDown for it before
     // PeerUp for the new one.
-    end(older->second, "the peer has opened a new connection");
-    if (older->second.epoch != 0) {
-      target_.step(node::PeerDown{.peer = peer.id, .epoch = older->second.epoch});
-      older->second.epoch = 0;
+    end(existing->second, "the peer has opened a new connection");
+    if (existing->second.epoch != 0) {
+      target_.step(node::PeerDown{.peer = peer.id, .epoch = existing->second.epoch});
+      existing->second.epoch = 0;
     }
   }
   link.state = LinkState::up;
@@ -183,7 +191,7 @@ void Links::establish(Link& link) {
   peer.backoff = Duration{0};
   peer.failures = 0;
   peer.last_tls_error.clear();
-  peer.tries_plain = false;
+  peer.use_plaintext_next = false;
   target_.step(node::PeerUp{.peer = peer.id, .epoch = link.epoch});
 }
 

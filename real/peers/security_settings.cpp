@@ -19,7 +19,7 @@ int strength_of_tls(std::string_view mode) {
 }
 
 struct SecuritySetting {
-  std::string_view line;  // field name in the report
+  std::string_view field;  // field name in the report
   int (*strength)(std::string_view value);
   std::string_view message_format;  // format string; takes the node's value and the others' value
 };
@@ -36,7 +36,7 @@ std::vector<std::string_view> values_of(const SecuritySetting& setting,
                                         std::span<const StatusReport> members) {
   std::vector<std::string_view> values;
   for (const StatusReport& member : members) {
-    if (!member.text(setting.line).empty()) values.push_back(member.text(setting.line));
+    if (!member.text(setting.field).empty()) values.push_back(member.text(setting.field));
   }
   return values;
 }
@@ -46,7 +46,7 @@ std::vector<std::string_view> values_of(const SecuritySetting& setting,
 StatusReport security_settings_of(const Config& config, const Users& users) {
   StatusReport report;
   report.add("tls_peers", name_of(std::min(config.tls_peers, TlsMode::on)));
-  if (!config.listen_clients.given()) return report;
+  if (!config.listen_clients.is_set()) return report;
   const SharedUser anonymous = users.anonymous();
   report.add("anonymous", anonymous ? name_of(anonymous->rights) : "none");
   report.add("tls_clients", name_of(config.tls_clients));
@@ -57,12 +57,12 @@ StatusReport security_settings_of(const Config& config, const Users& users) {
 std::string describe_weaker_security(const StatusReport& node,
                                      std::span<const StatusReport> members) {
   for (const SecuritySetting& setting : kSecuritySettings) {
-    const std::string_view own = node.text(setting.line);
+    const std::string_view node_value = node.text(setting.field);
     const std::vector<std::string_view> values = values_of(setting, members);
-    if (own.empty() || values.empty()) continue;
+    if (node_value.empty() || values.empty()) continue;
     const std::string_view weakest = std::ranges::min(values, {}, setting.strength);
-    if (setting.strength(own) >= setting.strength(weakest)) continue;
-    return fmt::format(fmt::runtime(setting.message_format), own, weakest);
+    if (setting.strength(node_value) >= setting.strength(weakest)) continue;
+    return fmt::format(fmt::runtime(setting.message_format), node_value, weakest);
   }
   return {};
 }
@@ -70,13 +70,15 @@ std::string describe_weaker_security(const StatusReport& node,
 std::string describe_security_mismatch(const StatusReport& node,
                                        std::span<const StatusReport> members) {
   for (const SecuritySetting& setting : kSecuritySettings) {
-    const std::string_view own = node.text(setting.line);
+    const std::string_view node_value = node.text(setting.field);
     const std::vector<std::string_view> values = values_of(setting, members);
-    if (own.empty() || values.empty()) continue;
-    const std::string_view usual = std::ranges::max(values, {}, [&](std::string_view value) {
+    if (node_value.empty() || values.empty()) continue;
+    const std::string_view most_common = std::ranges::max(values, {}, [&](std::string_view value) {
       return std::pair{std::ranges::count(values, value), setting.strength(value)};
     });
-    if (own != usual) return fmt::format(fmt::runtime(setting.message_format), own, usual);
+    if (node_value != most_common) {
+      return fmt::format(fmt::runtime(setting.message_format), node_value, most_common);
+    }
   }
   return {};
 }

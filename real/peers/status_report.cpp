@@ -7,14 +7,14 @@
 namespace snowflk::real {
 namespace {
 
-constexpr std::size_t kReportedBytesMax = 1000;
+constexpr std::size_t kFieldValueBytesMax = 1000;
 
 }  // namespace
 
 std::string printable(std::string_view text) {
-  std::string shown{text};
-  std::ranges::replace_if(shown, [](char letter) { return letter < ' ' || letter > '~'; }, '?');
-  return shown;
+  std::string sanitized{text};
+  std::ranges::replace_if(sanitized, [](char letter) { return letter < ' ' || letter > '~'; }, '?');
+  return sanitized;
 }
 
 StatusReport::StatusReport(std::string_view lines) {
@@ -23,7 +23,7 @@ StatusReport::StatusReport(std::string_view lines) {
 
 void StatusReport::add(std::string_view name, std::string_view value) {
   lines_.append(name).append(":");
-  lines_.append(printable(value.substr(0, kReportedBytesMax))).append("\n");
+  lines_.append(printable(value.substr(0, kFieldValueBytesMax))).append("\n");
 }
 
 void StatusReport::add(std::string_view name, std::span<const NodeId> ids) {
@@ -55,7 +55,7 @@ std::vector<NodeId> StatusReport::ids(std::string_view name) const {
   return found;
 }
 
-bool StatusReport::lists(std::string_view name, NodeId node) const {
+bool StatusReport::field_contains(std::string_view name, NodeId node) const {
   const std::vector<NodeId> listed = ids(name);
   return std::ranges::find(listed, node) != listed.end();
 }

@@ -35,7 +35,7 @@ class StatusReport {
   [[nodiscard]] u64 number(std::string_view name) const;
   [[nodiscard]] NodeId id(std::string_view name) const;
   [[nodiscard]] std::vector<NodeId> ids(std::string_view name) const;
-  [[nodiscard]] bool lists(std::string_view name, NodeId node) const;
+  [[nodiscard]] bool field_contains(std::string_view name, NodeId node) const;
 
  private:
   std::string lines_;

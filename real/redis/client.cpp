@@ -6,20 +6,20 @@
 
 namespace snowflk::real {
 
-node::RequestId Client::enqueue_request(bool muted, RequestMemory weight, u64* reply_size,
+node::RequestId Client::enqueue_request(bool muted, RequestMemory request_memory, u64* reply_size,
                                         Instant now) {
   queue_.push_back({.muted = muted,
                     .kind = in_flight_kind,
-                    .weight = weight,
+                    .request_memory = request_memory,
                     .reply_size = reply_size,
                     .started_at = now});
-  weight_.request_bytes += weight.request_bytes;
-  weight_.reply_bytes += weight.reply_bytes;
-  weight_.predicted_bytes += weight.predicted_bytes;
+  in_flight_memory_.request_bytes += request_memory.request_bytes;
+  in_flight_memory_.reply_bytes += request_memory.reply_bytes;
+  in_flight_memory_.predicted_bytes += request_memory.predicted_bytes;
   return node::RequestId{first_request_ + unanswered() - 1};
 }
 
-bool Client::awaits(node::RequestId request) const {
+bool Client::is_pending(node::RequestId request) const {
   if (request.value < first_request_ || request.value >= first_request_ + unanswered()) {
     return false;
   }
@@ -27,14 +27,14 @@ bool Client::awaits(node::RequestId request) const {
 }
 
 void Client::answer(node::RequestId request, Bytes resp) {
-  SNOWFLK_ASSERT(awaits(request));
+  SNOWFLK_ASSERT(is_pending(request));
   QueueEntry& entry = queue_[front_ + (request.value - first_request_)];
   entry.answered = true;
-  weight_.request_bytes -= entry.weight.request_bytes;
-  weight_.reply_bytes -= entry.weight.reply_bytes;
-  weight_.predicted_bytes -= entry.weight.predicted_bytes;
-  u64& expected = expected_[static_cast<std::size_t>(entry.kind)];
-  expected = std::max<u64>({resp.size(), expected / 2, kExpectedBytesMin});
+  in_flight_memory_.request_bytes -= entry.request_memory.request_bytes;
+  in_flight_memory_.reply_bytes -= entry.request_memory.reply_bytes;
+  in_flight_memory_.predicted_bytes -= entry.request_memory.predicted_bytes;
+  u64& expected = expected_reply_bytes_[static_cast<std::size_t>(entry.kind)];
+  expected = std::max<u64>({resp.size(), expected / 2, kReplyEstimateMin});
   if (entry.reply_size != nullptr) *entry.reply_size = resp.size();
   if (request.value == first_request_) {
     if (!entry.muted) stream.output.append(resp);

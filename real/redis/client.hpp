@@ -38,15 +38,16 @@ struct MemoryUse {
 
 class Client {
  public:
-  static constexpr u64 kExpectedBytesMin = 4 << 10;
-  static constexpr u64 kFirstReadBytes = 512 << 10;
+  static constexpr u64 kReplyEstimateMin = 4 << 10;
+  static constexpr u64 kInitialReadReplyEstimate = 512 << 10;
 
   Client(Session& client_session, Stream connection, Instant now)
       : session(client_session), stream(std::move(connection)), last_progress(now) {}
 
   /// Adds a request to the end of the queue and returns the id that the core will use for it.
   /// `muted`: its reply is dropped. `reply_size`, if not null, receives the size of the reply.
-  node::RequestId enqueue_request(bool muted, RequestMemory weight, u64* reply_size, Instant now);
+  node::RequestId enqueue_request(bool muted, RequestMemory request_memory, u64* reply_size,
+                                  Instant now);
   /// When `request` entered the queue. REQUIRES: awaits(request).
   [[nodiscard]] Instant started_at(node::RequestId request) const {
     return queue_[front_ + (request.value - first_request_)].started_at;
@@ -58,9 +59,9 @@ class Client {
   /// The number of requests in the queue.
   [[nodiscard]] std::size_t unanswered() const { return queue_.size() - front_; }
   /// Whether `request` is still unanswered.
-  [[nodiscard]] bool awaits(node::RequestId request) const;
+  [[nodiscard]] bool is_pending(node::RequestId request) const;
   /// The memory charged to this client's requests in flight.
-  [[nodiscard]] RequestMemory in_flight_memory() const { return weight_; }
+  [[nodiscard]] RequestMemory in_flight_memory() const { return in_flight_memory_; }
   /// Bytes of unsent replies, including those queued behind an unanswered request.
   [[nodiscard]] u64 unsent() const { return stream.output.size() + queued_reply_bytes_; }
 
@@ -68,7 +69,7 @@ class Client {
   /// once; a shorter one at most halves it. The estimate for reads starts high, because any read
   /// may return the longest value. So a new connection has at most two reads in flight.
   [[nodiscard]] u64 expected_reply_bytes(RequestKind kind) const {
-    return expected_[static_cast<std::size_t>(kind)];
+    return expected_reply_bytes_[static_cast<std::size_t>(kind)];
   }
 
   /// Marks the connection to be closed later in this loop iteration. Only the first reason is
@@ -84,7 +85,7 @@ class Client {
   Stream stream;
   wire::RequestParser parser;
   RequestKind in_flight_kind = RequestKind::read;  // kind of the requests in flight
-  u32 waiting = 0;                                 // number of requests in flight
+  u32 in_flight = 0;                               // number of requests in flight
   u64 longest_value = 0;                           // largest value that those requests may create
   bool blocked = false;           // a parsed request is blocked (Clients::must_wait)
   bool throttled = false;         // The client is at a limit, so its input is not parsed for now.
@@ -97,7 +98,7 @@ class Client {
   bool awaits_login = false;      // a password check is in progress
   std::optional<SharedUser> login_result;  // result of the password check; null if it failed
   u64 memory_needed = 0;                   // bytes that the blocked request needs, or 0
-  u64 rank = 0;                            // priority while blocked on memory; lower goes first
+  u64 memory_priority = 0;                 // priority while blocked on memory; lower goes first
   Instant unauthenticated_since = kNever;
   Instant stalled_since = kNever;  // when sending replies last made progress; kNever if none wait
   Instant last_progress;           // time of the last request or successful send
@@ -109,7 +110,7 @@ class Client {
     bool answered = false;
     bool muted = false;
     RequestKind kind = RequestKind::read;
-    RequestMemory weight{};
+    RequestMemory request_memory{};
     u64* reply_size = nullptr;
     Instant started_at{};
     std::vector<std::byte> resp{};
@@ -120,8 +121,9 @@ class Client {
   std::size_t front_ = 0;
   u64 first_request_ = 1;       // the id of queue_[front_]
   u64 queued_reply_bytes_ = 0;  // bytes of replies buffered in `queue_`
-  RequestMemory weight_;
-  std::array<u64, kRequestKinds> expected_{kFirstReadBytes, kExpectedBytesMin};
+  RequestMemory in_flight_memory_;
+  std::array<u64, kRequestKinds> expected_reply_bytes_{kInitialReadReplyEstimate,
+                                                       kReplyEstimateMin};
 };
 
 }  // namespace snowflk::real

@@ -12,7 +12,7 @@
 namespace snowflk::real {
 namespace {
 
-using kv::is_word;
+using kv::equals_ignore_case;
 
 i64 whole_seconds(Duration span) { return span.value / 1'000'000'000; }
 
@@ -21,7 +21,7 @@ std::string_view user_name_of(const Session& session) {
 }
 
 std::string client_info_line(const Session& session, Instant now) {
-  const kv::Multi& transaction = session.transaction;
+  const kv::TransactionState& transaction = session.transaction;
   return fmt::format(
       "id={} addr={} laddr={} fd={} name={} age={} idle={} flags=N db=0 sub={} psub={} ssub=0 "
       "multi={} cmd={} user={} redir=-1 resp={} lib-name={} lib-ver={}\n",
@@ -34,43 +34,46 @@ std::string client_info_line(const Session& session, Instant now) {
 }
 
 /// CLIENT LIST [TYPE type | ID id ...]
-void list(Call& call) {
-  std::vector<u64> only;
-  bool none = false;
+void list_clients(Call& call) {
+  std::vector<u64> requested_ids;
+  bool matches_nothing = false;
   if (call.args.size() > 2) {
-    const bool ids = is_word(call.args[2], "id") && call.args.size() > 3;
-    const bool type = is_word(call.args[2], "type") && call.args.size() == 4;
+    const bool ids = equals_ignore_case(call.args[2], "id") && call.args.size() > 3;
+    const bool type = equals_ignore_case(call.args[2], "type") && call.args.size() == 4;
     if (!ids && !type) return answer_error(call, kv::syntax_error().text);
     for (const Bytes arg : call.args.subspan(3)) {
       if (type) {
-        none = !is_word(arg, "normal");
+        matches_nothing = !equals_ignore_case(arg, "normal");
         continue;
       }
       const auto id = integer_of(arg);
       if (!id || *id < 1) return answer_error(call, "ERR Invalid client ID");
-      only.push_back(static_cast<u64>(*id));
+      requested_ids.push_back(static_cast<u64>(*id));
     }
   }
   std::string text;
   for (const auto& [id, session] : call.server.sessions) {
-    if (none || (!only.empty() && std::ranges::find(only, id) == only.end())) continue;
+    if (matches_nothing ||
+        (!requested_ids.empty() && std::ranges::find(requested_ids, id) == requested_ids.end())) {
+      continue;
+    }
     text += client_info_line(session, call.server.now.monotonic);
   }
   wire::append_bulk(call.out, text);
 }
 
 void set_name(Call& call) {
-  if (!is_graphic(as_text(call.args[2]))) return answer_error(call, kBadClientNameText);
+  if (!is_visible_ascii(as_text(call.args[2]))) return answer_error(call, kBadClientNameText);
   call.session.name = as_text(call.args[2]);
   answer_ok(call);
 }
 
 void set_info(Call& call) {
-  const bool name = is_word(call.args[2], "lib-name");
-  if (!name && !is_word(call.args[2], "lib-ver")) {
+  const bool name = equals_ignore_case(call.args[2], "lib-name");
+  if (!name && !equals_ignore_case(call.args[2], "lib-ver")) {
     return answer_error(call, fmt::format("ERR Unrecognized option '{}'", as_text(call.args[2])));
   }
-  if (!is_graphic(as_text(call.args[3]))) {
+  if (!is_visible_ascii(as_text(call.args[3]))) {
     return answer_error(call, std::string{"ERR "} + (name ? "lib-name" : "lib-ver") +
                                   " cannot contain spaces, newlines or special characters.");
   }
@@ -79,20 +82,22 @@ void set_info(Call& call) {
 }
 
 /// NO-EVICT and NO-TOUCH are accepted, and have no effect.
-void accept_switch(Call& call) {
-  if (is_word(call.args[2], "on") || is_word(call.args[2], "off")) return answer_ok(call);
+void accept_on_off(Call& call) {
+  if (equals_ignore_case(call.args[2], "on") || equals_ignore_case(call.args[2], "off")) {
+    return answer_ok(call);
+  }
   answer_error(call, kv::syntax_error().text);
 }
 
 /// CLIENT REPLY ON|OFF|SKIP. Only ON is acknowledged.
-void set_replies(Call& call) {
-  if (is_word(call.args[2], "on")) {
+void set_reply_mode(Call& call) {
+  if (equals_ignore_case(call.args[2], "on")) {
     call.session.replies = ReplyMode::on;
     return answer_ok(call);
   }
-  if (is_word(call.args[2], "off")) {
+  if (equals_ignore_case(call.args[2], "off")) {
     call.session.replies = ReplyMode::off;
-  } else if (is_word(call.args[2], "skip")) {
+  } else if (equals_ignore_case(call.args[2], "skip")) {
     if (call.session.replies != ReplyMode::off) call.session.replies = ReplyMode::skip_next;
   } else {
     answer_error(call, kv::syntax_error().text);
@@ -106,53 +111,54 @@ void refuse_caching(Call& call) { answer_error(call, "ERR client-side caching is
 /// which we reject, so nothing is ever cached.
 void set_tracking(Call& call) {
   if (call.args.size() < 3) return answer_wrong_arity(call, "tracking");
-  const bool opts_in = call.args.size() == 4 && is_word(call.args[3], "optin");
-  if (is_word(call.args[2], "on") && !opts_in) return refuse_caching(call);
-  accept_switch(call);
+  const bool opts_in = call.args.size() == 4 && equals_ignore_case(call.args[3], "optin");
+  if (equals_ignore_case(call.args[2], "on") && !opts_in) return refuse_caching(call);
+  accept_on_off(call);
 }
 
-/// Whether the property `name` of `session` has the value `wanted`. An error if there is no such
-/// property, or it cannot have such a value.
-std::expected<bool, std::string> has(const Session& session, Bytes name, Bytes wanted) {
-  if (is_word(name, "addr")) return session.address == as_text(wanted);
-  if (is_word(name, "laddr")) return session.local_address == as_text(wanted);
-  if (is_word(name, "user")) return as_text(wanted) == user_name_of(session);
-  if (is_word(name, "id")) {
-    const auto id = integer_of(wanted);
+/// Whether the property `name` of `session` has the value `filter_value`. An error if there is no
+/// such property, or it cannot have such a value.
+std::expected<bool, std::string> matches_filter(const Session& session, Bytes name,
+                                                Bytes filter_value) {
+  if (equals_ignore_case(name, "addr")) return session.address == as_text(filter_value);
+  if (equals_ignore_case(name, "laddr")) return session.local_address == as_text(filter_value);
+  if (equals_ignore_case(name, "user")) return as_text(filter_value) == user_name_of(session);
+  if (equals_ignore_case(name, "id")) {
+    const auto id = integer_of(filter_value);
     if (!id || *id < 1) return std::unexpected{"ERR client-id should be greater than 0"};
     return session.id == static_cast<u64>(*id);
   }
-  if (is_word(name, "type")) return is_word(wanted, "normal");
+  if (equals_ignore_case(name, "type")) return equals_ignore_case(filter_value, "normal");
   return std::unexpected{kv::syntax_error().text};
 }
 
 /// Whether `session` matches all `filters`, which are name and value pairs.
 std::expected<bool, std::string> matches_all_filters(const Session& session,
                                                      std::span<const Bytes> filters) {
-  bool all = true;
+  bool matches_all = true;
   for (std::size_t i = 0; i < filters.size(); i += 2) {
-    if (is_word(filters[i], "skipme")) continue;
-    const auto one = has(session, filters[i], filters[i + 1]);
-    if (!one) return one;
-    all = all && *one;
+    if (equals_ignore_case(filters[i], "skipme")) continue;
+    const auto matched = matches_filter(session, filters[i], filters[i + 1]);
+    if (!matched) return matched;
+    matches_all = matches_all && *matched;
   }
-  return all;
+  return matches_all;
 }
 
 /// The value of the last SKIPME option (default yes), or nullopt if one is invalid.
-std::optional<bool> skips_me(std::span<const Bytes> filters) {
-  bool skips = true;
+std::optional<bool> parse_skipme(std::span<const Bytes> filters) {
+  bool skip_caller = true;
   for (std::size_t i = 0; i < filters.size(); i += 2) {
-    if (!is_word(filters[i], "skipme")) continue;
-    skips = is_word(filters[i + 1], "yes");
-    if (!skips && !is_word(filters[i + 1], "no")) return std::nullopt;
+    if (!equals_ignore_case(filters[i], "skipme")) continue;
+    skip_caller = equals_ignore_case(filters[i + 1], "yes");
+    if (!skip_caller && !equals_ignore_case(filters[i + 1], "no")) return std::nullopt;
   }
-  return skips;
+  return skip_caller;
 }
 
 void end_session(Call& call, u64 id) {
   if (id == call.session.id) {
-    call.closes = true;  // after sending the reply
+    call.close_after_reply = true;  // after sending the reply
   } else {
     call.killed_sessions.push_back(id);
   }
@@ -172,19 +178,19 @@ void kill_by_address(Call& call) {
 
 /// KILL name value …: closes the connections that match all filters. The caller's own is skipped
 /// unless SKIPME is no.
-void kill(Call& call) {
+void kill_clients(Call& call) {
   if (call.args.size() < 3) return answer_wrong_arity(call, "kill");
   if (call.args.size() == 3) return kill_by_address(call);
   const auto filters = call.args.subspan(2);
   if (filters.size() % 2 != 0) return answer_error(call, kv::syntax_error().text);
-  const auto skips = skips_me(filters);
-  if (!skips) return answer_error(call, kv::syntax_error().text);
+  const auto skip_caller = parse_skipme(filters);
+  if (!skip_caller) return answer_error(call, kv::syntax_error().text);
   std::vector<u64> found;
   for (const auto& [id, session] : call.server.sessions) {
-    const auto fits = matches_all_filters(session, filters);
-    if (!fits) return answer_error(call, fits.error());
-    const bool spared = *skips && id == call.session.id;
-    if (*fits && !spared) found.push_back(id);
+    const auto is_match = matches_all_filters(session, filters);
+    if (!is_match) return answer_error(call, is_match.error());
+    const bool is_skipped = *skip_caller && id == call.session.id;
+    if (*is_match && !is_skipped) found.push_back(id);
   }
   for (const u64 id : found) end_session(call, id);
   wire::append_integer(call.out, static_cast<i64>(found.size()));
@@ -221,7 +227,7 @@ constexpr std::array<std::string_view, 16> kClientHelp{
 
 struct Subcommand {
   std::string_view name;
-  std::size_t words;  // arity, including CLIENT; 0 means any
+  std::size_t arity;  // arity, including CLIENT; 0 means any
   void (*execute)(Call&);
 };
 constexpr std::array kSubcommands{
@@ -230,11 +236,11 @@ constexpr std::array kSubcommands{
     Subcommand{"help", 2, [](Call& call) { answer_lines(call, kClientHelp); }},
     Subcommand{"id", 2, answer_id},
     Subcommand{"info", 2, answer_info},
-    Subcommand{"kill", 0, kill},
-    Subcommand{"list", 0, list},
-    Subcommand{"no-evict", 3, accept_switch},
-    Subcommand{"no-touch", 3, accept_switch},
-    Subcommand{"reply", 3, set_replies},
+    Subcommand{"kill", 0, kill_clients},
+    Subcommand{"list", 0, list_clients},
+    Subcommand{"no-evict", 3, accept_on_off},
+    Subcommand{"no-touch", 3, accept_on_off},
+    Subcommand{"reply", 3, set_reply_mode},
     Subcommand{"setinfo", 4, set_info},
     Subcommand{"setname", 3, set_name},
     Subcommand{"tracking", 0, set_tracking},
@@ -248,7 +254,7 @@ void execute_client(Call& call) {
   if (subcommand == kSubcommands.end()) {
     return answer_error(call, kv::unknown_subcommand("client", call.args[1]).text);
   }
-  if (subcommand->words != 0 && call.args.size() != subcommand->words) {
+  if (subcommand->arity != 0 && call.args.size() != subcommand->arity) {
     return answer_wrong_arity(call, subcommand->name);
   }
   subcommand->execute(call);

@@ -63,16 +63,16 @@ void Clients::rebind_to_wildcard() {
   if (!port_.is_loopback_only_name() || config_.listen_clients.host != config_.listen_peers.host) {
     return;
   }
-  if (const auto widened = port_.rebind_to_wildcard(); !widened) {
+  if (const auto rebound = port_.rebind_to_wildcard(); !rebound) {
     return log(LogLevel::error, "clients cannot connect from other machines: {}",
-               widened.error().text);
+               rebound.error().text);
   }
   log(LogLevel::warn,
       "clients are served at all addresses too ({}). Set listen_clients to change it",
       port_.text());
 }
 
-void Clients::leave() {
+void Clients::begin_shutdown() {
   port_.close();
   for (auto& [id, client] : clients_) {
     client.draining = true;
@@ -81,30 +81,31 @@ void Clients::leave() {
 }
 
 Instant Clients::leaderless_disconnect_at() const {
-  return std::max(sentinel_.gives_up_at(), last_leaderless_disconnect_ + kClientCheckInterval);
+  return std::max(sentinel_.leaderless_deadline(),
+                  last_leaderless_disconnect_ + kClientCheckInterval);
 }
 
-void Clients::follow_leader(NodeId leader, std::span<const Member> members, Instant now) {
-  const std::vector<Notification> all = sentinel_.follow(leader, members, now);
-  const bool disconnects = now >= leaderless_disconnect_at();
-  if (all.empty() && !disconnects) return;
-  if (disconnects) last_leaderless_disconnect_ = now;
+void Clients::update_leader(NodeId leader, std::span<const Member> members, Instant now) {
+  const std::vector<Notification> notifications = sentinel_.update(leader, members, now);
+  const bool should_disconnect = now >= leaderless_disconnect_at();
+  if (notifications.empty() && !should_disconnect) return;
+  if (should_disconnect) last_leaderless_disconnect_ = now;
   for (auto& [id, client] : clients_) {
     if (!client.session.close_if_leaderless || client.draining) continue;
     resp_.clear();
-    for (const Notification& notification : all) {
+    for (const Notification& notification : notifications) {
       append_messages(client.session, notification, resp_);
     }
     client.enqueue_local_reply(resp_, false);
-    client.draining = disconnects;
+    client.draining = should_disconnect;
     schedule(client);
   }
 }
 
 // ---- Accepting and closing -------------------------------------------------------------------
 
-void Clients::on_listener(Instant now) {
-  for (int taken = 0; taken < kAcceptsPerIteration; ++taken) {
+void Clients::on_listener_ready(Instant now) {
+  for (int accepted = 0; accepted < kAcceptsPerIteration; ++accepted) {
     auto fd = port_.accept(now);
     if (!fd) return;
     if (clients_.size() >= config_.limits.connections_max && !unauthenticated_.empty()) {
@@ -120,9 +121,10 @@ void Clients::on_listener(Instant now) {
 
 void Clients::reject_connection(Fd fd) {
   counters_.connections_rejected += 1;
-  constexpr std::string_view kFull = "-ERR max number of clients reached\r\n";
+  constexpr std::string_view kMaxClientsError = "-ERR max number of clients reached\r\n";
   // Best effort: a new socket's send buffer normally has space for this line.
-  [[maybe_unused]] const auto sent = ::send(fd.get(), kFull.data(), kFull.size(), MSG_NOSIGNAL);
+  [[maybe_unused]] const auto sent =
+      ::send(fd.get(), kMaxClientsError.data(), kMaxClientsError.size(), MSG_NOSIGNAL);
 }
 
 void Clients::adopt(Fd fd, Instant now) {
@@ -145,7 +147,7 @@ void Clients::adopt(Fd fd, Instant now) {
   session.last_active = now;
   session.user = secrets_.users.anonymous();
   if (config_.tls_clients != TlsMode::off) {
-    stream->offer_tls(*secrets_.tls, config_.tls_clients == TlsMode::mutual);
+    stream->accept_tls(*secrets_.tls, config_.tls_clients == TlsMode::mutual);
   }
   update_auth_state(clients_.try_emplace(id, session, std::move(*stream), now).first->second, now);
 }
@@ -153,7 +155,7 @@ void Clients::adopt(Fd fd, Instant now) {
 void Clients::close(u64 id, Instant now) {
   const auto found = clients_.find(id);
   Client& client = found->second;
-  const bool known_to_core = client.waiting > 0;
+  const bool known_to_core = client.in_flight > 0;
   if (!client.close_reason.empty()) counters_.connections_evicted += 1;
   if (client.close_reason.empty()) {
     client.stream.end_tls();
@@ -167,7 +169,7 @@ void Clients::close(u64 id, Instant now) {
   set_memory_use(client, {});
   unauthenticated_.erase({client.unauthenticated_since, id});
   handshakes_.erase(id);
-  polling_.erase(id);
+  wait_command_clients_.erase(id);
   logins_.forget(id);
   clients_.erase(found);
   sessions_.erase(id);
@@ -196,7 +198,7 @@ void Clients::on_ready(const Ready& ready, Instant now) {
     return;
   }
   if (!ready.readable || client.draining || client.input_ended) return;
-  if (is_overfull()) return;  // Free memory in this iteration, and read in the next.
+  if (exceeds_hard_memory_limit()) return;  // Free memory in this iteration, and read in the next.
   if (!client.stream.is_handshaking()) return receive(client, now);
   client.awaits_handshake = true;
   handshakes_.insert(client.session.id);
@@ -204,13 +206,13 @@ void Clients::on_ready(const Ready& ready, Instant now) {
 
 void Clients::receive(Client& client, Instant now) {
   schedule(client);
-  const u64 before = client.stream.received();
+  const u64 bytes_before = client.stream.received();
   const std::size_t max_bytes =
       may_buffer_large_request(client) ? config_.limits.query_bytes_max : kReadAheadBytes;
   if (client.stream.receive(max_bytes) == Stream::Health::closed) client.input_ended = true;
-  counters_.input_bytes += client.stream.received() - before;
+  counters_.input_bytes += client.stream.received() - bytes_before;
   client.session.last_active = now;
-  count(client);
+  update_memory_use(client);
 }
 
 /// Whether `client` may buffer up to query_buffer_max: it is authenticated and not blocked, so its
@@ -222,9 +224,10 @@ bool Clients::may_buffer_large_request(const Client& client) const {
 
 /// Whether `client` may begin another request.
 bool Clients::has_capacity(const Client& client) const {
-  const RequestMemory waiting = client.in_flight_memory();
-  return client.waiting < kClientInFlightMax && waiting.request_bytes < kClientInFlightBytesMax &&
-         client.unsent() + waiting.reply_bytes <
+  const RequestMemory in_flight = client.in_flight_memory();
+  return client.in_flight < kClientInFlightMax &&
+         in_flight.request_bytes < kClientInFlightBytesMax &&
+         client.unsent() + in_flight.reply_bytes <
              (client.session.user ? kClientReplyBudgetBytes : kUnauthenticatedReplyBytes);
 }
 
@@ -232,38 +235,38 @@ bool Clients::has_capacity(const Client& client) const {
 
 void Clients::reply(const node::Reply& reply) {
   const auto found = clients_.find(reply.client.value);
-  if (found == clients_.end() || !found->second.awaits(reply.request)) return;
+  if (found == clients_.end() || !found->second.is_pending(reply.request)) return;
   Client& client = found->second;
-  note_reply_size(reply.reply.size());
+  record_reply_size(reply.reply.size());
   if (!may_keep_reply(client, reply.reply.size())) return;
   resp_.clear();
   const bool written = machine::write_resp(reply.reply, client.session.protocol, resp_);
   SNOWFLK_ASSERT(written);  // The core has validated each reply, also those from peers.
-  if (!client.session.transaction.awaited.empty() &&
-      take_watch_reply(client.session, reply.reply)) {
+  if (!client.session.transaction.pending_watch_keys.empty() &&
+      on_watch_reply(client.session, reply.reply)) {
     resp_.clear();
     wire::append_simple(resp_, "OK");
   }
-  measure_reply(client, reply.request);
-  client.waiting -= 1;
+  record_reply_stats(client, reply.request);
+  client.in_flight -= 1;
   client.answer(reply.request, resp_);
-  count(client);
+  update_memory_use(client);
   schedule(client);
 }
 
 /// Updates the statistics for the reply in resp_.
-void Clients::measure_reply(const Client& client, node::RequestId request) {
-  const bool reads = client.in_flight_kind == RequestKind::read;
+void Clients::record_reply_stats(const Client& client, node::RequestId request) {
+  const bool is_read = client.in_flight_kind == RequestKind::read;
   const char first = resp_.empty() ? '-' : static_cast<char>(resp_[0]);
   if (first == '-') counters_.errors += 1;
-  if (reads && (first == '$' || first == '_')) {
-    const bool none = first == '_' || static_cast<char>(resp_[1]) == '-';
-    (none ? counters_.keyspace_misses : counters_.keyspace_hits) += 1;
+  if (is_read && (first == '$' || first == '_')) {
+    const bool is_nil = first == '_' || static_cast<char>(resp_[1]) == '-';
+    (is_nil ? counters_.keyspace_misses : counters_.keyspace_hits) += 1;
   }
-  if (!config_.listen_metrics.given()) return;
-  (reads ? counters_.read_latency : counters_.write_latency)
+  if (!config_.listen_metrics.is_set()) return;
+  (is_read ? counters_.read_latency : counters_.write_latency)
       .add(monotonic_now() - client.started_at(request));
-  if (!reads && as_text(resp_).starts_with('-') &&
+  if (!is_read && as_text(resp_).starts_with('-') &&
       machine::error_kind_from_text(as_text(resp_).substr(1)) != machine::ErrorKind::command) {
     counters_.writes_failed += 1;
   }
@@ -271,13 +274,13 @@ void Clients::measure_reply(const Client& client, node::RequestId request) {
 
 void Clients::send(Client& client, Instant now) {
   if (client.broken) return;
-  const u64 before = client.stream.sent();
+  const u64 bytes_before = client.stream.sent();
   if (client.stream.flush() == Stream::Health::closed) client.broken = true;
-  counters_.output_bytes += client.stream.sent() - before;
-  if (client.stream.sent() != before) client.last_progress = now;
+  counters_.output_bytes += client.stream.sent() - bytes_before;
+  if (client.stream.sent() != bytes_before) client.last_progress = now;
   if (client.stream.output.empty()) {
     client.stalled_since = kNever;
-  } else if (client.stalled_since == kNever || client.stream.sent() != before) {
+  } else if (client.stalled_since == kNever || client.stream.sent() != bytes_before) {
     client.stalled_since = now;
     next_check_at_ = std::min(next_check_at_, now + kClientCheckInterval);
   }
@@ -287,15 +290,15 @@ void Clients::send(Client& client, Instant now) {
 void Clients::flush_before_check(Client& client, Instant now) {
   if (!client.scheduled) return;
   send(client, now);
-  count(client);
+  update_memory_use(client);
 }
 
 /// Polls `client` for input only while it has capacity for more requests.
-void Clients::watch(Client& client) {
+void Clients::update_read_interest(Client& client) {
   const bool full = client.stream.input.size() >= kReadAheadBytes;
-  const bool stuck = full && !may_buffer_large_request(client);
-  client.stream.want_input(!client.draining && !client.input_ended && !stuck &&
-                           !client.awaits_handshake);
+  const bool pause_reading = full && !may_buffer_large_request(client);
+  client.stream.set_read_enabled(!client.draining && !client.input_ended && !pause_reading &&
+                                 !client.awaits_handshake);
 }
 
 /// Whether `client` sends no more requests and has all its replies.
@@ -326,47 +329,47 @@ bool Clients::settle(node::Now now) {
     process_requests(client, now);
     send(client, now.monotonic);
     client.stream.input.shrink_if_empty();
-    count(client);
+    update_memory_use(client);
     if (client.broken || !client.close_reason.empty() || is_finished(client)) {
       close(id, now.monotonic);
       continue;
     }
-    watch(client);
+    update_read_interest(client);
     // Reschedule a throttled client that has capacity again.
     if (client.throttled && has_capacity(client)) schedule(client);
   }
-  measure_rate(now.monotonic);
+  update_command_rate(now.monotonic);
   enforce_memory_limit(now.monotonic);
   resume_memory_blocked();
   return !scheduled_.empty();
 }
 
-void Clients::measure_rate(Instant now) {
+void Clients::update_command_rate(Instant now) {
   constexpr i64 kSecond = 1'000'000'000;
-  const i64 passed = (now - measured_at_).value;
-  if (passed < kSecond) return;
+  const i64 elapsed_ns = (now - rate_sampled_at_).value;
+  if (elapsed_ns < kSecond) return;
   // CONFIG RESETSTAT may have set the counter back.
-  const u64 done = counters_.commands - std::min(counters_.commands, measured_commands_);
-  counters_.commands_per_second = done * 1000 / static_cast<u64>(passed / 1'000'000);
-  measured_at_ = now;
-  measured_commands_ = counters_.commands;
+  const u64 executed = counters_.commands - std::min(counters_.commands, commands_at_last_sample_);
+  counters_.commands_per_second = executed * 1000 / static_cast<u64>(elapsed_ns / 1'000'000);
+  rate_sampled_at_ = now;
+  commands_at_last_sample_ = counters_.commands;
 }
 
 Instant Clients::deadline() const {
   if (!handshakes_.empty()) return started_;
-  const Instant late = unauthenticated_.empty()
-                           ? kNever
-                           : unauthenticated_.begin()->first + config_.limits.login_timeout;
-  return std::min({next_check_at_, poll_at_, port_.deadline(), logins_.deadline(), late,
+  const Instant login_deadline =
+      unauthenticated_.empty() ? kNever
+                               : unauthenticated_.begin()->first + config_.limits.login_timeout;
+  return std::min({next_check_at_, poll_at_, port_.deadline(), logins_.deadline(), login_deadline,
                    leaderless_disconnect_at()});
 }
 
-void Clients::on_time(Instant now) {
-  port_.on_time(now);
+void Clients::on_timer(Instant now) {
+  port_.on_timer(now);
   poll_authentication(now);
   if (now >= poll_at_) {
     poll_at_ = kNever;
-    for (const u64 id : std::exchange(polling_, {})) schedule(clients_.at(id));
+    for (const u64 id : std::exchange(wait_command_clients_, {})) schedule(clients_.at(id));
   }
   if (now < next_check_at_) return;
   const Duration idle_max = config_.limits.client_idle_timeout;

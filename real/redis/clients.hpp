@@ -32,10 +32,10 @@ class Clients {
                                                 StatusSource& status);
 
   // ---- Events of the poller -----------------------------------------------------------------
-  void on_listener(Instant now);
+  void on_listener_ready(Instant now);
   void on_ready(const Ready& ready, Instant now);
   /// Advances handshakes and logins, and disconnects slow and idle clients.
-  void on_time(Instant now);
+  void on_timer(Instant now);
   [[nodiscard]] Instant deadline() const;
 
   // ---- Effects of the core -------------------------------------------------------------------
@@ -46,7 +46,7 @@ class Clients {
   /// and sends replies. Returns true if work remains.
   bool settle(node::Now now);
 
-  [[nodiscard]] std::string listening_at() const { return port_.text(); }
+  [[nodiscard]] std::string listen_addresses_text() const { return port_.text(); }
   [[nodiscard]] bool is_exposed() const { return port_.is_exposed(); }
   [[nodiscard]] u64 connected() const { return clients_.size(); }
   [[nodiscard]] const Counters& counters() const { return counters_; }
@@ -57,10 +57,10 @@ class Clients {
   /// whose user, password or CA is gone closes once its requests are answered.
   void on_secrets_reloaded();
   /// Notifies subscribers of a leader change. The arguments are passed to `Sentinel`.
-  void follow_leader(NodeId leader, std::span<const Member> members, Instant now);
+  void update_leader(NodeId leader, std::span<const Member> members, Instant now);
   /// Stops accepting connections and requests. Each connection closes once its requests are
   /// answered.
-  void leave();
+  void begin_shutdown();
   /// Call when the peer port was rebound to the wildcard address. Rebinds the client port too if it
   /// uses the same loopback-only host name.
   void rebind_to_wildcard();
@@ -81,7 +81,8 @@ class Clients {
   void poll_authentication(Instant now);
   void run_handshake(Client& client, Instant now);
   void log_refusal(const Client& client, std::string_view why, Instant now);
-  bool deny(Client& client, const kv::CommandSpec* spec, std::span<const Bytes> args);
+  bool reject_if_unauthorized(Client& client, const kv::CommandSpec* spec,
+                              std::span<const Bytes> args);
 
   // ---- Requests (clients_requests.cpp) ------------------------------------------------------
   /// Parses and executes the requests of `client` until it reaches a limit.
@@ -95,7 +96,8 @@ class Clients {
   void encode_and_submit(Client& client, RequestKind kind, std::span<const Bytes> args,
                          Instant now);
   void submit(Client& client, RequestKind kind, Bytes command, bool muted, Instant now);
-  void enqueue(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args);
+  void queue_in_transaction(Client& client, const kv::CommandSpec& spec,
+                            std::span<const Bytes> args);
   void fail(Client& client, std::string_view error);
   [[nodiscard]] bool has_capacity(const Client& client) const;
   [[nodiscard]] bool may_buffer_large_request(const Client& client) const;
@@ -104,33 +106,36 @@ class Clients {
   [[nodiscard]] static bool is_finished(const Client& client);
 
   // ---- Global client memory limit -----------------------------------------------------------
-  struct Prediction {
+  struct ReplySizePrediction {
     u64 reply_bytes = 0;
-    u64* last_reply = nullptr;  // points into last_replies_ if the prediction came from there
+    u64* last_reply_size =
+        nullptr;  // points into last_reply_sizes_ if the prediction came from there
   };
-  Prediction predict(std::string_view name, Bytes command);
-  Prediction predict_if_due(std::string_view name, Bytes command);
-  void note_reply_size(u64 bytes);
+  ReplySizePrediction predict_reply_size(std::string_view name, Bytes command);
+  ReplySizePrediction predict_if_due(std::string_view name, Bytes command);
+  void record_reply_size(u64 bytes);
   u64 request_bytes(Bytes command, u64& longest_value) const;
   u64 memory_needed_for(const Client& client, const kv::CommandSpec& spec,
                         std::span<const Bytes> args);
-  bool waits_for_memory(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args);
-  void measure_rate(Instant now);
-  void count(Client& client);
+  bool block_if_over_share(Client& client, const kv::CommandSpec& spec,
+                           std::span<const Bytes> args);
+  void update_command_rate(Instant now);
+  void update_memory_use(Client& client);
   void set_memory_use(Client& client, const MemoryUse& use);
-  [[nodiscard]] bool is_half_full() const;
+  [[nodiscard]] bool exceeds_half_memory_limit() const;
   [[nodiscard]] bool has_memory_pressure() const;
-  [[nodiscard]] bool is_overfull() const;
+  [[nodiscard]] bool exceeds_hard_memory_limit() const;
   bool may_keep_reply(Client& client, u64 bytes);
   void resume_memory_blocked();
   void enforce_memory_limit(Instant now);
-  void evict_largest(Instant now, Duration timeout, u64 (*bytes_of)(const Client&), u64 goal);
+  void evict_largest(Instant now, Duration timeout, u64 (*bytes_of)(const Client&),
+                     u64 target_bytes);
 
-  void measure_reply(const Client& client, node::RequestId request);
+  void record_reply_stats(const Client& client, node::RequestId request);
   void send(Client& client, Instant now);
   void flush_before_check(Client& client, Instant now);
   [[nodiscard]] Instant leaderless_disconnect_at() const;
-  void watch(Client& client);
+  void update_read_interest(Client& client);
   void close(u64 id, Instant now);
 
   const Config& config_;
@@ -152,16 +157,16 @@ class Clients {
   std::set<u64> handshakes_;  // clients with TLS handshake input to process
   RateLimitedLog limited_log_;
   Counters counters_;
-  Instant measured_at_{0};
-  u64 measured_commands_ = 0;
+  Instant rate_sampled_at_{0};
+  u64 commands_at_last_sample_ = 0;
   MemoryUse memory_;  // total over all clients
   std::vector<u64> memory_blocked_;
-  u64 rank_base_ = 0;  // grows over time, so that large requests do not starve
-  u64 submitted_ = 0;  // requests that have gone to the core
-  // Every reply's size is predicted until `submitted_` reaches this count.
-  u64 predicts_until_ = 0;
-  std::map<std::string_view, u64> last_replies_;  // last reply size, by command name
-  std::set<u64> polling_;  // the clients whose WAIT is tried again at poll_at_
+  u64 priority_base_ = 0;    // grows over time, so that large requests do not starve
+  u64 submitted_count_ = 0;  // requests that have gone to the core
+  // Every reply's size is predicted until `submitted_count_` reaches this count.
+  u64 predict_all_until_ = 0;
+  std::map<std::string_view, u64> last_reply_sizes_;  // last reply size, by command name
+  std::set<u64> wait_command_clients_;  // the clients whose WAIT is tried again at poll_at_
   Instant poll_at_ = kNever;
   Instant next_eviction_at_{0};
   Instant next_check_at_ = kNever;

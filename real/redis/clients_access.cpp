@@ -72,9 +72,9 @@ void Clients::run_handshake(Client& client, Instant now) {
   std::string why = tls != nullptr ? tls->failure() : "";
   if (client.stream.is_plain() && requires_tls(config_.tls_clients)) {
     why = "it does not use TLS";
-    fail(client, kOnlyTlsText);
+    fail(client, kTlsRequiredText);
   }
-  if (client.stream.is_distrusted()) why = kDistrustedText;
+  if (client.stream.has_untrusted_ca()) why = kUntrustedCaText;
   if (why.empty()) return update_auth_state(client, now);
   client.draining = true;
   counters_.handshakes_refused += 1;
@@ -82,16 +82,17 @@ void Clients::run_handshake(Client& client, Instant now) {
 }
 
 void Clients::log_refusal(const Client& client, std::string_view why, Instant now) {
-  const std::string what =
+  const std::string message =
       fmt::format("the client at {} is refused: {}", client.session.address, why);
-  limited_log_.log(LogLevel::warn, now, why, what);
+  limited_log_.log(LogLevel::warn, now, why, message);
 }
 
 /// If the client may not run this command, replies with an error and returns true. `spec` is null
 /// for an unknown command.
-bool Clients::deny(Client& client, const kv::CommandSpec* spec, std::span<const Bytes> args) {
+bool Clients::reject_if_unauthorized(Client& client, const kv::CommandSpec* spec,
+                                     std::span<const Bytes> args) {
   const User* const user = client.session.user.get();
-  const auto error = spec != nullptr ? why_denied(user, *spec, args) : std::nullopt;
+  const auto error = spec != nullptr ? permission_error(user, *spec, args) : std::nullopt;
   if (!error) return false;
   if (user != nullptr) counters_.commands_denied += 1;
   fail(client, *error);
@@ -99,15 +100,15 @@ bool Clients::deny(Client& client, const kv::CommandSpec* spec, std::span<const 
 }
 
 void Clients::on_secrets_reloaded() {
-  const auto renewed = [&](const SharedUser& user) {
+  const auto reloaded_user = [&](const SharedUser& user) {
     const SharedUser next = user ? secrets_.users.find(user->name) : nullptr;
     return next && next->password == user->password ? next : nullptr;
   };
   for (auto& [id, client] : clients_) {
-    if (client.login_result) client.login_result = renewed(*client.login_result);
+    if (client.login_result) client.login_result = reloaded_user(*client.login_result);
     const bool had_user = client.session.user != nullptr;
-    client.session.user = renewed(client.session.user);
-    if ((had_user && !client.session.user) || client.stream.is_distrusted()) {
+    client.session.user = reloaded_user(client.session.user);
+    if ((had_user && !client.session.user) || client.stream.has_untrusted_ca()) {
       client.draining = true;
       schedule(client);
     }

@@ -22,11 +22,11 @@ constexpr Duration kMemoryPressureGracePeriod = seconds(1);
 constexpr Duration kMemoryFullGracePeriod = milliseconds(100);
 constexpr Duration kEvictionInterval = milliseconds(100);
 constexpr u64 kHandshakeBytes = 64 << 10;  // OpenSSL's approximate memory use in a handshake
-constexpr u64 kShareBytesMin = 2 * Client::kExpectedBytesMin;
+constexpr u64 kShareBytesMin = 2 * Client::kReplyEstimateMin;
 constexpr u64 kShareBytesMax = 256 << 10;
 constexpr u64 kPredictedBytesMax = 24 << 20;
-constexpr u64 kRankStep = 64 << 10;
-constexpr u64 kLongReplyBytes = 4 * Client::kExpectedBytesMin;
+constexpr u64 kPriorityAgingStep = 64 << 10;
+constexpr u64 kLongReplyBytes = 4 * Client::kReplyEstimateMin;
 constexpr u64 kPredictionInterval = 31;  // prime, to avoid aliasing with pipeline patterns
 constexpr u64 kPredictionsAfterLongReply = 1 << 16;
 
@@ -38,29 +38,29 @@ u64 buffered_bytes_of(const Client& client) {
 }  // namespace
 
 /// Predicts the reply size from the stored values, or else from the last reply to the same command.
-Clients::Prediction Clients::predict(std::string_view name, Bytes command) {
+Clients::ReplySizePrediction Clients::predict_reply_size(std::string_view name, Bytes command) {
   if (config_.service().type() == nullptr) {
     if (const auto bytes = estimate_reply(command, target_)) return {.reply_bytes = *bytes};
   }
-  u64& last = last_replies_[name];
-  return {.reply_bytes = last, .last_reply = &last};
+  u64& last = last_reply_sizes_[name];
+  return {.reply_bytes = last, .last_reply_size = &last};
 }
 
 /// Predicting looks up every key, so it is only sampled while all replies are short.
-Clients::Prediction Clients::predict_if_due(std::string_view name, Bytes command) {
-  const bool is_sample = submitted_++ % kPredictionInterval == 0;
-  if (!is_sample && submitted_ >= predicts_until_ && !has_memory_pressure()) return {};
-  const Prediction predicted = predict(name, command);
-  note_reply_size(predicted.reply_bytes);
-  if (predicted.last_reply != nullptr && predicted.reply_bytes == 0 && has_memory_pressure()) {
+Clients::ReplySizePrediction Clients::predict_if_due(std::string_view name, Bytes command) {
+  const bool is_sample = submitted_count_++ % kPredictionInterval == 0;
+  if (!is_sample && submitted_count_ >= predict_all_until_ && !has_memory_pressure()) return {};
+  const ReplySizePrediction predicted = predict_reply_size(name, command);
+  record_reply_size(predicted.reply_bytes);
+  if (predicted.last_reply_size != nullptr && predicted.reply_bytes == 0 && has_memory_pressure()) {
     // Assume a large reply, so that only one such call is admitted until its size is known.
-    *predicted.last_reply = Client::kFirstReadBytes;
+    *predicted.last_reply_size = Client::kInitialReadReplyEstimate;
   }
   return predicted;
 }
 
-void Clients::note_reply_size(u64 bytes) {
-  if (bytes >= kLongReplyBytes) predicts_until_ = submitted_ + kPredictionsAfterLongReply;
+void Clients::record_reply_size(u64 bytes) {
+  if (bytes >= kLongReplyBytes) predict_all_until_ = submitted_count_ + kPredictionsAfterLongReply;
 }
 
 u64 Clients::request_bytes(Bytes command, u64& longest_value) const {
@@ -73,78 +73,79 @@ u64 Clients::memory_needed_for(const Client& client, const kv::CommandSpec& spec
                                std::span<const Bytes> args) {
   command_.clear();
   if ((spec.flags & kv::kConnection) != 0) {
-    if (client.session.transaction.has_error) return Client::kExpectedBytesMin;
+    if (client.session.transaction.has_error) return Client::kReplyEstimateMin;
     client.session.transaction.encoder.finish(kv::Op::exec, command_);
   } else if (!config_.service().encode(args, command_)) {
-    return Client::kExpectedBytesMin;
+    return Client::kReplyEstimateMin;
   }
-  auto [reply_bytes, last_reply] = predict(spec.name, command_);
-  if (last_reply != nullptr) {  // The last reply may have been for another client.
+  auto [reply_bytes, last_reply_size] = predict_reply_size(spec.name, command_);
+  if (last_reply_size != nullptr) {  // The last reply may have been for another client.
     const auto kind = (spec.flags & kv::kReadOnly) != 0 ? RequestKind::read : RequestKind::write;
     reply_bytes = std::min(reply_bytes, client.expected_reply_bytes(kind));
   }
   u64 longest_value = 0;
-  return request_bytes(command_, longest_value) + std::max(reply_bytes, Client::kExpectedBytesMin);
+  return request_bytes(command_, longest_value) + std::max(reply_bytes, Client::kReplyEstimateMin);
 }
 
 /// Blocks `client` and returns true if the request would exceed its fair share. REQUIRES:
 /// `has_memory_pressure`.
-bool Clients::waits_for_memory(Client& client, const kv::CommandSpec& spec,
-                               std::span<const Bytes> args) {
-  const u64 held = client.unsent() + client.accounted_memory.reserved;
+bool Clients::block_if_over_share(Client& client, const kv::CommandSpec& spec,
+                                  std::span<const Bytes> args) {
+  const u64 used_bytes = client.unsent() + client.accounted_memory.reserved;
   if (client.memory_needed == 0) {
     client.memory_needed = memory_needed_for(client, spec, args);
-    client.rank = rank_base_ + held + client.memory_needed;
+    client.memory_priority = priority_base_ + used_bytes + client.memory_needed;
   }
-  const u64 share = std::clamp<u64>(config_.limits.client_bytes_max / 4 / clients_.size(),
-                                    kShareBytesMin, kShareBytesMax);
-  if (held + client.memory_needed <= share) return false;
+  const u64 fair_share = std::clamp<u64>(config_.limits.client_bytes_max / 4 / clients_.size(),
+                                         kShareBytesMin, kShareBytesMax);
+  if (used_bytes + client.memory_needed <= fair_share) return false;
   if (!client.memory_blocked) memory_blocked_.push_back(client.session.id);
   client.memory_blocked = true;
   return true;
 }
 
 /// Updates the memory totals with the current usage of `client`.
-void Clients::count(Client& client) {
-  const kv::Multi& queued = client.session.transaction;
+void Clients::update_memory_use(Client& client) {
+  const kv::TransactionState& multi = client.session.transaction;
   const bool in_handshake = client.stream.tls() != nullptr && !client.session.has_tls;
-  const u64 words = client.stream.input.empty() ? 0 : client.parser.held_bytes();
-  const u64 input = client.stream.input.size() + words + (in_handshake ? kHandshakeBytes : 0);
-  const RequestMemory waiting = client.in_flight_memory();
-  set_memory_use(client, {.input = input + queued.encoder.bytes() + queued.watched_bytes,
+  const u64 parser_bytes = client.stream.input.empty() ? 0 : client.parser.argument_heap_bytes();
+  const u64 input =
+      client.stream.input.size() + parser_bytes + (in_handshake ? kHandshakeBytes : 0);
+  const RequestMemory in_flight = client.in_flight_memory();
+  set_memory_use(client, {.input = input + multi.encoder.bytes() + multi.watched_bytes,
                           .unsent = client.unsent(),
-                          .reserved = waiting.request_bytes + waiting.reply_bytes,
-                          .predicted = waiting.predicted_bytes});
+                          .reserved = in_flight.request_bytes + in_flight.reply_bytes,
+                          .predicted = in_flight.predicted_bytes});
 }
 
-void Clients::set_memory_use(Client& client, const MemoryUse& use) {
-  const MemoryUse old = std::exchange(client.accounted_memory, use);
+void Clients::set_memory_use(Client& client, const MemoryUse& usage) {
+  const MemoryUse old = std::exchange(client.accounted_memory, usage);
   SNOWFLK_ASSERT(memory_.input >= old.input && memory_.unsent >= old.unsent);
   SNOWFLK_ASSERT(memory_.reserved >= old.reserved && memory_.predicted >= old.predicted);
-  memory_.input += use.input - old.input;
-  memory_.unsent += use.unsent - old.unsent;
-  memory_.reserved += use.reserved - old.reserved;
-  memory_.predicted += use.predicted - old.predicted;
+  memory_.input += usage.input - old.input;
+  memory_.unsent += usage.unsent - old.unsent;
+  memory_.reserved += usage.reserved - old.reserved;
+  memory_.predicted += usage.predicted - old.predicted;
 }
 
-bool Clients::is_half_full() const {
+bool Clients::exceeds_half_memory_limit() const {
   return memory_.unsent + memory_.reserved >= config_.limits.client_bytes_max / 2;
 }
 
 /// Whether new requests are limited to a fair share: half the memory is in use, or many large
 /// replies are expected. The latter keeps small reads from queueing behind large ones in the core.
 bool Clients::has_memory_pressure() const {
-  return is_half_full() || memory_.predicted >= kPredictedBytesMax;
+  return exceeds_half_memory_limit() || memory_.predicted >= kPredictedBytesMax;
 }
 
-bool Clients::is_overfull() const {
+bool Clients::exceeds_hard_memory_limit() const {
   return memory_.input + memory_.unsent >= 2 * config_.limits.client_bytes_max;
 }
 
 /// Many replies can arrive between two eviction passes. At twice the memory limit, a long reply is
 /// dropped and its client is disconnected.
 bool Clients::may_keep_reply(Client& client, u64 bytes) {
-  if (is_overfull() && bytes > Client::kExpectedBytesMin) {
+  if (exceeds_hard_memory_limit() && bytes > Client::kReplyEstimateMin) {
     client.end("all clients together use too much memory for its reply (client_memory_max)");
     schedule(client);
   }
@@ -162,27 +163,27 @@ void Clients::resume_memory_blocked() {
     if (found == clients_.end()) continue;
     found->second.memory_blocked = false;
     found->second.scheduled = true;
-    ranked.emplace_back(found->second.rank, id);
+    ranked.emplace_back(found->second.memory_priority, id);
   }
   std::ranges::sort(ranked);
   memory_blocked_.clear();
-  for (const auto& [rank, id] : ranked) memory_blocked_.push_back(id);
+  for (const auto& [memory_priority, id] : ranked) memory_blocked_.push_back(id);
   scheduled_.insert(scheduled_.begin(), memory_blocked_.begin(), memory_blocked_.end());
   memory_blocked_.clear();
-  rank_base_ += kRankStep;
+  priority_base_ += kPriorityAgingStep;
 }
 
 void Clients::enforce_memory_limit(Instant now) {
   const u64 max_bytes = config_.limits.client_bytes_max;
-  const u64 held = memory_.input + memory_.unsent;
-  if (is_overfull()) evict_largest(now, Duration{0}, buffered_bytes_of, max_bytes);
-  if (held < max_bytes && !has_memory_pressure()) return;
+  const u64 used_bytes = memory_.input + memory_.unsent;
+  if (exceeds_hard_memory_limit()) evict_largest(now, Duration{0}, buffered_bytes_of, max_bytes);
+  if (used_bytes < max_bytes && !has_memory_pressure()) return;
   if (now >= next_eviction_at_) {
     next_eviction_at_ = now + kEvictionInterval;
-    if (held >= max_bytes) {
+    if (used_bytes >= max_bytes) {
       evict_largest(now, kMemoryFullGracePeriod, buffered_bytes_of, max_bytes / 4 * 3);
     }
-    if (is_half_full()) {
+    if (exceeds_half_memory_limit()) {
       evict_largest(now, kMemoryPressureGracePeriod, unsent_bytes_of, max_bytes / 4);
     }
   }
@@ -190,17 +191,17 @@ void Clients::enforce_memory_limit(Instant now) {
 }
 
 /// Disconnects clients that have been inactive for `timeout`, largest first, until the total is at
-/// most `goal`. Authenticated clients within their fair share of `goal` are kept.
+/// most `target_bytes`. Authenticated clients within their fair share of `target_bytes` are kept.
 void Clients::evict_largest(Instant now, Duration timeout, u64 (*bytes_of)(const Client&),
-                            u64 goal) {
+                            u64 target_bytes) {
   std::vector<Client*> candidates;
   u64 sum = 0;
   for (auto& [id, client] : clients_) {
     if (!client.close_reason.empty()) continue;
     flush_before_check(client, now);
     sum += bytes_of(client);
-    const u64 share = client.is_unauthenticated() ? 0 : goal / clients_.size();
-    if (bytes_of(client) <= share || now - client.last_progress < timeout) continue;
+    const u64 fair_share = client.is_unauthenticated() ? 0 : target_bytes / clients_.size();
+    if (bytes_of(client) <= fair_share || now - client.last_progress < timeout) continue;
     candidates.push_back(&client);
   }
   std::ranges::sort(candidates, [&](const Client* a, const Client* b) {
@@ -209,7 +210,7 @@ void Clients::evict_largest(Instant now, Duration timeout, u64 (*bytes_of)(const
     return a->session.id < b->session.id;
   });
   for (Client* client : candidates) {
-    if (sum <= goal) return;
+    if (sum <= target_bytes) return;
     sum -= bytes_of(*client);
     client->end(
         "all clients together use too much memory, and it uses the most (client_memory_max)");

@@ -21,7 +21,9 @@ constexpr std::size_t kParserRetainedArgsMax =
 
 /// Detects HTTP, to block cross-protocol scripting: a web page can make a browser send a request
 /// here, whose body would otherwise be executed as commands.
-bool looks_like_http(Bytes word) { return kv::is_word(word, "post") || kv::is_word(word, "host:"); }
+bool looks_like_http(Bytes word) {
+  return kv::equals_ignore_case(word, "post") || kv::equals_ignore_case(word, "host:");
+}
 
 /// Looks up the command. A read wrapped in a session call counts as a read, because the core does
 /// not order it with writes.
@@ -45,10 +47,10 @@ bool should_send_reply(Session& session) {
 
 /// Whether the next request of `client` must wait: for those before it, or for memory.
 bool Clients::must_wait(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args) {
-  const bool reads = client.in_flight_kind == RequestKind::read;
-  if (client.waiting > 0 && !kv::can_pipeline(client.session.last, reads, spec)) return true;
+  const bool is_read = client.in_flight_kind == RequestKind::read;
+  if (client.in_flight > 0 && !kv::can_pipeline(client.session.last, is_read, spec)) return true;
   if ((spec.flags & kv::kConnection) != 0 && spec.name != "exec") return false;
-  return has_memory_pressure() && waits_for_memory(client, spec, args);
+  return has_memory_pressure() && block_if_over_share(client, spec, args);
 }
 
 void Clients::process_requests(Client& client, node::Now now) {
@@ -68,12 +70,12 @@ void Clients::process_requests(Client& client, node::Now now) {
     client.last_progress = now.monotonic;
     counters_.commands += 1;
     // Small requests cost little more than reading the clock, so check the time only occasionally.
-    const bool is_quick = client.waiting % kRequestsPerClockCheck != 0 &&
-                          client.parser.consumed() < kSmallRequestBytes;
+    const bool skip_clock_check = client.in_flight % kRequestsPerClockCheck != 0 &&
+                                  client.parser.consumed() < kSmallRequestBytes;
     if (!client.draining) client.stream.input.consume(client.parser.consumed());
     if (args.size() > kParserRetainedArgsMax) client.parser = wire::RequestParser{};
     client.throttled =
-        !is_quick && !client.stream.input.empty() && monotonic_now() >= time_slice_end_;
+        !skip_clock_check && !client.stream.input.empty() && monotonic_now() >= time_slice_end_;
     if (client.throttled) return;
   }
 }
@@ -82,13 +84,15 @@ void Clients::process_requests(Client& client, node::Now now) {
 void Clients::handle_request(Client& client, std::span<const Bytes> args, node::Now now) {
   client.blocked = false;
   const auto spec = spec_of(config_.service().commands(), args);
-  if (deny(client, spec.value_or(nullptr), args)) return;
-  if (!spec && kv::is_word(args[0], "exec") && config_.service().type() == nullptr) {
+  if (reject_if_unauthorized(client, spec.value_or(nullptr), args)) return;
+  if (!spec && kv::equals_ignore_case(args[0], "exec") && config_.service().type() == nullptr) {
     return fail(client, abort_transaction(client.session, spec.error().text));
   }
   if (!spec) return fail(client, spec.error().text);
-  if (client.session.transaction.queues(**spec)) return enqueue(client, **spec, args);
-  if (const auto error = refuse_for_subscriber(client.session, **spec)) return fail(client, *error);
+  if (client.session.transaction.should_queue(**spec)) {
+    return queue_in_transaction(client, **spec, args);
+  }
+  if (const auto error = subscriber_mode_error(client.session, **spec)) return fail(client, *error);
   client.blocked = must_wait(client, **spec, args);
   if (!client.blocked) execute_next(client, **spec, args, now);
 }
@@ -117,8 +121,8 @@ void Clients::execute_next(Client& client, const kv::CommandSpec& spec, std::spa
                            node::Now now) {
   client.session.last = spec.name;
   if ((spec.flags & kv::kConnection) != 0) return execute_locally(client, spec, args, now);
-  const bool reads = (spec.flags & kv::kReadOnly) != 0;
-  encode_and_submit(client, reads ? RequestKind::read : RequestKind::write, args, now.monotonic);
+  const bool is_read = (spec.flags & kv::kReadOnly) != 0;
+  encode_and_submit(client, is_read ? RequestKind::read : RequestKind::write, args, now.monotonic);
 }
 
 void Clients::execute_locally(Client& client, const kv::CommandSpec& spec,
@@ -151,8 +155,8 @@ void Clients::execute_locally(Client& client, const kv::CommandSpec& spec,
   }
   if (!call.login.empty()) {
     const std::string& address = client.session.address;
-    logins_.ask(client.session.id, address.substr(0, address.rfind(':')), user_named_in(call.login),
-                as_text(call.login.back()));
+    logins_.submit_login(client.session.id, address.substr(0, address.rfind(':')),
+                         login_user_name(call.login), as_text(call.login.back()));
     client.blocked = true;
     client.awaits_login = true;
     return;
@@ -160,7 +164,7 @@ void Clients::execute_locally(Client& client, const kv::CommandSpec& spec,
   if (client.session.awaited_replicas) {
     client.blocked = true;
     client.draining = client.input_ended;
-    polling_.insert(client.session.id);
+    wait_command_clients_.insert(client.session.id);
     poll_at_ = std::min(poll_at_, now.monotonic + kPollInterval);
     return;
   }
@@ -169,12 +173,12 @@ void Clients::execute_locally(Client& client, const kv::CommandSpec& spec,
   const bool muted = replies != ReplyMode::on;
   if (replies == ReplyMode::skip_this) replies = ReplyMode::on;
   if (!call.core_command.empty()) {
-    const RequestKind kind = call.only_reads ? RequestKind::read : RequestKind::write;
+    const RequestKind kind = call.is_read_only ? RequestKind::read : RequestKind::write;
     return submit(client, kind, call.core_command, muted, now.monotonic);
   }
   client.enqueue_local_reply(resp_, muted);
-  client.draining = client.draining || call.closes;
-  if (call.merges) target_.step(node::Compact{});
+  client.draining = client.draining || call.close_after_reply;
+  if (call.requests_merge) target_.step(node::Compact{});
   for (const u64 id : call.killed_sessions) {
     Client& other = clients_.find(id)->second;  // Each session has a client.
     other.end("a client asked to close it (CLIENT KILL)");
@@ -194,20 +198,21 @@ void Clients::encode_and_submit(Client& client, RequestKind kind, std::span<cons
 void Clients::submit(Client& client, RequestKind kind, Bytes command, bool muted, Instant now) {
   if (kind == RequestKind::write) counters_.writes += 1;
   if (config_.close_without_leader) client.session.close_if_leaderless = true;
-  if (client.waiting == 0) client.longest_value = 0;
-  const Prediction predicted = predict_if_due(client.session.last, command);
-  const RequestMemory weight{
+  if (client.in_flight == 0) client.longest_value = 0;
+  const ReplySizePrediction predicted = predict_if_due(client.session.last, command);
+  const RequestMemory request_memory{
       .request_bytes = request_bytes(command, client.longest_value),
       .reply_bytes = std::max(client.expected_reply_bytes(kind), predicted.reply_bytes),
       .predicted_bytes = predicted.reply_bytes};
-  client.waiting += 1;
+  client.in_flight += 1;
   client.in_flight_kind = kind;
-  const auto request = client.enqueue_request(muted, weight, predicted.last_reply, now);
-  const u64 reserved = weight.request_bytes + weight.reply_bytes;
+  const auto request =
+      client.enqueue_request(muted, request_memory, predicted.last_reply_size, now);
+  const u64 reserved = request_memory.request_bytes + request_memory.reply_bytes;
   memory_.reserved += reserved;
   client.accounted_memory.reserved += reserved;
-  memory_.predicted += weight.predicted_bytes;
-  client.accounted_memory.predicted += weight.predicted_bytes;
+  memory_.predicted += request_memory.predicted_bytes;
+  client.accounted_memory.predicted += request_memory.predicted_bytes;
   const bool more_follow =
       client.stream.input.size() > client.parser.consumed() || client.session.id != serving_.back();
   target_.step(node::ClientRequest{.client = node::ClientId{client.session.id},
@@ -216,7 +221,8 @@ void Clients::submit(Client& client, RequestKind kind, Bytes command, bool muted
                                    .more_follow = more_follow});
 }
 
-void Clients::enqueue(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args) {
+void Clients::queue_in_transaction(Client& client, const kv::CommandSpec& spec,
+                                   std::span<const Bytes> args) {
   client.session.last = spec.name;
   const auto queued = client.session.transaction.queue(args);
   if (!queued) return fail(client, queued.error().text);

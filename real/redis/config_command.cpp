@@ -31,16 +31,16 @@ ReplyFields all_settings(const Config& config) {
 
 void get(Call& call) {
   if (call.args.size() < 3) return answer_wrong_arity(call, "get");
-  ReplyFields found;
+  ReplyFields matches;
   for (auto& setting : all_settings(call.server.config)) {
     for (const Bytes pattern : call.args.subspan(2)) {
-      const std::string wanted = lower_case(pattern);
-      if (::fnmatch(wanted.c_str(), setting.first.c_str(), FNM_NOESCAPE) != 0) continue;
-      found.push_back(std::move(setting));
+      const std::string lower_pattern = lower_case(pattern);
+      if (::fnmatch(lower_pattern.c_str(), setting.first.c_str(), FNM_NOESCAPE) != 0) continue;
+      matches.push_back(std::move(setting));
       break;
     }
   }
-  answer_fields(call, found);
+  answer_fields(call, matches);
 }
 
 constexpr std::array<std::string_view, 5> kConfigHelp{
@@ -52,15 +52,15 @@ constexpr std::array<std::string_view, 5> kConfigHelp{
 
 void execute_config(Call& call) {
   const Bytes subcommand = call.args[1];
-  if (kv::is_word(subcommand, "get")) return get(call);
-  if (kv::is_word(subcommand, "resetstat")) {
+  if (kv::equals_ignore_case(subcommand, "get")) return get(call);
+  if (kv::equals_ignore_case(subcommand, "resetstat")) {
     call.server.counters = Counters{};
     return answer_ok(call);
   }
-  if (kv::is_word(subcommand, "set")) {
+  if (kv::equals_ignore_case(subcommand, "set")) {
     return answer_error(call, "ERR CONFIG SET is not supported: a node is configured at its start");
   }
-  if (kv::is_word(subcommand, "help")) return answer_lines(call, kConfigHelp);
+  if (kv::equals_ignore_case(subcommand, "help")) return answer_lines(call, kConfigHelp);
   answer_error(call, kv::unknown_subcommand("config", subcommand).text);
 }
 

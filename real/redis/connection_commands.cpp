@@ -17,7 +17,7 @@
 namespace snowflk::real {
 namespace {
 
-using kv::is_word;
+using kv::equals_ignore_case;
 using wire::Protocol;
 
 constexpr std::string_view kWrongPass =
@@ -29,7 +29,8 @@ constexpr std::string_view kHelloNeedsAuth =
 
 /// `words` is "[user] password". Returns false if the login failed or its check is still pending.
 bool log_in(Call& call, std::span<const Bytes> words) {
-  SharedUser user = user_named_in(words) == kDefaultUser ? call.server.users.anonymous() : nullptr;
+  SharedUser user =
+      login_user_name(words) == kDefaultUser ? call.server.users.anonymous() : nullptr;
   if (!user && !call.server.config.users_file.empty()) {
     if (!call.login_result) {
       call.login = words;
@@ -127,11 +128,11 @@ void hello(Call& call) {
   std::optional<std::string> name;
   std::span<const Bytes> login;
   for (std::size_t i = 2; i < call.args.size();) {
-    const std::size_t left = call.args.size() - i - 1;
-    if (is_word(call.args[i], "auth") && left >= 2) {
+    const std::size_t args_left = call.args.size() - i - 1;
+    if (equals_ignore_case(call.args[i], "auth") && args_left >= 2) {
       login = call.args.subspan(i + 1, 2);
       i += 3;
-    } else if (is_word(call.args[i], "setname") && left >= 1) {
+    } else if (equals_ignore_case(call.args[i], "setname") && args_left >= 1) {
       name = as_text(call.args[i + 1]);
       i += 2;
     } else {
@@ -139,7 +140,7 @@ void hello(Call& call) {
           call, "ERR Syntax error in HELLO option '" + std::string{as_text(call.args[i])} + "'");
     }
   }
-  if (name && !is_graphic(*name)) return answer_error(call, kBadClientNameText);
+  if (name && !is_visible_ascii(*name)) return answer_error(call, kBadClientNameText);
   if (!login.empty() && !log_in(call, login)) return;
   if (!call.session.user) return answer_error(call, kHelloNeedsAuth);
   call.session.protocol = protocol;
@@ -155,7 +156,9 @@ void execute_time(Call& call) {
 /// ROLE, in Redis's reply format.
 void role(Call& call) {
   const NodeStatus& node = call.server.node;
-  const auto is_other = [&](const Member& it) { return it.id != call.server.config.options.self; };
+  const auto is_other = [&](const Member& candidate) {
+    return candidate.id != call.server.config.options.self;
+  };
   const auto offset = static_cast<i64>(node.applied_index.value);
   auto& out = call.out;
   if (node.role == raft::Role::leader) {
@@ -171,38 +174,38 @@ void role(Call& call) {
     }
     return;
   }
-  const bool known = !node.leader.nobody();
+  const bool has_leader = !node.leader.nobody();
   const Address leader = client_address_of(call.server, node.leader);
   wire::append_array(out, 5);
   wire::append_bulk(out, "slave");
   wire::append_bulk(out, leader.host);
   wire::append_integer(out, leader.port);
-  wire::append_bulk(out, known ? "connected" : "connect");
+  wire::append_bulk(out, has_leader ? "connected" : "connect");
   wire::append_integer(out, offset);
 }
 
 void cluster(Call& call) { answer_error(call, "ERR This instance has cluster support disabled"); }
 void command(Call& call) {
-  kv::answer_command(call.server.config.service().commands(), call.args, call.session.protocol,
-                     call.out);
+  kv::write_command_introspection(call.server.config.service().commands(), call.args,
+                                  call.session.protocol, call.out);
 }
 void echo(Call& call) { wire::append_bulk(call.out, call.args[1]); }
 void quit(Call& call) {
   answer_ok(call);
-  call.closes = true;
+  call.close_after_reply = true;
 }
 
 void flush_functions(Call& call) {
-  if (kv::is_word(call.args[1], "flush")) return answer_ok(call);
+  if (kv::equals_ignore_case(call.args[1], "flush")) return answer_ok(call);
   answer_error(call, kv::unknown_command(call.args).text);
 }
 
 /// WAIT. An acknowledged write is already on a majority. Only the leader tracks further replicas,
 /// so only the leader blocks. This handler is polled until it replies.
 void wait_for_replicas(Call& call) {
-  const auto wanted = integer_of(call.args[1]);
+  const auto required_replicas = integer_of(call.args[1]);
   const auto timeout_ms = integer_of(call.args[2]);
-  if (!wanted) return answer_error(call, kv::kNotAnIntegerText);
+  if (!required_replicas) return answer_error(call, kv::kNotAnIntegerText);
   if (!timeout_ms) return answer_error(call, "ERR timeout is not an integer or out of range");
   if (*timeout_ms < 0) return answer_error(call, "ERR timeout is negative");
   const NodeStatus& node = call.server.node;
@@ -211,33 +214,34 @@ void wait_for_replicas(Call& call) {
                                       .value_or(AwaitedReplicas{node.commit_index, now});
   std::vector<LogIndex> matches(node.followers.size());
   std::ranges::transform(node.followers, matches.begin(), &FollowerStatus::match);
-  const auto count =
-      static_cast<i64>(kv::followers_with(awaited.index, raft::majority(node.voters), matches));
-  const bool is_late = *timeout_ms != 0 && (now - awaited.since).value / 1'000'000 >= *timeout_ms;
-  if (count >= *wanted || is_late || node.role != raft::Role::leader) {
+  const auto count = static_cast<i64>(
+      kv::count_followers_with_entry(awaited.index, raft::majority(node.voters), matches));
+  const bool timed_out = *timeout_ms != 0 && (now - awaited.since).value / 1'000'000 >= *timeout_ms;
+  if (count >= *required_replicas || timed_out || node.role != raft::Role::leader) {
     return wire::append_integer(call.out, count);
   }
   call.session.awaited_replicas = awaited;
 }
 
-void merge(Call& call) {
+void execute_bgrewriteaof(Call& call) {
   const NodeStatus& node = call.server.node;
   if (!node.running) {
     return answer_error(call, "ERR this node cannot merge while it is " + std::string{node.phase});
   }
-  if (node.version < wire::kSinceOf<wire::InstallSnapshot>) {
+  if (node.version < wire::kMinVersionOf<wire::InstallSnapshot>) {
     return answer_error(call, "ERR nodes merge only after all members are upgraded");
   }
-  call.merges = true;
+  call.requests_merge = true;
   wire::append_simple(call.out, "Background append only file rewriting started");
 }
 
 /// RAFT.STATUS [NEWCOMER]: the replicated type, followed by the reports from `cluster_reports`.
 void execute_raft_status(Call& call) {
-  const bool offers = call.args.size() == 2 && is_word(call.args[1], "newcomer");
-  if (call.args.size() > 1 && !offers) return answer_error(call, kv::syntax_error().text);
+  const bool reserve_node_id =
+      call.args.size() == 2 && equals_ignore_case(call.args[1], "newcomer");
+  if (call.args.size() > 1 && !reserve_node_id) return answer_error(call, kv::syntax_error().text);
   if (call.server.node.loading) return answer_error(call, machine::kLoadingText);
-  const std::vector<StatusReport> reports = call.server.source.cluster_reports(offers);
+  const std::vector<StatusReport> reports = call.server.source.cluster_reports(reserve_node_id);
   wire::append_array(call.out, 1 + reports.size());
   const AnyType* const type = call.server.config.service().type();
   wire::append_bulk(call.out,
@@ -251,10 +255,12 @@ constexpr std::size_t kLocalCommandBytesMax = 64 << 10;
 /// Limits the size of commands where each argument can cost a search, a long reply or retained
 /// memory.
 bool is_too_long(const kv::CommandSpec& spec, std::span<const Bytes> args) {
-  constexpr auto kBounded =
+  constexpr auto kSizeLimitedCommands =
       std::to_array<std::string_view>({"client", "command", "config", "hello", "info"});
-  if (std::ranges::count(kBounded, spec.name) == 0) return false;
-  if (spec.name == "command" && args.size() > 1 && is_word(args[1], "getkeys")) return false;
+  if (std::ranges::count(kSizeLimitedCommands, spec.name) == 0) return false;
+  if (spec.name == "command" && args.size() > 1 && equals_ignore_case(args[1], "getkeys")) {
+    return false;
+  }
   std::size_t bytes = 0;
   for (const Bytes word : args) bytes += word.size();
   return args.size() > kLocalCommandArgsMax || bytes > kLocalCommandBytesMax;
@@ -267,7 +273,7 @@ struct Handler {
 constexpr std::array kHandlers{
     Handler{"asking", answer_ok},
     Handler{"auth", auth},
-    Handler{"bgrewriteaof", merge},
+    Handler{"bgrewriteaof", execute_bgrewriteaof},
     Handler{"client", execute_client},
     Handler{"cluster", cluster},
     Handler{"command", command},
@@ -316,7 +322,7 @@ Address client_address_of(const ServerView& server, NodeId id) {
   if (id == server.config.options.self) return server.config.listen_clients;
   const auto member = std::ranges::find(server.node.members, id, &Member::id);
   if (member == server.node.members.end()) return {};
-  if (member->clients.given()) return member->clients;
+  if (member->clients.is_set()) return member->clients;
   return {.host = member->address.host, .port = 0};
 }
 

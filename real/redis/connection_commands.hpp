@@ -30,8 +30,8 @@ struct Call {
   Session& session;
   const ServerView& server;
   std::vector<std::byte>& out;       // the reply is appended here
-  bool closes = false;               // close the connection after the reply
-  bool merges = false;               // tell the node to merge its files
+  bool close_after_reply = false;    // close the connection after the reply
+  bool requests_merge = false;       // tell the node to merge its files
   std::vector<u64> killed_sessions;  // other sessions to close (CLIENT KILL)
   /// Set to "[user] password" to request an asynchronous password check. The command is then run
   /// again with the result.
@@ -39,11 +39,11 @@ struct Call {
   std::optional<SharedUser> login_result{};  // result of the password check; null if it failed
   // if set, a command for the core, which will produce the reply
   std::vector<std::byte> core_command{};
-  bool only_reads = false;  // `core_command` is read-only
+  bool is_read_only = false;  // `core_command` is read-only
 };
 
 /// Returns the user name in "[user] password".
-inline std::string_view user_named_in(std::span<const Bytes> login) {
+inline std::string_view login_user_name(std::span<const Bytes> login) {
   return login.size() == 2 ? as_text(login[0]) : kDefaultUser;
 }
 

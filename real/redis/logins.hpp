@@ -31,7 +31,8 @@ class Logins {
   explicit Logins(const Users& users) : users_(users) {}
 
   /// Queues a login attempt. REQUIRES: `client` is not 0 and has no other attempt pending.
-  void ask(u64 client, std::string_view host, std::string_view name, std::string_view password);
+  void submit_login(u64 client, std::string_view host, std::string_view name,
+                    std::string_view password);
   /// Cancels the queued attempt of a client that has disconnected.
   void forget(u64 client);
   /// Returns the attempts completed since the last call. Their clients may have disconnected.
@@ -46,11 +47,11 @@ class Logins {
   };
   struct Queue {
     std::deque<Attempt> waiting;
-    u64 current = 0;       // the client whose password is being hashed, or was wrong
-    std::string password;  // the password sent by `current`
+    u64 current_client = 0;  // the client whose password is being hashed, or was wrong
+    std::string password;    // the password sent by `current_client`
   };
   using Queues = std::map<std::pair<std::string, std::string>, Queue>;  // by host and name
-  struct Hashing {
+  struct HashJob {
     Queues::iterator queue;
     PasswordHash hash;
     PasswordDigest digest;
@@ -60,21 +61,22 @@ class Logins {
 
   void advance(Queues::iterator queue, Instant now);
   void begin_hash(Queues::iterator queue, const PasswordHash& hash, Instant now);
-  void end_hash(Hashing hashing, Instant now);
-  void refuse(Queue& queue);
-  void answer(u64 client, SharedUser user);
+  void end_hash(HashJob job, Instant now);
+  void reject_login(Queue& queue);
+  void complete_login(u64 client, SharedUser user);
 
   const Users& users_;
   Queues queues_;
-  std::map<u64, Queues::iterator> queue_of_;  // by client
-  // Every queue is in exactly one of `new_`, `to_hash_`, `hashing_` and `paused_`.
-  std::vector<Queues::iterator> new_;
-  std::multimap<std::string, Queues::iterator> to_hash_;  // keyed by user name
-  std::optional<Hashing> hashing_;
-  std::multimap<Instant, Queues::iterator> paused_;
+  std::map<u64, Queues::iterator> queue_by_client_;  // by client
+  // Every queue is in exactly one of `new_queues_`, `awaiting_hash_`, `hash_job_` and
+  // `paused_queues_`.
+  std::vector<Queues::iterator> new_queues_;
+  std::multimap<std::string, Queues::iterator> awaiting_hash_;  // keyed by user name
+  std::optional<HashJob> hash_job_;
+  std::multimap<Instant, Queues::iterator> paused_queues_;
 
   std::map<PasswordHash, PasswordDigest> verified_digests_;
-  std::string hashed_name_;  // the user last hashed, for round-robin order
+  std::string last_hashed_user_;  // the user last hashed, for round-robin order
   std::vector<LoginResult> results_;
   Instant last_poll_{0};
 };

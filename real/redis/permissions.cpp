@@ -6,22 +6,25 @@
 namespace snowflk::real {
 namespace {
 
-Rights rights_for(const kv::CommandSpec& spec, std::span<const Bytes> args) {
+Rights required_rights(const kv::CommandSpec& spec, std::span<const Bytes> args) {
   // ROLE and RAFT.STATUS reveal no more than INFO, and clients need them to find the leader.
   if (spec.name == "role" || (spec.name == "raft.status" && args.size() == 1)) return Rights::read;
-  const bool is_about_others =
-      spec.name == "client" && (kv::is_word(args[1], "kill") || kv::is_word(args[1], "list"));
-  if (is_about_others || (spec.flags & kv::kAdmin) != 0) return Rights::admin;
+  const bool affects_other_clients =
+      spec.name == "client" &&
+      (kv::equals_ignore_case(args[1], "kill") || kv::equals_ignore_case(args[1], "list"));
+  if (affects_other_clients || (spec.flags & kv::kAdmin) != 0) return Rights::admin;
   return (spec.flags & (kv::kReadOnly | kv::kConnection)) != 0 ? Rights::read : Rights::write;
 }
 
 }  // namespace
 
-std::optional<std::string> why_denied(const User* user, const kv::CommandSpec& spec,
-                                      std::span<const Bytes> args) {
+std::optional<std::string> permission_error(const User* user, const kv::CommandSpec& spec,
+                                            std::span<const Bytes> args) {
   if ((spec.flags & kv::kNoAuth) != 0) return std::nullopt;
   if (user == nullptr) return std::string{kNoAuthText};
-  if (user->rights == Rights::admin || user->rights >= rights_for(spec, args)) return std::nullopt;
+  if (user->rights == Rights::admin || user->rights >= required_rights(spec, args)) {
+    return std::nullopt;
+  }
   std::string name{spec.name};
   if (name == "client" || name == "config") {
     name += "|" + printable(lower_case(args[1]).substr(0, 32));

@@ -24,13 +24,13 @@ class Sentinel {
 
   /// Updates the leader and members, and returns the notifications for subscribers. `leader` is
   /// unset if this node knows no leader or is not serving.
-  std::vector<Notification> follow(NodeId leader, std::span<const Member> members, Instant now);
+  std::vector<Notification> update(NodeId leader, std::span<const Member> members, Instant now);
 
   /// The most recent known leader.
   [[nodiscard]] NodeId leader() const { return leader_; }
   /// When a leaderless node starts disconnecting clients so that they fail over. kNever while there
   /// is a leader.
-  [[nodiscard]] Instant gives_up_at() const { return gives_up_at_; }
+  [[nodiscard]] Instant leaderless_deadline() const { return leaderless_deadline_; }
   /// The client address of a member; unset if unknown.
   [[nodiscard]] Address address_of(NodeId id) const;
 
@@ -38,8 +38,8 @@ class Sentinel {
   const Config& config_;
   std::vector<Member> members_;
   NodeId leader_;
-  Address announced_;  // the leader address last announced
-  Instant gives_up_at_ = kNever;
+  Address announced_address_;  // the leader address last announced
+  Instant leaderless_deadline_ = kNever;
 };
 
 }  // namespace snowflk::real

@@ -38,10 +38,10 @@ void answer_masters(Call& call, const Address& leader) {
 void answer_sentinels(Call& call, const Address& /*leader*/) {
   const std::vector<Address> others = other_sentinels(call.server);
   wire::append_array(call.out, others.size());
-  for (const Address& it : others) {
-    answer_fields(call, {{"name", text_of(it)},
-                         {"ip", it.host},
-                         {"port", std::to_string(it.port)},
+  for (const Address& address : others) {
+    answer_fields(call, {{"name", text_of(address)},
+                         {"ip", address.host},
+                         {"port", std::to_string(address.port)},
                          {"flags", "sentinel"}});
   }
 }
@@ -53,7 +53,7 @@ void answer_replicas(Call& call, const Address& /*leader*/) { wire::append_array
 struct SentinelSubcommand {
   std::string_view name;
   void (*answer)(Call&, const Address& leader);
-  std::size_t words = 3;
+  std::size_t arity = 3;
 };
 constexpr auto kSentinelSubcommands = std::to_array<SentinelSubcommand>({
     {"get-master-addr-by-name", answer_address},
@@ -79,8 +79,8 @@ void execute_sentinel(Call& call) {
   if (subcommand == kSentinelSubcommands.end()) {
     return answer_error(call, kv::unknown_subcommand("sentinel", call.args[1]).text);
   }
-  if (call.args.size() != subcommand->words) return answer_wrong_arity(call, name);
-  if (subcommand->words == 3 && as_text(call.args[2]) != call.server.config.sentinel_name) {
+  if (call.args.size() != subcommand->arity) return answer_wrong_arity(call, name);
+  if (subcommand->arity == 3 && as_text(call.args[2]) != call.server.config.sentinel_name) {
     if (subcommand->answer == answer_address) {
       return wire::append_null_array(call.out, call.session.protocol);
     }
@@ -89,10 +89,11 @@ void execute_sentinel(Call& call) {
   call.session.close_if_leaderless = true;
   const Sentinel& sentinel = call.server.sentinel;
   // Closing the connection is the only way to make every client library try the next node.
-  call.closes = sentinel.leader().nobody() || call.server.now.monotonic >= sentinel.gives_up_at();
-  if (call.closes) return;
+  call.close_after_reply =
+      sentinel.leader().nobody() || call.server.now.monotonic >= sentinel.leaderless_deadline();
+  if (call.close_after_reply) return;
   const Address leader = sentinel.address_of(sentinel.leader());
-  if (leader.given()) return subcommand->answer(call, leader);
+  if (leader.is_set()) return subcommand->answer(call, leader);
   answer_error(call,
                "ERR the leader's address for clients is unknown: add it to the setting peers");
 }

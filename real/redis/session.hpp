@@ -48,7 +48,7 @@ struct Session {
   std::string name;
   std::string library_name;
   std::string library_version;
-  kv::Multi transaction;
+  kv::TransactionState transaction;
   std::optional<AwaitedReplicas> awaited_replicas;
   bool close_if_leaderless = false;  // close this connection if the node stays without a leader
   std::set<std::string> channels;

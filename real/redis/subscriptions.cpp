@@ -65,7 +65,7 @@ void execute_unsubscribe(Call& call) {
   while (!names.empty()) confirm_subscription(call, names.extract(names.begin()).value());
 }
 
-std::optional<std::string> refuse_for_subscriber(const Session& session,
+std::optional<std::string> subscriber_mode_error(const Session& session,
                                                  const kv::CommandSpec& spec) {
   if (!session.is_resp2_subscriber() || spec.group == "pubsub") return std::nullopt;
   if (spec.name == "ping" || spec.name == "quit" || spec.name == "reset") return std::nullopt;

@@ -11,7 +11,7 @@ void execute_subscribe(Call& call);
 void execute_unsubscribe(Call& call);
 
 /// The error for a command that a subscriber may not call in RESP2.
-std::optional<std::string> refuse_for_subscriber(const Session& session,
+std::optional<std::string> subscriber_mode_error(const Session& session,
                                                  const kv::CommandSpec& spec);
 
 /// Appends a message for each matching subscription of `session`.

@@ -12,18 +12,20 @@ namespace {
 
 constexpr std::string_view kNoTransactionsText = "ERR only the key-value store has transactions";
 
-bool has_transactions(const Call& call) { return call.server.config.service().type() == nullptr; }
+bool supports_transactions(const Call& call) {
+  return call.server.config.service().type() == nullptr;
+}
 
 }  // namespace
 
 // Opens the transaction even if unsupported. Otherwise the following commands would run
 // individually.
 void execute_multi(Call& call) {
-  kv::Multi& transaction = call.session.transaction;
+  kv::TransactionState& transaction = call.session.transaction;
   if (std::exchange(transaction.is_open, true)) {
     return answer_error(call, "ERR MULTI calls can not be nested");
   }
-  if (!has_transactions(call)) {
+  if (!supports_transactions(call)) {
     transaction.is_refused = transaction.has_error = true;
     return answer_error(call, fmt::format("{}: all commands up to EXEC or DISCARD are refused",
                                           kNoTransactionsText));
@@ -34,7 +36,7 @@ void execute_multi(Call& call) {
 void execute_exec(Call& call) {
   Session& session = call.session;
   if (!session.transaction.is_open) return answer_error(call, "ERR EXEC without MULTI");
-  const kv::Multi transaction = std::exchange(session.transaction, {});
+  const kv::TransactionState transaction = std::exchange(session.transaction, {});
   if (transaction.has_error) {
     return answer_error(call, "EXECABORT Transaction discarded because of previous errors.");
   }
@@ -46,9 +48,9 @@ void execute_exec(Call& call) {
   if (transaction.watch_failed) return wire::append_null_array(call.out, session.protocol);
   // Clusters that predate read-only transactions can evaluate TTL in a transaction only through a
   // log entry, so send them the transaction as a write.
-  const bool is_known = call.server.node.version >= kv::spec_of(kv::Op::exec_ro).since;
-  call.only_reads = !transaction.encoder.writes() && (is_known || !may_write);
-  transaction.encoder.finish(call.only_reads ? kv::Op::exec_ro : kv::Op::exec, call.core_command);
+  const bool supports_exec_ro = call.server.node.version >= kv::spec_of(kv::Op::exec_ro).since;
+  call.is_read_only = !transaction.encoder.writes() && (supports_exec_ro || !may_write);
+  transaction.encoder.finish(call.is_read_only ? kv::Op::exec_ro : kv::Op::exec, call.core_command);
 }
 
 void execute_discard(Call& call) {
@@ -62,21 +64,21 @@ void execute_unwatch(Call& call) {
 }
 
 void execute_watch(Call& call) {
-  kv::Multi& transaction = call.session.transaction;
+  kv::TransactionState& transaction = call.session.transaction;
   if (transaction.is_open) return answer_error(call, "ERR WATCH inside MULTI is not allowed");
-  if (!has_transactions(call)) return answer_error(call, kNoTransactionsText);
-  const auto asked = transaction.watch(call.args.subspan(1), call.core_command);
-  if (!asked) return answer_error(call, asked.error().text);
+  if (!supports_transactions(call)) return answer_error(call, kNoTransactionsText);
+  const auto watch_result = transaction.watch(call.args.subspan(1), call.core_command);
+  if (!watch_result) return answer_error(call, watch_result.error().text);
   if (call.core_command.empty()) return answer_ok(call);
-  call.only_reads = true;
+  call.is_read_only = true;
 }
 
-bool take_watch_reply(Session& session, Bytes reply) {
+bool on_watch_reply(Session& session, Bytes reply) {
   std::vector<i64> tokens;
   if (const auto view = machine::decode_reply(reply)) {
     view->for_each_item([&](const machine::ReplyValue& item) { tokens.push_back(item.integer); });
   }
-  return session.transaction.take_tokens(tokens);
+  return session.transaction.record_watch_tokens(tokens);
 }
 
 std::string abort_transaction(Session& session, std::string_view error) {

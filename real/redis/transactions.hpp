@@ -14,7 +14,7 @@ void execute_watch(Call& call);
 void execute_unwatch(Call& call);
 
 /// Handles the core's reply to WATCH. Returns false for an error, after which the next EXEC fails.
-bool take_watch_reply(Session& session, Bytes reply);
+bool on_watch_reply(Session& session, Bytes reply);
 /// Ends the transaction, and returns the reply to an EXEC that is refused with `error`.
 std::string abort_transaction(Session& session, std::string_view error);
 

@@ -21,21 +21,21 @@ Result<DescriptorBudget> reserve_descriptors(const Config& config) {
   constexpr u64 kFixedDescriptors =
       24;  // standard streams, the directory, the journal, listeners, links
   const u64 fixed = limits.connections_max + kFixedDescriptors +
-                    (config.listen_metrics.given() ? HttpServer::kDescriptors : 0);
-  const u64 needed = fixed + FileDisk::kOpenMin + kNonMemberConnectionsMin;
-  const u64 wanted = fixed + FileDisk::kOpenMax + limits.non_member_connections_max;
+                    (config.listen_metrics.is_set() ? HttpServer::kDescriptors : 0);
+  const u64 minimum = fixed + FileDisk::kOpenMin + kNonMemberConnectionsMin;
+  const u64 preferred = fixed + FileDisk::kOpenMax + limits.non_member_connections_max;
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return fail_errno("get the limit of open files");
-  if (limit.rlim_max < needed) {
+  if (limit.rlim_max < minimum) {
     return fail(fmt::format(
         "connections_max is {}, for which {} open files are needed; the limit (ulimit -Hn) is {}",
-        limits.connections_max, needed, limit.rlim_max));
+        limits.connections_max, minimum, limit.rlim_max));
   }
-  if (limit.rlim_cur < wanted) {
-    limit.rlim_cur = std::min<rlim_t>(limit.rlim_max, wanted);
+  if (limit.rlim_cur < preferred) {
+    limit.rlim_cur = std::min<rlim_t>(limit.rlim_max, preferred);
     if (::setrlimit(RLIMIT_NOFILE, &limit) != 0) return fail_errno("raise the limit of open files");
   }
-  const u64 spare = std::min<u64>(limit.rlim_cur, wanted) - fixed;
+  const u64 spare = std::min<u64>(limit.rlim_cur, preferred) - fixed;
   // A fifth of the spare descriptors goes to non-member connections, and the rest to files.
   const u64 non_members = std::min(spare / 5, limits.non_member_connections_max);
   return DescriptorBudget{.files = spare - non_members, .non_members = non_members};
@@ -45,7 +45,7 @@ DescriptorBudget embedded_descriptor_budget(Config& config) {
   rlimit limit{};
   const u64 soft_limit = ::getrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur : 0;
   Limits& limits = config.limits;
-  if (!config.given("connections_max")) {
+  if (!config.is_set("connections_max")) {
     limits.connections_max = std::clamp<u64>(soft_limit / 8, 1, limits.connections_max);
   }
   return {.files = std::clamp<u64>(soft_limit / 16, FileDisk::kOpenMin, FileDisk::kOpenMax),

@@ -65,7 +65,7 @@ void log_events(std::span<const node::Event> events) {
   for (const auto& event : events) {
     const Level level =
         std::visit([](const auto& module_event) { return level_of(module_event); }, event);
-    if (logs(level)) log_line(level, trace::to_text(event));
+    if (should_log_level(level)) log_line(level, trace::to_text(event));
   }
 }
 

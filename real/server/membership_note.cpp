@@ -11,33 +11,34 @@ namespace {
 /// Names the members that block the newest protocol version, or are too old for the current one.
 std::string version_note(const node::Node& node) {
   const node::Versions& versions = node.versions();
-  std::vector<NodeId> older;
+  std::vector<NodeId> outdated_members;
   bool refuses = false;
   for (const NodeId member : versions.behind(node.options().version)) {
     if (versions.of(member) == 0) continue;  // version not known yet
-    older.push_back(member);
+    outdated_members.push_back(member);
     refuses = refuses || versions.refuses(member);
   }
-  if (older.empty()) return {};
+  if (outdated_members.empty()) return {};
   if (refuses) {
-    return node::text_of(older) + (older.size() == 1 ? " does" : " do") +
+    return node::text_of(outdated_members) + (outdated_members.size() == 1 ? " does" : " do") +
            " not count in majorities: the cluster uses a newer version of snowflk. Upgrade to it";
   }
-  return node::text_of(older) + (older.size() == 1 ? " runs" : " run") +
+  return node::text_of(outdated_members) + (outdated_members.size() == 1 ? " runs" : " run") +
          " an older version: new commands wait until all members are upgraded";
 }
 
 /// Explains why the cluster has not activated the newest version of its user-defined state machine.
 std::string type_note(const node::Node& node) {
   const u32 newest = node.options().type->newest_version();
-  const u32 used = node.replica().machine().type_version();
-  if (used == newest || node.raft()->leader().nobody()) return {};
+  const u32 active_version = node.replica().machine().type_version();
+  if (active_version == newest || node.raft()->leader().nobody()) return {};
   const node::TypeVersions& versions = node.type_versions();
-  const std::string stays = "this node uses version " + std::to_string(used) + " of its type";
-  if (!versions.failure().empty()) return stays + ", because " + versions.failure();
+  const std::string prefix =
+      "this node uses version " + std::to_string(active_version) + " of its type";
+  if (!versions.failure().empty()) return prefix + ", because " + versions.failure();
   const std::vector<NodeId> lacking = versions.lacking(node.options(), node.members(), newest);
   if (lacking.empty()) return {};
-  return stays + ". Version " + std::to_string(newest) + " begins when all members run the same " +
+  return prefix + ". Version " + std::to_string(newest) + " begins when all members run the same " +
          "one: it waits for " + node::text_of(lacking);
 }
 
@@ -52,9 +53,9 @@ std::string waiting_note(const node::Node& node) {
     return "this node takes no part: it waits to be admitted. See snowflk member add " + self +
            ", or snowflk member replace " + self + " if that member has lost its disk";
   }
-  if (const NodeId by = directories.refused_by(); !by.nobody()) {
+  if (const NodeId rejecting_member = directories.refused_by(); !rejecting_member.nobody()) {
     return "this node takes no part: its data directory is new, and the cluster of member " +
-           std::to_string(by.value) +
+           std::to_string(rejecting_member.value) +
            " has begun without it. If the old one is lost, see snowflk member replace";
   }
   const std::vector<NodeId> missing = directories.missing();
@@ -74,15 +75,16 @@ std::string waiting_note(const node::Node& node) {
 }  // namespace
 
 std::string membership_note(const node::Node& node) {
-  if (!node.refused_install().empty()) return node.refused_install();
+  if (!node.snapshot_refusal_reason().empty()) return node.snapshot_refusal_reason();
   const node::MemberDirectories& directories = node.directories();
   if (node.phase() == node::Phase::waiting) return waiting_note(node);
   if (node.phase() != node::Phase::running) return {};
   if (directories.is_removed()) {
     return "this node was removed from its cluster. It can be stopped, and its data deleted";
   }
-  if (const NodeId by = directories.refused_by(); !by.nobody()) {
-    return "this node does not count in majorities: member " + std::to_string(by.value) +
+  if (const NodeId rejecting_member = directories.refused_by(); !rejecting_member.nobody()) {
+    return "this node does not count in majorities: member " +
+           std::to_string(rejecting_member.value) +
            " expects it to have another data directory. It may have been replaced";
   }
   std::vector<NodeId> refused;
@@ -109,12 +111,12 @@ std::string divergence_note(const node::Node& node) {
   if (result.agreement == node::Agreement::outvoted) {
     return "the state of " + members + " differs from that of the majority, and is rebuilt";
   }
-  const std::string what =
+  const std::string summary =
       result.agreement == node::Agreement::leader_differs
           ? "the leader's state differs from that of the majority (" + members + ")"
           : "the states of the members differ, and no majority confirms the leader's (" + members +
                 ")";
-  return what + ". All go on serving, and a node in doubt sends no snapshot: see SERVER.md";
+  return summary + ". All go on serving, and a node in doubt sends no snapshot: see SERVER.md";
 }
 
 }  // namespace snowflk::real

@@ -16,8 +16,9 @@ namespace snowflk::real {
 namespace {
 
 constexpr Duration kIterationBudget = milliseconds(5);
-constexpr Duration kDirectoryTimeout = seconds(3);  // wait for a killed server to release its lock
-constexpr Duration kBootMax = seconds(3600);
+constexpr Duration kDirectoryLockTimeout =
+    seconds(3);  // wait for a killed server to release its lock
+constexpr Duration kBootPauseMax = seconds(3600);
 constexpr Duration kHousekeepingInterval = milliseconds(500);
 
 /// Whether the node is bootstrapping a single-node cluster. If it lost its disk, that cluster may
@@ -28,7 +29,7 @@ bool bootstraps_single_node(const node::Options& options) {
 
 /// Whether the node itself has removed `file`. A read in flight then fails harmlessly, and the node
 /// retries at the data's new location.
-bool has_dropped(const node::Node& node, bitcask::FileId file) {
+bool has_removed_file(const node::Node& node, bitcask::FileId file) {
   if (node.raft() == nullptr || !bitcask::is_numbered(file.kind)) return false;
   const bitcask::Manifest& manifest = node.store().manifest();
   const auto has_number = [&](const bitcask::ManifestFile& it) { return it.number == file.number; };
@@ -69,8 +70,8 @@ Result<void> Server::open_all() {
     return added;
   }
 
-  auto directory = Directory::open(config_.data_dir, config_.options.bootstrap, kDirectoryTimeout,
-                                   config_.journal);
+  auto directory = Directory::open(config_.data_dir, config_.options.bootstrap,
+                                   kDirectoryLockTimeout, config_.journal);
   if (!directory) return std::unexpected{directory.error()};
   directory_ = std::move(*directory);
   auto found = directory_->boot_files();
@@ -82,8 +83,8 @@ Result<void> Server::open_all() {
   if (auto added = poller_.add(disk_->ready_fd(), {.source = Source::disk}); !added) return added;
 
   if (auto opened = open_ports(); !opened) return opened;
-  if (environment_.watcher) {
-    if (auto opened = environment_.watcher->open(); !opened) return opened;
+  if (environment_.step_observer) {
+    if (auto opened = environment_.step_observer->open(); !opened) return opened;
   }
   return check_or_record_type(*directory_, config_.service().type());
 }
@@ -97,7 +98,7 @@ Result<void> Server::open_ports() {
   if (!clients) return std::unexpected{clients.error()};
   clients_ = std::move(*clients);
   driver_.emplace(EffectsDriver{.links = *links_, .clients = *clients_, .disk = *disk_});
-  if (!config_.listen_metrics.given()) return {};
+  if (!config_.listen_metrics.is_set()) return {};
   auto monitor = Monitor::start(config_, metrics_snapshot());
   if (!monitor) return std::unexpected{monitor.error()};
   monitor_ = std::move(*monitor);
@@ -105,7 +106,7 @@ Result<void> Server::open_ports() {
 }
 
 void Server::undo_start() {
-  environment_.watcher.reset();  // The journal file may be in the data directory.
+  environment_.step_observer.reset();  // The journal file may be in the data directory.
   if (directory_) directory_->undo_open();
 }
 
@@ -136,7 +137,7 @@ void Server::boot() {
         "nodes: without it, a node whose disk is lost says so and stops",
         config_.data_dir);
   }
-  if (bootstraps_single_node(config_.options)) hold_clients(kBootMax);
+  if (bootstraps_single_node(config_.options)) pause_clients(kBootPauseMax);
   step(node::Booted{.entropy = entropy(), .files = found.files, .ids = found.ids});
   finish_iteration();
 }
@@ -148,19 +149,21 @@ void Server::open_links_after_recovery() {
   links_open_ = true;
   next_housekeeping_ = now_.monotonic;
   log(LogLevel::info, "serves clients at {} and peers at {}",
-      config_.listen_clients.given() ? clients_->listening_at() : "no port",
-      links_->listening_at());
-  if (monitor_) log(LogLevel::info, "serves metrics at {}", monitor_->http().listening_at());
-  if (const auto has = secrets_.summary(config_); !has.empty()) {
-    log(LogLevel::info, "loaded {}", has);
+      config_.listen_clients.is_set() ? clients_->listen_addresses_text() : "no port",
+      links_->listen_addresses_text());
+  if (monitor_) {
+    log(LogLevel::info, "serves metrics at {}", monitor_->http().listen_addresses_text());
+  }
+  if (const auto secrets_summary = secrets_.summary(config_); !secrets_summary.empty()) {
+    log(LogLevel::info, "loaded {}", secrets_summary);
   }
   log_open_ports();
   links_->open();
   if (environment_.on_loaded) environment_.on_loaded();
-  if (bootstraps_single_node(config_.options)) hold_clients(kSoleInitialMemberRedial * 4);
+  if (bootstraps_single_node(config_.options)) pause_clients(kSoleInitialMemberRedial * 4);
 }
 
-void Server::hold_clients(Duration span) {
+void Server::pause_clients(Duration span) {
   clients_->hold_until(now_.monotonic + span);
   if (environment_.in_process_client != nullptr) {
     environment_.in_process_client->hold_until(now_.monotonic + span);
@@ -168,16 +171,16 @@ void Server::hold_clients(Duration span) {
 }
 
 void Server::log_open_ports() {
-  const OpenPorts open{.clients = clients_->is_exposed(),
-                       .peers = links_->is_exposed(),
-                       .metrics = monitor_ && monitor_->http().is_exposed()};
+  const ExposedPorts open{.clients = clients_->is_exposed(),
+                          .peers = links_->is_exposed(),
+                          .metrics = monitor_ && monitor_->http().is_exposed()};
   for (const std::string& warning : exposure_warnings(open, config_, secrets_.users)) {
-    if (warned_.insert(warning).second) log(LogLevel::warn, "{}", warning);
+    if (logged_port_warnings_.insert(warning).second) log(LogLevel::warn, "{}", warning);
   }
 }
 
 /// Logs why the node has stopped participating (e.g. corruption), whenever the reason changes.
-void Server::log_damage() {
+void Server::log_refusing_reason() {
   if (node_.refusing_reason() == logged_refusing_reason_) return;
   logged_refusing_reason_ = node_.refusing_reason();
   if (!logged_refusing_reason_.empty()) {
@@ -217,15 +220,16 @@ void Server::log_lease() {
 
 /// Warns once if the Raft log's timestamps are ahead of this node's clock.
 void Server::warn_if_log_time_ahead() {
-  if (has_logged_time_) return;
+  if (warned_log_time_ahead_) return;
   const std::string note =
       log_time_warning(node_.replica().records().deadlines().time(), now_.wall);
-  has_logged_time_ = !note.empty();
-  if (has_logged_time_) log(LogLevel::warn, "{}", note);
+  warned_log_time_ahead_ = !note.empty();
+  if (warned_log_time_ahead_) log(LogLevel::warn, "{}", note);
 }
 
 void Server::run_iteration() {
-  const auto ready = poller_.wait(unfinished_ ? Duration{0} : wakes_at() - monotonic_now());
+  const auto ready =
+      poller_.wait(has_pending_work_ ? Duration{0} : next_wakeup() - monotonic_now());
   now_ = real::now();
   const Instant begun = now_.monotonic;
   if (next_housekeeping_ <= now_.monotonic) {
@@ -233,19 +237,19 @@ void Server::run_iteration() {
     retry_join();
     release_free_memory();
   }
-  for (const auto& each : ready) dispatch(each);
+  for (const auto& event : ready) dispatch(event);
   if (driver_->deadline <= now_.monotonic) step(node::DeadlinePassed{});
-  links_->on_time(now_.monotonic);
-  clients_->on_time(now_.monotonic);
+  links_->on_timer(now_.monotonic);
+  clients_->on_timer(now_.monotonic);
   now_ = real::now();  // A relative TTL must not start before its request was received.
-  const bool publishes = monitor_ && monitor_->deadline() <= now_.monotonic;
-  if (publishes) read_probe_.poll(node_, *links_, now_.monotonic);
+  const bool should_publish = monitor_ && monitor_->deadline() <= now_.monotonic;
+  if (should_publish) read_probe_.poll(node_, *links_, now_.monotonic);
   finish_iteration();
   clients_->record_iteration_time(monotonic_now() - begun);
-  if (publishes) monitor_->publish(metrics_snapshot(), node_);
+  if (should_publish) monitor_->publish(metrics_snapshot(), node_);
 }
 
-Instant Server::wakes_at() const {
+Instant Server::next_wakeup() const {
   return std::min({driver_->deadline, links_->deadline(), clients_->deadline(), next_housekeeping_,
                    monitor_ ? monitor_->deadline() : kNever,
                    environment_.in_process_client != nullptr
@@ -257,8 +261,8 @@ void Server::dispatch(const Ready& ready) {
   switch (ready.token.source) {
     case Source::control: return environment_.on_control(*this);
     case Source::disk: return on_disk();
-    case Source::peer_listener: return links_->on_listener(now_.monotonic);
-    case Source::client_listener: return clients_->on_listener(now_.monotonic);
+    case Source::peer_listener: return links_->on_listener_ready(now_.monotonic);
+    case Source::client_listener: return clients_->on_listener_ready(now_.monotonic);
     case Source::names:
       links_->on_resolved(now_.monotonic);
       if (links_->is_rebound_to_wildcard()) clients_->rebind_to_wildcard();
@@ -272,11 +276,13 @@ void Server::dispatch(const Ready& ready) {
 /// work. A fast client could keep this loop busy forever, so after `kIterationBudget` the rest is
 /// deferred to the next iteration, which serves peers and timers first.
 void Server::finish_iteration() {
-  log_damage();
-  if (roster_.follow(node_)) links_->follow(roster_.listed(), roster_.dialling(), now_.monotonic);
-  const bool serves =
+  log_refusing_reason();
+  if (address_book_.update(node_)) {
+    links_->update(address_book_.listed(), address_book_.dial_policy(), now_.monotonic);
+  }
+  const bool is_serving =
       node_.raft() != nullptr && !node_.is_refused() && !node_.directories().is_removed();
-  clients_->follow_leader(serves ? node_.raft()->leader() : NodeId{}, roster_.members(),
+  clients_->update_leader(is_serving ? node_.raft()->leader() : NodeId{}, address_book_.members(),
                           now_.monotonic);
   open_links_after_recovery();
   log_membership();
@@ -287,21 +293,21 @@ void Server::finish_iteration() {
     log(LogLevel::info, "{}", message);
   }
   const Instant end = now_.monotonic + kIterationBudget;
-  unfinished_ = true;
-  while (unfinished_) {
-    disk_->kick();
-    unfinished_ = clients_->settle(now_);
+  has_pending_work_ = true;
+  while (has_pending_work_) {
+    disk_->submit_queued();
+    has_pending_work_ = clients_->settle(now_);
     if (more_requests_follow_) {
       step(node::DeadlinePassed{});
-      unfinished_ = true;  // The step may have produced replies to send.
+      has_pending_work_ = true;  // The step may have produced replies to send.
     }
     if (environment_.in_process_client != nullptr) {
       environment_.in_process_client->settle(node_, *this, now_.monotonic);
     }
-    unfinished_ = links_->settle(now_.monotonic) || unfinished_;
+    has_pending_work_ = links_->settle(now_.monotonic) || has_pending_work_;
     if (monotonic_now() >= end) break;
   }
-  disk_->kick();
+  disk_->submit_queued();
 }
 
 void Server::step(const node::Input& input) {
@@ -315,11 +321,11 @@ void Server::step(const node::Input& input) {
       (config_.options.leases && request != nullptr)) {
     now_ = real::now();
   }
-  if (environment_.watcher) environment_.watcher->before(node_, now_, input);
+  if (environment_.step_observer) environment_.step_observer->before(node_, now_, input);
   node_.step(now_, input, effects_);
-  if (environment_.watcher) environment_.watcher->after(node_, effects_);
-  if (const auto named = type_file_updater_.follow(node_, *directory_); !named) {
-    return halt_for_disk(named.error().text);
+  if (environment_.step_observer) environment_.step_observer->after(node_, effects_);
+  if (const auto type_updated = type_file_updater_.update(node_, *directory_); !type_updated) {
+    return halt_for_disk(type_updated.error().text);
   }
   links_->set_type_version(type_file_updater_.version());
   node::perform(effects_, *driver_);
@@ -329,7 +335,7 @@ void Server::step(const node::Input& input) {
 }
 
 u64 Server::stored_bytes(Bytes key) const {
-  const bitcask::Found found = node_.replica().records().find(key);
+  const bitcask::KeyLookup found = node_.replica().records().find(key);
   return std::max<u64>(found.value.size(), found.location.length);
 }
 
@@ -342,7 +348,7 @@ void Server::stop() {
     return;
   }
   log(LogLevel::info, "asked to stop");
-  clients_->leave();
+  clients_->begin_shutdown();
   step(node::Stop{});
 }
 
@@ -351,12 +357,13 @@ Result<void> Server::reload() {
   reload_failed_ = !read;
   links_->on_secrets_reloaded();
   clients_->on_secrets_reloaded();
-  const std::string has = secrets_.summary(config_);
+  const std::string secrets_summary = secrets_.summary(config_);
   if (read) {
     log(LogLevel::info, "has reloaded {}",
-        has.empty() ? "nothing: it has no users and no TLS" : has);
+        secrets_summary.empty() ? "nothing: it has no users and no TLS" : secrets_summary);
   } else {
-    log(LogLevel::error, "cannot reload: {}. Continuing with {}", read.error().text, has);
+    log(LogLevel::error, "cannot reload: {}. Continuing with {}", read.error().text,
+        secrets_summary);
   }
   log_open_ports();
   return read;
@@ -382,7 +389,7 @@ void Server::on_read(const ReadResult& read) {
   if (!is_unreadable(failure.error)) return halt_for_disk(failure.text);
   step_after_failure(
       node::ReadDone{.id = read.id, .bytes = std::unexpected{bitcask::DiskError::io}}, failure,
-      failure.error == ENOENT && has_dropped(node_, read.file));
+      failure.error == ENOENT && has_removed_file(node_, read.file));
 }
 
 /// If a failed system call halts the node, reports that failure as the reason, because the core
@@ -412,27 +419,27 @@ void Server::check_directory_exists() {
 void Server::retry_join() {
   if (driver_->halted || node_.phase() == node::Phase::booting) return;
   const node::MemberDirectories& directories = node_.directories();
-  const bool is_needed = !directories.begun() || roster_.lacks_address();
+  const bool is_needed = !directories.begun() || address_book_.lacks_address();
   auto answer = join_retry_.poll(is_needed && !directories.is_removed(), now_.monotonic);
   if (!answer) return;
-  const auto is_free = answer->check_node_id(config_.options.self, directories.own());
-  if (!is_free && !directories.begun()) {
-    driver_->halted = node::Halt{.kind = node::HaltKind::refused, .reason = is_free.error().text};
+  const auto id_check = answer->check_node_id(config_.options.self, directories.own());
+  if (!id_check && !directories.begun()) {
+    driver_->halted = node::Halt{.kind = node::HaltKind::refused, .reason = id_check.error().text};
     return;
   }
-  roster_.set_discovered_members(std::move(answer->members));
+  address_book_.set_discovered_members(std::move(answer->members));
 }
 
 /// Returns freed memory to the OS once the keydir has shrunk to a quarter, e.g. after FLUSHALL or
 /// mass expiry.
 void Server::release_free_memory() {
-  constexpr u64 kRowsMin = 10'000;
+  constexpr u64 kTrimEntriesMin = 10'000;
   const bitcask::Records& records = node_.replica().records();
   if (node_.is_snapshotting()) return;
   const u64 rows = records.keydir().size() + records.changes();
-  peak_rows_ = std::max(peak_rows_, rows);
-  if (4 * rows + kRowsMin > peak_rows_) return;
-  peak_rows_ = rows;
+  peak_keydir_entries_ = std::max(peak_keydir_entries_, rows);
+  if (4 * rows + kTrimEntriesMin > peak_keydir_entries_) return;
+  peak_keydir_entries_ = rows;
   ::malloc_trim(0);
 }
 

@@ -24,7 +24,7 @@
 #include "real/server/effects_driver.hpp"
 #include "real/server/in_process_client.hpp"
 #include "real/server/join_retry.hpp"
-#include "real/server/roster.hpp"
+#include "real/server/member_address_book.hpp"
 #include "real/server/step_observer.hpp"
 #include "real/watch/monitor.hpp"
 #include "real/watch/read_probe.hpp"
@@ -40,7 +40,7 @@ struct ServerEnvironment {
   /// Whenever this descriptor can be read, the server's thread calls on_control().
   int control = -1;
   std::function<void(Server&)> on_control;
-  std::unique_ptr<StepObserver> watcher;         // may be null
+  std::unique_ptr<StepObserver> step_observer;   // may be null
   InProcessClient* in_process_client = nullptr;  // may be null; it outlives the server
   std::function<void()> on_loaded{};             // optional; called once when recovery has finished
 };
@@ -80,10 +80,10 @@ class Server final : private StepTarget, public StatusSource {
   void undo_start();
   void boot();
   void open_links_after_recovery();
-  void hold_clients(Duration span);
+  void pause_clients(Duration span);
   void log_membership();
   void log_divergence();
-  void log_damage();
+  void log_refusing_reason();
   void log_lease();
   void warn_if_log_time_ahead();
   void log_open_ports();
@@ -97,7 +97,7 @@ class Server final : private StepTarget, public StatusSource {
   void release_free_memory();
   void halt_for_disk(std::string reason);
   void finish_iteration();
-  [[nodiscard]] Instant wakes_at() const;
+  [[nodiscard]] Instant next_wakeup() const;
 
   Config config_;
   Secrets secrets_;
@@ -105,7 +105,7 @@ class Server final : private StepTarget, public StatusSource {
   node::Now now_;
   node::Node node_;
   node::Effects effects_;
-  Roster roster_{config_};
+  MemberAddressBook address_book_{config_};
   JoinRetry join_retry_{config_.join_query};
   std::optional<Directory> directory_;
   BootFiles boot_files_;  // cleared once passed to the node
@@ -117,8 +117,8 @@ class Server final : private StepTarget, public StatusSource {
   ReadProbe read_probe_;
   std::optional<EffectsDriver> driver_;
   std::vector<DiskResult> disk_results_;
-  bool unfinished_ = false;  // the last iteration left work undone
-  u64 peak_rows_ = 0;        // peak keydir entries and pending changes since malloc_trim()
+  bool has_pending_work_ = false;  // the last iteration left work undone
+  u64 peak_keydir_entries_ = 0;    // peak keydir entries and pending changes since malloc_trim()
   bool more_requests_follow_ = false;   // the last input told the core that more requests follow
   bool links_open_ = false;             // the directory was checked, and links are open
   Instant next_housekeeping_ = kNever;  // time of the next periodic housekeeping
@@ -132,8 +132,8 @@ class Server final : private StepTarget, public StatusSource {
   std::string divergence_note_;
   std::string logged_refusing_reason_;
   std::string_view lease_note_;
-  bool has_logged_time_ = false;
-  std::set<std::string> warned_;  // warnings already logged about unprotected ports
+  bool warned_log_time_ahead_ = false;
+  std::set<std::string> logged_port_warnings_;  // warnings already logged about unprotected ports
   bool reload_failed_ = false;
   u64 stop_requests_ = 0;  // number of calls to stop()
 };

@@ -6,7 +6,7 @@
 #include "core/node/audit/comparison.hpp"
 #include "core/node/membership/member_directories.hpp"
 #include "core/node/membership/versions.hpp"
-#include "core/node/snapshot/laggards.hpp"
+#include "core/node/snapshot/lagging_followers.hpp"
 #include "real/os/clock.hpp"
 #include "real/peers/security_settings.hpp"
 #include "real/server/server.hpp"
@@ -17,17 +17,17 @@ namespace {
 /// How long an offered node id stays reserved, which gives the joining node time to connect.
 constexpr Duration kNodeIdReservationTime = seconds(3);
 
-template <class Is>
-std::vector<NodeId> members_where(const raft::Configuration& configuration, Is is) {
+template <class Predicate>
+std::vector<NodeId> members_where(const raft::Configuration& configuration, Predicate predicate) {
   std::vector<NodeId> ids;
   for (const raft::Member& member : configuration.members()) {
-    if (is(member)) ids.push_back(member.id);
+    if (predicate(member)) ids.push_back(member.id);
   }
   return ids;
 }
 
 /// Describes a problem local to this node, or returns an empty string.
-std::string_view own_problem(const NodeStatus& node) {
+std::string_view local_problem(const NodeStatus& node) {
   if (!node.refusing_reason.empty()) return node.refusing_reason;
   if (node.loading) return "it loads its data";
   if (!node.running || !node.admitted || node.removed) return node.membership_note;
@@ -69,7 +69,7 @@ NodeStatus Server::status() const {
   status.running = node_.phase() == node::Phase::running;
   status.admitted = !node_.is_refused();
   status.removed = node_.directories().is_removed();
-  status.members = roster_.members();
+  status.members = address_book_.members();
   status.sessions = node_.replica().sessions().size();
   status.cut_off = links_->is_cut_off();
   status.refusing_reason = node_.refusing_reason();
@@ -124,34 +124,35 @@ NodeStatus Server::status() const {
   for (const auto& member : raft->configuration().members()) {
     if (!links_->is_up(member.id)) continue;
     const auto& progress = raft->progress(member.id);
-    status.followers.push_back({.id = member.id,
-                                .match = progress.match_index,
-                                .last_heard = progress.last_contact,
-                                .lacks_since = node_.laggards().of(member.id).lacks_since});
+    status.followers.push_back(
+        {.id = member.id,
+         .match = progress.match_index,
+         .last_heard = progress.last_contact,
+         .lacks_since = node_.lagging_followers().of(member.id).lacks_since});
   }
   return status;
 }
 
 MetricsSnapshot Server::metrics_snapshot() const {
-  MetricsSnapshot read{.taken = monotonic_now(),
-                       .node = status(),
-                       .counters = clients_->counters(),
-                       .sync_latency = disk_->sync_latency(),
-                       .clients = clients_->connected(),
-                       .proposals_pending = node_.proposed(),
-                       .peer_handshakes_refused = links_->handshakes_refused(),
-                       .certificate_expiry = secrets_.certificate_expiry,
-                       .reload_failed = reload_failed_,
-                       .is_stopping = stop_requests_ > 0,
-                       .is_caught_up = read_probe_.passes()};
-  read.protection =
+  MetricsSnapshot metrics{.taken_at = monotonic_now(),
+                          .node = status(),
+                          .counters = clients_->counters(),
+                          .sync_latency = disk_->sync_latency(),
+                          .clients = clients_->connected(),
+                          .proposals_pending = node_.proposed(),
+                          .peer_handshakes_refused = links_->handshakes_refused(),
+                          .certificate_expiry = secrets_.certificate_expiry,
+                          .reload_failed = reload_failed_,
+                          .is_stopping = stop_requests_ > 0,
+                          .is_caught_up = read_probe_.passes()};
+  metrics.security_digest =
       static_cast<u32>(hash64(as_bytes(security_settings_of(config_, secrets_.users).lines()), 0));
-  for (const Member& member : std::exchange(read.node.members, {})) {
+  for (const Member& member : std::exchange(metrics.node.members, {})) {
     if (member.id != config_.options.self) {
-      read.peers.emplace_back(member.id, links_->is_up(member.id));
+      metrics.peers.emplace_back(member.id, links_->is_up(member.id));
     }
   }
-  return read;
+  return metrics;
 }
 
 StatusReport Server::report() const {
@@ -163,7 +164,7 @@ StatusReport Server::report() const {
   report.add("own_address", addresses_of(own_addresses(config_)));
   report.add("keys", node.keys);
   report.add("bytes", node.files.bytes);
-  report.add("problem", own_problem(node));
+  report.add("problem", local_problem(node));
   report.append(security_settings_of(config_, secrets_.users));
   report.add("reload_failed", reload_failed_ ? 1U : 0U);
   report.add("linked", links_->connected());
@@ -181,12 +182,14 @@ StatusReport Server::report() const {
   report.add("digest", node.digest);
   report.add("uses", node.version);
   add_configuration(*node_.raft(), report);
-  std::vector<NodeId> slow;
+  std::vector<NodeId> lagging_followers;
   for (const FollowerStatus& follower : node.followers) {
     const i64 lag_ms = now_.wall.value - follower.lacks_since.value_or(now_.wall).value;
-    if (lag_ms > config_.options.request_timeout.value / 1'000'000) slow.push_back(follower.id);
+    if (lag_ms > config_.options.request_timeout.value / 1'000'000) {
+      lagging_followers.push_back(follower.id);
+    }
   }
-  report.add("slow", slow);
+  report.add("slow", lagging_followers);
   report.add("membership", node.membership_note);
   report.add("divergence", node.divergence_note);
   return report;
@@ -197,7 +200,7 @@ StatusReport Server::report() const {
 StatusReport Server::report_of(NodeId id) const {
   const bool is_self = id == config_.options.self;
   const Link* link = links_->link_to(id);
-  const auto members = roster_.members();
+  const auto members = address_book_.members();
   const auto member = std::ranges::find(members, id, &Member::id);
   const bool is_member = member != members.end();
   StatusReport report;
@@ -206,23 +209,23 @@ StatusReport Server::report_of(NodeId id) const {
   report.add("address", is_member ? addresses_of(*member) : "");
   report.add("connected", is_self || link != nullptr ? 1U : 0U);
   if (is_self) {
-    report.add("minor", wire::kFrameMinor);
+    report.add("minor", wire::kProtocolVersion);
     report.add("age_us", 0U);
     report.append(this->report());
   } else if (link != nullptr) {
     report.add("minor", link->minor);
-    if (link->reported == kNever) return report;
-    report.add("age_us", static_cast<u64>((monotonic_now() - link->reported).value / 1000));
+    if (link->reported_at == kNever) return report;
+    report.add("age_us", static_cast<u64>((monotonic_now() - link->reported_at).value / 1000));
     report.append(link->report);
   }
   return report;
 }
 
 std::vector<StatusReport> Server::cluster_reports(bool reserve_node_id) {
-  links_->ask_for_reports();
+  links_->request_reports();
   std::set<NodeId> ids{config_.options.self};
   for (const NodeId id : links_->connected()) ids.insert(id);
-  for (const Member& member : roster_.members()) ids.insert(member.id);
+  for (const Member& member : address_book_.members()) ids.insert(member.id);
   std::vector<StatusReport> reports(1);
   reports[0].add("cluster", config_.options.cluster.value);
   reports[0].add("asked", config_.options.self.value);

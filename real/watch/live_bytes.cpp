@@ -7,14 +7,14 @@
 
 namespace snowflk::real {
 
-void LiveBytes::walk(const node::Node& node) {
-  constexpr Duration kStep{100'000};
+void LiveBytesScanner::continue_scan(const node::Node& node) {
+  constexpr Duration kScanTimeSlice{100'000};
   if (node.raft() == nullptr) return;
   const bitcask::Records& records = node.replica().records();
   const bitcask::Manifest& manifest = node.store().manifest();
-  if (table_ == 0) {
-    const std::pair present{node.applied_index(), manifest.generation};
-    if (std::exchange(scan_started_at_, present) == present) return;
+  if (next_table_ == 0) {
+    const std::pair current_position{node.applied_index(), manifest.generation};
+    if (std::exchange(scan_started_at_, current_position) == current_position) return;
     next_file_ = node.store().next_number();
   }
   const auto count = [&](Bytes /*key*/, u64 slot) {
@@ -23,21 +23,21 @@ void LiveBytes::walk(const node::Node& node) {
       return;
     }
     const auto location = bitcask::RecordLocation::unpack(slot);
-    live_[location.segment] += location.length;
+    live_bytes_by_file_[location.segment] += location.length;
   };
-  const Instant end = monotonic_now() + kStep;
-  while (table_ < records.keydir().tables_end()) {
-    table_ = records.keydir().for_each_in(table_, count);
+  const Instant end = monotonic_now() + kScanTimeSlice;
+  while (next_table_ < records.keydir().tables_end()) {
+    next_table_ = records.keydir().for_each_in(next_table_, count);
     if (monotonic_now() >= end) return;
   }
   finish(manifest);
 }
 
-void LiveBytes::finish(const bitcask::Manifest& manifest) {
-  use_ = {};
-  for (const auto& [file, bytes] : live_) use_.live += bytes;
+void LiveBytesScanner::finish(const bitcask::Manifest& manifest) {
+  usage_ = {};
+  for (const auto& [file, bytes] : live_bytes_by_file_) usage_.live += bytes;
   const auto count_dead = [&](u64 file, u64 bytes) {
-    use_.dead += bytes - std::min(bytes, live_[file]);
+    usage_.dead += bytes - std::min(bytes, live_bytes_by_file_[file]);
   };
   for (const auto& row : manifest.segments) {
     if (row.compacted && !row.doomed && row.segment < next_file_) {
@@ -47,8 +47,8 @@ void LiveBytes::finish(const bitcask::Manifest& manifest) {
   for (const auto& file : manifest.merged) {
     if (file.number < next_file_) count_dead(file.number | bitcask::kMergedBit, file.bytes);
   }
-  live_.clear();
-  table_ = 0;
+  live_bytes_by_file_.clear();
+  next_table_ = 0;
 }
 
 }  // namespace snowflk::real

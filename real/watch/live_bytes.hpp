@@ -7,17 +7,17 @@
 
 namespace snowflk::real {
 
-struct SpaceUse {
+struct DiskSpaceUsage {
   u64 live = 0;  // bytes of records that hold current values
   u64 dead = 0;  // bytes that a merge could reclaim
 };
 
-class LiveBytes {
+class LiveBytesScanner {
  public:
   /// Continues the scan for about 100 microseconds. Starts no new scan if the store is unchanged.
-  void walk(const node::Node& node);
+  void continue_scan(const node::Node& node);
   /// The result of the last complete scan.
-  [[nodiscard]] SpaceUse use() const { return use_; }
+  [[nodiscard]] DiskSpaceUsage usage() const { return usage_; }
 
  private:
   void finish(const bitcask::Manifest& manifest);
@@ -25,9 +25,9 @@ class LiveBytes {
   std::pair<LogIndex, u64>
       scan_started_at_{};  // applied index and manifest generation at scan start
   u64 next_file_ = 0;      // files numbered from here were created during the scan
-  std::size_t table_ = 0;
-  std::map<u64, u64> live_;  // live bytes by file number
-  SpaceUse use_;
+  std::size_t next_table_ = 0;
+  std::map<u64, u64> live_bytes_by_file_;  // live bytes by file number
+  DiskSpaceUsage usage_;
 };
 
 }  // namespace snowflk::real

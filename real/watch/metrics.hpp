@@ -11,7 +11,7 @@ namespace snowflk::real {
 
 /// A snapshot of the event loop's state that other threads can read.
 struct MetricsSnapshot {
-  Instant taken{};
+  Instant taken_at{};
   NodeStatus node{};  // `members` is cleared, because it is a borrowed span
   Counters counters{};
   Histogram sync_latency{};
@@ -19,20 +19,20 @@ struct MetricsSnapshot {
   u64 proposals_pending = 0;
   u64 peer_handshakes_refused = 0;
   i64 certificate_expiry = 0;  // expiry in Unix seconds; 0 without a certificate
-  u32 protection = 0;          // hash of the users and TLS modes
+  u32 security_digest = 0;     // hash of the users and TLS modes
   bool reload_failed = false;
   bool is_stopping = false;
   bool is_caught_up = false;                     // see read_probe.hpp
   std::vector<std::pair<NodeId, bool>> peers{};  // (other member, is connected)
-  SpaceUse space{};
+  DiskSpaceUsage space{};
 
   /// Why /health fails, or empty if the node is healthy.
-  [[nodiscard]] std::string why_unhealthy(Instant now) const;
+  [[nodiscard]] std::string unhealthy_reason(Instant now) const;
   /// Why /ready fails, or empty if the node can serve clients.
-  [[nodiscard]] std::string why_not_ready(Instant now) const;
+  [[nodiscard]] std::string not_ready_reason(Instant now) const;
 };
 
 /// Renders /metrics. It queries the OS for disk space and process statistics, so it may block.
-std::string metrics_text(const Config& config, const MetricsSnapshot& readings, Instant now);
+std::string metrics_text(const Config& config, const MetricsSnapshot& snapshot, Instant now);
 
 }  // namespace snowflk::real

@@ -15,21 +15,21 @@ namespace snowflk::real {
 class Monitor {
  public:
   /// `config` must outlive the result and must not change.
-  static Result<std::unique_ptr<Monitor>> start(const Config& config, MetricsSnapshot first);
+  static Result<std::unique_ptr<Monitor>> start(const Config& config, MetricsSnapshot initial);
 
   /// When to call publish().
   [[nodiscard]] Instant deadline() const { return deadline_; }
-  void publish(MetricsSnapshot readings, const node::Node& node);
+  void publish(MetricsSnapshot snapshot, const node::Node& node);
   [[nodiscard]] const HttpServer& http() const { return *http_; }
 
  private:
-  Monitor(const Config& config, MetricsSnapshot first)
-      : config_(config), latest_(std::move(first)) {}
-  HttpResponse answer(const HttpRequest& request);
+  Monitor(const Config& config, MetricsSnapshot initial)
+      : config_(config), latest_(std::move(initial)) {}
+  HttpResponse handle_request(const HttpRequest& request);
 
   const Config& config_;
   Instant deadline_{0};
-  LiveBytes live_bytes_;
+  LiveBytesScanner live_bytes_;
   std::mutex mutex_;  // guards `latest_`
   MetricsSnapshot latest_;
   std::unique_ptr<HttpServer> http_;  // declared last, because its threads use the other members

@@ -11,7 +11,9 @@ constexpr Duration kProbeTimeoutMin = milliseconds(500);  // A probe takes a few
 std::optional<LogIndex> leader_commit(const raft::Raft& raft, const Links& links, Instant since) {
   if (raft.role() == raft::Role::leader) return raft.commit_index();
   const Link* const link = links.link_to(raft.leader());
-  if (link == nullptr || link->reported == kNever || link->reported <= since) return std::nullopt;
+  if (link == nullptr || link->reported_at == kNever || link->reported_at <= since) {
+    return std::nullopt;
+  }
   if (link->report.text("role") != "leader") return std::nullopt;
   return LogIndex{link->report.number("commit")};
 }
@@ -37,7 +39,7 @@ void ReadProbe::poll(const node::Node& node, Links& links, Instant now) {
     started_ = now;
     read_index_.reset();
   }
-  if (!read_index_) links.ask_for_report(raft->leader());
+  if (!read_index_) links.request_report(raft->leader());
 }
 
 }  // namespace snowflk::real

@@ -32,11 +32,11 @@ class CheckedProperties {
  public:
   void note(Property property) { outcomes_[property.index] = kChecked; }
   /// Keeps only the first skip reason. Returns nullopt so that a checker can `return skip(...)`.
-  std::nullopt_t skip(Property property, SkipReason why) {
-    const u32 declared = kCountedProperties[property.index]->counted.skip_reasons;
-    SNOWFLK_ASSERT(
-        (reasons(why) & (declared | reasons(SkipReason::no_case, SkipReason::no_feature))) != 0);
-    if (outcomes_[property.index] == 0) outcomes_[property.index] = static_cast<u8>(why);
+  std::nullopt_t skip(Property property, SkipReason reason) {
+    const u32 allowed_reasons = kCountedProperties[property.index]->counted.skip_reasons;
+    SNOWFLK_ASSERT((reasons(reason) &
+                    (allowed_reasons | reasons(SkipReason::no_case, SkipReason::no_feature))) != 0);
+    if (outcomes_[property.index] == 0) outcomes_[property.index] = static_cast<u8>(reason);
     return std::nullopt;
   }
   /// Returns nullopt if the property was checked.

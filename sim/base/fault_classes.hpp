@@ -367,12 +367,12 @@ constexpr std::string_view name_of(FaultClass kind) {
   constexpr std::string_view kSuffix = "_every_ns";
   if (static_cast<unsigned>(kind) >= kFaultClassCount) return "?";
   std::string_view name;
-  const auto look_at = [&]<class Member>(const Field<FaultOptions, Member>& field) {
+  const auto match_field = [&]<class Member>(const Field<FaultOptions, Member>& field) {
     if constexpr (std::is_same_v<Member, Duration>) {
       if (field.member == row_of(kind).every) name = field.name;
     }
   };
-  with_fields<FaultOptions>([&](const auto&... field) { (look_at(field), ...); });
+  with_fields<FaultOptions>([&](const auto&... field) { (match_field(field), ...); });
   return name.substr(0, name.size() - kSuffix.size());
 }
 static_assert(name_of(FaultClass::process_crash) == "process_crash");

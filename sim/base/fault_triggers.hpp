@@ -13,9 +13,10 @@ namespace snowflk::sim {
 /// Categories of triggers. `event` is the first of several values, one per module that emits
 /// events. `operation` is the first of several values, one per type of disk operation.
 enum class TriggerGroup : u8 { phase, change, frame, read, event, operation = event + 8 };
-constexpr std::size_t trigger_id(TriggerGroup group, std::size_t within, std::size_t part = 0) {
+constexpr std::size_t trigger_id(TriggerGroup group, std::size_t index_in_group,
+                                 std::size_t subgroup = 0) {
   constexpr std::size_t kGroups = 24;
-  return within * kGroups + static_cast<std::size_t>(group) + part;
+  return index_in_group * kGroups + static_cast<std::size_t>(group) + subgroup;
 }
 static_assert(std::variant_size_v<node::Event> <= 8);
 static_assert(trigger_id(TriggerGroup::operation, 0, std::variant_size_v<bitcask::DiskAction>) <
@@ -23,16 +24,20 @@ static_assert(trigger_id(TriggerGroup::operation, 0, std::variant_size_v<bitcask
 
 inline std::size_t kind_of_file(const bitcask::DiskAction& action) {
   return std::visit(
-      [](const auto& one) -> std::size_t {
-        if constexpr (requires { one.file; }) return static_cast<std::size_t>(one.file.kind);
-        if constexpr (requires { one.to; }) return static_cast<std::size_t>(one.to.kind);
+      [](const auto& disk_action) -> std::size_t {
+        if constexpr (requires { disk_action.file; }) {
+          return static_cast<std::size_t>(disk_action.file.kind);
+        }
+        if constexpr (requires { disk_action.to; }) {
+          return static_cast<std::size_t>(disk_action.to.kind);
+        }
         return 0;
       },
       action);
 }
 
 /// Encodes three bits: the node is leader, it is a voter, and the configuration is joint.
-inline std::size_t membership_change_role(NodeId node, const raft::Raft& raft) {
+inline std::size_t membership_role_bits(NodeId node, const raft::Raft& raft) {
   const raft::Configuration& members = raft.configuration();
   return (raft.role() == raft::Role::leader ? 1U : 0U) + (members.votes(node) ? 2U : 0U) +
          (members.is_joint() ? 4U : 0U);
@@ -44,7 +49,7 @@ void for_each_trigger(NodeId node, node::Phase phase, const raft::Raft* raft,
                       const node::Effects& effects, OnTrigger on_trigger) {
   on_trigger(trigger_id(TriggerGroup::phase, static_cast<std::size_t>(phase)));
   if (raft != nullptr && raft->is_changing()) {
-    on_trigger(trigger_id(TriggerGroup::change, membership_change_role(node, *raft)));
+    on_trigger(trigger_id(TriggerGroup::change, membership_role_bits(node, *raft)));
   }
   for (const node::Event& event : effects.events) {
     const std::size_t kind = std::visit([](const auto& module) { return module.index(); }, event);

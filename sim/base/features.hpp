@@ -8,43 +8,43 @@
 namespace snowflk::sim::with {
 
 using O = const WorldOptions&;
-inline bool is_on(Duration every) { return every != Duration{0}; }
+inline bool is_enabled(Duration interval) { return interval != Duration{0}; }
 inline bool any(O) { return true; }
 inline bool type(O world) { return kv::service_of(world.type).type() != nullptr; }
-inline bool no_type(O world) { return !type(world); }
-inline bool type_rules(O world) {
+inline bool kv_store(O world) { return !type(world); }
+inline bool user_invariant(O world) {
   return type(world) && kv::service_of(world.type).type()->has_check();
 }
 inline bool type_versions(O world) { return world.type->newest_version() > 1; }
-inline bool sticky(O world) { return world.node.leader_stickiness; }
-inline bool impossible(O world) { return world.network.impossible_ppm != 0; }
-inline bool flips(O world) { return world.network.flip_ppm != 0; }
+inline bool stickiness(O world) { return world.node.leader_stickiness; }
+inline bool forged_messages(O world) { return world.network.impossible_ppm != 0; }
+inline bool bit_flips(O world) { return world.network.flip_ppm != 0; }
 inline bool leases(O world) { return world.node.leases; }
 inline bool changes(O world) { return members_may_change(world); }
-inline bool transfers(O world) { return is_on(world.faults.transfer_every); }
-inline bool stops(O world) { return is_on(world.faults.stop_every); }
-inline bool upgrades(O world) { return is_on(world.faults.upgrade_every); }
-inline bool no_ids(O world) {
+inline bool transfers(O world) { return is_enabled(world.faults.transfer_every); }
+inline bool graceful_stops(O world) { return is_enabled(world.faults.stop_every); }
+inline bool upgrades(O world) { return is_enabled(world.faults.upgrade_every); }
+inline bool no_directory_ids(O world) {
   return i64{world.node.minor} + first_version(world) < kOldestProtocolVersion;
 }
 inline bool snapshots(O world) { return world.node.compacts; }
 inline bool damage(O world) {
-  return world.faults.rot_nodes_max != 0 && is_on(world.faults.rot_every);
+  return world.faults.rot_nodes_max != 0 && is_enabled(world.faults.rot_every);
 }
 inline bool repairs(O world) { return world.node.repairs; }
-inline bool patches(O world) { return repairs(world) && damage(world); }
-inline bool rebuilds(O world) { return patches(world) && snapshots(world); }
+inline bool in_place_repairs(O world) { return repairs(world) && damage(world); }
+inline bool rebuilds(O world) { return in_place_repairs(world) && snapshots(world); }
 inline bool weak_disks(O world) { return world.disk.weak_capacity_bytes != 0; }
 inline bool small_disks(O world) { return world.disk.capacity_bytes != 0 || weak_disks(world); }
 inline bool full_disks(O world) {
-  return small_disks(world) || is_on(world.faults.disk_full_every);
+  return small_disks(world) || is_enabled(world.faults.disk_full_every);
 }
 inline bool agreed_time(O world) { return world.node.agrees_on_time; }
-inline bool deadlines(O world) { return world.workload.keyspace_ppm != 0; }
+inline bool key_expiry(O world) { return world.workload.keyspace_ppm != 0; }
 inline bool connections(O world) { return world.node.connection_trial; }
 inline bool sessions(O world) { return world.workload.session_ppm != 0; }
 inline bool pipelines(O world) { return world.workload.pipeline > 1; }
-inline bool log_ends(O world) { return world.node.records_log_end; }
-inline bool power_trials(O world) { return world.node.power_trials_ppm != 0; }
+inline bool log_end_records(O world) { return world.node.records_log_end; }
+inline bool crash_probes(O world) { return world.node.power_trials_ppm != 0; }
 
 }  // namespace snowflk::sim::with

@@ -39,7 +39,7 @@ class FlatMap {
 
   /// Returns an iterator to the entry for `key`, and whether it was inserted.
   std::pair<typename Rows::iterator, bool> try_emplace(const Key& key, T value) {
-    const auto row = begin() + rows_before(key);
+    const auto row = begin() + lower_bound_index(key);
     if (row != end() && row->first == key) return {row, false};
     return {rows_.emplace(row, key, std::move(value)), true};
   }
@@ -51,12 +51,12 @@ class FlatMap {
   void clear() { rows_.clear(); }
 
  private:
-  [[nodiscard]] std::ptrdiff_t rows_before(const Key& key) const {
+  [[nodiscard]] std::ptrdiff_t lower_bound_index(const Key& key) const {
     return std::partition_point(begin(), end(), [&](const auto& row) { return row.first < key; }) -
            begin();
   }
   [[nodiscard]] std::ptrdiff_t index_of(const Key& key) const {
-    const auto row = begin() + rows_before(key);
+    const auto row = begin() + lower_bound_index(key);
     return (row != end() && row->first == key ? row : end()) - begin();
   }
 

@@ -41,9 +41,9 @@ bool forge_committed_overwrite(const Raft& raft, wire::Sender sender,
 /// A reply in which the sender acknowledges entries that were never sent to it.
 void forge_unsolicited_reply(const Raft& raft, wire::Sender sender, std::vector<std::byte>& frame) {
   const Term current = raft.hard_state().current_term;
-  const bool leads = raft.role() == raft::Role::leader;
+  const bool is_leader = raft.role() == raft::Role::leader;
   raft::AppendEntriesReply reply;
-  reply.term = leads ? current : current.next();
+  reply.term = is_leader ? current : current.next();
   reply.success = true;
   reply.match_index = raft.log().last_index().next();
   wire::encode(sender, raft::Message{reply}, frame);
@@ -51,7 +51,7 @@ void forge_unsolicited_reply(const Raft& raft, wire::Sender sender, std::vector<
 
 }  // namespace
 
-std::optional<raft::Contradiction> contradiction_in(ForgedMessage kind) {
+std::optional<raft::Contradiction> expected_rejection(ForgedMessage kind) {
   switch (kind) {
     case ForgedMessage::none:
     case ForgedMessage::distant_version: return std::nullopt;
@@ -66,32 +66,33 @@ std::optional<raft::Contradiction> contradiction_in(ForgedMessage kind) {
   return std::nullopt;
 }
 
-bool forge_message(ForgedMessage kind, const node::Node& receiver, NodeId from, Bytes sent,
-                   std::vector<std::byte>& frame) {
+bool forge_message(ForgedMessage kind, const node::Node& receiver, NodeId from,
+                   Bytes original_frame, std::vector<std::byte>& frame) {
   if (receiver.raft() == nullptr) return false;
   if (receiver.directories().refuses(from) || receiver.versions().refuses(from)) return false;
   // The receiver will reject a frame with an outdated protocol version before Raft sees it.
-  if (wire::frame_minor(sent) < receiver.versions().needed()) return false;
+  if (wire::frame_protocol_version(original_frame) < receiver.versions().needed()) return false;
   const bool awaits_handshake = receiver.options().introduces &&
                                 receiver.directories().announced_id_of(from) == 0 &&
-                                std::min(wire::frame_minor(sent).value_or(0),
+                                std::min(wire::frame_protocol_version(original_frame).value_or(0),
                                          receiver.options().version) >= wire::Directories::kSince;
   // The receiver ignores Raft messages until the handshake completes.
-  if (awaits_handshake && contradiction_in(kind)) return false;
+  if (awaits_handshake && expected_rejection(kind)) return false;
   // A node that is out of space ignores new entries, so it would not detect the conflict.
   const bool needs_space = kind == ForgedMessage::lacks_a_committed_entry;
   if (needs_space && (receiver.is_full() || !receiver.store().can_append(0))) return false;
-  return forge_message(kind, receiver.raft(), receiver.options().version, from, sent, frame);
+  return forge_message(kind, receiver.raft(), receiver.options().version, from, original_frame,
+                       frame);
 }
 
-bool forge_message(ForgedMessage kind, const Raft* raft, u16 own, NodeId from, Bytes sent,
-                   std::vector<std::byte>& frame) {
+bool forge_message(ForgedMessage kind, const Raft* raft, u16 receiver_version, NodeId from,
+                   Bytes original_frame, std::vector<std::byte>& frame) {
   frame.clear();
-  const auto minor = wire::frame_minor(sent);
+  const auto minor = wire::frame_protocol_version(original_frame);
   if (raft == nullptr || !minor) return false;
   // An incompatible frame would be rejected whatever its contents.
-  if (!versions_compatible(*minor, own)) return false;
-  wire::Sender sender{.cluster = peek_cluster(sent), .self = from, .minor = *minor};
+  if (!versions_compatible(*minor, receiver_version)) return false;
+  wire::Sender sender{.cluster = peek_cluster(original_frame), .self = from, .minor = *minor};
   raft::RequestVote request;
   request.term = raft->hard_state().current_term.next();
   switch (kind) {
@@ -103,7 +104,9 @@ bool forge_message(ForgedMessage kind, const Raft* raft, u16 own, NodeId from, B
       forge_unsolicited_reply(*raft, sender, frame);
       return true;
     case ForgedMessage::leaps_in_terms: request.term.value += Raft::kTermLeapMax; break;
-    case ForgedMessage::distant_version: sender.minor = minor_of(own, 2); break;
+    case ForgedMessage::distant_version:
+      sender.minor = protocol_version_at(receiver_version, 2);
+      break;
   }
   wire::encode(sender, raft::Message{request}, frame);
   return true;

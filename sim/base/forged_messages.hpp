@@ -32,20 +32,21 @@ SNOWFLK_NAMES(ForgedMessage, none, second_leader_of_a_term, lacks_a_committed_en
               answers_what_was_not_asked, leaps_in_terms, distant_version);
 /// The names of all `ForgedMessage` values except `none`.
 inline constexpr auto kForgedMessageNames = [] {
-  std::array<std::string_view, kForgedMessageKinds> words;
-  for (u64 at = 0; at < words.size(); ++at) words[at] = name_of(static_cast<ForgedMessage>(at + 1));
-  return words;
+  std::array<std::string_view, kForgedMessageKinds> names;
+  for (u64 at = 0; at < names.size(); ++at) names[at] = name_of(static_cast<ForgedMessage>(at + 1));
+  return names;
 }();
 
 /// The reason for which Raft must reject the message, or nullopt if it never reaches Raft.
-std::optional<raft::Contradiction> contradiction_in(ForgedMessage kind);
+std::optional<raft::Contradiction> expected_rejection(ForgedMessage kind);
 
-/// Writes a forged replacement for `sent` into `frame`. Returns false if the receiver's current
-/// state allows no forged message of this kind.
-bool forge_message(ForgedMessage kind, const node::Node& receiver, NodeId from, Bytes sent,
-                   std::vector<std::byte>& frame);
-/// Overload for a Raft without storage limits. `own` is the receiver's protocol version.
-bool forge_message(ForgedMessage kind, const raft::Raft* raft, u16 own, NodeId from, Bytes sent,
-                   std::vector<std::byte>& frame);
+/// Writes a forged replacement for `original_frame` into `frame`. Returns false if the receiver's
+/// current state allows no forged message of this kind.
+bool forge_message(ForgedMessage kind, const node::Node& receiver, NodeId from,
+                   Bytes original_frame, std::vector<std::byte>& frame);
+/// Overload for a Raft without storage limits. `receiver_version` is the receiver's protocol
+/// version.
+bool forge_message(ForgedMessage kind, const raft::Raft* raft, u16 receiver_version, NodeId from,
+                   Bytes original_frame, std::vector<std::byte>& frame);
 
 }  // namespace snowflk::sim

@@ -33,7 +33,8 @@ inline u32 expected_checksum(Bytes frame) {
 /// Decodes and validates a frame. Returns nullopt if it is corrupt or does not hold a `T`.
 template <class T>
 std::optional<T> message_in(Bytes bytes) {
-  const auto frame = wire::decode(peek_cluster(bytes), bytes, wire::frame_minor(bytes).value_or(0));
+  const auto frame =
+      wire::decode(peek_cluster(bytes), bytes, wire::frame_protocol_version(bytes).value_or(0));
   if (!frame) return std::nullopt;
   const T* message = std::get_if<T>(&frame->body);
   return message == nullptr ? std::nullopt : std::optional<T>{*message};
@@ -42,7 +43,7 @@ std::optional<T> message_in(Bytes bytes) {
 /// Reads a message's fields without validation, for frames that are known to be intact. Returns
 /// nullopt if the frame is too short.
 template <class T>
-[[gnu::flatten]] std::optional<T> fields_in(Bytes frame) {
+[[gnu::flatten]] std::optional<T> peek_fields(Bytes frame) {
   if (frame.size() < wire::kFrameHeaderBytes) return std::nullopt;
   trace::Reader reader(frame.subspan(wire::kFrameHeaderBytes));
   T message;
@@ -52,11 +53,11 @@ template <class T>
 
 /// Reads the request in a RequestVote or TransferVote frame, without validation. Returns nullopt
 /// for other frame types.
-inline std::optional<raft::RequestVote> vote_request_in(Bytes frame) {
+inline std::optional<raft::RequestVote> peek_vote_request(Bytes frame) {
   const auto kind = peek_kind(frame);
-  if (kind == wire::kKindOf<raft::RequestVote>) return fields_in<raft::RequestVote>(frame);
+  if (kind == wire::kKindOf<raft::RequestVote>) return peek_fields<raft::RequestVote>(frame);
   if (kind != wire::kKindOf<raft::TransferVote>) return std::nullopt;
-  const auto transfer_vote = fields_in<raft::TransferVote>(frame);
+  const auto transfer_vote = peek_fields<raft::TransferVote>(frame);
   return transfer_vote ? std::optional{transfer_vote->request()} : std::nullopt;
 }
 

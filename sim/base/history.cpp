@@ -44,9 +44,9 @@ OperationId History::invoke(u64 process, Instant at, std::span<const std::string
   operation.process = process;
   operation.invoked_at = at;
   operation.invoked_event = events_++;
-  std::size_t needed = 0;
-  for (const std::string_view word : words) needed += sizeof(u32) + word.size();
-  operation.words_offset = reserve_bytes(needed);
+  std::size_t total_bytes = 0;
+  for (const std::string_view word : words) total_bytes += sizeof(u32) + word.size();
+  operation.words_offset = reserve_bytes(total_bytes);
   operation.word_count = static_cast<u32>(words.size());
   for (const std::string_view word : words) {
     SNOWFLK_ASSERT(word.size() <= UINT32_MAX);
@@ -76,7 +76,7 @@ void History::complete(OperationId id, Instant at, Outcome outcome, std::string_
 }
 
 void History::rewrite(OperationId id, u32 words, const Operation& end) {
-  const Operation ending = end;  // Copied because `end` may alias the operation.
+  const Operation result_copy = end;  // Copied because `end` may alias the operation.
   Operation& operation = operations_[id.value];
   SNOWFLK_ASSERT(words < operation.word_count);
   for (; words > 0; --words) {
@@ -84,11 +84,11 @@ void History::rewrite(OperationId id, u32 words, const Operation& end) {
     operation.word_count -= 1;
     operation.payload_hash = 0;
   }
-  operation.outcome = ending.outcome;
-  operation.returned_at = ending.returned_at;
-  operation.returned_event = ending.returned_event;
-  operation.reply_offset = ending.reply_offset;
-  operation.reply_size = ending.reply_size;
+  operation.outcome = result_copy.outcome;
+  operation.returned_at = result_copy.returned_at;
+  operation.returned_event = result_copy.returned_event;
+  operation.reply_offset = result_copy.reply_offset;
+  operation.reply_size = result_copy.reply_size;
 }
 
 std::string_view History::word(const Operation& operation, u32 at) const {

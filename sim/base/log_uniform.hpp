@@ -20,28 +20,29 @@ inline u64 log_uniform(Prng& prng, u64 low, u64 high) {
 }
 
 inline Duration log_uniform(Prng& prng, Duration low, Duration high) {
-  const u64 drawn = log_uniform(prng, static_cast<u64>(low.value), static_cast<u64>(high.value));
-  return Duration{static_cast<i64>(drawn)};
+  const u64 sample = log_uniform(prng, static_cast<u64>(low.value), static_cast<u64>(high.value));
+  return Duration{static_cast<i64>(sample)};
 }
 
-// Returns a sample with probability `share`, else zero. Always samples, so that later random
+// Returns a sample with probability `probability`, else zero. Always samples, so that later random
 // numbers do not depend on the outcome.
-inline Duration maybe_interval(Prng& prng, Duration low, Duration high, Ratio share = {1, 2}) {
-  const bool on = prng.chance(share);
-  const Duration drawn = log_uniform(prng, low, high);
-  return on ? drawn : Duration{0};
+inline Duration maybe_interval(Prng& prng, Duration low, Duration high,
+                               Ratio probability = {1, 2}) {
+  const bool enabled = prng.chance(probability);
+  const Duration sample = log_uniform(prng, low, high);
+  return enabled ? sample : Duration{0};
 }
 
-inline u32 maybe_ppm(Prng& prng, u32 low, u32 high, Ratio share = {1, 2}) {
-  const bool on = prng.chance(share);
-  const u32 drawn = static_cast<u32>(log_uniform(prng, low, high));
-  return on ? drawn : 0;
+inline u32 maybe_ppm(Prng& prng, u32 low, u32 high, Ratio probability = {1, 2}) {
+  const bool enabled = prng.chance(probability);
+  const u32 sample = static_cast<u32>(log_uniform(prng, low, high));
+  return enabled ? sample : 0;
 }
 
-/// Returns true with probability `share`, like `Prng::chance()`, but maps the highest random values
-/// to true instead of the lowest.
-inline bool chance_high(Prng& prng, Ratio share) {
-  return !prng.chance({share.denominator - share.numerator, share.denominator});
+/// Returns true with probability `probability`, like `Prng::chance()`, but maps the highest random
+/// values to true instead of the lowest.
+inline bool chance_high(Prng& prng, Ratio probability) {
+  return !prng.chance({probability.denominator - probability.numerator, probability.denominator});
 }
 
 }  // namespace snowflk::sim

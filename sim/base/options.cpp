@@ -13,7 +13,7 @@
 namespace snowflk::sim {
 namespace {
 
-std::optional<std::string> invalid_network(const NetworkOptions& network) {
+std::optional<std::string> validate_network_options(const NetworkOptions& network) {
   if (network.loss_ppm > 900'000) return "more than nine in ten messages would be lost";
   if (network.duplicate_ppm > kMillion) return "duplicate_ppm is more than a million";
   if (network.reorder_ppm > kMillion) return "reorder_ppm is more than a million";
@@ -33,7 +33,7 @@ std::optional<std::string> invalid_network(const NetworkOptions& network) {
   return std::nullopt;
 }
 
-std::optional<std::string> invalid_disk(const DiskOptions& disk) {
+std::optional<std::string> validate_disk_options(const DiskOptions& disk) {
   for (const Duration mean :
        {disk.write_mean, disk.sync_mean, disk.read_mean, disk.weak_delay, disk.background_delay}) {
     if (mean < Duration{0}) return "a mean disk latency is negative";
@@ -48,25 +48,27 @@ std::optional<std::string> invalid_disk(const DiskOptions& disk) {
 }
 
 // Even a fault without effect costs CPU time, so intervals must be at least a millisecond.
-std::optional<std::string> invalid_faults(const FaultOptions& faults) {
+std::optional<std::string> validate_fault_options(const FaultOptions& faults) {
   bool negative = false;
-  std::string_view too_often;
+  std::string_view too_frequent_option;
   for_each_field(faults, [&]<class Member>(std::string_view field, const Member& member) {
     if constexpr (std::is_same_v<Member, Duration>) {
       negative |= member < Duration{0};
       if (field.ends_with("_every_ns") && member != Duration{0} && member < milliseconds(1)) {
-        too_often = field.substr(0, field.rfind('_'));
+        too_frequent_option = field.substr(0, field.rfind('_'));
       }
     }
   });
   if (negative) return "a duration in the fault options is negative";
-  if (!too_often.empty()) return std::string{too_often} + " is less than a millisecond";
+  if (!too_frequent_option.empty()) {
+    return std::string{too_frequent_option} + " is less than a millisecond";
+  }
   if (faults.upgrade_ahead_max < 1) return "upgrade_ahead_max is less than 1";
   if (faults.upgrade_ahead_max > kVersionOffsetMax) return "upgrade_ahead_max is more than 2";
   return std::nullopt;
 }
 
-std::optional<std::string> invalid_workload(const WorkloadOptions& workload) {
+std::optional<std::string> validate_workload_options(const WorkloadOptions& workload) {
   if (workload.clients > 64) return "there are more than 64 clients";
   if (workload.keys < 1) return "there is no key";
   if (workload.keys > 100'000) return "there are more than 100,000 keys";
@@ -88,13 +90,15 @@ std::optional<std::string> invalid_workload(const WorkloadOptions& workload) {
 /// Returns an error message if Raft could not have produced both logs. They must satisfy Log
 /// Matching (Figure 3 of the Raft paper), and be identical up to the last entry that both have
 /// committed.
-std::optional<std::string> contradiction(const StartingLog& one, const StartingLog& other) {
-  std::size_t equal = std::min(one.commit_index.value, other.commit_index.value);
+std::optional<std::string> log_conflict(const StartingLog& one, const StartingLog& other) {
+  std::size_t matching_prefix = std::min(one.commit_index.value, other.commit_index.value);
   const std::size_t common = std::min(one.entry_terms.size(), other.entry_terms.size());
   for (std::size_t i = 0; i < common; ++i) {
-    if (one.entry_terms[i] == other.entry_terms[i]) equal = std::max(equal, i + 1);
+    if (one.entry_terms[i] == other.entry_terms[i]) {
+      matching_prefix = std::max(matching_prefix, i + 1);
+    }
   }
-  for (std::size_t i = 0; i < std::min(equal, common); ++i) {
+  for (std::size_t i = 0; i < std::min(matching_prefix, common); ++i) {
     if (one.entry_terms[i] == other.entry_terms[i]) {
       const auto members_of = [&](const StartingLog& log) {
         return log.members.contains(i + 1) ? log.members.at(i + 1) : std::string{};
@@ -110,23 +114,23 @@ std::optional<std::string> contradiction(const StartingLog& one, const StartingL
   return std::nullopt;
 }
 
-std::optional<std::string> invalid_starts(const WorldOptions& options) {
+std::optional<std::string> validate_starting_logs(const WorldOptions& options) {
   if (options.start.size() > options.nodes) return "there are more starting logs than nodes";
   if (!options.start.empty() && options.node.introductions && options.versions.empty()) {
     return "nodes with starting logs know each other, so they cannot have \"introductions\"";
   }
   for (const StartingLog& start : options.start) {
-    if (auto why = invalid_start(start, initial_member_count(options))) return why;
+    if (auto error = validate_starting_log(start, initial_member_count(options))) return error;
     if (!start.members.empty() &&
-        minor_of(options.node.minor, first_version(options)) < raft::kWholeRaftSince) {
+        protocol_version_at(options.node.minor, first_version(options)) < raft::kWholeRaftSince) {
       return "a starting log with members needs " + release_text(raft::kWholeRaftSince);
     }
   }
-  return contradiction_at_start(options);
+  return starting_log_conflict(options);
 }
 
-std::optional<std::string> invalid_versions(const WorldOptions& options) {
-  if (options.node.minor < kOldestProtocolVersion || options.node.minor > wire::kFrameMinor) {
+std::optional<std::string> validate_version_options(const WorldOptions& options) {
+  if (options.node.minor < kOldestProtocolVersion || options.node.minor > wire::kProtocolVersion) {
     return R"(the protocol version (minor) is not 4 to 6; "release" takes the name of a release)";
   }
   if (options.node.founders > options.nodes) {
@@ -152,18 +156,18 @@ std::optional<std::string> invalid_versions(const WorldOptions& options) {
 
 }  // namespace
 
-std::optional<std::string> contradiction_at_start(const WorldOptions& options) {
+std::optional<std::string> starting_log_conflict(const WorldOptions& options) {
   for (std::size_t one = 0; one < options.start.size(); ++one) {
     for (std::size_t other = one + 1; other < options.start.size(); ++other) {
-      const auto why = contradiction(options.start[one], options.start[other]);
-      if (!why) continue;
-      return "n" + std::to_string(one + 1) + " and n" + std::to_string(other + 1) + " " + *why;
+      const auto error = log_conflict(options.start[one], options.start[other]);
+      if (!error) continue;
+      return "n" + std::to_string(one + 1) + " and n" + std::to_string(other + 1) + " " + *error;
     }
   }
   return std::nullopt;
 }
 
-std::optional<std::string> invalid_start(const StartingLog& start, u32 nodes) {
+std::optional<std::string> validate_starting_log(const StartingLog& start, u32 nodes) {
   Term last;
   for (const Term term : start.entry_terms) {
     if (term < last) return "the terms in its log decrease";
@@ -201,17 +205,17 @@ std::optional<std::string> invalid(const WorldOptions& options) {
     return "left_out_max keeps so many nodes faulty that no majority is left";
   }
   if (options.disk.weak_nodes > options.nodes) return "weak_nodes is more than nodes";
-  if (auto why = options.system->unsupported_option(options)) return why;
+  if (auto error = options.system->unsupported_option(options)) return error;
   for (const FaultRow& row : kFaultRows) {
     if (options.faults.*row.every == Duration{0} || options.system->supports(row.kind)) continue;
     return "the system under test does not support the fault " + std::string{name_of(row.kind)};
   }
-  if (auto why = invalid_network(options.network)) return why;
-  if (auto why = invalid_disk(options.disk)) return why;
-  if (auto why = invalid_faults(options.faults)) return why;
-  if (auto why = invalid_workload(options.workload)) return why;
-  if (auto why = invalid_starts(options)) return why;
-  if (auto why = invalid_versions(options)) return why;
+  if (auto error = validate_network_options(options.network)) return error;
+  if (auto error = validate_disk_options(options.disk)) return error;
+  if (auto error = validate_fault_options(options.faults)) return error;
+  if (auto error = validate_workload_options(options.workload)) return error;
+  if (auto error = validate_starting_logs(options)) return error;
+  if (auto error = validate_version_options(options)) return error;
   return node::invalid(node_options(options, NodeId{1}));
 }
 
@@ -247,9 +251,10 @@ node::Options node_options(const WorldOptions& options, NodeId self) {
   result.value_cache_bytes = options.node.value_cache_bytes;
   result.bounds = static_cast<const NodeBounds&>(options.node);
   // A cluster created before directory ids existed has to exchange them after its upgrade.
-  const u16 first = minor_of(options.node.minor, first_version(options));
-  result.introduces = options.node.introductions || !has_ids(first) || members_may_change(options);
-  result.version = minor_of(options.node.minor, 0);
+  const u16 first = protocol_version_at(options.node.minor, first_version(options));
+  result.introduces =
+      options.node.introductions || !has_directory_ids(first) || members_may_change(options);
+  result.version = protocol_version_at(options.node.minor, 0);
   if (!options.node.introductions) result.first_version = first;
   result.check_quorum = options.node.check_quorum;
   result.leader_stickiness = options.node.leader_stickiness;

@@ -147,7 +147,7 @@ struct ClockOptions {
   bool majority_right = false;  // since generator version 13
   Duration tick{};              // since generator version 13
   Duration wake_delay_max{};
-  [[nodiscard]] bool may_be_wrong(NodeId node) const {
+  [[nodiscard]] bool may_be_inaccurate(NodeId node) const {
     return !majority_right || node.value % 3 == 0;
   }
   static constexpr auto fields() {
@@ -259,7 +259,7 @@ struct NodeSettings : NodeBounds {
   bool agrees_on_time = false;
   bool gathers_requests = false;
   Duration scrub_interval{};
-  u32 minor = kOldestProtocolVersion;  // protocol version, at most wire::kFrameMinor
+  u32 minor = kOldestProtocolVersion;  // protocol version, at most wire::kProtocolVersion
   // Since generator version 11. These options need protocol version 5.
   u32 founders = 0;
   bool joint_changes = true;
@@ -271,7 +271,7 @@ struct NodeSettings : NodeBounds {
   bool connection_trial = false;
   bool records_log_end = false;  // since generator version 14
   // NOLINTNEXTLINE(readability-function-size): one row an option.
-  static constexpr auto fields_with(auto... bounds) {
+  static constexpr auto fields_with_bounds(auto... bounds) {
     return field_list(
         Field{"election_timeout_min_ns", &NodeSettings::election_timeout_min,
               "The shortest election timeout"},
@@ -339,7 +339,7 @@ struct NodeSettings : NodeBounds {
   }
   static constexpr auto fields() {
     return []<std::size_t... kAt>(std::index_sequence<kAt...>) {
-      return fields_with(Field<NodeSettings, u64>{
+      return fields_with_bounds(Field<NodeSettings, u64>{
           kBoundRows[kAt].field.name, kBoundRows[kAt].field.member, kBoundRows[kAt].field.help}...);
     }(std::make_index_sequence<kBoundRows.size()>{});
   }
@@ -396,10 +396,10 @@ struct WorldOptions {
 /// Returns an error message if `options` are invalid.
 std::optional<std::string> invalid(const WorldOptions& options);
 /// Returns an error message if `start` is invalid for a cluster of `nodes` nodes.
-std::optional<std::string> invalid_start(const StartingLog& start, u32 nodes);
+std::optional<std::string> validate_starting_log(const StartingLog& start, u32 nodes);
 
 /// Returns an error message if Raft could not have produced two of the starting logs together.
-std::optional<std::string> contradiction_at_start(const WorldOptions& options);
+std::optional<std::string> starting_log_conflict(const WorldOptions& options);
 
 /// The cluster id of every simulated cluster.
 inline constexpr u64 kSimulatedClusterId = 0x736e6f77666c6bULL;

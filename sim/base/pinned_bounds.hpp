@@ -11,7 +11,7 @@ namespace snowflk::sim {
 struct PinnedBound {
   u64 NodeBounds::* member = nullptr;
   u64 least = 0;  // the smallest value that the generator picks
-  u64 usual = 0;
+  u64 default_value = 0;
 };
 
 /// Do not reorder: the generator samples the limits in this order.
@@ -58,7 +58,7 @@ inline constexpr PinnedBound kPinnedBounds[] = {
 };
 
 constexpr void pin_bounds(NodeBounds& bounds) {
-  for (const PinnedBound& row : kPinnedBounds) bounds.*row.member = row.usual;
+  for (const PinnedBound& row : kPinnedBounds) bounds.*row.member = row.default_value;
 }
 
 inline constexpr NodeBounds kDefaultNodeLimits = [] {

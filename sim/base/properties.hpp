@@ -48,7 +48,7 @@ struct PropertyRow {
   /// Set for properties that each run reports as checked or skipped.
   struct Counted {
     PropertyFamily family;
-    u32 floor_percent;  // Minimum share of applicable default swarm runs that must check it.
+    u32 min_checked_percent;  // Minimum share of applicable default swarm runs that must check it.
     bool (*has_feature)(const WorldOptions&) = with::any;
     u32 skip_reasons = 0;  // allowed reasons, besides no_case and no_feature
   };
@@ -67,7 +67,7 @@ struct PropertyRow {
   Waivable waivable{};
   std::string_view listed_before{};  // overrides the position in the reference manual
 
-  [[nodiscard]] constexpr bool is_counted() const { return counted.floor_percent != 0; }
+  [[nodiscard]] constexpr bool is_counted() const { return counted.min_checked_percent != 0; }
 };
 
 // clang-format off
@@ -148,7 +148,7 @@ inline constexpr auto kProperties = [] {
     {"fresh_reads", PropertyGroup::raft, "safety",
      "A lagging node does not serve stale reads. The probe sends a read to a copy of the node, "
      "then delivers the in-flight messages.",
-     {PropertyFamily::full, 40, with::no_type}},
+     {PropertyFamily::full, 40, with::kv_store}},
     {"true_beliefs", PropertyGroup::raft, "safety",
      "A node's bookkeeping about its peers and its own disk matches their actual state.",
      {PropertyFamily::core_raft, 60, with::any, reasons(damaged_disk)}},
@@ -163,7 +163,7 @@ inline constexpr auto kProperties = [] {
      "`impossible` injects such messages. The exhaustive search reports this name; a run reports "
      "`election_safety`, `leader_completeness`, `answers_match_questions` or "
      "`terms_count_elections`.",
-     {PropertyFamily::core_raft, 20, with::impossible}, {}, "answers_match_questions"},
+     {PropertyFamily::core_raft, 20, with::forged_messages}, {}, "answers_match_questions"},
     {"exclusive_lease", PropertyGroup::raft, "safety",
      "While a leader has a lease, no node leads a later term or knows of more committed entries.",
      {PropertyFamily::full, 60, with::leases}},
@@ -187,7 +187,7 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::core_raft, 90, with::any, reasons(busy_node)}},
     {"undisturbed_leader", PropertyGroup::raft, "liveness",
      "A delayed vote request does not depose a leader that is in contact with a majority.",
-     {PropertyFamily::core_raft, 2, with::sticky}},
+     {PropertyFamily::core_raft, 2, with::stickiness}},
     {"election_patience", PropertyGroup::raft, "liveness",
      "A node starts no election before the election timeout has passed.",
      {PropertyFamily::core_raft, 40}},
@@ -197,7 +197,7 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::core_raft, 90}},
     {"no_promise_by_a_leader", PropertyGroup::raft, "liveness",
      "A leader grants no pre-vote.",
-     {PropertyFamily::core_raft, 60, with::sticky}},
+     {PropertyFamily::core_raft, 60, with::stickiness}},
     {"promise_changes_nothing", PropertyGroup::raft, "liveness",
      "A pre-vote does not delay the voter's own election.",
      {PropertyFamily::core_raft, 60}},
@@ -212,7 +212,7 @@ inline constexpr auto kProperties = [] {
      "first commits its entries. In any phase it exits within four times `election_timeout_max`. "
      "In a rolling restart without other faults, no client gets `outcome unknown` or a rejection "
      "from a former leader, and a former leader stays up briefly after learning of its successor.",
-     {PropertyFamily::full, 60, with::stops}},
+     {PropertyFamily::full, 60, with::graceful_stops}},
     {"leader_has_room", PropertyGroup::raft, "liveness",
      "A leader steps down if it has no disk space for another entry.",
      {PropertyFamily::full, 10, with::full_disks}},
@@ -245,31 +245,31 @@ inline constexpr auto kProperties = [] {
      "A node's keys and values equal those of a reference map that applied the committed log. A "
      "key is marked as corrupt only after corruption of this disk, or of the disk of the "
      "cluster's only initial member.",
-     {PropertyFamily::full, 90, with::no_type}},
+     {PropertyFamily::full, 90, with::kv_store}},
     {"model_agrees", PropertyGroup::storage, "safety",
      "Throughout the log, the nodes agree with a reference model on keys, values, expiry times, "
      "sessions and watches.",
-     {PropertyFamily::full, 90, with::no_type, reasons(lost_value, tampered)}},
+     {PropertyFamily::full, 90, with::kv_store, reasons(lost_value, tampered)}},
     {"comes_back", PropertyGroup::storage, "safety",
      "Crash recovery: a copy of a node recovers everything that it has acknowledged after a power "
      "failure, even if it crashes again during recovery.",
-     {PropertyFamily::full, 90, with::power_trials,
+     {PropertyFamily::full, 90, with::crash_probes,
       reasons(beyond_bounds, damaged_disk, older_release, tampered)}},
     {"damage_is_noticed", PropertyGroup::storage, "safety",
      "A copy of a node that starts with a corrupt file either refuses to participate or retains "
      "everything that it has acknowledged. If the file has an intact redundant copy, the node "
      "starts and repairs it.",
-     {PropertyFamily::full, 50, with::power_trials,
+     {PropertyFamily::full, 50, with::crash_probes,
       reasons(beyond_bounds, damaged_disk, older_release, tampered)}},
     {"log_end_recorded", PropertyGroup::storage, "safety",
      "With `records_log_end`, the file `LOG_END` covers each durable batch within a second, and "
      "all of them once the node is idle or has shut down.",
-     {PropertyFamily::full, 90, with::log_ends,
+     {PropertyFamily::full, 90, with::log_end_records,
       reasons(beyond_bounds, damaged_disk, disk_errors)}},
     {"ends_in_time", PropertyGroup::storage, "liveness",
      "If its peers and its disk stopped responding, a node would still answer all requests, step "
      "down, and shut down on request.",
-     {PropertyFamily::full, 30, with::power_trials}},
+     {PropertyFamily::full, 30, with::crash_probes}},
     {"equal_states", PropertyGroup::storage, "safety",
      "Replicas of a user's type that applied the same index have equal fields, which are those "
      "of a replay of the log.",
@@ -279,7 +279,7 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 10, with::type}},
     {"invariant", PropertyGroup::storage, "safety",
      "The `check()` of a user's type accepts the state after each committed entry.",
-     {PropertyFamily::full, 10, with::type_rules}},
+     {PropertyFamily::full, 10, with::user_invariant}},
     {"your_property", PropertyGroup::storage, "safety",
      "A property that a user's test defines holds after each event."},
     {"state_digest", PropertyGroup::storage, "safety",
@@ -299,7 +299,7 @@ inline constexpr auto kProperties = [] {
     {"no_early_expiry", PropertyGroup::storage, "safety",
      "From snowflk 0.3 on, no TTL is cut short by more than KEYS.md allows. The check uses the "
      "true time and the measured clock errors.",
-     {PropertyFamily::full, 30, with::deadlines, reasons(older_release)}},
+     {PropertyFamily::full, 30, with::key_expiry, reasons(older_release)}},
     {"stamp_pace", PropertyGroup::storage, "safety",
      "With `agrees_on_time`, entry timestamps advance with the leader's monotonic clock. They "
      "jump ahead only to a time that a majority of wall clocks has reached. No command has a "
@@ -311,11 +311,11 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 90, with::any, reasons(damaged_disk)}},
     {"id_stored_twice", PropertyGroup::storage, "liveness",
      "An upgraded node participates only after it has stored both copies of the directory ids.",
-     {PropertyFamily::raft, 40, with::no_ids, reasons(damaged_disk)}},
+     {PropertyFamily::raft, 40, with::no_directory_ids, reasons(damaged_disk)}},
     {"patch_restores", PropertyGroup::storage, "safety",
      "A repair changes only bytes that the simulator has damaged, or that a crash has left "
      "blank.",
-     {PropertyFamily::full, 20, with::patches}},
+     {PropertyFamily::full, 20, with::in_place_repairs}},
     {"whole_snapshot", PropertyGroup::storage, "safety",
      "Each snapshot suffices for recovery after a power failure: its hint files are durable, "
      "cover all keys and list no record twice, and each key points to durable bytes in a file "
@@ -361,7 +361,7 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 90}},
     {"damaged_frame", PropertyGroup::storage, "safety",
      "A node refuses a frame in which a bit was flipped.",
-     {PropertyFamily::core_raft, 5, with::flips}},
+     {PropertyFamily::core_raft, 5, with::bit_flips}},
     {"foreign_frame", PropertyGroup::storage, "safety, liveness",
      "A node skips frames of unknown kinds, works with versions that differ by one, and refuses "
      "others.",
@@ -385,7 +385,7 @@ inline constexpr auto kProperties = [] {
      {15, "section 8: each command takes effect once, before its answer"}},
     {"history_search", PropertyGroup::clients, "",
      "linearizability",
-     {PropertyFamily::raft, 90, with::no_type, reasons(search_limit)}},
+     {PropertyFamily::raft, 90, with::kv_store, reasons(search_limit)}},
     {"exactly_once", PropertyGroup::clients, "linearizability",
      "All retries of a call in a session get the same reply. `linearizability` treats them as one "
      "operation, so a call that executes twice violates it. A reference model of sessions "
@@ -442,11 +442,11 @@ inline constexpr auto kProperties = [] {
      "In a quiescent cluster, a key's TTL counts down, and the key expires on time without "
      "further writes and is erased on all nodes. From snowflk 0.3 on, restarting all nodes "
      "extends a TTL by at most a second, and log timestamps then catch up with the wall clocks.",
-     {PropertyFamily::full, 50, with::deadlines, kNotQuiescent | reasons(no_answer)}},
+     {PropertyFamily::full, 50, with::key_expiry, kNotQuiescent | reasons(no_answer)}},
     {"whole_scan", PropertyGroup::after_faults, "safety",
      "In a quiescent cluster, a scan that sends each call to the next member returns every key "
      "exactly once.",
-     {PropertyFamily::full, 50, with::deadlines, kNotQuiescent | reasons(no_answer)}},
+     {PropertyFamily::full, 50, with::key_expiry, kNotQuiescent | reasons(no_answer)}},
     {"connection_order", PropertyGroup::after_faults, "safety",
      "Connections that pipeline WATCH, MULTI, EXEC and WAIT under the server's ordering rules "
      "lose no updates, abort only on conflict, read their own writes, and get an accurate count "
@@ -495,17 +495,17 @@ constexpr const PropertyRow* find_property(std::string_view name) {
 /// A property name and violation kind, by default the first kind declared for the property. An
 /// undeclared name does not compile.
 struct ViolatedProperty {
-  consteval ViolatedProperty(const char* wanted)  // NOLINT(google-explicit-constructor)
-      : name(find_property(wanted)->name) {
-    const std::string_view listed = find_property(wanted)->kind;
-    if (listed == "determinism") kind = ViolationKind::nondeterminism;
+  consteval ViolatedProperty(const char* property_name)  // NOLINT(google-explicit-constructor)
+      : name(find_property(property_name)->name) {
+    const std::string_view declared_kind = find_property(property_name)->kind;
+    if (declared_kind == "determinism") kind = ViolationKind::nondeterminism;
     using enum ViolationKind;
     for (const ViolationKind each : {mistake, liveness, linearizability, assertion}) {
-      if (listed == name_of(each)) kind = each;
+      if (declared_kind == name_of(each)) kind = each;
     }
   }
-  consteval ViolatedProperty(const char* wanted, ViolationKind other)
-      : name(find_property(wanted)->name), kind(other) {}
+  consteval ViolatedProperty(const char* property_name, ViolationKind other)
+      : name(find_property(property_name)->name), kind(other) {}
 
   std::string_view name;
   ViolationKind kind = ViolationKind::safety;

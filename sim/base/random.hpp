@@ -72,16 +72,16 @@ enum class Stream : u8 {
   crash_points = 61,  // per event
 };
 
-/// Returns the random stream for `purpose` of the node, link or client with the id `who`.
-constexpr Prng stream_of(u64 seed, u64 who, Stream purpose) {
-  return Prng{seed, who, static_cast<u64>(purpose)};
+/// Returns the random stream for `purpose` of the node, link or client with the id `entity`.
+constexpr Prng stream_of(u64 seed, u64 entity, Stream purpose) {
+  return Prng{seed, entity, static_cast<u64>(purpose)};
 }
 
 inline constexpr u64 kMillion = 1'000'000;
 
 /// Returns true with probability `ppm` / 10^6. Consumes no random number if `ppm` is 0, so disabled
 /// faults cost nothing. Flattening lets the compiler divide by a constant.
-[[gnu::flatten]] constexpr bool happens(Prng& prng, u32 ppm) {
+[[gnu::flatten]] constexpr bool chance_ppm(Prng& prng, u32 ppm) {
   return ppm != 0 && prng.chance(Ratio{.numerator = ppm, .denominator = kMillion});
 }
 

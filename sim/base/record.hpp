@@ -66,8 +66,8 @@ struct FrameDelivered {
   i64 ahead = 0;         // sender's protocol version minus the receiver's
   bool foreign = false;  // must be rejected: incompatible version or unknown type
   ForgedMessage impossible = ForgedMessage::none;  // set if a forged frame replaced it
-  bool is_read = false;   // true if the node was in the phase `running`, and so parsed the frame
-  bool is_taken = false;  // Whether the node accepted this sender before the step.
+  bool is_read = false;  // true if the node was in the phase `running`, and so parsed the frame
+  bool sender_accepted = false;  // Whether the node accepted this sender before the step.
   SNOWFLK_FIELDS(FrameDelivered, from, size, damaged);
 };
 struct StreamUp {
@@ -99,10 +99,10 @@ struct ClusterSplit {
   SNOWFLK_FIELDS(ClusterSplit, side);
 };
 /// A partition between a node and its clients begins, or ends if `over`. Messages are buffered.
-struct ClientsCut {
+struct ClientPartition {
   static constexpr std::string_view kName = "clients_cut";
   bool over = false;
-  SNOWFLK_FIELDS(ClientsCut, over);
+  SNOWFLK_FIELDS(ClientPartition, over);
 };
 /// All machines lose power in this instant.
 struct PowerCut {
@@ -246,12 +246,12 @@ struct PartialPartition {
   SNOWFLK_FIELDS(PartialPartition, shape, node, over);
 };
 /// A node is isolated or reconnected as part of a rolling partition (swizzle).
-struct Swizzled {
+struct RollingPartitionStep {
   static constexpr std::string_view kName = "swizzled";
   NodeId node;
   bool jammed = false;
   bool over = false;
-  SNOWFLK_FIELDS(Swizzled, node, jammed, over);
+  SNOWFLK_FIELDS(RollingPartitionStep, node, jammed, over);
 };
 
 /// The links from `from` to `to` start or stop dropping all messages of one type.
@@ -289,11 +289,11 @@ struct RequestArrived {
   SNOWFLK_FIELDS(RequestArrived, client, operation);
 };
 /// The node is notified that a client has disconnected.
-struct ClientLeft {
+struct ClientDisconnected {
   static constexpr std::string_view kName = "client_left";
   u32 client = 0;
   u64 connection = 0;  // The client may already be using a newer connection.
-  SNOWFLK_FIELDS(ClientLeft, client);
+  SNOWFLK_FIELDS(ClientDisconnected, client);
 };
 /// The client notices that its connection is gone.
 struct ConnectionLost {
@@ -321,22 +321,23 @@ SNOWFLK_ENUM(ScriptedInput,
              compact    // take a snapshot, and merge files
 );
 /// A script has injected an input into the node.
-struct InputGiven {
+struct ScriptedInputInjected {
   static constexpr std::string_view kName = "input_given";
   ScriptedInput input = ScriptedInput::stop;
   LogIndex up_to = {};  // argument of node::Compact; not serialized
-  SNOWFLK_FIELDS(InputGiven, input);
+  SNOWFLK_FIELDS(ScriptedInputInjected, input);
 };
 
 /// The variant index enters digests, so append new alternatives at the end.
 using EventPayload =
-    std::variant<PowerCut, Healed, ClientsCut, NodeBooted, NodeCrashed, NodePaused, NodeResumed,
-                 DeadlineReached, FrameDelivered, StreamUp, StreamDown, LinksChanged, ClusterSplit,
-                 StreamReset, DiskOpFinished, ReadFinished, DiskStalled, DiskFilled, DiskBitFlipped,
-                 ClockJumped, Invoked, Returned, RequestArrived, ClientLeft, ConnectionLost,
-                 PartialPartition, Swizzled, DriftChanged, SectorFaultInjected, FileLost, NodeWiped,
-                 NodeFailedPermanently, NodeUpgraded, MessageTypeDropped, InputGiven, NodeTampered,
-                 LaneStalled, RangeDamaged>;
+    std::variant<PowerCut, Healed, ClientPartition, NodeBooted, NodeCrashed, NodePaused,
+                 NodeResumed, DeadlineReached, FrameDelivered, StreamUp, StreamDown, LinksChanged,
+                 ClusterSplit, StreamReset, DiskOpFinished, ReadFinished, DiskStalled, DiskFilled,
+                 DiskBitFlipped, ClockJumped, Invoked, Returned, RequestArrived, ClientDisconnected,
+                 ConnectionLost, PartialPartition, RollingPartitionStep, DriftChanged,
+                 SectorFaultInjected, FileLost, NodeWiped, NodeFailedPermanently, NodeUpgraded,
+                 MessageTypeDropped, ScriptedInputInjected, NodeTampered, LaneStalled,
+                 RangeDamaged>;
 
 /// What the network did with a sent frame.
 SNOWFLK_ENUM(SendOutcome, sent,

@@ -11,13 +11,13 @@ namespace snowflk::sim {
 
 /// The first release with each protocol version, from kOldestProtocolVersion on.
 inline constexpr std::array<std::string_view, 3> kReleases{"0.1", "0.2", "0.3"};
-static_assert(kOldestProtocolVersion + kReleases.size() - 1 == wire::kFrameMinor,
+static_assert(kOldestProtocolVersion + kReleases.size() - 1 == wire::kProtocolVersion,
               "name the new release");
 
 /// Returns, for example, "snowflk 0.2". Simulated nodes may also run unreleased protocol versions.
 inline std::string release_text(u32 minor) {
   if (minor < kOldestProtocolVersion) return "an early snowflk";
-  if (minor > wire::kFrameMinor) return "a future snowflk";
+  if (minor > wire::kProtocolVersion) return "a future snowflk";
   return std::string{"snowflk "}.append(kReleases[minor - kOldestProtocolVersion]);
 }
 
@@ -28,7 +28,7 @@ inline constexpr std::string_view kCurrentRelease = kReleaseChoices.back();
 
 /// Enables the features that a server of `release` uses. Timeouts and sizes are unchanged.
 /// REQUIRES: `release` is one of kReleaseChoices, but not "current".
-inline void use_features_of(std::string_view release, NodeSettings& node) {
+inline void enable_release_features(std::string_view release, NodeSettings& node) {
   node.minor = release == "0.2" ? 5 : 6;
   node.compacts = node.repairs = node.reserves = node.copies_hints = node.agrees_on_time = true;
   node.scrub_interval = seconds(3600);
@@ -37,7 +37,7 @@ inline void use_features_of(std::string_view release, NodeSettings& node) {
 
 /// The release that nodes with these options run.
 inline std::string_view release_of(const NodeSettings& node) {
-  return node.minor == wire::kFrameMinor && node.records_log_end
+  return node.minor == wire::kProtocolVersion && node.records_log_end
              ? kCurrentRelease
              : kReleases[node.minor - kOldestProtocolVersion];
 }

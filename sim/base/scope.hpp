@@ -14,7 +14,7 @@ namespace snowflk::sim {
 
 /// Each stage includes all earlier stages.
 enum class Stage : u8 { elections, replication, crashes, everything };
-inline constexpr auto kStageWords =
+inline constexpr auto kStageNames =
     std::to_array<std::string_view>({"elections", "replication", "crashes", "everything"});
 
 /// A system's time scale is its longest timeout. Generated durations assume this default.
@@ -45,7 +45,9 @@ struct Scope {
                        : span;
   }
   /// Like scaled(), but never shortens the duration. Used for the timeouts of liveness checks.
-  [[nodiscard]] Duration stretched(Duration span) const { return std::max(span, scaled(span)); }
+  [[nodiscard]] Duration scaled_timeout(Duration span) const {
+    return std::max(span, scaled(span));
+  }
   [[nodiscard]] bool limits_size() const { return !has_size(1) || !has_size(Scope{}.nodes_max); }
   [[nodiscard]] bool has_size(u32 nodes) const { return nodes_min <= nodes && nodes <= nodes_max; }
   [[nodiscard]] bool waives(std::string_view property) const {

@@ -32,7 +32,7 @@ class ScriptRules : public Polymorphic {
     return {};
   }
   /// The names of the system's message types. Empty if the system uses those of core/wire.
-  [[nodiscard]] virtual std::span<const std::string> own_messages(
+  [[nodiscard]] virtual std::span<const std::string> custom_message_names(
       const AnyProtocol* /*user_code*/) const {
     return {};
   }

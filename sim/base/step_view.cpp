@@ -14,10 +14,10 @@ u64 work_of(const node::Effects& effects) {
   return 1 + effects.events.size() / 2 + bytes / kBytesPerStep;
 }
 
-bool hears_leader(const StepView& view) {
+bool received_leader_append(const StepView& view) {
   if (view.heard.empty() || view.log == nullptr || view.role != raft::Role::follower) return false;
   if (peek_kind(view.heard) != wire::kKindOf<raft::AppendEntries>) return false;
-  const auto message = fields_in<raft::AppendEntries>(view.heard);
+  const auto message = peek_fields<raft::AppendEntries>(view.heard);
   return message && !view.frame_is_invalid && message->term == view.term &&
          !frame_rejection(view.events);
 }

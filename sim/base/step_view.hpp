@@ -47,7 +47,7 @@ struct StepView {
   WallTime wall;                 // the node's wall clock
   Instant deadline = kNever;     // the next timer deadline, on the monotonic clock
   bool campaign_forced = false;  // a script ordered an election without a pre-vote
-  bool told_to_stop = false;
+  bool stop_requested = false;
   bool booted = false;              // This is the first step of its process.
   bool undisturbed = false;         // no crash so far, and no active partition or PCT scheduling
   bool began_anew = false;          // the node's latest start was its first on a new data directory
@@ -68,8 +68,8 @@ struct StepView {
   void note_checked(Property property) const {
     if (checked != nullptr) checked->note(property);
   }
-  std::nullopt_t skip(Property property, SkipReason why) const {
-    return checked != nullptr ? checked->skip(property, why) : std::nullopt;
+  std::nullopt_t skip(Property property, SkipReason reason) const {
+    return checked != nullptr ? checked->skip(property, reason) : std::nullopt;
   }
 };
 
@@ -90,8 +90,8 @@ template <class Visit, class... Ts>
 template <class... Handlers>
 void for_each_event(const StepView& view, Handlers... handlers) {
   const Overloaded visit{handlers..., [](const auto&) {}};
-  for (const node::Event& joined : view.events) {
-    visit_inline(joined, [&](const auto& module) { visit_inline(module, visit); });
+  for (const node::Event& node_event : view.events) {
+    visit_inline(node_event, [&](const auto& module) { visit_inline(module, visit); });
   }
 }
 
@@ -111,7 +111,7 @@ bool has_event(std::span<const node::Event> events) {
 }
 
 /// Whether the node received an AppendEntries from its current leader in this step.
-bool hears_leader(const StepView& view);
+bool received_leader_append(const StepView& view);
 
 /// Returns why the node rejected the received frame, or nullopt if it did not.
 std::optional<wire::FrameFault> frame_rejection(std::span<const node::Event> events);

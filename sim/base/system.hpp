@@ -72,9 +72,9 @@ struct SearchTuning {
   u32 steps_per_work_unit = 1;
   u32 seeds_per_reduction = 24;  // seeds that the shrinker tries per world reduction
   u32 seeds_per_later_reduction = 3;
-  u32 long_schedule = 1'500;   // number of steps at which a schedule counts as long
-  bool shrinks_order = true;   // The shrinker tries to remove the scripted event order.
-  bool shrinks_timers = true;  // The shrinker tries to remove timers, even for safety bugs.
+  u32 long_schedule_steps = 1'500;  // number of steps at which a schedule counts as long
+  bool shrinks_order = true;        // The shrinker tries to remove the scripted event order.
+  bool shrinks_timers = true;       // The shrinker tries to remove timers, even for safety bugs.
   bool shrinks_by_random_edits = false;
   bool records_final_reads = true;
 };
@@ -176,7 +176,7 @@ class System : public ScriptRules {
   /// The system's criteria for convergence, as used by sim/check/convergence.
   [[nodiscard]] virtual const ConvergenceRules& convergence_rules() const;
   /// The operations that the HTML report highlights.
-  [[nodiscard]] virtual std::vector<OperationId> blamed_operations(
+  [[nodiscard]] virtual std::vector<OperationId> highlighted_operations(
       const History& /*history*/) const {
     return {};
   }
@@ -199,7 +199,7 @@ class System : public ScriptRules {
     return {};
   }
   /// The lines that follow a violation's message.
-  [[nodiscard]] virtual std::string notes_on(const Violation& violation) const;
+  [[nodiscard]] virtual std::string violation_notes(const Violation& violation) const;
   /// The coverage states that the user's nodes declare. Null if the system has no such feature.
   [[nodiscard]] virtual const std::vector<std::string>* declared_states(
       const AnyProtocol* /*user_code*/) const {

@@ -20,7 +20,7 @@ static_assert(!is_named(static_cast<wire::FrameKind>(kind_of_future_frame(kVersi
 
 }  // namespace
 
-i64 version_of_kind(u32 base, Bytes frame) {
+i64 version_introducing_frame(u32 base, Bytes frame) {
   if (frame.size() < wire::kFrameHeaderBytes) return -kVersionOffsetMax;
   const u32 kind = trace::loaded<u32>(frame.data() + kKindOffset);
   for (i64 version = 1; version <= kVersionOffsetMax; ++version) {
@@ -33,7 +33,7 @@ i64 version_of_kind(u32 base, Bytes frame) {
   const bool known =
       kind <= UINT8_MAX &&
       wire::visit_kind(wire::FrameKind{static_cast<u8>(kind)}, [&]<class T>(std::type_identity<T>) {
-        since = i64{wire::kSinceOf<T>} - i64{base};
+        since = i64{wire::kMinVersionOf<T>} - i64{base};
       });
   return known ? std::max(since, -kVersionOffsetMax) : -kVersionOffsetMax;
 }

@@ -16,7 +16,8 @@ namespace snowflk::sim {
 
 /// The maximum absolute version offset of a simulated node.
 inline constexpr i64 kVersionOffsetMax = 2;
-static_assert(wire::kFrameMinor >= kVersionOffsetMax, "protocol versions must not be negative");
+static_assert(wire::kProtocolVersion >= kVersionOffsetMax,
+              "protocol versions must not be negative");
 
 inline constexpr std::size_t kMinorOffset = 6;  // byte offset of the protocol version in a frame
 
@@ -26,10 +27,14 @@ constexpr bool versions_compatible(i64 one, i64 other) {
 }
 
 /// Converts a version offset to an absolute wire protocol version.
-constexpr u16 minor_of(u32 base, i64 version) { return static_cast<u16>(i64{base} + version); }
+constexpr u16 protocol_version_at(u32 base, i64 version) {
+  return static_cast<u16>(i64{base} + version);
+}
 
 /// Whether this protocol version has directory ids, corruption repair and reserved disk space.
-constexpr bool has_ids(u16 minor) { return minor >= wire::kSinceOf<wire::Introduction>; }
+constexpr bool has_directory_ids(u16 minor) {
+  return minor >= wire::kMinVersionOf<wire::Introduction>;
+}
 
 /// The version of the frame's sender. 0 if there is no header.
 inline i64 version_of_sender(u32 base, Bytes frame) {
@@ -39,7 +44,7 @@ inline i64 version_of_sender(u32 base, Bytes frame) {
 
 /// The version offset that introduced this frame's type, or `-kVersionOffsetMax` if all versions or
 /// none know the type. Reads only the header.
-i64 version_of_kind(u32 base, Bytes frame);
+i64 version_introducing_frame(u32 base, Bytes frame);
 
 /// Appends a valid dummy frame of one of the two types that `version` introduced, selected by the
 /// parity of `number`. REQUIRES: 0 < version <= kVersionOffsetMax.

@@ -9,15 +9,16 @@ void Writer::event(const World& world, const StepRecord& record) {
   const u64 event = record.event.value;
   if (window_ && window_->first <= event && event <= window_->last) {
     std::optional<Digest> state;
-    if (wants_state(event)) state = state::digest_of(world);
+    if (needs_state_digest(event)) state = state::digest_of(world);
     trace_file::append_event(*out_, record, world.digest(), trace_file::DetailLevel::whole, state);
   } else if (event % kEventsPerCheckpoint == 0) {
     checkpoint(world);
   }
 }
 
-bool Writer::wants_state(u64 event) const {
-  return event % kEventsPerState == 0 || window_->last - window_->first <= kEventsPerState;
+bool Writer::needs_state_digest(u64 event) const {
+  return event % kEventsPerStateDigest == 0 ||
+         window_->last - window_->first <= kEventsPerStateDigest;
 }
 
 void Writer::ended(const World& world) { checkpoint(world); }

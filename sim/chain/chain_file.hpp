@@ -25,7 +25,7 @@ inline constexpr std::string_view kSchema = "snowflk.chain/1";
 inline constexpr u64 kEventsPerCheckpoint = 2048;
 /// In a window that spans more than this many events, only every 64th event gets a state digest. In
 /// a shorter window every event does.
-inline constexpr u64 kEventsPerState = 64;
+inline constexpr u64 kEventsPerStateDigest = 64;
 
 /// The events from `first` to `last`, both included.
 struct Window {
@@ -44,7 +44,7 @@ class Writer final : public scenario::Watcher {
 
  private:
   void checkpoint(const World& world);
-  [[nodiscard]] bool wants_state(u64 event) const;
+  [[nodiscard]] bool needs_state_digest(u64 event) const;
   std::string* out_;
   std::optional<Window> window_;
 };

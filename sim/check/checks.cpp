@@ -7,7 +7,7 @@ namespace snowflk::sim {
 
 bool Checks::waive(const Violation& violation) {
   if (!scope_.waives(violation.property)) return false;
-  if (waived_.empty()) waived_ = violation.property;
+  if (first_waived_property_.empty()) first_waived_property_ = violation.property;
   if (violation.kind == ViolationKind::linearizability) {
     warn("waived_history",
          "a waiver hides wrong answers to clients, such as a lost write or a stale read; remove it "
@@ -22,9 +22,9 @@ void Checks::record_violation(Violation&& violation) {
   if (!waive(violation) || violation.property == "spinning_node") violation_ = std::move(violation);
 }
 
-void Checks::finish(const World& world, bool searches) {
+void Checks::finish(const World& world, bool force_search) {
   if (violation_ && waive(*violation_)) violation_.reset();
-  if (!violation_) check_history(world, searches);
+  if (!violation_) check_history(world, force_search);
 }
 
 bool Checks::search_was_cut() const {
@@ -37,12 +37,12 @@ bool Checks::search_was_cut() const {
 StepView Checks::observe(const World& world, const StepRecord& record) {
   StepView view = world.view(record);
   view.checked = &checked_;
-  keep(spinning_node_.observe(view));
+  record_finding(spinning_node_.observe(view));
   view.note_checked("spinning_node");
   check_step(world, view);
-  if (world.violation()) keep(Finding{world.violation()});
-  if (!view.received_from.nobody()) keep(check_frame_validation(record, checked_));
-  if (!violation_) check_host(world, record, view);
+  if (world.violation()) record_finding(Finding{world.violation()});
+  if (!view.received_from.nobody()) record_finding(check_frame_validation(record, checked_));
+  if (!violation_) run_costly_checks(world, record, view);
   return view;
 }
 

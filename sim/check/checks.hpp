@@ -2,8 +2,8 @@
 // own set. Only the first violation is kept, so the order of the checkers matters.
 //
 // Checks run at three granularities to keep the simulation fast. observe() runs after every step
-// and inspects only what changed. `look()` scans the nodes' full state at a few fixed points.
-// finish() checks the client history once the run is over.
+// and inspects only what changed. `check_full_state()` scans the nodes' full state at a few fixed
+// points. finish() checks the client history once the run is over.
 //
 // Checkers never modify the world; one that needs to experiment (a probe) works on a copy. Their
 // state is copied along with the run, so a run can be forked at any event. They also record which
@@ -36,10 +36,10 @@ class Checks : public Polymorphic {
   /// Returns the view of the step that the checkers were given.
   StepView observe(const World& world, const StepRecord& record);
   /// Runs the checkers that scan the nodes' full state.
-  virtual void look(const World& /*world*/) {}
-  /// Checks the client history. If `searches` is set, also searches for a linearization without
+  virtual void check_full_state(const World& /*world*/) {}
+  /// Checks the client history. If `force_search` is set, also searches for a linearization without
   /// using the order of the committed log.
-  void finish(const World& world, bool searches = true);
+  void finish(const World& world, bool force_search = true);
   /// Runs the crash-recovery probes on a copy of each node now, rather than at random steps.
   virtual void probe_nodes(const World& /*world*/) {}
   /// Disables probes. Saves time when this run is itself a copy made for a probe.
@@ -73,26 +73,26 @@ class Checks : public Polymorphic {
   /// Returns true if the user waived the violated property, and remembers the first such property.
   bool waive(const Violation& violation);
   /// The first waived property that was violated, or an empty string.
-  [[nodiscard]] const std::string& waived() const { return waived_; }
+  [[nodiscard]] const std::string& waived() const { return first_waived_property_; }
 
   /// The copy of the world in which a probe found a violation, and the violation's message.
-  struct FailedCopy {
+  struct FailedProbeWorld {
     std::shared_ptr<const World> world;
     std::string sentence;
   };
-  [[nodiscard]] FailedCopy& failed_copy() { return failed_copy_; }
+  [[nodiscard]] FailedProbeWorld& failed_probe_world() { return failed_probe_world_; }
 
  protected:
   virtual void check_step(const World& world, const StepView& view) = 0;
   /// Costlier checkers, which run only if no other has found a violation in the step.
-  virtual void check_host(const World& /*world*/, const StepRecord& /*record*/,
-                          const StepView& /*view*/) {}
-  virtual void check_history(const World& world, bool searches) = 0;
+  virtual void run_costly_checks(const World& /*world*/, const StepRecord& /*record*/,
+                                 const StepView& /*view*/) {}
+  virtual void check_history(const World& world, bool force_search) = 0;
 
   /// Records a warning about behaviour that is suspicious but allowed. Keeps one per `kind`.
   void warn(const char* kind, const std::string& message) { warnings_.try_emplace(kind, message); }
   /// Records a violation, which stops the run unless the property is waived.
-  void keep(Finding&& finding) {
+  void record_finding(Finding&& finding) {
     if (finding) record_violation(*std::move(finding));
   }
 
@@ -102,9 +102,9 @@ class Checks : public Polymorphic {
   SpinningNode spinning_node_;
   CheckedProperties checked_;
   Scope scope_;
-  std::string waived_;
+  std::string first_waived_property_;
   Warnings warnings_;
-  FailedCopy failed_copy_;
+  FailedProbeWorld failed_probe_world_;
   std::optional<Violation> violation_;
 };
 

@@ -39,7 +39,7 @@ constexpr auto kSkipReasonRows = std::to_array<SkipReasonRow>({
 });
 static_assert(kSkipReasonRows.size() == static_cast<std::size_t>(SkipReason::search_limit) + 1);
 
-bool applies(const PropertyRow::Counted& property, const WorldOptions& options) {
+bool is_property_applicable(const PropertyRow::Counted& property, const WorldOptions& options) {
   const bool has_family =
       property.family == PropertyFamily::any || options.system->has_properties(property.family);
   return has_family && property.has_feature(options);
@@ -53,28 +53,37 @@ constexpr std::string_view kBroken = "broken";
 std::span<const SkipReasonRow> skip_reason_rows() { return kSkipReasonRows; }
 
 Outcomes outcomes_of(const CheckedProperties& checked, const WorldOptions& options,
-                     std::string_view broken) {
+                     std::string_view violated_property) {
   Outcomes outcomes;
-  for (std::size_t at = 0; at < outcomes.size(); ++at) {
-    std::optional<SkipReason> excuse = checked.skip_reason_at(at);
-    if (excuse == SkipReason::no_case && !broken.empty()) excuse = SkipReason::ended_early;
-    if (excuse && !applies(kCountedProperties[at]->counted, options)) {
-      excuse = SkipReason::no_feature;
+  for (std::size_t property_index = 0; property_index < outcomes.size(); ++property_index) {
+    std::optional<SkipReason> skip_reason = checked.skip_reason_at(property_index);
+    if (skip_reason == SkipReason::no_case && !violated_property.empty()) {
+      skip_reason = SkipReason::ended_early;
     }
-    if (options.scope.waives(kCountedProperties[at]->name)) excuse = SkipReason::waived;
-    outcomes[at] = excuse ? name_of(*excuse) : kHeld;
-    if (kCountedProperties[at]->name == broken) outcomes[at] = kBroken;
+    if (skip_reason &&
+        !is_property_applicable(kCountedProperties[property_index]->counted, options)) {
+      skip_reason = SkipReason::no_feature;
+    }
+    if (options.scope.waives(kCountedProperties[property_index]->name)) {
+      skip_reason = SkipReason::waived;
+    }
+    outcomes[property_index] = skip_reason ? name_of(*skip_reason) : kHeld;
+    if (kCountedProperties[property_index]->name == violated_property) {
+      outcomes[property_index] = kBroken;
+    }
   }
   return outcomes;
 }
 
 void OutcomeCounts::add(const Outcomes& outcomes) {
-  for (std::size_t at = 0; at < outcomes.size(); ++at) counts_[at][outcomes[at]] += 1;
+  for (std::size_t property_index = 0; property_index < outcomes.size(); ++property_index) {
+    counts_[property_index][outcomes[property_index]] += 1;
+  }
 }
 
 OutcomeCounts::Row OutcomeCounts::row(std::size_t index) const {
   Row result{.property = kCountedProperties[index]->name,
-             .floor_percent = kCountedProperties[index]->counted.floor_percent};
+             .min_checked_percent = kCountedProperties[index]->counted.min_checked_percent};
   for (const auto& [outcome, count] : counts_[index]) {
     if (outcome == name_of(SkipReason::no_feature)) continue;
     result.runs += count;
@@ -87,11 +96,13 @@ OutcomeCounts::Row OutcomeCounts::row(std::size_t index) const {
 std::string OutcomeCounts::table() const {
   std::string text =
       "property                   runs checked share floor outcomes other than held\n";
-  for (std::size_t at = 0; at < counts_.size(); ++at) {
-    const Row one = row(at);
-    if (one.runs == 0) continue;
-    text += fmt::format("{:<24}{:>7}{:>8}{:>5}%{:>5}%{}\n", one.property, one.runs, one.judged,
-                        one.judged * 100 / one.runs, one.floor_percent, one.other_outcomes);
+  for (std::size_t property_index = 0; property_index < counts_.size(); ++property_index) {
+    const Row property_row = row(property_index);
+    if (property_row.runs == 0) continue;
+    text +=
+        fmt::format("{:<24}{:>7}{:>8}{:>5}%{:>5}%{}\n", property_row.property, property_row.runs,
+                    property_row.judged, property_row.judged * 100 / property_row.runs,
+                    property_row.min_checked_percent, property_row.other_outcomes);
   }
   return text;
 }
@@ -99,14 +110,16 @@ std::string OutcomeCounts::table() const {
 std::string OutcomeCounts::summary() const {
   u64 checked_count = 0;
   std::vector<std::string_view> never_checked;
-  for (std::size_t at = 0; at < counts_.size(); ++at) {
-    const Row one = row(at);
-    checked_count += one.judged != 0 ? 1 : 0;
-    if (one.runs != 0 && one.judged == 0) never_checked.push_back(one.property);
+  for (std::size_t property_index = 0; property_index < counts_.size(); ++property_index) {
+    const Row property_row = row(property_index);
+    checked_count += property_row.judged != 0 ? 1 : 0;
+    if (property_row.runs != 0 && property_row.judged == 0) {
+      never_checked.push_back(property_row.property);
+    }
   }
-  constexpr std::size_t kNamedMax = 3;
+  constexpr std::size_t kListedPropertiesMax = 3;
   const std::string text = fmt::format("{} properties were checked", checked_count);
-  if (never_checked.size() > kNamedMax) {
+  if (never_checked.size() > kListedPropertiesMax) {
     return fmt::format("{}, and {} were not", text, never_checked.size());
   }
   return never_checked.empty()

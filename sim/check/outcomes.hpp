@@ -16,12 +16,12 @@ namespace snowflk::sim {
 /// "held", "broken" or the name of a skip reason, in the order of kCountedProperties.
 using Outcomes = std::array<std::string_view, kCountedProperties.size()>;
 
-/// `broken` is the property whose violation stopped the run, or empty.
+/// `violated_property` is the property whose violation stopped the run, or empty.
 Outcomes outcomes_of(const CheckedProperties& checked, const WorldOptions& options,
-                     std::string_view broken);
+                     std::string_view violated_property);
 
 struct SkipReasonRow {
-  SkipReason excuse;
+  SkipReason skip_reason;
   std::string_view meaning;
 };
 std::span<const SkipReasonRow> skip_reason_rows();
@@ -32,9 +32,9 @@ class OutcomeCounts {
 
   struct Row {
     std::string_view property;
-    u64 runs = 0;           // runs in which the property was applicable
-    u64 judged = 0;         // runs in which the property was checked
-    u64 floor_percent = 0;  // minimum share that a swarm with the newest generator must check
+    u64 runs = 0;                 // runs in which the property was applicable
+    u64 judged = 0;               // runs in which the property was checked
+    u64 min_checked_percent = 0;  // minimum share that a swarm with the newest generator must check
     std::string other_outcomes{};  // e.g. "damaged_disk=12 no_case=3"
   };
   [[nodiscard]] Row row(std::size_t index) const;

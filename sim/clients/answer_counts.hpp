@@ -10,15 +10,17 @@
 
 namespace snowflk::sim {
 
-struct AnswerCount {
+struct CommandReplyCount {
   u64 answered = 0;
   u64 without_error = 0;
   SNOWFLK_STATE(answered, without_error);
 };
 
 /// Indexed like the state machine's command list. Empty for the key-value store.
-std::vector<AnswerCount> count_answers(const History& history, const kv::Service& service);
+std::vector<CommandReplyCount> count_command_replies(const History& history,
+                                                     const kv::Service& service);
 
-void add_answers(std::span<const AnswerCount> more, std::vector<AnswerCount>& sum);
+void merge_reply_counts(std::span<const CommandReplyCount> new_counts,
+                        std::vector<CommandReplyCount>& sum);
 
 }  // namespace snowflk::sim

@@ -68,8 +68,8 @@ u32 Clients::add_client(u64 seed, Duration timeout, bool scripted) {
   return id;
 }
 
-OperationId Clients::note_request(u64 connection, u64 request, std::string_view text,
-                                  VirtualTime at) {
+OperationId Clients::record_real_request(u64 connection, u64 request, std::string_view text,
+                                         VirtualTime at) {
   std::vector<std::string_view> words;
   while (!text.empty()) {
     const std::size_t end = std::min(text.find(' '), text.size());
@@ -83,11 +83,11 @@ OperationId Clients::note_request(u64 connection, u64 request, std::string_view 
 
 std::optional<Returned> Clients::note_reply(u64 connection, u64 request, Bytes reply,
                                             VirtualTime at) {
-  const auto noted = recorded_requests_.find({connection, request});
+  const auto recorded = recorded_requests_.find({connection, request});
   const auto decoded = machine::decode_reply(reply);
-  if (noted == recorded_requests_.end() || !decoded) return std::nullopt;
-  const OperationId operation = noted->second;
-  recorded_requests_.erase(noted);
+  if (recorded == recorded_requests_.end() || !decoded) return std::nullopt;
+  const OperationId operation = recorded->second;
+  recorded_requests_.erase(recorded);
   const Outcome outcome = outcome_of(*decoded);
   resp_.clear();
   if (outcome == Outcome::ok) machine::write_resp(reply, wire::Protocol::resp2, resp_);
@@ -100,10 +100,10 @@ std::optional<Returned> Clients::note_reply(u64 connection, u64 request, Bytes r
 // ---- The workload ---------------------------------------------------------------------------
 
 void Clients::begin(Schedule& schedule) {
-  for (u32 id = 1; id <= clients_.size(); ++id) think_later(id, schedule, {});
+  for (u32 id = 1; id <= clients_.size(); ++id) schedule_next_operation(id, schedule, {});
 }
 
-void Clients::think_later(u32 client_id, Schedule& schedule, EventId cause) {
+void Clients::schedule_next_operation(u32 client_id, Schedule& schedule, EventId cause) {
   Client& client = client_of(client_id);
   if (client.scripted) return;
   schedule.push(Pending{.at = schedule.now() + geometric(client.think, options_.think_mean),
@@ -115,25 +115,26 @@ void Clients::think_later(u32 client_id, Schedule& schedule, EventId cause) {
 void Clients::wake_writers(Schedule& schedule) {
   for (u32 id = options_.readers + 1; id <= options_.clients && left_ > 0; ++id) {
     if (!client_of(id).think.chance({1, 2})) continue;
-    schedule.bring_forward([id](const Pending& pending) {
+    schedule.make_due_now([id](const Pending& pending) {
       return pending.kind == EventKind::client_think && pending.argument == id;
     });
   }
 }
 
-void Clients::begin_final_reads(Duration within, Schedule& schedule) {
-  const auto each = static_cast<i64>(workload_.final_reads() / std::max(1U, options_.clients)) + 1;
-  options_.think_mean = std::min(options_.think_mean, within / (each * 8));
+void Clients::begin_final_reads(Duration time_budget, Schedule& schedule) {
+  const auto reads_per_client =
+      static_cast<i64>(workload_.final_reads() / std::max(1U, options_.clients)) + 1;
+  options_.think_mean = std::min(options_.think_mean, time_budget / (reads_per_client * 8));
   final_reads_ = true;
   final_read_ = 0;
   final_asked_.clear();
-  for (u32 id = 1; id <= clients_.size(); ++id) think_later(id, schedule, {});
+  for (u32 id = 1; id <= clients_.size(); ++id) schedule_next_operation(id, schedule, {});
 }
 
 void Clients::cap_think_time(Duration mean, Schedule& schedule) {
   if (options_.think_mean <= mean) return;
   options_.think_mean = mean;
-  for (u32 id = 1; id <= clients_.size(); ++id) think_later(id, schedule, {});
+  for (u32 id = 1; id <= clients_.size(); ++id) schedule_next_operation(id, schedule, {});
 }
 
 bool Clients::done() const {
@@ -144,7 +145,7 @@ bool Clients::done() const {
 
 /// Draws the next command of a client's pipeline. False: the pipeline ends, because reads and
 /// writes would mix, the connection broke, or no operations are left.
-bool Clients::sends_more(Client& client, u32 number, const AnyMachine* user_state) {
+bool Clients::draw_pipelined_command(Client& client, u32 number, const AnyMachine* user_state) {
   client.more -= 1;
   if (client.connection == 0 || left_ == 0) return false;
   workload_.draw(number, client.commands, client.values, words_, user_state);
@@ -154,9 +155,9 @@ bool Clients::sends_more(Client& client, u32 number, const AnyMachine* user_stat
 }
 
 /// Starts the next think time once the client has nothing left to send or wait for.
-void Clients::think_if_idle(u32 client_id, Schedule& schedule, EventId cause) {
+void Clients::schedule_next_if_idle(u32 client_id, Schedule& schedule, EventId cause) {
   const Client& client = client_of(client_id);
-  if (client.more == 0 && client.asked.empty()) think_later(client_id, schedule, cause);
+  if (client.more == 0 && client.asked.empty()) schedule_next_operation(client_id, schedule, cause);
 }
 
 std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* user_state,
@@ -166,29 +167,30 @@ std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* user_stat
   if (client.more == 0 && !client.asked.empty()) return std::nullopt;
   bool is_final = false;
   if (client.more > 0) {
-    if (!sends_more(client, number, user_state)) {
+    if (!draw_pipelined_command(client, number, user_state)) {
       client.more = 0;
-      think_if_idle(number, schedule, {});  // No event is recorded here, so there is no cause.
+      schedule_next_if_idle(number, schedule,
+                            {});  // No event is recorded here, so there is no cause.
       return std::nullopt;
     }
   } else if (left_ > 0) {
     left_ -= 1;
     workload_.draw(number, client.commands, client.values, words_, user_state);
     if (uses_session(number)) {
-      const bool wraps = !is_read(*service_, words_[0]) ||
-                         (words_[0] == "GET" && happens(client.values, options_.edge_ppm));
-      if (wraps && can_be_sent(*service_, words_)) {
+      const bool in_session = !is_read(*service_, words_[0]) ||
+                              (words_[0] == "GET" && chance_ppm(client.values, options_.edge_ppm));
+      if (in_session && can_be_sent(*service_, words_)) {
         client.session.wrap(words_);
       }
     } else if (options_.pipeline > 1) {
       client.more = static_cast<u32>(client.values.below(options_.pipeline));
       client.reads = is_read(*service_, words_[0]);
     }
-    change_node(client, number, schedule, event);
+    maybe_switch_node(client, number, schedule, event);
   } else if (has_final_read()) {
     is_final = true;
     final_read_ = workload_.draw_final_read(final_read_, words_, user_state);
-    change_node(client, number, schedule, event);
+    maybe_switch_node(client, number, schedule, event);
   } else {
     return std::nullopt;
   }
@@ -204,28 +206,29 @@ std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* user_stat
                           .argument = client_id,
                           .kind = EventKind::client_think});
   }
-  think_if_idle(number, schedule, event);
+  schedule_next_if_idle(number, schedule, event);
   return Invoked{.client = number, .operation = operation};
 }
 
 // Clients occasionally switch nodes, so that every node receives requests.
-void Clients::change_node(Client& client, u32 number, Schedule& schedule, EventId cause) {
-  const bool drawn = client.choice.chance({1, 20}) && !is_pinned_client(number);
-  const bool avoids =
+void Clients::maybe_switch_node(Client& client, u32 number, Schedule& schedule, EventId cause) {
+  const bool switches = client.choice.chance({1, 20}) && !is_pinned_client(number);
+  const bool must_switch =
       client.connection != 0 && is_avoided(connection_of(client.connection).node, number);
-  if (client.connection != 0 && !drawn && !avoids) return;
+  if (client.connection != 0 && !switches && !must_switch) return;
   if (client.connection != 0) disconnect(client.connection, schedule, cause);
   client.connection = connect(number, choose_node(client, number));
 }
 
-void Clients::follow_redirect(NodeId named, u32 number, Schedule& schedule, EventId cause) {
+void Clients::follow_redirect(NodeId redirect_node, u32 number, Schedule& schedule, EventId cause) {
   Client& client = client_of(number);
   if (client.scripted || is_pinned_client(number) || client.asked.size() > 1 ||
       client.connection == 0) {
     return;
   }
   disconnect(client.connection, schedule, cause);
-  client.connection = connect(number, named.nobody() ? choose_node(client, number) : named);
+  client.connection =
+      connect(number, redirect_node.nobody() ? choose_node(client, number) : redirect_node);
 }
 
 // A pinned client always uses the same node, which exercises nodes that have just restarted and are
@@ -248,14 +251,16 @@ NodeId Clients::choose_node(Client& client, u32 number) const {
 }
 
 OperationId Clients::ask(NodeId node, std::span<const std::string_view> words, Duration timeout,
-                         Schedule& schedule, EventId cause, std::optional<OperationId> behind) {
+                         Schedule& schedule, EventId cause,
+                         std::optional<OperationId> pipelined_after) {
   SNOWFLK_ASSERT(node.value >= 1);
   SNOWFLK_ASSERT(node.value <= nodes_);
-  if (behind) {
-    const auto same = static_cast<u32>(history_.operation(*behind).process % kProcessIdStride);
-    const u64 open = client_of(same).connection;
+  if (pipelined_after) {
+    const auto previous_client =
+        static_cast<u32>(history_.operation(*pipelined_after).process % kProcessIdStride);
+    const u64 open = client_of(previous_client).connection;
     if (open != 0 && !connection_of(open).dead && node_of(open) == node) {
-      return send(same, words, schedule, cause);
+      return send(previous_client, words, schedule, cause);
     }
   }
   const u32 id = add_client(seed_, timeout, true);
@@ -280,9 +285,9 @@ OperationId Clients::send(u32 client_id, std::span<const std::string_view> words
   }
   const OperationId operation = history_.invoke(process, world_instant(schedule.now()), words);
   const u64 slot = parcels_.take();
-  ClientMessage& parcel = parcels_[slot];
-  parcel.bytes.clear();
-  const auto encoded = encode(*service_, words, parcel.bytes);
+  ClientMessage& client_message = parcels_[slot];
+  client_message.bytes.clear();
+  const auto encoded = encode(*service_, words, client_message.bytes);
   if (!encoded) {
     release(slot);
     const std::string answer = "-" + encoded.error().text + "\r\n";
@@ -290,14 +295,14 @@ OperationId Clients::send(u32 client_id, std::span<const std::string_view> words
     return operation;
   }
   Connection& connection = connection_of(client.connection);
-  if (!client.scripted) history_.set_payload_hash(operation, hash64(parcel.bytes, 0));
+  if (!client.scripted) history_.set_payload_hash(operation, hash64(client_message.bytes, 0));
   connection.requests += 1;
-  parcel.connection = client.connection;
-  parcel.request = connection.requests;
-  parcel.client = client_id;
-  parcel.operation = operation;
+  client_message.connection = client.connection;
+  client_message.request = connection.requests;
+  client_message.client = client_id;
+  client_message.operation = operation;
   client.asked.push_back({client.connection, connection.requests, operation});
-  schedule.push(Pending{.at = to_node(connection, schedule.now()),
+  schedule.push(Pending{.at = next_arrival_at_node(connection, schedule.now()),
                         .cause = event,
                         .argument = slot,
                         .node = connection.node.value,
@@ -321,35 +326,35 @@ Returned Clients::finish(u32 client_id, OperationId operation, Outcome outcome,
   if (outcome == Outcome::ok) answered_ += 1;
   workload_.answered(client_id, history_, history_.operation(operation));
   client.session.ended(outcome, reply, client.values);
-  if (happens(client.values, options_.edge_ppm / 8)) client.session.close();
-  think_if_idle(client_id, schedule, event);
+  if (chance_ppm(client.values, options_.edge_ppm / 8)) client.session.close();
+  schedule_next_if_idle(client_id, schedule, event);
   return Returned{.client = client_id, .operation = operation, .outcome = outcome};
 }
 
-std::optional<Returned> Clients::take_reply(u64 slot, Schedule& schedule, EventId event) {
-  const ClientMessage& parcel = parcels_[slot];
-  const Connection& connection = connection_of(parcel.connection);
+std::optional<Returned> Clients::on_reply_arrived(u64 slot, Schedule& schedule, EventId event) {
+  const ClientMessage& client_message = parcels_[slot];
+  const Connection& connection = connection_of(client_message.connection);
   const std::vector<PendingRequest>& asked = client_of(connection.client).asked;
   const auto expected = std::ranges::find_if(asked, [&](const PendingRequest& one) {
-    return one.connection == parcel.connection && one.request == parcel.request;
+    return one.connection == client_message.connection && one.request == client_message.request;
   });
   if (!connection.at_client || expected == asked.end()) {
     release(slot);
     return std::nullopt;
   }
   const OperationId operation = expected->operation;
-  const auto reply = machine::decode_reply(parcel.bytes);
+  const auto reply = machine::decode_reply(client_message.bytes);
   SNOWFLK_ASSERT(reply.has_value());
   const Outcome outcome = outcome_of(*reply);
   resp_.clear();
   if (outcome == Outcome::ok) {
-    const bool written = machine::write_resp(parcel.bytes, wire::Protocol::resp2, resp_);
+    const bool written = machine::write_resp(client_message.bytes, wire::Protocol::resp2, resp_);
     SNOWFLK_ASSERT(written);
   }
   const u32 number = connection.client;
   if (outcome == Outcome::ok && workload_.uses_registers()) last_server_ = connection.node;
   if (outcome == Outcome::failed && workload_.uses_registers()) {
-    follow_redirect(redirect_target(as_text(parcel.bytes)), number, schedule, event);
+    follow_redirect(redirect_target(as_text(client_message.bytes)), number, schedule, event);
   }
   release(slot);
   return finish(number, operation, outcome, as_text(resp_), schedule, event);

@@ -36,8 +36,8 @@ class Clients {
   void begin(Schedule& schedule);
   /// Limits the number of operations that may still start.
   void limit(u32 operations) { left_ = std::min(left_, operations); }
-  /// Reads every key once more, shortening think times to finish in about `within` or less.
-  void begin_final_reads(Duration within, Schedule& schedule);
+  /// Reads every key once more, shortening think times to finish in about `time_budget` or less.
+  void begin_final_reads(Duration time_budget, Schedule& schedule);
   /// Caps the mean think time at `mean`, including for clients that are already waiting.
   void cap_think_time(Duration mean, Schedule& schedule);
   /// Makes all clients, even pinned ones, avoid the nodes in this bitmask (bit id - 1). A mask of
@@ -52,22 +52,25 @@ class Clients {
   /// Whether all operations have been issued and completed.
   [[nodiscard]] bool done() const;
   /// Sends a scripted command to `node` from a new client, or pipelined after the operation
-  /// `behind` if its client is still connected to `node`. An unknown command fails immediately.
+  /// `pipelined_after` if its client is still connected to `node`. An unknown command fails
+  /// immediately.
   OperationId ask(NodeId node, std::span<const std::string_view> words, Duration timeout,
-                  Schedule& schedule, EventId cause, std::optional<OperationId> behind = {});
+                  Schedule& schedule, EventId cause,
+                  std::optional<OperationId> pipelined_after = {});
 
   // ---- Client events; nullopt means nothing to record -----------------------------------------
 
   /// Handles `client_think` by starting an operation. See `Workload::draw()` for `user_state`.
   std::optional<Invoked> think(u64 client_id, const AnyMachine* user_state, Schedule& schedule,
                                EventId event);
-  std::optional<Returned> take_reply(u64 slot, Schedule& schedule, EventId event);
+  std::optional<Returned> on_reply_arrived(u64 slot, Schedule& schedule, EventId event);
   std::optional<Returned> give_up(u64 operation, Schedule& schedule, EventId event);
   /// Handles `client_broken`: the client detects a lost connection and ends a pending operation.
   std::optional<Returned> on_connection_lost(u64 connection_id, Schedule& schedule, EventId event);
 
   /// Adds a recorded request of a real client to the history. `text` is the command line.
-  OperationId note_request(u64 connection, u64 request, std::string_view text, VirtualTime at);
+  OperationId record_real_request(u64 connection, u64 request, std::string_view text,
+                                  VirtualTime at);
   /// Completes a recorded request. Returns nullopt for an unknown request or a malformed reply.
   std::optional<Returned> note_reply(u64 connection, u64 request, Bytes reply, VirtualTime at);
 
@@ -83,13 +86,13 @@ class Clients {
   };
   /// Handles `client_request`. Returns false and frees the slot if the connection is closed.
   /// Otherwise the caller must call release(slot).
-  bool arrives(u64 slot);
-  [[nodiscard]] const ClientMessage& parcel(u64 slot) const { return parcels_[slot]; }
-  void release(u64 slot) { parcels_.give_back(slot); }
+  bool accept_request(u64 slot);
+  [[nodiscard]] const ClientMessage& client_message(u64 slot) const { return parcels_[slot]; }
+  void release(u64 slot) { parcels_.free_slot(slot); }
   /// Rejects a request because its node is down. Frees the slot.
   void refuse(u64 slot, Schedule& schedule, EventId cause);
   /// Handles `client_gone`. Returns nullopt if the connection is not open at the node.
-  std::optional<ClientLeft> leave(u64 connection_id);
+  std::optional<ClientDisconnected> leave(u64 connection_id);
 
   // ---- What nodes and faults do ----------------------------------------------------------------
 
@@ -105,7 +108,7 @@ class Clients {
   /// Closes all connections of `node`. Clients are notified, except after a power failure.
   void crash(NodeId node, CrashKind kind, Schedule& schedule, EventId cause);
   /// Returns a random open connection, or 0 if there is none.
-  [[nodiscard]] u64 any_connection(Prng& prng) const;
+  [[nodiscard]] u64 random_connection(Prng& prng) const;
 
   /// Reseeds the clients' random streams (`Prng::fork`).
   void fork(u64 number);
@@ -159,7 +162,7 @@ class Clients {
   [[nodiscard]] Client& client_of(u32 id) { return clients_[id - 1]; }
   [[nodiscard]] Connection& connection_of(u64 id) { return connections_[id - 1]; }
   u32 add_client(u64 seed, Duration timeout, bool scripted);
-  void think_later(u32 client_id, Schedule& schedule, EventId cause);
+  void schedule_next_operation(u32 client_id, Schedule& schedule, EventId cause);
   [[nodiscard]] bool is_pinned_client(u32 client) const;
   [[nodiscard]] bool uses_session(u32 client) const;
   [[nodiscard]] bool is_avoided(NodeId node, u32 client) const {
@@ -167,21 +170,21 @@ class Clients {
     return (nodes >> (node.value - 1) & 1) != 0;
   }
   NodeId choose_node(Client& client, u32 number) const;
-  void change_node(Client& client, u32 number, Schedule& schedule, EventId cause);
-  /// Follows a redirect to `named`, or reconnects to a random node if it is unset.
-  void follow_redirect(NodeId named, u32 number, Schedule& schedule, EventId cause);
+  void maybe_switch_node(Client& client, u32 number, Schedule& schedule, EventId cause);
+  /// Follows a redirect to `redirect_node`, or reconnects to a random node if it is unset.
+  void follow_redirect(NodeId redirect_node, u32 number, Schedule& schedule, EventId cause);
   u64 connect(u32 client, NodeId node);
   bool has_final_read() const {
     return final_reads_ && final_read_ < workload_.final_reads() && options_.clients > 0;
   }
-  bool sends_more(Client& client, u32 number, const AnyMachine* user_state);
-  void think_if_idle(u32 client_id, Schedule& schedule, EventId cause);
+  bool draw_pipelined_command(Client& client, u32 number, const AnyMachine* user_state);
+  void schedule_next_if_idle(u32 client_id, Schedule& schedule, EventId cause);
   OperationId send(u32 client_id, std::span<const std::string_view> words, Schedule& schedule,
                    EventId event);
   Returned finish(u32 client_id, OperationId operation, Outcome outcome, std::string_view reply,
                   Schedule& schedule, EventId event);
-  VirtualTime to_node(Connection& connection, VirtualTime now);
-  VirtualTime to_client(Connection& connection, VirtualTime now);
+  VirtualTime next_arrival_at_node(Connection& connection, VirtualTime now);
+  VirtualTime next_arrival_at_client(Connection& connection, VirtualTime now);
   void notify_connection_lost(u64 connection_id, Schedule& schedule, EventId cause);
   void renotify_connection_lost(u64 connection_id, Schedule& schedule, EventId cause);
 

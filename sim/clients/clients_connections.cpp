@@ -5,7 +5,7 @@
 
 namespace snowflk::sim {
 
-bool Clients::arrives(u64 slot) {
+bool Clients::accept_request(u64 slot) {
   Connection& connection = connection_of(parcels_[slot].connection);
   if (connection.dead) {
     release(slot);
@@ -24,11 +24,11 @@ void Clients::refuse(u64 slot, Schedule& schedule, EventId cause) {
   notify_connection_lost(id, schedule, cause);
 }
 
-std::optional<ClientLeft> Clients::leave(u64 connection_id) {
+std::optional<ClientDisconnected> Clients::leave(u64 connection_id) {
   Connection& connection = connection_of(connection_id);
   if (!connection.at_node || connection.dead) return std::nullopt;
   connection.dead = true;
-  return ClientLeft{.client = connection.client, .connection = connection_id};
+  return ClientDisconnected{.client = connection.client, .connection = connection_id};
 }
 
 void Clients::answer(const node::Reply& reply, Schedule& schedule, EventId cause) {
@@ -37,12 +37,12 @@ void Clients::answer(const node::Reply& reply, Schedule& schedule, EventId cause
   Connection& connection = connection_of(reply.client.value);
   if (connection.dead) return;
   const u64 slot = parcels_.take();
-  ClientMessage& parcel = parcels_[slot];
-  parcel.connection = reply.client.value;
-  parcel.request = reply.request.value;
-  parcel.client = connection.client;
-  parcel.bytes.assign(reply.reply.begin(), reply.reply.end());
-  schedule.push(Pending{.at = to_client(connection, schedule.now()),
+  ClientMessage& client_message = parcels_[slot];
+  client_message.connection = reply.client.value;
+  client_message.request = reply.request.value;
+  client_message.client = connection.client;
+  client_message.bytes.assign(reply.reply.begin(), reply.reply.end());
+  schedule.push(Pending{.at = next_arrival_at_client(connection, schedule.now()),
                         .cause = cause,
                         .argument = slot,
                         .node = connection.node.value,
@@ -53,7 +53,7 @@ void Clients::disconnect(u64 connection_id, Schedule& schedule, EventId cause) {
   Connection& connection = connection_of(connection_id);
   // The client's end closes at once. The node hears of it after all earlier requests.
   connection.at_client = false;
-  schedule.push(Pending{.at = to_node(connection, schedule.now()),
+  schedule.push(Pending{.at = next_arrival_at_node(connection, schedule.now()),
                         .cause = cause,
                         .argument = connection_id,
                         .node = connection.node.value,
@@ -64,7 +64,7 @@ void Clients::reset(u64 connection_id, Schedule& schedule, EventId cause) {
   Connection& connection = connection_of(connection_id);
   if (connection.dead) return;
   notify_connection_lost(connection_id, schedule, cause);
-  schedule.push(Pending{.at = to_node(connection, schedule.now()),
+  schedule.push(Pending{.at = next_arrival_at_node(connection, schedule.now()),
                         .cause = cause,
                         .argument = connection_id,
                         .node = connection.node.value,
@@ -84,7 +84,7 @@ void Clients::crash(NodeId node, CrashKind kind, Schedule& schedule, EventId cau
 
 void Clients::notify_connection_lost(u64 connection_id, Schedule& schedule, EventId cause) {
   Connection& connection = connection_of(connection_id);
-  schedule.push(Pending{.at = to_client(connection, schedule.now()),
+  schedule.push(Pending{.at = next_arrival_at_client(connection, schedule.now()),
                         .cause = cause,
                         .argument = connection_id,
                         .node = connection.node.value,
@@ -99,7 +99,7 @@ void Clients::renotify_connection_lost(u64 connection_id, Schedule& schedule, Ev
                         .kind = EventKind::client_broken});
 }
 
-u64 Clients::any_connection(Prng& prng) const {
+u64 Clients::random_connection(Prng& prng) const {
   std::vector<u64> open_connections;
   for (u64 id = 1; id <= connections_.size(); ++id) {
     const Connection& connection = connections_[id - 1];
@@ -110,14 +110,14 @@ u64 Clients::any_connection(Prng& prng) const {
   return open_connections.empty() ? 0 : open_connections[prng.below(open_connections.size())];
 }
 
-VirtualTime Clients::to_node(Connection& connection, VirtualTime now) {
+VirtualTime Clients::next_arrival_at_node(Connection& connection, VirtualTime now) {
   Prng& delay = client_of(connection.client).delay;
   const VirtualTime when = now + network_.delay_min + geometric(delay, network_.delay_mean);
   connection.last_to_node = std::max(when, connection.last_to_node + Duration{1});
   return connection.last_to_node;
 }
 
-VirtualTime Clients::to_client(Connection& connection, VirtualTime now) {
+VirtualTime Clients::next_arrival_at_client(Connection& connection, VirtualTime now) {
   Prng& delay = client_of(connection.client).delay;
   const VirtualTime when = now + network_.delay_min + geometric(delay, network_.delay_mean);
   connection.last_to_client = std::max(when, connection.last_to_client + Duration{1});

@@ -8,62 +8,68 @@
 namespace snowflk::sim {
 namespace {
 
-struct Call {
+struct CommandSyntax {
   std::string_view name;
   std::vector<kv::Argument> arguments;
 };
 
 // The original SET syntax, kept so that older generator versions produce the same commands.
-constexpr std::string_view kOlderSet = "key value [NX | XX | IFEQ comparison] [GET] [KEEPTTL]";
-bool is_newer(const kv::CommandSpec& spec) {
+constexpr std::string_view kOriginalSetSynopsis =
+    "key value [NX | XX | IFEQ comparison] [GET] [KEEPTTL]";
+bool needs_newer_protocol(const kv::CommandSpec& spec) {
   return kv::spec_of(spec.op).since >= kv::kExpiryMinVersion ||
          (spec.op_flags & kv::kHasExpiry) != 0 || spec.name == "touch";
 }
 
-std::vector<Call> calls_of(Caller caller) {
-  std::vector<Call> calls;
+std::vector<CommandSyntax> command_syntaxes_for(Caller caller) {
+  std::vector<CommandSyntax> calls;
   for (const kv::CommandSpec& spec : kv::command_table().rows()) {
-    const bool by_operators = (spec.flags & kv::kAdmin) != 0;
-    if (kv::find_op(spec.op) == nullptr || by_operators != (caller == Caller::admin)) continue;
-    if (kv::is_transaction(spec.op) || (caller == Caller::client && is_newer(spec))) continue;
+    const bool is_admin = (spec.flags & kv::kAdmin) != 0;
+    if (kv::find_op(spec.op) == nullptr || is_admin != (caller == Caller::admin)) continue;
+    if (kv::is_transaction(spec.op) || (caller == Caller::client && needs_newer_protocol(spec))) {
+      continue;
+    }
     const bool has_older_form = caller == Caller::client && spec.name == "set";
-    calls.push_back({spec.name, kv::arguments_of(has_older_form ? kOlderSet : spec.synopsis)});
+    calls.push_back(
+        {spec.name, kv::arguments_of(has_older_form ? kOriginalSetSynopsis : spec.synopsis)});
   }
   return calls;
 }
 
 /// Appends the arguments for one element of a command's syntax summary.
 template <class Part>
-void append_part(const Part& part, const WordFor& word_for, std::vector<std::string>& words) {
+void append_part(const Part& part, const ArgumentGenerator& generate_argument,
+                 std::vector<std::string>& words) {
   if (!part.token.empty()) words.emplace_back(part.token);
   if constexpr (requires { part.parts; }) {
-    for (const auto& inner : part.parts) append_part(inner, word_for, words);
+    for (const auto& inner : part.parts) append_part(inner, generate_argument, words);
     if (!part.parts.empty()) return;
   }
-  if (part.name != part.token) words.push_back(word_for(part.name));
+  if (part.name != part.token) words.push_back(generate_argument(part.name));
 }
 
 }  // namespace
 
-void draw_call(Prng& prng, u64 many, const WordFor& word_for, std::vector<std::string>& words,
-               Caller caller, u32 favourites) {
-  static const std::array kCalls{calls_of(Caller::admin), calls_of(Caller::client),
-                                 calls_of(Caller::keyspace)};
-  const std::vector<Call>& calls = kCalls[static_cast<std::size_t>(caller)];
+void draw_call(Prng& prng, u64 repeats_max, const ArgumentGenerator& generate_argument,
+               std::vector<std::string>& words, Caller caller, u32 favourites) {
+  static const std::array kCalls{command_syntaxes_for(Caller::admin),
+                                 command_syntaxes_for(Caller::client),
+                                 command_syntaxes_for(Caller::keyspace)};
+  const std::vector<CommandSyntax>& calls = kCalls[static_cast<std::size_t>(caller)];
   const bool is_favourite = favourites != 0 && prng.chance({1, 2});
   const u64 roll =
       is_favourite ? mix64(u64{favourites} * 4 + prng.below(4)) : prng.below(calls.size());
-  const Call& call = calls[roll % calls.size()];
+  const CommandSyntax& call = calls[roll % calls.size()];
   words.assign(1, std::string{call.name});
   for (const kv::Argument& argument : call.arguments) {
     if (argument.optional && prng.chance({1, 2})) continue;
     u64 times = 1;
-    if (argument.multiple) times += prng.chance({1, 32}) ? prng.below(many) : prng.below(3);
+    if (argument.multiple) times += prng.chance({1, 32}) ? prng.below(repeats_max) : prng.below(3);
     for (; times > 0; --times) {
       if (argument.one_of) {
-        append_part(argument.parts[prng.below(argument.parts.size())], word_for, words);
+        append_part(argument.parts[prng.below(argument.parts.size())], generate_argument, words);
       } else {
-        append_part(argument, word_for, words);
+        append_part(argument, generate_argument, words);
       }
     }
   }

@@ -16,11 +16,11 @@ namespace snowflk::sim {
 enum class Caller : u8 { admin, client, keyspace };
 
 /// Generates an argument for a placeholder such as "key" or "increment".
-using WordFor = std::function<std::string(std::string_view name)>;
+using ArgumentGenerator = std::function<std::string(std::string_view name)>;
 
 /// Replaces `words` with a random command. A repeatable argument occurs up to three times, and
-/// rarely up to `many` times. See `WorkloadOptions` for `favourites`.
-void draw_call(Prng& prng, u64 many, const WordFor& word_for, std::vector<std::string>& words,
-               Caller caller = Caller::client, u32 favourites = 0);
+/// rarely up to `repeats_max` times. See `WorkloadOptions` for `favourites`.
+void draw_call(Prng& prng, u64 repeats_max, const ArgumentGenerator& generate_argument,
+               std::vector<std::string>& words, Caller caller = Caller::client, u32 favourites = 0);
 
 }  // namespace snowflk::sim

@@ -26,8 +26,8 @@ std::vector<std::string> edge_case_keys() {
   return keys;
 }
 
-std::vector<u64> edges_of(const NodeSettings& node) {
-  constexpr u64 kEdgeMax = 16 << 10;
+std::vector<u64> size_thresholds_of(const NodeSettings& node) {
+  constexpr u64 kThresholdMax = 16 << 10;
   std::vector<u64> edges{128,
                          256,
                          512,
@@ -38,14 +38,14 @@ std::vector<u64> edges_of(const NodeSettings& node) {
   for (const BoundRow& row : kBoundRows) {
     if (row.field.name.contains("bytes")) edges.push_back(node.*row.field.member);
   }
-  std::erase_if(edges, [](u64 edge) { return edge > kEdgeMax; });
+  std::erase_if(edges, [](u64 edge) { return edge > kThresholdMax; });
   return edges;
 }
 
-constexpr std::size_t kReadsMax = 100;           // maximum number of final reads
+constexpr std::size_t kFinalReadsMax = 100;      // maximum number of final reads
 constexpr std::size_t kCallsPerReadCommand = 5;  // calls per user-defined read command
 
-std::vector<std::size_t> reads_of(const AnyType& type) {
+std::vector<std::size_t> read_command_indexes(const AnyType& type) {
   std::vector<std::size_t> reads;
   for (std::size_t at = 0; at < type.commands().size(); ++at) {
     if (type.commands()[at].reads) reads.push_back(at);
@@ -53,8 +53,8 @@ std::vector<std::size_t> reads_of(const AnyType& type) {
   return reads;
 }
 
-void draw_of(const AnyType& type, const AnyMachine* user_state, std::size_t command, Random& random,
-             std::vector<std::string>& words) {
+void draw_command_arguments(const AnyType& type, const AnyMachine* user_state, std::size_t command,
+                            Random& random, std::vector<std::string>& words) {
   words.assign(1, type.commands()[command].name);
   const UserHook hook{"draw() of the command " + words[0]};
   if (user_state == nullptr) return type.draw(command, random, words);
@@ -63,17 +63,17 @@ void draw_of(const AnyType& type, const AnyMachine* user_state, std::size_t comm
 
 /// Generates a command for a user-defined state machine. If the state machine has an earlier
 /// version, a third of the commands are generated for that version, to model outdated clients.
-void draw_typed(const AnyType& type, const AnyMachine* user_state, bool only_reads, Prng& prng,
-                std::vector<std::string>& words) {
+void draw_user_command(const AnyType& type, const AnyMachine* user_state, bool only_reads,
+                       Prng& prng, std::vector<std::string>& words) {
   if (const AnyType* older = type.previous(); older != nullptr && prng.chance({1, 3})) {
-    return draw_typed(*older, user_state, only_reads, prng, words);
+    return draw_user_command(*older, user_state, only_reads, prng, words);
   }
   Random random{prng.next()};
-  const std::vector<std::size_t> reads = reads_of(type);
+  const std::vector<std::size_t> reads = read_command_indexes(type);
   const bool reads_now = only_reads && !reads.empty();
   const std::size_t command =
       reads_now ? reads[random.below(reads.size())] : random.below(type.commands().size());
-  draw_of(type, user_state, command, random, words);
+  draw_command_arguments(type, user_state, command, random, words);
 }
 
 }  // namespace
@@ -82,7 +82,7 @@ Workload::Workload(const WorkloadOptions& options, const AnyType* type, CommandM
                    const NodeSettings& node)
     : type_(type),
       commands_(commands),
-      edges_(edges_of(node)),
+      size_thresholds_(size_thresholds_of(node)),
       options_(options),
       string_keys_(options.keys - options.keys / 4),
       counter_keys_(options.keys / 4) {
@@ -101,36 +101,36 @@ std::size_t Workload::counter_key(Prng& prng) const {
   return string_keys_ + prng.below(counter_keys_);
 }
 
-std::string Workload::fresh_value(u32 client, std::size_t key, Prng& values) {
+std::string Workload::unique_value(u32 client, std::size_t key, Prng& values) {
   written_ += 1;
   std::string value = "c" + std::to_string(client) + "." + std::to_string(written_);
   u64 bytes = options_.value_bytes;
-  if (happens(values, options_.edge_ppm)) {  // Mostly undershoot, to allow for key and header.
-    bytes = edges_[values.below(edges_.size())] + 2;
+  if (chance_ppm(values, options_.edge_ppm)) {  // Mostly undershoot, to allow for key and header.
+    bytes = size_thresholds_[values.below(size_thresholds_.size())] + 2;
     bytes -= std::min(bytes, log_uniform(values, 1, 255));
   }
   if (value.size() < bytes) value.resize(bytes, '.');
-  if (happens(values, options_.empty_ppm)) value.clear();
+  if (chance_ppm(values, options_.empty_ppm)) value.clear();
   last_values_[key] = value;
   return value;
 }
 
 /// Returns a small integer, an int64 boundary value, or a malformed number.
-std::string Workload::any_number(Prng& prng) {
-  constexpr std::array kEnds = {INT64_MIN, INT64_MIN + 1, INT64_MAX - 1, INT64_MAX};
-  constexpr std::array kOdd = {
+std::string Workload::random_number(Prng& prng) {
+  constexpr std::array kInt64Limits = {INT64_MIN, INT64_MIN + 1, INT64_MAX - 1, INT64_MAX};
+  constexpr std::array kMalformedNumbers = {
       ""sv, "-0"sv, "007"sv, "+1"sv, " 1"sv, "1."sv, "0x1"sv, "\0"sv, "9223372036854775808"sv};
   const u64 roll = prng.below(16);
-  if (roll == 0) return std::string{kOdd[prng.below(kOdd.size())]};
-  if (roll < 4) return std::to_string(kEnds[prng.below(kEnds.size())]);
+  if (roll == 0) return std::string{kMalformedNumbers[prng.below(kMalformedNumbers.size())]};
+  if (roll < 4) return std::to_string(kInt64Limits[prng.below(kInt64Limits.size())]);
   return std::to_string(static_cast<i64>(prng.below(200)) - 100);
 }
 
-std::string Workload::any_value(u32 client, std::size_t key, Prng& prng, bool may_be_long) {
+std::string Workload::random_value(u32 client, std::size_t key, Prng& prng, bool may_be_long) {
   const u64 roll = prng.below(16);
   if (roll == 0) return std::string{"\0\r\n\xff\xfe{}\"'\\ "sv};
-  if (roll < 4) return any_number(prng);
-  std::string value = fresh_value(client, key, prng);
+  if (roll < 4) return random_number(prng);
+  std::string value = unique_value(client, key, prng);
   if (roll == 4 && may_be_long && options_.long_value_bytes > 0) {
     value.resize(log_uniform(prng, 1, options_.long_value_bytes), '+');
   }
@@ -138,42 +138,45 @@ std::string Workload::any_value(u32 client, std::size_t key, Prng& prng, bool ma
 }
 
 /// Generates a random command from the command table, with valid or invalid arguments.
-void Workload::draw_any(u32 client, Prng& prng, std::vector<std::string>& words) {
+void Workload::draw_table_command(u32 client, Prng& prng, std::vector<std::string>& words) {
   // Only the first arguments may be large, so that commands and replies stay within size limits.
   constexpr std::size_t kWordsWithLongValues = 8;
   constexpr u64 kWordBytesMax = 1 << 20;
-  const u64 fitting = kWordBytesMax / (options_.value_bytes + 100 + options_.edge_ppm / 64);
-  const u64 many = options_.long_value_bytes > 0 ? 3 : std::min<u64>(options_.keys, fitting);
+  const u64 arguments_that_fit =
+      kWordBytesMax / (options_.value_bytes + 100 + options_.edge_ppm / 64);
+  const u64 repeats_max =
+      options_.long_value_bytes > 0 ? 3 : std::min<u64>(options_.keys, arguments_that_fit);
   std::size_t key = 0;
-  const auto word_for = [&](std::string_view name) -> std::string {
+  const auto generate_argument = [&](std::string_view name) -> std::string {
     if (name == "key") {
-      key = any_key(prng);
+      key = random_key(prng);
       return keys_[key];
     }
     if (name == "comparison") return last_values_[key];
-    if (name != "value") return any_number(prng);
-    return any_value(client, key, prng, words.size() < kWordsWithLongValues);
+    if (name != "value") return random_number(prng);
+    return random_value(client, key, prng, words.size() < kWordsWithLongValues);
   };
-  draw_call(prng, many, word_for, words, Caller::client, options_.favourites);
+  draw_call(prng, repeats_max, generate_argument, words, Caller::client, options_.favourites);
 }
 
 std::size_t Workload::final_reads() const {
-  if (commands_ != CommandMix::all) return std::min(keys_.size(), kReadsMax);
-  return type_ != nullptr ? reads_of(*type_).size() * kCallsPerReadCommand : keys_.size();
+  if (commands_ != CommandMix::all) return std::min(keys_.size(), kFinalReadsMax);
+  return type_ != nullptr ? read_command_indexes(*type_).size() * kCallsPerReadCommand
+                          : keys_.size();
 }
 
 std::size_t Workload::draw_final_read(std::size_t number, std::vector<std::string>& words,
                                       const AnyMachine* user_state) const {
   if (type_ != nullptr) {
-    const std::vector<std::size_t> reads = reads_of(*type_);
+    const std::vector<std::size_t> reads = read_command_indexes(*type_);
     Random random{number};
-    draw_of(*type_, user_state, reads[number % reads.size()], random, words);
+    draw_command_arguments(*type_, user_state, reads[number % reads.size()], random, words);
     return number + 1;
   }
-  const std::size_t several =
-      commands_ != CommandMix::all ? 1 : (keys_.size() + kReadsMax - 1) / kReadsMax;
-  words = {several > 1 ? "MGET" : "GET"};
-  const std::size_t end = std::min(number + several, keys_.size());
+  const std::size_t keys_per_read =
+      commands_ != CommandMix::all ? 1 : (keys_.size() + kFinalReadsMax - 1) / kFinalReadsMax;
+  words = {keys_per_read > 1 ? "MGET" : "GET"};
+  const std::size_t end = std::min(number + keys_per_read, keys_.size());
   for (; number < end; ++number) words.push_back(keys_[number]);
   return number;
 }
@@ -181,36 +184,36 @@ std::size_t Workload::draw_final_read(std::size_t number, std::vector<std::strin
 void Workload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words,
                     const AnyMachine* user_state) {
   if (type_ != nullptr) {
-    return draw_typed(*type_, user_state, client <= options_.readers, prng, words);
+    return draw_user_command(*type_, user_state, client <= options_.readers, prng, words);
   }
   const bool may_read = commands_ == CommandMix::get_and_set || uses_registers();
   if (client <= options_.readers || (may_read && prng.chance({1, uses_registers() ? 2U : 4U}))) {
-    words = {"GET", keys_[any_key(prng)]};
+    words = {"GET", keys_[random_key(prng)]};
     return;
   }
   if (commands_ != CommandMix::all) {
-    const std::size_t key = any_key(prng);
+    const std::size_t key = random_key(prng);
     const std::string last = last_values_[key];
-    words = {"SET", keys_[key], fresh_value(client, key, values)};
+    words = {"SET", keys_[key], unique_value(client, key, values)};
     if (commands_ != CommandMix::registers_with_cas || last.empty() || prng.chance({1, 2})) return;
     words.insert(words.end(), {"IFEQ", last});
     if (prng.chance({1, 2})) last_values_[key] = last;  // Lets two CAS operations race.
     return;
   }
-  if (options_.keyspace_ppm != 0 && happens(values, options_.keyspace_ppm)) {
+  if (options_.keyspace_ppm != 0 && chance_ppm(values, options_.keyspace_ppm)) {
     return draw_keyspace(client, values, words);
   }
-  if (happens(values, options_.any_ppm)) return draw_any(client, values, words);
+  if (chance_ppm(values, options_.any_ppm)) return draw_table_command(client, values, words);
   draw_basic_command(client, prng, values, words);
 }
 
 void Workload::draw_basic_command(u32 client, Prng& prng, Prng& values,
                                   std::vector<std::string>& words) {
-  const auto fresh = [&](std::size_t key) { return fresh_value(client, key, values); };
+  const auto fresh = [&](std::size_t key) { return unique_value(client, key, values); };
   const u64 roll = prng.below(100);
   words.clear();
   if (roll < 30) {
-    words = {"GET", keys_[any_key(prng)]};
+    words = {"GET", keys_[random_key(prng)]};
   } else if (roll < 48) {
     const std::size_t key = string_key(prng);
     words = {"SET", keys_[key], fresh(key)};
@@ -237,16 +240,16 @@ void Workload::draw_basic_command(u32 client, Prng& prng, Prng& values,
     words = {"GETDEL", keys_[string_key(prng)]};
   } else if (roll < 87) {
     words = {"DEL"};
-    for (int i = 0; i < 2; ++i) words.push_back(keys_[any_key(prng)]);
+    for (int i = 0; i < 2; ++i) words.push_back(keys_[random_key(prng)]);
   } else if (roll < 89) {
     words = {"STRLEN", keys_[string_key(prng)]};
   } else if (roll < 91) {
-    words = {"EXISTS", keys_[any_key(prng)]};
+    words = {"EXISTS", keys_[random_key(prng)]};
   } else if (roll < 95) {
     words = {"MGET"};
-    for (int i = 0; i < 3; ++i) words.push_back(keys_[any_key(prng)]);
+    for (int i = 0; i < 3; ++i) words.push_back(keys_[random_key(prng)]);
   } else {
-    words = {happens(values, options_.newest_ppm) ? "MSETNX" : "MSET"};
+    words = {chance_ppm(values, options_.newest_ppm) ? "MSETNX" : "MSET"};
     for (int i = 0; i < 2; ++i) {
       const std::size_t key = string_key(prng);
       words.push_back(keys_[key]);

@@ -45,19 +45,19 @@ class Workload {
  private:
   std::size_t string_key(Prng& prng) const { return prng.below(string_keys_); }
   std::size_t counter_key(Prng& prng) const;
-  std::size_t any_key(Prng& prng) const { return prng.below(keys_.size()); }
-  std::string fresh_value(u32 client, std::size_t key, Prng& values);
-  void draw_any(u32 client, Prng& prng, std::vector<std::string>& words);
+  std::size_t random_key(Prng& prng) const { return prng.below(keys_.size()); }
+  std::string unique_value(u32 client, std::size_t key, Prng& values);
+  void draw_table_command(u32 client, Prng& prng, std::vector<std::string>& words);
   void draw_basic_command(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words);
-  std::string any_value(u32 client, std::size_t key, Prng& prng, bool may_be_long);
-  static std::string any_number(Prng& prng);
+  std::string random_value(u32 client, std::size_t key, Prng& prng, bool may_be_long);
+  static std::string random_number(Prng& prng);
   // Defined in workload_keyspace.cpp.
   void draw_keyspace(u32 client, Prng& prng, std::vector<std::string>& words);
-  void draw_single(u32 client, Prng& prng, std::vector<std::string>& words);
+  void draw_single_keyspace_command(u32 client, Prng& prng, std::vector<std::string>& words);
 
   const AnyType* type_ = nullptr;
   CommandMix commands_ = CommandMix::all;
-  std::vector<u64> edges_;  // size thresholds at which a node changes code path
+  std::vector<u64> size_thresholds_;  // size thresholds at which a node changes code path
   WorkloadOptions options_;
   std::vector<std::string> keys_;         // string keys, then counters, then edge-case keys
   std::size_t string_keys_ = 0;           // number of keys that hold strings
@@ -65,8 +65,8 @@ class Workload {
   std::vector<std::string> last_values_;  // by key: the last value of any command, for IFEQ
   u64 written_ = 0;
   std::map<u32, std::vector<std::string>> watched_;  // by client: WATCH preconditions
-  SNOWFLK_STATE(SNOWFLK_NOT_STATE(type_, commands_, edges_), options_, keys_, string_keys_,
-                counter_keys_, last_values_, written_, watched_);
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(type_, commands_, size_thresholds_), options_, keys_,
+                string_keys_, counter_keys_, last_values_, written_, watched_);
 };
 
 }  // namespace snowflk::sim

@@ -18,7 +18,7 @@ std::string one_of(Prng& prng, std::initializer_list<std::string_view> words) {
 /// Generates a typical value for the placeholder `name`, or returns nullopt for an unknown one.
 /// Most TTLs expire during the run; absolute times are near `kWorldEpochMs`, where wall clocks
 /// start.
-std::optional<std::string> plausible_word(std::string_view name, Prng& prng) {
+std::optional<std::string> plausible_argument(std::string_view name, Prng& prng) {
   if (name == "seconds") return one_of(prng, {"1", "1", "2", "5", "1000"});
   if (name == "milliseconds") return std::to_string(log_uniform(prng, u64{1}, u64{4096}));
   if (name.starts_with("unix-")) {
@@ -36,12 +36,12 @@ std::optional<std::string> plausible_word(std::string_view name, Prng& prng) {
 }
 
 /// Generates edge cases, such as expiry times that are likely to equal an entry's timestamp.
-std::optional<std::string> edge_word(std::string_view name, Prng& prng) {
+std::optional<std::string> edge_case_argument(std::string_view name, Prng& prng) {
   const i64 soon = kWorldEpochMs + static_cast<i64>(prng.below(8'000));
   if (name.starts_with("unix-")) return std::to_string(name == "unix-seconds" ? soon / 1000 : soon);
   if (name == "milliseconds") return std::to_string(prng.below(24));
   if (name == "offset") return std::to_string(log_uniform(prng, u64{1}, u64{16'384}));
-  return plausible_word(name, prng);
+  return plausible_argument(name, prng);
 }
 
 bool is_encodable(const std::vector<std::string>& words) {
@@ -53,24 +53,25 @@ bool is_encodable(const std::vector<std::string>& words) {
 }  // namespace
 
 /// Generates one non-transactional command. Flushes are made rare so that the store can grow.
-void Workload::draw_single(u32 client, Prng& prng, std::vector<std::string>& words) {
+void Workload::draw_single_keyspace_command(u32 client, Prng& prng,
+                                            std::vector<std::string>& words) {
   std::size_t key = 0;
-  const auto word_for = [&](std::string_view name) -> std::string {
-    if (name == "key" || name == "newkey") return keys_[key = any_key(prng)];
+  const auto generate_argument = [&](std::string_view name) -> std::string {
+    if (name == "key" || name == "newkey") return keys_[key = random_key(prng)];
     if (name == "comparison") return last_values_[key];
-    if (name == "value") return any_value(client, key, prng, words.size() < 4);
-    const auto word =
-        happens(prng, options_.edge_ppm) ? edge_word(name, prng) : plausible_word(name, prng);
-    return word && !prng.chance({1, 16}) ? *word : any_number(prng);
+    if (name == "value") return random_value(client, key, prng, words.size() < 4);
+    const auto word = chance_ppm(prng, options_.edge_ppm) ? edge_case_argument(name, prng)
+                                                          : plausible_argument(name, prng);
+    return word && !prng.chance({1, 16}) ? *word : random_number(prng);
   };
   if (prng.chance({1, 4})) {
-    words = {"set", word_for("key"), word_for("value"), "KEEPTTL"};
+    words = {"set", generate_argument("key"), generate_argument("value"), "KEEPTTL"};
     if (prng.chance({1, 4})) return;
     words.back() = "PX";
-    return words.push_back(word_for("milliseconds"));
+    return words.push_back(generate_argument("milliseconds"));
   }
   do {
-    draw_call(prng, 3, word_for, words, Caller::keyspace, options_.favourites);
+    draw_call(prng, 3, generate_argument, words, Caller::keyspace, options_.favourites);
   } while (words[0].starts_with("flush") && prng.chance({2, 3}));
 }
 
@@ -78,15 +79,15 @@ void Workload::draw_keyspace(u32 client, Prng& prng, std::vector<std::string>& w
   const bool watches = !watched_[client].empty();
   const bool reads = options_.exec_ro_ppm != 0 && prng.chance({options_.exec_ro_ppm, 1'000'000});
   if (!reads && !prng.chance({1, watches ? 2U : 10U})) {
-    if (!prng.chance({1, 10})) return draw_single(client, prng, words);
-    words = {"snowflk.watch", keys_[any_key(prng)]};
+    if (!prng.chance({1, 10})) return draw_single_keyspace_command(client, prng, words);
+    words = {"snowflk.watch", keys_[random_key(prng)]};
     return;
   }
   words = reads ? std::vector<std::string>{} : std::exchange(watched_[client], {});
   words.insert(words.begin(), reads ? "snowflk.exec_ro" : "snowflk.exec");
   std::vector<std::string> part;
   for (u64 left = 1 + prng.below(reads ? 12 : 5); left > 0; --left) {
-    prng.chance({1, 2}) ? draw_single(client, prng, part)
+    prng.chance({1, 2}) ? draw_single_keyspace_command(client, prng, part)
                         : draw_basic_command(client, prng, prng, part);
     const std::size_t before = words.size();
     words.push_back(std::to_string(part.size()));

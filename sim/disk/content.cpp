@@ -91,7 +91,7 @@ bool Content::write_page(Page& page, u64 at, Bytes bytes, Prng& prng, u32 writeb
   }
   page.dirty = static_cast<u8>(page.dirty | touched);
   page.stale = static_cast<u8>(page.stale & ~touched);
-  if (!happens(prng, writeback_ppm)) return false;
+  if (!chance_ppm(prng, writeback_ppm)) return false;
   persist_sectors(page, touched);
   page.dirty = static_cast<u8>(page.dirty & ~touched);
   return true;
@@ -168,11 +168,11 @@ std::vector<u64> Content::lose_power(Prng& prng, u32 garbage_ppm) {
 u8 Content::fill_with_garbage(Page& page, u8 sectors, Prng& prng, u32 garbage_ppm) {
   u8 garbled = 0;
   for (unsigned sector = 0; sector < kSectorsPerPage; ++sector) {
-    if ((sectors >> sector & 1) == 0 || !happens(prng, garbage_ppm)) continue;
+    if ((sectors >> sector & 1) == 0 || !chance_ppm(prng, garbage_ppm)) continue;
     std::byte* at = page.platter.open() + sector * kSectorBytes;
     for (u64 word = 0; word < kSectorBytes; word += sizeof(u64)) {
-      const u64 drawn = prng.next();
-      std::memcpy(at + word, &drawn, sizeof drawn);
+      const u64 random_word = prng.next();
+      std::memcpy(at + word, &random_word, sizeof random_word);
     }
     garbled = static_cast<u8>(garbled | 1U << sector);
   }
@@ -211,7 +211,7 @@ u64 Content::choices() const {
 }
 
 std::string_view Content::lose_power(std::string_view kept) {
-  const auto take = [&] {
+  const auto next_survives = [&] {
     const bool is_kept = kept.starts_with('1');
     if (!kept.empty()) kept.remove_prefix(1);
     return is_kept;
@@ -221,17 +221,17 @@ std::string_view Content::lose_power(std::string_view kept) {
     const u8 changed = changed_sectors(page);
     u8 done = 0;
     for (unsigned sector = 0; sector < kSectorsPerPage; ++sector) {
-      if ((changed >> sector & 1) == 0 || !take()) continue;
+      if ((changed >> sector & 1) == 0 || !next_survives()) continue;
       done = static_cast<u8>(done | 1U << sector);
     }
     persist_sectors(page, done);
   }
-  if (size_ != durable_size_ && take()) durable_size_ = size_;
+  if (size_ != durable_size_ && next_survives()) durable_size_ = size_;
   drop_page_cache();
   return kept;
 }
 
-void Content::lose_all() { drop_page_cache(); }
+void Content::discard_unsynced() { drop_page_cache(); }
 
 // After a reboot, only the platter's contents remain.
 void Content::drop_page_cache() {
@@ -251,10 +251,10 @@ void Content::rot(u64 offset, unsigned bit) {
   Page& page = pages_[offset / kPageBytes];
   const u8 sector = static_cast<u8>(1U << (offset % kPageBytes / kSectorBytes));
   const std::byte mask{static_cast<unsigned char>(1U << bit)};
-  const bool same = page.cache.shares(page.platter);
+  const bool shares_buffer = page.cache.shares(page.platter);
   page.platter.open()[offset % kPageBytes] ^= mask;
   page.platter.pack();
-  if (same) {
+  if (shares_buffer) {
     page.cache = page.platter;
   } else if (((page.dirty | page.stale) & sector) == 0) {
     page.cache.open()[offset % kPageBytes] ^= mask;

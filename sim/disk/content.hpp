@@ -44,7 +44,7 @@ class Content {
   /// with probability `garbage_ppm`. Returns the offsets of the garbage sectors.
   std::vector<u64> lose_power(Prng& prng, u32 garbage_ppm = 0);
   /// Simulates a power loss that discards everything not yet durable.
-  void lose_all();
+  void discard_unsynced();
   /// The number of independent keep-or-lose decisions in a power loss: one per modified dirty
   /// sector, in offset order, plus one for the file length if it changed.
   [[nodiscard]] u64 choices() const;

@@ -118,7 +118,7 @@ void Disk::draw_write_chunk(DiskTask& task) {
   if (left == 0) return;
   const u64 into_sector = (task.offset + task.done) % kSectorBytes;
   const u64 inner_boundaries = (into_sector + left - 1) / kSectorBytes;
-  if (inner_boundaries == 0 || !happens(errors_, options_.short_ppm)) return;
+  if (inner_boundaries == 0 || !chance_ppm(errors_, options_.short_ppm)) return;
   counters_.short_writes += 1;
   task.this_time = (1 + errors_.below(inner_boundaries)) * kSectorBytes - into_sector;
 }
@@ -126,7 +126,7 @@ void Disk::draw_write_chunk(DiskTask& task) {
 bool Disk::would_finish(Lane lane, VirtualTime now) const {
   const LaneState& state = lanes_[static_cast<unsigned>(lane)];
   SNOWFLK_ASSERT(state.executing);
-  if (stalls(state, now)) return false;
+  if (is_stalled(state, now)) return false;
   const DiskTask& task = state.queue.front();
   if (state.ordered || task.action != DiskActionKind::write) return true;
   return task.done + task.this_time == task.bytes.size();
@@ -136,11 +136,11 @@ std::optional<DiskOpFinished> Disk::finish(Lane lane, Schedule& schedule, u32 in
   LaneState& state = lane_of(lane);
   SNOWFLK_ASSERT(state.executing);
   SNOWFLK_ASSERT(!state.queue.empty());
-  if (stalls(state, schedule.now())) {
+  if (is_stalled(state, schedule.now())) {
     // Poll rather than wait out the lane's stall, because healing the faults may end it early.
     constexpr Duration kLaneStallPoll = milliseconds(20);
-    const VirtualTime soon = std::min(state.stalled_until, schedule.now() + kLaneStallPoll);
-    schedule_front(lane, schedule, incarnation, std::max(stalled_until_, soon));
+    const VirtualTime next_poll = std::min(state.stalled_until, schedule.now() + kLaneStallPoll);
+    schedule_front(lane, schedule, incarnation, std::max(stalled_until_, next_poll));
     return std::nullopt;
   }
   DiskTask& task = state.queue.front();
@@ -212,14 +212,15 @@ std::optional<DiskError> Disk::create(const DiskTask& task) {
   }
   last_inode_ += 1;
   inodes_.try_emplace(last_inode_, Inode{.content = std::make_shared<Content>(task.size)});
-  change_name({.kind = NameChange::Kind::link, .name = task.file, .to = {}, .inode = last_inode_});
+  change_directory(
+      {.kind = DirectoryChange::Kind::link, .name = task.file, .to = {}, .inode = last_inode_});
   return std::nullopt;
 }
 
 std::optional<DiskError> Disk::write(DiskTask& task) {
   SNOWFLK_ASSERT(find(task.file) != nullptr);  // the core writes only to existing files
   counters_.writes += 1;
-  if (happens(errors_, options_.write_error_ppm)) {
+  if (chance_ppm(errors_, options_.write_error_ppm)) {
     counters_.write_errors += 1;
     fail(task);
     return DiskError::io;
@@ -242,7 +243,7 @@ void Disk::write_part(DiskTask& task, u64 bytes) {
   counters_.writebacks +=
       content->write(task.offset + task.done, part, writeback_, options_.writeback_ppm);
   if (!sector_faults_.empty()) {
-    sector_faults_.written(names_.at(task.file), task.offset + task.done, bytes);
+    sector_faults_.clear_overwritten(names_.at(task.file), task.offset + task.done, bytes);
   }
   task.done += bytes;
 }
@@ -253,12 +254,12 @@ std::optional<DiskError> Disk::sync(DiskTask& task) {
   Content* content = find(task.file);
   SNOWFLK_ASSERT(content != nullptr);
   counters_.syncs += 1;
-  if (happens(errors_, options_.sync_error_ppm)) {
+  if (chance_ppm(errors_, options_.sync_error_ppm)) {
     counters_.sync_errors += 1;
     fail(task);
     return DiskError::io;
   }
-  if (lies_ || happens(errors_, options_.lying_sync_ppm)) {
+  if (lies_ || chance_ppm(errors_, options_.lying_sync_ppm)) {
     counters_.lies += 1;
     return std::nullopt;
   }
@@ -269,25 +270,28 @@ std::optional<DiskError> Disk::sync(DiskTask& task) {
 void Disk::rename(const DiskTask& task) {
   const auto found = names_.find(task.file);
   SNOWFLK_ASSERT(found != names_.end());
-  change_name(
-      {.kind = NameChange::Kind::rename, .name = task.file, .to = task.to, .inode = found->second});
+  change_directory({.kind = DirectoryChange::Kind::rename,
+                    .name = task.file,
+                    .to = task.to,
+                    .inode = found->second});
 }
 
 std::optional<DiskError> Disk::unlink(const DiskTask& task) {
   if (!names_.contains(task.file)) return DiskError::io;  // unlink(2) fails too
-  change_name({.kind = NameChange::Kind::unlink, .name = task.file, .to = {}, .inode = 0});
+  change_directory(
+      {.kind = DirectoryChange::Kind::unlink, .name = task.file, .to = {}, .inode = 0});
   return std::nullopt;
 }
 
 // Applies the side effects of a failed operation. A write may be partially applied, and a sync
 // marks the unwritten pages clean. Directory changes are atomic, so they have none.
 void Disk::fail(DiskTask& task) {
-  if (task.action == DiskActionKind::write) write_partly(task);
+  if (task.action == DiskActionKind::write) write_random_prefix(task);
   if (task.action != DiskActionKind::sync) return;
   if (Content* content = find(task.file)) content->fail_sync(crashes_);
 }
 
-void Disk::write_partly(DiskTask& task) {
+void Disk::write_random_prefix(DiskTask& task) {
   const u64 length = crashes_.below(task.bytes.size() + 1);
   const u64 whole = length / kSectorBytes * kSectorBytes;
   if (whole > task.done) write_part(task, whole - task.done);
@@ -299,7 +303,7 @@ void Disk::execute_partly(DiskTask& task) {
       // If re-creating the file failed for lack of space, the old file cannot grow either.
       const Content* content = find(task.file);
       if (content == nullptr || task.offset + task.bytes.size() <= content->size()) {
-        write_partly(task);
+        write_random_prefix(task);
       }
       return;
     }
@@ -320,11 +324,11 @@ void Disk::execute_partly(DiskTask& task) {
 
 // ---- Names ----------------------------------------------------------------------------------
 
-void Disk::apply(const NameChange& change, Directory& directory) {
+void Disk::apply(const DirectoryChange& change, Directory& directory) {
   const auto old = directory.find(change.name);
   switch (change.kind) {
-    case NameChange::Kind::link: set_name(directory, change.name, change.inode); return;
-    case NameChange::Kind::rename: {
+    case DirectoryChange::Kind::link: set_name(directory, change.name, change.inode); return;
+    case DirectoryChange::Kind::rename: {
       const bool moves = old != directory.end() && old->second == change.inode;
       set_name(directory, change.to, change.inode);
       if (!moves) return;
@@ -332,7 +336,7 @@ void Disk::apply(const NameChange& change, Directory& directory) {
       unref_inode(change.inode);
       return;
     }
-    case NameChange::Kind::unlink: {
+    case DirectoryChange::Kind::unlink: {
       if (old == directory.end()) return;
       const u64 inode = old->second;
       directory.erase(old);
@@ -344,8 +348,8 @@ void Disk::apply(const NameChange& change, Directory& directory) {
 
 void Disk::set_name(Directory& directory, bitcask::FileId name, u64 inode) {
   ref_inode(inode);
-  const auto [entry, fresh] = directory.try_emplace(name, inode);
-  if (fresh) return;
+  const auto [entry, inserted] = directory.try_emplace(name, inode);
+  if (inserted) return;
   const u64 replaced = std::exchange(entry->second, inode);
   unref_inode(replaced);
 }
@@ -361,7 +365,7 @@ void Disk::unref_inode(u64 inode) {
 }
 
 // An unsynced directory change holds a reference to its inode, since it may survive a crash.
-void Disk::change_name(const NameChange& change) {
+void Disk::change_directory(const DirectoryChange& change) {
   if (change.inode != 0) ref_inode(change.inode);
   unsynced_names_.push_back(change);
   apply(change, names_);

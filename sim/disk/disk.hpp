@@ -107,7 +107,7 @@ class Disk {
     std::expected<Bytes, bitcask::DiskError> bytes;
   };
   Read finish_read(u64 slot);
-  void drop_read(u64 slot) { reads_.give_back(slot); }
+  void drop_read(u64 slot) { reads_.free_slot(slot); }
   /// Reads synchronously and without read faults, for checkers. Returns the number of bytes read.
   u64 peek(bitcask::FileId file, u64 offset, MutableBytes out) const;
   [[nodiscard]] std::vector<std::byte> bytes_at(bitcask::FileId file, u64 offset, u64 length) const;
@@ -166,12 +166,12 @@ class Disk {
   /// Returns true if `file` is a segment and `offset` is beyond Content::settled_pages().
   [[nodiscard]] bool is_unsettled(bitcask::FileId file, u64 offset) const;
   /// Makes a random metadata sector unreadable. Returns nullopt if there is no metadata.
-  std::optional<SectorFaultInjected> bad_meta_sector(Prng& prng);
+  std::optional<SectorFaultInjected> inject_bad_metadata_sector(Prng& prng);
   /// Removes a random durable file. Returns nullopt if there is none, or if a file has already been
   /// lost. REQUIRES: the node is down.
   std::optional<FileLost> lose_file(Prng& prng);
   /// Like lose_file(), but picks one of the files that store the members' directory ids.
-  std::optional<FileLost> lose_ids(Prng& prng);
+  std::optional<FileLost> lose_directory_id_file(Prng& prng);
   /// Picks a random byte range of a random file to corrupt. Returns nullopt if all files are empty.
   [[nodiscard]] std::optional<RangeDamaged> draw_range(Prng& prng) const;
   /// Returns true if recovery can distinguish this corruption from a crash, provided that no other
@@ -195,8 +195,8 @@ class Disk {
   /// Returns true if a read has hit a sector fault since the last crash.
   [[nodiscard]] bool read_hit_sector_fault() const { return has_misled_; }
   /// From now on, syncs report success and make nothing durable.
-  void set_lying(bool lies) { lies_ = lies; }
-  [[nodiscard]] bool is_lying() const { return lies_; }
+  void set_ignores_syncs(bool lies) { lies_ = lies; }
+  [[nodiscard]] bool ignores_syncs() const { return lies_; }
   void set_options(const DiskOptions& options) { options_ = options; }
   /// Reseeds the random streams so that a forked run diverges from here on (Prng::fork).
   void fork(u64 number) {
@@ -217,8 +217,9 @@ class Disk {
   /// Pauses or resumes reads. While they are held, only finish_held_read() completes them.
   void hold_reads(bool held, Schedule& schedule);
   /// Makes the next event complete a held read of `file` at `offset`, or of any file if `file` is
-  /// nullopt, skipping the `older` oldest matches. Returns false if there is no such read.
-  bool finish_held_read(std::optional<bitcask::FileId> file, u64 offset, u64 older,
+  /// nullopt, skipping the `matches_to_skip` oldest matches. Returns false if there is no such
+  /// read.
+  bool finish_held_read(std::optional<bitcask::FileId> file, u64 offset, u64 matches_to_skip,
                         Schedule& schedule);
   /// The lane's pending operations, in order. Valid until the next non-const call.
   [[nodiscard]] std::span<const DiskTask> tasks(bitcask::Lane lane) const;
@@ -296,7 +297,7 @@ class Disk {
     EventId cause;
     SNOWFLK_STATE(slot, incarnation, cause);
   };
-  struct NameChange {
+  struct DirectoryChange {
     enum class Kind : u8 { link, rename, unlink } kind = Kind::link;
     bitcask::FileId name;
     bitcask::FileId to;
@@ -316,7 +317,7 @@ class Disk {
     u64 inode = 0;
     u64 page = 0;
   };
-  struct Damaged {
+  struct DamageRecord {
     DiskDamage damage;  // uses the file's name at injection time
     u64 inode = 0;      // 0 if not tied to an inode
     SNOWFLK_STATE(damage, inode);
@@ -329,7 +330,7 @@ class Disk {
     SNOWFLK_STATE(file, offset, bytes, times);
     friend bool operator==(const FailingRead&, const FailingRead&) = default;
   };
-  struct Lost {
+  struct LostFile {
     bitcask::FileId file;
     u64 inode = 0;
     SNOWFLK_STATE(file, inode);
@@ -342,7 +343,7 @@ class Disk {
   [[nodiscard]] Pending done(const HeldRead& read, VirtualTime at) const;
   void schedule_front(bitcask::Lane lane, Schedule& schedule, u32 incarnation, VirtualTime at);
   Duration duration_of(const DiskTask& task);
-  [[nodiscard]] bool stalls(const LaneState& lane, VirtualTime now) const {
+  [[nodiscard]] bool is_stalled(const LaneState& lane, VirtualTime now) const {
     return !lane.ordered && std::max(stalled_until_, lane.stalled_until) > now;
   }
   bool take_scripted_failure(DiskActionKind action);
@@ -359,12 +360,12 @@ class Disk {
   void rename(const DiskTask& task);
   std::optional<bitcask::DiskError> unlink(const DiskTask& task);
   void fail(DiskTask& task);
-  void write_partly(DiskTask& task);
+  void write_random_prefix(DiskTask& task);
   void execute_partly(DiskTask& task);
 
-  void apply(const NameChange& change, Directory& directory);
+  void apply(const DirectoryChange& change, Directory& directory);
   void set_name(Directory& directory, bitcask::FileId name, u64 inode);
-  void change_name(const NameChange& change);
+  void change_directory(const DirectoryChange& change);
   void sync_directory(std::size_t changes);
   void lose_power(Unsynced unsynced);
   void ref_inode(u64 inode);
@@ -386,7 +387,7 @@ class Disk {
   FlatMap<u64, Inode> inodes_;
   Directory names_;  // includes unsynced changes
   Directory durable_names_;
-  std::vector<NameChange> unsynced_names_;
+  std::vector<DirectoryChange> unsynced_names_;
   u64 last_inode_ = 0;
   NodeId node_;
   VirtualTime stalled_until_;
@@ -398,8 +399,8 @@ class Disk {
   bool was_harmed_ = false;
   std::string chosen_;  // see choose()
   SectorFaults sector_faults_;
-  std::vector<Lost> lost_;
-  std::vector<Damaged> damages_;
+  std::vector<LostFile> lost_;
+  std::vector<DamageRecord> damages_;
   std::vector<DiskActionKind> fail_next_;  // scripted operation failures
   std::vector<FailingRead> fail_reads_;    // scripted read failures
   u8 begun_ = kAllLanes;                   // see `set_in_flight_lanes()`

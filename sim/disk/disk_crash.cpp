@@ -7,14 +7,16 @@ void Disk::crash(CrashKind kind, Unsynced unsynced) {
   under_way_at_crash_ = 0;
   for (unsigned at = 0; at < bitcask::kLaneCount; ++at) {
     LaneState& lane = lanes_[at];
-    const bool waits = lane.held && !lane.queue.empty() && (u32{begun_} >> at & 1U) != 0;
-    const bool in_flight = lane.executing || (waits && options_.queued_counts_as_in_flight);
+    const bool is_held_in_flight =
+        lane.held && !lane.queue.empty() && (u32{begun_} >> at & 1U) != 0;
+    const bool in_flight =
+        lane.executing || (is_held_in_flight && options_.queued_counts_as_in_flight);
     if (in_flight) under_way_at_crash_ = static_cast<u8>(under_way_at_crash_ | 1U << at);
     if (in_flight && unsynced == Unsynced::drawn) execute_partly(lane.queue.front());
     while (!lane.queue.empty()) retire_front(lane);
     lane.executing = false;
   }
-  for (const HeldRead& read : held_reads_) reads_.give_back(read.slot);
+  for (const HeldRead& read : held_reads_) reads_.free_slot(read.slot);
   held_reads_.clear();
   has_misled_ = false;
   begun_ = kAllLanes;
@@ -36,12 +38,12 @@ void Disk::lose_power(Unsynced unsynced) {
     if (!chosen.empty()) chosen.remove_prefix(1);
     return kept;
   };
-  for (const NameChange& change : unsynced_names_) {
+  for (const DirectoryChange& change : unsynced_names_) {
     if (is_kept()) apply(change, durable_names_);
   }
   for (const auto& [name, inode] : durable_names_) ref_inode(inode);  // for the copy into names_
   for (const auto& [name, inode] : names_) unref_inode(inode);
-  for (const NameChange& change : unsynced_names_) {
+  for (const DirectoryChange& change : unsynced_names_) {
     if (change.inode != 0) unref_inode(change.inode);
   }
   names_ = durable_names_;
@@ -56,10 +58,10 @@ void Disk::lose_power(Unsynced unsynced) {
           record_damage(DamageKind::garbage, {}, number, offset, kSectorBytes);
         }
         break;
-      case Unsynced::lost: content.lose_all(); break;
+      case Unsynced::lost: content.discard_unsynced(); break;
       case Unsynced::kept:
         content.sync();
-        content.lose_all();
+        content.discard_unsynced();
         break;
       case Unsynced::chosen: chosen = content.lose_power(chosen); break;
     }

@@ -61,7 +61,7 @@ void Disk::record_damage(DamageKind kind, bitcask::FileId file, u64 inode, u64 o
 // damage to deleted files.
 std::vector<DiskDamage> Disk::damages() const {
   std::vector<DiskDamage> found;
-  for (const Damaged& damaged : damages_) {
+  for (const DamageRecord& damaged : damages_) {
     if (damaged.inode == 0) {
       found.push_back(damaged.damage);
       continue;
@@ -136,22 +136,22 @@ std::optional<Disk::PageLocation> Disk::random_settled_page(Prng& prng, bool rec
 
 std::optional<SectorFaultInjected> Disk::inject_sector_fault(SectorFaultKind kind, Prng& prng,
                                                              bool recent, bool only_once) {
-  const auto place = random_settled_page(prng, recent);
+  const auto location = random_settled_page(prng, recent);
   const auto other = random_settled_page(prng, recent && prng.chance({1, 2}));
   const u8 sector = static_cast<u8>(1U << prng.below(kSectorsPerPage));
   const bool once = prng.chance({1, 2}) || only_once;
-  if (!place) return std::nullopt;
-  const u64 offset = place->page * kPageBytes;
+  if (!location) return std::nullopt;
+  const u64 offset = location->page * kPageBytes;
   switch (kind) {
     case SectorFaultKind::bad_sector:
-      return inject_sector_fault_at(kind, place->file, offset, sector, false);
+      return inject_sector_fault_at(kind, location->file, offset, sector, false);
     case SectorFaultKind::stale_read:
-      return inject_sector_fault_at(kind, place->file, offset, 0xff, once);
+      return inject_sector_fault_at(kind, location->file, offset, 0xff, once);
     case SectorFaultKind::misdirected_read:
     case SectorFaultKind::misdirected_write:
-      if (place->inode == other->inode && place->page == other->page) return std::nullopt;
+      if (location->inode == other->inode && location->page == other->page) return std::nullopt;
       if (is_misdirected() && !recent) return std::nullopt;
-      return misdirect(kind, place->file, offset, other->file, other->page * kPageBytes);
+      return misdirect(kind, location->file, offset, other->file, other->page * kPageBytes);
   }
   return std::nullopt;
 }
@@ -179,13 +179,13 @@ std::optional<SectorFaultInjected> Disk::make_last_page_stale() {
   return std::nullopt;
 }
 
-std::optional<SectorFaultInjected> Disk::bad_meta_sector(Prng& prng) {
+std::optional<SectorFaultInjected> Disk::inject_bad_metadata_sector(Prng& prng) {
   const bitcask::FileId file{bitcask::FileKind::meta, prng.below(bitcask::kMetaFiles)};
   const u64 slot = prng.below(bitcask::kMetaBytes / bitcask::kMetaSlotBytes);
   // Only the first sector of a metadata slot holds data, but a read may cover the other sectors
   // too.
-  const bool first_alone = prng.chance({1, 2});
-  const auto sector = static_cast<u8>(first_alone ? 1U : 1U << prng.below(kSectorsPerPage));
+  const bool hits_first_sector = prng.chance({1, 2});
+  const auto sector = static_cast<u8>(hits_first_sector ? 1U : 1U << prng.below(kSectorsPerPage));
   return inject_sector_fault_at(SectorFaultKind::bad_sector, file, slot * bitcask::kMetaSlotBytes,
                                 sector, false);
 }
@@ -225,21 +225,21 @@ std::optional<SectorFaultInjected> Disk::misdirect(SectorFaultKind kind, bitcask
   const auto name = names_.find(file);
   const auto other = names_.find(other_file);
   if (name == names_.end() || other == names_.end()) return std::nullopt;
-  const Content& here = *inodes_.at(name->second).content;
-  const Content& there = *inodes_.at(other->second).content;
-  if (offset >= here.size() || other_offset >= there.size()) return std::nullopt;
+  const Content& source = *inodes_.at(name->second).content;
+  const Content& destination = *inodes_.at(other->second).content;
+  if (offset >= source.size() || other_offset >= destination.size()) return std::nullopt;
   const bool reads = kind == SectorFaultKind::misdirected_read;
   counters_.blemishes += 1;
   record_damage(damage_of(kind), file, name->second, page_start(offset), kPageBytes);
   SectorFault fault{.kind = kind, .inode = name->second, .page = offset / kPageBytes, .shows = {}};
-  if (reads) fault.shows = there.page(other_offset / kPageBytes);
+  if (reads) fault.shows = destination.page(other_offset / kPageBytes);
   sector_faults_.add(fault);
   if (!reads) {
     record_damage(damage_of(kind), other_file, other->second, page_start(other_offset), kPageBytes);
     sector_faults_.add(SectorFault{.kind = kind,
                                    .inode = other->second,
                                    .page = other_offset / kPageBytes,
-                                   .shows = here.page(offset / kPageBytes)});
+                                   .shows = source.page(offset / kPageBytes)});
   }
   return SectorFaultInjected{.kind = kind,
                              .file = file,
@@ -264,7 +264,8 @@ bool Disk::replay_sector_fault(const SectorFaultInjected& scripted) {
 }
 
 bool Disk::apply_sector_faults(bitcask::FileId file, u64 offset, MutableBytes bytes) {
-  const SectorFaults::ReadOutcome outcome = sector_faults_.show(names_.at(file), offset, bytes);
+  const SectorFaults::ReadOutcome outcome =
+      sector_faults_.apply_to_read(names_.at(file), offset, bytes);
   if (outcome.hit_fault) has_misled_ = true;
   if (outcome.hit_fault) counters_.blemished_reads += 1;
   if (!outcome.readable) counters_.bad_sector_reads += 1;
@@ -282,7 +283,7 @@ std::optional<FileLost> Disk::lose_file(Prng& prng) {
   return FileLost{.file = file};
 }
 
-std::optional<FileLost> Disk::lose_ids(Prng& prng) {
+std::optional<FileLost> Disk::lose_directory_id_file(Prng& prng) {
   const bitcask::FileId file{bitcask::FileKind::ids, prng.below(bitcask::kIdsFiles)};
   if (!lost_.empty() || !lose_file(file)) return std::nullopt;
   return FileLost{.file = file};
@@ -291,10 +292,10 @@ std::optional<FileLost> Disk::lose_ids(Prng& prng) {
 // Removes the name from the cached and durable directories, but keeps the inode for restoring.
 bool Disk::lose_file(bitcask::FileId file) {
   const auto durable = durable_names_.find(file);
-  const auto seen = names_.find(file);
-  if (durable == durable_names_.end() || seen == names_.end()) return false;
+  const auto cached = names_.find(file);
+  if (durable == durable_names_.end() || cached == names_.end()) return false;
   const u64 inode = durable->second;
-  if (seen->second != inode) return false;
+  if (cached->second != inode) return false;
   ref_inode(inode);
   lost_.push_back({.file = file, .inode = inode});
   for (Directory* directory : {&durable_names_, &names_}) {
@@ -334,9 +335,9 @@ void Disk::roll_back(const Disk& copy) {
 
 // A lost file is not restored if a new file has taken its name.
 bool Disk::undo_transient_faults() {
-  const bool lifted = counters_.blemishes + counters_.lost_files > 0;
+  const bool any_undone = counters_.blemishes + counters_.lost_files > 0;
   sector_faults_.clear();
-  for (const Lost& lost : lost_) {
+  for (const LostFile& lost : lost_) {
     if (!names_.contains(lost.file) && !durable_names_.contains(lost.file)) {
       set_name(names_, lost.file, lost.inode);
       set_name(durable_names_, lost.file, lost.inode);
@@ -345,9 +346,10 @@ bool Disk::undo_transient_faults() {
   }
   lost_.clear();
   counters_.blemishes = counters_.lost_files = 0;
-  std::erase_if(damages_,
-                [](const Damaged& damaged) { return is_transient_damage(damaged.damage.kind); });
-  return lifted;
+  std::erase_if(damages_, [](const DamageRecord& damaged) {
+    return is_transient_damage(damaged.damage.kind);
+  });
+  return any_undone;
 }
 
 }  // namespace snowflk::sim

@@ -19,7 +19,7 @@ void Disk::issue(const bitcask::DiskRead& read, Schedule& schedule, u32 incarnat
     return;
   }
   Duration length = geometric(latency_, options_.read_mean);
-  if (happens(latency_, options_.slow_read_ppm)) {
+  if (chance_ppm(latency_, options_.slow_read_ppm)) {
     constexpr Duration kSlowReadDelayMax = milliseconds(400);
     length = length + latency_.between(Duration{0}, kSlowReadDelayMax);
   }
@@ -39,28 +39,29 @@ Pending Disk::done(const HeldRead& read, VirtualTime at) const {
 // The data is read at completion time, so it reflects every write completed before the read was
 // issued. A short read returns at least one byte, because zero would mean end of file.
 Disk::Read Disk::finish_read(u64 slot) {
-  PendingRead& job = reads_[slot];
-  Read read{.asked = job.asked, .bytes = std::unexpected(DiskError::io)};
+  PendingRead& pending_read = reads_[slot];
+  Read read{.asked = pending_read.asked, .bytes = std::unexpected(DiskError::io)};
   counters_.reads += 1;
-  const auto name = names_.find(job.asked.file);  // find() would trigger a copy-on-write.
+  const auto name = names_.find(pending_read.asked.file);  // find() would trigger a copy-on-write.
   const Content* content = name == names_.end() ? nullptr : inodes_.at(name->second).content.get();
-  const auto failure = take_scripted_read_fault(job.asked);
+  const auto failure = take_scripted_read_fault(pending_read.asked);
   if (failure && failure->bytes == 0) {
     counters_.ordered_errors += 1;
     was_harmed_ = true;
-  } else if (content == nullptr || happens(errors_, options_.read_error_ppm)) {
+  } else if (content == nullptr || chance_ppm(errors_, options_.read_error_ppm)) {
     // Reading a deleted file is not a disk fault.
     if (content != nullptr) counters_.read_errors += 1;
   } else {
-    job.bytes.clear();
-    content->append_to(job.bytes, job.asked.offset, job.asked.length);
-    u64 length = job.bytes.size();
+    pending_read.bytes.clear();
+    content->append_to(pending_read.bytes, pending_read.asked.offset, pending_read.asked.length);
+    u64 length = pending_read.bytes.size();
     if (!sector_faults_.empty() &&
-        !apply_sector_faults(job.asked.file, job.asked.offset, job.bytes)) {
-      reads_.give_back(slot);
+        !apply_sector_faults(pending_read.asked.file, pending_read.asked.offset,
+                             pending_read.bytes)) {
+      reads_.free_slot(slot);
       return read;
     }
-    if (length > 1 && happens(errors_, options_.short_ppm)) {
+    if (length > 1 && chance_ppm(errors_, options_.short_ppm)) {
       counters_.short_reads += 1;
       length = 1 + errors_.below(length - 1);
     }
@@ -68,9 +69,9 @@ Disk::Read Disk::finish_read(u64 slot) {
       counters_.short_reads += 1;
       length = failure->bytes;
     }
-    read.bytes = Bytes{job.bytes}.first(length);
+    read.bytes = Bytes{pending_read.bytes}.first(length);
   }
-  reads_.give_back(slot);
+  reads_.free_slot(slot);
   return read;
 }
 
@@ -111,12 +112,12 @@ void Disk::finish_held(Lane lane, std::optional<DiskError> error, Schedule& sche
   state.ordered = true;
   state.ordered_error = error;
   state.executing = true;
-  schedule.push_first(Pending{.at = schedule.now(),
-                              .cause = state.queue.front().cause,
-                              .argument = static_cast<u64>(lane),
-                              .node = node_.value,
-                              .incarnation = incarnation,
-                              .kind = EventKind::disk_done});
+  schedule.push_immediate(Pending{.at = schedule.now(),
+                                  .cause = state.queue.front().cause,
+                                  .argument = static_cast<u64>(lane),
+                                  .node = node_.value,
+                                  .incarnation = incarnation,
+                                  .kind = EventKind::disk_done});
 }
 
 void Disk::hold_reads(bool held, Schedule& schedule) {
@@ -127,18 +128,18 @@ void Disk::hold_reads(bool held, Schedule& schedule) {
   held_reads_.clear();
 }
 
-bool Disk::finish_held_read(std::optional<bitcask::FileId> file, u64 offset, u64 older,
+bool Disk::finish_held_read(std::optional<bitcask::FileId> file, u64 offset, u64 matches_to_skip,
                             Schedule& schedule) {
-  const auto waits = std::ranges::find_if(held_reads_, [&](const HeldRead& read) {
+  const auto held_read = std::ranges::find_if(held_reads_, [&](const HeldRead& read) {
     const bitcask::DiskRead& asked = reads_[read.slot].asked;
     if (file && (asked.file != *file || asked.offset != offset)) return false;
-    if (older == 0) return true;
-    older -= 1;
+    if (matches_to_skip == 0) return true;
+    matches_to_skip -= 1;
     return false;
   });
-  if (waits == held_reads_.end()) return false;
-  schedule.push_first(done(*waits, schedule.now()));
-  held_reads_.erase(waits);
+  if (held_read == held_reads_.end()) return false;
+  schedule.push_immediate(done(*held_read, schedule.now()));
+  held_reads_.erase(held_read);
   return true;
 }
 

@@ -28,17 +28,19 @@ bool is_zero_sector(const std::byte* sector) {
   return std::memcmp(sector, kZeros.data(), kSectorBytes) == 0;
 }
 
-/// Expands the packed words at `row` into `sector`. Returns a pointer past the words consumed.
-const std::byte* scatter_words(u64 map, const std::byte* row, std::byte* sector) {
+/// Expands the packed words at `packed_words` into `sector`. Returns a pointer past the words
+/// consumed.
+const std::byte* scatter_words(u64 map, const std::byte* packed_words, std::byte* sector) {
   if (map == UINT64_MAX) {
-    std::memcpy(sector, row, kSectorBytes);
-    return row + kSectorBytes;
+    std::memcpy(sector, packed_words, kSectorBytes);
+    return packed_words + kSectorBytes;
   }
   for (; map != 0; map &= map - 1) {
-    std::memcpy(sector + static_cast<u64>(std::countr_zero(map)) * kWordBytes, row, kWordBytes);
-    row += kWordBytes;
+    std::memcpy(sector + static_cast<u64>(std::countr_zero(map)) * kWordBytes, packed_words,
+                kWordBytes);
+    packed_words += kWordBytes;
   }
-  return row;
+  return packed_words;
 }
 
 u64 count(u64 map) { return static_cast<u64>(std::popcount(map)); }
@@ -90,18 +92,19 @@ void PageBytes::unpack(u64 at, MutableBytes out) const {
   const std::byte* from = words_.get() + sizeof stored;
   const u64 end = at + out.size();
   for (unsigned sector = 0; sector * kSectorBytes < end; ++sector) {
-    const u64 begins = sector * kSectorBytes;
+    const u64 sector_start = sector * kSectorBytes;
     const u64 words = stored.by_sector[sector];
-    if (begins + kSectorBytes <= at) {
+    if (sector_start + kSectorBytes <= at) {
       from += count(words) * kWordBytes;
-    } else if (begins >= at && begins + kSectorBytes <= end) {
-      from = scatter_words(words, from, out.data() + (begins - at));
+    } else if (sector_start >= at && sector_start + kSectorBytes <= end) {
+      from = scatter_words(words, from, out.data() + (sector_start - at));
     } else {
-      std::array<std::byte, kSectorBytes> whole{};
-      from = scatter_words(words, from, whole.data());
-      const u64 first = std::max(begins, at);
-      const u64 last = std::min(begins + kSectorBytes, end);
-      std::memcpy(out.data() + (first - at), whole.data() + (first - begins), last - first);
+      std::array<std::byte, kSectorBytes> sector_bytes{};
+      from = scatter_words(words, from, sector_bytes.data());
+      const u64 first = std::max(sector_start, at);
+      const u64 last = std::min(sector_start + kSectorBytes, end);
+      std::memcpy(out.data() + (first - at), sector_bytes.data() + (first - sector_start),
+                  last - first);
     }
   }
 }

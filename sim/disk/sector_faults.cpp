@@ -24,7 +24,7 @@ bool SectorFaults::any(SectorFaultKind kind) const {
   return std::ranges::any_of(all_, [&](const SectorFault& one) { return one.kind == kind; });
 }
 
-SectorFaults::ReadOutcome SectorFaults::show(u64 inode, u64 offset, MutableBytes out) {
+SectorFaults::ReadOutcome SectorFaults::apply_to_read(u64 inode, u64 offset, MutableBytes out) {
   ReadOutcome outcome;
   std::erase_if(all_, [&](const SectorFault& fault) {
     if (fault.inode != inode) return false;
@@ -44,14 +44,14 @@ SectorFaults::ReadOutcome SectorFaults::show(u64 inode, u64 offset, MutableBytes
   return outcome;
 }
 
-void SectorFaults::written(u64 inode, u64 offset, u64 size) {
+void SectorFaults::clear_overwritten(u64 inode, u64 offset, u64 size) {
   std::erase_if(all_, [&](SectorFault& fault) {
     if (fault.inode != inode) return false;
-    u8 over = 0;
+    u8 overwritten = 0;
     for_each_overlapping_sector(fault, offset, offset + size, [&](unsigned sector, u64, u64) {
-      over = static_cast<u8>(over | 1U << sector);
+      overwritten = static_cast<u8>(overwritten | 1U << sector);
     });
-    fault.sectors = static_cast<u8>(fault.sectors & ~over);
+    fault.sectors = static_cast<u8>(fault.sectors & ~overwritten);
     return fault.sectors == 0;
   });
 }

@@ -34,9 +34,9 @@ class SectorFaults {
     bool readable = true;    // false if the read fails with an I/O error
   };
   /// Applies the faults to `out`, which holds the intact data read from `offset`.
-  ReadOutcome show(u64 inode, u64 offset, MutableBytes out);
+  ReadOutcome apply_to_read(u64 inode, u64 offset, MutableBytes out);
   /// Clears the faults of every sector that this write touches.
-  void written(u64 inode, u64 offset, u64 size);
+  void clear_overwritten(u64 inode, u64 offset, u64 size);
   void clear() { all_.clear(); }
 
  private:

@@ -19,22 +19,28 @@ class ForcedLeaderChange {
  public:
   /// Does nothing if there is no leader or there are fewer than three nodes.
   static bool begin(World& world, const Fault& fault, StepRecord& record);
-  static bool next_part(World& world, const OngoingFault& ongoing, u64 place, StepRecord& record) {
-    return ForcedLeaderChange{world, ongoing, place}.advance(record);
+  static bool next_phase(World& world, const OngoingFault& ongoing, u64 fault_index,
+                         StepRecord& record) {
+    return ForcedLeaderChange{world, ongoing, fault_index}.advance(record);
   }
 
  private:
-  ForcedLeaderChange(World& world, const OngoingFault& ongoing, u64 place)
-      : world_(world), fault_(ongoing.fault), cut_(ongoing.cut), fault_index_(place) {}
+  ForcedLeaderChange(World& world, const OngoingFault& ongoing, u64 fault_index)
+      : world_(world), fault_(ongoing.fault), cut_(ongoing.cut), fault_index_(fault_index) {}
   /// Starts the next phase if the current one is complete. Returns true if any link changed.
   bool advance(StepRecord& record);
 
-  enum Phase : u8 { waits, deposed, back, again };  // stored in fault_.part
+  enum Phase : u8 {
+    awaiting_entries,
+    deposed,
+    rejoined,
+    successor_isolated
+  };  // stored in fault_.part
   static u32 poll_budget(Phase part);
   [[nodiscard]] Phase part() const { return static_cast<Phase>(fault_.part); }
-  [[nodiscard]] bool is_over() const;
+  [[nodiscard]] bool is_phase_complete() const;
   [[nodiscard]] std::vector<Cut> cuts() const;
-  void begin_part(Phase part);
+  void begin_phase(Phase part);
   void schedule_poll();
 
   World& world_;

@@ -16,11 +16,11 @@ bool crash_node(World& world, const Fault& fault, StepRecord& record) {
 bool cut_power(World& world, const Fault& /*fault*/, StepRecord& record) {
   record.what = PowerCut{};
   for (const Host& host : world.supervisor().hosts()) {
-    world.schedule().push_first(Pending{.at = world.now(),
-                                        .cause = world.current(),
-                                        .argument = static_cast<u64>(CrashKind::machine),
-                                        .node = host.id.value,
-                                        .kind = EventKind::crash});
+    world.schedule().push_immediate(Pending{.at = world.now(),
+                                            .cause = world.current(),
+                                            .argument = static_cast<u64>(CrashKind::machine),
+                                            .node = host.id.value,
+                                            .kind = EventKind::crash});
   }
   return true;
 }
@@ -29,23 +29,23 @@ bool cut_power(World& world, const Fault& /*fault*/, StepRecord& record) {
 // messages meant for the old one.
 bool relapse(World& world, const Fault& fault, StepRecord& record) {
   Prng& prng = world.faults().target_stream(FaultClass::relapse);
-  const Duration down = milliseconds(1) + geometric(prng, milliseconds(8));
+  const Duration downtime = milliseconds(1) + geometric(prng, milliseconds(8));
   if (fault.nth > 1) {
     Fault next = fault;
     next.nth -= 1;
-    const Duration wait = down + milliseconds(5) + geometric(prng, fault.length);
-    world.ongoing().add({.fault = next, .begins = Duration{0}}, wait, world.present());
+    const Duration wait = downtime + milliseconds(5) + geometric(prng, fault.length);
+    world.ongoing().add({.fault = next, .begins = Duration{0}}, wait, world.event_context());
   }
-  const u32 power = world.faults().options().relapse_power_ppm;
-  const bool fails = happens(prng, power);
-  const CrashKind drawn = fails ? CrashKind::machine : CrashKind::process;
-  const CrashKind kind = power != 0 ? drawn : fault.crash;
+  const u32 power_failure_ppm = world.faults().options().relapse_power_ppm;
+  const bool loses_power = chance_ppm(prng, power_failure_ppm);
+  const CrashKind drawn = loses_power ? CrashKind::machine : CrashKind::process;
+  const CrashKind kind = power_failure_ppm != 0 ? drawn : fault.crash;
   Host& host = target_of(world, fault, record);
   if (!host.running || !world.system().may_crash(world, host.id)) return false;
   record.what = NodeCrashed{.kind = kind};
   record.stopped = true;
   world.supervisor().end(host, kind, Unsynced::drawn, world.lifecycle_context());
-  world.supervisor().boot_later(host, world.lifecycle_context(), down);
+  world.supervisor().schedule_restart(host, world.lifecycle_context(), downtime);
   return true;
 }
 
@@ -56,14 +56,15 @@ bool continue_crash_loop(World& world, const OngoingFault& part, u64 /*place*/,
 
 bool arm_crash_trigger(World& world, const Fault& fault, StepRecord& /*record*/) {
   if (!world.system().may_crash(world, fault.node)) return false;
-  world.supervisor().traps().arm(CrashTrigger{.node = fault.node,
-                                              .effect = world.system().crash_effect(world, fault),
-                                              .nth = fault.nth,
-                                              .before = fault.before,
-                                              .crash = fault.crash,
-                                              .unsynced = Unsynced::drawn,
-                                              .comes_back = true,
-                                              .until = world.now() + fault.length});
+  world.supervisor().crash_triggers().arm(
+      CrashTrigger{.node = fault.node,
+                   .effect = world.system().crash_effect(world, fault),
+                   .nth = fault.nth,
+                   .before = fault.before,
+                   .crash = fault.crash,
+                   .unsynced = Unsynced::drawn,
+                   .comes_back = true,
+                   .until = world.now() + fault.length});
   return false;
 }
 
@@ -81,14 +82,14 @@ bool pause_node(World& world, const Fault& fault, StepRecord& record) {
 }
 
 bool change_drift(World& world, const Fault& fault, StepRecord& record) {
-  if (!world.options().clock.may_be_wrong(fault.node)) return false;
+  if (!world.options().clock.may_be_inaccurate(fault.node)) return false;
   target_of(world, fault, record).set_drift(fault.ppm, world.schedule());
   record.what = DriftChanged{.ppm = fault.ppm};
   return true;
 }
 
 bool jump_clock(World& world, const Fault& fault, StepRecord& record) {
-  if (!world.options().clock.may_be_wrong(fault.node)) return false;
+  if (!world.options().clock.may_be_inaccurate(fault.node)) return false;
   Fault jump = fault;
   if (const Duration leap = world.options().faults.clock_leap; leap != Duration{0}) {
     jump.by = leap;
@@ -106,7 +107,7 @@ bool jump_clock(World& world, const Fault& fault, StepRecord& record) {
 bool stall_disk(World& world, const Fault& fault, StepRecord& record) {
   target_of(world, fault, record).stall_disk(world.now() + fault.length, world.schedule());
   record.what = DiskStalled{};
-  world.ongoing().add({.fault = fault}, fault.length, world.present());
+  world.ongoing().add({.fault = fault}, fault.length, world.event_context());
   return true;
 }
 
@@ -116,7 +117,7 @@ void end_stall(World& /*world*/, const Fault& fault, StepRecord& record) {
 }
 
 bool arm_targeted_fault(World& world, const Fault& /*fault*/, StepRecord& /*record*/) {
-  world.aim().load();
+  world.aim().arm_fault();
   return false;
 }
 

@@ -8,8 +8,8 @@ namespace snowflk::sim {
 namespace {
 
 /// The bitmask for `node`, or for all nodes if it is unset.
-u32 end_of(const World& world, NodeId node) {
-  return node.nobody() ? (1U << world.size()) - 1 : set_of(node);
+u32 endpoint_mask(const World& world, NodeId node) {
+  return node.nobody() ? (1U << world.size()) - 1 : node_mask_of(node);
 }
 
 bool split_cluster(World& world, const Fault& fault, StepRecord& record) {
@@ -17,17 +17,17 @@ bool split_cluster(World& world, const Fault& fault, StepRecord& record) {
   if (fault.side == 0 || fault.side == all) return false;  // one side is empty
   record.what = ClusterSplit{.side = fault.side};
   const Cut cut{.from = fault.side, .to = all & ~fault.side, .both_ways = true};
-  world.ongoing().add_cuts(fault, {&cut, 1}, world.links(), world.present());
+  world.ongoing().add_cuts(fault, {&cut, 1}, world.links(), world.event_context());
   return true;
 }
 
 bool cut_links(World& world, const Fault& fault, StepRecord& record) {
   const bool jams = fault.kind == FaultClass::jam;
   record.what = LinksChanged{.from = fault.node, .to = fault.other, .jammed = jams};
-  const Cut cut{.from = end_of(world, fault.node),
-                .to = end_of(world, fault.other),
+  const Cut cut{.from = endpoint_mask(world, fault.node),
+                .to = endpoint_mask(world, fault.other),
                 .state = jams ? LinkState::jam : LinkState::drop};
-  world.ongoing().add_cuts(fault, {&cut, 1}, world.links(), world.present());
+  world.ongoing().add_cuts(fault, {&cut, 1}, world.links(), world.event_context());
   return true;
 }
 
@@ -41,26 +41,27 @@ void end_cut(World& /*world*/, const Fault& fault, StepRecord& record) {
 
 bool drop_message_type(World& world, const Fault& fault, StepRecord& record) {
   record.what = MessageTypeDropped{.from = fault.node, .to = fault.other, .message = fault.message};
-  const Cut cut{
-      .from = end_of(world, fault.node), .to = end_of(world, fault.other), .only = fault.message};
-  world.ongoing().add_cuts(fault, {&cut, 1}, world.links(), world.present());
+  const Cut cut{.from = endpoint_mask(world, fault.node),
+                .to = endpoint_mask(world, fault.other),
+                .only = fault.message};
+  world.ongoing().add_cuts(fault, {&cut, 1}, world.links(), world.event_context());
   return true;
 }
 
-void end_kind_loss(World& /*world*/, const Fault& fault, StepRecord& record) {
+void end_message_type_loss(World& /*world*/, const Fault& fault, StepRecord& record) {
   record.what = MessageTypeDropped{
       .from = fault.node, .to = fault.other, .message = fault.message, .over = true};
 }
 
-bool shape_network(World& world, const Fault& fault, StepRecord& record) {
+bool begin_partial_partition(World& world, const Fault& fault, StepRecord& record) {
   const std::vector<Cut> cuts = cuts_of(fault.shape, fault.order);
   if (cuts.empty()) return false;
   record.what = PartialPartition{.shape = fault.shape, .node = fault.node};
-  world.ongoing().add_cuts(fault, cuts, world.links(), world.present());
+  world.ongoing().add_cuts(fault, cuts, world.links(), world.event_context());
   return true;
 }
 
-void end_shape(World& /*world*/, const Fault& fault, StepRecord& record) {
+void end_partial_partition(World& /*world*/, const Fault& fault, StepRecord& record) {
   record.what = PartialPartition{.shape = fault.shape, .node = fault.node, .over = true};
 }
 
@@ -68,13 +69,13 @@ void end_shape(World& /*world*/, const Fault& fault, StepRecord& record) {
 bool reset_streams(World& world, const Fault& fault, StepRecord& record) {
   if (fault.node != fault.other) {
     if (!world.links().streams().stands(fault.node, fault.other)) return false;
-    world.links().streams().break_pair(fault.node, fault.other, BreakKind::reset, world.schedule(),
-                                       world.current());
+    world.links().streams().break_connection(fault.node, fault.other, BreakKind::reset,
+                                             world.schedule(), world.current());
     record.what = StreamReset{.first = fault.node, .second = fault.other};
     return true;
   }
   Prng& prng = world.faults().target_stream(FaultClass::reset);
-  const u64 connection = world.clients().any_connection(prng);
+  const u64 connection = world.clients().random_connection(prng);
   if (connection == 0) return false;
   record.what = StreamReset{.first = world.clients().node_of(connection), .second = {}};
   world.clients().reset(connection, world.schedule(), world.current());
@@ -85,51 +86,51 @@ bool cut_off_clients(World& world, const Fault& fault, StepRecord& record) {
   Host& at = target_of(world, fault, record);
   if (at.clients_cut) return false;
   at.cut_clients(true, world.schedule());
-  record.what = ClientsCut{};
-  world.ongoing().add({.fault = fault}, fault.length, world.present());
+  record.what = ClientPartition{};
+  world.ongoing().add({.fault = fault}, fault.length, world.event_context());
   return true;
 }
 
 void end_client_cut(World& world, const Fault& fault, StepRecord& record) {
   target_of(world, fault, record).cut_clients(false, world.schedule());
-  record.what = ClientsCut{.over = true};
+  record.what = ClientPartition{.over = true};
 }
 
 /// Nodes are cut off one by one in the first half of the time, and are reconnected in another order
 /// in the second half. So the partition keeps changing.
-bool begin_swizzle(World& world, const Fault& fault, StepRecord& /*record*/) {
+bool begin_rolling_partition(World& world, const Fault& fault, StepRecord& /*record*/) {
   if (world.size() < 2) return false;
   const std::span<const u8> joined = fault.joined.all();
   const u32 count = fault.order.count;
   for (u32 at = 0; at < count; ++at) {
     const auto place = std::ranges::find(joined, fault.order.ids[at]);
-    const i64 turn = place - joined.begin() + 1;
+    const i64 rejoin_position = place - joined.begin() + 1;
     const Duration begins = fault.length * i64{at} / i64{count};
-    const Duration ends = fault.length + fault.length * turn / i64{count};
+    const Duration ends = fault.length + fault.length * rejoin_position / i64{count};
     Fault part = fault;
     part.node = NodeId{fault.order.ids[at]};
-    world.ongoing().add({.fault = part, .begins = ends - begins}, begins, world.present());
+    world.ongoing().add({.fault = part, .begins = ends - begins}, begins, world.event_context());
   }
   return false;
 }
 
-bool swizzle_next_node(World& world, const OngoingFault& part, u64 /*place*/, StepRecord& record) {
+bool isolate_next_node(World& world, const OngoingFault& part, u64 /*place*/, StepRecord& record) {
   Fault fault = part.fault;
   fault.length = *part.begins;
-  record.what = Swizzled{.node = fault.node, .jammed = fault.jams};
+  record.what = RollingPartitionStep{.node = fault.node, .jammed = fault.jams};
   const u32 all = (1U << world.size()) - 1;
-  const u32 alone = set_of(fault.node);
-  const Cut cut{.from = alone,
-                .to = all & ~alone,
+  const u32 isolated_mask = node_mask_of(fault.node);
+  const Cut cut{.from = isolated_mask,
+                .to = all & ~isolated_mask,
                 .both_ways = true,
                 .state = fault.jams ? LinkState::jam : LinkState::drop};
-  world.ongoing().add_cuts(fault, {&cut, 1}, world.links(), world.present());
+  world.ongoing().add_cuts(fault, {&cut, 1}, world.links(), world.event_context());
   world.faults().count(FaultClass::swizzle);
   return true;
 }
 
-void end_swizzle(World& /*world*/, const Fault& fault, StepRecord& record) {
-  record.what = Swizzled{.node = fault.node, .jammed = fault.jams, .over = true};
+void end_rolling_partition(World& /*world*/, const Fault& fault, StepRecord& record) {
+  record.what = RollingPartitionStep{.node = fault.node, .jammed = fault.jams, .over = true};
 }
 
 }  // namespace
@@ -139,12 +140,12 @@ std::span<const FaultEffect> network_faults() {
       {FaultClass::partition, split_cluster, end_cut},
       {FaultClass::one_way, cut_links, end_cut},
       {FaultClass::jam, cut_links, end_cut},
-      {FaultClass::kind_loss, drop_message_type, end_kind_loss},
-      {FaultClass::shape, shape_network, end_shape},
+      {FaultClass::kind_loss, drop_message_type, end_message_type_loss},
+      {FaultClass::shape, begin_partial_partition, end_partial_partition},
       {FaultClass::reset, reset_streams},
       {FaultClass::client_cut, cut_off_clients, end_client_cut},
-      {FaultClass::swizzle, begin_swizzle, end_swizzle, swizzle_next_node},
-      {FaultClass::coup, ForcedLeaderChange::begin, nullptr, ForcedLeaderChange::next_part},
+      {FaultClass::swizzle, begin_rolling_partition, end_rolling_partition, isolate_next_node},
+      {FaultClass::coup, ForcedLeaderChange::begin, nullptr, ForcedLeaderChange::next_phase},
   });
   return kEffects;
 }

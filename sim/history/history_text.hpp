@@ -69,6 +69,7 @@ std::expected<History, InputError> read_history(std::string_view text,
 std::expected<History, InputError> read_history(std::string_view text);
 
 /// Formats `history`, or returns an error that names an operation the format cannot express.
-std::expected<std::string, std::string> write_history(const History& history, HistoryFormat form);
+std::expected<std::string, std::string> write_history(const History& history,
+                                                      HistoryFormat file_format);
 
 }  // namespace snowflk::sim

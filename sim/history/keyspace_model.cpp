@@ -15,8 +15,8 @@ constexpr std::string_view kAnyNumber = ":?\r\n";
 /// Placeholder expiry time, used when the current time is unknown.
 constexpr i64 kUnknownExpiry = 1;
 
-bool is(std::string_view word, std::string_view lower) {
-  return kv::is_word(as_bytes(word), lower);
+bool is_keyword(std::string_view word, std::string_view lowercase) {
+  return kv::equals_ignore_case(as_bytes(word), lowercase);
 }
 
 /// An expiry argument: a TTL or an absolute time.
@@ -27,18 +27,19 @@ struct ExpiryArgument {
 
 /// `unit`: an option or a command, such as EX, PXAT or PEXPIRE.
 ExpiryArgument parse_expiry_argument(std::string_view unit, std::string_view number) {
-  return {parse_integer(number).value_or(0) * (is(unit.substr(0, 1), "p") ? 1 : 1000),
-          is(unit.substr(unit.size() - 2), "at")};
+  return {parse_integer(number).value_or(0) * (is_keyword(unit.substr(0, 1), "p") ? 1 : 1000),
+          is_keyword(unit.substr(unit.size() - 2), "at")};
 }
 
 /// Splits SNOWFLK.EXEC into its subcommands. REQUIRES: it is well-formed.
 std::vector<Words> subcommands_of(Words words) {
-  std::vector<Words> parts;
-  for (words = words.subspan(1); !words.empty(); words = words.subspan(1 + parts.back().size())) {
-    parts.push_back(
+  std::vector<Words> subcommands;
+  for (words = words.subspan(1); !words.empty();
+       words = words.subspan(1 + subcommands.back().size())) {
+    subcommands.push_back(
         words.subspan(1, static_cast<std::size_t>(parse_integer(words[0]).value_or(0))));
   }
-  return parts;
+  return subcommands;
 }
 
 /// Executes one command whose arguments have been validated.
@@ -53,10 +54,10 @@ class KeyspaceCall {
   }
   void put(std::size_t at, std::string_view value) {
     const Verb verb = command_.verb;
-    const bool replaces =
+    const bool overwrites =
         verb == Verb::set || verb == Verb::mset || verb == Verb::msetnx || verb == Verb::txn;
     const std::string_view key = command_.key(at);
-    keys_.put(key, value, replaces && !command_.keeps_ttl ? 0 : keys_.deadline(key));
+    keys_.put(key, value, overwrites && !command_.keeps_ttl ? 0 : keys_.deadline(key));
     if (const std::size_t time = command_.expiry_argument; time != 0) {
       set_expiry(parse_expiry_argument(words_[time - 1], words_[time]));
     }
@@ -72,7 +73,7 @@ class KeyspaceCall {
   void getex() {
     reply::bulk_or_nil(find(0), out_);
     if (!find(0) || words_.size() == 2) return;
-    if (!is(words_[2], "persist")) {
+    if (!is_keyword(words_[2], "persist")) {
       return set_expiry(parse_expiry_argument(words_[2], words_.back()));
     }
     if (deadline() != 0) keys_.put(words_[1], value(), 0);
@@ -82,17 +83,17 @@ class KeyspaceCall {
     if (deadline() != 0) keys_.put(words_[1], value(), 0);
   }
   void expire() {
-    const ExpiryArgument span = parse_expiry_argument(words_[0], words_[2]);
-    if (!find(0) || (deadline() != 0 ? has("nx") : has("xx") || has("gt"))) {
+    const ExpiryArgument expiry = parse_expiry_argument(words_[0], words_[2]);
+    if (!find(0) || (deadline() != 0 ? has_flag("nx") : has_flag("xx") || has_flag("gt"))) {
       return reply_bool(false);
     }
-    if (deadline() != 0 && (has("gt") || has("lt"))) {
-      if (!keys_.time() && span.ms >= 0) return void(out_ += kAnyNumber);
-      if (has("gt") ? expiry_time(span) <= deadline() : expiry_time(span) >= deadline()) {
+    if (deadline() != 0 && (has_flag("gt") || has_flag("lt"))) {
+      if (!keys_.time() && expiry.ms >= 0) return void(out_ += kAnyNumber);
+      if (has_flag("gt") ? expiry_time(expiry) <= deadline() : expiry_time(expiry) >= deadline()) {
         return reply_bool(false);
       }
     }
-    set_expiry(span);
+    set_expiry(expiry);
     reply_bool(true);
   }
   void ttl() {
@@ -101,22 +102,22 @@ class KeyspaceCall {
     if (!time) return void(out_ += kAnyNumber);
     // TTL and PTTL, the short names, are relative. EXPIRETIME and PEXPIRETIME are absolute.
     const auto ms = static_cast<u64>(deadline() - (words_[0].size() <= 4 ? *time : 0));
-    reply::integer(static_cast<i64>(is(words_[0].substr(0, 1), "p") ? ms : (ms + 500) / 1000),
-                   out_);
+    reply::integer(
+        static_cast<i64>(is_keyword(words_[0].substr(0, 1), "p") ? ms : (ms + 500) / 1000), out_);
   }
 
   void copy() {
-    const bool copies = find(0) && (!find(1) || has("replace"));
-    if (copies) keys_.put(words_[2], value(), deadline());
-    reply_bool(copies);
+    const bool should_copy = find(0) && (!find(1) || has_flag("replace"));
+    if (should_copy) keys_.put(words_[2], value(), deadline());
+    reply_bool(should_copy);
   }
   void rename() {
     if (!find(0)) return fail("ERR no such key");
-    const bool replaces = is(words_[0], "rename");
-    const bool moves = words_[1] != words_[2] && (replaces || !find(1));
-    if (moves) keys_.put(words_[2], value(), deadline());
-    if (moves) erase(0);
-    replaces ? void(out_ += reply::kOk) : reply_bool(moves);
+    const bool overwrites = is_keyword(words_[0], "rename");
+    const bool should_move = words_[1] != words_[2] && (overwrites || !find(1));
+    if (should_move) keys_.put(words_[2], value(), deadline());
+    if (should_move) erase(0);
+    overwrites ? void(out_ += reply::kOk) : reply_bool(should_move);
   }
   void delifeq() {
     reply_bool(find(0) == words_[2]);
@@ -145,24 +146,24 @@ class KeyspaceCall {
     std::string text = value();
     text.resize(std::max<u64>(text.size(), offset() / 8 + 1));
     const int mask = 128 >> offset() % 8;
-    char& letter = text[offset() / 8];
-    letter = static_cast<char>(words_[3] == "1" ? letter | mask : letter & ~mask);
+    char& byte = text[offset() / 8];
+    byte = static_cast<char>(words_[3] == "1" ? byte | mask : byte & ~mask);
     if (text != value()) put(0, text);
   }
   void bitcount() {
-    std::string counted = bits();
+    std::string bits_in_range = bits();
     if (words_.size() > 2) {
-      counted = has("bit") ? getrange_substring(counted, number(2), number(3))
-                           : bits_of(getrange_substring(value(), number(2), number(3)));
+      bits_in_range = has_flag("bit") ? getrange_substring(bits_in_range, number(2), number(3))
+                                      : bits_of(getrange_substring(value(), number(2), number(3)));
     }
-    reply::integer(std::ranges::count(counted, '1'), out_);
+    reply::integer(std::ranges::count(bits_in_range, '1'), out_);
   }
 
   void flush() {
     keys_.flush();
     out_ += reply::kOk;
   }
-  void keys() { list(matching(words_[1])); }
+  void keys() { reply_key_list(matching_keys(words_[1])); }
   void randomkey() {
     std::string chosen{reply::kNil};
     for (const std::string& key : keys_.keys()) {
@@ -175,8 +176,8 @@ class KeyspaceCall {
   /// A SCAN that completes in one call must return all matching keys. Other calls may return any
   /// subset.
   void scan() {
-    std::vector<std::string> found = matching(option("match", "*"));
-    if (!is(option("type", "string"), "string")) found.clear();
+    std::vector<std::string> found = matching_keys(option("match", "*"));
+    if (!is_keyword(option("type", "string"), "string")) found.clear();
     std::string_view rest = command_.recorded;
     if (words_[1] != "0" && rest.starts_with('-')) return fail(kv::kInvalidCursorText);
     const auto take_line = [&] {
@@ -186,17 +187,17 @@ class KeyspaceCall {
     };
     const std::array head{take_line(), take_line(), take_line(), take_line()};
     const std::string_view cursor = head[2].empty() ? "0" : head[2];
-    std::vector<std::string> listed;
+    std::vector<std::string> returned_keys;
     for (const std::string& key : found) {
       std::string item;
       reply::bulk(key, item);
       if (!rest.starts_with(item)) continue;
       rest.remove_prefix(item.size());
-      listed.push_back(key);
+      returned_keys.push_back(key);
     }
     reply::array(2, out_);
     reply::bulk(cursor, out_);
-    list(words_[1] == "0" && cursor == "0" ? found : listed);
+    reply_key_list(words_[1] == "0" && cursor == "0" ? found : returned_keys);
   }
 
   void watch() {
@@ -210,7 +211,7 @@ class KeyspaceCall {
   void exec() {
     std::vector<Words> commands;
     for (const Words part : subcommands_of(words_)) {
-      if (!is(part[0], "unchanged")) {
+      if (!is_keyword(part[0], "unchanged")) {
         commands.push_back(part);
       } else if (has_changed(part[1], static_cast<u64>(parse_integer(part[2]).value_or(0)))) {
         return void(out_ += reply::kAborted);
@@ -221,9 +222,9 @@ class KeyspaceCall {
   }
   void run_subcommand(Words part) {
     std::vector<std::byte> bytes;
-    if (is(part[0], "unwatch")) {
+    if (is_keyword(part[0], "unwatch")) {
       out_ += reply::kOk;
-    } else if (is(part[0], "ping") || is(part[0], "echo")) {
+    } else if (is_keyword(part[0], "ping") || is_keyword(part[0], "echo")) {
       if (part.size() > 2) return fail(kv::wrong_arity("ping").text);
       part.size() == 1 ? void(out_ += "+PONG\r\n") : reply::bulk(part[1], out_);
     } else if (const auto encoded = kv::encode_command(part, bytes); !encoded) {
@@ -246,41 +247,41 @@ class KeyspaceCall {
   [[nodiscard]] i64 deadline() const { return keys_.deadline(words_[1]); }
   [[nodiscard]] i64 number(std::size_t at) const { return parse_integer(words_[at]).value_or(0); }
   [[nodiscard]] u64 offset() const { return static_cast<u64>(number(2)); }
-  [[nodiscard]] bool has(std::string_view flag) const {
+  [[nodiscard]] bool has_flag(std::string_view flag) const {
     return std::ranges::any_of(words_.subspan(3),
-                               [&](std::string_view word) { return is(word, flag); });
+                               [&](std::string_view word) { return is_keyword(word, flag); });
   }
   [[nodiscard]] std::string_view option(std::string_view name, std::string_view chosen) const {
     for (std::size_t at = 2; at < words_.size(); at += 2) {
-      if (is(words_[at], name)) chosen = words_[at + 1];
+      if (is_keyword(words_[at], name)) chosen = words_[at + 1];
     }
     return chosen;
   }
   static std::string bits_of(std::string_view text) {
     std::string bits;
-    for (const char letter : text) {
-      for (int mask = 128; mask != 0; mask /= 2) bits += (letter & mask) != 0 ? '1' : '0';
+    for (const char byte : text) {
+      for (int mask = 128; mask != 0; mask /= 2) bits += (byte & mask) != 0 ? '1' : '0';
     }
     return bits;
   }
   [[nodiscard]] std::string bits() const { return bits_of(value()); }
-  [[nodiscard]] std::vector<std::string> matching(std::string_view pattern) const {
+  [[nodiscard]] std::vector<std::string> matching_keys(std::string_view pattern) const {
     std::vector<std::string> found = keys_.keys();
     std::erase_if(found, [&](const std::string& key) { return !kv::Glob{pattern}.matches(key); });
     return found;
   }
 
-  [[nodiscard]] i64 expiry_time(ExpiryArgument span) const {
-    const i64 from = span.is_absolute ? 0 : keys_.time().value_or(0);
-    return from + std::min(span.ms, INT64_MAX - from);
+  [[nodiscard]] i64 expiry_time(ExpiryArgument expiry) const {
+    const i64 from = expiry.is_absolute ? 0 : keys_.time().value_or(0);
+    return from + std::min(expiry.ms, INT64_MAX - from);
   }
-  void set_expiry(ExpiryArgument span) {
-    if (expiry_time(span) <= keys_.time().value_or(0)) return erase(0);
-    keys_.put(words_[1], value(), keys_.time() ? expiry_time(span) : kUnknownExpiry);
+  void set_expiry(ExpiryArgument expiry) {
+    if (expiry_time(expiry) <= keys_.time().value_or(0)) return erase(0);
+    keys_.put(words_[1], value(), keys_.time() ? expiry_time(expiry) : kUnknownExpiry);
   }
-  void reply_bool(bool yes) { reply::integer(yes ? 1 : 0, out_); }
+  void reply_bool(bool result) { reply::integer(result ? 1 : 0, out_); }
   void fail(std::string_view error) { out_.append("-").append(error).append("\r\n"); }
-  void list(const std::vector<std::string>& found) {
+  void reply_key_list(const std::vector<std::string>& found) {
     reply::array(found.size(), out_);
     for (const std::string& key : found) reply::bulk(key, out_);
   }
@@ -333,17 +334,18 @@ constexpr std::array kKeyspaceRows = std::to_array<KeyspaceRow>({
 
 /// Returns true if the command may delete its key immediately, depending on the current time.
 bool may_delete_by_time(Words words) {
-  const auto has = [&](std::string_view lower) {
-    return std::ranges::any_of(words, [&](std::string_view word) { return is(word, lower); });
+  const auto has_flag = [&](std::string_view lowercase) {
+    return std::ranges::any_of(words,
+                               [&](std::string_view word) { return is_keyword(word, lowercase); });
   };
-  return has("exat") || has("pxat") || has("expireat") || has("pexpireat") ||
-         (has("lt") && has("0"));
+  return has_flag("exat") || has_flag("pxat") || has_flag("expireat") || has_flag("pexpireat") ||
+         (has_flag("lt") && has_flag("0"));
 }
 
 void add_subcommands(Command& command, std::vector<std::string_view>& keys) {
   bool depends_on_time = false;
   for (const Words words : subcommands_of(command.words)) {
-    if (is(words[0], "unchanged")) keys.push_back(words[1]);
+    if (is_keyword(words[0], "unchanged")) keys.push_back(words[1]);
     const auto part = parse_command(words);
     if (!part) continue;
     for (std::size_t at = 0; at < part->key_count(); ++at) keys.push_back(part->key(at));
@@ -359,14 +361,14 @@ void add_subcommands(Command& command, std::vector<std::string_view>& keys) {
 bool parse_keyspace_command(Command& command) {
   const Words words = command.words;
   const auto row = std::ranges::find_if(
-      kKeyspaceRows, [&](const KeyspaceRow& it) { return is(words[0], it.name); });
+      kKeyspaceRows, [&](const KeyspaceRow& it) { return is_keyword(words[0], it.name); });
   if (row == kKeyspaceRows.end()) return false;
   if (refuse_bad_arguments(command)) return true;
-  command.verb = Verb::of_keyspace;
+  command.verb = Verb::keyspace_command;
   command.row = static_cast<u8>(row - kKeyspaceRows.begin());
   command.traits = row->traits;
-  const Words own = words.subspan(1, std::min(row->keys, words.size() - 1));
-  std::vector<std::string_view> keys{own.begin(), own.end()};
+  const Words key_args = words.subspan(1, std::min(row->keys, words.size() - 1));
+  std::vector<std::string_view> keys{key_args.begin(), key_args.end()};
   if (row->run == &KeyspaceCall::exec) add_subcommands(command, keys);
   command.listed_keys = std::make_shared<const std::vector<std::string_view>>(std::move(keys));
   return true;
@@ -381,21 +383,21 @@ bool refuse_bad_arguments(Command& command) {
 }
 
 void run_on_keyspace(const Command& command, ModelKeyspace& keys, std::string& out) {
-  KeyspaceCall step{command, keys, out};
-  if (command.verb == Verb::refused) return step.run_subcommand(command.words);
-  if (command.verb == Verb::of_keyspace) return (step.*kKeyspaceRows[command.row].run)();
-  run(command, step, out);
+  KeyspaceCall call{command, keys, out};
+  if (command.verb == Verb::refused) return call.run_subcommand(command.words);
+  if (command.verb == Verb::keyspace_command) return (call.*kKeyspaceRows[command.row].run)();
+  run(command, call, out);
 }
 
 bool reply_matches(std::string_view expected, std::string_view recorded) {
   for (;;) {
-    const auto same =
+    const auto common_length =
         static_cast<std::size_t>(std::ranges::mismatch(expected, recorded).in1 - expected.begin());
-    if (same == expected.size()) return same == recorded.size();
-    const std::size_t end = recorded.find_first_not_of("0123456789", same);
-    if (same == 0 || end == same || end == std::string_view::npos) return false;
-    if (!expected.substr(same - 1).starts_with(kAnyNumber)) return false;
-    expected.remove_prefix(same + 1);
+    if (common_length == expected.size()) return common_length == recorded.size();
+    const std::size_t end = recorded.find_first_not_of("0123456789", common_length);
+    if (common_length == 0 || end == common_length || end == std::string_view::npos) return false;
+    if (!expected.substr(common_length - 1).starts_with(kAnyNumber)) return false;
+    expected.remove_prefix(common_length + 1);
     recorded.remove_prefix(end);
   }
 }

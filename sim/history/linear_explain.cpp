@@ -14,67 +14,70 @@ constexpr u64 kAttemptsMin = 100;
 /// Extra budget per operation, since a search needs a few steps for each.
 constexpr u64 kStepsPerOperation = 4;
 /// How many operations near the failure to try first. Each retry multiplies the count by this.
-constexpr u64 kNear = 4;
+constexpr u64 kNearbyCountFactor = 4;
 
 /// Returns true if repeating the command produces only a few distinct values, unlike INCR or
 /// APPEND.
 bool writes_few_values(Verb verb) {
-  constexpr auto kOthers = std::to_array(
-      {Verb::append, Verb::incr, Verb::decr, Verb::incrby, Verb::decrby, Verb::of_keyspace});
-  return std::ranges::find(kOthers, verb) == kOthers.end();
+  constexpr auto kManyValueVerbs = std::to_array(
+      {Verb::append, Verb::incr, Verb::decr, Verb::incrby, Verb::decrby, Verb::keyspace_command});
+  return std::ranges::find(kManyValueVerbs, verb) == kManyValueVerbs.end();
 }
 
 /// Minimizes a counterexample by relaxing operations: a relaxed operation may or may not take
 /// effect, and its reply is ignored. Those that cannot be relaxed form the counterexample.
 class Explainer {
  public:
-  Explainer(const LinearProblem& problem, LinearSearch& search, std::span<const u32> members,
-            std::span<const Participation> parts, u64 steps_max)
+  Explainer(const LinearProblem& problem, LinearSearch& search, std::span<const u32> op_indexes,
+            std::span<const Participation> participations, u64 steps_max)
       : problem_(problem),
         search_(search),
-        all_{.members = {members.begin(), members.end()}, .parts = {parts.begin(), parts.end()}},
-        steps_max_(steps_max + 5 * kStepsPerOperation * members.size()),
-        steps_each_(steps_max / kAttemptsMin + kStepsPerOperation * members.size()) {}
+        subhistory_{.op_indexes = {op_indexes.begin(), op_indexes.end()},
+                    .participations = {participations.begin(), participations.end()}},
+        steps_max_(steps_max + 5 * kStepsPerOperation * op_indexes.size()),
+        steps_per_attempt_(steps_max / kAttemptsMin + kStepsPerOperation * op_indexes.size()) {}
 
   Explanation run(u64 blocked_at) {
-    relax_all_but_near(blocked_at);
+    relax_distant_operations(blocked_at);
     relax_all(Participation::optional);
-    all_ = shortest_failing_prefix(blocked_at);
+    subhistory_ = shortest_failing_prefix(blocked_at);
     std::vector<u32> needed = relax_all(Participation::required);
-    if (first_set_) needed.insert(needed.begin(), *first_set_);
+    if (starting_set_op_) needed.insert(needed.begin(), *starting_set_op_);
     Explanation explanation{.operations = {}, .steps = steps_};
-    for (const u32 member : needed) {
-      if (!operation(member).is_expiry) explanation.operations.push_back(operation(member).id);
+    for (const u32 op_index : needed) {
+      if (!operation(op_index).is_expiry) explanation.operations.push_back(operation(op_index).id);
     }
     return explanation;
   }
 
  private:
   struct Subhistory {
-    std::vector<u32> members;
-    std::vector<Participation> parts;
+    std::vector<u32> op_indexes;
+    std::vector<Participation> participations;
   };
 
-  [[nodiscard]] const LinearOperation& operation(u32 member) const {
-    return problem_.operations[all_.members[member]];
+  [[nodiscard]] const LinearOperation& operation(u32 op_index) const {
+    return problem_.operations[subhistory_.op_indexes[op_index]];
   }
 
-  /// How to treat an operation that is excluded from the counterexample. `repeated` is far cheaper
-  /// to search than `optional`, because the search need not track whether it was used.
-  [[nodiscard]] Participation relaxed(u32 member) const {
-    return writes_few_values(operation(member).command.verb) ? Participation::repeated
-                                                             : Participation::optional;
+  /// How to treat an operation that is excluded from the counterexample. `repeatable` is far
+  /// cheaper to search than `optional`, because the search need not track whether it was used.
+  [[nodiscard]] Participation relaxed_participation(u32 op_index) const {
+    return writes_few_values(operation(op_index).command.verb) ? Participation::repeatable
+                                                               : Participation::optional;
   }
 
   /// Returns the history's prefix up to event `end`. Operations still pending then are relaxed.
   [[nodiscard]] Subhistory prefix_until(u64 end) const {
     Subhistory subset;
-    for (u32 member = 0; member < all_.members.size(); ++member) {
-      const LinearOperation& op = operation(member);
+    for (u32 op_index = 0; op_index < subhistory_.op_indexes.size(); ++op_index) {
+      const LinearOperation& op = operation(op_index);
       if (op.invoked > end) break;
-      const bool is_open = all_.parts[member] == Participation::required && op.returned > end;
-      subset.members.push_back(all_.members[member]);
-      subset.parts.push_back(is_open ? relaxed(member) : all_.parts[member]);
+      const bool is_pending =
+          subhistory_.participations[op_index] == Participation::required && op.returned > end;
+      subset.op_indexes.push_back(subhistory_.op_indexes[op_index]);
+      subset.participations.push_back(is_pending ? relaxed_participation(op_index)
+                                                 : subhistory_.participations[op_index]);
     }
     return subset;
   }
@@ -84,14 +87,15 @@ class Explainer {
   /// after, so this uses an exponential search.
   Subhistory shortest_failing_prefix(u64 blocked_at) {
     std::vector<u64> returns;
-    for (u32 member = 0; member < all_.members.size(); ++member) {
-      const u64 returned = operation(member).returned;
-      if (all_.parts[member] == Participation::required && returned >= blocked_at) {
+    for (u32 op_index = 0; op_index < subhistory_.op_indexes.size(); ++op_index) {
+      const u64 returned = operation(op_index).returned;
+      if (subhistory_.participations[op_index] == Participation::required &&
+          returned >= blocked_at) {
         returns.push_back(returned);
       }
     }
     std::ranges::sort(returns);
-    Subhistory shortest = all_;
+    Subhistory shortest = subhistory_;
     std::size_t first = 0;
     std::size_t end = returns.size();  // the prefix that ends here is not linearizable
     std::size_t stride = 1;
@@ -110,12 +114,14 @@ class Explainer {
     return shortest;
   }
 
-  /// Relaxes the operations marked `part` while the history stays non-linearizable: first all at
-  /// once, then in halves, and so on. Returns those that cannot be relaxed.
-  std::vector<u32> relax_all(Participation part) {
+  /// Relaxes the operations marked `participation` while the history stays non-linearizable: first
+  /// all at once, then in halves, and so on. Returns those that cannot be relaxed.
+  std::vector<u32> relax_all(Participation participation) {
     std::vector<u32> needed;
-    for (u32 member = 0; member < all_.members.size(); ++member) {
-      if (all_.parts[member] == part && member != first_set_) needed.push_back(member);
+    for (u32 op_index = 0; op_index < subhistory_.op_indexes.size(); ++op_index) {
+      if (subhistory_.participations[op_index] == participation && op_index != starting_set_op_) {
+        needed.push_back(op_index);
+      }
     }
     for (std::size_t chunk = needed.size(); chunk > 0; chunk /= 2) relax(needed, chunk);
     return needed;
@@ -123,22 +129,24 @@ class Explainer {
 
   /// Returns the invocation event of the operation that returned at event `returned`.
   [[nodiscard]] u64 invocation_of(u64 returned) const {
-    for (u32 member = 0; member < all_.members.size(); ++member) {
-      if (operation(member).returned == returned) return operation(member).invoked;
+    for (u32 op_index = 0; op_index < subhistory_.op_indexes.size(); ++op_index) {
+      if (operation(op_index).returned == returned) return operation(op_index).invoked;
     }
     return returned;
   }
 
   /// Returns the required operations, sorted by the distance of their return from either event.
-  [[nodiscard]] std::vector<u32> nearest_first(u64 one, u64 other) const {
+  [[nodiscard]] std::vector<u32> required_by_distance(u64 first_event, u64 second_event) const {
     std::vector<u32> required;
-    for (u32 member = 0; member < all_.members.size(); ++member) {
-      if (all_.parts[member] == Participation::required) required.push_back(member);
+    for (u32 op_index = 0; op_index < subhistory_.op_indexes.size(); ++op_index) {
+      if (subhistory_.participations[op_index] == Participation::required) {
+        required.push_back(op_index);
+      }
     }
-    std::ranges::sort(required, {}, [&](u32 member) {
-      const u64 returned = operation(member).returned;
+    std::ranges::sort(required, {}, [&](u32 op_index) {
+      const u64 returned = operation(op_index).returned;
       const auto distance = [&](u64 to) { return std::max(returned, to) - std::min(returned, to); };
-      return std::pair{std::min(distance(one), distance(other)), member};
+      return std::pair{std::min(distance(first_event), distance(second_event)), op_index};
     });
     return required;
   }
@@ -146,92 +154,106 @@ class Explainer {
   /// Relaxes all operations except those near the return at which the search got stuck, where the
   /// counterexample usually lies. This avoids searching the whole history, which may exceed the
   /// budget of one attempt.
-  void relax_all_but_near(u64 blocked_at) {
-    const u64 begun = invocation_of(blocked_at);
-    const std::vector<u32> required = nearest_first(begun, blocked_at);
-    for (u64 near = kNear; near < required.size(); near *= kNear) {
-      std::vector<Participation> with_unknown = all_.parts;
-      for (const u32 member : std::span{required}.subspan(near)) {
-        with_unknown[member] = relaxed(member);
+  void relax_distant_operations(u64 blocked_at) {
+    const u64 blocked_invocation = invocation_of(blocked_at);
+    const std::vector<u32> required = required_by_distance(blocked_invocation, blocked_at);
+    for (u64 nearby = kNearbyCountFactor; nearby < required.size(); nearby *= kNearbyCountFactor) {
+      std::vector<Participation> keeping_optional = subhistory_.participations;
+      for (const u32 op_index : std::span{required}.subspan(nearby)) {
+        keeping_optional[op_index] = relaxed_participation(op_index);
       }
       // Each operation of unknown outcome doubles the search, unless it is relaxed too.
-      std::vector<Participation> parts = with_unknown;
-      for (u32 member = 0; member < parts.size(); ++member) {
-        if (parts[member] == Participation::optional) parts[member] = relaxed(member);
+      std::vector<Participation> participations = keeping_optional;
+      for (u32 op_index = 0; op_index < participations.size(); ++op_index) {
+        if (participations[op_index] == Participation::optional) {
+          participations[op_index] = relaxed_participation(op_index);
+        }
       }
-      if (adopt(parts) || (with_unknown != parts && adopt(with_unknown))) return;
-      if (begin_at_set(parts, std::span{required}.first(near), begun)) return;
+      if (try_adopt(participations) ||
+          (keeping_optional != participations && try_adopt(keeping_optional))) {
+        return;
+      }
+      if (try_start_at_set(participations, std::span{required}.first(nearby), blocked_invocation)) {
+        return;
+      }
     }
   }
 
   /// A prefix with many distinct values is expensive even when relaxed. In a single-key history, an
   /// unconditional SET makes earlier operations irrelevant, so try to start at the first such SET
-  /// in `near` that returned before `begun`.
-  bool begin_at_set(std::vector<Participation> parts, std::span<const u32> near, u64 begun) {
+  /// in `nearby` that returned before `blocked_invocation`.
+  bool try_start_at_set(std::vector<Participation> participations, std::span<const u32> nearby,
+                        u64 blocked_invocation) {
     std::optional<u32> first;
-    for (const u32 member : near) {
-      const LinearOperation& op = operation(member);
-      if (op.plain_set && op.returned < begun) first = std::min(first.value_or(member), member);
+    for (const u32 op_index : nearby) {
+      const LinearOperation& op = operation(op_index);
+      if (op.plain_set && op.returned < blocked_invocation) {
+        first = std::min(first.value_or(op_index), op_index);
+      }
     }
     if (!first) return false;
     const LinearOperation& set = operation(*first);
-    for (u32 member = 0; member < parts.size(); ++member) {
-      const LinearOperation& op = operation(member);
+    for (u32 op_index = 0; op_index < participations.size(); ++op_index) {
+      const LinearOperation& op = operation(op_index);
       if (op.command.key_count() != 1) return false;
-      if (member != *first && op.invoked < set.returned) {
-        parts[member] = op.returned < set.invoked ? Participation::left_out : relaxed(member);
+      if (op_index != *first && op.invoked < set.returned) {
+        participations[op_index] =
+            op.returned < set.invoked ? Participation::excluded : relaxed_participation(op_index);
       }
     }
-    if (!adopt(parts)) return false;
-    first_set_ = first;
+    if (!try_adopt(participations)) return false;
+    starting_set_op_ = first;
     return true;
   }
 
-  /// Adopts `parts` if the history is still non-linearizable with them.
-  bool adopt(const std::vector<Participation>& parts) {
-    const Subhistory subset{.members = all_.members, .parts = parts};
+  /// Adopts `participations` if the history is still non-linearizable with them.
+  bool try_adopt(const std::vector<Participation>& participations) {
+    const Subhistory subset{.op_indexes = subhistory_.op_indexes, .participations = participations};
     if (!is_not_linearizable(subset)) return false;
-    all_ = subset;
+    subhistory_ = subset;
     return true;
   }
 
   void relax(std::vector<u32>& needed, std::size_t chunk) {
-    std::vector<u32> kept;
+    std::vector<u32> still_needed;
     for (std::size_t begin = 0; begin < needed.size(); begin += chunk) {
       const std::span<const u32> subset =
           std::span{needed}.subspan(begin, std::min(chunk, needed.size() - begin));
-      const Participation before = all_.parts[subset.front()];
-      for (const u32 member : subset) all_.parts[member] = relaxed(member);
-      if (is_not_linearizable(all_)) continue;
-      for (const u32 member : subset) all_.parts[member] = before;
-      kept.insert(kept.end(), subset.begin(), subset.end());
+      const Participation before = subhistory_.participations[subset.front()];
+      for (const u32 op_index : subset) {
+        subhistory_.participations[op_index] = relaxed_participation(op_index);
+      }
+      if (is_not_linearizable(subhistory_)) continue;
+      for (const u32 op_index : subset) subhistory_.participations[op_index] = before;
+      still_needed.insert(still_needed.end(), subset.begin(), subset.end());
     }
-    needed = std::move(kept);
+    needed = std::move(still_needed);
   }
 
   bool is_not_linearizable(const Subhistory& subset) {
     if (steps_ >= steps_max_) return false;
-    const LinearSearchResult found = search_.run(subset.members, subset.parts, steps_each_);
-    steps_ += found.steps_all;
+    const LinearSearchResult found =
+        search_.run(subset.op_indexes, subset.participations, steps_per_attempt_);
+    steps_ += found.total_steps;
     return found.judgement == Linearizability::not_linearizable;
   }
 
   const LinearProblem& problem_;
   LinearSearch& search_;
-  Subhistory all_;
+  Subhistory subhistory_;
   // Operations before this SET are omitted, so it must stay required.
-  std::optional<u32> first_set_;
+  std::optional<u32> starting_set_op_;
   u64 steps_max_;
-  u64 steps_each_;
+  u64 steps_per_attempt_;
   u64 steps_ = 0;
 };
 
 }  // namespace
 
 Explanation explain(const LinearProblem& problem, LinearSearch& search,
-                    std::span<const u32> members, std::span<const Participation> parts,
+                    std::span<const u32> op_indexes, std::span<const Participation> participations,
                     u64 blocked_at, u64 steps_max) {
-  return Explainer{problem, search, members, parts, steps_max}.run(blocked_at);
+  return Explainer{problem, search, op_indexes, participations, steps_max}.run(blocked_at);
 }
 
 }  // namespace snowflk::sim

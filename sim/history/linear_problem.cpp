@@ -10,15 +10,15 @@ namespace {
 /// The hash of `value`. Only both ends of a long value and a sample between them are hashed: a
 /// search looks up values at every step. A match is then confirmed by comparing all bytes.
 u64 sampled_hash(std::string_view value) {
-  constexpr std::size_t kPart = 64;
+  constexpr std::size_t kEndBytes = 64;
   constexpr std::size_t kSamples = 16;
-  if (value.size() <= 4 * kPart) return hash64(as_bytes(value), 0);
-  u64 hash = hash64(as_bytes(value.substr(0, kPart)), value.size());
-  const std::size_t stride = (value.size() - 2 * kPart) / kSamples;
+  if (value.size() <= 4 * kEndBytes) return hash64(as_bytes(value), 0);
+  u64 hash = hash64(as_bytes(value.substr(0, kEndBytes)), value.size());
+  const std::size_t stride = (value.size() - 2 * kEndBytes) / kSamples;
   for (std::size_t sample = 0; sample < kSamples; ++sample) {
-    hash = hash64(as_bytes(value.substr(kPart + sample * stride, 8)), hash);
+    hash = hash64(as_bytes(value.substr(kEndBytes + sample * stride, 8)), hash);
   }
-  return hash64(as_bytes(value.substr(value.size() - kPart)), hash);
+  return hash64(as_bytes(value.substr(value.size() - kEndBytes)), hash);
 }
 
 }  // namespace
@@ -59,7 +59,7 @@ void ValueTable::grow() {
 
 std::span<const u32> LinearProblem::partition(std::size_t at) const {
   const u32 begin = at == 0 ? 0 : partition_ends[at - 1];
-  return std::span{members}.subspan(begin, partition_ends[at] - begin);
+  return std::span{op_indexes}.subspan(begin, partition_ends[at] - begin);
 }
 
 namespace {
@@ -92,13 +92,13 @@ class KeyUnionFind {
 Participation participation_of(const Operation& operation, const Command& command) {
   switch (operation.outcome) {
     case Outcome::ok: return Participation::required;
-    case Outcome::failed: return Participation::left_out;
+    case Outcome::failed: return Participation::excluded;
     case Outcome::pending:
     case Outcome::unknown:
       // A read of unknown outcome gives no information and changes nothing.
-      return command.reads_only() ? Participation::left_out : Participation::optional;
+      return command.reads_only() ? Participation::excluded : Participation::optional;
   }
-  return Participation::left_out;
+  return Participation::excluded;
 }
 
 /// Returns the contents of a bulk string such as "$1\r\nx\r\n", or nullopt for other replies.
@@ -113,14 +113,14 @@ std::optional<std::string_view> bulk_value(std::string_view reply) {
 
 /// Marks plain GETs and SETs. They make up most histories, and the search handles them by value id
 /// without running the model.
-void mark_plain(LinearOperation& operation, ValueTable& values) {
+void mark_plain_get_or_set(LinearOperation& operation, ValueTable& values) {
   const Command& command = operation.command;
-  if (command.verb == Verb::set && command.when == SetWhen::always && !command.returns_old &&
+  if (command.verb == Verb::set && command.when == SetCondition::always && !command.returns_old &&
       command.is_simple()) {
-    operation.plain_set = operation.any_reply || operation.reply == reply::kOk;
+    operation.plain_set = operation.accepts_any_reply || operation.reply == reply::kOk;
     if (operation.plain_set) operation.value = values.intern(command.words[2]);
   }
-  if (command.verb == Verb::get && !operation.any_reply) {
+  if (command.verb == Verb::get && !operation.accepts_any_reply) {
     const std::optional<std::string_view> value = bulk_value(operation.reply);
     operation.plain_get = value || operation.reply == reply::kNil;
     if (value) operation.value = values.intern(*value);
@@ -131,7 +131,7 @@ void mark_plain(LinearOperation& operation, ValueTable& values) {
 bool never_writes(const LinearOperation& operation) {
   const Command& command = operation.command;
   if (command.reads_only()) return true;
-  if (operation.any_reply) return false;
+  if (operation.accepts_any_reply) return false;
   if (operation.reply.starts_with('-') || operation.reply == reply::kAborted) return true;
   if (operation.reply == reply::kNil) {
     return command.verb == Verb::getdel || (command.verb == Verb::set && !command.returns_old);
@@ -140,9 +140,9 @@ bool never_writes(const LinearOperation& operation) {
   return replies_with_count && operation.reply == ":0\r\n";
 }
 
-class Builder {
+class LinearProblemBuilder {
  public:
-  explicit Builder(const History& history) : history_(history) { gather_words(); }
+  explicit LinearProblemBuilder(const History& history) : history_(history) { collect_words(); }
 
   LinearProblem build() {
     u32 word = 0;
@@ -161,7 +161,7 @@ class Builder {
 
  private:
   /// Gathers all words first, because spans into the vector must stay valid.
-  void gather_words() {
+  void collect_words() {
     std::vector<std::string_view> words;
     for (const Operation& operation : history_.operations()) {
       history_.words(operation, words);
@@ -179,20 +179,22 @@ class Builder {
     LinearOperation linear;
     linear.command = *command;
     linear.id = id;
-    linear.part = participation_of(operation, *command);
-    if (linear.part == Participation::left_out) return;
+    linear.participation = participation_of(operation, *command);
+    if (linear.participation == Participation::excluded) return;
     linear.invoked = operation.invoked_event;
     linear.returned = operation.returned_event;
     linear.reply = history_.reply(operation);
-    linear.any_reply = linear.part == Participation::optional || linear.reply.empty();
+    linear.accepts_any_reply =
+        linear.participation == Participation::optional || linear.reply.empty();
     linear.first_cell = static_cast<u32>(problem_.cells.size());
     for (std::size_t key = 0; key < command->key_count(); ++key) {
       problem_.cells.push_back(problem_.keys.intern(command->key(key)) - 1);
-      const bool given = command->verb == Verb::mset;
-      problem_.given.push_back(given ? problem_.values.intern(words[2 + 2 * key]) : kAbsent);
+      const bool mset_value = command->verb == Verb::mset;
+      problem_.mset_value.push_back(mset_value ? problem_.values.intern(words[2 + 2 * key])
+                                               : kAbsent);
     }
     linear.never_writes = never_writes(linear);
-    mark_plain(linear, problem_.values);
+    mark_plain_get_or_set(linear, problem_.values);
     linear.command.recorded = linear.reply;
     problem_.operations.push_back(linear);
     problem_.is_simple = problem_.is_simple && command->is_simple();
@@ -203,50 +205,51 @@ class Builder {
     }
   }
 
-  void add_expiry(const LinearOperation& after, u32 key) {
+  void add_expiry(const LinearOperation& ttl_command, u32 key) {
     LinearOperation& expiry = problem_.operations.emplace_back();
-    problem_.expiry_words.push_back({"EXPIRED", after.command.key(key)});
+    problem_.expiry_words.push_back({"EXPIRED", ttl_command.command.key(key)});
     expiry.command.verb = Verb::del;
     expiry.command.words = problem_.expiry_words.back();
-    expiry.id = after.id;
-    expiry.invoked = after.invoked;
+    expiry.id = ttl_command.id;
+    expiry.invoked = ttl_command.invoked;
     expiry.returned = kNoEvent;
-    expiry.first_cell = after.first_cell + key;
-    expiry.part = Participation::optional;
-    expiry.any_reply = expiry.is_expiry = true;
+    expiry.first_cell = ttl_command.first_cell + key;
+    expiry.participation = Participation::optional;
+    expiry.accepts_any_reply = expiry.is_expiry = true;
   }
 
   void partition_by_key() {
-    KeyUnionFind joined{problem_.key_count + 1};  // one more, for a DBSIZE without any keys
+    KeyUnionFind key_groups{problem_.key_count + 1};  // one more, for a DBSIZE without any keys
     for (const LinearOperation& operation : problem_.operations) {
       const std::size_t count = operation.command.key_count();
       for (std::size_t key = 1; key < count; ++key) {
-        joined.join(problem_.cell(operation, 0), problem_.cell(operation, key));
+        key_groups.join(problem_.cell(operation, 0), problem_.cell(operation, key));
       }
       if (!operation.command.has(Command::kTouchesAllKeys)) continue;
-      for (u32 key = 0; key < problem_.key_count; ++key) joined.join(key, problem_.key_count);
+      for (u32 key = 0; key < problem_.key_count; ++key) key_groups.join(key, problem_.key_count);
     }
     std::vector<u32> sizes(problem_.key_count + 2, 0);
     std::vector<u32> roots;
     roots.reserve(problem_.operations.size());
     for (const LinearOperation& operation : problem_.operations) {
       const bool has_no_keys = operation.command.key_count() == 0;
-      roots.push_back(joined.root(has_no_keys ? problem_.key_count : problem_.cell(operation, 0)));
+      roots.push_back(
+          key_groups.root(has_no_keys ? problem_.key_count : problem_.cell(operation, 0)));
       sizes[roots.back() + 1] += 1;
     }
-    distribute(roots, sizes);
+    sort_into_partitions(roots, sizes);
   }
 
   /// Groups the operations by partition with a stable counting sort. On entry, `ends[root + 1]` is
   /// the size of the partition `root`.
-  void distribute(const std::vector<u32>& roots, std::vector<u32>& ends) {
+  void sort_into_partitions(const std::vector<u32>& roots, std::vector<u32>& ends) {
     for (std::size_t at = 1; at < ends.size(); ++at) {
       const bool empty = ends[at] == 0;
       ends[at] += ends[at - 1];
       if (!empty) problem_.partition_ends.push_back(ends[at]);
     }
-    problem_.members.resize(roots.size());
-    for (u32 at = 0; at < roots.size(); ++at) problem_.members[ends[roots[at]]++] = at;
+    problem_.op_indexes.resize(roots.size());
+    for (u32 at = 0; at < roots.size(); ++at) problem_.op_indexes[ends[roots[at]]++] = at;
   }
 
   const History& history_;
@@ -255,6 +258,8 @@ class Builder {
 
 }  // namespace
 
-LinearProblem make_linear_problem(const History& history) { return Builder{history}.build(); }
+LinearProblem make_linear_problem(const History& history) {
+  return LinearProblemBuilder{history}.build();
+}
 
 }  // namespace snowflk::sim

@@ -47,14 +47,14 @@ class ValueTable {
 
 /// How a search treats an operation.
 enum class Participation : u8 {
-  required,  // took effect between its invocation and its return
-  optional,  // unknown outcome: took effect after its invocation, or never
-  repeated,  // may take effect zero or more times between invocation and return
-  left_out,  // ignored by the search
+  required,    // took effect between its invocation and its return
+  optional,    // unknown outcome: took effect after its invocation, or never
+  repeatable,  // may take effect zero or more times between invocation and return
+  excluded,    // ignored by the search
 };
 /// Returns true if a linearization may omit the operation and ignore its reply.
-constexpr bool may_be_omitted(Participation part) {
-  return part == Participation::optional || part == Participation::repeated;
+constexpr bool may_be_omitted(Participation participation) {
+  return participation == Participation::optional || participation == Participation::repeatable;
 }
 
 struct LinearOperation {
@@ -64,13 +64,13 @@ struct LinearOperation {
   u64 returned = 0;  // event number of the return; kNoEvent if the outcome is unknown
   std::string_view reply;
   u32 first_cell = 0;  // index of the first of its keys in LinearProblem::cells
-  Participation part = Participation::left_out;
-  bool any_reply = false;     // the reply was not recorded
-  bool plain_set = false;     // SET key value, the reply was OK or is unknown
-  bool plain_get = false;     // GET key, and the reply was a value or nil
-  bool never_writes = false;  // a read, or its reply shows that it changed nothing
-  bool is_expiry = false;     // synthetic key expiry; `id` is the command that set the TTL
-  ValueId value = kAbsent;    // the value of a plain set or get
+  Participation participation = Participation::excluded;
+  bool accepts_any_reply = false;  // the reply was not recorded
+  bool plain_set = false;          // SET key value, the reply was OK or is unknown
+  bool plain_get = false;          // GET key, and the reply was a value or nil
+  bool never_writes = false;       // a read, or its reply shows that it changed nothing
+  bool is_expiry = false;          // synthetic key expiry; `id` is the command that set the TTL
+  ValueId value = kAbsent;         // the value of a plain set or get
 };
 
 /// All operations of a history, in partitions that can be checked independently. Points into the
@@ -79,15 +79,15 @@ struct LinearProblem {
   std::vector<LinearOperation> operations;  // in the order of invocation
   std::vector<std::string_view> words;      // the words of all commands
   std::vector<u32> cells;                   // the interned keys of all commands
-  std::vector<ValueId> given;               // parallel to `cells`: the value that an MSET writes
+  std::vector<ValueId> mset_value;          // parallel to `cells`: the value that an MSET writes
   u32 key_count = 0;
   ValueTable keys;  // a key's id in this table is its cell + 1
   std::list<std::array<std::string_view, 2>> expiry_words;
   bool is_simple = true;    // every command satisfies Command::is_simple()
   bool needs_time = false;  // some command's effect depends on the current time
   ValueTable values;
-  std::vector<u32> members;         // indexes into `operations`, grouped by partition
-  std::vector<u32> partition_ends;  // end offset of each partition in `members`
+  std::vector<u32> op_indexes;      // indexes into `operations`, grouped by partition
+  std::vector<u32> partition_ends;  // end offset of each partition in `op_indexes`
   u64 skipped = 0;                  // operations that the model does not know
 
   [[nodiscard]] std::size_t partition_count() const { return partition_ends.size(); }

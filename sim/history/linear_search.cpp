@@ -14,7 +14,7 @@ LinearSearch::LinearSearch(LinearProblem& problem, u64 memo_slots_max)
       marked_cells_(problem.key_count),
       candidate_key_epochs_(problem.key_count),
       memo_slots_max_(memo_slots_max),
-      memo_(std::min(kMemoSlotsFirst, memo_slots_max)),
+      memo_(std::min(kInitialMemoSlots, memo_slots_max)),
       effects_(kEffectSlots) {
   SNOWFLK_ASSERT(std::has_single_bit(memo_slots_max));
   SNOWFLK_ASSERT(memo_slots_max >= 2);
@@ -26,41 +26,41 @@ void LinearSearch::Fingerprint::toggle(u64 a, u64 b) {
   low ^= mix64(mixed ^ (b * 0xd6e8feb86659fd93ULL) ^ a);
 }
 
-LinearSearchResult LinearSearch::run(std::span<const u32> members,
-                                     std::span<const Participation> parts, u64 steps_max) {
-  constexpr u32 kIdleMax = 3;
-  LinearSearchResult found;
-  u32 idle = 0;
-  u64 steps_all = 0;
+LinearSearchResult LinearSearch::run(std::span<const u32> op_indexes,
+                                     std::span<const Participation> participations, u64 steps_max) {
+  constexpr u32 kNoEffectStreakMax = 3;
+  LinearSearchResult search_result;
+  u32 no_effect_streak = 0;
+  u64 total_steps = 0;
   while (true) {
-    idle_max_ = idle;
-    set_up(members, parts);
-    if (!needs_bound()) idle_max_ = kUnboundedPass;
-    const bool bounded = idle_max_ != kUnboundedPass;
-    look_for_order(bounded ? steps_max / kBoundedShare : steps_max, found);
+    no_effect_streak_max_ = no_effect_streak;
+    set_up(op_indexes, participations);
+    if (!needs_bounded_passes()) no_effect_streak_max_ = kUnboundedPass;
+    const bool bounded = no_effect_streak_max_ != kUnboundedPass;
+    run_pass(bounded ? steps_max / kBoundedPassDivisor : steps_max, search_result);
     clean_up();
-    steps_all += found.steps;
-    found.steps_all = steps_all;
-    if (!bounded || found.judgement == Linearizability::linearizable) return found;
+    total_steps += search_result.steps;
+    search_result.total_steps = total_steps;
+    if (!bounded || search_result.judgement == Linearizability::linearizable) return search_result;
     // A looser bound may help if no order was found, but not if the search ran out of steps.
-    const bool skip_to_unbounded =
-        found.judgement == Linearizability::undecided || idle == kIdleMax;
-    idle = skip_to_unbounded ? kUnboundedPass : idle + 1;
+    const bool skip_to_unbounded = search_result.judgement == Linearizability::undecided ||
+                                   no_effect_streak == kNoEffectStreakMax;
+    no_effect_streak = skip_to_unbounded ? kUnboundedPass : no_effect_streak + 1;
   }
 }
 
-PartialLinearization LinearSearch::furthest(std::span<const u32> members,
-                                            std::span<const Participation> parts, u64 steps_max,
-                                            u64 stall_limit) {
+PartialLinearization LinearSearch::best_partial_order(std::span<const u32> op_indexes,
+                                                      std::span<const Participation> participations,
+                                                      u64 steps_max, u64 stall_limit) {
   BestOrderTracker& tracker =
       tracker_.emplace(BestOrderTracker{.best = {}, .stall_limit = stall_limit});
-  Linearizability last = run(members, parts, steps_max).judgement;
+  Linearizability last = run(op_indexes, participations, steps_max).judgement;
   tracker.best.judgement = last;
   // The register hints prune at the write that makes a later read stale. Search again with less
   // pruning, to extend the partial linearization up to the read itself.
-  if (last != Linearizability::linearizable && hints_.on()) {
+  if (last != Linearizability::linearizable && hints_.enabled()) {
     tracker.limits_pruning = true;
-    last = run(members, parts, steps_max).judgement;
+    last = run(op_indexes, participations, steps_max).judgement;
   }
   PartialLinearization best = std::move(tracker.best);
   tracker_.reset();
@@ -69,109 +69,115 @@ PartialLinearization LinearSearch::furthest(std::span<const u32> members,
   return best;
 }
 
-/// Saves the current partial linearization if it is the best so far. `limit` is the earliest
-/// remaining return. Returns false if the search has gone too long without progress.
-bool LinearSearch::record_progress(u64 limit, u64 furthest_limit) {
+/// Saves the current partial linearization if it is the best so far. `earliest_return` is the
+/// earliest remaining return. Returns false if the search has gone too long without progress.
+bool LinearSearch::record_progress(u64 earliest_return, u64 furthest_limit) {
   if (!tracker_) return true;
   PartialLinearization& best = tracker_->best;
-  if (limit > furthest_limit) tracker_->progress_at = steps_;
-  if (limit > best.blocked_at || (limit == best.blocked_at && remaining_ < best.open)) {
-    best.blocked_at = limit;
-    best.open = remaining_;
-    best.order.resize(tracker_->shared);
-    for (; tracker_->shared < taken_.size(); ++tracker_->shared) {
-      best.order.push_back(taken_[tracker_->shared].member);
+  if (earliest_return > furthest_limit) tracker_->last_progress_step = steps_;
+  if (earliest_return > best.blocked_at ||
+      (earliest_return == best.blocked_at && remaining_ < best.remaining)) {
+    best.blocked_at = earliest_return;
+    best.remaining = remaining_;
+    best.order.resize(tracker_->common_prefix);
+    for (; tracker_->common_prefix < stack_.size(); ++tracker_->common_prefix) {
+      best.order.push_back(stack_[tracker_->common_prefix].op_index);
     }
   }
-  return steps_ - tracker_->progress_at < tracker_->stall_limit;
+  return steps_ - tracker_->last_progress_step < tracker_->stall_limit;
 }
 
 /// Returns true if bounded passes are worthwhile. Repeatable single-key operations do not need
 /// them, since they add only one configuration per value written.
-bool LinearSearch::needs_bound() const {
-  return std::ranges::any_of(optional_, [&](u32 member) {
-    return parts_[member] == Participation::optional || operation(member).command.key_count() != 1;
+bool LinearSearch::needs_bounded_passes() const {
+  return std::ranges::any_of(optional_, [&](u32 op_index) {
+    return participations_[op_index] == Participation::optional ||
+           operation(op_index).command.key_count() != 1;
   });
 }
 
-void LinearSearch::look_for_order(u64 steps_max, LinearSearchResult& found) {
-  found = LinearSearchResult{};
-  Choice choice = beginning();
+void LinearSearch::run_pass(u64 steps_max, LinearSearchResult& search_result) {
+  search_result = LinearSearchResult{};
+  CandidateCursor cursor = first_candidate();
   u32 optional = 0;
   steps_ = 0;
   while (remaining_ > 0 && steps_ < steps_max) {
-    const u32 limit = first_return();
-    if (tracker_ && !record_progress(entries_[limit].event, found.blocked_at)) break;
-    found.blocked_at = std::max(found.blocked_at, entries_[limit].event);
-    if (take_call(choice, limit) || take_optional(optional, limit)) {
-      choice = beginning();
+    const u32 earliest_return = first_return();
+    if (tracker_ && !record_progress(entries_[earliest_return].event, search_result.blocked_at)) {
+      break;
+    }
+    search_result.blocked_at = std::max(search_result.blocked_at, entries_[earliest_return].event);
+    if (try_next_required(cursor, earliest_return) ||
+        try_next_optional(optional, earliest_return)) {
+      cursor = first_candidate();
       optional = 0;
-    } else if (!backtrack(choice, optional)) {
-      found.judgement = Linearizability::not_linearizable;
+    } else if (!backtrack(cursor, optional)) {
+      search_result.judgement = Linearizability::not_linearizable;
       break;
     }
   }
   if (remaining_ == 0) {
-    found.judgement = Linearizability::linearizable;
-    record_progress(kNoEvent, found.blocked_at);
+    search_result.judgement = Linearizability::linearizable;
+    record_progress(kNoEvent, search_result.blocked_at);
   }
-  found.steps = steps_;
+  search_result.steps = steps_;
 }
 
 void LinearSearch::clean_up() {
   undo_to(0, configuration_);
-  taken_.clear();
-  if (tracker_) tracker_->shared = 0;
+  stack_.clear();
+  if (tracker_) tracker_->common_prefix = 0;
   latest_invocation_ = 0;
-  members_ = {};
+  op_indexes_ = {};
 }
 
 // ---- The linked list of calls and returns ----
 
-void LinearSearch::link(u64 event, u32 member, bool is_call) {
+void LinearSearch::append_entry(u64 event, u32 op_index, bool is_call) {
   const u32 last = static_cast<u32>(entries_.size() - 1);
   entries_[last].next = last + 1;
-  entries_.push_back(
-      Entry{.event = event, .member = member, .next = kHead, .previous = last, .is_call = is_call});
-  (is_call ? calls_ : returns_)[member] = last + 1;
+  entries_.push_back(Entry{
+      .event = event, .op_index = op_index, .next = kHead, .previous = last, .is_call = is_call});
+  (is_call ? calls_ : returns_)[op_index] = last + 1;
 }
 
-void LinearSearch::set_up(std::span<const u32> members, std::span<const Participation> parts) {
-  SNOWFLK_ASSERT(parts.size() == members.size());
-  members_ = members;
-  parts_.assign(parts.begin(), parts.end());
+void LinearSearch::set_up(std::span<const u32> op_indexes,
+                          std::span<const Participation> participations) {
+  SNOWFLK_ASSERT(participations.size() == op_indexes.size());
+  op_indexes_ = op_indexes;
+  participations_.assign(participations.begin(), participations.end());
   generation_ += 1;
   visited_ = 0;
   configuration_ = {};
   configuration_.taken.toggle(UINT64_MAX, generation_);
   entries_.assign(1, Entry{});
-  calls_.assign(members.size(), kNone);
-  returns_.assign(members.size(), kNone);
+  calls_.assign(op_indexes.size(), kNone);
+  returns_.assign(op_indexes.size(), kNone);
   optional_.clear();
   remaining_ = 0;
-  for (u32 member = 0; member < members.size(); ++member) {
-    const LinearOperation& op = operation(member);
-    if (may_be_omitted(parts_[member]) && op.command.reads_only()) {
-      parts_[member] = Participation::left_out;
+  for (u32 op_index = 0; op_index < op_indexes.size(); ++op_index) {
+    const LinearOperation& op = operation(op_index);
+    if (may_be_omitted(participations_[op_index]) && op.command.reads_only()) {
+      participations_[op_index] = Participation::excluded;
     }
-    if (parts_[member] == Participation::required) remaining_ += 1;
+    if (participations_[op_index] == Participation::required) remaining_ += 1;
   }
   merge_events();
   drop_unread_writes();
-  drop_needless_repeats();
-  for (u32 member = 0; member < members.size(); ++member) {
-    if (may_be_omitted(parts_[member])) optional_.push_back(member);
+  drop_redundant_repeatables();
+  for (u32 op_index = 0; op_index < op_indexes.size(); ++op_index) {
+    if (may_be_omitted(participations_[op_index])) optional_.push_back(op_index);
   }
   link_identical_ops();
-  hints_.set_up(problem_, members_, parts_);
-  optional_taken_.assign(optional_.size(), false);
+  hints_.set_up(problem_, op_indexes_, participations_);
+  optional_linearized_.assign(optional_.size(), false);
   repeatable_returns_.clear();
   latest_return_.clear();
   u64 last = 0;
-  for (const u32 member : optional_) {
-    const bool is_repeated = parts_[member] == Participation::repeated;
-    if (is_repeated) repeatable_returns_.push_back(operation(member).returned);
-    last = std::max(last, is_repeated ? operation(member).returned : kNoEvent);
+  for (const u32 op_index : optional_) {
+    const bool is_repeated = participations_[op_index] == Participation::repeatable;
+    if (is_repeated) repeatable_returns_.push_back(operation(op_index).returned);
+    last = std::max(last, is_repeated ? operation(op_index).returned : kNoEvent);
     latest_return_.push_back(last);
   }
   std::ranges::sort(repeatable_returns_);
@@ -182,38 +188,38 @@ void LinearSearch::set_up(std::span<const u32> members, std::span<const Particip
 void LinearSearch::merge_events() {
   struct Return {
     u64 event;
-    u32 member;
+    u32 op_index;
     bool operator>(const Return& other) const { return event > other.event; }
   };
-  std::vector<Return> waiting;
+  std::vector<Return> pending_returns;
   const auto pop = [&] {
-    std::ranges::pop_heap(waiting, std::greater{});
-    link(waiting.back().event, waiting.back().member, false);
-    waiting.pop_back();
+    std::ranges::pop_heap(pending_returns, std::greater{});
+    append_entry(pending_returns.back().event, pending_returns.back().op_index, false);
+    pending_returns.pop_back();
   };
-  for (u32 member = 0; member < members_.size(); ++member) {
-    if (parts_[member] != Participation::required) continue;
-    const LinearOperation& op = operation(member);
+  for (u32 op_index = 0; op_index < op_indexes_.size(); ++op_index) {
+    if (participations_[op_index] != Participation::required) continue;
+    const LinearOperation& op = operation(op_index);
     SNOWFLK_ASSERT(op.invoked < op.returned);
-    while (!waiting.empty() && waiting.front().event < op.invoked) pop();
-    link(op.invoked, member, true);
-    waiting.push_back(Return{.event = op.returned, .member = member});
-    std::ranges::push_heap(waiting, std::greater{});
+    while (!pending_returns.empty() && pending_returns.front().event < op.invoked) pop();
+    append_entry(op.invoked, op_index, true);
+    pending_returns.push_back(Return{.event = op.returned, .op_index = op_index});
+    std::ranges::push_heap(pending_returns, std::greater{});
   }
-  while (!waiting.empty()) pop();
+  while (!pending_returns.empty()) pop();
 }
 
-void LinearSearch::lift(u32 member) {
-  for (const u32 at : {calls_[member], returns_[member]}) {
+void LinearSearch::unlink_operation(u32 op_index) {
+  for (const u32 at : {calls_[op_index], returns_[op_index]}) {
     entries_[entries_[at].previous].next = entries_[at].next;
     entries_[entries_[at].next].previous = entries_[at].previous;
   }
   remaining_ -= 1;
 }
 
-/// Undoes lift(), in the reverse order.
-void LinearSearch::put_back(u32 member) {
-  for (const u32 at : {returns_[member], calls_[member]}) {
+/// Undoes unlink_operation(), in the reverse order.
+void LinearSearch::relink_operation(u32 op_index) {
+  for (const u32 at : {returns_[op_index], calls_[op_index]}) {
     entries_[entries_[at].previous].next = at;
     entries_[entries_[at].next].previous = at;
   }
@@ -224,7 +230,7 @@ void LinearSearch::put_back(u32 member) {
 
 /// Inserts into the two-way memo table, evicting the bucket's older entry. Returns false if the
 /// configuration is already there.
-bool LinearSearch::remember(Fingerprint configuration) {
+bool LinearSearch::memo_insert(Fingerprint configuration) {
   const u64 bucket = mix64(configuration.low) & (memo_.size() - 1) & ~u64{1};
   if (memo_[bucket] == configuration || memo_[bucket + 1] == configuration) return false;
   memo_[bucket + 1] = memo_[bucket];
@@ -234,14 +240,14 @@ bool LinearSearch::remember(Fingerprint configuration) {
 
 /// Memoizes the current configuration and returns true if it is new. The table grows on demand:
 /// most searches are short, but evictions make a long one exponentially slower.
-bool LinearSearch::first_visit() {
+bool LinearSearch::mark_visited() {
   const auto& [cells, taken] = configuration_;
-  if (!remember({.high = cells.high ^ taken.high, .low = cells.low ^ taken.low})) return false;
+  if (!memo_insert({.high = cells.high ^ taken.high, .low = cells.low ^ taken.low})) return false;
   visited_ += 1;
   if (visited_ > memo_.size() / 2 && memo_.size() < memo_slots_max_) {
     std::vector<Fingerprint> larger(std::min(u64{memo_.size()} * 4, memo_slots_max_));
     for (const Fingerprint known : std::exchange(memo_, std::move(larger))) {
-      if (known != Fingerprint{}) remember(known);
+      if (known != Fingerprint{}) memo_insert(known);
     }
   }
   return true;
@@ -258,15 +264,15 @@ u32 LinearSearch::first_return() const {
 
 /// Returns the most urgent write: the one that returns first or, with register hints, the one whose
 /// value is needed first.
-u32 LinearSearch::due_call(u32 limit) const {
-  if (!hints_.on()) return calls_[entries_[limit].member];
+u32 LinearSearch::most_urgent_call(u32 earliest_return) const {
+  if (!hints_.enabled()) return calls_[entries_[earliest_return].op_index];
   u32 due = kNone;
-  for (u32 at = entries_[kHead].next; at != limit; at = entries_[at].next) {
-    const LinearOperation& op = operation(entries_[at].member);
+  for (u32 at = entries_[kHead].next; at != earliest_return; at = entries_[at].next) {
+    const LinearOperation& op = operation(entries_[at].op_index);
     if (op.never_writes) continue;
-    const bool sooner =
-        due == kNone || hints_.due(op.value) < hints_.due(operation(entries_[due].member).value);
-    if (sooner) due = at;
+    const bool is_more_urgent =
+        due == kNone || hints_.due(op.value) < hints_.due(operation(entries_[due].op_index).value);
+    if (is_more_urgent) due = at;
   }
   return due;
 }
@@ -278,101 +284,103 @@ bool LinearSearch::excludes_repeatable(const LinearOperation& op) const {
   return next != repeatable_returns_.end() && *next < op.invoked;
 }
 
-u32 LinearSearch::round_of(u32 entry, u32 due, u32 limit) const {
-  const LinearOperation& op = operation(entries_[entry].member);
+u32 LinearSearch::round_of(u32 entry, u32 due, u32 earliest_return) const {
+  const LinearOperation& op = operation(entries_[entry].op_index);
   if (op.never_writes) return excludes_repeatable(op) ? kRoundCompleteBlock : kRoundReads;
-  if (hints_.on() && hints_.all_reads_invoked_by(op.value, entries_[limit].event)) {
+  if (hints_.enabled() && hints_.all_reads_invoked_by(op.value, entries_[earliest_return].event)) {
     return kRoundCompleteBlock;
   }
-  return entry == due ? kRoundDue : kRoundRest;
+  return entry == due ? kRoundUrgentWrite : kRoundOthers;
 }
 
 /// Returns true if a remaining read needs the overwritten value and no remaining write restores it.
 bool LinearSearch::is_dead_end(ValueId overwritten) const {
-  if (!hints_.on() || !hints_.still_wanted(overwritten)) return false;
+  if (!hints_.enabled() || !hints_.is_still_needed(overwritten)) return false;
   return !tracker_ || !tracker_->limits_pruning ||
-         hints_.read_until(overwritten) < tracker_->best.blocked_at;
+         hints_.last_read_return(overwritten) < tracker_->best.blocked_at;
 }
 
 /// Linearizes the operation if the model allows it and the resulting configuration is new.
 /// Otherwise changes nothing and returns false.
-bool LinearSearch::take(u32 member, u32 round, u32 optional) {
+bool LinearSearch::try_linearize(u32 op_index, u32 round, u32 optional) {
   steps_ += 1;
-  const LinearOperation& op = operation(member);
-  const std::size_t undo = changes_.size();
+  const LinearOperation& op = operation(op_index);
+  const std::size_t undo_size = changes_.size();
   const Configuration before = configuration_;
-  if (!allowed(member)) {
-    undo_to(undo, before);
+  if (!model_allows(op_index)) {
+    undo_to(undo_size, before);
     return false;
   }
-  const bool unchanged = changes_.size() == undo;
+  const bool unchanged = changes_.size() == undo_size;
   // An operation of unknown outcome that changes nothing may as well come later or never.
   if (unchanged && optional != kNone) return false;
-  const bool dead = !unchanged && is_dead_end(changes_.back().before);
-  const bool is_consumed = parts_[member] != Participation::repeated;
-  if (is_consumed) configuration_.taken.toggle(UINT64_MAX - 1, member);
-  if (dead || (round != kRoundReads && !first_visit())) {
-    undo_to(undo, before);
+  const bool dead_end = !unchanged && is_dead_end(changes_.back().before);
+  const bool is_consumed = participations_[op_index] != Participation::repeatable;
+  if (is_consumed) configuration_.taken.toggle(UINT64_MAX - 1, op_index);
+  if (dead_end || (round != kRoundReads && !mark_visited())) {
+    undo_to(undo_size, before);
     return false;
   }
-  taken_.push_back(Taken{.member = member,
-                         .undo = static_cast<u32>(undo),
-                         .optional = optional,
-                         .round = round,
-                         .newest = latest_invocation_,
-                         .before = before});
+  stack_.push_back(StackFrame{.op_index = op_index,
+                              .undo_size = static_cast<u32>(undo_size),
+                              .optional = optional,
+                              .round = round,
+                              .previous_latest_invocation = latest_invocation_,
+                              .before = before});
   if (is_consumed) hints_.taken(op);
   if (optional == kNone) {
-    lift(member);
+    unlink_operation(op_index);
     latest_invocation_ = std::max(latest_invocation_, op.invoked);
   } else {
-    optional_taken_[optional] = is_consumed;
+    optional_linearized_[optional] = is_consumed;
   }
   return true;
 }
 
-/// Linearizes the next viable candidate, starting at `choice`. Returns false if there is none.
-bool LinearSearch::take_call(Choice& choice, u32 limit) {
-  for (; choice.round <= kRoundRest; choice = {choice.round + 1, entries_[kHead].next}) {
-    const u32 due = choice.round >= kRoundDue ? due_call(limit) : kNone;
-    for (u32 at = choice.entry; at != limit; at = entries_[at].next) {
-      if (round_of(at, due, limit) != choice.round) continue;
-      if (take(entries_[at].member, choice.round, kNone)) return true;
+/// Linearizes the next viable candidate, starting at `cursor`. Returns false if there is none.
+bool LinearSearch::try_next_required(CandidateCursor& cursor, u32 earliest_return) {
+  for (; cursor.round <= kRoundOthers; cursor = {cursor.round + 1, entries_[kHead].next}) {
+    const u32 due = cursor.round >= kRoundUrgentWrite ? most_urgent_call(earliest_return) : kNone;
+    for (u32 at = cursor.entry; at != earliest_return; at = entries_[at].next) {
+      if (round_of(at, due, earliest_return) != cursor.round) continue;
+      if (try_linearize(entries_[at].op_index, cursor.round, kNone)) return true;
     }
   }
   return false;
 }
 
 /// Undoes the last choice.
-LinearSearch::Taken LinearSearch::undo_last() {
-  const Taken last = taken_.back();
-  taken_.pop_back();
-  if (tracker_) tracker_->shared = std::min(tracker_->shared, taken_.size());
-  undo_to(last.undo, last.before);
-  latest_invocation_ = last.newest;
-  if (parts_[last.member] != Participation::repeated) hints_.undone(operation(last.member));
+LinearSearch::StackFrame LinearSearch::undo_last() {
+  const StackFrame last = stack_.back();
+  stack_.pop_back();
+  if (tracker_) tracker_->common_prefix = std::min(tracker_->common_prefix, stack_.size());
+  undo_to(last.undo_size, last.before);
+  latest_invocation_ = last.previous_latest_invocation;
+  if (participations_[last.op_index] != Participation::repeatable) {
+    hints_.on_undo(operation(last.op_index));
+  }
   if (last.optional != kNone) {
-    optional_taken_[last.optional] = false;
+    optional_linearized_[last.optional] = false;
   } else {
-    put_back(last.member);
+    relink_operation(last.op_index);
   }
   return last;
 }
 
 /// Backtracks to the last choice with alternatives, and points the arguments at the next one.
 /// Returns false if the search is exhausted.
-bool LinearSearch::backtrack(Choice& choice, u32& optional) {
-  while (!taken_.empty()) {
-    const Taken last = undo_last();
+bool LinearSearch::backtrack(CandidateCursor& cursor, u32& optional) {
+  while (!stack_.empty()) {
+    const StackFrame last = undo_last();
     if (last.optional != kNone) {
-      choice.round = kRoundRest + 1;
+      cursor.round = kRoundOthers + 1;
       optional = last.optional + 1;
       return true;
     }
     // A read-only operation cannot block any other, so linearizing it as early as possible loses no
     // solutions. There is no alternative to try.
     if (last.round == kRoundReads) continue;
-    choice = Choice{.round = last.round, .entry = entries_[calls_[last.member]].next};
+    cursor = CandidateCursor{.round = last.round, .entry = entries_[calls_[last.op_index]].next};
     optional = 0;
     return true;
   }

@@ -31,8 +31,8 @@ SNOWFLK_ENUM(Linearizability, linearizable, not_linearizable, undecided);
 
 struct LinearSearchResult {
   Linearizability judgement = Linearizability::undecided;
-  u64 steps = 0;      // operations tried by the last pass
-  u64 steps_all = 0;  // operations tried by all passes
+  u64 steps = 0;        // operations tried by the last pass
+  u64 total_steps = 0;  // operations tried by all passes
   /// The return event that no partial linearization got past. Every prefix of the history that ends
   /// before it is linearizable.
   u64 blocked_at = 0;
@@ -42,10 +42,10 @@ struct LinearSearchResult {
 /// longest.
 struct PartialLinearization {
   Linearizability judgement = Linearizability::undecided;  // verdict for the whole partition
-  std::vector<u32> order;                                  // indexes into `members`
-  u64 blocked_at = 0;      // first return that it does not pass; kNoEvent if complete
-  u32 open = UINT32_MAX;   // number of required operations not in `order`
-  bool is_proven = false;  // no partial linearization gets further
+  std::vector<u32> order;                                  // indexes into `op_indexes`
+  u64 blocked_at = 0;          // first return that it does not pass; kNoEvent if complete
+  u32 remaining = UINT32_MAX;  // number of required operations not in `order`
+  bool is_proven = false;      // no partial linearization gets further
 };
 
 /// Runs successive searches, reusing its buffers.
@@ -54,28 +54,29 @@ class LinearSearch {
   /// `memo_slots_max`: how many configurations can be remembered, a power of two, 16 bytes each.
   LinearSearch(LinearProblem& problem, u64 memo_slots_max);
 
-  /// Searches for a linearization of `members` (given in invocation order), treating each as
-  /// `parts` says. The result is undecided if the unbounded pass reaches `steps_max` steps. Up to
-  /// four bounded passes precede it, each with an eighth of that budget.
-  LinearSearchResult run(std::span<const u32> members, std::span<const Participation> parts,
-                         u64 steps_max);
+  /// Searches for a linearization of `op_indexes` (given in invocation order), treating each as
+  /// `participations` says. The result is undecided if the unbounded pass reaches `steps_max`
+  /// steps. Up to four bounded passes precede it, each with an eighth of that budget.
+  LinearSearchResult run(std::span<const u32> op_indexes,
+                         std::span<const Participation> participations, u64 steps_max);
   /// Like run(), but returns the best partial linearization. A pass also stops after `stall_limit`
   /// steps without progress.
-  PartialLinearization furthest(std::span<const u32> members, std::span<const Participation> parts,
-                                u64 steps_max, u64 stall_limit);
+  PartialLinearization best_partial_order(std::span<const u32> op_indexes,
+                                          std::span<const Participation> participations,
+                                          u64 steps_max, u64 stall_limit);
 
  private:
   static constexpr u32 kNone = UINT32_MAX;
   static constexpr u32 kHead = 0;
   static constexpr u32 kRoundReads = 0;          // operations that never write
   static constexpr u32 kRoundCompleteBlock = 1;  // mostly writes whose reads can all follow at once
-  static constexpr u32 kRoundDue = 2;            // the most urgent write
-  static constexpr u32 kRoundRest = 3;           // all other candidates
+  static constexpr u32 kRoundUrgentWrite = 2;    // the most urgent write
+  static constexpr u32 kRoundOthers = 3;         // all other candidates
 
   /// A call or a return of a required operation, in a doubly linked list in the order of events.
   struct Entry {
     u64 event = 0;
-    u32 member = 0;  // index into `members_`
+    u32 op_index = 0;  // index into `op_indexes_`
     u32 next = 0;
     u32 previous = 0;
     bool is_call = false;
@@ -90,28 +91,29 @@ class LinearSearch {
     Fingerprint cells;
     Fingerprint taken;  // the linearized operations, salted with the pass number
   };
-  struct Taken {
-    u32 member = 0;
-    u32 undo = 0;          // size of the undo log `changes_` before this operation
-    u32 optional = kNone;  // index into `optional_`, or kNone
-    u32 round = 0;         // for a required operation, the round that chose it
-    u64 newest = 0;        // previous value of `latest_invocation_`
-    u32 idle = 0;          // consecutive optional operations, ending here, that affect no candidate
+  struct StackFrame {
+    u32 op_index = 0;
+    u32 undo_size = 0;                   // size of the undo log `changes_` before this operation
+    u32 optional = kNone;                // index into `optional_`, or kNone
+    u32 round = 0;                       // for a required operation, the round that chose it
+    u64 previous_latest_invocation = 0;  // previous value of `latest_invocation_`
+    u32 no_effect_streak =
+        0;                 // consecutive optional operations, ending here, that affect no candidate
     Configuration before;  // the configuration before this operation
   };
   /// A cursor over the candidates for the next operation. They are tried in rounds: first
   /// operations that never write, then writes, the most promising first.
-  struct Choice {
+  struct CandidateCursor {
     u32 round = 0;
     u32 entry = kHead;
   };
   /// A candidate operation, and its effect if it were linearized next.
   struct CandidateEffect {
-    u32 member = 0;
-    bool allowed = false;
+    u32 op_index = 0;
+    bool model_allows = false;
     u64 result = 0;  // a hash of the changes that it would make
   };
-  struct Changed {
+  struct CellChange {
     u32 cell = 0;
     ValueId before = kAbsent;
     ValueId after = kAbsent;
@@ -121,87 +123,87 @@ class LinearSearch {
     u32 operation = kNone;  // index into LinearProblem::operations
     ValueId before = kAbsent;
     ValueId after = kAbsent;
-    bool fits = false;  // the model's reply matched the recorded one
+    bool reply_matched = false;  // the model's reply matched the recorded one
   };
   /// The cached effect of a multi-key operation, keyed by the fingerprint of all values.
   struct MultiKeyEffect {
     u32 operation = kNone;
-    bool fits = false;
+    bool reply_matched = false;
     Fingerprint before;
     u64 steps = 0;
-    std::vector<Changed> changes;
+    std::vector<CellChange> changes;
   };
   static constexpr u64 kEffectSlots = 4096;
-  static constexpr u64 kMemoSlotsFirst = 1024;
-  /// State that furthest() keeps across passes.
+  static constexpr u64 kInitialMemoSlots = 1024;
+  /// State that best_partial_order() keeps across passes.
   struct BestOrderTracker {
     PartialLinearization best;
     u64 stall_limit = 0;
-    u64 progress_at = 0;          // the step at which this pass last made progress
-    std::size_t shared = 0;       // length of the common prefix of `taken_` and `best.order`
-    bool limits_pruning = false;  // hints may prune only branches that cannot beat `best`
+    u64 last_progress_step = 0;     // the step at which this pass last made progress
+    std::size_t common_prefix = 0;  // length of the common prefix of `stack_` and `best.order`
+    bool limits_pruning = false;    // hints may prune only branches that cannot beat `best`
   };
   friend struct SearchState;
   friend class SearchKeyspace;
   static constexpr u32 kUnboundedPass = UINT32_MAX;
-  static constexpr u64 kBoundedShare = 8;
+  static constexpr u64 kBoundedPassDivisor = 8;
 
-  [[nodiscard]] bool needs_bound() const;
+  [[nodiscard]] bool needs_bounded_passes() const;
   [[nodiscard]] bool excludes_repeatable(const LinearOperation& op) const;
-  void look_for_order(u64 steps_max, LinearSearchResult& found);
-  bool record_progress(u64 limit, u64 furthest_limit);
+  void run_pass(u64 steps_max, LinearSearchResult& found);
+  bool record_progress(u64 earliest_return, u64 furthest_limit);
   [[nodiscard]] bool is_dead_end(ValueId overwritten) const;
-  void set_up(std::span<const u32> members, std::span<const Participation> parts);
-  void link(u64 event, u32 member, bool is_call);
+  void set_up(std::span<const u32> op_indexes, std::span<const Participation> participations);
+  void append_entry(u64 event, u32 op_index, bool is_call);
   void merge_events();
   void drop_unread_writes();
-  void drop_needless_repeats();
+  void drop_redundant_repeatables();
   void link_identical_ops();
-  void lift(u32 member);
-  void put_back(u32 member);
-  [[nodiscard]] bool allowed(u32 member);
-  bool apply_multi_key(u32 member);
-  bool replies_as_recorded(const LinearOperation& op);
+  void unlink_operation(u32 op_index);
+  void relink_operation(u32 op_index);
+  [[nodiscard]] bool model_allows(u32 op_index);
+  bool apply_multi_key(u32 op_index);
+  bool apply_and_check_reply(const LinearOperation& op);
   void assign(u32 cell, ValueId value);
   void undo_to(std::size_t count, const Configuration& configuration);
-  [[nodiscard]] bool first_visit();
-  bool remember(Fingerprint configuration);
+  [[nodiscard]] bool mark_visited();
+  bool memo_insert(Fingerprint configuration);
   [[nodiscard]] u32 first_return() const;
-  [[nodiscard]] u32 due_call(u32 limit) const;
-  [[nodiscard]] u32 round_of(u32 entry, u32 due, u32 limit) const;
-  [[nodiscard]] Choice beginning() const {
-    return Choice{.round = 0, .entry = entries_[kHead].next};
+  [[nodiscard]] u32 most_urgent_call(u32 earliest_return) const;
+  [[nodiscard]] u32 round_of(u32 entry, u32 due, u32 earliest_return) const;
+  [[nodiscard]] CandidateCursor first_candidate() const {
+    return CandidateCursor{.round = 0, .entry = entries_[kHead].next};
   }
-  bool take(u32 member, u32 round, u32 optional);
-  bool take_call(Choice& choice, u32 limit);
-  bool take_optional(u32 from, u32 limit);
-  [[nodiscard]] CandidateEffect preview(u32 member);
-  void preview_candidates(u32 limit);
+  bool try_linearize(u32 op_index, u32 round, u32 optional);
+  bool try_next_required(CandidateCursor& cursor, u32 earliest_return);
+  bool try_next_optional(u32 from, u32 earliest_return);
+  [[nodiscard]] CandidateEffect preview(u32 op_index);
+  void preview_candidates(u32 earliest_return);
   [[nodiscard]] bool affects_candidate();
-  [[nodiscard]] bool shares_key_with_candidate(u32 member) const;
-  [[nodiscard]] bool worth_taking();
-  Taken undo_last();
-  bool backtrack(Choice& choice, u32& optional);
+  [[nodiscard]] bool shares_key_with_candidate(u32 op_index) const;
+  [[nodiscard]] bool is_within_pass_bound();
+  StackFrame undo_last();
+  bool backtrack(CandidateCursor& cursor, u32& optional);
   void clean_up();
-  [[nodiscard]] const LinearOperation& operation(u32 member) const {
-    return problem_.operations[members_[member]];
+  [[nodiscard]] const LinearOperation& operation(u32 op_index) const {
+    return problem_.operations[op_indexes_[op_index]];
   }
 
   LinearProblem& problem_;
-  std::span<const u32> members_;
-  std::vector<Participation> parts_;
+  std::span<const u32> op_indexes_;
+  std::vector<Participation> participations_;
   std::vector<Entry> entries_;           // entry 0 is the list head; then all calls and returns
   std::vector<u32> calls_;               // index in `entries_` of each operation's call
   std::vector<u32> returns_;             // index in `entries_` of each operation's return
   std::vector<u32> optional_;            // operations that may be omitted, in invocation order
   std::vector<u32> previous_identical_;  // parallel to `optional_`: the previous identical command
-  std::vector<bool> optional_taken_;
+  std::vector<bool> optional_linearized_;
   std::vector<u64> repeatable_returns_;  // return events of the repeatable operations, ascending
   std::vector<u64> latest_return_;  // parallel to `optional_`: running maximum of return events
   std::vector<CandidateEffect>
       candidates_;  // the candidates' effects before taking an optional operation
-  std::vector<Taken> taken_;
-  std::vector<Changed> changes_;
+  std::vector<StackFrame> stack_;
+  std::vector<CellChange> changes_;
   std::vector<ValueId> cells_;       // the value of each key
   std::vector<bool> marked_cells_;   // scratch for `drop_unread_writes()`; all false between runs
   std::vector<bool> marked_values_;  // scratch, like `marked_cells_`
@@ -223,8 +225,9 @@ class LinearSearch {
   u64 latest_invocation_ = 0;  // latest invocation among the linearized required operations
   u64 generation_ = 0;
   u64 steps_ = 0;
-  u32 idle_max_ = kUnboundedPass;  // limit on `Taken::idle`; `kUnboundedPass` in the unbounded pass
-  u32 remaining_ = 0;              // required operations not yet linearized
+  u32 no_effect_streak_max_ = kUnboundedPass;  // limit on `StackFrame::no_effect_streak`;
+                                               // `kUnboundedPass` in the unbounded pass
+  u32 remaining_ = 0;                          // required operations not yet linearized
 };
 
 }  // namespace snowflk::sim

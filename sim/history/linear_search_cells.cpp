@@ -18,9 +18,9 @@ struct SearchState {
     return search.problem_.values.text(value);
   }
   void put(std::size_t at, std::string_view text) {
-    const ValueId given = search.problem_.given[operation.first_cell + at];
+    const ValueId mset_value = search.problem_.mset_value[operation.first_cell + at];
     search.assign(search.problem_.cell(operation, at),
-                  given != kAbsent ? given : search.problem_.values.intern(text));
+                  mset_value != kAbsent ? mset_value : search.problem_.values.intern(text));
   }
   void erase(std::size_t at) { search.assign(search.problem_.cell(operation, at), kAbsent); }
   [[nodiscard]] std::size_t size() const { return search.live_keys_; }
@@ -65,7 +65,7 @@ class SearchKeyspace final : public ModelKeyspace {
 void LinearSearch::assign(u32 cell, ValueId value) {
   const ValueId before = cells_[cell];
   if (before == value) return;
-  changes_.push_back(Changed{.cell = cell, .before = before, .after = value});
+  changes_.push_back(CellChange{.cell = cell, .before = before, .after = value});
   if (before != kAbsent) configuration_.cells.toggle(cell, before);
   if (value != kAbsent) configuration_.cells.toggle(cell, value);
   if (before == kAbsent) live_keys_ += 1;
@@ -87,9 +87,9 @@ void LinearSearch::undo_to(std::size_t count, const Configuration& configuration
 
 /// Applies the operation. Returns false if the model's reply differs from the recorded one; the
 /// caller must then undo any changes.
-bool LinearSearch::allowed(u32 member) {
-  const LinearOperation& op = operation(member);
-  const bool any_reply = op.any_reply || may_be_omitted(parts_[member]);
+bool LinearSearch::model_allows(u32 op_index) {
+  const LinearOperation& op = operation(op_index);
+  const bool accepts_any_reply = op.accepts_any_reply || may_be_omitted(participations_[op_index]);
   if (op.plain_get) return (cells_[problem_.cell(op, 0)] & ~kHasExpiryBit) == op.value;
   if (op.is_expiry) {
     if (cells_[problem_.cell(op, 0)] >= kHasExpiryBit) assign(problem_.cell(op, 0), kAbsent);
@@ -100,52 +100,54 @@ bool LinearSearch::allowed(u32 member) {
     return true;
   }
   if (op.command.key_count() != 1 || op.command.has(Command::kTouchesAllKeys)) {
-    return apply_multi_key(member) || any_reply;
+    return apply_multi_key(op_index) || accepts_any_reply;
   }
   // The effect of a single-key command depends only on the key's value, so cache it instead of
   // running the model again.
   const u32 cell = problem_.cell(op, 0);
   const ValueId before = cells_[cell];
-  const u64 slot = mix64((u64{members_[member]} << 32) | before) & (kEffectSlots - 1);
+  const u64 slot = mix64((u64{op_indexes_[op_index]} << 32) | before) & (kEffectSlots - 1);
   Effect& effect = effects_[slot];
-  if (effect.operation == members_[member] && effect.before == before) {
+  if (effect.operation == op_indexes_[op_index] && effect.before == before) {
     assign(cell, effect.after);
   } else {
-    const bool fits = replies_as_recorded(op);
-    effect = Effect{
-        .operation = members_[member], .before = before, .after = cells_[cell], .fits = fits};
+    const bool reply_matched = apply_and_check_reply(op);
+    effect = Effect{.operation = op_indexes_[op_index],
+                    .before = before,
+                    .after = cells_[cell],
+                    .reply_matched = reply_matched};
   }
-  return any_reply || effect.fits;
+  return accepts_any_reply || effect.reply_matched;
 }
 
-/// A caching replies_as_recorded() for multi-key operations. A long search reaches the same values
-/// through many orders.
-bool LinearSearch::apply_multi_key(u32 member) {
-  if (steps_ < kEffectSlots) return replies_as_recorded(operation(member));
+/// A caching apply_and_check_reply() for multi-key operations. A long search reaches the same
+/// values through many orders.
+bool LinearSearch::apply_multi_key(u32 op_index) {
+  if (steps_ < kEffectSlots) return apply_and_check_reply(operation(op_index));
   multi_key_effects_.resize(kEffectSlots);
   const Fingerprint before = configuration_.cells;
   MultiKeyEffect& effect =
-      multi_key_effects_[mix64(before.low + members_[member]) & (kEffectSlots - 1)];
-  if (effect.operation == members_[member] && effect.before == before) {
-    for (const Changed& changed : effect.changes) assign(changed.cell, changed.after);
+      multi_key_effects_[mix64(before.low + op_indexes_[op_index]) & (kEffectSlots - 1)];
+  if (effect.operation == op_indexes_[op_index] && effect.before == before) {
+    for (const CellChange& changed : effect.changes) assign(changed.cell, changed.after);
     steps_ += effect.steps;
-    return effect.fits;
+    return effect.reply_matched;
   }
   const std::size_t first = changes_.size();
   const u64 steps = steps_;
-  const bool fits = replies_as_recorded(operation(member));
+  const bool reply_matched = apply_and_check_reply(operation(op_index));
   constexpr std::size_t kChangesMax = 64;  // bounds the cache's memory
-  if (changes_.size() - first > kChangesMax) return fits;
-  effect.operation = members_[member];
-  effect.fits = fits;
+  if (changes_.size() - first > kChangesMax) return reply_matched;
+  effect.operation = op_indexes_[op_index];
+  effect.reply_matched = reply_matched;
   effect.before = before;
   effect.steps = steps_ - steps;
   effect.changes.assign(changes_.begin() + static_cast<std::ptrdiff_t>(first), changes_.end());
-  return fits;
+  return reply_matched;
 }
 
 /// Runs the operation on the model. Returns true if the reply matches the recorded one.
-bool LinearSearch::replies_as_recorded(const LinearOperation& op) {
+bool LinearSearch::apply_and_check_reply(const LinearOperation& op) {
   reply_.clear();
   if (!problem_.is_simple) {
     SearchKeyspace keys{*this};

@@ -8,14 +8,14 @@ namespace snowflk::sim {
 namespace {
 
 /// Sort key that groups identical commands, in their original order.
-struct WordsKey {
+struct CommandSortKey {
   u64 hash = 0;
-  u32 place = 0;
-  auto operator<=>(const WordsKey&) const = default;
+  u32 position = 0;
+  auto operator<=>(const CommandSortKey&) const = default;
 };
 
-WordsKey words_key(const LinearOperation& operation, u32 place) {
-  WordsKey key{.hash = 0, .place = place};
+CommandSortKey command_sort_key(const LinearOperation& operation, u32 position) {
+  CommandSortKey key{.hash = 0, .position = position};
   for (const std::string_view word : operation.command.words) {
     key.hash = hash64(as_bytes(word), key.hash);
   }
@@ -30,56 +30,60 @@ WordsKey words_key(const LinearOperation& operation, u32 place) {
 /// write and the next one, so any linearization stays valid without it. This holds only for keys
 /// that see nothing but GET and SET: other commands can depend on a value without returning it.
 void LinearSearch::drop_unread_writes() {
-  const bool any = std::ranges::any_of(parts_, may_be_omitted);
-  if (!any) return;
+  const bool has_optional = std::ranges::any_of(participations_, may_be_omitted);
+  if (!has_optional) return;
   marked_values_.resize(std::max<std::size_t>(marked_values_.size(), problem_.values.size()));
-  const auto mark = [&](bool as) {
-    for (u32 member = 0; member < members_.size(); ++member) {
-      const LinearOperation& op = operation(member);
-      if (parts_[member] == Participation::left_out) continue;
-      if (op.plain_get) marked_values_[op.value] = as;
+  const auto mark = [&](bool marked) {
+    for (u32 op_index = 0; op_index < op_indexes_.size(); ++op_index) {
+      const LinearOperation& op = operation(op_index);
+      if (participations_[op_index] == Participation::excluded) continue;
+      if (op.plain_get) marked_values_[op.value] = marked;
       if (op.plain_get || op.plain_set) continue;
       for (std::size_t key = 0; key < op.command.key_count(); ++key) {
-        marked_cells_[problem_.cell(op, key)] = as;
+        marked_cells_[problem_.cell(op, key)] = marked;
       }
     }
   };
-  const bool all_seen = std::ranges::any_of(members_, [&](u32 at) {
+  const bool touches_all_keys = std::ranges::any_of(op_indexes_, [&](u32 at) {
     return problem_.operations[at].command.has(Command::kTouchesAllKeys);
   });
-  if (all_seen) return;
+  if (touches_all_keys) return;
   mark(true);
-  std::vector<u32> unseen;
-  for (u32 member = 0; member < members_.size(); ++member) {
-    const LinearOperation& op = operation(member);
-    if (!may_be_omitted(parts_[member]) || !op.plain_set) continue;
+  std::vector<u32> unread_writes;
+  for (u32 op_index = 0; op_index < op_indexes_.size(); ++op_index) {
+    const LinearOperation& op = operation(op_index);
+    if (!may_be_omitted(participations_[op_index]) || !op.plain_set) continue;
     if (marked_cells_[problem_.cell(op, 0)] || marked_values_[op.value]) continue;
-    unseen.push_back(member);
+    unread_writes.push_back(op_index);
   }
   mark(false);
-  for (const u32 member : unseen) parts_[member] = Participation::left_out;
+  for (const u32 op_index : unread_writes) participations_[op_index] = Participation::excluded;
 }
 
 /// Drops a repeatable operation if an earlier identical command can be placed wherever it can.
 /// Those that returned before any required operation was invoked can only come first, so a long
 /// prefix reduces to its distinct commands.
-void LinearSearch::drop_needless_repeats() {
-  std::vector<WordsKey> keys;
+void LinearSearch::drop_redundant_repeatables() {
+  std::vector<CommandSortKey> keys;
   u64 first_call = kNoEvent;
-  for (u32 member = 0; member < members_.size(); ++member) {
-    const LinearOperation& op = operation(member);
-    if (parts_[member] == Participation::required) first_call = std::min(first_call, op.invoked);
-    if (parts_[member] == Participation::repeated) keys.push_back(words_key(op, member));
+  for (u32 op_index = 0; op_index < op_indexes_.size(); ++op_index) {
+    const LinearOperation& op = operation(op_index);
+    if (participations_[op_index] == Participation::required) {
+      first_call = std::min(first_call, op.invoked);
+    }
+    if (participations_[op_index] == Participation::repeatable) {
+      keys.push_back(command_sort_key(op, op_index));
+    }
   }
   std::ranges::sort(keys);
   const LinearOperation* kept = nullptr;
-  for (const WordsKey& key : keys) {
-    const LinearOperation& op = operation(key.place);
-    const bool is_needless = kept != nullptr &&
-                             (op.returned <= kept->returned || op.returned < first_call) &&
-                             std::ranges::equal(kept->command.words, op.command.words);
-    if (is_needless) {
-      parts_[key.place] = Participation::left_out;
+  for (const CommandSortKey& key : keys) {
+    const LinearOperation& op = operation(key.position);
+    const bool is_redundant = kept != nullptr &&
+                              (op.returned <= kept->returned || op.returned < first_call) &&
+                              std::ranges::equal(kept->command.words, op.command.words);
+    if (is_redundant) {
+      participations_[key.position] = Participation::excluded;
     } else {
       kept = &op;
     }
@@ -89,44 +93,46 @@ void LinearSearch::drop_needless_repeats() {
 /// Symmetry breaking: of two identical commands with unknown outcome, the earlier can be placed
 /// wherever the later can. So the later is considered only after the earlier is linearized.
 void LinearSearch::link_identical_ops() {
-  std::vector<WordsKey> keys;
+  std::vector<CommandSortKey> keys;
   keys.reserve(optional_.size());
   previous_identical_.assign(optional_.size(), kNone);
-  for (u32 place = 0; place < optional_.size(); ++place) {
-    if (parts_[optional_[place]] == Participation::repeated) {
+  for (u32 position = 0; position < optional_.size(); ++position) {
+    if (participations_[optional_[position]] == Participation::repeatable) {
       continue;  // A repeatable operation is never used up, so it needs no ordering.
     }
-    keys.push_back(words_key(operation(optional_[place]), place));
+    keys.push_back(command_sort_key(operation(optional_[position]), position));
   }
   std::ranges::sort(keys);
   for (std::size_t at = 1; at < keys.size(); ++at) {
-    const Words before = operation(optional_[keys[at - 1].place]).command.words;
-    const Words words = operation(optional_[keys[at].place]).command.words;
-    if (std::ranges::equal(before, words)) previous_identical_[keys[at].place] = keys[at - 1].place;
+    const Words before = operation(optional_[keys[at - 1].position]).command.words;
+    const Words words = operation(optional_[keys[at].position]).command.words;
+    if (std::ranges::equal(before, words)) {
+      previous_identical_[keys[at].position] = keys[at - 1].position;
+    }
   }
 }
 
 // ---- In the search ---------------------------------------------------------------------------
 
-LinearSearch::CandidateEffect LinearSearch::preview(u32 member) {
-  const std::size_t undo = changes_.size();
+LinearSearch::CandidateEffect LinearSearch::preview(u32 op_index) {
+  const std::size_t undo_size = changes_.size();
   const Configuration before = configuration_;
-  CandidateEffect waiting{.member = member, .allowed = allowed(member), .result = 0};
-  for (std::size_t at = undo; at < changes_.size(); ++at) {
+  CandidateEffect effect{.op_index = op_index, .model_allows = model_allows(op_index), .result = 0};
+  for (std::size_t at = undo_size; at < changes_.size(); ++at) {
     const u32 cell = changes_[at].cell;
-    waiting.result += mix64(u64{cell} << 32 | cells_[cell]);
+    effect.result += mix64(u64{cell} << 32 | cells_[cell]);
   }
-  undo_to(undo, before);
-  return waiting;
+  undo_to(undo_size, before);
+  return effect;
 }
 
-void LinearSearch::preview_candidates(u32 limit) {
+void LinearSearch::preview_candidates(u32 earliest_return) {
   candidates_.clear();
   candidate_uses_all_keys_ = false;
   candidate_epoch_ += 1;
-  for (u32 at = entries_[kHead].next; at != limit; at = entries_[at].next) {
-    candidates_.push_back(preview(entries_[at].member));
-    const LinearOperation& op = operation(entries_[at].member);
+  for (u32 at = entries_[kHead].next; at != earliest_return; at = entries_[at].next) {
+    candidates_.push_back(preview(entries_[at].op_index));
+    const LinearOperation& op = operation(entries_[at].op_index);
     if (op.command.has(Command::kTouchesAllKeys)) candidate_uses_all_keys_ = true;
     for (std::size_t key = 0; key < op.command.key_count(); ++key) {
       candidate_key_epochs_[problem_.cell(op, key)] = candidate_epoch_;
@@ -140,14 +146,14 @@ void LinearSearch::preview_candidates(u32 limit) {
 /// of unknown outcome.
 bool LinearSearch::affects_candidate() {
   return std::ranges::any_of(candidates_, [&](const CandidateEffect& before) {
-    const CandidateEffect now = preview(before.member);
-    return now.allowed && (!before.allowed || now.result != before.result);
+    const CandidateEffect after = preview(before.op_index);
+    return after.model_allows && (!before.model_allows || after.result != before.result);
   });
 }
 
 /// Returns true if the operation shares a key with a candidate, and so might affect it.
-bool LinearSearch::shares_key_with_candidate(u32 member) const {
-  const LinearOperation& op = operation(member);
+bool LinearSearch::shares_key_with_candidate(u32 op_index) const {
+  const LinearOperation& op = operation(op_index);
   if (candidate_uses_all_keys_ || op.command.has(Command::kTouchesAllKeys)) return true;
   for (std::size_t key = 0; key < op.command.key_count(); ++key) {
     if (candidate_key_epochs_[problem_.cell(op, key)] == candidate_epoch_) return true;
@@ -155,31 +161,35 @@ bool LinearSearch::shares_key_with_candidate(u32 member) const {
   return false;
 }
 
-bool LinearSearch::worth_taking() {
-  if (idle_max_ == kUnboundedPass || affects_candidate()) return true;
-  const std::size_t before = taken_.size() - 1;
-  Taken& last = taken_.back();
-  last.idle = before == 0 ? 1 : taken_[before - 1].idle + 1;
-  return last.idle <= idle_max_;
+bool LinearSearch::is_within_pass_bound() {
+  if (no_effect_streak_max_ == kUnboundedPass || affects_candidate()) return true;
+  const std::size_t before = stack_.size() - 1;
+  StackFrame& last = stack_.back();
+  last.no_effect_streak = before == 0 ? 1 : stack_[before - 1].no_effect_streak + 1;
+  return last.no_effect_streak <= no_effect_streak_max_;
 }
 
 /// Linearizes the next viable operation of unknown outcome, from index `from` in `optional_`, that
 /// was invoked before the earliest remaining return.
-bool LinearSearch::take_optional(u32 from, u32 limit) {
-  if (idle_max_ != kUnboundedPass) preview_candidates(limit);
-  const auto open = std::ranges::lower_bound(latest_return_, latest_invocation_);
-  from = std::max(from, static_cast<u32>(open - latest_return_.begin()));
-  for (u32 place = from; place < optional_.size(); ++place) {
-    if (operation(optional_[place]).invoked > entries_[limit].event) return false;
-    if (optional_taken_[place]) continue;
-    const bool has_end = parts_[optional_[place]] == Participation::repeated;
-    if (has_end && operation(optional_[place]).returned < latest_invocation_) continue;
-    if (previous_identical_[place] != kNone && !optional_taken_[previous_identical_[place]]) {
+bool LinearSearch::try_next_optional(u32 from, u32 earliest_return) {
+  if (no_effect_streak_max_ != kUnboundedPass) preview_candidates(earliest_return);
+  const auto remaining = std::ranges::lower_bound(latest_return_, latest_invocation_);
+  from = std::max(from, static_cast<u32>(remaining - latest_return_.begin()));
+  for (u32 position = from; position < optional_.size(); ++position) {
+    if (operation(optional_[position]).invoked > entries_[earliest_return].event) return false;
+    if (optional_linearized_[position]) continue;
+    const bool is_repeatable = participations_[optional_[position]] == Participation::repeatable;
+    if (is_repeatable && operation(optional_[position]).returned < latest_invocation_) continue;
+    if (previous_identical_[position] != kNone &&
+        !optional_linearized_[previous_identical_[position]]) {
       continue;
     }
-    if (idle_max_ != kUnboundedPass && !shares_key_with_candidate(optional_[place])) continue;
-    if (!take(optional_[place], kRoundRest, place)) continue;
-    if (worth_taking()) return true;
+    if (no_effect_streak_max_ != kUnboundedPass &&
+        !shares_key_with_candidate(optional_[position])) {
+      continue;
+    }
+    if (!try_linearize(optional_[position], kRoundOthers, position)) continue;
+    if (is_within_pass_bound()) return true;
     undo_last();
   }
   return false;

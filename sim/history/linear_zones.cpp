@@ -14,17 +14,17 @@ struct RegisterAccess {
 };
 
 /// The time before all events, when no key has a value.
-constexpr i64 kBeginning = -1;
-constexpr i64 kForever = INT64_MAX;
+constexpr i64 kBeforeAllEvents = -1;
+constexpr i64 kAfterAllEvents = INT64_MAX;
 
 /// What the history says about the time in which a key held a value.
 struct Zone {
-  std::size_t begin = 0;  // [begin, end) is the value's range in `uses_`
+  std::size_t begin = 0;  // [begin, end) is the value's range in `accesses_`
   std::size_t end = 0;
   u32 first_returned = 0;  // index of the operation that returned first
   u32 last_invoked = 0;
-  i64 first_return = kForever;
-  i64 last_invocation = kBeginning;
+  i64 first_return = kAfterAllEvents;
+  i64 last_invocation = kBeforeAllEvents;
   u32 writers = 0;
   u32 writer = 0;  // index of a writing operation, if `writers` > 0
 
@@ -40,10 +40,10 @@ class ZoneFinder {
   explicit ZoneFinder(const LinearProblem& problem) : problem_(problem) {}
 
   std::vector<OperationId> find() {
-    gather();
-    for (std::size_t begin = 0; begin < uses_.size();) {
+    collect_accesses();
+    for (std::size_t begin = 0; begin < accesses_.size();) {
       std::size_t end = begin;
-      while (end < uses_.size() && uses_[end].cell == uses_[begin].cell) end += 1;
+      while (end < accesses_.size() && accesses_[end].cell == accesses_[begin].cell) end += 1;
       auto found = find_in_key(begin, end);
       if (!found.empty()) return found;
       begin = end;
@@ -52,29 +52,33 @@ class ZoneFinder {
   }
 
  private:
-  const LinearOperation& operation(u32 number) const { return problem_.operations[number]; }
-  i64 invoked(u32 number) const { return static_cast<i64>(operation(number).invoked); }
-  i64 returned(u32 number) const {
-    const LinearOperation& op = operation(number);
-    return op.part == Participation::required ? static_cast<i64>(op.returned) : kForever;
+  const LinearOperation& operation(u32 op_index) const { return problem_.operations[op_index]; }
+  i64 invoked(u32 op_index) const { return static_cast<i64>(operation(op_index).invoked); }
+  i64 returned(u32 op_index) const {
+    const LinearOperation& op = operation(op_index);
+    return op.participation == Participation::required ? static_cast<i64>(op.returned)
+                                                       : kAfterAllEvents;
   }
 
-  void gather() {
+  void collect_accesses() {
     // True for keys that a command other than a plain SET may write.
     std::vector<bool> has_other_writers(problem_.key_count, false);
-    for (u32 number = 0; number < problem_.operations.size(); ++number) {
-      const LinearOperation& op = operation(number);
-      if (op.part == Participation::left_out) continue;
+    for (u32 op_index = 0; op_index < problem_.operations.size(); ++op_index) {
+      const LinearOperation& op = operation(op_index);
+      if (op.participation == Participation::excluded) continue;
       if (op.plain_set || op.plain_get) {
-        uses_.push_back({.cell = problem_.cell(op, 0), .value = op.value, .operation = number});
+        accesses_.push_back(
+            {.cell = problem_.cell(op, 0), .value = op.value, .operation = op_index});
       } else if (!op.never_writes) {
         for (std::size_t key = 0; key < op.command.key_count(); ++key) {
           has_other_writers[problem_.cell(op, key)] = true;
         }
       }
     }
-    std::erase_if(uses_, [&](const RegisterAccess& use) { return has_other_writers[use.cell]; });
-    std::ranges::sort(uses_, [](const RegisterAccess& a, const RegisterAccess& b) {
+    std::erase_if(accesses_, [&](const RegisterAccess& register_access) {
+      return has_other_writers[register_access.cell];
+    });
+    std::ranges::sort(accesses_, [](const RegisterAccess& a, const RegisterAccess& b) {
       return std::tie(a.cell, a.value, a.operation) < std::tie(b.cell, b.value, b.operation);
     });
   }
@@ -82,22 +86,22 @@ class ZoneFinder {
   Zone zone_of(std::size_t begin, std::size_t end) const {
     Zone zone{.begin = begin, .end = end};
     for (std::size_t at = begin; at < end; ++at) {
-      const u32 number = uses_[at].operation;
-      if (operation(number).plain_set) {
+      const u32 op_index = accesses_[at].operation;
+      if (operation(op_index).plain_set) {
         zone.writers += 1;
-        zone.writer = number;
+        zone.writer = op_index;
       }
-      if (returned(number) < zone.first_return) {
-        zone.first_return = returned(number);
-        zone.first_returned = number;
+      if (returned(op_index) < zone.first_return) {
+        zone.first_return = returned(op_index);
+        zone.first_returned = op_index;
       }
-      if (invoked(number) > zone.last_invocation) {
-        zone.last_invocation = invoked(number);
-        zone.last_invoked = number;
+      if (invoked(op_index) > zone.last_invocation) {
+        zone.last_invocation = invoked(op_index);
+        zone.last_invoked = op_index;
       }
     }
     // A key has no value until it is written, as if "no value" had been written before all events.
-    if (uses_[begin].value == kAbsent) zone.first_return = kBeginning;
+    if (accesses_[begin].value == kAbsent) zone.first_return = kBeforeAllEvents;
     return zone;
   }
 
@@ -107,16 +111,16 @@ class ZoneFinder {
     backward_.clear();
     for (std::size_t first = begin; first < end;) {
       std::size_t last = first;
-      while (last < end && uses_[last].value == uses_[first].value) last += 1;
+      while (last < end && accesses_[last].value == accesses_[first].value) last += 1;
       const Zone zone = zone_of(first, last);
-      const bool is_written = zone.writers > 0 || uses_[first].value == kAbsent;
+      const bool is_written = zone.writers > 0 || accesses_[first].value == kAbsent;
       if (!is_written) return ids({zone.first_returned});
       // If nobody read a value, it may never have been written. If it was written twice, the key
       // may have held it more than once.
-      const bool is_known = zone.writers <= 1 && zone.first_return != kForever;
+      const bool has_single_zone = zone.writers <= 1 && zone.first_return != kAfterAllEvents;
       const bool read_before_write = zone.writers == 1 && invoked(zone.writer) > zone.first_return;
       if (read_before_write) return ids({zone.first_returned, zone.writer});
-      if (is_known) (zone.is_forward() ? forward_ : backward_).push_back(zone);
+      if (has_single_zone) (zone.is_forward() ? forward_ : backward_).push_back(zone);
       first = last;
     }
     return conflicting_pair();
@@ -134,9 +138,9 @@ class ZoneFinder {
     for (const Zone& zone : backward_) {
       const auto after = std::ranges::upper_bound(forward_, zone.low(), {}, &Zone::low);
       if (after == forward_.begin()) continue;
-      const Zone& around = *std::prev(after);
-      if (around.low() < zone.low() && zone.high() < around.high()) {
-        return conflict_operations(around, zone);
+      const Zone& enclosing = *std::prev(after);
+      if (enclosing.low() < zone.low() && zone.high() < enclosing.high()) {
+        return conflict_operations(enclosing, zone);
       }
     }
     return {};
@@ -145,33 +149,34 @@ class ZoneFinder {
   /// Picks the operations to report for two conflicting zones: the two that bound one zone plus an
   /// operation on the other value inside it, or else the bounds of both zones.
   std::vector<OperationId> conflict_operations(const Zone& a, const Zone& b) const {
-    for (const auto& [around, other] : {std::pair{&a, &b}, std::pair{&b, &a}}) {
-      if (!around->is_forward()) continue;
+    for (const auto& [enclosing, other] : {std::pair{&a, &b}, std::pair{&b, &a}}) {
+      if (!enclosing->is_forward()) continue;
       for (std::size_t at = other->begin; at < other->end; ++at) {
-        const u32 within = uses_[at].operation;
-        const bool is_within = around->low() < invoked(within) && returned(within) < around->high();
-        if (is_within) return ids(ends_of(*around, {within}));
+        const u32 inner_op = accesses_[at].operation;
+        const bool is_within =
+            enclosing->low() < invoked(inner_op) && returned(inner_op) < enclosing->high();
+        if (is_within) return ids(with_boundary_ops(*enclosing, {inner_op}));
       }
     }
-    return ids(ends_of(a, ends_of(b, {})));
+    return ids(with_boundary_ops(a, with_boundary_ops(b, {})));
   }
 
-  static std::vector<u32> ends_of(const Zone& zone, std::vector<u32> numbers) {
-    numbers.push_back(zone.last_invoked);
-    if (zone.first_return != kBeginning) numbers.push_back(zone.first_returned);
-    return numbers;
+  static std::vector<u32> with_boundary_ops(const Zone& zone, std::vector<u32> op_indexes) {
+    op_indexes.push_back(zone.last_invoked);
+    if (zone.first_return != kBeforeAllEvents) op_indexes.push_back(zone.first_returned);
+    return op_indexes;
   }
 
-  std::vector<OperationId> ids(std::vector<u32> numbers) const {
-    std::ranges::sort(numbers);
-    numbers.erase(std::ranges::unique(numbers).begin(), numbers.end());
+  std::vector<OperationId> ids(std::vector<u32> op_indexes) const {
+    std::ranges::sort(op_indexes);
+    op_indexes.erase(std::ranges::unique(op_indexes).begin(), op_indexes.end());
     std::vector<OperationId> ids;
-    for (const u32 number : numbers) ids.push_back(operation(number).id);
+    for (const u32 op_index : op_indexes) ids.push_back(operation(op_index).id);
     return ids;
   }
 
   const LinearProblem& problem_;
-  std::vector<RegisterAccess> uses_;
+  std::vector<RegisterAccess> accesses_;
   std::vector<Zone> forward_;
   std::vector<Zone> backward_;
 };

@@ -11,11 +11,13 @@ namespace snowflk::sim {
 namespace {
 
 std::vector<Participation> participations_of(const LinearProblem& problem,
-                                             std::span<const u32> members) {
-  std::vector<Participation> parts;
-  parts.reserve(members.size());
-  for (const u32 member : members) parts.push_back(problem.operations[member].part);
-  return parts;
+                                             std::span<const u32> op_indexes) {
+  std::vector<Participation> participations;
+  participations.reserve(op_indexes.size());
+  for (const u32 op_index : op_indexes) {
+    participations.push_back(problem.operations[op_index].participation);
+  }
+  return participations;
 }
 
 constexpr std::size_t kReportedOperationsMax = 8;
@@ -55,28 +57,30 @@ class KeySearch {
   /// undecided keys, each with a budget of `steps_max`. The first two split it equally, so that a
   /// hard key cannot starve the others. In the last, a key may use all that remains.
   std::optional<FailingKey> run(u64 steps_max) {
-    u64 before = 0;
-    for (int round = 0; round < 2 && undecided_.size() != before; ++round) {
-      before = undecided_.size();
-      if (before == 0) return std::nullopt;
-      if (const auto wrong = search_all(steps_max / before, steps_max)) return wrong;
+    u64 previous_count = 0;
+    for (int round = 0; round < 2 && undecided_.size() != previous_count; ++round) {
+      previous_count = undecided_.size();
+      if (previous_count == 0) return std::nullopt;
+      if (const auto failing_key = search_all(steps_max / previous_count, steps_max)) {
+        return failing_key;
+      }
     }
-    if (before == 1) return std::nullopt;  // the only key already had the full budget
+    if (previous_count == 1) return std::nullopt;  // the only key already had the full budget
     return search_all(steps_max, steps_max);
   }
   [[nodiscard]] bool is_undecided() const { return !undecided_.empty(); }
   [[nodiscard]] u64 steps() const { return steps_; }
 
  private:
-  std::optional<FailingKey> search_all(u64 steps_each, u64 steps_max) {
+  std::optional<FailingKey> search_all(u64 steps_per_key, u64 steps_max) {
     std::vector<u32> undecided;
-    u64 left = steps_max;
+    u64 steps_left = steps_max;
     for (const u32 key : undecided_) {
-      const std::span<const u32> members = problem_.partition(key);
-      const LinearSearchResult found =
-          search_.run(members, participations_of(problem_, members), std::min(steps_each, left));
+      const std::span<const u32> op_indexes = problem_.partition(key);
+      const LinearSearchResult found = search_.run(
+          op_indexes, participations_of(problem_, op_indexes), std::min(steps_per_key, steps_left));
       steps_ += found.steps;
-      left -= std::min(found.steps, left);
+      steps_left -= std::min(found.steps, steps_left);
       if (found.judgement == Linearizability::not_linearizable) {
         return FailingKey{.key = key, .blocked_at = found.blocked_at};
       }
@@ -102,10 +106,11 @@ LinearVerdict check_linearizable(const History& history, const LinearLimits& lim
   LinearVerdict verdict;
   verdict.partitions = problem.partition_count();
   verdict.skipped = problem.skipped;
-  if (merged && merged->differing) {
+  if (merged && merged->conflicting_attempts) {
     verdict.judgement = Linearizability::not_linearizable;
-    verdict.operations = {merged->differing->first, merged->differing->second};
-    verdict.sentence = repeated_call_text(history, *merged->differing);
+    verdict.operations = {merged->conflicting_attempts->first,
+                          merged->conflicting_attempts->second};
+    verdict.sentence = retry_mismatch_message(history, *merged->conflicting_attempts);
     return verdict;
   }
   verdict.operations = conflicting_zones(problem);
@@ -115,16 +120,16 @@ LinearVerdict check_linearizable(const History& history, const LinearLimits& lim
     return verdict;
   }
   KeySearch keys{problem, search};
-  const std::optional<KeySearch::FailingKey> wrong = keys.run(limits.steps_max);
+  const std::optional<KeySearch::FailingKey> failing_key = keys.run(limits.steps_max);
   verdict.steps = keys.steps();
-  if (!wrong || problem.needs_time) {
-    if (wrong || keys.is_undecided()) verdict.judgement = Linearizability::undecided;
+  if (!failing_key || problem.needs_time) {
+    if (failing_key || keys.is_undecided()) verdict.judgement = Linearizability::undecided;
     return verdict;
   }
-  const std::span<const u32> members = problem.partition(wrong->key);
+  const std::span<const u32> op_indexes = problem.partition(failing_key->key);
   const Explanation explanation =
-      explain(problem, search, members, participations_of(problem, members), wrong->blocked_at,
-              limits.explain_steps_max);
+      explain(problem, search, op_indexes, participations_of(problem, op_indexes),
+              failing_key->blocked_at, limits.explain_steps_max);
   verdict.judgement = Linearizability::not_linearizable;
   verdict.operations = explanation.operations;
   verdict.explain_steps = explanation.steps;
@@ -138,17 +143,18 @@ namespace {
 /// so keys outside the counterexample get only a small share.
 u64 stall_limit_for(bool in_counterexample, const LinearVerdict& verdict,
                     const LinearLimits& limits) {
-  constexpr u64 kLeast = 1000;
-  constexpr u64 kMost = 10'000'000;
+  constexpr u64 kStallStepsMin = 1000;
+  constexpr u64 kVerdictStepsMax = 10'000'000;
   if (verdict.judgement == Linearizability::linearizable) return limits.steps_max;
-  const u64 all = std::min(verdict.steps, kMost) + limits.explain_steps_max;
-  return in_counterexample ? all : std::max(kLeast, all / verdict.partitions);
+  const u64 all = std::min(verdict.steps, kVerdictStepsMax) + limits.explain_steps_max;
+  return in_counterexample ? all : std::max(kStallStepsMin, all / verdict.partitions);
 }
 
 }  // namespace
 
-std::vector<KeyOrder> longest_orders(const History& history, const LinearVerdict& verdict,
-                                     const LinearLimits& limits) {
+std::vector<KeyLinearization> longest_linearizations(const History& history,
+                                                     const LinearVerdict& verdict,
+                                                     const LinearLimits& limits) {
   LinearProblem problem = make_linear_problem(history);
   LinearSearch search{problem, limits.memo_slots_max};
   u64 counterexample_end = 0;  // last return in the counterexample; no linearization gets past it
@@ -156,21 +162,23 @@ std::vector<KeyOrder> longest_orders(const History& history, const LinearVerdict
     const u64 returned = history.operation(id).returned_event;
     if (returned != kNoEvent) counterexample_end = std::max(counterexample_end, returned);
   }
-  std::vector<KeyOrder> keys(problem.partition_count());
+  std::vector<KeyLinearization> keys(problem.partition_count());
   for (std::size_t at = 0; at < keys.size(); ++at) {
-    KeyOrder& key = keys[at];
-    const std::span<const u32> members = problem.partition(at);
-    for (const u32 member : members) key.operations.push_back(problem.operations[member].id);
+    KeyLinearization& key = keys[at];
+    const std::span<const u32> op_indexes = problem.partition(at);
+    for (const u32 op_index : op_indexes) key.operations.push_back(problem.operations[op_index].id);
     const bool in_counterexample =
         !verdict.operations.empty() &&
         std::ranges::binary_search(key.operations, verdict.operations.front());
-    const PartialLinearization best =
-        search.furthest(members, participations_of(problem, members), limits.steps_max,
-                        stall_limit_for(in_counterexample, verdict, limits));
+    const PartialLinearization best = search.best_partial_order(
+        op_indexes, participations_of(problem, op_indexes), limits.steps_max,
+        stall_limit_for(in_counterexample, verdict, limits));
     key.judgement = in_counterexample ? Linearizability::not_linearizable : best.judgement;
     key.is_proven = best.is_proven || (in_counterexample && best.blocked_at >= counterexample_end);
-    for (const u32 place : best.order) {
-      if (!problem.operations[members[place]].is_expiry) key.order.push_back(key.operations[place]);
+    for (const u32 position : best.order) {
+      if (!problem.operations[op_indexes[position]].is_expiry) {
+        key.order.push_back(key.operations[position]);
+      }
     }
     key.operations.erase(std::ranges::unique(key.operations).begin(), key.operations.end());
     if (best.blocked_at == kNoEvent) continue;
@@ -216,11 +224,11 @@ std::string word_text(std::string_view word) {
 std::string instant_text(Instant at) {
   // A history without timestamps uses line numbers instead.
   if (at.value > 0 && at.value < 1'000'000) return "time " + std::to_string(at.value);
-  const bool is_whole = at.value % 1'000'000 == 0;
-  const i64 unit = is_whole ? 1'000'000 : 1000;
+  const bool is_whole_ms = at.value % 1'000'000 == 0;
+  const i64 unit = is_whole_ms ? 1'000'000 : 1000;
   const i64 per_second = 1'000'000'000 / unit;
   std::string digits = std::to_string(at.value / unit % per_second);
-  digits.insert(0, (is_whole ? 3U : 6U) - digits.size(), '0');
+  digits.insert(0, (is_whole_ms ? 3U : 6U) - digits.size(), '0');
   return std::to_string(at.value / unit / per_second) + "." + digits + " s";
 }
 
@@ -256,8 +264,8 @@ std::string describe(const History& history, OperationId id) {
   return out;
 }
 
-std::string repeated_call_text(const History& history,
-                               std::pair<OperationId, OperationId> attempts) {
+std::string retry_mismatch_message(const History& history,
+                                   std::pair<OperationId, OperationId> attempts) {
   return describe(history, attempts.second) +
          " retries a call that got a different reply: " + describe(history, attempts.first);
 }

@@ -43,7 +43,7 @@ struct LinearVerdict {
 LinearVerdict check_linearizable(const History& history, const LinearLimits& limits = {});
 
 /// The longest partial linearization of one key. Keys linked by a multi-key command count as one.
-struct KeyOrder {
+struct KeyLinearization {
   Linearizability judgement = Linearizability::linearizable;
   /// The key's operations in invocation order, except failed operations and unanswered reads.
   std::vector<OperationId> operations;
@@ -58,8 +58,9 @@ struct KeyOrder {
 /// Returns the longest partial linearization of each key. This repeats the search, at about the
 /// same cost. REQUIRES: `verdict` was computed from `history` and `limits`, and `history` has no
 /// SNOWFLK.CALL.
-std::vector<KeyOrder> longest_orders(const History& history, const LinearVerdict& verdict,
-                                     const LinearLimits& limits = {});
+std::vector<KeyLinearization> longest_linearizations(const History& history,
+                                                     const LinearVerdict& verdict,
+                                                     const LinearLimits& limits = {});
 
 /// Formats a time for error messages: "0.104 s".
 std::string instant_text(Instant at);
@@ -70,8 +71,8 @@ std::string reply_text(std::string_view reply);
 /// Formats an operation for error messages: `process 3: GET x -> "1" (0.104 s to 0.120 s)`.
 std::string describe(const History& history, OperationId id);
 /// The violation message for two attempts of one session call that got different replies.
-std::string repeated_call_text(const History& history,
-                               std::pair<OperationId, OperationId> attempts);
+std::string retry_mismatch_message(const History& history,
+                                   std::pair<OperationId, OperationId> attempts);
 
 /// `text` in double quotes, cut after `size_max` bytes, with unprintable characters escaped.
 std::string quoted(std::string_view text, std::size_t size_max);

@@ -10,92 +10,92 @@ namespace snowflk::sim {
 namespace {
 
 // Which arguments are keys. `pairs`: key, value, ...; `steps`: "r" or "w", key, value, ...
-enum class Keys : u8 { none, one, all, pairs, steps };
+enum class KeyArgumentLayout : u8 { none, one, all, pairs, steps };
 
-struct Signature {
+struct CommandSignature {
   std::string_view name;
   Verb verb;
   std::size_t words_min;
   std::size_t words_max;
-  Keys keys;
+  KeyArgumentLayout keys;
   bool reads_only = false;
 };
 
-constexpr std::size_t kAny = SIZE_MAX;
+constexpr std::size_t kUnlimitedWords = SIZE_MAX;
 
 /// In the order of Verb, followed by aliases.
-constexpr std::array kSignatures = std::to_array<Signature>({
-    {"GET", Verb::get, 2, 2, Keys::one, true},
-    {"SET", Verb::set, 3, kAny, Keys::one},
-    {"DEL", Verb::del, 2, kAny, Keys::all},
-    {"EXISTS", Verb::exists, 2, kAny, Keys::all, true},
-    {"STRLEN", Verb::strlen, 2, 2, Keys::one, true},
-    {"APPEND", Verb::append, 3, 3, Keys::one},
-    {"INCR", Verb::incr, 2, 2, Keys::one},
-    {"DECR", Verb::decr, 2, 2, Keys::one},
-    {"INCRBY", Verb::incrby, 3, 3, Keys::one},
-    {"DECRBY", Verb::decrby, 3, 3, Keys::one},
-    {"MGET", Verb::mget, 2, kAny, Keys::all, true},
-    {"MSET", Verb::mset, 3, kAny, Keys::pairs},
-    {"GETDEL", Verb::getdel, 2, 2, Keys::one},
-    {"DBSIZE", Verb::dbsize, 1, 1, Keys::none, true},
-    {"GETRANGE", Verb::getrange, 4, 4, Keys::one, true},
-    {"TYPE", Verb::type, 2, 2, Keys::one, true},
-    {"RAFT.REPLACE", Verb::replace_member, 3, 3, Keys::none},
-    {"MSETNX", Verb::msetnx, 3, kAny, Keys::pairs},
-    {"RAFT.GIVEUP", Verb::give_up, 2, 5, Keys::none},
-    {"TXN", Verb::txn, 4, kAny, Keys::steps},
-    {"", Verb::of_keyspace, kAny, kAny, Keys::none},
-    {"", Verb::refused, kAny, kAny, Keys::none},
-    {"TOUCH", Verb::exists, 2, kAny, Keys::all, true},
-    {"SUBSTR", Verb::getrange, 4, 4, Keys::one, true},
-    {"SETNX", Verb::set, 3, 3, Keys::one},
-    {"GETSET", Verb::set, 3, 3, Keys::one},
-    {"UNLINK", Verb::del, 2, kAny, Keys::all},
+constexpr std::array kSignatures = std::to_array<CommandSignature>({
+    {"GET", Verb::get, 2, 2, KeyArgumentLayout::one, true},
+    {"SET", Verb::set, 3, kUnlimitedWords, KeyArgumentLayout::one},
+    {"DEL", Verb::del, 2, kUnlimitedWords, KeyArgumentLayout::all},
+    {"EXISTS", Verb::exists, 2, kUnlimitedWords, KeyArgumentLayout::all, true},
+    {"STRLEN", Verb::strlen, 2, 2, KeyArgumentLayout::one, true},
+    {"APPEND", Verb::append, 3, 3, KeyArgumentLayout::one},
+    {"INCR", Verb::incr, 2, 2, KeyArgumentLayout::one},
+    {"DECR", Verb::decr, 2, 2, KeyArgumentLayout::one},
+    {"INCRBY", Verb::incrby, 3, 3, KeyArgumentLayout::one},
+    {"DECRBY", Verb::decrby, 3, 3, KeyArgumentLayout::one},
+    {"MGET", Verb::mget, 2, kUnlimitedWords, KeyArgumentLayout::all, true},
+    {"MSET", Verb::mset, 3, kUnlimitedWords, KeyArgumentLayout::pairs},
+    {"GETDEL", Verb::getdel, 2, 2, KeyArgumentLayout::one},
+    {"DBSIZE", Verb::dbsize, 1, 1, KeyArgumentLayout::none, true},
+    {"GETRANGE", Verb::getrange, 4, 4, KeyArgumentLayout::one, true},
+    {"TYPE", Verb::type, 2, 2, KeyArgumentLayout::one, true},
+    {"RAFT.REPLACE", Verb::replace_member, 3, 3, KeyArgumentLayout::none},
+    {"MSETNX", Verb::msetnx, 3, kUnlimitedWords, KeyArgumentLayout::pairs},
+    {"RAFT.GIVEUP", Verb::give_up, 2, 5, KeyArgumentLayout::none},
+    {"TXN", Verb::txn, 4, kUnlimitedWords, KeyArgumentLayout::steps},
+    {"", Verb::keyspace_command, kUnlimitedWords, kUnlimitedWords, KeyArgumentLayout::none},
+    {"", Verb::refused, kUnlimitedWords, kUnlimitedWords, KeyArgumentLayout::none},
+    {"TOUCH", Verb::exists, 2, kUnlimitedWords, KeyArgumentLayout::all, true},
+    {"SUBSTR", Verb::getrange, 4, 4, KeyArgumentLayout::one, true},
+    {"SETNX", Verb::set, 3, 3, KeyArgumentLayout::one},
+    {"GETSET", Verb::set, 3, 3, KeyArgumentLayout::one},
+    {"UNLINK", Verb::del, 2, kUnlimitedWords, KeyArgumentLayout::all},
 });
 
-constexpr const Signature& signature_of(Verb verb) {
+constexpr const CommandSignature& signature_of(Verb verb) {
   return kSignatures[static_cast<std::size_t>(verb)];
 }
-static_assert(std::ranges::all_of(kSignatures, [](const Signature& row) {
+static_assert(std::ranges::all_of(kSignatures, [](const CommandSignature& row) {
   return signature_of(row.verb).verb == row.verb;
 }));
 
-bool same_word(std::string_view word, std::string_view upper) {
+bool matches_uppercase(std::string_view word, std::string_view upper) {
   return std::ranges::equal(word, upper, [](char a, char b) {
     return (a >= 'a' && a <= 'z' ? static_cast<char>(a - 'a' + 'A') : a) == b;
   });
 }
 
-bool is_unit(std::string_view word) {
-  return same_word(word, "EX") || same_word(word, "PX") || same_word(word, "EXAT") ||
-         same_word(word, "PXAT");
+bool is_expiry_option(std::string_view word) {
+  return matches_uppercase(word, "EX") || matches_uppercase(word, "PX") ||
+         matches_uppercase(word, "EXAT") || matches_uppercase(word, "PXAT");
 }
 
 /// Parses the options of SET. Returns false for unknown or conflicting options.
 bool parse_set_options(Words options, Command& command) {
   for (std::size_t at = 0; at < options.size(); ++at) {
-    SetWhen when = SetWhen::always;
-    if (same_word(options[at], "GET")) {
+    SetCondition when = SetCondition::always;
+    if (matches_uppercase(options[at], "GET")) {
       if (command.returns_old) return false;
       command.returns_old = true;
       continue;
     }
-    if (same_word(options[at], "KEEPTTL")) {
+    if (matches_uppercase(options[at], "KEEPTTL")) {
       command.keeps_ttl = true;
       continue;
     }
-    if (is_unit(options[at])) {
+    if (is_expiry_option(options[at])) {
       command.expiry_argument = static_cast<u32>(3 + ++at);
       command.traits |= Command::kMaySetExpiry;
       continue;
     }
-    if (same_word(options[at], "NX")) when = SetWhen::absent;
-    if (same_word(options[at], "XX")) when = SetWhen::present;
-    if (same_word(options[at], "IFEQ")) when = SetWhen::equal;
-    if (when == SetWhen::always || command.when != SetWhen::always) return false;
+    if (matches_uppercase(options[at], "NX")) when = SetCondition::absent;
+    if (matches_uppercase(options[at], "XX")) when = SetCondition::present;
+    if (matches_uppercase(options[at], "IFEQ")) when = SetCondition::equal;
+    if (when == SetCondition::always || command.when != SetCondition::always) return false;
     command.when = when;
-    if (when != SetWhen::equal) continue;
+    if (when != SetCondition::equal) continue;
     at += 1;
     if (at == options.size()) return false;
     command.equal_to = options[at];
@@ -110,7 +110,7 @@ std::string_view name_of(Verb verb) { return signature_of(verb).name; }
 std::expected<Command, std::string> parse_command(Words words) {
   if (words.empty()) return std::unexpected("an empty command");
   const auto signature = std::ranges::find_if(
-      kSignatures, [&](const Signature& s) { return same_word(words[0], s.name); });
+      kSignatures, [&](const CommandSignature& s) { return matches_uppercase(words[0], s.name); });
   Command command;
   command.words = words;
   if (signature == kSignatures.end()) {
@@ -124,10 +124,10 @@ std::expected<Command, std::string> parse_command(Words words) {
   command.verb = signature->verb;
   if (signature->reads_only) command.traits |= Command::kReads;
   if (command.verb == Verb::dbsize) command.traits |= Command::kTouchesAllKeys;
-  if (signature->keys == Keys::pairs && words.size() % 2 == 0) {
+  if (signature->keys == KeyArgumentLayout::pairs && words.size() % 2 == 0) {
     return std::unexpected("a key without a value in " + std::string{name});
   }
-  if (signature->keys == Keys::steps) {
+  if (signature->keys == KeyArgumentLayout::steps) {
     if (words.size() % 3 != 1) {
       return std::unexpected("a step without a key or a value in " + std::string{name});
     }
@@ -136,7 +136,7 @@ std::expected<Command, std::string> parse_command(Words words) {
       return std::unexpected("a step that is neither r nor w in " + std::string{name});
     }
   }
-  if (name == "SETNX") command.when = SetWhen::absent;
+  if (name == "SETNX") command.when = SetCondition::absent;
   command.returns_integer = name == "SETNX";
   command.returns_old = name == "GETSET";
   if (command.verb == Verb::set && !parse_set_options(words.subspan(3), command)) {
@@ -149,11 +149,11 @@ std::expected<Command, std::string> parse_command(Words words) {
 std::size_t Command::key_count() const {
   if (listed_keys) return listed_keys->size();
   switch (signature_of(verb).keys) {
-    case Keys::none: return 0;
-    case Keys::one: return 1;
-    case Keys::all: return words.size() - 1;
-    case Keys::pairs: return (words.size() - 1) / 2;
-    case Keys::steps: return (words.size() - 1) / 3;
+    case KeyArgumentLayout::none: return 0;
+    case KeyArgumentLayout::one: return 1;
+    case KeyArgumentLayout::all: return words.size() - 1;
+    case KeyArgumentLayout::pairs: return (words.size() - 1) / 2;
+    case KeyArgumentLayout::steps: return (words.size() - 1) / 3;
   }
   return 0;
 }
@@ -161,9 +161,9 @@ std::size_t Command::key_count() const {
 std::string_view Command::key(std::size_t at) const {
   SNOWFLK_ASSERT(at < key_count());
   if (listed_keys) return (*listed_keys)[at];
-  const Keys keys = signature_of(verb).keys;
-  if (keys == Keys::steps) return words[3 * at + 2];
-  return words[keys == Keys::pairs ? 2 * at + 1 : at + 1];
+  const KeyArgumentLayout keys = signature_of(verb).keys;
+  if (keys == KeyArgumentLayout::steps) return words[3 * at + 2];
+  return words[keys == KeyArgumentLayout::pairs ? 2 * at + 1 : at + 1];
 }
 
 std::optional<i64> parse_integer(std::string_view text) {
@@ -220,7 +220,7 @@ void array(std::size_t count, std::string& out) {
 
 std::string_view Model::apply(const Command& command) {
   reply_.clear();
-  if (command.has(Command::kWatches) && !slots_) slots_.emplace();
+  if (command.has(Command::kWatches) && !last_write_by_slot_) last_write_by_slot_.emplace();
   run_on_keyspace(command, *this, reply_);
   return reply_;
 }
@@ -254,13 +254,16 @@ std::vector<std::string> Model::keys() const {
 }
 
 bool Model::has_changed(std::string_view key, u64 index) const {
-  if (!slots_) return true;
+  if (!last_write_by_slot_) return true;
   const auto is_later = [&](const auto& write) { return write.second > index; };
-  const auto slot = slots_->find(watch_slot_of(key));
-  if (slot == slots_->end() || !is_later(*slot)) return false;
-  const auto own = written_in_.find(watch_hash_of(key));
-  if (index < inexact_until_ || (own != written_in_.end() && is_later(*own))) return true;
-  return static_cast<u64>(std::ranges::count_if(written_in_, is_later)) > exact_keys_;
+  const auto slot = last_write_by_slot_->find(watch_slot_of(key));
+  if (slot == last_write_by_slot_->end() || !is_later(*slot)) return false;
+  const auto key_write = last_write_by_hash_.find(watch_hash_of(key));
+  if (index < inexact_until_ || (key_write != last_write_by_hash_.end() && is_later(*key_write))) {
+    return true;
+  }
+  return static_cast<u64>(std::ranges::count_if(last_write_by_hash_, is_later)) >
+         exact_watch_limit_;
 }
 
 void Model::put(std::string_view key, std::string_view value, i64 deadline) {
@@ -269,12 +272,12 @@ void Model::put(std::string_view key, std::string_view value, i64 deadline) {
   deadlines_.erase(name);
   if (deadline != 0) deadlines_[name] = deadline;
   if (index_) changed_.push_back(name);
-  touch(key);
+  record_watch_write(key);
 }
 
 void Model::erase(std::string_view key) {
   drop(std::string{key});
-  touch(key);
+  record_watch_write(key);
 }
 
 void Model::flush() {
@@ -287,11 +290,11 @@ void Model::drop(const std::string& key) {
   if (index_) changed_.push_back(key);
 }
 
-void Model::touch(std::string_view key) {
-  if (!slots_ || !index_) return;
-  (*slots_)[watch_slot_of(key)] = *index_;
-  written_in_.insert_or_assign(watch_hash_of(key), *index_);
-  if (exact_keys_ == 0) inexact_until_ = *index_;
+void Model::record_watch_write(std::string_view key) {
+  if (!last_write_by_slot_ || !index_) return;
+  (*last_write_by_slot_)[watch_slot_of(key)] = *index_;
+  last_write_by_hash_.insert_or_assign(watch_hash_of(key), *index_);
+  if (exact_watch_limit_ == 0) inexact_until_ = *index_;
 }
 
 }  // namespace snowflk::sim

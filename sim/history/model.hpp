@@ -43,13 +43,13 @@ enum class Verb : u8 {
   replace_member,
   msetnx,
   give_up,
-  txn,          // a Jepsen-style transaction of reads and writes, from imported histories
-  of_keyspace,  // implemented in keyspace_model.hpp, as is `refused` (invalid arguments)
+  txn,               // a Jepsen-style transaction of reads and writes, from imported histories
+  keyspace_command,  // implemented in keyspace_model.hpp, as is `refused` (invalid arguments)
   refused,
 };
 std::string_view name_of(Verb verb);
 
-enum class SetWhen : u8 { always, absent, present, equal };
+enum class SetCondition : u8 { always, absent, present, equal };
 
 /// A parsed command with a valid argument count. It does not own `words`.
 struct Command {
@@ -61,21 +61,23 @@ struct Command {
 
   Verb verb = Verb::get;
   u8 traits = 0;
-  u8 row = 0;               // for Verb::of_keyspace: index into its command table
+  u8 row = 0;               // for Verb::keyspace_command: index into its command table
   bool keeps_ttl = false;   // SET ... KEEPTTL
   u32 expiry_argument = 0;  // SET ... EX: index of the expiry argument in `words`
-  SetWhen when = SetWhen::always;
+  SetCondition when = SetCondition::always;
   bool returns_old = false;      // SET ... GET, GETSET
   bool returns_integer = false;  // SETNX
   std::string_view equal_to;     // SET ... IFEQ
   Words words;
-  std::shared_ptr<const std::vector<std::string_view>> listed_keys;  // for Verb::of_keyspace
+  std::shared_ptr<const std::vector<std::string_view>> listed_keys;  // for Verb::keyspace_command
   std::string_view recorded;  // The observed reply; the model picks it if several are valid.
 
   [[nodiscard]] bool has(u8 trait) const { return (traits & trait) != 0; }
   /// Returns true if run() can execute the command without keyspace_model.hpp, provided no key has
   /// a TTL.
-  [[nodiscard]] bool is_simple() const { return verb < Verb::of_keyspace && expiry_argument == 0; }
+  [[nodiscard]] bool is_simple() const {
+    return verb < Verb::keyspace_command && expiry_argument == 0;
+  }
   [[nodiscard]] std::size_t key_count() const;
   /// Returns the command's key at index `at`. REQUIRES: at < key_count().
   [[nodiscard]] std::string_view key(std::size_t at) const;
@@ -128,10 +130,10 @@ void set(const Command& command, S& state, std::string& out) {
   const std::optional<std::string_view> old = state.find(0);
   bool writes = true;
   switch (command.when) {
-    case SetWhen::always: break;
-    case SetWhen::absent: writes = !old; break;
-    case SetWhen::present: writes = old.has_value(); break;
-    case SetWhen::equal: writes = old && *old == command.equal_to; break;
+    case SetCondition::always: break;
+    case SetCondition::absent: writes = !old; break;
+    case SetCondition::present: writes = old.has_value(); break;
+    case SetCondition::equal: writes = old && *old == command.equal_to; break;
   }
   if (command.returns_old) {
     reply::bulk_or_nil(old, out);
@@ -273,7 +275,7 @@ void run(const Command& command, S& state, std::string& out) {
     case Verb::give_up: out += reply::kOk; return;
     case Verb::txn: return semantics::transact(command, state, out);
     case Verb::msetnx: return semantics::set_if_none_exists(command, state, out);
-    case Verb::of_keyspace:
+    case Verb::keyspace_command:
     case Verb::refused: SNOWFLK_ASSERT(command.is_simple());
   }
 }
@@ -322,7 +324,7 @@ class Model final : public ModelKeyspace {
   void begin_entry(i64 time);
   /// From now on, slot collisions cause no WATCH conflicts as long as at most `keys` keys have
   /// changed.
-  void set_exact_watch_limit(u64 keys) { exact_keys_ = keys; }
+  void set_exact_watch_limit(u64 keys) { exact_watch_limit_ = keys; }
   /// The keys that have changed or expired since the start of the last begin_entry().
   [[nodiscard]] const std::vector<std::string>& changed() const { return changed_; }
 
@@ -339,14 +341,14 @@ class Model final : public ModelKeyspace {
 
  private:
   void drop(const std::string& key);
-  void touch(std::string_view key);
+  void record_watch_write(std::string_view key);
 
   Map map_;
   std::map<std::string, i64, std::less<>> deadlines_;
   // Last write index per WATCH slot, tracked from the first WATCH on.
-  std::optional<std::map<u64, u64>> slots_;
-  std::map<u64, u64> written_in_;  // last write index per watch_hash_of()
-  u64 exact_keys_ = 0;
+  std::optional<std::map<u64, u64>> last_write_by_slot_;
+  std::map<u64, u64> last_write_by_hash_;  // last write index per watch_hash_of()
+  u64 exact_watch_limit_ = 0;
   u64 inexact_until_ = 0;  // index of the last write before `set_exact_watch_limit()`
   std::optional<i64> time_;
   std::optional<u64> index_;

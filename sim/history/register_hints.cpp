@@ -4,23 +4,23 @@
 
 namespace snowflk::sim {
 
-void RegisterHints::set_up(const LinearProblem& problem, std::span<const u32> members,
-                           std::span<const Participation> parts) {
-  for (const ValueId value : used_) blocks_[value] = Block{};
-  used_.clear();
+void RegisterHints::set_up(const LinearProblem& problem, std::span<const u32> op_indexes,
+                           std::span<const Participation> participations) {
+  for (const ValueId value : used_values_) blocks_[value] = Block{};
+  used_values_.clear();
   blocks_.resize(std::max<std::size_t>(blocks_.size(), problem.values.size()));
-  on_ = false;
+  enabled_ = false;
   // A partition can have several keys even if the multi-key command that links them is omitted.
   std::optional<u32> cell;
-  for (std::size_t at = 0; at < members.size(); ++at) {
-    const LinearOperation& operation = problem.operations[members[at]];
-    if (parts[at] == Participation::left_out) continue;
+  for (std::size_t at = 0; at < op_indexes.size(); ++at) {
+    const LinearOperation& operation = problem.operations[op_indexes[at]];
+    if (participations[at] == Participation::excluded) continue;
     if (!operation.plain_get && !operation.plain_set) return;
     if (cell.value_or(problem.cell(operation, 0)) != problem.cell(operation, 0)) return;
     cell = problem.cell(operation, 0);
     Block& block = blocks_[operation.value];
-    used_.push_back(operation.value);
-    if (parts[at] == Participation::required) {
+    used_values_.push_back(operation.value);
+    if (participations[at] == Participation::required) {
       block.first_returned = std::min(block.first_returned, operation.returned);
     }
     if (operation.plain_get) {
@@ -29,14 +29,14 @@ void RegisterHints::set_up(const LinearProblem& problem, std::span<const u32> me
     }
     (operation.plain_get ? block.reads : block.writes) += 1;
   }
-  on_ = true;
+  enabled_ = true;
 }
 
-void RegisterHints::count(const LinearOperation& operation, int by) {
-  if (!on_) return;
+void RegisterHints::count(const LinearOperation& operation, int delta) {
+  if (!enabled_) return;
   Block& block = blocks_[operation.value];
-  u32& left = operation.plain_get ? block.reads : block.writes;
-  left = by > 0 ? left + 1 : left - 1;
+  u32& remaining = operation.plain_get ? block.reads : block.writes;
+  remaining = delta > 0 ? remaining + 1 : remaining - 1;
 }
 
 }  // namespace snowflk::sim

@@ -17,14 +17,14 @@ namespace snowflk::sim {
 class RegisterHints {
  public:
   /// Resets the hints and analyses the operations of a new search.
-  void set_up(const LinearProblem& problem, std::span<const u32> members,
-              std::span<const Participation> parts);
+  void set_up(const LinearProblem& problem, std::span<const u32> op_indexes,
+              std::span<const Participation> participations);
   /// Returns true if the operations are all plain GETs and SETs of one key. The queries below
   /// require this.
-  [[nodiscard]] bool on() const { return on_; }
+  [[nodiscard]] bool enabled() const { return enabled_; }
 
   void taken(const LinearOperation& operation) { count(operation, -1); }
-  void undone(const LinearOperation& operation) { count(operation, 1); }
+  void on_undo(const LinearOperation& operation) { count(operation, 1); }
 
   /// Returns true if no read of `value` is invoked after `limit`, so its write and all its reads
   /// can be linearized now.
@@ -34,11 +34,11 @@ class RegisterHints {
   /// The earliest return of an operation on `value`. Its write must be linearized before that.
   [[nodiscard]] u64 due(ValueId value) const { return blocks_[value].first_returned; }
   /// Whether `value` still has to be read and will not be written again.
-  [[nodiscard]] bool still_wanted(ValueId value) const {
+  [[nodiscard]] bool is_still_needed(ValueId value) const {
     return blocks_[value].reads > 0 && blocks_[value].writes == 0;
   }
   /// The last return of a read of the value.
-  [[nodiscard]] u64 read_until(ValueId value) const { return blocks_[value].last_returned; }
+  [[nodiscard]] u64 last_read_return(ValueId value) const { return blocks_[value].last_returned; }
 
  private:
   struct Block {
@@ -48,11 +48,11 @@ class RegisterHints {
     u32 reads = 0;   // reads not yet linearized
     u32 writes = 0;  // writes not yet linearized
   };
-  void count(const LinearOperation& operation, int by);
+  void count(const LinearOperation& operation, int delta);
 
-  std::vector<Block> blocks_;  // by value
-  std::vector<ValueId> used_;  // values whose blocks the next set_up() clears
-  bool on_ = false;
+  std::vector<Block> blocks_;         // by value
+  std::vector<ValueId> used_values_;  // values whose blocks the next set_up() clears
+  bool enabled_ = false;
 };
 
 }  // namespace snowflk::sim

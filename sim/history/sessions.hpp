@@ -23,12 +23,12 @@ struct MergedCalls {
   /// Operation ids are unchanged. Retries are marked as failed.
   History history;
   /// Two attempts of one write that got different replies.
-  std::optional<std::pair<OperationId, OperationId>> differing;
+  std::optional<std::pair<OperationId, OperationId>> conflicting_attempts;
 };
 /// Merges the attempts of each call. Returns nullopt if `history` has no session calls.
-/// `reads(name)` tells whether a command is read-only.
+/// `is_read_only(name)` tells whether a command is read-only.
 std::optional<MergedCalls> merge_calls(const History& history,
-                                       const std::function<bool(std::string_view)>& reads);
+                                       const std::function<bool(std::string_view)>& is_read_only);
 /// Overload for the commands of the key-value store.
 std::optional<MergedCalls> merge_calls(const History& history);
 

@@ -46,28 +46,28 @@ class CoverageMap {
   [[nodiscard]] bool has(u32 state) const { return (words_[state / 64] >> (state % 64) & 1) != 0; }
   /// Maps nearby numbers to nearby bits, for cache locality.
   static u32 state_of(Signal signal, u64 number) {
-    return first_of(signal) + static_cast<u32>(number % (1 << 22));
+    return first_state_of(signal) + static_cast<u32>(number % (1 << 22));
   }
 
-  // Both overloads mark states as covered, and append the newly covered ones to `found`.
-  void add(u32 state, std::vector<u32>& found) {
-    if (insert(state)) found.push_back(state);
+  // Both overloads mark states as covered, and append the newly covered ones to `new_states`.
+  void add(u32 state, std::vector<u32>& new_states) {
+    if (insert(state)) new_states.push_back(state);
   }
-  void add(Signal signal, std::size_t cause, const Flags& flags, std::vector<u32>& found) {
-    const u32 first = first_of(signal) + static_cast<u32>(cause % kCauses) * kFlagCount;
+  void add(Signal signal, std::size_t cause, const Flags& flags, std::vector<u32>& new_states) {
+    const u32 first = first_state_of(signal) + static_cast<u32>(cause % kCauses) * kFlagCount;
     u64* const row = &words_[first / 64];
     u64 any = 0;
     for (u32 at = 0; at < kFlagWords; ++at) any |= flags[at] & ~row[at];
     for (u32 at = 0; any != 0 && at < kFlagWords; ++at) {
       for (u64 bits = flags[at] & ~row[at]; bits != 0; bits &= bits - 1) {
-        found.push_back(first + 64 * at + static_cast<u32>(std::countr_zero(bits)));
+        new_states.push_back(first + 64 * at + static_cast<u32>(std::countr_zero(bits)));
       }
       row[at] |= flags[at];
     }
   }
 
  private:
-  static u32 first_of(Signal signal) { return static_cast<u32>(signal) * kStatesPerSignal; }
+  static u32 first_state_of(Signal signal) { return static_cast<u32>(signal) * kStatesPerSignal; }
 
   std::vector<u64> words_ = std::vector<u64>(kSignals.size() * kStatesPerSignal / 64);
 };

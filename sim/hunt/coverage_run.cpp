@@ -8,14 +8,14 @@
 namespace snowflk::sim::hunt {
 namespace {
 
-u64 order_of(auto one, auto other) { return one < other ? 0 : one == other ? 1 : 2; }
+u64 compare_three_way(auto one, auto other) { return one < other ? 0 : one == other ? 1 : 2; }
 
 /// Encodes how two nodes' terms and logs compare, and whether `other` leads, in [0, 54).
 u64 relation_of(const RaftView& own, const RaftView& other) {
   const LogIndex common = std::min(own.log->last_index(), other.log->last_index());
-  const u64 logs = order_of(own.log->last_index(), other.log->last_index());
-  const u64 last_terms = order_of(own.log->term_at(common), other.log->term_at(common));
-  return ((order_of(own.term, other.term) * 3 + logs) * 3 + last_terms) * 2 +
+  const u64 logs = compare_three_way(own.log->last_index(), other.log->last_index());
+  const u64 last_terms = compare_three_way(own.log->term_at(common), other.log->term_at(common));
+  return ((compare_three_way(own.term, other.term) * 3 + logs) * 3 + last_terms) * 2 +
          (other.role == raft::Role::leader ? 1 : 0);
 }
 
@@ -31,11 +31,11 @@ class CoverageWatcher final : public scenario::Watcher {
     if (coverage_) coverage_->observe(world, record, reached_, report_);
     if (!record.effects->events.empty()) record_cluster_coverage(world, record);
     // Once a run finds new code coverage, which is rarer, only such steps become fork points.
-    if (known_code_ == 0 && !code_coverage_sink.found.empty()) report_.moments.clear();
-    const bool is_new_code = std::exchange(known_code_, code_coverage_sink.found.size()) !=
+    if (code_states_seen_ == 0 && !code_coverage_sink.found.empty()) report_.moments.clear();
+    const bool is_new_code = std::exchange(code_states_seen_, code_coverage_sink.found.size()) !=
                              code_coverage_sink.found.size();
-    const bool is_new = std::exchange(known_, report_.states.size()) != report_.states.size();
-    if (!(known_code_ != 0 ? is_new_code : is_new) || world.healed()) return;
+    const bool is_new = std::exchange(states_seen_, report_.states.size()) != report_.states.size();
+    if (!(code_states_seen_ != 0 ? is_new_code : is_new) || world.healed()) return;
     if (report_.moments.size() == kForkCandidatesMax) {
       report_.moments.erase(report_.moments.begin());
     }
@@ -49,8 +49,8 @@ class CoverageWatcher final : public scenario::Watcher {
     const auto own = world.raft(record.node);
     u64 events = 0;
     for (const node::Event& event : record.effects->events) {
-      if (const auto* of_raft = std::get_if<raft::Event>(&event)) {
-        events |= u64{1} << of_raft->index();
+      if (const auto* raft_event = std::get_if<raft::Event>(&event)) {
+        events |= u64{1} << raft_event->index();
       }
     }
     if (!own || events == 0) return;
@@ -62,8 +62,8 @@ class CoverageWatcher final : public scenario::Watcher {
     const u64 step = mix64(events * 4 + static_cast<u64>(own->role));
     for (; relations != 0; relations &= relations - 1) {
       for (u64 rest = relations; rest != 0; rest &= rest - 1) {
-        const int two = std::countr_zero(relations) * 64 + std::countr_zero(rest);
-        reached_.add(CoverageMap::state_of(Signal::cluster, step + static_cast<u64>(two)),
+        const int relation_pair = std::countr_zero(relations) * 64 + std::countr_zero(rest);
+        reached_.add(CoverageMap::state_of(Signal::cluster, step + static_cast<u64>(relation_pair)),
                      report_.states);
       }
     }
@@ -72,8 +72,8 @@ class CoverageWatcher final : public scenario::Watcher {
   std::unique_ptr<Coverage> coverage_;
   CoverageMap& reached_;
   CoverageReport& report_;
-  std::size_t known_ = 0;
-  std::size_t known_code_ = 0;
+  std::size_t states_seen_ = 0;
+  std::size_t code_states_seen_ = 0;
 };
 
 void record_coverage_point(const Mark& mark, bool holds) {
@@ -83,51 +83,54 @@ void record_coverage_point(const Mark& mark, bool holds) {
 }  // namespace
 
 // Expensive checks run only on a sample of worlds, because the bugs that they find occur in many.
-CoverageReport run_with_coverage(const HuntTarget& subject, const Recipe& recipe,
+CoverageReport run_with_coverage(const HuntTarget& target, const Recipe& recipe,
                                  CoverageMap& reached, bool with_digest) {
   constexpr u64 kStartupWork = 200;
-  const WorldOptions options = options_of(subject, recipe);
+  const WorldOptions options = options_of(target, recipe);
   scenario::Scenario world;
-  world.type = subject.type;
+  world.type = target.type;
   world.swarm = true;
-  world.user_code = subject.user_code;
+  world.user_code = target.user_code;
   world.deviations.forks = recipe.forks;
   const u64 recipe_hash = hash64(as_bytes(print(recipe)), 0);
   const SearchTuning tuning = options.system->tuning();
-  const bool twice = recipe_hash % tuning.runs_per_determinism_check == 0;
-  const scenario::RunSettings light{
+  const bool checks_determinism = recipe_hash % tuning.runs_per_determinism_check == 0;
+  const scenario::RunSettings fast_settings{
       .searches_history = false, .runs_probes = recipe_hash % 4 == 0, .keeps_digest = with_digest};
   CoverageReport report;
   CoverageWatcher watcher{*options.system, reached, report};
   code_coverage_sink = {.reached = &reached, .class_offset = recipe_hash % 4 << 20};
   const CoverageHandler before = set_coverage_handler(record_coverage_point);
-  auto result = run_in(world, options, &watcher, nullptr, twice ? scenario::kFirstOfTwo : light);
+  auto result = run_with_options(world, options, &watcher, nullptr,
+                                 checks_determinism ? scenario::kFirstRunSettings : fast_settings);
   set_coverage_handler(before);
   code_coverage_sink.reached = nullptr;
   report.states.insert(report.states.end(), code_coverage_sink.found.begin(),
                        code_coverage_sink.found.end());
   if (with_digest) report.digest = hash64(as_bytes(trace_file::print(result.digest)), 0);
   for (const u32 state : report.states) reached.erase(state);
-  report.work = (report.work + result.judged.work() + kStartupWork) * (twice ? 3 : 1) /
+  report.work = (report.work + result.judged.work() + kStartupWork) * (checks_determinism ? 3 : 1) /
                 tuning.steps_per_work_unit;
   report.violation = result.violation;
   report.named = result.reached;
-  if (twice && !report.violation) {
-    report.violation =
-        difference_of(result, run_in(world, options, nullptr, nullptr, scenario::kSecondOfTwo));
+  if (checks_determinism && !report.violation) {
+    report.violation = compare_repeated_runs(
+        result, run_with_options(world, options, nullptr, nullptr, scenario::kSecondRunSettings));
   }
   // Starting processes is slow, so only half of the repeated runs are also isolated.
   if (!report.violation && result.isolation != Isolation::none &&
       recipe_hash % (u64{2} * tuning.runs_per_determinism_check) == 0) {
-    report.violation =
-        check_global_state(result, run_in(world, options, nullptr, nullptr, scenario::kIsolated));
+    report.violation = check_global_state(
+        result, run_with_options(world, options, nullptr, nullptr, scenario::kIsolatedRunSettings));
   }
   report.evidence = std::move(result.evidence);
   // A nondeterministic failure cannot be shrunk, so the nondeterminism is reported instead.
-  if (tuning.repeats_failures && result.violation && result.violation->rule != kHangs) {
-    const auto first = run_in(world, options, nullptr, nullptr, scenario::kFirstOfTwo);
-    const auto second = run_in(world, options, nullptr, nullptr, scenario::kSecondOfTwo);
-    if (first.digest != second.digest) report.violation = difference_of(first, second);
+  if (tuning.repeats_failures && result.violation && result.violation->rule != kHangRule) {
+    const auto first =
+        run_with_options(world, options, nullptr, nullptr, scenario::kFirstRunSettings);
+    const auto second =
+        run_with_options(world, options, nullptr, nullptr, scenario::kSecondRunSettings);
+    if (first.digest != second.digest) report.violation = compare_repeated_runs(first, second);
   }
   return report;
 }

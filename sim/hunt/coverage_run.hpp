@@ -39,7 +39,7 @@ class Coverage : public Polymorphic {
 };
 
 /// Runs `recipe`. Uses `reached` as scratch space and restores it before returning.
-CoverageReport run_with_coverage(const HuntTarget& subject, const Recipe& recipe,
+CoverageReport run_with_coverage(const HuntTarget& target, const Recipe& recipe,
                                  CoverageMap& reached, bool with_digest);
 
 /// Collects code coverage from coverage points and compiler instrumentation.
@@ -60,9 +60,9 @@ inline CodeCoverageSink code_coverage_sink;
   code_coverage_sink.reached = reached;
 }
 
-inline void record_code_coverage(u64 place) {
-  const u32 state =
-      CoverageMap::state_of(Signal::code, place % (1 << 20) + code_coverage_sink.class_offset);
+inline void record_code_coverage(u64 code_location) {
+  const u32 state = CoverageMap::state_of(
+      Signal::code, code_location % (1 << 20) + code_coverage_sink.class_offset);
   if (code_coverage_sink.reached != nullptr && !code_coverage_sink.reached->has(state)) {
     record_new_code_coverage(state);
   }

@@ -21,11 +21,11 @@ struct Candidate {
   u64 work = 1;
 
   [[nodiscard]] u64 yield(const StateSet& covered) const {
-    u64 worth = 0;
+    u64 weighted_gain = 0;
     for (std::size_t at = 0; at < kSignalWeights.size(); ++at) {
-      worth += kSignalWeights[at] * count_new(states[at], covered[at]);
+      weighted_gain += kSignalWeights[at] * count_new(states[at], covered[at]);
     }
-    return (worth << 32) / work;
+    return (weighted_gain << 32) / work;
   }
 };
 
@@ -37,22 +37,22 @@ void greedy_set_cover(std::span<const Recipe> worlds, const std::vector<Candidat
   std::priority_queue<std::pair<u64, std::size_t>> queue;
   for (std::size_t at = 0; at < candidates.size(); ++at) queue.emplace(UINT64_MAX, at);
   for (u64 bytes = 0; !queue.empty();) {
-    const auto [known, place] = queue.top();
+    const auto [cached_yield, world_index] = queue.top();
     queue.pop();
-    const Candidate& one = candidates[place];
-    const u64 line = print(worlds[place]).size() + 1;
-    if (result.work + one.work > kCorpusWorkMax || bytes + line > kCorpusBytesMax) continue;
-    if (const u64 yield = one.yield(covered); yield != known) {
-      if (yield != 0) queue.emplace(yield, place);
+    const Candidate& candidate = candidates[world_index];
+    const u64 line = print(worlds[world_index]).size() + 1;
+    if (result.work + candidate.work > kCorpusWorkMax || bytes + line > kCorpusBytesMax) continue;
+    if (const u64 yield = candidate.yield(covered); yield != cached_yield) {
+      if (yield != 0) queue.emplace(yield, world_index);
       continue;
     }
-    result.corpus.push_back(worlds[place]);
-    result.work += one.work;
+    result.corpus.push_back(worlds[world_index]);
+    result.work += candidate.work;
     bytes += line;
     for (std::size_t signal = 0; signal < covered.size(); ++signal) {
-      result.states[signal] += count_new(one.states[signal], covered[signal]);
-      for (std::size_t at = 0; at < one.states[signal].size(); ++at) {
-        covered[signal][at] |= one.states[signal][at];
+      result.states[signal] += count_new(candidate.states[signal], covered[signal]);
+      for (std::size_t at = 0; at < candidate.states[signal].size(); ++at) {
+        covered[signal][at] |= candidate.states[signal][at];
       }
     }
   }
@@ -62,29 +62,29 @@ void greedy_set_cover(std::span<const Recipe> worlds, const std::vector<Candidat
 
 std::optional<Distilled> distil(const Executor& executor, std::span<const Recipe> worlds) {
   Distilled result;
-  std::vector<u32> numbers(kSignals.size() * CoverageMap::kStatesPerSignal);  // dense ids, from 1
+  std::vector<u32> dense_ids(kSignals.size() * CoverageMap::kStatesPerSignal);  // dense ids, from 1
   std::vector<Candidate> candidates;
-  const auto take = [&](std::size_t place, const CoverageReport& report) {
-    Candidate& one = candidates.emplace_back();
+  const auto on_report = [&](std::size_t world_index, const CoverageReport& report) {
+    Candidate& candidate = candidates.emplace_back();
     if (report.violation) {
       result.failures.push_back(*report.violation);
-      result.corpus.push_back(worlds[place]);
+      result.corpus.push_back(worlds[world_index]);
       return true;
     }
-    one.work = report.work;
+    candidate.work = report.work;
     for (const u32 state : report.states) {
       const auto signal = static_cast<std::size_t>(CoverageMap::signal_of(state));
-      u32& number = numbers[state];
+      u32& number = dense_ids[state];
       if (number == 0) number = static_cast<u32>(++result.of[signal]);
-      if (one.states[signal].size() <= number / 64) {
-        one.states[signal].resize(result.of[signal] / 64 + 1);
+      if (candidate.states[signal].size() <= number / 64) {
+        candidate.states[signal].resize(result.of[signal] / 64 + 1);
       }
-      one.states[signal][number / 64] |= u64{1} << (number % 64);
+      candidate.states[signal][number / 64] |= u64{1} << (number % 64);
     }
     return true;
   };
-  CoverageMap nothing;
-  if (!executor.run(worlds, nothing, take) || candidates.size() != worlds.size()) {
+  CoverageMap empty_coverage;
+  if (!executor.run(worlds, empty_coverage, on_report) || candidates.size() != worlds.size()) {
     return std::nullopt;
   }
   greedy_set_cover(worlds, candidates, result);

@@ -7,17 +7,17 @@ namespace {
 
 constexpr u64 kRunsPerRound = 128;
 
-std::string cause_of(const Violation& violation) {
-  constexpr std::size_t kLettersCompared = 60;
+std::string failure_signature(const Violation& violation) {
+  constexpr std::size_t kSignaturePrefixBytes = 60;
   if (violation.kind == ViolationKind::linearizability) return violation.property;
   std::string words = violation.sentence.substr(0, violation.sentence.find('"'));
   std::erase_if(words, [](char letter) { return letter >= '0' && letter <= '9'; });
-  return violation.property + violation.rule + words.substr(0, kLettersCompared);
+  return violation.property + violation.rule + words.substr(0, kSignaturePrefixBytes);
 }
 
 void add_failure(const Recipe& recipe, const Violation& violation, Tally& tally) {
   for (FailureGroup& group : tally.failures) {
-    if (cause_of(group.violation) != cause_of(violation)) continue;
+    if (failure_signature(group.violation) != failure_signature(violation)) continue;
     group.count += 1;
     return;
   }
@@ -42,20 +42,21 @@ u64 merge_states(const CoverageReport& report, const HuntOptions& options, Cover
 }  // namespace
 
 void hunt(const Executor& executor, const HuntOptions& options, Tally& tally) {
-  HuntPlanner breeder{executor.subject, options.seed, options.without};
+  HuntPlanner planner{executor.subject, options.seed, options.without};
   CoverageMap reached;
-  for (bool more = true; more && tally.runs < options.runs_max;) {
+  for (bool keep_searching = true; keep_searching && tally.runs < options.runs_max;) {
     // Early rounds are short, because coverage grows quickly at first.
     const u64 size = std::min({16 + tally.runs, kRunsPerRound, options.runs_max - tally.runs});
     std::vector<HuntPlanner::Plan> plans;
     std::vector<Recipe> recipes;
     for (u64 at = tally.runs; at < tally.runs + size; ++at) {
       plans.push_back(at < options.corpus.size() ? HuntPlanner::Plan{options.corpus[at]}
-                                                 : breeder.plan());
+                                                 : planner.plan());
       recipes.push_back(plans.back().recipe);
     }
-    CoverageMap known = reached;  // Snapshot, so that a restarted worker sees the same coverage.
-    const auto take = [&](std::size_t at, const CoverageReport& report) {
+    CoverageMap coverage_snapshot =
+        reached;  // Snapshot, so that a restarted worker sees the same coverage.
+    const auto on_report = [&](std::size_t at, const CoverageReport& report) {
       tally.runs += 1;
       for (const auto& [name, count] : report.named) tally.named[name] += count;
       tally.work += report.work;
@@ -66,13 +67,13 @@ void hunt(const Executor& executor, const HuntOptions& options, Tally& tally) {
       }
       const u64 states = merge_states(report, options, reached, tally);
       if (states != 0) tally.kept.push_back(recipes[at]);
-      breeder.learn(plans[at], report, states);
+      planner.record_result(plans[at], report, states);
       return true;
     };
-    more = executor.run(recipes, known, take);
-    breeder.end_round();
+    keep_searching = executor.run(recipes, coverage_snapshot, on_report);
+    planner.end_round();
   }
-  tally.methods = breeder.methods();
+  tally.methods = planner.methods();
 }
 
 }  // namespace snowflk::sim::hunt

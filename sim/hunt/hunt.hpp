@@ -15,9 +15,10 @@ struct Executor {
   using Take = std::function<bool(std::size_t index, CoverageReport& report)>;
 
   HuntTarget subject;
-  /// Calls `take` for each recipe in order, until it returns false. An assertion or a crash is the
-  /// violation "assertion". Returns false if the search must stop.
-  std::function<bool(std::span<const Recipe> recipes, CoverageMap& reached, const Take& take)> run;
+  /// Calls `on_report` for each recipe in order, until it returns false. An assertion or a crash is
+  /// the violation "assertion". Returns false if the search must stop.
+  std::function<bool(std::span<const Recipe> recipes, CoverageMap& reached, const Take& on_report)>
+      run;
 };
 
 struct HuntOptions {

@@ -7,9 +7,9 @@
 namespace snowflk::sim::hunt {
 namespace {
 
-constexpr std::string_view kBySeed = "seed";
-constexpr std::string_view kByFork = "fork";
-constexpr std::string_view kByFault = "fault";
+constexpr std::string_view kSeedMethod = "seed";
+constexpr std::string_view kForkMethod = "fork";
+constexpr std::string_view kFaultMethod = "fault";
 constexpr u64 kPriorRunWork = 10'000;  // prior for the cost of one run
 
 // Fixed-point scales that preserve precision in integer division.
@@ -40,16 +40,16 @@ constexpr u64 kFaultsAfterForkMsMax = 3'999;
 }  // namespace
 
 std::vector<std::string_view> method_names() {
-  std::vector<std::string_view> names{kBySeed, kByFork, kByFault};
+  std::vector<std::string_view> names{kSeedMethod, kForkMethod, kFaultMethod};
   for (const MutationRow& row : mutation_rows()) names.push_back(row.name);
   return names;
 }
 
-HuntPlanner::HuntPlanner(const HuntTarget& subject, u64 seed,
+HuntPlanner::HuntPlanner(const HuntTarget& target, u64 seed,
                          const std::set<std::string, std::less<>>& without)
-    : subject_(subject), prng_(stream_of(seed, 1, Stream::hunt)) {
-  for (const NodeKind* nodes : node_kinds(subject, without)) {
-    const bool has_profiles = system_of(subject.user_code, nodes->mode).tuning().has_profiles;
+    : target_(target), prng_(stream_of(seed, 1, Stream::hunt)) {
+  for (const NodeKind* nodes : node_kinds(target, without)) {
+    const bool has_profiles = system_of(target.user_code, nodes->mode).tuning().has_profiles;
     for (const std::string_view name : method_names()) {
       if (!without.contains(name) && (name != "focus" || has_profiles)) {
         methods_.push_back({.name = name, .nodes = nodes});
@@ -62,7 +62,7 @@ HuntPlanner::HuntPlanner(const HuntTarget& subject, u64 seed,
 // Each method gets work in proportion to its recent yield, subject to a minimum share. Fresh seeds
 // get as much as the best method, or the corpus would descend from only a few worlds.
 std::size_t HuntPlanner::draw_method() {
-  if (system_of(subject_.user_code).tuning().prefers_new_seeds && methods_[0].name == kBySeed &&
+  if (system_of(target_.user_code).tuning().prefers_new_seeds && methods_[0].name == kSeedMethod &&
       prng_.chance({1, 2})) {
     return 0;
   }
@@ -76,10 +76,10 @@ std::size_t HuntPlanner::draw_method() {
   u64 sum = 0;
   for (std::size_t at = 0; at < weights.size(); ++at) {
     const bool is_secondary_kind = methods_[at].nodes != methods_.front().nodes;
-    const u64 least = best / (methods_[at].name == kBySeed ? 1 : kMinimumShareDivisor) /
-                      (is_secondary_kind ? kSecondaryKindDivisor : 1);
+    const u64 min_weight = best / (methods_[at].name == kSeedMethod ? 1 : kMinimumShareDivisor) /
+                           (is_secondary_kind ? kSecondaryKindDivisor : 1);
     const u64 work_of_run = (methods_[at].work + kPriorRunWork) / (methods_[at].runs + 1);
-    sum += 1 + (std::max(weights[at], least) << kWeightFractionBits) / work_of_run;
+    sum += 1 + (std::max(weights[at], min_weight) << kWeightFractionBits) / work_of_run;
     weights[at] = sum;
   }
   return static_cast<std::size_t>(std::ranges::upper_bound(weights, prng_.below(sum)) -
@@ -88,12 +88,12 @@ std::size_t HuntPlanner::draw_method() {
 
 // Tournament selection that prefers cheap, rarely used entries. Candidates are biased towards
 // recent entries, because coverage that is found late is rarer.
-const HuntPlanner::CorpusEntry& HuntPlanner::draw_parent(std::vector<CorpusEntry>& kept) {
+const HuntPlanner::CorpusEntry& HuntPlanner::draw_parent(std::vector<CorpusEntry>& entries) {
   const auto cost = [](const CorpusEntry* one) { return one->cost_per_gain * (one->children + 1); };
   CorpusEntry* best = nullptr;
   for (int drawn = 0; drawn < kTournamentSize; ++drawn) {
-    const u64 first = prng_.below(kept.size());
-    CorpusEntry* const one = &kept[std::max(first, prng_.below(kept.size()))];
+    const u64 first = prng_.below(entries.size());
+    CorpusEntry* const one = &entries[std::max(first, prng_.below(entries.size()))];
     if (best == nullptr || cost(one) < cost(best)) best = one;
   }
   best->children += 1;
@@ -103,41 +103,41 @@ const HuntPlanner::CorpusEntry& HuntPlanner::draw_parent(std::vector<CorpusEntry
 /// The child replays its parent to near a point of new coverage, continues with another seed, and
 /// ends its fault phase soon after.
 void HuntPlanner::fork(const CorpusEntry& parent, bool with_fault, Recipe& child) {
-  const ForkCandidate moment =
+  const ForkCandidate fork_point =
       parent.moments.empty() ? ForkCandidate{} : parent.moments[prng_.below(parent.moments.size())];
   const u64 distance =
       log_uniform(prng_, 1, with_fault ? kFaultForkEventsMax : kPlainForkEventsMax) - 1;
   const bool is_after = prng_.chance({1, 2});
-  const u64 event = is_after ? moment.event + distance / kForwardForkDivisor
-                             : moment.event - std::min(moment.event, distance);
+  const u64 event = is_after ? fork_point.event + distance / kForwardForkDivisor
+                             : fork_point.event - std::min(fork_point.event, distance);
   std::erase_if(child.forks, [&](const scenario::ForkPoint& one) { return one.event > event; });
   if (child.forks.size() == Recipe::kPartsMax) child.forks.pop_back();
-  with_fault = with_fault && !swarm::needs_steady_leader(options_of(subject_, child));
-  child.forks.push_back({event, draw_number() % kForkSeedCount, with_fault ? moment.node : 0});
-  const Duration rest = milliseconds(
+  with_fault = with_fault && !swarm::needs_steady_leader(options_of(target_, child));
+  child.forks.push_back({event, draw_number() % kForkSeedCount, with_fault ? fork_point.node : 0});
+  const Duration remaining_fault_time = milliseconds(
       static_cast<i64>(log_uniform(prng_, kFaultsAfterForkMsMin, kFaultsAfterForkMsMax)));
-  child.end_ms =
-      moment.ms + static_cast<u32>(subject_.scope.scaled(rest).value / milliseconds(1).value);
+  child.end_ms = fork_point.ms + static_cast<u32>(target_.scope.scaled(remaining_fault_time).value /
+                                                  milliseconds(1).value);
 }
 
 HuntPlanner::Plan HuntPlanner::plan() {
   const std::size_t at = draw_method();
   const Method& method = methods_[at];
-  std::vector<CorpusEntry>& kept = corpus_[method.nodes->mode];
-  if (method.name == kBySeed || kept.empty()) {
+  std::vector<CorpusEntry>& entries = corpus_[method.nodes->mode];
+  if (method.name == kSeedMethod || entries.empty()) {
     const auto seed = static_cast<u32>(prng_.next());
-    const auto scale = static_cast<u32>(subject_.scope.time_scale.value / milliseconds(1).value);
+    const auto scale = static_cast<u32>(target_.scope.time_scale.value / milliseconds(1).value);
     return {{.nodes = method.nodes,
              .seed = seed,
              .generator = method.nodes->generator,
              .time_scale_ms = scale},
             at};
   }
-  const CorpusEntry& parent = draw_parent(kept);
+  const CorpusEntry& parent = draw_parent(entries);
   Recipe child = parent.recipe;
   const auto row = std::ranges::find(mutation_rows(), method.name, &MutationRow::name);
   if (row == mutation_rows().end()) {
-    fork(parent, method.name == kByFault, child);
+    fork(parent, method.name == kFaultMethod, child);
   } else {
     if (child.changes.size() == Recipe::kPartsMax) child.changes.pop_back();
     child.changes.push_back({row->letter, draw_number()});
@@ -148,7 +148,7 @@ HuntPlanner::Plan HuntPlanner::plan() {
 }
 
 // The gain is logarithmic, because one discovery often sets many correlated coverage states.
-void HuntPlanner::learn(const Plan& plan, const CoverageReport& report, u64 states) {
+void HuntPlanner::record_result(const Plan& plan, const CoverageReport& report, u64 states) {
   const u64 gain = static_cast<u32>(std::bit_width(states));
   if (gain != 0) {
     corpus_[plan.recipe.nodes->mode].push_back(

@@ -34,12 +34,12 @@ class HuntPlanner {
   };
 
   /// `without` names methods or node kinds to disable. REQUIRES: at least one of each remains.
-  HuntPlanner(const HuntTarget& subject, u64 seed,
+  HuntPlanner(const HuntTarget& target, u64 seed,
               const std::set<std::string, std::less<>>& without);
 
   Plan plan();
   /// Records a passing run. `states` is its weighted count of new coverage states.
-  void learn(const Plan& plan, const CoverageReport& report, u64 states);
+  void record_result(const Plan& plan, const CoverageReport& report, u64 states);
   void end_round();
   [[nodiscard]] const std::vector<Method>& methods() const { return methods_; }
 
@@ -51,11 +51,11 @@ class HuntPlanner {
     u64 children = 0;
   };
   std::size_t draw_method();
-  const CorpusEntry& draw_parent(std::vector<CorpusEntry>& kept);
+  const CorpusEntry& draw_parent(std::vector<CorpusEntry>& entries);
   void fork(const CorpusEntry& parent, bool with_fault, Recipe& child);
   u32 draw_number() { return static_cast<u32>(prng_.below(1'000'000)); }
 
-  HuntTarget subject_;
+  HuntTarget target_;
   Prng prng_;
   std::vector<Method> methods_;
   std::map<Mode, std::vector<CorpusEntry>> corpus_;

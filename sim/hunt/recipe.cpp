@@ -15,32 +15,33 @@
 namespace snowflk::sim::hunt {
 namespace {
 
-WorldOptions drawn_world(u32 seed, u32 generator, const System& system, const machine::Type& type) {
+WorldOptions generate_world(u32 seed, u32 generator, const System& system,
+                            const machine::Type& type) {
   return swarm_options(seed, generator, system.fixed_mode().value_or(Mode::swarm), type);
 }
 
 void redraw(u32 number, WorldOptions& options) {
-  swarm::redraw_options(number, {u64{1} << (number % 4), 48}, options);
+  swarm::resample_options(number, {u64{1} << (number % 4), 48}, options);
 }
 
 void crossover(u32 number, WorldOptions& options) {
-  swarm::borrow_options(
+  swarm::copy_random_options(
       number, {1, 3},
-      drawn_world(number, Recipe::kImpliedGenerator, *options.system, *options.type), options);
+      generate_world(number, Recipe::kImpliedGenerator, *options.system, *options.type), options);
 }
 
 /// Disables about half of the faults, so that the cluster makes more progress.
 void reduce_faults(u32 number, WorldOptions& options) {
-  WorldOptions quiet = swarm::with_faults_disabled(options);
-  quiet.clock = options.clock;
-  quiet.disk.background_delay = options.disk.background_delay;
-  swarm::borrow_options(number, {1, 2}, quiet, options);
+  WorldOptions fault_free = swarm::with_faults_disabled(options);
+  fault_free.clock = options.clock;
+  fault_free.disk.background_delay = options.disk.background_delay;
+  swarm::copy_random_options(number, {1, 2}, fault_free, options);
 }
 
 /// Randomizes many node limits and workload settings at once, keeping the faults.
 void reconfigure(u32 number, WorldOptions& options) {
   WorldOptions other = options;
-  swarm::redraw_options(number, {1, 2}, other);
+  swarm::resample_options(number, {1, 2}, other);
   const NodeBounds& bounds = other.node;
   if (number % 3 != 0) static_cast<NodeBounds&>(options.node) = bounds;
   if (number % 3 != 1) options.workload = other.workload;
@@ -127,43 +128,43 @@ std::optional<Recipe> parse_recipe(std::string_view line) {
   return is_ordered && print(recipe) == line ? std::optional{recipe} : std::nullopt;
 }
 
-std::vector<const NodeKind*> node_kinds(const HuntTarget& subject,
+std::vector<const NodeKind*> node_kinds(const HuntTarget& target,
                                         const std::set<std::string, std::less<>>& without) {
   std::vector<const NodeKind*> kinds;
   for (const NodeKind* kind : kNodeKinds) {
-    const System& system = system_of(subject.user_code, kind->mode);
-    if (without.contains(kind->name) || !system.can_replicate(*subject.type)) continue;
+    const System& system = system_of(target.user_code, kind->mode);
+    if (without.contains(kind->name) || !system.can_replicate(*target.type)) continue;
     if (system.fixed_mode().value_or(kind->mode) == kind->mode) kinds.push_back(kind);
   }
   return kinds;
 }
 
-WorldOptions options_of(const HuntTarget& subject, const Recipe& recipe) {
-  const System& system = system_of(subject.user_code, recipe.nodes->mode);
-  WorldOptions options = drawn_world(recipe.seed, recipe.generator, system, *subject.type);
-  system.adapt_generated(options, subject.user_code);
-  system.adopt(options, subject.user_code);
-  const bool may_change = options.node.minor >= system.tuning().oldest_mutable_version;
+WorldOptions options_of(const HuntTarget& target, const Recipe& recipe) {
+  const System& system = system_of(target.user_code, recipe.nodes->mode);
+  WorldOptions options = generate_world(recipe.seed, recipe.generator, system, *target.type);
+  system.adapt_generated(options, target.user_code);
+  system.adopt(options, target.user_code);
+  const bool may_mutate = options.node.minor >= system.tuning().oldest_mutable_version;
   for (const auto& [letter, number] : recipe.changes) {
-    if (!may_change) break;
+    if (!may_mutate) break;
     const WorldOptions before = options;
     find_mutation(letter)->apply(number, options);
     swarm::fit_to_fault_model(before, options);
   }
-  Scope scope = subject.scope;
-  if (system.program(subject.user_code)) scope.time_scale = milliseconds(recipe.time_scale_ms);
-  swarm::limit_to(scope, options);
+  Scope scope = target.scope;
+  if (system.program(target.user_code)) scope.time_scale = milliseconds(recipe.time_scale_ms);
+  swarm::limit_to_scope(scope, options);
   if (recipe.end_ms != 0) options.chaos = std::min(options.chaos, milliseconds(recipe.end_ms));
   options.node.power_trials_ppm = system.tuning().node_probes_ppm;
   return options;
 }
 
-std::string scenario_text(const HuntTarget& subject, const Recipe& recipe) {
+std::string scenario_text(const HuntTarget& target, const Recipe& recipe) {
   const std::string forks = recipe.forks.empty() ? "" : ", " + write(recipe.forks);
   const std::string frame =
       fmt::format(R"({{"story": "A hunt has found this world: {}."{}}})", print(recipe), forks);
-  return write_world(scenario::parse(frame, *subject.type, subject.user_code).value(),
-                     options_of(subject, recipe));
+  return write_with_options(scenario::parse(frame, *target.type, target.user_code).value(),
+                            options_of(target, recipe));
 }
 
 }  // namespace snowflk::sim::hunt

@@ -21,7 +21,7 @@ struct HuntTarget {
   Scope scope{};
 };
 
-struct Change {
+struct OptionMutation {
   char letter = 0;
   u32 number = 0;  // the mutation's random seed
 };
@@ -43,8 +43,8 @@ struct NodeKind {
 };
 inline constexpr NodeKind kFullNodes{'w', "whole", false, Mode::swarm, kGeneratorVersion};
 /// Raft-only nodes stay on generator version 13, because later versions add only storage faults.
-inline constexpr NodeKind kLightNodes{'p', "protocol", true, Mode::protocol, 13};
-inline constexpr std::array kNodeKinds{&kFullNodes, &kLightNodes};
+inline constexpr NodeKind kRaftOnlyNodes{'p', "protocol", true, Mode::protocol, 13};
+inline constexpr std::array kNodeKinds{&kFullNodes, &kRaftOnlyNodes};
 
 struct Recipe {
   static constexpr std::size_t kPartsMax = 24;  // limit on mutations, and on fork points
@@ -53,7 +53,7 @@ struct Recipe {
   u32 seed = 0;
   u32 generator = kImpliedGenerator;
   u32 time_scale_ms = 0;  // 0 selects the default time scale
-  std::vector<Change> changes{};
+  std::vector<OptionMutation> changes{};
   u32 end_ms = 0;  // The faults stop at this time at the latest; 0: no limit.
   std::vector<scenario::ForkPoint> forks{};
 };
@@ -62,13 +62,13 @@ std::string print(const Recipe& recipe);
 /// The inverse of `print()`. Returns nullopt for any other text.
 std::optional<Recipe> parse_recipe(std::string_view line);
 
-/// The kinds that can run `subject` and are not named in `without`. The first is the main one.
-std::vector<const NodeKind*> node_kinds(const HuntTarget& subject,
+/// The kinds that can run `target` and are not named in `without`. The first is the main one.
+std::vector<const NodeKind*> node_kinds(const HuntTarget& target,
                                         const std::set<std::string, std::less<>>& without = {});
 /// Generates the world options for `recipe`. This and scenario_text() require that `recipe.nodes`
 /// is one of the target's node_kinds().
-WorldOptions options_of(const HuntTarget& subject, const Recipe& recipe);
+WorldOptions options_of(const HuntTarget& target, const Recipe& recipe);
 /// The world as a scenario file, which needs neither the recipe nor a generator.
-std::string scenario_text(const HuntTarget& subject, const Recipe& recipe);
+std::string scenario_text(const HuntTarget& target, const Recipe& recipe);
 
 }  // namespace snowflk::sim::hunt

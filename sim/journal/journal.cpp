@@ -10,17 +10,18 @@ namespace {
 /// The options that every journal has. The replicated type is not stored: the program supplies it.
 template <class Archive>
 void serialize_options(Archive& archive, node::Options& options) {
-  const auto all = [&](auto&... each) { (serialize(archive, each), ...); };
+  const auto serialize_all = [&](auto&... each) { (serialize(archive, each), ...); };
   // A server always uses the default bounds, but the format still stores three of them here.
   NodeBounds& bounds = options.bounds;
   auto entries = static_cast<u32>(bounds.entries_per_message_max);
   auto applies = static_cast<u32>(bounds.applies_per_step_max);
-  all(options.cluster, options.self, options.voters, options.bootstrap,
-      options.election_timeout_min, options.election_timeout_max, options.heartbeat_interval,
-      options.park_timeout, options.request_timeout, entries, options.segment_bytes,
-      options.batch_bytes_max, options.value_cache_bytes, applies, bounds.reply_bytes_per_step_max,
-      options.check_quorum, options.leader_stickiness, options.introduces, options.version,
-      options.first_version, options.check_expensive_invariants, options.compacts);
+  serialize_all(options.cluster, options.self, options.voters, options.bootstrap,
+                options.election_timeout_min, options.election_timeout_max,
+                options.heartbeat_interval, options.park_timeout, options.request_timeout, entries,
+                options.segment_bytes, options.batch_bytes_max, options.value_cache_bytes, applies,
+                bounds.reply_bytes_per_step_max, options.check_quorum, options.leader_stickiness,
+                options.introduces, options.version, options.first_version,
+                options.check_expensive_invariants, options.compacts);
   bounds.entries_per_message_max = entries;
   bounds.applies_per_step_max = applies;
 }
@@ -68,34 +69,36 @@ struct InputSerializer {
   std::vector<bitcask::FoundFile>& files;
 
   template <class... T>
-  void all(T&... each) {
+  void serialize_all(T&... each) {
     (serialize(archive, each), ...);
   }
   void operator()(node::Booted& input) {
     if constexpr (!Archive::kLoads) files.assign(input.files.begin(), input.files.end());
-    all(input.entropy, files, input.ids);
+    serialize_all(input.entropy, files, input.ids);
     input.files = files;
   }
   void operator()(node::DeadlinePassed&) {}
   void operator()(node::Stop&) {}
   void operator()(node::Campaign&) {}
   void operator()(node::Compact&) {}
-  void operator()(node::FrameReceived& input) { all(input.from, input.frame); }
-  void operator()(node::PeerUp& input) { all(input.peer, input.epoch); }
-  void operator()(node::PeerDown& input) { all(input.peer, input.epoch); }
+  void operator()(node::FrameReceived& input) { serialize_all(input.from, input.frame); }
+  void operator()(node::PeerUp& input) { serialize_all(input.peer, input.epoch); }
+  void operator()(node::PeerDown& input) { serialize_all(input.peer, input.epoch); }
   void operator()(node::ClientRequest& input) {
-    all(input.client, input.request, input.command);
+    serialize_all(input.client, input.request, input.command);
     if (archive.ended()) return;  // Records written by older builds end here.
-    all(input.more_follow);
+    serialize_all(input.more_follow);
   }
-  void operator()(node::ClientGone& input) { all(input.client); }
-  void operator()(node::DiskDone& input) { all(input.lane, input.up_to); }
-  void operator()(node::DiskRefused& input) { all(input.lane, input.sequence, input.error); }
+  void operator()(node::ClientGone& input) { serialize_all(input.client); }
+  void operator()(node::DiskDone& input) { serialize_all(input.lane, input.up_to); }
+  void operator()(node::DiskRefused& input) {
+    serialize_all(input.lane, input.sequence, input.error);
+  }
   void operator()(node::ReadDone& input) {
     bool failed = !input.bytes.has_value();
     bitcask::DiskError error = failed ? input.bytes.error() : bitcask::DiskError::io;
     Bytes bytes = failed ? Bytes{} : *input.bytes;
-    all(input.id, failed, error, bytes);
+    serialize_all(input.id, failed, error, bytes);
     if (failed) {
       input.bytes = std::unexpected{error};
     } else {
@@ -148,11 +151,11 @@ std::expected<std::shared_ptr<const ParsedJournal>, std::string> ParsedJournal::
   if (!read->file_.starts_with(kJournalMagic)) return std::unexpected{"it is not a journal file"};
   rest = rest.subspan(kJournalMagic.size());
   std::vector<Bytes> records;
-  while (rest.size() >= kRecordHeadBytes) {
+  while (rest.size() >= kJournalRecordHeaderBytes) {
     const auto size = trace::loaded<u32>(rest.data());
     const auto check = trace::loaded<u32>(rest.data() + sizeof size);
     if (size == 0) break;
-    const Bytes after = rest.subspan(kRecordHeadBytes);
+    const Bytes after = rest.subspan(kJournalRecordHeaderBytes);
     if (size > after.size() || record_checksum(after.first(size)) != check) {
       read->damage_ = Damage{.at = read->file_.size() - rest.size(), .bytes = rest.size()};
       break;
@@ -161,8 +164,8 @@ std::expected<std::shared_ptr<const ParsedJournal>, std::string> ParsedJournal::
     rest = after.subspan(size);
   }
   if (records.empty()) return std::unexpected{"its first record is damaged"};
-  const node::Options none;
-  Loader head{records.front(), none};
+  const node::Options default_options;
+  Loader head{records.front(), default_options};
   serialize_header(head, read->head_);
   read->head_.options.type = &type;
   std::size_t first = 1;
@@ -173,17 +176,17 @@ std::expected<std::shared_ptr<const ParsedJournal>, std::string> ParsedJournal::
   read->steps_.assign(records.begin() + static_cast<std::ptrdiff_t>(first), records.end());
   std::vector<bitcask::FoundFile> files;
   for (std::size_t at = 0; at < read->steps_.size(); ++at) {
-    Loader step{read->steps_[at], none};
-    JournalInput into;
-    serialize_input(step, into, files);
+    Loader step{read->steps_[at], default_options};
+    JournalInput parsed_input;
+    serialize_input(step, parsed_input, files);
     if (step.failed()) return std::unexpected{fmt::format("its input {} is damaged", at + 1)};
   }
   return read;
 }
 
 JournalInput ParsedJournal::step(u64 number, std::vector<bitcask::FoundFile>& files) const {
-  const node::Options none;
-  Loader loader{steps_[number], none};
+  const node::Options default_options;
+  Loader loader{steps_[number], default_options};
   JournalInput step;
   serialize_input(loader, step, files);
   return step;

@@ -20,7 +20,7 @@
 namespace snowflk::sim::journal {
 
 inline constexpr std::string_view kJournalMagic = "snwfjrn1";
-inline constexpr std::size_t kRecordHeadBytes = 8;
+inline constexpr std::size_t kJournalRecordHeaderBytes = 8;
 
 struct JournalHeader {
   std::string build;  // id of the build that wrote the journal

@@ -20,8 +20,8 @@ std::string pack(const T& result) {
 /// REQUIRES: `bytes` came from pack<T>() in the same program.
 template <class T>
 T unpack(std::string_view bytes) {
-  const node::Options none;
-  sim::journal::Loader loader{as_bytes(bytes), none};
+  const node::Options default_options;
+  sim::journal::Loader loader{as_bytes(bytes), default_options};
   T result;
   serialize(loader, result);
   SNOWFLK_ASSERT(!loader.failed() && loader.ended());

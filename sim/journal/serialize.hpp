@@ -49,16 +49,16 @@ class Loader {
  public:
   static constexpr bool kLoads = true;
   /// `from` must outlive the loaded value, whose string views and byte spans point into it.
-  Loader(Bytes from, const node::Options& options) : rest_(from), options_(options) {}
+  Loader(Bytes from, const node::Options& options) : remaining_(from), options_(options) {}
   void raw(void* at, std::size_t size) {
     const Bytes bytes = borrow(size);
     if (bytes.size() == size && size > 0) std::memcpy(at, bytes.data(), size);
   }
   Bytes borrow(u64 size) {
-    if (size > rest_.size()) failed_ = true;
+    if (size > remaining_.size()) failed_ = true;
     if (failed_) return {};
-    const Bytes taken = rest_.first(size);
-    rest_ = rest_.subspan(size);
+    const Bytes taken = remaining_.first(size);
+    remaining_ = remaining_.subspan(size);
     return taken;
   }
   /// Reads an element count. Every element takes at least one byte, so a count above the remaining
@@ -66,12 +66,12 @@ class Loader {
   u64 size(u64 /*count*/ = 0) {
     u64 count = 0;
     raw(&count, sizeof count);
-    if (count > rest_.size()) failed_ = true;
+    if (count > remaining_.size()) failed_ = true;
     return failed_ ? 0 : count;
   }
   void fail() { failed_ = true; }
   [[nodiscard]] bool failed() const { return failed_; }
-  [[nodiscard]] bool ended() const { return rest_.empty(); }
+  [[nodiscard]] bool ended() const { return remaining_.empty(); }
 
   template <class T>
   [[nodiscard]] T make_default() const {
@@ -83,7 +83,7 @@ class Loader {
   }
 
  private:
-  Bytes rest_;
+  Bytes remaining_;
   const node::Options& options_;
   bool failed_ = false;
 };
@@ -92,16 +92,16 @@ template <class Archive, class T>
 void serialize(Archive& archive, T& value);
 
 template <class Archive, class T>
-void serialize_container(Archive& archive, std::vector<T>& row) {
-  const u64 count = archive.size(row.size());
+void serialize_container(Archive& archive, std::vector<T>& elements) {
+  const u64 count = archive.size(elements.size());
   if constexpr (Archive::kLoads) {
-    row.clear();
-    row.resize(count);
+    elements.clear();
+    elements.resize(count);
   }
   if constexpr (std::is_arithmetic_v<T> || std::is_enum_v<T>) {
-    archive.raw(row.data(), row.size() * sizeof(T));
+    archive.raw(elements.data(), elements.size() * sizeof(T));
   } else {
-    for (T& each : row) serialize(archive, each);
+    for (T& each : elements) serialize(archive, each);
   }
 }
 
@@ -127,8 +127,8 @@ void serialize_container(Archive& archive, Ring<T>& ring) {
   for (u64 at = 0; at < count; ++at) serialize(archive, ring[at]);
 }
 template <class Archive, class T, std::size_t kSize>
-void serialize_container(Archive& archive, std::array<T, kSize>& row) {
-  for (T& each : row) serialize(archive, each);
+void serialize_container(Archive& archive, std::array<T, kSize>& elements) {
+  for (T& each : elements) serialize(archive, each);
 }
 template <class Archive, class Key, class T>
 void serialize_container(Archive& archive, std::map<Key, T>& map) {
@@ -141,9 +141,9 @@ void serialize_container(Archive& archive, std::map<Key, T>& map) {
       serialize(archive, map[key]);
     }
   } else {
-    for (auto& [key, held] : map) {
+    for (auto& [key, contents] : map) {
       serialize(archive, const_cast<Key&>(key));
-      serialize(archive, held);
+      serialize(archive, contents);
     }
   }
 }
@@ -163,18 +163,18 @@ void serialize_container(Archive& archive, std::variant<Ts...>& value) {
     u64 at = 0;
     ((at++ == index ? void(value.template emplace<Ts>()) : void()), ...);
   }
-  std::visit([&](auto& held) { serialize(archive, held); }, value);
+  std::visit([&](auto& contents) { serialize(archive, contents); }, value);
 }
 
 /// The state machine saves and loads itself: only it knows its members.
 template <class Archive>
-void serialize_machine(Archive& archive, machine::MachineHolder& held) {
+void serialize_machine(Archive& archive, machine::MachineHolder& contents) {
   if constexpr (Archive::kLoads) {
     const Bytes saved = archive.borrow(archive.size());
-    if (!held->load(saved)) archive.fail();
+    if (!contents->load(saved)) archive.fail();
   } else {
     std::vector<std::byte> saved;
-    held->save(saved);
+    contents->save(saved);
     serialize_container(archive, saved);
   }
 }

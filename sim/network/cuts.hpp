@@ -15,7 +15,7 @@
 namespace snowflk::sim {
 
 /// A node bitmask (bit id - 1) that contains only `node`.
-constexpr u32 set_of(NodeId node) { return 1U << (node.value - 1); }
+constexpr u32 node_mask_of(NodeId node) { return 1U << (node.value - 1); }
 
 /// Drops or holds back messages from the nodes in bitmask `from` to those in bitmask `to`.
 struct Cut {
@@ -81,7 +81,7 @@ class Cuts {
   }
 
   /// Returns true if a cut on this link drops this particular kind of frame (Cut::only).
-  [[nodiscard]] bool loses(NodeId from, NodeId to, Bytes frame) const {
+  [[nodiscard]] bool drops_frame(NodeId from, NodeId to, Bytes frame) const {
     return std::ranges::any_of(cuts_, [&](const ActiveCut& active) {
       const Cut& cut = active.cut;
       return cut.only && covers(cut, from, to) && frame_name(frame) == name_of(*cut.only);

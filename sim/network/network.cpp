@@ -52,49 +52,50 @@ const Network::Link& Network::at(NodeId from, NodeId to) const {
 SendResult Network::send(NodeId from, NodeId to, Bytes frame, Schedule& schedule, EventId cause) {
   Link& link = at(from, to);
   counters_.sent += 1;
-  const auto sending = transmission(link, schedule.now(), frame.size());
-  if (!sending) {
+  const auto send_duration = transmission_time(link, schedule.now(), frame.size());
+  if (!send_duration) {
     counters_.bandwidth_drops += 1;
     return SendResult{.fate = SendOutcome::queue_full, .copies = 0};
   }
-  const VirtualTime departure = schedule.now() + *sending;
-  if (happens(link.loss, options_.loss_ppm)) {
+  const VirtualTime departure = schedule.now() + *send_duration;
+  if (chance_ppm(link.loss, options_.loss_ppm)) {
     counters_.lost += 1;
     return SendResult{.fate = SendOutcome::lost, .copies = 0};
   }
   u32 copies = 1;
-  while (copies < kCopiesMax && happens(link.duplicate, options_.duplicate_ppm)) copies += 1;
+  while (copies < kCopiesMax && chance_ppm(link.duplicate, options_.duplicate_ppm)) copies += 1;
   counters_.duplicated += copies - 1;
 
-  SendResult note{.fate = SendOutcome::sent, .copies = 0};
+  SendResult result{.fate = SendOutcome::sent, .copies = 0};
   for (u32 copy = 0; copy < copies; ++copy) {
     if (!reserve_queue_slot(link)) {
-      note.fate = SendOutcome::queue_full;
+      result.fate = SendOutcome::queue_full;
       continue;
     }
     const u64 slot = store(from, to, frame, cause);
-    damage(link, messages_[slot]);
-    const VirtualTime due = arrival(link, departure);
+    maybe_corrupt(link, messages_[slot]);
+    const VirtualTime due = draw_arrival_time(link, departure);
     schedule_delivery(link, slot, due, schedule);
-    note.due = std::max(note.due, due);
-    note.copies += 1;
+    result.due = std::max(result.due, due);
+    result.copies += 1;
   }
-  if (happens(link.straggler, options_.straggler_ppm)) {
+  if (chance_ppm(link.straggler, options_.straggler_ppm)) {
     counters_.stragglers += 1;
     const Duration delay = geometric(link.straggler, options_.straggler_delay);
-    send_late(store(from, to, frame, cause), departure, delay, schedule);
+    send_delayed_duplicate(store(from, to, frame, cause), departure, delay, schedule);
   }
   if (options_.late_answer_ppm != 0 && is_reply_frame(frame) &&
-      happens(link.late_answer, options_.late_answer_ppm)) {
+      chance_ppm(link.late_answer, options_.late_answer_ppm)) {
     counters_.late_answers += 1;
     const Duration delay = geometric(link.late_answer, options_.late_answer_delay);
-    send_late(store(from, to, frame, cause), departure, delay, schedule);
+    send_delayed_duplicate(store(from, to, frame, cause), departure, delay, schedule);
   }
-  return note;
+  return result;
 }
 
 // A delayed duplicate bypasses the link's queue. It may arrive after elections and restarts.
-void Network::send_late(u64 slot, VirtualTime departure, Duration delay, Schedule& schedule) {
+void Network::send_delayed_duplicate(u64 slot, VirtualTime departure, Duration delay,
+                                     Schedule& schedule) {
   schedule.push(Pending{.at = departure + options_.delay_min + delay,
                         .cause = messages_[slot].cause,
                         .argument = slot,
@@ -111,12 +112,12 @@ void Network::send_immediately(NodeId from, NodeId to, Bytes frame, Schedule& sc
     flip(messages_[slot], *corruption.flipped % (frame.size() * 8));
   }
   messages_[slot].impossible = corruption.impossible;
-  schedule.push_first(Pending{.at = schedule.now(),
-                              .cause = cause,
-                              .argument = slot,
-                              .node = to.value,
-                              .peer = static_cast<u8>(from.value),
-                              .kind = EventKind::datagram});
+  schedule.push_immediate(Pending{.at = schedule.now(),
+                                  .cause = cause,
+                                  .argument = slot,
+                                  .node = to.value,
+                                  .peer = static_cast<u8>(from.value),
+                                  .kind = EventKind::datagram});
 }
 
 // Drops a datagram if the queue is full. Returns false if the new one is the one to drop.
@@ -134,7 +135,7 @@ bool Network::reserve_queue_slot(Link& link) {
 
 // Returns the queueing plus transmission time for `bytes`, or nullopt if the backlog exceeds
 // kBacklogMax and the datagram must be dropped.
-std::optional<Duration> Network::transmission(Link& link, VirtualTime now, u64 bytes) const {
+std::optional<Duration> Network::transmission_time(Link& link, VirtualTime now, u64 bytes) const {
   if (options_.bytes_per_second == 0) return Duration{0};
   if (link.busy_until - now > kBacklogMax) return std::nullopt;
   const u64 nanoseconds_needed = bytes * 1'000'000'000 / options_.bytes_per_second;
@@ -142,15 +143,15 @@ std::optional<Duration> Network::transmission(Link& link, VirtualTime now, u64 b
   return link.busy_until - now;
 }
 
-VirtualTime Network::arrival(Link& link, VirtualTime departure) {
+VirtualTime Network::draw_arrival_time(Link& link, VirtualTime departure) {
   const Duration delay = geometric(link.delay, options_.delay_mean);
   const VirtualTime earliest = departure + options_.delay_min;
   // A very late datagram does not delay those behind it.
-  if (happens(link.delay, options_.tail_ppm)) {
+  if (chance_ppm(link.delay, options_.tail_ppm)) {
     counters_.late += 1;
     return earliest + delay * kTailFactor;
   }
-  if (happens(link.reorder, options_.reorder_ppm)) {
+  if (chance_ppm(link.reorder, options_.reorder_ppm)) {
     counters_.free_to_pass += 1;
     return earliest + delay;
   }
@@ -158,11 +159,11 @@ VirtualTime Network::arrival(Link& link, VirtualTime departure) {
   return link.last_arrival;
 }
 
-void Network::damage(Link& link, Message& message) {
-  if (happens(link.impossible, options_.impossible_ppm)) {
+void Network::maybe_corrupt(Link& link, Message& message) {
+  if (chance_ppm(link.impossible, options_.impossible_ppm)) {
     message.impossible = static_cast<ForgedMessage>(1 + link.impossible.below(kForgedMessageKinds));
   }
-  if (!happens(link.flip, options_.flip_ppm)) return;
+  if (!chance_ppm(link.flip, options_.flip_ppm)) return;
   if (message.bytes.empty()) return;
   flip(message, link.flip.below(message.bytes.size() * 8));
 }
@@ -244,12 +245,12 @@ void Network::set_link(NodeId from, NodeId to, LinkState state, Schedule& schedu
   }
   order_held_messages(link, order);
   for (const u64 slot : link.held) {
-    schedule.push_first(Pending{.at = schedule.now(),
-                                .cause = messages_[slot].cause,
-                                .argument = slot,
-                                .node = to.value,
-                                .peer = static_cast<u8>(from.value),
-                                .kind = EventKind::datagram});
+    schedule.push_immediate(Pending{.at = schedule.now(),
+                                    .cause = messages_[slot].cause,
+                                    .argument = slot,
+                                    .node = to.value,
+                                    .peer = static_cast<u8>(from.value),
+                                    .kind = EventKind::datagram});
   }
   link.held.clear();
 }

@@ -87,7 +87,7 @@ class Network {
   /// Handles the arrival of the datagram in `slot`. Returns null if it is dropped or held back.
   /// Otherwise the result is valid until the caller calls release(slot).
   Message* arrive(u64 slot);
-  void release(u64 slot) { messages_.give_back(slot); }
+  void release(u64 slot) { messages_.free_slot(slot); }
   /// Counts a delivery that was replaced with a protocol-violating message.
   void count_forged() { counters_.impossible += 1; }
   [[nodiscard]] const Message& message(u64 slot) const { return messages_[slot]; }
@@ -128,11 +128,11 @@ class Network {
   [[nodiscard]] Link& at(NodeId from, NodeId to);
   [[nodiscard]] const Link& at(NodeId from, NodeId to) const;
   bool reserve_queue_slot(Link& link);
-  std::optional<Duration> transmission(Link& link, VirtualTime now, u64 bytes) const;
-  VirtualTime arrival(Link& link, VirtualTime departure);
-  void damage(Link& link, Message& message);
+  std::optional<Duration> transmission_time(Link& link, VirtualTime now, u64 bytes) const;
+  VirtualTime draw_arrival_time(Link& link, VirtualTime departure);
+  void maybe_corrupt(Link& link, Message& message);
   void flip(Message& message, u64 bit);
-  void send_late(u64 slot, VirtualTime departure, Duration delay, Schedule& schedule);
+  void send_delayed_duplicate(u64 slot, VirtualTime departure, Duration delay, Schedule& schedule);
   u64 store(NodeId from, NodeId to, Bytes frame, EventId cause);
   static void order_held_messages(Link& link, ReleaseOrder order);
   void schedule_delivery(Link& link, u64 slot, VirtualTime when, Schedule& schedule);

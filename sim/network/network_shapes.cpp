@@ -3,7 +3,7 @@
 namespace snowflk::sim {
 namespace {
 
-u32 set_of_all(std::span<const u8> ids) {
+u32 node_mask_of_ids(std::span<const u8> ids) {
   u32 set = 0;
   for (const u8 id : ids) set |= 1U << (id - 1);
   return set;
@@ -12,8 +12,8 @@ u32 set_of_all(std::span<const u8> ids) {
 std::vector<Cut> bridge(std::span<const u8> order) {
   const std::span<const u8> others = order.subspan(1);
   const std::size_t half = others.size() / 2;
-  return {Cut{.from = set_of_all(others.first(half)),
-              .to = set_of_all(others.subspan(half)),
+  return {Cut{.from = node_mask_of_ids(others.first(half)),
+              .to = node_mask_of_ids(others.subspan(half)),
               .both_ways = true}};
 }
 
@@ -22,16 +22,17 @@ std::vector<Cut> ring(std::span<const u8> order) {
   std::vector<Cut> cuts;
   const std::size_t count = order.size();
   for (std::size_t at = 0; at < count; ++at) {
-    const u8 seen[] = {order[at], order[(at + 1) % count], order[(at + count - 1) % count]};
-    cuts.push_back(
-        Cut{.from = set_of_all(order.subspan(at, 1)), .to = set_of_all(order) & ~set_of_all(seen)});
+    const u8 reachable[] = {order[at], order[(at + 1) % count], order[(at + count - 1) % count]};
+    cuts.push_back(Cut{.from = node_mask_of_ids(order.subspan(at, 1)),
+                       .to = node_mask_of_ids(order) & ~node_mask_of_ids(reachable)});
   }
   return cuts;
 }
 
 std::vector<Cut> one_friend(std::span<const u8> order) {
-  return {Cut{
-      .from = set_of_all(order.first(1)), .to = set_of_all(order.subspan(2)), .both_ways = true}};
+  return {Cut{.from = node_mask_of_ids(order.first(1)),
+              .to = node_mask_of_ids(order.subspan(2)),
+              .both_ways = true}};
 }
 
 }  // namespace

@@ -12,8 +12,8 @@ constexpr Duration kPartitionTimeoutMean = milliseconds(600);
 // A token packs a pair index and an epoch into a single event argument.
 constexpr u64 kPairBits = 8;
 constexpr u64 token_of(u64 pair, u64 epoch) { return epoch << kPairBits | pair; }
-constexpr u64 pair_in(u64 token) { return token & ((1U << kPairBits) - 1); }
-constexpr u64 epoch_in(u64 token) { return token >> kPairBits; }
+constexpr u64 token_pair_index(u64 token) { return token & ((1U << kPairBits) - 1); }
+constexpr u64 token_epoch(u64 token) { return token >> kPairBits; }
 
 }  // namespace
 
@@ -40,7 +40,7 @@ u64 Streams::pair_of(NodeId a, NodeId b) const {
   return (first - 1) * (2 * u64{nodes_} - first) / 2 + (second - first - 1);
 }
 
-Streams::Ends Streams::ends_of(u64 token) const { return pairs_[pair_in(token)].ends; }
+Streams::NodePair Streams::ends_of(u64 token) const { return pairs_[token_pair_index(token)].ends; }
 
 bool Streams::stands(NodeId first, NodeId second) const {
   return pairs_[pair_of(first, second)].stands;
@@ -50,7 +50,7 @@ bool Streams::stands(NodeId first, NodeId second) const {
 
 void Streams::schedule_reconnects(NodeId node, Schedule& schedule, EventId cause) {
   for (u64 index = 0; index < pairs_.size(); ++index) {
-    const Ends ends = pairs_[index].ends;
+    const NodePair ends = pairs_[index].ends;
     if (ends.first != node && ends.second != node) continue;
     schedule_connect(index, kRetryMean / 4, schedule, cause);
   }
@@ -85,7 +85,7 @@ void Streams::notify(u64 index, NodeId node, EventKind kind, Duration mean, Sche
                      EventId cause) {
   if (held_) return;
   Pair& pair = pairs_[index];
-  Endpoint& end = end_of(pair, node);
+  Endpoint& end = endpoint_of(pair, node);
   const VirtualTime when = schedule.now() + options_.delay_min + geometric(pair.delay, mean);
   end.last_arrival = std::max(when, end.last_arrival + Duration{1});
   schedule.push(Pending{.at = end.last_arrival,
@@ -96,10 +96,10 @@ void Streams::notify(u64 index, NodeId node, EventKind kind, Duration mean, Sche
 }
 
 bool Streams::up(NodeId node, u64 token, StreamUp& event) {
-  Pair& pair = pairs_[pair_in(token)];
+  Pair& pair = pairs_[token_pair_index(token)];
   if (!pair.stands) return false;
-  if (pair.epoch != epoch_in(token)) return false;
-  Endpoint& end = end_of(pair, node);
+  if (pair.epoch != token_epoch(token)) return false;
+  Endpoint& end = endpoint_of(pair, node);
   SNOWFLK_ASSERT(!end.told_up);
   SNOWFLK_ASSERT(end.told_epoch < pair.epoch);
   end.told_epoch = pair.epoch;
@@ -112,11 +112,11 @@ bool Streams::up(NodeId node, u64 token, StreamUp& event) {
 // ---- Breaking -------------------------------------------------------------------------------
 
 bool Streams::down(NodeId node, u64 token, StreamDown& event, Schedule& schedule, EventId cause) {
-  const u64 index = pair_in(token);
+  const u64 index = token_pair_index(token);
   Pair& pair = pairs_[index];
-  Endpoint& end = end_of(pair, node);
+  Endpoint& end = endpoint_of(pair, node);
   if (!end.told_up) return false;
-  if (end.told_epoch != epoch_in(token)) return false;
+  if (end.told_epoch != token_epoch(token)) return false;
   end.told_up = false;
   event.peer = node == pair.ends.first ? pair.ends.second : pair.ends.first;
   event.epoch = end.told_epoch;
@@ -126,15 +126,15 @@ bool Streams::down(NodeId node, u64 token, StreamDown& event, Schedule& schedule
   return true;
 }
 
-void Streams::break_pair(NodeId first, NodeId second, BreakKind kind, Schedule& schedule,
-                         EventId cause) {
+void Streams::break_connection(NodeId first, NodeId second, BreakKind kind, Schedule& schedule,
+                               EventId cause) {
   const u64 index = pair_of(first, second);
   Pair& pair = pairs_[index];
   if (!pair.stands) return;
   disconnect(pair);
   const Duration mean = kind == BreakKind::reset ? options_.delay_mean : kDeadPeerTimeoutMean;
   for (const NodeId node : {pair.ends.first, pair.ends.second}) {
-    if (!end_of(pair, node).told_up) continue;
+    if (!endpoint_of(pair, node).told_up) continue;
     notify(index, node, EventKind::stream_down, mean, schedule, cause);
   }
   // If neither endpoint saw the stream come up, no down() will follow, so reconnect from here.
@@ -157,9 +157,9 @@ void Streams::disconnect(Pair& pair) {
 void Streams::crash(NodeId node, BreakKind kind, Schedule& schedule, EventId cause) {
   for (Pair& pair : pairs_) {
     if (pair.ends.first != node && pair.ends.second != node) continue;
-    end_of(pair, node).told_up = false;
-    end_of(pair, node).last_arrival = {};  // Old timeouts must not delay the restarted node.
-    break_pair(pair.ends.first, pair.ends.second, kind, schedule, cause);
+    endpoint_of(pair, node).told_up = false;
+    endpoint_of(pair, node).last_arrival = {};  // Old timeouts must not delay the restarted node.
+    break_connection(pair.ends.first, pair.ends.second, kind, schedule, cause);
   }
 }
 
@@ -174,21 +174,21 @@ void Streams::start_partition_timeout(NodeId from, NodeId to, Schedule& schedule
 }
 
 void Streams::on_partition_timeout(u64 token, bool still_cut, Schedule& schedule, EventId cause) {
-  const Pair& pair = pairs_[pair_in(token)];
+  const Pair& pair = pairs_[token_pair_index(token)];
   if (!still_cut || held_) return;
-  if (pair.epoch != epoch_in(token)) return;
-  break_pair(pair.ends.first, pair.ends.second, BreakKind::reset, schedule, cause);
+  if (pair.epoch != token_epoch(token)) return;
+  break_connection(pair.ends.first, pair.ends.second, BreakKind::reset, schedule, cause);
 }
 
 void Streams::reopen(NodeId from, NodeId to, Schedule& schedule) {
   Pair& pair = pairs_[pair_of(from, to)];
-  Endpoint& end = end_of(pair, to);
+  Endpoint& end = endpoint_of(pair, to);
   for (const u64 slot : end.waiting) {
-    schedule.push_first(Pending{.at = schedule.now(),
-                                .cause = messages_[slot].cause,
-                                .argument = slot,
-                                .node = to.value,
-                                .kind = EventKind::stream_message});
+    schedule.push_immediate(Pending{.at = schedule.now(),
+                                    .cause = messages_[slot].cause,
+                                    .argument = slot,
+                                    .node = to.value,
+                                    .kind = EventKind::stream_message});
   }
   end.waiting.clear();
 }
@@ -202,7 +202,7 @@ void Streams::hold(bool held, Schedule& schedule, EventId cause) {
   for (u64 index = 0; index < pairs_.size(); ++index) {
     Pair& pair = pairs_[index];
     for (const NodeId node : {pair.ends.first, pair.ends.second}) {
-      const bool told_up = end_of(pair, node).told_up;
+      const bool told_up = endpoint_of(pair, node).told_up;
       if (pair.stands == told_up) continue;
       const EventKind notification = pair.stands ? EventKind::stream_up : EventKind::stream_down;
       notify(index, node, notification, options_.delay_mean, schedule, cause);
@@ -217,7 +217,7 @@ bool Streams::notify_now(NodeId node, NodeId peer, bool up, bool can_connect, Sc
                          EventId cause) {
   const u64 index = pair_of(node, peer);
   Pair& pair = pairs_[index];
-  const Endpoint& end = end_of(pair, node);
+  const Endpoint& end = endpoint_of(pair, node);
   if (end.told_up == up) return false;
   if (up && !pair.stands) {
     if (!can_connect || pair.first.told_up || pair.second.told_up) return false;
@@ -225,11 +225,11 @@ bool Streams::notify_now(NodeId node, NodeId peer, bool up, bool can_connect, Sc
     pair.stands = true;
   }
   if (!up && pair.stands) disconnect(pair);
-  schedule.push_first(Pending{.at = schedule.now(),
-                              .cause = cause,
-                              .argument = token_of(index, up ? pair.epoch : end.told_epoch),
-                              .node = node.value,
-                              .kind = up ? EventKind::stream_up : EventKind::stream_down});
+  schedule.push_immediate(Pending{.at = schedule.now(),
+                                  .cause = cause,
+                                  .argument = token_of(index, up ? pair.epoch : end.told_epoch),
+                                  .node = node.value,
+                                  .kind = up ? EventKind::stream_up : EventKind::stream_down});
   return true;
 }
 
@@ -239,9 +239,9 @@ SendResult Streams::send(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedul
                          EventId cause) {
   Pair& pair = pairs_[pair_of(from, to)];
   if (!pair.stands || pair.epoch != epoch) return SendResult{.fate = SendOutcome::cut, .copies = 0};
-  SNOWFLK_ASSERT(end_of(pair, from).told_up);  // Only a notified sender knows the epoch.
+  SNOWFLK_ASSERT(endpoint_of(pair, from).told_up);  // Only a notified sender knows the epoch.
   const u64 slot = store(from, to, epoch, frame, cause);
-  Endpoint& receiver = end_of(pair, to);
+  Endpoint& receiver = endpoint_of(pair, to);
   const VirtualTime when =
       schedule.now() + options_.delay_min + geometric(pair.delay, options_.delay_mean);
   receiver.last_arrival = std::max(when, receiver.last_arrival + Duration{1});
@@ -257,11 +257,11 @@ void Streams::send_immediately(NodeId from, NodeId to, u64 epoch, Bytes frame, S
                                EventId cause) {
   const Pair& pair = pairs_[pair_of(from, to)];
   if (!pair.stands || pair.epoch != epoch) return;
-  schedule.push_first(Pending{.at = schedule.now(),
-                              .cause = cause,
-                              .argument = store(from, to, epoch, frame, cause),
-                              .node = to.value,
-                              .kind = EventKind::stream_message});
+  schedule.push_immediate(Pending{.at = schedule.now(),
+                                  .cause = cause,
+                                  .argument = store(from, to, epoch, frame, cause),
+                                  .node = to.value,
+                                  .kind = EventKind::stream_message});
 }
 
 u64 Streams::store(NodeId from, NodeId to, u64 epoch, Bytes frame, EventId cause) {
@@ -278,7 +278,7 @@ u64 Streams::store(NodeId from, NodeId to, u64 epoch, Bytes frame, EventId cause
   return slot;
 }
 
-bool Streams::is_behind_others(u64 slot) const {
+bool Streams::has_earlier_held_messages(u64 slot) const {
   const Message& message = messages_[slot];
   const Pair& pair = pairs_[pair_of(message.from, message.to)];
   return !(message.to == pair.ends.first ? pair.first : pair.second).waiting.empty();
@@ -287,7 +287,7 @@ bool Streams::is_behind_others(u64 slot) const {
 Message* Streams::arrive(u64 slot, bool open) {
   Message& message = messages_[slot];
   Pair& pair = pairs_[pair_of(message.from, message.to)];
-  Endpoint& end = end_of(pair, message.to);
+  Endpoint& end = endpoint_of(pair, message.to);
   if (!pair.stands || pair.epoch != message.epoch || !end.told_up) {
     release(slot);
     return nullptr;

@@ -31,14 +31,14 @@ class Streams {
   /// Handles EventKind::stream_connect. `can_connect` is true if both nodes are up and mutually
   /// reachable.
   void connect(u64 index, bool can_connect, Schedule& schedule, EventId cause);
-  struct Ends {
+  struct NodePair {
     NodeId first;
     NodeId second;
     SNOWFLK_STATE(first, second);
   };
-  [[nodiscard]] Ends ends(u64 pair) const { return pairs_[pair].ends; }
+  [[nodiscard]] NodePair ends(u64 pair) const { return pairs_[pair].ends; }
   /// The endpoints of the stream that an event's `token` identifies.
-  [[nodiscard]] Ends ends_of(u64 token) const;
+  [[nodiscard]] NodePair ends_of(u64 token) const;
   [[nodiscard]] const Message& message(u64 slot) const { return messages_[slot]; }
   [[nodiscard]] const Slots<Message>& messages() const { return messages_; }
 
@@ -48,7 +48,8 @@ class Streams {
   bool down(NodeId node, u64 token, StreamDown& event, Schedule& schedule, EventId cause);
 
   /// Breaks the stream between two nodes, if connected, and notifies the running endpoints.
-  void break_pair(NodeId first, NodeId second, BreakKind kind, Schedule& schedule, EventId cause);
+  void break_connection(NodeId first, NodeId second, BreakKind kind, Schedule& schedule,
+                        EventId cause);
   /// Breaks all streams of the crashed `node` and notifies only its peers.
   void crash(NodeId node, BreakKind kind, Schedule& schedule, EventId cause);
   /// Starts a timeout (EventKind::stream_cut) that breaks the stream if the link is still cut.
@@ -77,8 +78,8 @@ class Streams {
   /// held back by a partition. Otherwise the result is valid until release(slot).
   Message* arrive(u64 slot, bool open);
   /// Returns true if a partition is holding back earlier messages in the same direction.
-  [[nodiscard]] bool is_behind_others(u64 slot) const;
-  void release(u64 slot) { messages_.give_back(slot); }
+  [[nodiscard]] bool has_earlier_held_messages(u64 slot) const;
+  void release(u64 slot) { messages_.free_slot(slot); }
 
   /// Reseeds the random delays so that a forked run diverges from here on (Prng::fork).
   void fork(u64 number) {
@@ -97,7 +98,7 @@ class Streams {
     SNOWFLK_STATE(told_epoch, told_up, last_arrival, waiting);
   };
   struct Pair {
-    Ends ends;
+    NodePair ends;
     u64 epoch = 0;
     /// True while the stream is connected.
     bool stands = false;
@@ -109,7 +110,7 @@ class Streams {
   };
 
   [[nodiscard]] u64 pair_of(NodeId a, NodeId b) const;
-  static Endpoint& end_of(Pair& pair, NodeId node) {
+  static Endpoint& endpoint_of(Pair& pair, NodeId node) {
     return node == pair.ends.first ? pair.first : pair.second;
   }
   u64 store(NodeId from, NodeId to, u64 epoch, Bytes frame, EventId cause);

@@ -18,10 +18,10 @@ u32 entry_hit_by(const DiskDamage& damage, const SimNode& node) {
   for (LogIndex index = log.first_index(); index <= last; index = index.next()) {
     const u32 size = log.entry(index).size;
     if (size == 0) continue;
-    const bitcask::RecordLocation place = node.locate(index).value();
+    const bitcask::RecordLocation location = node.locate(index).value();
     const bool overlaps =
-        place.offset < damage.offset + damage.bytes && damage.offset < place.offset + size;
-    if (place.segment == damage.file.number && overlaps) hit = index.value;
+        location.offset < damage.offset + damage.bytes && damage.offset < location.offset + size;
+    if (location.segment == damage.file.number && overlaps) hit = index.value;
   }
   return static_cast<u32>(hit);
 }
@@ -30,9 +30,9 @@ u32 entry_hit_by(const DiskDamage& damage, const SimNode& node) {
 
 bool DirectoryView::mark_repaired(bitcask::FileId file) {
   bool any = false;
-  for (TrackedDamage& known : tracked_damage_) {
-    if (known.damage.file != file || known.repaired) continue;
-    known.repaired = any = true;
+  for (TrackedDamage& tracked : tracked_damage_) {
+    if (tracked.damage.file != file || tracked.repaired) continue;
+    tracked.repaired = any = true;
   }
   return any;
 }
@@ -72,15 +72,15 @@ std::vector<DisplayedFile> DirectoryView::files(const Host& host) {
   std::vector<DisplayedFile> files;
   for (const bitcask::FoundFile& each : found) {
     DisplayedFile& file = files.emplace_back(DisplayedFile{.name = bitcask::file_name(each.file)});
-    for (const TrackedDamage& known : tracked_damage_) {
-      if (known.repaired || known.damage.file != each.file) continue;
+    for (const TrackedDamage& tracked : tracked_damage_) {
+      if (tracked.repaired || tracked.damage.file != each.file) continue;
       file.damaged = true;
-      file.entry = std::max(file.entry, known.entry);
+      file.entry = std::max(file.entry, tracked.entry);
     }
   }
   // Forget deleted files: after a wipe, the new data directory reuses their names.
-  std::erase_if(tracked_damage_, [&](const TrackedDamage& known) {
-    return std::ranges::find(found, known.damage.file, &bitcask::FoundFile::file) == found.end();
+  std::erase_if(tracked_damage_, [&](const TrackedDamage& tracked) {
+    return std::ranges::find(found, tracked.damage.file, &bitcask::FoundFile::file) == found.end();
   });
   return files;
 }

@@ -12,10 +12,10 @@
 namespace snowflk::sim::page {
 namespace {
 
-void add(std::string& text, std::string_view more) {
-  if (more.empty()) return;
+void append_clause(std::string& text, std::string_view clause) {
+  if (clause.empty()) return;
   if (!text.empty()) text += "; ";
-  text += more;
+  text += clause;
 }
 
 std::string text_of(const raft::AppendEntries& m, NodeId /*from*/) {
@@ -78,7 +78,7 @@ std::string text_of_frame(const FrameDelivered& frame, Bytes bytes) {
 }
 
 /// Describes a simulator event as the story does, but without repeating the event's title.
-std::string text_of_happening(const EventPayload& what) {
+std::string describe_event_payload(const EventPayload& what) {
   if (const auto* crash = std::get_if<NodeCrashed>(&what)) {
     return crash->kind == CrashKind::process
                ? "its process is killed, but the page cache survives"
@@ -96,15 +96,15 @@ std::string with_subject(NodeId node, const std::string& phrase) {
   return story::n(node) + " " + phrase;
 }
 
-std::string first_refusal(const node::Effects& effects) {
+std::string describe_first_rejection(const node::Effects& effects) {
   for (const node::Reply& reply : effects.replies) {
-    const std::string error = story::phrase_refusal(reply);
+    const std::string error = story::rejection_message(reply);
     if (!error.empty()) return "refuses a client's command: " + error;
   }
   return {};
 }
 
-std::string text_of_call(const World& world, const StepRecord& record) {
+std::string describe_client_operation(const World& world, const StepRecord& record) {
   const auto* invoked = std::get_if<Invoked>(&record.what);
   const auto* returned = std::get_if<Returned>(&record.what);
   const auto* request = std::get_if<RequestArrived>(&record.what);
@@ -114,10 +114,10 @@ std::string text_of_call(const World& world, const StepRecord& record) {
                                                : request->operation;
   const History& history = world.history();
   const Operation& operation = history.operation(id);
-  std::string command = story::phrase_command(history, operation);
+  std::string command = story::format_operation_command(history, operation);
   if (returned == nullptr) return command;
   // The viewer's animation parses the outcome and the reply out of this text.
-  const std::string reply = story::phrase_reply(history.reply(operation));
+  const std::string reply = story::format_resp_reply(history.reply(operation));
   return fmt::format("{}: {}{}{}", command, name_of(returned->outcome), reply.empty() ? "" : ", ",
                      reply);
 }
@@ -130,10 +130,10 @@ std::string frame_text(NodeId from, Bytes bytes) {
   if (!kind) return text;
   wire::visit_kind(*kind, [&]<class T>(std::type_identity<T>) {
     if constexpr (std::is_same_v<T, wire::AppendEntriesView>) {
-      const auto message = fields_in<raft::AppendEntries>(bytes);
+      const auto message = peek_fields<raft::AppendEntries>(bytes);
       if (message) text = text_of(*message, from);
     } else if constexpr (requires(T message) { message.term; }) {
-      if (const auto message = fields_in<T>(bytes)) text = text_of(*message, from);
+      if (const auto message = peek_fields<T>(bytes)) text = text_of(*message, from);
     }
   });
   return text;
@@ -143,7 +143,7 @@ std::string event_title(const StepRecord& record) {
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     const auto kind = peek_kind(record.bytes);
     std::string_view name = kind ? name_of(*kind) : "?";
-    if (const auto message = user_message_in(record.bytes)) name = message->name;
+    if (const auto message = parse_user_message(record.bytes)) name = message->name;
     return fmt::format("{} from n{}", name == "?" ? "message" : name, frame->from.value);
   }
   std::string title{std::visit([](const auto& what) { return what.kName; }, record.what)};
@@ -152,23 +152,24 @@ std::string event_title(const StepRecord& record) {
 }
 
 std::string event_text(const World& world, const StepRecord& record) {
-  std::string text = text_of_call(world, record);
+  std::string text = describe_client_operation(world, record);
   if (record.node.nobody()) {
-    add(text, text_of_happening(record.what));
+    append_clause(text, describe_event_payload(record.what));
     return text;
   }
   const story::Actor actor = story::actor_of(world, record.node);
   const SimNode& node = *actor.source;
   bool names_sender = false;
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
-    const auto own = node.describe_message(record.bytes);
-    text = own ? *own : text_of_frame(*frame, record.bytes);
+    const auto custom_text = node.describe_message(record.bytes);
+    text = custom_text ? *custom_text : text_of_frame(*frame, record.bytes);
     names_sender = text.starts_with(story::n(frame->from));
   }
-  add(text, node.describe_fault(record.what).value_or(text_of_happening(record.what)));
+  append_clause(text,
+                node.describe_fault(record.what).value_or(describe_event_payload(record.what)));
   // If the text so far is about the sender, name the receiver to avoid ambiguity.
   const auto add_phrase = [&](const std::string& phrase) {
-    add(text, names_sender ? with_subject(record.node, phrase) : phrase);
+    append_clause(text, names_sender ? with_subject(record.node, phrase) : phrase);
   };
   for (const std::string& phrase : node.describe_actions(record, true)) add_phrase(phrase);
   for (const node::Event& event : record.effects->events) {
@@ -184,10 +185,10 @@ std::string event_text(const World& world, const StepRecord& record) {
   }
   const StepNotes notes = node.notes(record);
   add_phrase(notes.failure);
-  add_phrase(first_refusal(*record.effects));
+  add_phrase(describe_first_rejection(*record.effects));
   for (const node::Halt& halt : record.effects->halt) add_phrase("halts: " + halt.reason);
   // The viewer splits the text at "prints: ".
-  for (const std::string& line : notes.printed) add(text, "prints: " + line);
+  for (const std::string& line : notes.printed) append_clause(text, "prints: " + line);
   return text;
 }
 

@@ -12,7 +12,7 @@ namespace {
 
 /// Returns the frame's index in PageNames::messages. User-defined types follow the built-in ones.
 u8 message_type_index(Bytes frame) {
-  if (const auto message = user_message_in(frame)) {
+  if (const auto message = parse_user_message(frame)) {
     return static_cast<u8>(1 + wire::kFrameKinds.size() + message->place);
   }
   const wire::FrameKind kind = peek_kind(frame).value_or(wire::FrameKind{});
@@ -31,9 +31,9 @@ MessageRow row_of_frame(const World& world, NodeId from, NodeId to, Bytes frame,
   Event read;
   read_message(frame, read);
   // Use the first host: in a journal replay, the sender may not be simulated.
-  const auto own = world.supervisor().hosts().front().node->describe_message(frame);
+  const auto custom_text = world.supervisor().hosts().front().node->describe_message(frame);
   return {.event = data.events(),
-          .text = data.id_of(own ? *own : frame_text(from, frame)),
+          .text = data.id_of(custom_text ? *custom_text : frame_text(from, frame)),
           .to = data.lane(to),
           .message = read.message,
           .answer = read.answer,
@@ -48,12 +48,14 @@ void read_message(Bytes bytes, Event& event) {
   if (event.message > wire::kFrameKinds.size()) event.answer = Answer::opaque;
   wire::visit_kind(kind, [&]<class T>(std::type_identity<T>) {
     if constexpr (std::is_same_v<T, wire::AppendEntriesView>) {
-      const auto message = fields_in<raft::AppendEntries>(bytes);
+      const auto message = peek_fields<raft::AppendEntries>(bytes);
       if (message) event.entries = static_cast<u8>(std::min<u64>(message->entry_count, UINT8_MAX));
     } else if constexpr (std::is_same_v<T, raft::AppendEntriesReply>) {
-      if (const auto message = fields_in<T>(bytes)) event.answer = answer_of(message->success);
+      if (const auto message = peek_fields<T>(bytes)) event.answer = answer_of(message->success);
     } else if constexpr (requires(T message) { message.vote_granted; }) {
-      if (const auto message = fields_in<T>(bytes)) event.answer = answer_of(message->vote_granted);
+      if (const auto message = peek_fields<T>(bytes)) {
+        event.answer = answer_of(message->vote_granted);
+      }
     }
   });
 }
@@ -71,7 +73,7 @@ std::vector<std::string_view> message_names() {
 
 MessageTracker::SentIterator MessageTracker::find(const MessageRow& row, u64 frame) {
   auto same_type = sent_.end();
-  auto at = std::ranges::lower_bound(sent_, row.event, {}, &Sent::event);
+  auto at = std::ranges::lower_bound(sent_, row.event, {}, &SentMessage::event);
   for (; at != sent_.end() && at->event == row.event; ++at) {
     if (at->to != row.to) continue;
     if (at->frame == frame) return at;
@@ -91,9 +93,9 @@ void MessageTracker::observe(const World& world, const StepRecord& record, const
   }
   for (std::size_t at = 0; at < record.notes.size(); ++at) {
     const node::Send& send = record.effects->sends[at];
-    const LostRow row{row_of_frame(world, record.node, send.to, send.frame, data),
-                      microseconds_between(record.at, record.notes[at].due),
-                      static_cast<u8>(record.notes[at].fate)};
+    const UndeliveredMessageRow row{row_of_frame(world, record.node, send.to, send.frame, data),
+                                    microseconds_between(record.at, record.notes[at].due),
+                                    static_cast<u8>(record.notes[at].fate)};
     sent_.push_back({row, record.at, frame_hash(send.frame)});
   }
   record_new_holds(world, data);
@@ -107,8 +109,8 @@ void MessageTracker::record_new_holds(const World& world, PageData& data) {
     HeldMessageRow row{row_of_frame(world, held.from, held.to, held.bytes, data), data.events(),
                        data.note()};
     row.event = number(held.cause.value);
-    waiting_[held.number] = {waits_.size(), frame_hash(held.bytes)};
-    waits_.push_back(row);
+    currently_held_[held.number] = {held_rows_.size(), frame_hash(held.bytes)};
+    held_rows_.push_back(row);
     if (const auto sent = find(row, frame_hash(held.bytes)); sent != sent_.end()) {
       sent->fate = static_cast<u8>(SendOutcome::held);
       sent->remains = 1;
@@ -118,12 +120,12 @@ void MessageTracker::record_new_holds(const World& world, PageData& data) {
 
 void MessageTracker::update_holds(const World& world, PageData& data) {
   const auto all = world.links().holds().messages();
-  std::erase_if(waiting_, [&](const auto& each) {
+  std::erase_if(currently_held_, [&](const auto& each) {
     if (std::ranges::binary_search(all, each.first, {}, &HeldMessage::number)) return false;
     const auto [place, frame] = each.second;
-    waits_[place].until = data.events();
-    waits_[place].until_note = data.note();
-    if (const auto sent = find(waits_[place], frame); sent != sent_.end()) {
+    held_rows_[place].until = data.events();
+    held_rows_[place].until_note = data.note();
+    if (const auto sent = find(held_rows_[place], frame); sent != sent_.end()) {
       sent->us = microseconds_between(sent->at, world.now());
       sent->remains = 0;
     }
@@ -147,7 +149,7 @@ void MessageTracker::end(const World& world, PageData& data) {
 }
 
 void MessageTracker::finish(PageData& data) {
-  data.set_messages({sent_.begin(), sent_.end()}, std::move(waits_));
+  data.set_messages({sent_.begin(), sent_.end()}, std::move(held_rows_));
 }
 
 }  // namespace snowflk::sim::page

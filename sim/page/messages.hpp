@@ -30,21 +30,21 @@ class MessageTracker {
   void finish(PageData& data);
 
  private:
-  struct Sent : LostRow {
+  struct SentMessage : UndeliveredMessageRow {
     VirtualTime at;
     u64 frame = 0;  // frame_hash()
   };
-  using SentIterator = std::vector<Sent>::iterator;
+  using SentIterator = std::vector<SentMessage>::iterator;
 
   /// Finds a sent message by its hash, `frame`. For a message corrupted in transit, pass 0 to match
   /// by type.
   SentIterator find(const MessageRow& row, u64 frame);
   void record_new_holds(const World& world, PageData& data);
 
-  std::vector<Sent> sent_;  // not yet delivered, sorted by sending event
-  std::vector<HeldMessageRow> waits_;
-  /// Maps a held message's number to its index in `waits_` and its frame_hash().
-  std::map<u64, std::pair<std::size_t, u64>> waiting_;
+  std::vector<SentMessage> sent_;  // not yet delivered, sorted by sending event
+  std::vector<HeldMessageRow> held_rows_;
+  /// Maps a held message's number to its index in `held_rows_` and its frame_hash().
+  std::map<u64, std::pair<std::size_t, u64>> currently_held_;
   u64 newest_held_ = 0;
 };
 

@@ -7,17 +7,17 @@
 namespace snowflk::sim::page {
 namespace {
 
-void add_work(bool is_active, Work work, NodeRow& row) {
+void set_activity_flag(bool is_active, Work work, NodeRow& row) {
   if (is_active) row.work |= static_cast<u8>(1U << static_cast<u8>(work));
 }
 
-void add_node(bool is_in, u8 lane, u16& set) {
-  if (is_in && lane >= 1 && lane <= 16) set |= static_cast<u16>(1U << (lane - 1));
+void add_to_node_mask(bool is_included, u8 lane, u16& set) {
+  if (is_included && lane >= 1 && lane <= 16) set |= static_cast<u16>(1U << (lane - 1));
 }
 
-NodeFacts facts_of_view(const std::optional<RaftView>& raft, story::DisplayRole standing,
-                        const PageData& data) {
-  NodeFacts facts;
+NodeDisplayState display_state_from_raft(const std::optional<RaftView>& raft,
+                                         story::DisplayRole standing, const PageData& data) {
+  NodeDisplayState facts;
   facts.standing = static_cast<u8>(standing);
   if (!raft) return facts;
   facts.term = number(raft->term.value);
@@ -30,18 +30,18 @@ NodeFacts facts_of_view(const std::optional<RaftView>& raft, story::DisplayRole 
 }
 
 /// Adds membership, votes and replication progress. A user's Raft does not expose these.
-void add_members(const raft::Raft* raft, const PageData& data, NodeFacts& facts) {
+void add_members(const raft::Raft* raft, const PageData& data, NodeDisplayState& facts) {
   if (raft == nullptr) return;
-  const bool leads = raft->role() == raft::Role::leader;
-  const bool is_candidate = !leads && raft->role() != raft::Role::follower;
+  const bool is_leader = raft->role() == raft::Role::leader;
+  const bool is_candidate = !is_leader && raft->role() != raft::Role::follower;
   const auto members = raft->configuration().members();
   for (std::size_t at = 0; at < members.size(); ++at) {
     const u8 lane = data.lane(members[at].id);
-    add_node(members[at].is_voter, lane, facts.voters);
-    add_node(members[at].is_outgoing, lane, facts.outgoing);
-    add_node(!members[at].votes(), lane, facts.learners);
-    add_node(is_candidate && raft->votes().contains(at), lane, facts.votes);
-    if (!leads) continue;
+    add_to_node_mask(members[at].is_voter, lane, facts.voters);
+    add_to_node_mask(members[at].is_outgoing, lane, facts.outgoing);
+    add_to_node_mask(!members[at].votes(), lane, facts.learners);
+    add_to_node_mask(is_candidate && raft->votes().contains(at), lane, facts.votes);
+    if (!is_leader) continue;
     const raft::Progress& progress = raft->progress(members[at].id);
     facts.progress[at] = {.next = number(progress.next_index.value),
                           .match = number(progress.match_index.value),
@@ -51,11 +51,11 @@ void add_members(const raft::Raft* raft, const PageData& data, NodeFacts& facts)
 }
 
 void add_status(const NodeStatus& status, NodeRow& row) {
-  add_work(status.activity.snapshotting, Work::snapshot, row);
-  add_work(status.activity.merging, Work::merge, row);
-  add_work(status.activity.installing, Work::install, row);
-  add_work(status.activity.repairing, Work::repair, row);
-  add_work(status.is_full, Work::full, row);
+  set_activity_flag(status.activity.snapshotting, Work::snapshot, row);
+  set_activity_flag(status.activity.merging, Work::merge, row);
+  set_activity_flag(status.activity.installing, Work::install, row);
+  set_activity_flag(status.activity.repairing, Work::repair, row);
+  set_activity_flag(status.is_full, Work::full, row);
   if (row.first != 0) row.snapshot = number(status.snapshot.value);
   row.applied = number(status.applied.value);
   row.durable = number(status.durable.value);
@@ -68,15 +68,15 @@ u32 clamp_to_column(i64 milliseconds) {
 
 }  // namespace
 
-NodeFacts facts_of(const World& world, NodeId node, const PageData& data) {
+NodeDisplayState facts_of(const World& world, NodeId node, const PageData& data) {
   const Host& host = world.host(node);
   const story::Actor actor = story::actor_of(world, node);
-  NodeFacts facts = facts_of_view(actor.raft, actor.standing, data);
+  NodeDisplayState facts = display_state_from_raft(actor.raft, actor.standing, data);
   add_members(host.node->raft(), data, facts);
   add_status(host.node->status(), facts);
   if (!host.running) facts.work = 0;
-  add_work(host.disk.is_full(), Work::filled, facts);
-  add_work(host.disk.is_lying(), Work::lies, facts);
+  set_activity_flag(host.disk.is_full(), Work::filled, facts);
+  set_activity_flag(host.disk.ignores_syncs(), Work::lies, facts);
   const Instant lease = lease_end(host.node->raft(), host.clock.monotonic(world.now()));
   if (lease != kLongAgo) {
     facts.lease = clamp_to_column(host.clock.when(lease, world.now()).value / 1'000'000);
@@ -84,9 +84,10 @@ NodeFacts facts_of(const World& world, NodeId node, const PageData& data) {
   return facts;
 }
 
-NodeFacts facts_of(const raft::Raft* raft, const NodeStatus& status, story::DisplayRole standing) {
+NodeDisplayState facts_of(const raft::Raft* raft, const NodeStatus& status,
+                          story::DisplayRole standing) {
   static const PageData kIdentityLanes{0};
-  NodeFacts facts = facts_of_view(view_of(raft), standing, kIdentityLanes);
+  NodeDisplayState facts = display_state_from_raft(view_of(raft), standing, kIdentityLanes);
   add_members(raft, kIdentityLanes, facts);
   add_status(status, facts);
   return facts;
@@ -98,8 +99,8 @@ Instant lease_end(const raft::Raft* raft, Instant now) {
   if (raft == nullptr || !raft->has_lease(now)) return kLongAgo;
   Instant end = kNever;
   for (const raft::Member& member : raft->configuration().members()) {
-    const Instant promise = raft->progress(member.id).promised_until;
-    if (!raft->has_lease(promise)) end = std::min(end, promise);
+    const Instant grant_expiry = raft->progress(member.id).promised_until;
+    if (!raft->has_lease(grant_expiry)) end = std::min(end, grant_expiry);
   }
   return end;
 }

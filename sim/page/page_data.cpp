@@ -34,9 +34,9 @@ void write_names(trace::JsonWriter& json, std::string_view key, Enum last) {
 }
 
 /// Concatenates columns and lists them in the JSON header.
-class Packer {
+class ColumnPacker {
  public:
-  explicit Packer(trace::JsonWriter& json) : json_(json) {}
+  explicit ColumnPacker(trace::JsonWriter& json) : json_(json) {}
 
   template <class Column>
   void add(std::string_view name, const Column& column) {
@@ -78,9 +78,9 @@ void write_sizes(trace::JsonWriter& json, std::string_view key,
   json.end_array();
 }
 
-void write_numbers(trace::JsonWriter& json, std::span<const NodeId> numbers) {
+void write_node_ids(trace::JsonWriter& json, std::span<const NodeId> node_ids) {
   json.key("numbers").begin_array();
-  for (const NodeId number : numbers) json.value(number.value);
+  for (const NodeId number : node_ids) json.value(number.value);
   json.end_array();
 }
 
@@ -91,22 +91,22 @@ PageData::PageData(u32 nodes)
       logs_(nodes + 1),
       timers_(nodes + 1),
       files_(nodes + 1),
-      files_now_(nodes + 1),
+      current_files_(nodes + 1),
       progress_(nodes + 1),
-      facts_now_(nodes + 1),
+      current_states_(nodes + 1),
       keys_(nodes + 1),
-      keys_now_(nodes + 1),
-      cut_from_(nodes + 1) {}
+      current_keys_(nodes + 1),
+      unreachable_masks_(nodes + 1) {}
 
-PageData::PageData(const std::vector<NodeId>& numbers)
-    : PageData(static_cast<u32>(numbers.size())) {
-  numbers_ = numbers;
+PageData::PageData(const std::vector<NodeId>& node_ids)
+    : PageData(static_cast<u32>(node_ids.size())) {
+  lane_node_ids_ = node_ids;
 }
 
 u8 PageData::lane(NodeId node) const {
-  if (numbers_.empty()) return static_cast<u8>(node.value);
-  const auto found = std::ranges::find(numbers_, node);
-  return static_cast<u8>(found == numbers_.end() ? 0 : found - numbers_.begin() + 1);
+  if (lane_node_ids_.empty()) return static_cast<u8>(node.value);
+  const auto found = std::ranges::find(lane_node_ids_, node);
+  return static_cast<u8>(found == lane_node_ids_.end() ? 0 : found - lane_node_ids_.begin() + 1);
 }
 
 u32 PageData::id_of(const std::string& text) {
@@ -129,22 +129,22 @@ u32 PageData::add(const Event& event) {
   return events();
 }
 
-void PageData::set_node(u32 node, const NodeFacts& facts) {
+void PageData::set_node(u32 node, const NodeDisplayState& facts) {
   for (std::size_t at = 0; at < facts.progress.size(); ++at) {
     const ProgressRow& progress = facts.progress[at];
-    if (progress.peer == 0 || progress == facts_now_[node].progress[at]) continue;
+    if (progress.peer == 0 || progress == current_states_[node].progress[at]) continue;
     progress_[node].emplace_back(progress).event = events();
   }
-  facts_now_[node] = facts;
+  current_states_[node] = facts;
   NodeRow row = static_cast<const NodeRow&>(facts);
   row.event = events();
   row.note = note_;
   std::vector<NodeRow>& rows = rows_[node];
   if (!rows.empty()) {
-    NodeRow same = rows.back();
-    same.event = row.event;
-    same.note = row.note;
-    if (same == row) return;
+    NodeRow previous_row = rows.back();
+    previous_row.event = row.event;
+    previous_row.note = row.note;
+    if (previous_row == row) return;
     if (rows.back().event == row.event && rows.back().note == row.note) rows.pop_back();
   }
   rows.push_back(row);
@@ -157,7 +157,7 @@ void PageData::set_keys(u32 node, std::span<const DisplayedKey> keys) {
     now[name] = {
         .event = events(), .name = name, .value = id_of(key.value), .deadline = key.deadline};
   }
-  std::map<u32, KeyRow>& before = keys_now_[node];
+  std::map<u32, KeyRow>& before = current_keys_[node];
   for (const auto& [name, row] : before) {
     if (!now.contains(name)) keys_[node].push_back({.event = events(), .name = name});
   }
@@ -199,7 +199,7 @@ void PageData::set_files(u32 node, std::span<const DisplayedFile> files) {
     now[name] = {
         .event = events(), .note = note_, .name = name, .entry = file.entry, .state = state};
   }
-  std::map<u32, FileRow>& before = files_now_[node];
+  std::map<u32, FileRow>& before = current_files_[node];
   for (const auto& [name, row] : before) {
     if (!now.contains(name)) {
       files_[node].push_back({.event = events(), .note = note_, .name = name});
@@ -220,8 +220,8 @@ void PageData::set_healing() {
 }
 
 void PageData::set_cut(u32 from, u16 to) {
-  if (to == cut_from_[from]) return;
-  cut_from_[from] = to;
+  if (to == unreachable_masks_[from]) return;
+  unreachable_masks_[from] = to;
   cuts_.push_back({.event = events(), .note = note_, .from = static_cast<u8>(from), .to = to});
 }
 
@@ -237,13 +237,13 @@ void PageData::add_note(std::string_view text, NoteKind kind, u64 microseconds) 
       .end_object();
 }
 
-std::string PageData::pack(std::string_view about, const PageNames& names) const {
+std::string PageData::pack(std::string_view header_fields, const PageNames& names) const {
   std::string head;
   trace::JsonWriter json{head};
   json.begin_object().member("format", "snowflk.page/1").member("events", events());
   json.member("nodes", rows_.size() - 1);
-  if (!numbers_.empty()) write_numbers(json, numbers_);
-  if (!about.empty()) (head += ',') += about;
+  if (!lane_node_ids_.empty()) write_node_ids(json, lane_node_ids_);
+  if (!header_fields.empty()) (head += ',') += header_fields;
   write_names(json, "kinds", names.kinds);
   write_names(json, "messages", names.messages);
   write_names(json, "housekeeping", kHousekeeping);
@@ -262,7 +262,7 @@ std::string PageData::pack(std::string_view about, const PageNames& names) const
   json.key("notes").raw("[" + notes_ + "]");
 
   json.key("columns").begin_object();
-  Packer packer{json};
+  ColumnPacker packer{json};
   packer.add_table("", events_);
   packer.add_table("row_", rows_);
   packer.add_table("log_", logs_);
@@ -271,7 +271,7 @@ std::string PageData::pack(std::string_view about, const PageNames& names) const
   packer.add_table("progress_", progress_);
   packer.add_table("key_", keys_);
   packer.add_table("lost_", lost_);
-  packer.add_table("wait_", waits_);
+  packer.add_table("wait_", held_messages_);
   packer.add_table("cut_", cuts_);
   packer.add_table("call_", calls_);
   packer.add("text_end", text_ends_);

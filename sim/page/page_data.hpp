@@ -100,9 +100,9 @@ struct ProgressRow {
   friend bool operator==(const ProgressRow&, const ProgressRow&) = default;
 };
 /// A NodeRow plus replication progress, which has its own table because it changes often.
-struct NodeFacts : NodeRow {
+struct NodeDisplayState : NodeRow {
   std::array<ProgressRow, raft::kMembersMax> progress{};
-  friend bool operator==(const NodeFacts&, const NodeFacts&) = default;
+  friend bool operator==(const NodeDisplayState&, const NodeDisplayState&) = default;
 };
 /// The report lists a node's keys only if it has at most this many.
 inline constexpr u32 kKeysShown = 12;
@@ -161,11 +161,12 @@ struct MessageRow {
   u8 entries = 0;
 };
 /// A message that has not arrived.
-struct LostRow : MessageRow {
+struct UndeliveredMessageRow : MessageRow {
   u32 us = 0;      // microseconds from sending until it is due or lost
   u8 fate = 0;     // sim::SendOutcome
   u8 remains = 0;  // 1 if still in flight or held at the end of the run
-  SNOWFLK_FIELDS(LostRow, event, text, to, message, answer, entries, us, fate, remains);
+  SNOWFLK_FIELDS(UndeliveredMessageRow, event, text, to, message, answer, entries, us, fate,
+                 remains);
 };
 /// A message that the script holds from event `from` until event `until`.
 struct HeldMessageRow : MessageRow {
@@ -226,7 +227,7 @@ class PageData {
   explicit PageData(u32 nodes);
   /// For a cluster whose node ids have gaps. All columns then identify a node by its lane().
   /// REQUIRES: at most 255 nodes.
-  explicit PageData(const std::vector<NodeId>& numbers);
+  explicit PageData(const std::vector<NodeId>& node_ids);
   /// Returns the node's 1-based display position, or 0 for no node or an unknown one.
   [[nodiscard]] u8 lane(NodeId node) const;
 
@@ -235,7 +236,7 @@ class PageData {
   [[nodiscard]] u32 events() const { return static_cast<u32>(events_.size() - 1); }
 
   /// Adds a row if the state has changed.
-  void set_node(u32 node, const NodeFacts& facts);
+  void set_node(u32 node, const NodeDisplayState& facts);
   /// Records changes to the node's keys. `keys` is the complete current set to display.
   void set_keys(u32 node, std::span<const DisplayedKey> keys);
   /// Records that, as of the latest event, the node has `count` entries of `term` starting at
@@ -247,9 +248,10 @@ class PageData {
   /// Records changes to the node's files. `files` is the complete current list.
   void set_files(u32 node, std::span<const DisplayedFile> files);
   void set_cut(u32 from, u16 to);
-  void set_messages(std::vector<LostRow> lost, std::vector<HeldMessageRow> waits) {
+  void set_messages(std::vector<UndeliveredMessageRow> lost,
+                    std::vector<HeldMessageRow> held_messages) {
     lost_ = std::move(lost);
-    waits_ = std::move(waits);
+    held_messages_ = std::move(held_messages);
   }
   void set_calls(std::vector<CallRow> calls) { calls_ = std::move(calls); }
   void add_note(std::string_view text, NoteKind kind, u64 microseconds);
@@ -266,28 +268,28 @@ class PageData {
   u32 id_of(const std::string& text);
 
   /// Serializes everything: a u32 length, a JSON header of that length, then each column's data,
-  /// aligned to 8 bytes. The header has the members of `about` (a JSON object without its braces),
-  /// the list of columns, and the name tables that they index.
-  [[nodiscard]] std::string pack(std::string_view about, const PageNames& names) const;
+  /// aligned to 8 bytes. The header has the members of `header_fields` (a JSON object without its
+  /// braces), the list of columns, and the name tables that they index.
+  [[nodiscard]] std::string pack(std::string_view header_fields, const PageNames& names) const;
 
  private:
   std::vector<EventRow> events_{EventRow{}};  // by event number, which starts at 1
   u64 now_ = 0;
 
-  std::vector<NodeId> numbers_;             // node id of each lane; empty if lane equals id
+  std::vector<NodeId> lane_node_ids_;       // node id of each lane; empty if lane equals id
   std::vector<std::vector<NodeRow>> rows_;  // by node id
   std::vector<std::vector<LogRow>> logs_;
   std::vector<std::vector<TimerRow>> timers_;
   std::vector<std::vector<FileRow>> files_;
-  std::vector<std::map<u32, FileRow>> files_now_;  // per node, keyed by the name's string id
+  std::vector<std::map<u32, FileRow>> current_files_;  // per node, keyed by the name's string id
   std::vector<std::vector<ProgressRow>> progress_;
-  std::vector<NodeFacts> facts_now_;
+  std::vector<NodeDisplayState> current_states_;
   std::vector<std::vector<KeyRow>> keys_;
-  std::vector<std::map<u32, KeyRow>> keys_now_;  // per node, keyed by the name's string id
-  std::vector<LostRow> lost_;
-  std::vector<HeldMessageRow> waits_;
+  std::vector<std::map<u32, KeyRow>> current_keys_;  // per node, keyed by the name's string id
+  std::vector<UndeliveredMessageRow> lost_;
+  std::vector<HeldMessageRow> held_messages_;
   std::vector<CutRow> cuts_;
-  std::vector<u16> cut_from_;
+  std::vector<u16> unreachable_masks_;
   std::vector<CallRow> calls_;
   std::string notes_;  // comma-separated JSON objects
   u32 healing_event_ = 0;

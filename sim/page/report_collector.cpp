@@ -33,8 +33,8 @@ u8 kind_of(const EventPayload& what) {
 Weight weight_of(const StepRecord& record, const Event& event) {
   if ((event.kind & kFault) != 0 || event.text.contains("prints: ")) return Weight::notable;
   if (event.peer == 0) {
-    const bool begins = record.booted || std::holds_alternative<Healed>(record.what);
-    return event.text.empty() && !begins ? Weight::routine : Weight::notable;
+    const bool is_boot_or_heal = record.booted || std::holds_alternative<Healed>(record.what);
+    return event.text.empty() && !is_boot_or_heal ? Weight::routine : Weight::notable;
   }
   if (!record.effects->events.empty() || event.answer == Answer::refused) return Weight::notable;
   return is_housekeeping(record.bytes) ? Weight::routine : Weight::quiet;
@@ -46,7 +46,7 @@ ReportCollector::ReportCollector(const ReportCollector& other, const scenario::S
                                  std::size_t steps_done)
     : scenario_(scenario),
       data_(other.data_),
-      seen_(other.seen_),
+      tracked_nodes_(other.tracked_nodes_),
       next_step_(steps_done),
       messages_(other.messages_),
       calls_(other.calls_) {}
@@ -54,7 +54,7 @@ ReportCollector::ReportCollector(const ReportCollector& other, const scenario::S
 void ReportCollector::event(const World& world, const StepRecord& record) {
   if (const auto& numbers = world.replay().numbers; !numbers.empty() && data_.events() == 0) {
     data_ = PageData{numbers};
-    seen_.resize(numbers.size() + 1);
+    tracked_nodes_.resize(numbers.size() + 1);
   }
   Event event{.microseconds = static_cast<u64>(record.at.value) / 1000,
               .node = data_.lane(record.node),
@@ -77,7 +77,7 @@ void ReportCollector::event(const World& world, const StepRecord& record) {
   if (!record.node.nobody()) {
     record_log(world, record);
     record_node(world, record.node);
-    DirectoryView& directory = seen_[data_.lane(record.node)].directory;
+    DirectoryView& directory = tracked_nodes_[data_.lane(record.node)].directory;
     if (directory.observe(world.host(record.node), record)) record_files(world, record.node);
   }
   const bool heals = std::holds_alternative<Healed>(record.what);
@@ -103,9 +103,9 @@ void ReportCollector::touched(const World& world) {
 }
 
 void ReportCollector::ended(const World& world) {
-  if (!shows_copy_) touched(world);
+  if (!shows_probe_copy_) touched(world);
   messages_.end(world, data_);
-  for (const OperationId id : world.system().blamed_operations(world.history())) {
+  for (const OperationId id : world.system().highlighted_operations(world.history())) {
     if (id.value < calls_.size()) calls_[id.value].named = 1;
   }
 }
@@ -113,7 +113,7 @@ void ReportCollector::ended(const World& world) {
 /// Records a failed probe as a single event that shows the final state of the probed copy.
 void ReportCollector::failed_in_probe(const World* copy) {
   failed_in_probe_ = true;
-  shows_copy_ = copy != nullptr;
+  shows_probe_copy_ = copy != nullptr;
   if (copy == nullptr) return;
   data_.add({.microseconds = static_cast<u64>(copy->now().value) / 1000,
              .kind = std::variant_size_v<EventPayload>,
@@ -135,27 +135,29 @@ void ReportCollector::record_world(const World& world) {
 void ReportCollector::record_timer(const World& world, NodeId node) {
   const Host& host = world.host(node);
   const auto raft = host.node->view();
-  const bool waits = host.running && raft && raft->role != raft::Role::leader;
+  const bool has_election_timer = host.running && raft && raft->role != raft::Role::leader;
   const Instant timer =
       host.node->raft() != nullptr ? host.node->raft()->deadline() : host.deadline;
-  const Instant election = waits ? timer : kNever;
-  if (std::exchange(seen_[data_.lane(node)].election, election) == election) return;
+  const Instant election = has_election_timer ? timer : kNever;
+  if (std::exchange(tracked_nodes_[data_.lane(node)].election, election) == election) return;
   const Duration left = host.clock.when(election, world.now()) - world.now();
   data_.set_timer(data_.lane(node), election == kNever ? 0 : static_cast<u64>(left.value) / 1000);
 }
 
 void ReportCollector::record_files(const World& world, NodeId node) {
-  data_.set_files(data_.lane(node), seen_[data_.lane(node)].directory.files(world.host(node)));
+  data_.set_files(data_.lane(node),
+                  tracked_nodes_[data_.lane(node)].directory.files(world.host(node)));
 }
 
 void ReportCollector::record_node(const World& world, NodeId node) {
   const u8 lane = data_.lane(node);
-  const NodeFacts facts = facts_of(world, node, data_);
+  const NodeDisplayState facts = facts_of(world, node, data_);
   data_.set_node(lane, facts);
   record_timer(world, node);
   const std::array<u32, 3> keys_version{facts.applied, facts.keys, facts.standing};
   // A node without Raft has no applied index to signal a change, so always reread its keys.
-  if (std::exchange(seen_[lane].keys_version, keys_version) != keys_version || !world.raft(node)) {
+  if (std::exchange(tracked_nodes_[lane].keys_version, keys_version) != keys_version ||
+      !world.raft(node)) {
     data_.set_keys(lane, keys_of(world.host(node)));
   }
 }
@@ -172,7 +174,7 @@ void ReportCollector::record_entries(const World& world, NodeId node, LogIndex f
       data_.set_entry(data_.lane(node), number(index.value), term);
     } else {
       data_.set_command(data_.lane(node), number(index.value), term,
-                        story::phrase_entry(actor, index));
+                        story::describe_log_entry(actor, index));
     }
   }
 }
@@ -184,7 +186,7 @@ void ReportCollector::record_log(const World& world, const StepRecord& record) {
   const auto note = [&](LogIndex first, LogIndex last) {
     record_entries(world, record.node, first, last);
   };
-  if (!std::exchange(seen_[data_.lane(record.node)].has_log, true)) {
+  if (!std::exchange(tracked_nodes_[data_.lane(record.node)].has_log, true)) {
     return note(log.first_index(), log.last_index());
   }
   for (const node::Event& event : record.effects->events) {
@@ -210,32 +212,32 @@ void ReportCollector::record_links(const World& world) {
 /// Records client operations. A scripted one has no Invoked event, so it starts when its request
 /// arrives.
 void ReportCollector::record_call(const StepRecord& record) {
-  const auto begun = [&](OperationId id, u32 client) -> CallRow& {
+  const auto ensure_call_row = [&](OperationId id, u32 client) -> CallRow& {
     if (calls_.size() <= id.value) calls_.resize(id.value + 1);
     CallRow& call = calls_[id.value];
     if (call.invoked == 0) call = {.invoked = data_.events(), .client = client};
     return call;
   };
   if (const auto* invoked = std::get_if<Invoked>(&record.what)) {
-    begun(invoked->operation, invoked->client);
+    ensure_call_row(invoked->operation, invoked->client);
   } else if (const auto* request = std::get_if<RequestArrived>(&record.what)) {
-    begun(request->operation, request->client);
+    ensure_call_row(request->operation, request->client);
   } else if (const auto* returned = std::get_if<Returned>(&record.what)) {
-    CallRow& call = begun(returned->operation, returned->client);
+    CallRow& call = ensure_call_row(returned->operation, returned->client);
     call.returned = data_.events();
     call.outcome = static_cast<u8>(returned->outcome);
   }
 }
 
-std::string ReportCollector::finish(std::string_view about) {
+std::string ReportCollector::finish(std::string_view header_fields) {
   messages_.finish(data_);
   data_.set_calls(std::move(calls_));
   std::vector<std::string_view> messages = message_names();
-  const auto own = scenario_.system().own_messages(scenario_.user_code);
-  messages.insert(messages.end(), own.begin(), own.end());
+  const auto custom_names = scenario_.system().custom_message_names(scenario_.user_code);
+  messages.insert(messages.end(), custom_names.begin(), custom_names.end());
   std::vector<std::string_view> kinds = names_of(std::type_identity<EventPayload>{});
   kinds.emplace_back("trial");
-  std::string members{about};
+  std::string members{header_fields};
   // Tells the viewer not to draw terms and logs.
   if (!scenario_.system().has_properties(PropertyFamily::raft)) members += R"(,"store":true)";
   if (failed_in_probe_) members += R"(,"in_trial":true)";

@@ -17,7 +17,7 @@ class ReportCollector : public scenario::Watcher {
  public:
   /// `scenario` must outlive this object. The notes on its script steps become captions.
   ReportCollector(const scenario::Scenario& scenario, u32 nodes)
-      : scenario_(scenario), data_(nodes), seen_(nodes + 1) {}
+      : scenario_(scenario), data_(nodes), tracked_nodes_(nodes + 1) {}
   /// Copies `other` to continue with `scenario`, which shares its first `steps_done` script steps.
   ReportCollector(const ReportCollector& other, const scenario::Scenario& scenario,
                   std::size_t steps_done);
@@ -30,7 +30,7 @@ class ReportCollector : public scenario::Watcher {
   [[nodiscard]] const PageData& data() const { return data_; }
 
   /// Returns the serialized report data; see PageData::pack().
-  [[nodiscard]] std::string finish(std::string_view about);
+  [[nodiscard]] std::string finish(std::string_view header_fields);
 
  private:
   /// What has been recorded about a node so far.
@@ -53,12 +53,12 @@ class ReportCollector : public scenario::Watcher {
 
   const scenario::Scenario& scenario_;
   PageData data_;
-  std::vector<NodeTracking> seen_;  // indexed by PageData::lane()
-  std::size_t next_step_ = 0;       // first script step whose note has not been recorded yet
+  std::vector<NodeTracking> tracked_nodes_;  // indexed by PageData::lane()
+  std::size_t next_step_ = 0;  // first script step whose note has not been recorded yet
   MessageTracker messages_;
   std::vector<CallRow> calls_;  // indexed by operation id
   bool failed_in_probe_ = false;
-  bool shows_copy_ = false;
+  bool shows_probe_copy_ = false;
 };
 
 }  // namespace snowflk::sim::page

@@ -16,18 +16,18 @@ std::string_view verdict_word(const std::optional<Violation>& violation) {
   return violation ? name_of(violation->kind) : "pass";
 }
 
-void write_marks(const ReportedRun& run, trace::JsonWriter& json) {
+void write_step_boundaries(const ReportedRun& run, trace::JsonWriter& json) {
   const std::vector<scenario::Step>& script = run.scenario->script;
   const std::vector<std::string>* by_hand = &run.scenario->by_hand;
   json.key("marks").begin_array();
-  for (std::size_t at = 0; at < run.marks.size(); ++at) {
-    const StepBoundary& mark = run.marks[at];
+  for (std::size_t at = 0; at < run.step_boundaries.size(); ++at) {
+    const StepBoundary& boundary = run.step_boundaries[at];
     if (at > 0 && script[at - 1].verb == scenario::Verb::by_hand) {
       by_hand = &script[at - 1].args<scenario::ManualSchedulingArgs>().kinds;
     }
-    json.begin_object().member("event", mark.events).member("time", mark.at.value / 1000);
-    json.member("holds", mark.holds_messages).member("chaos", mark.has_chaos);
-    json.key("by_hand").raw(scenario::json_texts(*by_hand)).end_object();
+    json.begin_object().member("event", boundary.events).member("time", boundary.at.value / 1000);
+    json.member("holds", boundary.holds_messages).member("chaos", boundary.has_chaos);
+    json.key("by_hand").raw(scenario::json_string_array(*by_hand)).end_object();
   }
   json.end_array();
 }
@@ -37,8 +37,8 @@ std::string report_header(const ReportedRun& run, const std::string& text) {
   const World& world = run.state.world;
   const Violation violation = run.state.violation.value_or(Violation{});
   const NetworkOptions& network = world.options().network;
-  std::string about;
-  trace::JsonWriter json{about};
+  std::string header_fields;
+  trace::JsonWriter json{header_fields};
   json.member("story", run.scenario->story);
   json.key("run")
       .begin_object()
@@ -51,14 +51,14 @@ std::string report_header(const ReportedRun& run, const std::string& text) {
   json.key("play")
       .begin_object()
       .member("text", text)
-      .member("open", is_open(*run.scenario) && !run.state.violation)
+      .member("open", is_extensible(*run.scenario) && !run.state.violation)
       .member("end", world.now().value / 1000)
       .member("delay", (network.delay_min + network.delay_mean).value / 1000)
       .member("whole", world.system().supports(FaultClass::rot))  // enables the storage actions
       .member("founders", initial_member_count(world.options()));
-  write_marks(run, json);
+  write_step_boundaries(run, json);
   json.end_object();
-  return about;
+  return header_fields;
 }
 
 /// Returns an error message if the run cannot be shown, or else an empty string.
@@ -70,7 +70,7 @@ std::string display_error(const ReportedRun& run, std::optional<std::size_t> act
     return fmt::format("the playground shows at most {} events; use snowflk sim run --page",
                        kEventsMax);
   }
-  if (action && run.marks.size() <= *action) {
+  if (action && run.step_boundaries.size() <= *action) {
     return "a rule is broken here, so go back in time first";
   }
   if (violation->kind != ViolationKind::mistake) return {};
@@ -81,7 +81,8 @@ std::string display_error(const ReportedRun& run, std::optional<std::size_t> act
 
 }  // namespace
 
-Playground::Answer Playground::show(const std::string& text, std::optional<std::size_t> action) {
+Playground::Answer Playground::run_and_report(const std::string& text,
+                                              std::optional<std::size_t> action) {
   auto parsed = scenario::parse(text, kv::key_value_type(), raft_);
   if (!parsed) {
     return std::unexpected{action ? parsed.error().text : describe("scenario", parsed.error())};
@@ -92,32 +93,37 @@ Playground::Answer Playground::show(const std::string& text, std::optional<std::
   }
   text_ = text;
   scenario_ = run->scenario;
-  marks_ = run->marks;
+  step_boundaries_ = run->step_boundaries;
   end_ = run->state.world.now();
-  std::string about = report_header(*run, text);
-  if (action) about += fmt::format(R"(,"acted_at":{})", marks_[*action].at.value / 1000);
-  return run->page.finish(about);
+  std::string header_fields = report_header(*run, text);
+  if (action) {
+    header_fields += fmt::format(R"(,"acted_at":{})", step_boundaries_[*action].at.value / 1000);
+  }
+  return run->page.finish(header_fields);
 }
 
-Playground::Answer Playground::open(const std::string& text) { return show(text, std::nullopt); }
+Playground::Answer Playground::open(const std::string& text) {
+  return run_and_report(text, std::nullopt);
+}
 
-Playground::Answer Playground::act(const std::string& text, const ViewerPosition& moment,
+Playground::Answer Playground::act(const std::string& text, const ViewerPosition& position,
                                    std::string_view steps) {
   if (Answer before = scenario_ && text == text_ ? Answer{} : open(text); !before) return before;
   const auto added = scenario::parse_json(steps);
   if (!added) return std::unexpected{added.error().text};
-  ViewerPosition within = moment;
-  within.microseconds = std::min(moment.microseconds, static_cast<u64>(end_.value) / 1000);
-  std::vector<std::string> script = steps_until(*scenario_, marks_, within);
+  ViewerPosition clamped = position;
+  clamped.microseconds = std::min(position.microseconds, static_cast<u64>(end_.value) / 1000);
+  std::vector<std::string> script = steps_until(*scenario_, step_boundaries_, clamped);
   const std::size_t action = script.size();
   for (const scenario::Value& step : added->items) script.push_back(json_of(step));
   script.push_back(run_step(kLookahead));
-  return show(with_script(*scenario_, script), action);
+  return run_and_report(with_script(*scenario_, script), action);
 }
 
 Playground::Answer Playground::extend(const std::string& text) {
   if (Answer before = scenario_ && text == text_ ? Answer{} : open(text); !before) return before;
-  const Duration after_script = marks_.empty() ? Duration{0} : end_ - marks_.back().at;
+  const Duration after_script =
+      step_boundaries_.empty() ? Duration{0} : end_ - step_boundaries_.back().at;
   return open(with_script(*scenario_, steps_extended_by(*scenario_, after_script + kLookahead)));
 }
 

@@ -20,8 +20,8 @@ class Playground {
   explicit Playground(const AnyProtocol* raft = nullptr) : raft_(raft) {}
 
   Answer open(const std::string& text);
-  /// Replays up to `moment`, executes `steps` (a JSON array), and runs a little longer.
-  Answer act(const std::string& text, const ViewerPosition& moment, std::string_view steps);
+  /// Replays up to `position`, executes `steps` (a JSON array), and runs a little longer.
+  Answer act(const std::string& text, const ViewerPosition& position, std::string_view steps);
   /// Replays the scenario and runs it a little longer.
   Answer extend(const std::string& text);
   /// Runs `seed` without building a report. Returns the verdict and digest: "pass 32f5...".
@@ -31,14 +31,14 @@ class Playground {
 
  private:
   /// Runs the scenario and builds its report. `action` is the index of the first newly added step.
-  Answer show(const std::string& text, std::optional<std::size_t> action);
+  Answer run_and_report(const std::string& text, std::optional<std::size_t> action);
 
   const AnyProtocol* raft_;
   Rerun rerun_;
   // Cached from the last run shown.
   std::string text_;
   std::shared_ptr<const scenario::Scenario> scenario_;
-  std::vector<StepBoundary> marks_;
+  std::vector<StepBoundary> step_boundaries_;
   VirtualTime end_;
 };
 

@@ -14,58 +14,61 @@ constexpr Duration kRunSlice = milliseconds(100);
 
 u64 events_of(const ReportedRun& run) { return run.state.world.counters().events; }
 
-void add_mark(ReportedRun& run) {
+void add_step_boundary(ReportedRun& run) {
   const World& world = run.state.world;
   const auto is_enabled = [&](const FaultRow& row) { return world.faults().enabled(row.kind); };
-  run.marks.push_back({.at = world.now(),
-                       .events = run.page.data().events(),
-                       .notes = run.page.data().notes(),
-                       .holds_messages = !world.links().holds().empty(),
-                       .has_chaos = std::ranges::any_of(kFaultRows, is_enabled)});
+  run.step_boundaries.push_back({.at = world.now(),
+                                 .events = run.page.data().events(),
+                                 .notes = run.page.data().notes(),
+                                 .holds_messages = !world.links().holds().empty(),
+                                 .has_chaos = std::ranges::any_of(kFaultRows, is_enabled)});
 }
 
 /// The virtual time already spent in the current script step.
 Duration time_into_step(const ReportedRun& run) {
-  return run.state.world.now() - run.marks.back().at;
+  return run.state.world.now() - run.step_boundaries.back().at;
 }
 
-std::vector<std::string> parts_of(const scenario::Scenario& of) {
-  std::vector<std::string> parts{of.script.empty() ? "" : "script"};
-  for (std::size_t at = 0; at < of.file.keys.size(); ++at) {
-    if (of.file.keys[at] != "script") {
-      parts.front() += of.file.keys[at] + json_of(of.file.items[at]);
+std::vector<std::string> scenario_parts_of(const scenario::Scenario& source) {
+  std::vector<std::string> parts{source.script.empty() ? "" : "script"};
+  for (std::size_t at = 0; at < source.file.keys.size(); ++at) {
+    if (source.file.keys[at] != "script") {
+      parts.front() += source.file.keys[at] + json_of(source.file.items[at]);
       continue;
     }
-    for (const scenario::Value& step : of.file.items[at].items) parts.push_back(json_of(step));
+    for (const scenario::Value& step : source.file.items[at].items) parts.push_back(json_of(step));
   }
   return parts;
 }
 
 }  // namespace
 
-ReportedRun::ReportedRun(std::shared_ptr<const scenario::Scenario> of, const WorldOptions& options)
-    : scenario(std::move(of)), page(*scenario, options.nodes), state(*scenario, options, &page) {}
+ReportedRun::ReportedRun(std::shared_ptr<const scenario::Scenario> source,
+                         const WorldOptions& options)
+    : scenario(std::move(source)),
+      page(*scenario, options.nodes),
+      state(*scenario, options, &page) {}
 
-ReportedRun::ReportedRun(const ReportedRun& other, std::shared_ptr<const scenario::Scenario> of)
-    : scenario(std::move(of)),
+ReportedRun::ReportedRun(const ReportedRun& other, std::shared_ptr<const scenario::Scenario> source)
+    : scenario(std::move(source)),
       page(other.page, *scenario, other.state.steps_done),
       state(other.state),
-      marks(other.marks) {
+      step_boundaries(other.step_boundaries) {
   state.scenario = scenario.get();
   state.watcher = &page;
-  for (auto& order : state.orders) {
+  for (auto& order : state.deferred_faults) {
     order.step = scenario->script.data() + (order.step - other.scenario->script.data());
   }
 }
 
 void Rerun::drop_stale_checkpoints(const scenario::Scenario& scenario) {
-  std::vector<std::string> parts = parts_of(scenario);
-  const auto equal =
-      static_cast<std::size_t>(std::ranges::mismatch(parts, parts_).in1 - parts.begin());
-  parts_ = std::move(parts);
+  std::vector<std::string> parts = scenario_parts_of(scenario);
+  const auto unchanged_parts =
+      static_cast<std::size_t>(std::ranges::mismatch(parts, scenario_parts_).in1 - parts.begin());
+  scenario_parts_ = std::move(parts);
   std::erase_if(checkpoints_, [&](const auto& copy) {
     const std::size_t done = copy->state.steps_done;
-    if (equal <= done) return true;
+    if (unchanged_parts <= done) return true;
     if (time_into_step(*copy) == Duration{0}) return false;
     return done == scenario.script.size() || !is_plain_run(scenario.script[done]) ||
            scenario.script[done].args<scenario::IntervalArgs>().interval < time_into_step(*copy);
@@ -91,7 +94,9 @@ bool Rerun::do_next_step(ReportedRun& run) {
   const scenario::Step& step = run.scenario->script[run.state.steps_done];
   take_checkpoint(run);
   // Under PCT scheduling, slicing the step would change the event order.
-  if (!is_plain_run(step) || run.scenario->deviations.priorities) return do_step(run.state, step);
+  if (!is_plain_run(step) || run.scenario->deviations.priorities) {
+    return execute_script_step(run.state, step);
+  }
   const Duration interval = step.args<scenario::IntervalArgs>().interval;
   while (time_into_step(run) + kRunSlice < interval && !run.state.crash_point_reached) {
     if (!run.state.run_for(kRunSlice)) return false;
@@ -99,7 +104,7 @@ bool Rerun::do_next_step(ReportedRun& run) {
   }
   scenario::Step rest = step;
   rest.args<scenario::IntervalArgs>().interval = interval - time_into_step(run);
-  return do_step(run.state, rest);
+  return execute_script_step(run.state, rest);
 }
 
 std::unique_ptr<ReportedRun> Rerun::run(const std::shared_ptr<const scenario::Scenario>& scenario) {
@@ -109,10 +114,10 @@ std::unique_ptr<ReportedRun> Rerun::run(const std::shared_ptr<const scenario::Sc
                  : std::make_unique<ReportedRun>(*checkpoints_.back(), scenario);
   events_saved_ = events_of(*run);
   scenario::RunState& state = run->state;
-  if (checkpoints_.empty() && begin_script(state)) add_mark(*run);
+  if (checkpoints_.empty() && begin_script(state)) add_step_boundary(*run);
   while (!state.violation && !state.crash_point_reached &&
          state.steps_done < scenario->script.size()) {
-    if (do_next_step(*run)) add_mark(*run);
+    if (do_next_step(*run)) add_step_boundary(*run);
   }
   finish(state);
   return run;

@@ -23,15 +23,15 @@ struct ReportedRun {
     [[nodiscard]] bool goes_on() const override { return data().events() <= kEventsMax; }
   };
 
-  ReportedRun(std::shared_ptr<const scenario::Scenario> of, const WorldOptions& options);
+  ReportedRun(std::shared_ptr<const scenario::Scenario> source, const WorldOptions& options);
   /// Copies `other` for an edited scenario. REQUIRES: the steps executed so far are unchanged.
-  ReportedRun(const ReportedRun& other, std::shared_ptr<const scenario::Scenario> of);
+  ReportedRun(const ReportedRun& other, std::shared_ptr<const scenario::Scenario> source);
 
   std::shared_ptr<const scenario::Scenario> scenario;
   Page page;
   scenario::RunState state;
   /// The initial position, and the position after each completed script step.
-  std::vector<StepBoundary> marks;
+  std::vector<StepBoundary> step_boundaries;
 };
 
 class Rerun {
@@ -47,7 +47,7 @@ class Rerun {
   void take_checkpoint(const ReportedRun& run);
 
   /// The last scenario as JSON: everything except the script, then one element per step.
-  std::vector<std::string> parts_;
+  std::vector<std::string> scenario_parts_;
   std::vector<std::unique_ptr<ReportedRun>> checkpoints_;  // checkpoints, oldest first
   u64 events_saved_ = 0;
 };

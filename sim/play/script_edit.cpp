@@ -20,22 +20,22 @@ using scenario::Verb;
 u64 microseconds_of(VirtualTime at) { return static_cast<u64>(at.value) / 1000; }
 
 /// Marks deferred faults as optional, because an edit may remove the event that triggers them.
-std::string text_of_step(const Scenario& of, std::size_t at) {
-  const scenario::Value& value = of.file.find("script")->items[at];
+std::string text_of_step(const Scenario& source, std::size_t at) {
+  const scenario::Value& value = source.file.find("script")->items[at];
   std::string text = json_of(value);
-  const bool waits = of.script[at].is_deferred_crash() || of.script[at].verb == Verb::fail;
+  const bool waits = source.script[at].is_deferred_crash() || source.script[at].verb == Verb::fail;
   if (waits && value.find("optional") == nullptr) text.insert(1, R"("optional": true, )");
   return text;
 }
 
-bool has_begun(const Step& step, const StepBoundary& before, const ViewerPosition& moment) {
-  if (microseconds_of(before.at + step.after) > moment.microseconds) return false;
-  if (before.events != moment.event) return before.events < moment.event;
-  return before.notes + (step.note.empty() ? 0 : 1) < moment.notes;
+bool has_begun(const Step& step, const StepBoundary& before, const ViewerPosition& position) {
+  if (microseconds_of(before.at + step.after) > position.microseconds) return false;
+  if (before.events != position.event) return before.events < position.event;
+  return before.notes + (step.note.empty() ? 0 : 1) < position.notes;
 }
 
-bool is_past(const StepBoundary& mark, const ViewerPosition& moment) {
-  return mark.events <= moment.event && microseconds_of(mark.at) <= moment.microseconds;
+bool is_past(const StepBoundary& boundary, const ViewerPosition& position) {
+  return boundary.events <= position.event && microseconds_of(boundary.at) <= position.microseconds;
 }
 
 }  // namespace
@@ -44,33 +44,39 @@ bool is_plain_run(const Step& step) {
   return step.verb == Verb::run && step.note.empty() && step.after == Duration{0};
 }
 
-bool is_open(const Scenario& scenario) {
+bool is_extensible(const Scenario& scenario) {
   return !scenario.heal && scenario.expect.empty() && !scenario.verdict &&
          !scenario.deviations.crash_point;
 }
 
 std::string run_step(Duration span) { return fmt::format(R"({{"run": "{}"}})", print(span)); }
 
-std::vector<std::string> steps_until(const Scenario& scenario, std::span<const StepBoundary> marks,
-                                     const ViewerPosition& moment) {
+std::vector<std::string> steps_until(const Scenario& scenario,
+                                     std::span<const StepBoundary> step_boundaries,
+                                     const ViewerPosition& position) {
   std::vector<std::string> steps;
   std::size_t at = 0;
-  for (; at < scenario.script.size() && at < marks.size(); ++at) {
+  for (; at < scenario.script.size() && at < step_boundaries.size(); ++at) {
     const Step& step = scenario.script[at];
-    if (!has_begun(step, marks[at], moment)) break;
+    if (!has_begun(step, step_boundaries[at], position)) break;
     const bool waits = step.verb == Verb::run || step.verb == Verb::until;
-    if (waits && (at + 1 == marks.size() || !is_past(marks[at + 1], moment))) break;
+    if (waits &&
+        (at + 1 == step_boundaries.size() || !is_past(step_boundaries[at + 1], position))) {
+      break;
+    }
     steps.push_back(text_of_step(scenario, at));
   }
-  if (at == marks.size()) return steps;
-  const StepBoundary& mark = marks[at];
-  if (mark.events >= moment.event && microseconds_of(mark.at) >= moment.microseconds) return steps;
+  if (at == step_boundaries.size()) return steps;
+  const StepBoundary& boundary = step_boundaries[at];
+  if (boundary.events >= position.event && microseconds_of(boundary.at) >= position.microseconds) {
+    return steps;
+  }
   // The viewer rounds times down, so run to the end of this microsecond.
-  VirtualTime end{static_cast<i64>(moment.microseconds + 1) * 1000};
+  VirtualTime end{static_cast<i64>(position.microseconds + 1) * 1000};
   if (at == scenario.script.size()) {
     end = std::min(end, VirtualTime{run_options(scenario, scenario.seed).chaos.value});
   }
-  if (end > mark.at) steps.push_back(run_step(end - mark.at));
+  if (end > boundary.at) steps.push_back(run_step(end - boundary.at));
   return steps;
 }
 
@@ -92,10 +98,10 @@ std::string with_script(const Scenario& scenario, std::span<const std::string> s
       {"$schema", "script", "heal", "expect", "verdict", "property", "crash_point"});
   // Write out all options: adding a script would change the generated ones and the default
   // duration.
-  const scenario::Value file =
-      scenario.script.empty()
-          ? *scenario::parse_json(write_world(scenario, run_options(scenario, scenario.seed)))
-          : scenario.file;
+  const scenario::Value file = scenario.script.empty()
+                                   ? *scenario::parse_json(write_with_options(
+                                         scenario, run_options(scenario, scenario.seed)))
+                                   : scenario.file;
   std::string text = "{\n";
   for (std::size_t at = 0; at < file.keys.size(); ++at) {
     if (std::ranges::count(kEndOfRunKeys, file.keys[at]) != 0) continue;

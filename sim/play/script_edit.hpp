@@ -28,12 +28,12 @@ struct StepBoundary {
 /// Whether the step only lets time pass.
 bool is_plain_run(const scenario::Step& step);
 /// Whether the scenario can be extended: no healing or final expectation follows its script.
-bool is_open(const scenario::Scenario& scenario);
+bool is_extensible(const scenario::Scenario& scenario);
 
-/// The script steps up to `moment`, as JSON, but not beyond the end of the fault phase.
+/// The script steps up to `position`, as JSON, but not beyond the end of the fault phase.
 std::vector<std::string> steps_until(const scenario::Scenario& scenario,
-                                     std::span<const StepBoundary> marks,
-                                     const ViewerPosition& moment);
+                                     std::span<const StepBoundary> step_boundaries,
+                                     const ViewerPosition& position);
 /// All script steps as JSON, followed by running for `span`.
 std::vector<std::string> steps_extended_by(const scenario::Scenario& scenario, Duration span);
 std::string run_step(Duration span);

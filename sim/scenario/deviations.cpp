@@ -59,14 +59,14 @@ std::expected<Deviations, ParseError> parse_deviations(const Value& file) {
   return deviations;
 }
 
-CrashTrigger trap_of(const CrashPoint& point) {
-  const bool power = point.crash == CrashKind::machine;
+CrashTrigger crash_trigger_of(const CrashPoint& point) {
+  const bool is_power_cut = point.crash == CrashKind::machine;
   return CrashTrigger{.node = point.node,
                       .effect = point.effect,
                       .nth = point.nth,
                       .before = point.before,
                       .crash = point.crash,
-                      .unsynced = power ? Unsynced::chosen : Unsynced::drawn,
+                      .unsynced = is_power_cut ? Unsynced::chosen : Unsynced::drawn,
                       .kept = point.keep};
 }
 

@@ -41,11 +41,11 @@ struct Deviations {
   std::optional<PriorityOptions> priorities;
 };
 
-/// Reads the deviations of a scenario file. REQUIRES: `file` fits scenario_form().
+/// Reads the deviations of a scenario file. REQUIRES: `file` fits scenario_schema().
 std::expected<Deviations, ParseError> parse_deviations(const Value& file);
 
 /// Returns the trigger that causes the crash. Arm it right before the crash point's event.
-CrashTrigger trap_of(const CrashPoint& point);
+CrashTrigger crash_trigger_of(const CrashPoint& point);
 
 /// Each overload serializes one top-level member of a scenario, such as `"crash_point": {...}`.
 std::string write(const CrashPoint& point);

@@ -52,7 +52,7 @@ struct Scenario {
 };
 
 /// The format version: 1 if the file names none, or if the scenario has no file.
-inline u32 form_of(const Scenario& scenario) {
+inline u32 format_version_of(const Scenario& scenario) {
   return number_member<u32>(scenario.file, "form", 1);
 }
 
@@ -62,13 +62,13 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes,
                                           const AnyProtocol* user_code = nullptr);
 
 /// The defaults without "swarm": no faults, and no clients unless the file has a workload.
-WorldOptions quiet_options(const Scenario& scenario);
+WorldOptions fault_free_options(const Scenario& scenario);
 
 /// The options that `seed` generates for a swarm. Since format version 2, no node starts on a
 /// release older than the format's default.
-WorldOptions drawn_options(const Scenario& scenario, u64 seed);
+WorldOptions generated_options(const Scenario& scenario, u64 seed);
 
-/// Applies the file's settings to `base`, which is quiet_options() or drawn_options().
+/// Applies the file's settings to `base`, which is fault_free_options() or generated_options().
 WorldOptions options_of(const Scenario& scenario, WorldOptions base);
 
 }  // namespace snowflk::sim::scenario

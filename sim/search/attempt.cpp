@@ -25,46 +25,47 @@ std::string encode(const RunResult& result) {
 
 AttemptResult decode_attempt(const SeedResult& result) {
   if (result.status == RunStatus::finished) return unpack<AttemptResult>(result.text);
-  AttemptResult trial;
+  AttemptResult attempt_result;
   if (result.status == RunStatus::assertion) {
     // Identify an assertion by its expression alone. Its source location changes with the code, and
     // the values on later lines change as the run shrinks.
     const std::string first_line = result.text.substr(0, result.text.find('\n'));
     const std::string expression = first_line.substr(0, first_line.rfind(" ("));
-    trial.failure = {.property = "assertion: " + expression, .sentence = result.text};
+    attempt_result.failure = {.property = "assertion: " + expression, .sentence = result.text};
   } else {
-    trial.failure = {.property = "crash: " + result.text, .sentence = result.text};
+    attempt_result.failure = {.property = "crash: " + result.text, .sentence = result.text};
   }
-  return trial;
+  return attempt_result;
 }
 
-using Run = std::function<RunResult(const scenario::RunSettings&)>;
+using RunFunction = std::function<RunResult(const scenario::RunSettings&)>;
 
-RunResult run_checked(const Run& run, const SearchContext& effort,
-                      const scenario::RunSettings& manner = {}) {
-  if (!effort.twice) return run(manner);
-  RunResult first = run(scenario::kFirstOfTwo);
+RunResult run_checked(const RunFunction& run, const SearchContext& context,
+                      const scenario::RunSettings& settings = {}) {
+  if (!context.twice) return run(settings);
+  RunResult first = run(scenario::kFirstRunSettings);
   if (first.violation) return first;
-  first.violation = scenario::difference_of(first, run(scenario::kSecondOfTwo));
+  first.violation = scenario::compare_repeated_runs(first, run(scenario::kSecondRunSettings));
   return first;
 }
 
-Run run_of(const RecordedRun& recording) {
-  return [&recording](const scenario::RunSettings& manner) {
-    return scenario::run_in(recording.scenario, recording.options, nullptr, nullptr, manner);
+RunFunction runner_for(const RecordedRun& recording) {
+  return [&recording](const scenario::RunSettings& settings) {
+    return scenario::run_with_options(recording.scenario, recording.options, nullptr, nullptr,
+                                      settings);
   };
 }
 
-AttemptResult run_once(const Run& run, SearchContext& effort) {
-  AttemptResult trial;
-  effort.runs += 1;
-  effort.run_each(
-      1, [&](u64) { return encode(run_checked(run, effort)); },
+AttemptResult run_once(const RunFunction& run, SearchContext& context) {
+  AttemptResult attempt_result;
+  context.runs += 1;
+  context.run_each(
+      1, [&](u64) { return encode(run_checked(run, context)); },
       [&](const SeedResult& result) {
-        trial = decode_attempt(result);
+        attempt_result = decode_attempt(result);
         return false;
       });
-  return trial;
+  return attempt_result;
 }
 
 }  // namespace
@@ -72,11 +73,11 @@ AttemptResult run_once(const Run& run, SearchContext& effort) {
 // With external node programs, the first runs stay in this process: each worker would have to start
 // the program again, which takes longer than many short runs.
 void SearchContext::run_each(u64 count, const std::function<std::string(u64)>& work,
-                             const std::function<bool(const SeedResult&)>& take) {
-  constexpr u64 kRunsWorthWorkers = 50;
+                             const std::function<bool(const SeedResult&)>& consume_result) {
+  constexpr u64 kInProcessRunsMax = 50;
   u64 next = 0;
-  for (; uses_external_program && next < count && (jobs == 1 || next < kRunsWorthWorkers); ++next) {
-    if (!goes_on() || !take({.seed = next, .text = work(next)})) return;
+  for (; uses_external_program && next < count && (jobs == 1 || next < kInProcessRunsMax); ++next) {
+    if (!goes_on() || !consume_result({.seed = next, .text = work(next)})) return;
   }
   if (next == count) return;
   const auto workers = static_cast<u32>(std::min<u64>(jobs, count - next));
@@ -85,39 +86,39 @@ void SearchContext::run_each(u64 count, const std::function<std::string(u64)>& w
     return work(seed);
   };
   static_cast<void>(
-      run_seeds({next, count - 1}, workers, in_worker, take, [&] { return goes_on(); }));
+      run_seeds({next, count - 1}, workers, in_worker, consume_result, [&] { return goes_on(); }));
 }
 
 bool CancellableWatcher::goes_on() const {
   constexpr u64 kEventsPerPoll = 1024;  // events between polls; about a millisecond
   events_ += 1;
-  return events_ % kEventsPerPoll != 0 || effort_->goes_on();
+  return events_ % kEventsPerPoll != 0 || context_->goes_on();
 }
 
-std::optional<MatchingCandidate> first_reproducing(const Failure& wanted, u64 count,
-                                                   const std::function<RecordedRun(u64)>& make,
-                                                   SearchContext& effort) {
+std::optional<MatchingCandidate> first_reproducing(
+    const Failure& target, u64 count, const std::function<RecordedRun(u64)>& make_candidate,
+    SearchContext& context) {
   if (count == 0) return std::nullopt;
   std::optional<MatchingCandidate> found;
-  const scenario::RunSettings manner{.searches_history = wanted.rule == kOnlyBySearch};
+  const scenario::RunSettings settings{.searches_history = target.rule == kFoundOnlyBySearchRule};
   const auto work = [&](u64 index) {
-    const RecordedRun recording = make(index);
-    return encode(run_checked(run_of(recording), effort, manner));
+    const RecordedRun recording = make_candidate(index);
+    return encode(run_checked(runner_for(recording), context, settings));
   };
   const auto on_result = [&](const SeedResult& result) {
-    effort.runs += 1;
-    AttemptResult trial = decode_attempt(result);
-    effort.events += trial.events;
-    if (!trial.failure.is_same_failure(wanted)) return true;
-    found = MatchingCandidate{.index = result.seed, .trial = std::move(trial)};
+    context.runs += 1;
+    AttemptResult attempt_result = decode_attempt(result);
+    context.events += attempt_result.events;
+    if (!attempt_result.failure.is_same_failure(target)) return true;
+    found = MatchingCandidate{.index = result.seed, .attempt_result = std::move(attempt_result)};
     return false;
   };
-  effort.run_each(count, work, on_result);
+  context.run_each(count, work, on_result);
   return found;
 }
 
-AttemptResult run_candidate(const RecordedRun& recording, SearchContext& effort) {
-  return run_once(run_of(recording), effort);
+AttemptResult run_candidate(const RecordedRun& recording, SearchContext& context) {
+  return run_once(runner_for(recording), context);
 }
 
 AttemptResult run_candidate(const RecordedRun& recording) {
@@ -125,9 +126,10 @@ AttemptResult run_candidate(const RecordedRun& recording) {
   return run_candidate(recording, default_context);
 }
 
-AttemptResult run_candidate(const scenario::Scenario& scenario, u64 seed, SearchContext& effort) {
+AttemptResult run_candidate(const scenario::Scenario& scenario, u64 seed, SearchContext& context) {
   return run_once(
-      [&](const auto& manner) { return scenario::run(scenario, seed, nullptr, manner); }, effort);
+      [&](const auto& settings) { return scenario::run(scenario, seed, nullptr, settings); },
+      context);
 }
 
 AttemptResult run_candidate(const scenario::Scenario& scenario, u64 seed) {
@@ -135,11 +137,11 @@ AttemptResult run_candidate(const scenario::Scenario& scenario, u64 seed) {
   return run_candidate(scenario, seed, default_context);
 }
 
-Failure first_failure(const scenario::Scenario& scenario, u64 seed, SearchContext& effort) {
-  Failure failure = run_candidate(scenario, seed, effort).failure;
-  if (!failure.none() || effort.stopped()) return failure;
-  effort.twice = true;
-  return run_candidate(scenario, seed, effort).failure;
+Failure first_failure(const scenario::Scenario& scenario, u64 seed, SearchContext& context) {
+  Failure failure = run_candidate(scenario, seed, context).failure;
+  if (!failure.none() || context.stopped()) return failure;
+  context.twice = true;
+  return run_candidate(scenario, seed, context).failure;
 }
 
 }  // namespace snowflk::sim::search

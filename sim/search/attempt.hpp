@@ -71,7 +71,7 @@ class SearchContext {
   [[nodiscard]] bool stopped() const { return stopped_; }
   /// Like run_seeds() for the seeds [0, count), but returns early if the search is stopped.
   void run_each(u64 count, const std::function<std::string(u64)>& work,
-                const std::function<bool(const SeedResult&)>& take);
+                const std::function<bool(const SeedResult&)>& consume_result);
 
  private:
   bool stopped_ = false;
@@ -80,34 +80,34 @@ class SearchContext {
 /// Cancels an in-process run when the search is stopped.
 class CancellableWatcher : public scenario::Watcher {
  public:
-  explicit CancellableWatcher(SearchContext& effort) : effort_(&effort) {}
+  explicit CancellableWatcher(SearchContext& context) : context_(&context) {}
   [[nodiscard]] bool goes_on() const override;
 
  private:
-  SearchContext* effort_;
+  SearchContext* context_;
   mutable u64 events_ = 0;
 };
 
 struct MatchingCandidate {
   u64 index = 0;
-  AttemptResult trial;
+  AttemptResult attempt_result;
 };
-/// Runs the candidates `make(0)` to `make(count - 1)` and returns the first, in index order, that
-/// fails like `wanted`. Returns nullopt if none does, no worker could be started, or the search was
-/// stopped.
-std::optional<MatchingCandidate> first_reproducing(const Failure& wanted, u64 count,
-                                                   const std::function<RecordedRun(u64)>& make,
-                                                   SearchContext& effort);
+/// Runs the candidates `make_candidate(0)` to `make_candidate(count - 1)` and returns the first, in
+/// index order, that fails like `target`. Returns nullopt if none does, no worker could be started,
+/// or the search was stopped.
+std::optional<MatchingCandidate> first_reproducing(
+    const Failure& target, u64 count, const std::function<RecordedRun(u64)>& make_candidate,
+    SearchContext& context);
 
 /// Runs a recording once. If the search is stopped, the run counts as passed.
-AttemptResult run_candidate(const RecordedRun& recording, SearchContext& effort);
+AttemptResult run_candidate(const RecordedRun& recording, SearchContext& context);
 AttemptResult run_candidate(const RecordedRun& recording);
 /// Runs a scenario once, as `sim run` does.
-AttemptResult run_candidate(const scenario::Scenario& scenario, u64 seed, SearchContext& effort);
+AttemptResult run_candidate(const scenario::Scenario& scenario, u64 seed, SearchContext& context);
 AttemptResult run_candidate(const scenario::Scenario& scenario, u64 seed);
 
-/// Reproduces the failure that a search starts from. If the run passes, sets `effort.twice` and
+/// Reproduces the failure that a search starts from. If the run passes, sets `context.twice` and
 /// retries, in case the failure is nondeterminism.
-Failure first_failure(const scenario::Scenario& scenario, u64 seed, SearchContext& effort);
+Failure first_failure(const scenario::Scenario& scenario, u64 seed, SearchContext& context);
 
 }  // namespace snowflk::sim::search

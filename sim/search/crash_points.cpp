@@ -26,17 +26,17 @@ class CrashPointCollector final : public CancellableWatcher {
     }
     std::map<std::string_view, u32> counts;
     for (const node::Send& send : record.effects->sends) {
-      add_sent(record, frame_name(send.frame), counts);
+      add_send_points(record, frame_name(send.frame), counts);
     }
     for (std::size_t reply = 0; reply < record.effects->replies.size(); ++reply) {
-      add_sent(record, "reply", counts);
+      add_send_points(record, "reply", counts);
     }
   }
   [[nodiscard]] std::vector<CrashPoint> take() { return std::move(points_); }
 
  private:
-  void add_sent(const StepRecord& record, std::string_view effect,
-                std::map<std::string_view, u32>& counts) {
+  void add_send_points(const StepRecord& record, std::string_view effect,
+                       std::map<std::string_view, u32>& counts) {
     const bool first = counts.empty();
     const u32 nth = counts[effect] += 1;
     if (first) add(record, effect, nth, true);
@@ -54,7 +54,7 @@ class CrashPointCollector final : public CancellableWatcher {
 };
 
 /// Formats `subset` as '0' and '1' characters, lowest bit first. The result is never empty.
-std::string choices_of(u64 subset, u64 count) {
+std::string subset_to_keep_mask(u64 subset, u64 count) {
   std::string keep;
   for (u64 bit = 0; bit < std::max<u64>(count, 1); ++bit) {
     keep += (subset >> bit & 1) != 0 ? '1' : '0';
@@ -62,21 +62,21 @@ std::string choices_of(u64 subset, u64 count) {
   return keep;
 }
 
-std::string random_choices(Prng& random, u64 count) {
+std::string random_keep_mask(Prng& random, u64 count) {
   std::string keep;
   for (u64 bit = 0; bit < count; ++bit) keep += random.chance({1, 2}) ? '1' : '0';
   return keep;
 }
 
-class Crasher final : public scenario::Explorer {
+class CrashPointTester final : public scenario::Explorer {
  public:
-  Crasher(std::span<const CrashPoint> points, const CrashLimits& limits,
-          const std::function<void(const CrashPoint&)>& before_run)
+  CrashPointTester(std::span<const CrashPoint> points, const CrashLimits& limits,
+                   const std::function<void(const CrashPoint&)>& before_run)
       : points_(points), limits_(limits), before_run_(before_run) {}
 
-  bool before_event(const RunState& run, VirtualTime limit, bool ordered) override {
+  bool before_event(const RunState& run, VirtualTime limit, bool scripted_only) override {
     while (next_ < points_.size() && points_[next_].event == run.world.counters().events + 1) {
-      if (!try_point(run, limit, ordered)) return true;  // The event is not due yet.
+      if (!try_point(run, limit, scripted_only)) return true;  // The event is not due yet.
       if (result_.finding) return false;
       result_.counts.points += 1;
       next_ += 1;
@@ -87,28 +87,28 @@ class Crasher final : public scenario::Explorer {
 
  private:
   /// Tries every kind of crash at the next point. Returns false if its event is not due yet.
-  bool try_point(const RunState& run, VirtualTime limit, bool ordered) {
+  bool try_point(const RunState& run, VirtualTime limit, bool scripted_only) {
     CrashPoint point = points_[next_];
-    if (!try_fork(run, limit, ordered, point)) return false;
+    if (!try_fork(run, limit, scripted_only, point)) return false;
     point.crash = CrashKind::machine;
-    const auto try_choices = [&](std::string keep) {
+    const auto try_keep_mask = [&](std::string keep) {
       if (result_.finding) return;
       point.keep = std::move(keep);
-      static_cast<void>(try_fork(run, limit, ordered, point));
+      static_cast<void>(try_fork(run, limit, scripted_only, point));
     };
-    try_choices("0");  // lose all unsynced writes; this also sets `choices_`
-    const u64 count = choices_;
+    try_keep_mask("0");  // lose all unsynced writes; this also sets `unsynced_count_`
+    const u64 count = unsynced_count_;
     if (count <= limits_.choices_max) {
       for (u64 subset = 1; subset < u64{1} << count; ++subset) {
-        try_choices(choices_of(subset, count));
+        try_keep_mask(subset_to_keep_mask(subset, count));
       }
       result_.counts.complete += 1;
       return true;
     }
-    try_choices(std::string(count, '1'));
+    try_keep_mask(std::string(count, '1'));
     Prng random = stream_of(run.world.options().seed, point.event, Stream::crash_points);
     for (u32 sample = 2; sample < limits_.samples; ++sample) {
-      try_choices(random_choices(random, count));
+      try_keep_mask(random_keep_mask(random, count));
     }
     result_.counts.sampled += 1;
     result_.counts.drawn += std::max(limits_.samples, 2U);
@@ -117,18 +117,19 @@ class Crasher final : public scenario::Explorer {
 
   /// Crashes a copy of the run at `point` and runs it to the end. Returns false if the event is not
   /// due yet.
-  bool try_fork(const RunState& run, VirtualTime limit, bool ordered, const CrashPoint& point) {
+  bool try_fork(const RunState& run, VirtualTime limit, bool scripted_only,
+                const CrashPoint& point) {
     RunState fork = run;
     fork.explorer = nullptr;
     fork.watcher = nullptr;
-    fork.arm(trap_of(point));
+    fork.arm(crash_trigger_of(point));
     before_run_(point);
-    while (fork.crash_trap && !fork.violation) {
+    while (fork.armed_crash && !fork.violation) {
       const u64 before = fork.world.counters().events;
-      ordered ? fork.settle() : fork.advance(limit);
+      scripted_only ? fork.settle() : fork.advance(limit);
       if (fork.world.counters().events == before) return false;
     }
-    choices_ = fork.world.host(point.node).disk.counters().choices;
+    unsynced_count_ = fork.world.host(point.node).disk.counters().choices;
     finish(fork);
     result_.counts.forks += 1;
     result_.counts.events += fork.world.counters().events - run.world.counters().events;
@@ -142,24 +143,24 @@ class Crasher final : public scenario::Explorer {
   CrashLimits limits_;
   const std::function<void(const CrashPoint&)>& before_run_;
   std::size_t next_ = 0;
-  u64 choices_ = 0;
+  u64 unsynced_count_ = 0;
   CrashTestResult result_;
 };
 
 }  // namespace
 
 std::vector<CrashPoint> crash_points_of(const scenario::Scenario& scenario,
-                                        const WorldOptions& options, SearchContext& effort) {
-  CrashPointCollector effects{effort};
-  static_cast<void>(scenario::run_in(scenario, options, &effects));
+                                        const WorldOptions& options, SearchContext& context) {
+  CrashPointCollector effects{context};
+  static_cast<void>(scenario::run_with_options(scenario, options, &effects));
   return effects.take();
 }
 
 CrashTestResult try_crash_points(const scenario::Scenario& scenario, const WorldOptions& options,
                                  std::span<const CrashPoint> points, const CrashLimits& limits,
                                  const std::function<void(const CrashPoint&)>& before_run) {
-  Crasher crasher{points, limits, before_run};
-  static_cast<void>(scenario::run_in(scenario, options, nullptr, &crasher));
+  CrashPointTester crasher{points, limits, before_run};
+  static_cast<void>(scenario::run_with_options(scenario, options, nullptr, &crasher));
   return crasher.take();
 }
 

@@ -22,7 +22,7 @@ namespace snowflk::sim::search {
 /// REQUIRES: the run passes or ends in a checker violation (not in an assertion).
 std::vector<scenario::CrashPoint> crash_points_of(const scenario::Scenario& scenario,
                                                   const WorldOptions& options,
-                                                  SearchContext& effort);
+                                                  SearchContext& context);
 
 struct CrashLimits {
   // With up to this many unsynced sectors, file lengths and directory entries, every subset is

@@ -15,19 +15,20 @@ RecordedRun healed_after(const RecordedRun& recording, std::size_t steps) {
 
 }  // namespace
 
-Explanation explain(const RecordedRun& recording, const Failure& failure, SearchContext& effort) {
+Explanation explain(const RecordedRun& recording, const Failure& failure, SearchContext& context) {
   Explanation explanation;
-  effort.pass = "without each step";
+  context.pass = "without each step";
   const std::size_t steps = recording.scenario.script.size();
   for (std::size_t at = 0; at < steps; ++at) {
-    const AttemptResult trial = run_candidate(without_steps(recording, at, at + 1), effort);
-    if (effort.stopped()) return explanation;
-    explanation.without.push_back({.step = at, .failure = trial.failure});
+    const AttemptResult attempt_result =
+        run_candidate(without_steps(recording, at, at + 1), context);
+    if (context.stopped()) return explanation;
+    explanation.without.push_back({.step = at, .failure = attempt_result.failure});
   }
-  effort.pass = "healed after each step";
+  context.pass = "healed after each step";
   for (std::size_t at = 0; at < steps && explanation.decided_at == SIZE_MAX; ++at) {
-    const AttemptResult trial = run_candidate(healed_after(recording, at + 1), effort);
-    if (trial.failure.is_same_failure(failure)) explanation.decided_at = at;
+    const AttemptResult attempt_result = run_candidate(healed_after(recording, at + 1), context);
+    if (attempt_result.failure.is_same_failure(failure)) explanation.decided_at = at;
   }
   return explanation;
 }

@@ -25,6 +25,6 @@ struct Explanation {
 /// Reruns `recording` without each step, and with healing after each step. If the search is
 /// stopped, only the first steps have a result.
 /// REQUIRES: `recording` fails like `failure`.
-Explanation explain(const RecordedRun& recording, const Failure& failure, SearchContext& effort);
+Explanation explain(const RecordedRun& recording, const Failure& failure, SearchContext& context);
 
 }  // namespace snowflk::sim::search

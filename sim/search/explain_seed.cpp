@@ -6,12 +6,12 @@ namespace snowflk::sim::search {
 namespace {
 
 /// Binary-searches, in milliseconds, for the shortest fault injection phase that still fails.
-Duration decided_at(RecordedRun run, const Failure& failure, SearchContext& effort) {
+Duration decided_at(RecordedRun run, const Failure& failure, SearchContext& context) {
   i64 passes_ms = 0;
   i64 fails_ms = (run.options.chaos.value + milliseconds(1).value - 1) / milliseconds(1).value;
   const auto fails_with_faults_for = [&](i64 ms) {
     run.options.chaos = milliseconds(ms);
-    return run_candidate(run, effort).failure.is_same_failure(failure);
+    return run_candidate(run, context).failure.is_same_failure(failure);
   };
   if (fails_with_faults_for(0)) return Duration{0};
   while (fails_ms - passes_ms > 1) {
@@ -25,22 +25,22 @@ Duration decided_at(RecordedRun run, const Failure& failure, SearchContext& effo
 
 SeedExplanation explain_seed_failure(const scenario::Scenario& scenario,
                                      const WorldOptions& options, const Failure& failure,
-                                     SearchContext& effort) {
+                                     SearchContext& context) {
   SeedExplanation explanation;
-  effort.pass = "without each fault class";
+  context.pass = "without each fault class";
   for (const FaultSource& source : fault_sources()) {
     const auto reduced = without(options, source);
     if (!reduced) continue;
-    const AttemptResult trial = run_candidate(RecordedRun{scenario, *reduced}, effort);
-    if (effort.stopped()) return explanation;
-    explanation.without.push_back({.name = source.name, .failure = trial.failure});
+    const AttemptResult attempt_result = run_candidate(RecordedRun{scenario, *reduced}, context);
+    if (context.stopped()) return explanation;
+    explanation.without.push_back({.name = source.name, .failure = attempt_result.failure});
   }
-  const WorldOptions enough = simpler_options(scenario, options, failure, effort);
+  const WorldOptions enough = simpler_options(scenario, options, failure, context);
   for (const FaultSource& kept : fault_sources()) {
     if (without(enough, kept)) explanation.enough.push_back(kept.name);
   }
-  effort.pass = "shorter fault injection";
-  explanation.decided_at = decided_at({scenario, options}, failure, effort);
+  context.pass = "shorter fault injection";
+  explanation.decided_at = decided_at({scenario, options}, failure, context);
   return explanation;
 }
 

@@ -28,6 +28,6 @@ struct SeedExplanation {
 /// REQUIRES: running `scenario` with `options` reproduces `failure`.
 SeedExplanation explain_seed_failure(const scenario::Scenario& scenario,
                                      const WorldOptions& options, const Failure& failure,
-                                     SearchContext& effort);
+                                     SearchContext& context);
 
 }  // namespace snowflk::sim::search

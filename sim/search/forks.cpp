@@ -23,7 +23,7 @@ struct ClusterMaxima {
   u64 commit = 0;
 };
 
-ClusterMaxima highest_of(const World& world) {
+ClusterMaxima cluster_maxima(const World& world) {
   ClusterMaxima highest;
   for (u32 id = 1; id <= world.size(); ++id) {
     const auto raft = world.raft(NodeId{id});
@@ -56,15 +56,15 @@ u64 node_feature(const World& world, NodeId node, const ClusterMaxima& highest) 
   add(world.host(node).disk.tasks(bitcask::Lane::log).empty() ? 0 : 1);
   const auto raft = host.node->view();
   if (!raft) return packed;
-  const u64 last = raft->log->last_index().value;
+  const u64 last_feature = raft->log->last_index().value;
   const u64 commit = raft->commit.value;
   add(static_cast<u64>(raft->role));
   add(count_bucket(highest.term - raft->term.value));
   add(raft->vote.nobody() ? 0 : 1);
   add(count_bucket(highest.last_term - raft->log->last_term().value));
-  add(count_bucket(highest.last_index - last));
+  add(count_bucket(highest.last_index - last_feature));
   add(count_bucket(highest.commit - commit));
-  add(last == commit ? 0 : 1);
+  add(last_feature == commit ? 0 : 1);
   return packed;
 }
 
@@ -73,23 +73,23 @@ struct ForkCandidate {
   std::shared_ptr<const RunState> run;
   std::vector<ForkPoint> forks;  // the forks that led to this state
   u64 feature = 0;
-  u64 forked = 0;
+  u64 fork_count = 0;
 };
 
 class ForkExplorer {
  public:
-  ForkExplorer(const FeatureCounts& before, const ForkLimits& limits,
+  ForkExplorer(const FeatureCounts& prior_counts, const ForkLimits& limits,
                const std::function<void(const std::vector<ForkPoint>&)>& before_run)
-      : before_(before), limits_(limits), before_run_(before_run) {}
+      : prior_counts_(prior_counts), limits_(limits), before_run_(before_run) {}
 
   ForkSearchResult explore(const scenario::Scenario& scenario, const WorldOptions& options) {
     RunState first{scenario, options, nullptr};
     before_run_({});
-    if (do_script(first)) run_to_end(first, {});
-    for (u32 fork = 1; fork <= limits_.forks && !family_.finding && !candidates_.empty(); ++fork) {
-      fork_from(rarest(), fork);
+    if (execute_script(first)) run_to_end(first, {});
+    for (u32 fork = 1; fork <= limits_.forks && !result_.finding && !candidates_.empty(); ++fork) {
+      fork_from(rarest_candidate(), fork);
     }
-    return std::move(family_);
+    return std::move(result_);
   }
 
  private:
@@ -98,24 +98,24 @@ class ForkExplorer {
       const auto found = counts.find(feature);
       return found == counts.end() ? 0 : found->second;
     };
-    return count(before_) + count(family_.seen);
+    return count(prior_counts_) + count(result_.seen);
   }
 
   /// The state that was seen and forked from the least; among equals, the latest.
-  ForkCandidate& rarest() {
-    return *std::ranges::min_element(candidates_.rbegin(), candidates_.rend(), {},
-                                     [&](const ForkCandidate& kept) {
-                                       return (times_seen(kept.feature) + 1) * (kept.forked + 1);
-                                     });
+  ForkCandidate& rarest_candidate() {
+    return *std::ranges::min_element(
+        candidates_.rbegin(), candidates_.rend(), {}, [&](const ForkCandidate& kept) {
+          return (times_seen(kept.feature) + 1) * (kept.fork_count + 1);
+        });
   }
 
   void fork_from(ForkCandidate& kept, u32 number) {
-    kept.forked += 1;
+    kept.fork_count += 1;
     RunState run = *kept.run;
     std::vector<ForkPoint> forks = kept.forks;
     forks.push_back(ForkPoint{.event = run.world.counters().events, .seed = number});
     run.change().fork(number);
-    family_.forks += 1;
+    result_.forks += 1;
     before_run_(forks);
     run_to_end(run, forks);
   }
@@ -124,26 +124,26 @@ class ForkExplorer {
   void run_to_end(RunState& run, const std::vector<ForkPoint>& forks) {
     const VirtualTime end{run.world.options().chaos.value};
     const u64 first_event = run.world.counters().events;
-    u64 last = 0;
+    u64 last_feature = 0;
     while (run.advance(end)) {
       const u64 feature = feature_of(run.world);
-      if (feature == last) continue;
-      last = feature;
-      family_.states += 1;
-      family_.seen[feature] += 1;
-      keep(run, forks, feature);
+      if (feature == last_feature) continue;
+      last_feature = feature;
+      result_.states += 1;
+      result_.seen[feature] += 1;
+      maybe_add_candidate(run, forks, feature);
     }
     finish(run);
-    family_.events += run.world.counters().events - first_event;
-    if (run.violation) family_.finding = ForkFinding{.forks = forks, .violation = *run.violation};
+    result_.events += run.world.counters().events - first_event;
+    if (run.violation) result_.finding = ForkFinding{.forks = forks, .violation = *run.violation};
   }
 
   /// Keeps the state as a fork candidate if its feature is new for this seed. When the pool is
   /// full, it replaces the most common candidate, unless it is more common still.
-  void keep(const RunState& run, const std::vector<ForkPoint>& forks, u64 feature) {
-    if (family_.seen[feature] > 1) return;
+  void maybe_add_candidate(const RunState& run, const std::vector<ForkPoint>& forks, u64 feature) {
+    if (result_.seen[feature] > 1) return;
     const auto commonness = [&](const ForkCandidate& kept) {
-      return times_seen(kept.feature) * (kept.forked + 1);
+      return times_seen(kept.feature) * (kept.fork_count + 1);
     };
     const bool is_full = candidates_.size() >= limits_.kept;
     ForkCandidate& slot = is_full ? *std::ranges::max_element(candidates_, {}, commonness)
@@ -152,17 +152,17 @@ class ForkExplorer {
     slot = {.run = std::make_shared<const RunState>(run), .forks = forks, .feature = feature};
   }
 
-  const FeatureCounts& before_;
+  const FeatureCounts& prior_counts_;
   ForkLimits limits_;
   const std::function<void(const std::vector<ForkPoint>&)>& before_run_;
   std::vector<ForkCandidate> candidates_;
-  ForkSearchResult family_;
+  ForkSearchResult result_;
 };
 
 }  // namespace
 
 u64 feature_of(const World& world) {
-  const ClusterMaxima highest = highest_of(world);
+  const ClusterMaxima highest = cluster_maxima(world);
   std::vector<u64> node_features;
   node_features.reserve(world.size());
   for (const NodeId node : world.nodes()) {
@@ -174,11 +174,11 @@ u64 feature_of(const World& world) {
   return feature;
 }
 
-ForkSearchResult explore_family(
-    const scenario::Scenario& scenario, const WorldOptions& options, const FeatureCounts& before,
-    const ForkLimits& limits,
+ForkSearchResult explore_seed_forks(
+    const scenario::Scenario& scenario, const WorldOptions& options,
+    const FeatureCounts& prior_counts, const ForkLimits& limits,
     const std::function<void(const std::vector<ForkPoint>&)>& before_run) {
-  return ForkExplorer{before, limits, before_run}.explore(scenario, options);
+  return ForkExplorer{prior_counts, limits, before_run}.explore(scenario, options);
 }
 
 }  // namespace snowflk::sim::search

@@ -40,12 +40,12 @@ struct ForkSearchResult {
   std::optional<ForkFinding> finding;  // the first failure, which ends the search
 };
 
-/// Runs one seed and its forks. `before` holds the feature counts from other seeds. Calls
+/// Runs one seed and its forks. `prior_counts` holds the feature counts from other seeds. Calls
 /// `before_run` before each run, so that the caller knows the fork points if an assertion fails.
 /// REQUIRES: the scenario has no script.
-ForkSearchResult explore_family(
-    const scenario::Scenario& scenario, const WorldOptions& options, const FeatureCounts& before,
-    const ForkLimits& limits,
+ForkSearchResult explore_seed_forks(
+    const scenario::Scenario& scenario, const WorldOptions& options,
+    const FeatureCounts& prior_counts, const ForkLimits& limits,
     const std::function<void(const std::vector<scenario::ForkPoint>&)>& before_run);
 
 }  // namespace snowflk::sim::search

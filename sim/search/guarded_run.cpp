@@ -10,8 +10,8 @@ namespace {
 /// Passes all events on to a recorder, if there is one.
 class RecorderForwarder final : public CancellableWatcher {
  public:
-  RecorderForwarder(Recorder* recorder, SearchContext& effort)
-      : CancellableWatcher(effort), recorder_(recorder) {}
+  RecorderForwarder(Recorder* recorder, SearchContext& context)
+      : CancellableWatcher(context), recorder_(recorder) {}
   void event(const World& world, const StepRecord& record) override {
     if (recorder_ != nullptr) recorder_->event(world, record);
   }
@@ -23,52 +23,53 @@ class RecorderForwarder final : public CancellableWatcher {
   Recorder* recorder_;
 };
 
-struct LastInput : std::exception {};
+struct FatalInputReached : std::exception {};
 
-void run_tapped(scenario::RunState& run, const InputTap& tap) {
+void run_with_input_tap(scenario::RunState& run, const InputTap& tap) {
   run.change().tap_inputs(tap);
-  static_cast<void>(do_script(run));
+  static_cast<void>(execute_script(run));
   finish(run);
 }
 
 /// Returns the 1-based number of the last input before the child process dies, or UINT64_MAX if it
 /// survives.
 u64 fatal_input(const scenario::Scenario& scenario, const WorldOptions& options,
-                SearchContext& effort) {
+                SearchContext& context) {
   const auto count = std::static_pointer_cast<u64>(shared_memory(sizeof(u64)));
   const auto work = [&](u64) {
     scenario::RunState run{scenario, options, nullptr};
-    run_tapped(run, [&](const auto&...) { *count += 1; });
+    run_with_input_tap(run, [&](const auto&...) { *count += 1; });
     *count = UINT64_MAX;
     return std::string{};
   };
-  effort.run_each(1, work, [](const SeedResult&) { return false; });
+  context.run_each(1, work, [](const SeedResult&) { return false; });
   return *count;
 }
 
 }  // namespace
 
-scenario::RunParts run_guarded(const scenario::Scenario& scenario, const WorldOptions& options,
-                               Recorder* recorder, SearchContext& effort) {
-  u64 left = effort.uses_external_program ? UINT64_MAX : fatal_input(scenario, options, effort);
-  if (left == 0) return {scenario, options, nullptr};
-  RecorderForwarder watcher{recorder, effort};
+scenario::RunStateBase run_guarded(const scenario::Scenario& scenario, const WorldOptions& options,
+                                   Recorder* recorder, SearchContext& context) {
+  u64 inputs_left =
+      context.uses_external_program ? UINT64_MAX : fatal_input(scenario, options, context);
+  if (inputs_left == 0) return {scenario, options, nullptr};
+  RecorderForwarder watcher{recorder, context};
   scenario::RunState run{scenario, options, &watcher};
-  const node::Effects none;
+  const node::Effects no_effects;
   try {
-    run_tapped(run, [&](const Host& at, const node::Input&, const StepRecord& record) {
-      if (--left != 0) return;
+    run_with_input_tap(run, [&](const Host& at, const node::Input&, const StepRecord& record) {
+      if (--inputs_left != 0) return;
       StepRecord last = record;
-      last.effects = &none;
+      last.effects = &no_effects;
       // End-of-run probes use copies of the world and are not recorded.
       if (&at == &run.world.host(at.id)) watcher.event(run.world, last);
-      throw LastInput{};
+      throw FatalInputReached{};
     });
-  } catch (const LastInput&) {
-    SNOWFLK_ASSERT(left == 0);
+  } catch (const FatalInputReached&) {
+    SNOWFLK_ASSERT(inputs_left == 0);
   }
   run.watcher = nullptr;
-  return std::move(static_cast<scenario::RunParts&>(run));
+  return std::move(static_cast<scenario::RunStateBase&>(run));
 }
 
 }  // namespace snowflk::sim::search

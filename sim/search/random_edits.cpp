@@ -21,16 +21,16 @@ class RandomEdit {
         end_(first_ + 1 + below(std::min<i64>(script_.end() - first_, i64{1} << below(6)))) {}
 
   void apply() {
-    constexpr std::array kEdits{&RandomEdit::remove,   &RandomEdit::remove_at_node,
-                                &RandomEdit::exchange, &RandomEdit::exchange,
-                                &RandomEdit::widen,    &RandomEdit::move,
-                                &RandomEdit::change,   &RandomEdit::make_disks_automatic};
+    constexpr std::array kEdits{&RandomEdit::remove,           &RandomEdit::remove_at_node,
+                                &RandomEdit::exchange,         &RandomEdit::exchange,
+                                &RandomEdit::merge_deliveries, &RandomEdit::move,
+                                &RandomEdit::mutate_step,      &RandomEdit::make_disks_automatic};
     (this->*kEdits.at(prng_.below(kEdits.size())))();
   }
 
  private:
   i64 below(i64 bound) { return static_cast<i64>(prng_.below(static_cast<u64>(bound))); }
-  u32 any_node() { return static_cast<u32>(1 + below(recording_.scenario.nodes)); }
+  u32 random_node() { return static_cast<u32>(1 + below(recording_.scenario.nodes)); }
   /// Removes the steps in the range that match `should_remove`, and inserts `replacement` in their
   /// place.
   template <class ShouldRemove>
@@ -45,13 +45,14 @@ class RandomEdit {
 
   void remove() { script_.erase(first_, end_); }
   void remove_at_node() {
-    replace([node = any_node()](const Step& step) { return touches(step, node); }, std::nullopt);
+    replace([node = random_node()](const Step& step) { return involves_node(step, node); },
+            std::nullopt);
   }
   /// Replaces deliveries with one `exchange` step, in which all nodes but at most two exchange
   /// messages until idle.
   void exchange() {
     std::vector<u32> excluded;
-    for (i64 left = below(3); left > 0; --left) excluded.push_back(any_node());
+    for (i64 remaining = below(3); remaining > 0; --remaining) excluded.push_back(random_node());
     Step exchange_step{Verb::exchange};
     for (u32 node = 1; node <= recording_.scenario.nodes; ++node) {
       if (std::ranges::count(excluded, node) == 0) {
@@ -61,14 +62,15 @@ class RandomEdit {
     if (exchange_step.nodes.size() < 2) return;
     replace(
         [&](const Step& step) {
-          return is_message(step) &&
-                 std::ranges::none_of(excluded, [&](u32 node) { return touches(step, node); });
+          return is_delivery_step(step) && std::ranges::none_of(excluded, [&](u32 node) {
+                   return involves_node(step, node);
+                 });
         },
         exchange_step);
   }
   /// Replaces individual deliveries with one step that delivers all messages on a link, or of one
   /// type.
-  void widen() {
+  void merge_deliveries() {
     if (first_->verb != Verb::deliver && first_->verb != Verb::duplicate) return move();
     const std::string type{below(2) == 0 ? "any" : message_type(*first_)};
     Step all{Verb::deliver};
@@ -76,21 +78,21 @@ class RandomEdit {
     if (type == "any") all.links = first_->links;
     replace(
         [&](const Step& step) {
-          return is_message(step) &&
+          return is_delivery_step(step) &&
                  (type == "any" ? step.links == all.links : message_type(step) == type);
         },
         all);
   }
   void move() { std::rotate(first_, below(2) == 0 ? first_ + 1 : end_ - 1, end_); }
-  void change() {
+  void mutate_step() {
     Step& step = *first_;
     if (step.verb == Verb::propose && below(2) == 0) {
       auto& words = step.args<scenario::RequestArgs>().command;
-      const bool reads = words.size() == 2;
-      words = {reads ? "SET" : "GET", words[1]};
-      if (reads) words.push_back("v" + std::to_string(below(10)));
+      const bool is_read = words.size() == 2;
+      words = {is_read ? "SET" : "GET", words[1]};
+      if (is_read) words.push_back("v" + std::to_string(below(10)));
     } else if (step.nodes.size() == 1) {
-      step.nodes[0].number = any_node();
+      step.nodes[0].number = random_node();
     } else if (step.verb == Verb::deliver || step.verb == Verb::duplicate) {
       auto& message = step.args<MessageArgs>();
       message.frame = 0;
@@ -100,7 +102,7 @@ class RandomEdit {
     }
   }
   void make_disks_automatic() {
-    if (!drives_disks(recording_)) return remove();
+    if (!has_scripted_disk_steps(recording_)) return remove();
     recording_ = with_automatic_disks(recording_, below(2) == 0);
   }
 
@@ -114,24 +116,25 @@ class RandomEdit {
 }  // namespace
 
 void edit_at_random(ShrinkState& best) {
-  constexpr std::size_t kStepsReadable = 12;
-  constexpr u64 kTriesWithoutGain = 2'000;
+  constexpr std::size_t kTargetSteps = 12;
+  constexpr u64 kRunsWithoutProgressMax = 2'000;
   constexpr u64 kAttemptsPerBatch = 32;
   best.begin("random edits");
-  for (u64 end = best.runs() + kTriesWithoutGain;
-       best.size() > kStepsReadable && best.runs() < end && !best.exhausted();) {
+  for (u64 end = best.runs() + kRunsWithoutProgressMax;
+       best.size() > kTargetSteps && best.runs() < end && !best.exhausted();) {
     const std::size_t before = best.size();
     best.adopt_first(kAttemptsPerBatch, [&, first = best.runs()](u64 index) {
       Prng prng{first + index, before, 0};
       RecordedRun edited = *best;
       const auto& script = edited.scenario.script;
-      for (u64 left = 1 + prng.below(3); !script.empty() && (left > 0 || script.size() > before);
-           left -= std::min<u64>(left, 1)) {
+      for (u64 remaining = 1 + prng.below(3);
+           !script.empty() && (remaining > 0 || script.size() > before);
+           remaining -= std::min<u64>(remaining, 1)) {
         RandomEdit{edited, prng}.apply();
       }
       return edited;
     });
-    if (best.size() < before) end = best.runs() + kTriesWithoutGain;
+    if (best.size() < before) end = best.runs() + kRunsWithoutProgressMax;
   }
 }
 

@@ -16,9 +16,9 @@ namespace {
 /// Removes `wake` steps whose timer is not due on replay. Disks are faster in a schedule and reads
 /// are instant, so a node may have finished its work early and set a later timer. Waking it anyway
 /// would advance its clock to that deadline.
-RecordedRun with_due_wakes(const RecordedRun& recording, SearchContext& effort) {
+RecordedRun with_due_wakes(const RecordedRun& recording, SearchContext& context) {
   const RecordedRun conditional = with_wakes_if_due(recording);
-  const auto run = run_guarded(conditional.scenario, conditional.options, nullptr, effort);
+  const auto run = run_guarded(conditional.scenario, conditional.options, nullptr, context);
   return without_early_wakes(recording, run.steps_passed_over);
 }
 
@@ -27,31 +27,31 @@ RecordedRun with_due_wakes(const RecordedRun& recording, SearchContext& effort) 
 /// much of a failed write reaches the disk.
 std::optional<RecordedRun> with_other_seeds(const RecordedRun& recording,
                                             const WorldOptions& recorded, const Failure& failure,
-                                            SearchContext& effort) {
+                                            SearchContext& context) {
   constexpr u64 kSeedsTried = 24;
-  const auto make = [&](u64 index) {
-    RecordedRun other = recording;
-    if (index > 0) other.options.seed = other.scenario.seed = index;
-    if (!other.scenario.heal) return other;
-    other.options.network.delay_min = recorded.network.delay_min;
-    other.options.network.delay_mean = recorded.network.delay_mean;
-    other.options.disk.read_mean = recorded.disk.read_mean;
-    other.options.disk.write_mean = recorded.disk.write_mean;
-    other.options.disk.sync_mean = recorded.disk.sync_mean;
-    return other;
+  const auto make_candidate = [&](u64 index) {
+    RecordedRun reseeded = recording;
+    if (index > 0) reseeded.options.seed = reseeded.scenario.seed = index;
+    if (!reseeded.scenario.heal) return reseeded;
+    reseeded.options.network.delay_min = recorded.network.delay_min;
+    reseeded.options.network.delay_mean = recorded.network.delay_mean;
+    reseeded.options.disk.read_mean = recorded.disk.read_mean;
+    reseeded.options.disk.write_mean = recorded.disk.write_mean;
+    reseeded.options.disk.sync_mean = recorded.disk.sync_mean;
+    return reseeded;
   };
-  const auto found = first_reproducing(failure, kSeedsTried, make, effort);
+  const auto found = first_reproducing(failure, kSeedsTried, make_candidate, context);
   if (!found) return std::nullopt;
-  return make(found->index);
+  return make_candidate(found->index);
 }
 
 /// Restores the workload's final reads of every key, which the cluster may fail to answer. All
 /// earlier requests are already in the script.
 RecordedRun with_final_reads(const RecordedRun& recording, const WorldOptions& recorded) {
-  RecordedRun read = recording;
-  read.options.workload = recorded.workload;
-  read.options.workload.operations = 0;
-  return read;
+  RecordedRun with_reads = recording;
+  with_reads.options.workload = recorded.workload;
+  with_reads.options.workload.operations = 0;
+  return with_reads;
 }
 
 /// Copies only the scenario fields that a recording needs, dropping expectations.
@@ -75,14 +75,14 @@ RecordedRun without_expectations(const scenario::Scenario& scenario, const World
 std::optional<RecordedRun> recording_from_shrunk_file(const scenario::Scenario& scenario,
                                                       const WorldOptions& options,
                                                       const Failure& failure,
-                                                      SearchContext& effort) {
+                                                      SearchContext& context) {
   const scenario::Deviations& deviations = scenario.deviations;
   const bool has_deviations =
       deviations.crash_point || !deviations.forks.empty() || deviations.priorities;
   if (!scenario.recorded || scenario.swarm || has_deviations) return std::nullopt;
   RecordedRun recording = without_expectations(scenario, options);
   auto& script = recording.scenario.script;
-  const auto result = run_guarded(scenario, options, nullptr, effort);
+  const auto result = run_guarded(scenario, options, nullptr, context);
   for (std::size_t at = 0; at < std::min(script.size(), result.steps_began.size()); ++at) {
     script[at].not_before = result.steps_began[at] + std::exchange(script[at].after, {});
   }
@@ -91,8 +91,8 @@ std::optional<RecordedRun> recording_from_shrunk_file(const scenario::Scenario& 
     message.frame = picked.frame;
     message.ordinal = picked.ordinal;
   }
-  effort.runs += 1;
-  if (!run_candidate(recording, effort).failure.is_same_failure(failure)) return std::nullopt;
+  context.runs += 1;
+  if (!run_candidate(recording, context).failure.is_same_failure(failure)) return std::nullopt;
   return recording;
 }
 
@@ -100,18 +100,21 @@ namespace {
 
 /// Returns a variant of `candidate` that reproduces `failure`, if any does.
 std::optional<RecordedRun> reproducing_variant(const RecordedRun& candidate, const Failure& failure,
-                                               SearchContext& effort) {
-  const auto reproduces = [&](const RecordedRun& form) -> std::optional<RecordedRun> {
-    return run_candidate(form, effort).failure.is_same_failure(failure) ? std::optional{form}
-                                                                        : std::nullopt;
+                                               SearchContext& context) {
+  const auto reproduces = [&](const RecordedRun& schedule) -> std::optional<RecordedRun> {
+    return run_candidate(schedule, context).failure.is_same_failure(failure)
+               ? std::optional{schedule}
+               : std::nullopt;
   };
   // Peer connections either open and close as recorded, or connect automatically.
-  const RecordedRun streaming = with_automatic_streams(candidate);
-  for (const RecordedRun* each : {&candidate, &streaming}) {
-    const RecordedRun due = with_due_wakes(*each, effort);
-    if (auto whole = reproduces(due)) return whole;
-    if (due.scenario.script.size() == each->scenario.script.size()) continue;  // already tried
-    if (auto whole = reproduces(*each)) return whole;
+  const RecordedRun auto_streams = with_automatic_streams(candidate);
+  for (const RecordedRun* base : {&candidate, &auto_streams}) {
+    const RecordedRun due_wakes_only = with_due_wakes(*base, context);
+    if (auto full_schedule = reproduces(due_wakes_only)) return full_schedule;
+    if (due_wakes_only.scenario.script.size() == base->scenario.script.size()) {
+      continue;  // already tried
+    }
+    if (auto full_schedule = reproduces(*base)) return full_schedule;
   }
   return std::nullopt;
 }
@@ -121,7 +124,7 @@ std::optional<RecordedRun> reproducing_variant(const RecordedRun& candidate, con
 std::vector<RecordedRun> candidate_schedules(const Recorder& recorder,
                                              const scenario::Scenario& scenario,
                                              const WorldOptions& options, const Failure& failure) {
-  RecordedRun whole = recorder.recording(scenario, options, false);
+  RecordedRun full_schedule = recorder.recording(scenario, options, false);
   std::vector<RecordedRun> candidates;
   const auto add_healed = [&](RecordedRun candidate) {
     candidate.scenario.heal = true;
@@ -129,24 +132,26 @@ std::vector<RecordedRun> candidate_schedules(const Recorder& recorder,
     if (options.workload.clients == 0 || !options.system->tuning().records_final_reads) return;
     candidates.push_back(with_final_reads(candidate, options));
   };
-  const bool is_stuck = failure.kind == ViolationKind::liveness && recorder.saw_healing();
-  if (!is_stuck) candidates.push_back(whole);
+  const bool is_liveness_failure =
+      failure.kind == ViolationKind::liveness && recorder.saw_healing();
+  if (!is_liveness_failure) candidates.push_back(full_schedule);
   RecordedRun before_healing = recorder.recording(scenario, options, true);
-  const std::size_t healing = before_healing.scenario.script.size();
+  const std::size_t healing_step = before_healing.scenario.script.size();
   add_healed(before_healing);
   if (!recorder.saw_healing()) return candidates;
-  std::ranges::move(recorder.losses(), std::back_inserter(before_healing.scenario.script));
+  std::ranges::move(recorder.drop_undelivered_steps(),
+                    std::back_inserter(before_healing.scenario.script));
   if (options.system->may_lose_messages(options)) add_healed(std::move(before_healing));
   // The failure may depend on client writes made after faults were healed.
-  const auto& script = whole.scenario.script;
+  const auto& script = full_schedule.scenario.script;
   const auto is_request = [](const Step& step) { return step.verb == scenario::Verb::propose; };
   const auto requests_end = static_cast<std::size_t>(
       script.rend() - std::find_if(script.rbegin(), script.rend(), is_request));
-  if (requests_end > healing && requests_end < script.size() / 2) {
-    add_healed(without_steps(whole, requests_end, script.size()));
+  if (requests_end > healing_step && requests_end < script.size() / 2) {
+    add_healed(without_steps(full_schedule, requests_end, script.size()));
   }
-  if (is_stuck) candidates.push_back(whole);
-  add_healed(std::move(whole));
+  if (is_liveness_failure) candidates.push_back(full_schedule);
+  add_healed(std::move(full_schedule));
   return candidates;
 }
 
@@ -155,22 +160,24 @@ std::vector<RecordedRun> candidate_schedules(const Recorder& recorder,
 std::expected<RecordedRun, std::string> record_failure(const scenario::Scenario& scenario,
                                                        const WorldOptions& options,
                                                        const Failure& failure,
-                                                       SearchContext& effort) {
-  effort.pass = "recording a schedule";
-  std::vector<RecordedRun> inexact;
+                                                       SearchContext& context) {
+  context.pass = "recording a schedule";
+  std::vector<RecordedRun> fallbacks;
   // Try without scripted disk reads first: most failures do not depend on their timing.
   for (const ReadScheduling reads : {ReadScheduling::automatic, ReadScheduling::by_hand}) {
     Recorder recorder{reads};
-    run_guarded(scenario, options, &recorder, effort);
+    run_guarded(scenario, options, &recorder, context);
     std::vector<RecordedRun> candidates = candidate_schedules(recorder, scenario, options, failure);
     for (const RecordedRun& candidate : candidates) {
-      if (auto whole = reproducing_variant(candidate, failure, effort)) return *std::move(whole);
+      if (auto full_schedule = reproducing_variant(candidate, failure, context)) {
+        return *std::move(full_schedule);
+      }
     }
-    if (inexact.empty()) inexact = std::move(candidates);
+    if (fallbacks.empty()) fallbacks = std::move(candidates);
   }
-  for (const RecordedRun& candidate : inexact) {
-    if (auto other = with_other_seeds(candidate, options, failure, effort)) {
-      return *std::move(other);
+  for (const RecordedRun& candidate : fallbacks) {
+    if (auto reseeded = with_other_seeds(candidate, options, failure, context)) {
+      return *std::move(reseeded);
     }
   }
   return std::unexpected(

@@ -14,7 +14,7 @@ namespace snowflk::sim::search {
 std::expected<RecordedRun, std::string> record_failure(const scenario::Scenario& scenario,
                                                        const WorldOptions& options,
                                                        const Failure& failure,
-                                                       SearchContext& effort);
+                                                       SearchContext& context);
 
 /// Converts a scenario written by `sim shrink` back to a recording: relative waits become absolute
 /// times, and messages are identified by content hash instead of queue position. Returns nullopt
@@ -22,6 +22,6 @@ std::expected<RecordedRun, std::string> record_failure(const scenario::Scenario&
 std::optional<RecordedRun> recording_from_shrunk_file(const scenario::Scenario& scenario,
                                                       const WorldOptions& options,
                                                       const Failure& failure,
-                                                      SearchContext& effort);
+                                                      SearchContext& context);
 
 }  // namespace snowflk::sim::search

@@ -24,18 +24,18 @@ namespace {
 
 std::string name_of(OperationId operation) { return fmt::format("op{}", operation.value + 1); }
 
-NodeRef ref(NodeId node) { return NodeRef{.number = node.value, .name = {}}; }
+NodeRef to_node_ref(NodeId node) { return NodeRef{.number = node.value, .name = {}}; }
 
 /// Disables random faults, delays and workload, since the script now contains their effects.
 WorldOptions without_randomness(WorldOptions options) {
   scenario::Scenario recorded;
   recorded.recorded = true;
   options.disk.queued_counts_as_in_flight = true;
-  const WorldOptions quiet = scenario::quiet_options(recorded);
-  options.network = quiet.network;
-  options.disk.read_mean = quiet.disk.read_mean;
-  options.disk.write_mean = quiet.disk.write_mean;
-  options.disk.sync_mean = quiet.disk.sync_mean;
+  const WorldOptions defaults = scenario::fault_free_options(recorded);
+  options.network = defaults.network;
+  options.disk.read_mean = defaults.disk.read_mean;
+  options.disk.write_mean = defaults.disk.write_mean;
+  options.disk.sync_mean = defaults.disk.sync_mean;
   options.disk.write_error_ppm = options.disk.sync_error_ppm = options.disk.read_error_ppm = 0;
   options.disk.short_ppm = options.disk.slow_read_ppm = 0;
   // The script has a step for each operation that failed on a full disk, so no real limit is
@@ -48,7 +48,7 @@ WorldOptions without_randomness(WorldOptions options) {
   options.disk.weak_delay = Duration{0};
   options.faults = FaultOptions{};
   options.clock.tick = options.clock.wake_delay_max = options.disk.background_delay = Duration{0};
-  options.workload = quiet.workload;
+  options.workload = defaults.workload;
   options.safety_only = false;  // A schedule file cannot express this option.
   options.chaos = Duration{0};
   return options;
@@ -64,13 +64,13 @@ Step redraw(u64 seed, VirtualTime at) {
 
 }  // namespace
 
-void Recorder::say(const World& world, std::string_view) { note_healing(world); }
+void Recorder::say(const World& world, std::string_view) { record_healing(world); }
 
 // Healing frees space and clears faults on all disks without emitting an event, so add steps for
 // that.
-void Recorder::note_healing(const World& world) {
-  if (!world.healed() || before_healing_ != SIZE_MAX) return;
-  before_healing_ = steps_.size();
+void Recorder::record_healing(const World& world) {
+  if (!world.healed() || steps_before_healing_ != SIZE_MAX) return;
+  steps_before_healing_ = steps_.size();
   if (!world.system().supports(FaultClass::disk_full)) return;
   const EventId last = steps_.empty() ? EventId{} : steps_.back().event;
   for (const Verb verb : {Verb::free, Verb::mend}) {
@@ -82,7 +82,7 @@ void Recorder::note_healing(const World& world) {
 }
 
 void Recorder::event(const World& world, const StepRecord& record) {
-  note_healing(world);
+  record_healing(world);
   count_sends(record);
   const auto* boot = std::get_if<NodeBooted>(&record.what);
   if (boot != nullptr && boot->start > 1) {
@@ -100,7 +100,7 @@ void Recorder::event(const World& world, const StepRecord& record) {
       [&](const DiskFilled& e) { add(record, e.over ? Verb::free : Verb::fill); },
       [&](const SectorFaultInjected& e) { add_sector_fault(record, e); },
       [&](const RequestArrived& e) { add_request(world, record, e); },
-      [&](const ClientLeft& e) { add_disconnect(world, record, e.connection); },
+      [&](const ClientDisconnected& e) { add_disconnect(world, record, e.connection); },
       [&](const DriftChanged& e) { add(record, Verb::drift, ClockArgs{.drift_ppm = e.ppm}); },
       [&](const ClockJumped& e) {
         add(record, Verb::jump,
@@ -123,17 +123,17 @@ void Recorder::add_node_event(const World& world, const StepRecord& record) {
     add_crash(world, record, Verb::upgrade);
     steps_.back().step.args<scenario::CrashArgs>().version = upgraded->version;
   }
-  if (const auto* given = std::get_if<InputGiven>(&record.what)) {
-    if (given->input == ScriptedInput::campaign) {
+  if (const auto* scripted = std::get_if<ScriptedInputInjected>(&record.what)) {
+    if (scripted->input == ScriptedInput::campaign) {
       add(record, Verb::campaign, scenario::CampaignArgs{.pre_vote = false});
-    } else if (given->input == ScriptedInput::compact) {
-      add(record, Verb::compact, scenario::CompactArgs{.up_to = given->up_to.value});
+    } else if (scripted->input == ScriptedInput::compact) {
+      add(record, Verb::compact, scenario::CompactArgs{.up_to = scripted->up_to.value});
     } else {
       add(record, Verb::stop);
     }
   }
-  if (const auto* left_out = std::get_if<NodeFailedPermanently>(&record.what)) {
-    add(record, Verb::leave_out).args<scenario::LeaveOutArgs>().fault = name_of(left_out->fault);
+  if (const auto* permanent = std::get_if<NodeFailedPermanently>(&record.what)) {
+    add(record, Verb::leave_out).args<scenario::LeaveOutArgs>().fault = name_of(permanent->fault);
   }
   if (std::holds_alternative<NodeWiped>(record.what)) add(record, Verb::wipe);
   if (const auto* tampered = std::get_if<NodeTampered>(&record.what)) {
@@ -163,8 +163,9 @@ void Recorder::add_disk_damage(const World& world, const StepRecord& record) {
 void Recorder::count_sends(const StepRecord& record) {
   for (const node::Send& send : record.effects->sends) {
     std::vector<std::byte> frame{send.frame.begin(), send.frame.end()};
-    const u64 count = counts_[{record.node, send.to, std::string{frame_name(send.frame)}}] += 1;
-    const Sent sent{
+    const u64 count = send_counts_[{record.node, send.to, std::string{frame_name(send.frame)}}] +=
+        1;
+    const MessageKey sent{
         .by = record.event, .from = record.node, .to = send.to, .frame = frame_hash(frame)};
     ordinals_.try_emplace(sent, count);
     if (send.channel == node::Channel::datagram) datagram_kinds_.emplace(frame_name(send.frame));
@@ -180,13 +181,13 @@ Step& Recorder::add(const StepRecord& record, Verb verb) {
 Step& Recorder::add_on_link(const StepRecord& record, Verb verb, NodeId peer) {
   Step& step = add(record, verb);
   step.nodes.clear();
-  step.links.push_back({.from = ref(peer), .to = ref(record.node)});
+  step.links.push_back({.from = to_node_ref(peer), .to = to_node_ref(record.node)});
   return step;
 }
 
 // Finds the original frame and the bit that flipped in transit. The result points into `frames_`.
-std::optional<Recorder::Flipped> Recorder::undo_flip(NodeId to, EventId cause,
-                                                     Bytes arrived) const {
+std::optional<Recorder::FlippedFrame> Recorder::undo_flip(NodeId to, EventId cause,
+                                                          Bytes arrived) const {
   const auto sent = frames_.find(cause);
   if (sent == frames_.end()) return std::nullopt;
   for (const auto& [receiver, bytes] : sent->second) {
@@ -199,7 +200,7 @@ std::optional<Recorder::Flipped> Recorder::undo_flip(NodeId to, EventId cause,
       flipped += std::popcount(difference);
       bit = at * 8 + static_cast<u64>(std::countr_zero(difference));
     }
-    if (flipped == 1) return Flipped{.sent = bytes, .bit = bit};
+    if (flipped == 1) return FlippedFrame{.sent = bytes, .bit = bit};
   }
   return std::nullopt;
 }
@@ -216,10 +217,10 @@ void Recorder::add_message(const StepRecord& record, const FrameDelivered& frame
   message.frame = frame_hash(sent_bytes);
   if (flipped) message.flipped_bit = flipped->bit;
   if (frame.impossible != ForgedMessage::none) message.impossible = name_of(frame.impossible);
-  const Sent sent{
+  const MessageKey sent{
       .by = record.cause, .from = frame.from, .to = record.node, .frame = message.frame};
-  if (const auto sent_as = ordinals_.find(sent); sent_as != ordinals_.end()) {
-    message.ordinal = sent_as->second;
+  if (const auto ordinal_entry = ordinals_.find(sent); ordinal_entry != ordinals_.end()) {
+    message.ordinal = ordinal_entry->second;
   }
   const auto [earlier, first] = delivered_.try_emplace(sent, steps_.size() - 1);
   if (first) return;
@@ -272,14 +273,14 @@ void Recorder::add_request(const World& world, const StepRecord& record,
 
 // Records a client disconnect, unless the client already has its reply.
 void Recorder::add_disconnect(const World& world, const StepRecord& record, u64 connection) {
-  const auto asked = last_operation_.find(connection);
-  if (asked == last_operation_.end()) return;
-  if (world.history().operation(asked->second).outcome == Outcome::ok) return;
-  add(record, Verb::give_up, scenario::RequestArgs{.name = name_of(asked->second)});
+  const auto pending = last_operation_.find(connection);
+  if (pending == last_operation_.end()) return;
+  if (world.history().operation(pending->second).outcome == Outcome::ok) return;
+  add(record, Verb::give_up, scenario::RequestArgs{.name = name_of(pending->second)});
   steps_.back().step.nodes.clear();
 }
 
-std::vector<Step> Recorder::losses() const {
+std::vector<Step> Recorder::drop_undelivered_steps() const {
   std::vector<Step> drops;
   for (const std::string& kind : datagram_kinds_) {
     drops.emplace_back(Verb::drop).args<MessageArgs>() = {.type = kind, .all = true};
@@ -287,12 +288,12 @@ std::vector<Step> Recorder::losses() const {
   return drops;
 }
 
-RecordedRun Recorder::recording(const scenario::Scenario& of, const WorldOptions& options,
+RecordedRun Recorder::recording(const scenario::Scenario& original, const WorldOptions& options,
                                 bool until_healing) const {
-  RecordedRun made;
-  made.options = without_randomness(options);
-  scenario::Scenario& scenario = made.scenario;
-  scenario.story = of.story;
+  RecordedRun result;
+  result.options = without_randomness(options);
+  scenario::Scenario& scenario = result.scenario;
+  scenario.story = original.story;
   scenario.nodes = options.nodes;
   scenario.seed = options.seed;
   scenario.start = options.start;
@@ -303,15 +304,17 @@ RecordedRun Recorder::recording(const scenario::Scenario& of, const WorldOptions
   scenario.by_hand = {"timers", "messages", "disks"};
   if (options.system->uses_streams()) scenario.by_hand.emplace_back("streams");
   if (reads_ == ReadScheduling::by_hand) scenario.by_hand.emplace_back("reads");
-  const std::size_t end = until_healing ? std::min(before_healing_, steps_.size()) : steps_.size();
-  auto fork = of.deviations.forks.begin();
+  const std::size_t end =
+      until_healing ? std::min(steps_before_healing_, steps_.size()) : steps_.size();
+  auto fork = original.deviations.forks.begin();
   for (std::size_t at = 0; at < end; ++at) {
-    for (; fork != of.deviations.forks.end() && steps_[at].event.value > fork->event; ++fork) {
+    for (; fork != original.deviations.forks.end() && steps_[at].event.value > fork->event;
+         ++fork) {
       scenario.script.push_back(redraw(fork->seed, steps_[at].step.not_before));
     }
     scenario.script.push_back(steps_[at].step);
   }
-  return made;
+  return result;
 }
 
 }  // namespace snowflk::sim::search

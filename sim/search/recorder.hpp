@@ -32,34 +32,34 @@ class Recorder final : public scenario::Watcher {
   void event(const World& world, const StepRecord& record) override;
   void say(const World& world, std::string_view text) override;
 
-  /// Returns the schedule so far. `of` and `options` are the run's scenario and options. With
+  /// Returns the schedule so far. `original` and `options` are the run's scenario and options. With
   /// `until_healing`, the script ends where faults were healed and the rest runs unscripted.
-  [[nodiscard]] RecordedRun recording(const scenario::Scenario& of, const WorldOptions& options,
-                                      bool until_healing) const;
-  [[nodiscard]] bool saw_healing() const { return before_healing_ != SIZE_MAX; }
+  [[nodiscard]] RecordedRun recording(const scenario::Scenario& original,
+                                      const WorldOptions& options, bool until_healing) const;
+  [[nodiscard]] bool saw_healing() const { return steps_before_healing_ != SIZE_MAX; }
   /// Returns steps that drop all undelivered datagrams. Without them, healing would deliver
   /// messages that the original run lost.
-  [[nodiscard]] std::vector<scenario::Step> losses() const;
+  [[nodiscard]] std::vector<scenario::Step> drop_undelivered_steps() const;
 
  private:
   struct RecordedStep {
     scenario::Step step;
     EventId event;
   };
-  struct Sent {
+  struct MessageKey {
     EventId by;
     NodeId from;
     NodeId to;
     u64 frame = 0;
-    friend auto operator<=>(const Sent&, const Sent&) = default;
+    friend auto operator<=>(const MessageKey&, const MessageKey&) = default;
   };
 
-  struct Flipped {
+  struct FlippedFrame {
     Bytes sent;
     u64 bit = 0;
   };
 
-  void note_healing(const World& world);
+  void record_healing(const World& world);
   scenario::Step& add(const StepRecord& record, scenario::Verb verb);
   template <class Args>
   void add(const StepRecord& record, scenario::Verb verb, Args args) {
@@ -81,12 +81,13 @@ class Recorder final : public scenario::Watcher {
   void add_disconnect(const World& world, const StepRecord& record, u64 connection);
 
   void count_sends(const StepRecord& record);
-  [[nodiscard]] std::optional<Flipped> undo_flip(NodeId to, EventId cause, Bytes arrived) const;
+  [[nodiscard]] std::optional<FlippedFrame> undo_flip(NodeId to, EventId cause,
+                                                      Bytes arrived) const;
 
   ReadScheduling reads_;
   std::vector<RecordedStep> steps_;
-  std::map<Sent, std::size_t> delivered_;  // the last step that delivered each message
-  std::map<Sent, u64> ordinals_;           // each message's sequence number, per link and type
+  std::map<MessageKey, std::size_t> delivered_;  // the last step that delivered each message
+  std::map<MessageKey, u64> ordinals_;  // each message's sequence number, per link and type
   /// The receivers and bytes of the frames that each event sent, to identify bit flips in transit.
   std::map<EventId, std::vector<std::pair<NodeId, std::vector<std::byte>>>> frames_;
   std::map<u64, OperationId> last_operation_;  // the last operation on each connection
@@ -99,9 +100,9 @@ class Recorder final : public scenario::Watcher {
   };
   std::map<NodeId, std::vector<PendingRead>> pending_reads_;  // in-flight disk reads, oldest first
   // Messages sent, per sender, receiver and type.
-  std::map<std::tuple<NodeId, NodeId, std::string>, u64> counts_;
+  std::map<std::tuple<NodeId, NodeId, std::string>, u64> send_counts_;
   std::set<std::string> datagram_kinds_;
-  std::size_t before_healing_ = SIZE_MAX;
+  std::size_t steps_before_healing_ = SIZE_MAX;
 };
 
 }  // namespace snowflk::sim::search

@@ -38,23 +38,25 @@ void Recorder::add_read(const World& world, const StepRecord& record, const Read
   const auto earlier = read_origins_.find(record.cause);
   const EventId origin_event = earlier == read_origins_.end() ? record.cause : earlier->second;
   read_origins_.emplace(record.event, origin_event);
-  const bool moves = reads_ == ReadScheduling::automatic;
-  bool explained = false;
+  const bool moves_faults_earlier = reads_ == ReadScheduling::automatic;
+  bool hit_bad_sector = false;
   for (std::size_t at = steps_.size(); at > 0; --at) {
     const Step& step = steps_[at - 1].step;
     if (!read_hits_fault(read, record.node, step)) continue;
-    explained |= step.verb == Verb::bad_sector;
-    if (moves && steps_[at - 1].event > origin_event) move_before(at - 1, origin_event);
+    hit_bad_sector |= step.verb == Verb::bad_sector;
+    if (moves_faults_earlier && steps_[at - 1].event > origin_event) {
+      move_before(at - 1, origin_event);
+    }
   }
-  std::vector<std::byte> whole(read.length);
+  std::vector<std::byte> buffer(read.length);
   const bool is_short =
       !read.failed &&
-      record.bytes_returned < world.host(record.node).disk.peek(read.file, read.offset, whole);
-  if (is_short || (read.failed && !explained)) {
+      record.bytes_returned < world.host(record.node).disk.peek(read.file, read.offset, buffer);
+  if (is_short || (read.failed && !hit_bad_sector)) {
     add_read_failure(record, read, is_short);
-    if (moves) move_before(steps_.size() - 1, origin_event);
+    if (moves_faults_earlier) move_before(steps_.size() - 1, origin_event);
   }
-  if (moves) return;
+  if (moves_faults_earlier) return;
   auto& finish = add(record, Verb::finish_read).args<scenario::FinishReadArgs>();
   finish.file = bitcask::file_name(read.file);
   finish.offset = read.offset;
@@ -62,23 +64,23 @@ void Recorder::add_read(const World& world, const StepRecord& record, const Read
 }
 
 void Recorder::track_issued_reads(const StepRecord& record) {
-  std::vector<PendingRead>& asked = pending_reads_[record.node];
-  if (record.booted) asked.clear();
+  std::vector<PendingRead>& pending = pending_reads_[record.node];
+  if (record.booted) pending.clear();
   for (const bitcask::DiskRead& read : record.effects->reads) {
-    asked.push_back({.id = read.id, .file = read.file, .offset = read.offset});
+    pending.push_back({.id = read.id, .file = read.file, .offset = read.offset});
   }
 }
 
 // Removes the read from the in-flight list. Returns its rank among in-flight reads of the same file
 // and offset; 1 is the oldest.
 u64 Recorder::take_pending_read(const StepRecord& record, const ReadFinished& read) {
-  std::vector<PendingRead>& asked = pending_reads_[record.node];
+  std::vector<PendingRead>& pending = pending_reads_[record.node];
   u64 number = 0;
-  for (auto at = asked.begin(); at != asked.end(); ++at) {
+  for (auto at = pending.begin(); at != pending.end(); ++at) {
     if (at->file != read.file || at->offset != read.offset) continue;
     number += 1;
     if (at->id != record.read) continue;
-    asked.erase(at);
+    pending.erase(at);
     return number;
   }
   SNOWFLK_ASSERT(false);
@@ -95,8 +97,8 @@ void Recorder::add_read_failure(const StepRecord& record, const ReadFinished& re
 
 // Moves `step` ahead of the step for event `cause`, and adjusts the indexes in `delivered_`.
 void Recorder::move_before(std::size_t step, EventId cause) {
-  const auto asks = std::ranges::lower_bound(steps_, cause, {}, &RecordedStep::event);
-  const auto to = static_cast<std::size_t>(asks - steps_.begin());
+  const auto cause_step = std::ranges::lower_bound(steps_, cause, {}, &RecordedStep::event);
+  const auto to = static_cast<std::size_t>(cause_step - steps_.begin());
   if (to >= step) return;
   steps_[step].step.not_before = steps_[to].step.not_before;
   steps_[step].event = cause;

@@ -19,14 +19,14 @@ using scenario::WakeArgs;
 
 namespace {
 
-/// Node `gone` is removed, so nodes with higher numbers move down by one.
-void renumber(NodeRef& ref, u32 gone) {
-  if (ref.number > gone) ref.number -= 1;
+/// Node `removed` is removed, so nodes with higher numbers move down by one.
+void renumber(NodeRef& ref, u32 removed) {
+  if (ref.number > removed) ref.number -= 1;
 }
 
 RecordedRun without_node(RecordedRun recording, u32 node) {
   Scenario& scenario = recording.scenario;
-  std::erase_if(scenario.script, [&](const Step& step) { return touches(step, node); });
+  std::erase_if(scenario.script, [&](const Step& step) { return involves_node(step, node); });
   for (Step& step : scenario.script) {
     for (NodeRef& ref : step.nodes) renumber(ref, node);
     for (scenario::LinkRef& link : step.links) {
@@ -52,7 +52,7 @@ RecordedRun without_node(RecordedRun recording, u32 node) {
   return recording;
 }
 
-bool is_between(const Step& step, const scenario::LinkRef& link) {
+bool is_delivery_on_link(const Step& step, const scenario::LinkRef& link) {
   if (step.verb != Verb::deliver || step.links.size() != 1) return false;
   const scenario::LinkRef& other = step.links[0];
   return other == link || (other.from == link.to && other.to == link.from);
@@ -63,12 +63,12 @@ std::array<std::string_view, 2> kinds_of(const Step& step) {
   if (step.verb == Verb::propose) {
     return {name_of(step.verb), step.args<RequestArgs>().command.front()};
   }
-  return {name_of(step.verb), is_message(step) ? message_type(step) : std::string_view{}};
+  return {name_of(step.verb), is_delivery_step(step) ? message_type(step) : std::string_view{}};
 }
 
 }  // namespace
 
-std::vector<std::string> kinds_of_steps(const RecordedRun& recording) {
+std::vector<std::string> frequent_step_kinds(const RecordedRun& recording) {
   const auto& script = recording.scenario.script;
   std::map<std::string_view, std::size_t> counts;
   for (const Step& step : script) {
@@ -150,37 +150,37 @@ std::optional<RecordedRun> with_exchange_at(const RecordedRun& recording, std::s
   steps.back().nodes.push_back(link.to);
   std::size_t next = at + 1;
   for (; next < script.size() && script[next].verb == Verb::deliver; ++next) {
-    if (!is_between(script[next], link)) steps.push_back(script[next]);
+    if (!is_delivery_on_link(script[next], link)) steps.push_back(script[next]);
   }
   steps.insert(steps.end(), script.begin() + static_cast<std::ptrdiff_t>(next), script.end());
   if (steps.size() >= script.size()) return std::nullopt;
   return shorter;
 }
 
-std::vector<RecordedRun> coarser_within(const RecordedRun& recording, std::size_t from,
-                                        std::size_t to) {
+std::vector<RecordedRun> coarsened_candidates(const RecordedRun& recording, std::size_t from,
+                                              std::size_t to) {
   std::vector<RecordedRun> coarser;
-  const auto offer = [&](auto should_remove, std::optional<Step> replacement) {
-    RecordedRun changed = recording;
-    auto& script = changed.scenario.script;
+  const auto add_candidate = [&](auto should_remove, std::optional<Step> replacement) {
+    RecordedRun candidate = recording;
+    auto& script = candidate.scenario.script;
     const auto begin = script.begin() + static_cast<std::ptrdiff_t>(from);
     const auto end = script.begin() + static_cast<std::ptrdiff_t>(to);
     if (replacement) replacement->not_before = std::prev(end)->not_before;
     const auto kept = std::remove_if(begin, end, should_remove);
     const auto rest = script.erase(kept, end);
     if (replacement) script.insert(rest, *std::move(replacement));
-    if (script.size() < recording.scenario.script.size()) coarser.push_back(std::move(changed));
+    if (script.size() < recording.scenario.script.size()) coarser.push_back(std::move(candidate));
   };
-  offer([](const Step& step) { return step.verb == Verb::propose; }, std::nullopt);
+  add_candidate([](const Step& step) { return step.verb == Verb::propose; }, std::nullopt);
   for (u32 second = 2; second <= recording.scenario.nodes; ++second) {
     for (u32 first = 1; first < second; ++first) {
       const scenario::LinkRef link{.from = {.number = first, .name = {}},
                                    .to = {.number = second, .name = {}}};
-      const auto should_remove = [&](const Step& step) { return is_between(step, link); };
+      const auto should_remove = [&](const Step& step) { return is_delivery_on_link(step, link); };
       Step exchange = step_of(Verb::exchange, first, VirtualTime{});
       exchange.nodes.push_back(link.to);
-      offer(should_remove, std::move(exchange));
-      offer(should_remove, std::nullopt);
+      add_candidate(should_remove, std::move(exchange));
+      add_candidate(should_remove, std::nullopt);
     }
   }
   return coarser;
@@ -193,9 +193,9 @@ RecordedRun with_wakes_if_due(RecordedRun recording) {
   return recording;
 }
 
-RecordedRun without_early_wakes(RecordedRun recording, std::span<const std::size_t> passed_over) {
+RecordedRun without_early_wakes(RecordedRun recording, std::span<const std::size_t> skipped_steps) {
   auto& script = recording.scenario.script;
-  for (const std::size_t at : passed_over) {
+  for (const std::size_t at : skipped_steps) {
     if (script[at].verb == Verb::wake) script[at].set_verb(Verb::none);
   }
   std::erase_if(script, [](const Step& step) { return step.verb == Verb::none; });

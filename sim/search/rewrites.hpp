@@ -20,21 +20,21 @@ RecordedRun without_steps(RecordedRun recording, std::size_t from, std::size_t t
 void remove_steps_keeping_waits(RecordedRun& recording, std::span<const std::size_t> steps);
 /// Returns the kinds of step that occur more than twice, most frequent first. A kind is a script
 /// verb, a command name or a message type.
-std::vector<std::string> kinds_of_steps(const RecordedRun& recording);
+std::vector<std::string> frequent_step_kinds(const RecordedRun& recording);
 RecordedRun without_kind(RecordedRun recording, std::string_view kind);
 /// Removes the waits before steps [from, to).
 RecordedRun without_waits(RecordedRun recording, std::size_t from, std::size_t to);
 
-/// Lets the disk operations of `node` complete automatically. With `holds`, the disk is paused
-/// after the last operation that completed before each crash, so the crash still interrupts the
-/// next one.
-RecordedRun with_automatic_disk(const RecordedRun& recording, u32 node, bool holds);
+/// Lets the disk operations of `node` complete automatically. With `hold_before_crash`, the disk is
+/// paused after the last operation that completed before each crash, so the crash still interrupts
+/// the next one.
+RecordedRun with_automatic_disk(const RecordedRun& recording, u32 node, bool hold_before_crash);
 /// Lets the disk operations of `node` complete automatically before step `from`.
 RecordedRun with_disk_held_from(RecordedRun recording, u32 node, std::size_t from);
 /// Lets the disk operations of `node` complete automatically from step `from` on.
 RecordedRun with_disk_released_from(RecordedRun recording, u32 node, std::size_t from);
 /// Lets the disk operations of all nodes complete automatically.
-RecordedRun with_automatic_disks(RecordedRun recording, bool holds);
+RecordedRun with_automatic_disks(RecordedRun recording, bool hold_before_crash);
 /// Merges consecutive `finish` steps of a disk into one that completes all its pending operations.
 RecordedRun with_merged_finish_steps(const RecordedRun& recording);
 /// Merges only the consecutive `finish` steps that start at `at`. Returns nullopt if there are
@@ -47,7 +47,7 @@ std::optional<RecordedRun> with_merged_finish_steps_at(const RecordedRun& record
 RecordedRun with_untargeted_read_faults(RecordedRun recording, std::size_t from, std::size_t to);
 /// If the script starts by releasing every disk, removes those steps and drops "disks" from
 /// `by_hand`.
-RecordedRun without_idle_releases(RecordedRun recording);
+RecordedRun without_initial_disk_releases(RecordedRun recording);
 
 /// Returns candidates with one node removed, highest id first, and then with two removed.
 std::vector<RecordedRun> smaller_clusters(const RecordedRun& recording);
@@ -64,7 +64,7 @@ RecordedRun with_one_entry_per_message(RecordedRun recording);
 
 /// Shrinks the value cache, so that a few values suffice to force disk reads. Returns nullopt if it
 /// is already that small.
-std::optional<RecordedRun> with_a_small_cache(RecordedRun recording);
+std::optional<RecordedRun> with_small_cache(RecordedRun recording);
 
 /// Within the consecutive deliveries that start at `at`, replaces those between the first one's two
 /// nodes with one `exchange` step. Returns nullopt if the script would not get shorter.
@@ -72,8 +72,8 @@ std::optional<RecordedRun> with_exchange_at(const RecordedRun& recording, std::s
 
 /// Returns simplifications of steps [from, to): one without client commands and, for each pair of
 /// nodes, one with their deliveries merged into a final `exchange` and one with them removed.
-std::vector<RecordedRun> coarser_within(const RecordedRun& recording, std::size_t from,
-                                        std::size_t to);
+std::vector<RecordedRun> coarsened_candidates(const RecordedRun& recording, std::size_t from,
+                                              std::size_t to);
 
 /// Truncates the keys and values of client commands in steps [from, to) to `bytes`.
 RecordedRun with_short_arguments(RecordedRun recording, std::size_t from, std::size_t to,
@@ -99,9 +99,9 @@ std::vector<RecordedRun> simpler_arguments(const RecordedRun& recording);
 
 /// Makes each `wake` step conditional: it is skipped if the node's timer is not due.
 RecordedRun with_wakes_if_due(RecordedRun recording);
-/// Removes the `wake` steps listed in `passed_over`. The remaining ones fire whether due or not.
+/// Removes the `wake` steps listed in `skipped_steps`. The remaining ones fire whether due or not.
 /// REQUIRES: no step has `after`.
-RecordedRun without_early_wakes(RecordedRun recording, std::span<const std::size_t> passed_over);
+RecordedRun without_early_wakes(RecordedRun recording, std::span<const std::size_t> skipped_steps);
 
 /// Lets disk reads complete automatically and instantly.
 RecordedRun with_automatic_reads(RecordedRun recording);
@@ -109,9 +109,9 @@ RecordedRun with_automatic_reads(RecordedRun recording);
 /// Lets peer connections open and close automatically and instantly.
 RecordedRun with_automatic_streams(RecordedRun recording);
 
-/// Schedules `what` ("messages" or "reads") automatically before step `until`, and by script from
-/// there on.
-RecordedRun with_unscripted_prefix(const RecordedRun& recording, std::string_view what,
+/// Schedules `event_kind` ("messages" or "reads") automatically before step `until`, and by script
+/// from there on.
+RecordedRun with_unscripted_prefix(const RecordedRun& recording, std::string_view event_kind,
                                    std::size_t until);
 /// Keeps only commands and faults from step `from` on.
 RecordedRun with_unscripted_suffix(const RecordedRun& recording, std::size_t from);
@@ -120,7 +120,7 @@ RecordedRun with_unscripted_suffix(const RecordedRun& recording, std::size_t fro
 RecordedRun with_silent_nodes_down(const RecordedRun& recording);
 
 /// Lets timers fire automatically from step `from` on.
-RecordedRun with_timers_from(const RecordedRun& recording, std::size_t from);
+RecordedRun with_automatic_timers_from(const RecordedRun& recording, std::size_t from);
 
 /// Treats pending operations in all disk queues as in flight for the crash at step `at`.
 RecordedRun with_all_in_flight_at(RecordedRun recording, std::size_t at);

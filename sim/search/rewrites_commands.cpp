@@ -17,7 +17,7 @@ bool is_numeral(const std::string& word) {
 
 /// Orders strings by length, then lexicographically. An argument is only replaced by a smaller one,
 /// which guarantees termination.
-struct Simpler {
+struct ShortLexLess {
   bool operator()(const std::string& a, const std::string& b) const {
     return a.size() != b.size() ? a.size() < b.size() : a < b;
   }
@@ -110,10 +110,11 @@ std::optional<RecordedRun> without_write_before_tokens(const RecordedRun& record
 
 std::vector<RecordedRun> simpler_arguments(const RecordedRun& recording) {
   constexpr std::size_t kWordsMax = 24;  // the number of candidates is quadratic in this
-  std::set<std::string, Simpler> words;
-  for_each_argument(recording.scenario.script, [&](const std::string& one) { words.insert(one); });
+  std::set<std::string, ShortLexLess> words;
+  for_each_argument(recording.scenario.script,
+                    [&](const std::string& argument) { words.insert(argument); });
   if (words.size() > kWordsMax) return {};
-  std::set<std::string, Simpler> choices = words;
+  std::set<std::string, ShortLexLess> choices = words;
   choices.insert({"0", "1", "a"});
   std::vector<RecordedRun> simpler;
   for (const std::string& from : words) {

@@ -16,10 +16,10 @@ namespace {
 
 /// The position after the last step before `crash` that finished an operation on the disk of `node`
 /// or restarted the node; 0 if there is none.
-std::size_t last_done_before(const std::vector<Step>& script, std::size_t crash, u32 node) {
+std::size_t last_completion_before(const std::vector<Step>& script, std::size_t crash, u32 node) {
   for (std::size_t at = crash; at > 0; --at) {
-    if (is_at(script[at - 1], Verb::finish, node)) return at;
-    if (is_at(script[at - 1], Verb::restart, node)) return at;
+    if (is_verb_at_node(script[at - 1], Verb::finish, node)) return at;
+    if (is_verb_at_node(script[at - 1], Verb::restart, node)) return at;
   }
   return 0;
 }
@@ -27,16 +27,16 @@ std::size_t last_done_before(const std::vector<Step>& script, std::size_t crash,
 /// Converts a failed `finish` step for an unscripted disk: either the disk becomes full, or its
 /// next write fails. That may be a different operation, but any write failure halts the node.
 Step as_fault_step(const Step& finish) {
-  Step order = finish;
+  Step fault_step = finish;
   const bool full = finish.args<FinishArgs>().error == name_of(bitcask::DiskError::no_space);
-  order.set_verb(full ? Verb::fill : Verb::fail);
-  if (!full) order.args<FailArgs>().operation = name_of(DiskActionKind::write);
-  return order;
+  fault_step.set_verb(full ? Verb::fill : Verb::fail);
+  if (!full) fault_step.args<FailArgs>().operation = name_of(DiskActionKind::write);
+  return fault_step;
 }
 
 /// Appends the equivalent of `step` for a schedule that no longer drives the disk of `node`.
 void add_for_automatic_disk(std::vector<Step>& script, const Step& step, u32 node) {
-  if (is_at(step, Verb::finish, node)) {
+  if (is_verb_at_node(step, Verb::finish, node)) {
     if (!step.args<FinishArgs>().error.empty()) script.push_back(as_fault_step(step));
     return;
   }
@@ -48,11 +48,11 @@ void add_for_automatic_disk(std::vector<Step>& script, const Step& step, u32 nod
 }
 
 /// The number of successive `finish` steps of one node, from `at` on, that do not fail.
-std::size_t finishes_from(const std::vector<Step>& script, std::size_t at) {
+std::size_t count_consecutive_finishes(const std::vector<Step>& script, std::size_t at) {
   if (script[at].verb != Verb::finish || script[at].args<FinishArgs>().all) return 0;
   const u32 node = script[at].nodes[0].number;
   std::size_t end = at;
-  while (end < script.size() && is_at(script[end], Verb::finish, node) &&
+  while (end < script.size() && is_verb_at_node(script[end], Verb::finish, node) &&
          script[end].args<FinishArgs>().error.empty()) {
     end += 1;
   }
@@ -73,25 +73,27 @@ Step merged_finish(const std::vector<Step>& before, std::size_t at, std::size_t 
 
 }  // namespace
 
-RecordedRun with_automatic_disk(const RecordedRun& recording, u32 node, bool holds) {
-  RecordedRun changed = recording;
+RecordedRun with_automatic_disk(const RecordedRun& recording, u32 node, bool hold_before_crash) {
+  RecordedRun candidate = recording;
   const std::vector<Step>& before = recording.scenario.script;
   std::vector<std::vector<Step>> inserted(before.size() + 1);  // steps to insert at each position
   inserted[0].push_back(step_of(Verb::release_disk, node, VirtualTime{}));
-  for (std::size_t at = 0; holds && at < before.size(); ++at) {
-    if (!is_crash_verb(before[at].verb) || !is_at(before[at], before[at].verb, node)) continue;
-    const std::size_t from = last_done_before(before, at, node);
+  for (std::size_t at = 0; hold_before_crash && at < before.size(); ++at) {
+    if (!is_crash_verb(before[at].verb) || !is_verb_at_node(before[at], before[at].verb, node)) {
+      continue;
+    }
+    const std::size_t from = last_completion_before(before, at, node);
     inserted[from].push_back(step_of(Verb::hold_disk, node, VirtualTime{}));
     inserted[at + 1].push_back(step_of(Verb::release_disk, node, VirtualTime{}));
   }
-  auto& after = changed.scenario.script;
+  auto& after = candidate.scenario.script;
   after.clear();
   for (std::size_t at = 0; at <= before.size(); ++at) {
     for (Step& step : inserted[at]) after.push_back(std::move(step));
     if (at == before.size()) break;
     add_for_automatic_disk(after, before[at], node);
   }
-  return changed;
+  return candidate;
 }
 
 RecordedRun with_disk_held_from(RecordedRun recording, u32 node, std::size_t from) {
@@ -100,7 +102,7 @@ RecordedRun with_disk_held_from(RecordedRun recording, u32 node, std::size_t fro
   steps.push_back(step_of(Verb::release_disk, node, VirtualTime{}));
   for (std::size_t at = 0; at < script.size(); ++at) {
     if (at == from) steps.push_back(step_of(Verb::hold_disk, node, VirtualTime{}));
-    if (at < from && is_at(script[at], Verb::finish, node) &&
+    if (at < from && is_verb_at_node(script[at], Verb::finish, node) &&
         script[at].args<FinishArgs>().error.empty()) {
       continue;
     }
@@ -121,9 +123,9 @@ RecordedRun with_disk_released_from(RecordedRun recording, u32 node, std::size_t
   return recording;
 }
 
-RecordedRun with_automatic_disks(RecordedRun recording, bool holds) {
+RecordedRun with_automatic_disks(RecordedRun recording, bool hold_before_crash) {
   for (u32 node = 1; node <= recording.scenario.nodes; ++node) {
-    recording = with_automatic_disk(recording, node, holds);
+    recording = with_automatic_disk(recording, node, hold_before_crash);
   }
   return recording;
 }
@@ -137,7 +139,7 @@ RecordedRun with_untargeted_read_faults(RecordedRun recording, std::size_t from,
   return recording;
 }
 
-RecordedRun without_idle_releases(RecordedRun recording) {
+RecordedRun without_initial_disk_releases(RecordedRun recording) {
   auto& script = recording.scenario.script;
   const auto first_other = std::ranges::find_if(
       script, [](const Step& step) { return step.verb != Verb::release_disk; });
@@ -153,7 +155,7 @@ RecordedRun with_merged_finish_steps(const RecordedRun& recording) {
   const std::vector<Step>& before = recording.scenario.script;
   shorter.scenario.script.clear();
   for (std::size_t at = 0, count = 0; at < before.size(); at += std::max<std::size_t>(count, 1)) {
-    count = finishes_from(before, at);
+    count = count_consecutive_finishes(before, at);
     shorter.scenario.script.push_back(count < 2 ? before[at] : merged_finish(before, at, count));
   }
   return shorter;
@@ -161,7 +163,7 @@ RecordedRun with_merged_finish_steps(const RecordedRun& recording) {
 
 std::optional<RecordedRun> with_merged_finish_steps_at(const RecordedRun& recording,
                                                        std::size_t at) {
-  const std::size_t count = finishes_from(recording.scenario.script, at);
+  const std::size_t count = count_consecutive_finishes(recording.scenario.script, at);
   if (count < 2) return std::nullopt;
   RecordedRun shorter = without_steps(recording, at + 1, at + count);
   shorter.scenario.script[at] = merged_finish(recording.scenario.script, at, count);

@@ -15,14 +15,14 @@ using scenario::Verb;
 
 namespace {
 
-bool holds_disk(const RecordedRun& recording, u32 node, std::size_t before) {
+bool is_disk_held(const RecordedRun& recording, u32 node, std::size_t before) {
   bool held = is_scripted_from_start(recording, "disks");
   for (const Step& step : std::span{recording.scenario.script}.first(before)) {
     if (step.verb == Verb::by_hand) {
       held = std::ranges::count(step.args<ManualSchedulingArgs>().kinds, "disks") != 0;
     }
-    if (is_at(step, Verb::hold_disk, node)) held = true;
-    if (is_at(step, Verb::release_disk, node)) held = false;
+    if (is_verb_at_node(step, Verb::hold_disk, node)) held = true;
+    if (is_verb_at_node(step, Verb::release_disk, node)) held = false;
   }
   return held;
 }
@@ -38,11 +38,12 @@ std::vector<std::string> scripted_kinds_at(const RecordedRun& recording, std::si
 
 /// Inserts a `by_hand` step at `at` that makes the event kinds in `words` scripted. That verb holds
 /// all disks or none, so extra `release_disk` steps preserve each disk's mode.
-void insert_by_hand(RecordedRun& recording, std::size_t at, std::vector<std::string> words) {
+void insert_scheduling_step(RecordedRun& recording, std::size_t at,
+                            std::vector<std::string> words) {
   auto& script = recording.scenario.script;
   std::vector<Step> steps{Step{Verb::by_hand}};
   for (u32 node = 1; node <= recording.scenario.nodes; ++node) {
-    if (!holds_disk(recording, node, at)) steps.push_back(step_of(Verb::release_disk, node, {}));
+    if (!is_disk_held(recording, node, at)) steps.push_back(step_of(Verb::release_disk, node, {}));
   }
   std::erase(words, "disks");
   if (steps.size() > recording.scenario.nodes) {
@@ -72,39 +73,42 @@ RecordedRun with_automatic_streams(RecordedRun recording) {
   return recording;
 }
 
-RecordedRun with_unscripted_prefix(const RecordedRun& recording, std::string_view what,
+RecordedRun with_unscripted_prefix(const RecordedRun& recording, std::string_view event_kind,
                                    std::size_t until) {
-  RecordedRun changed = recording;
-  auto& script = changed.scenario.script;
-  std::erase(changed.scenario.by_hand, what);
-  std::vector<std::size_t> gone;
+  RecordedRun candidate = recording;
+  auto& script = candidate.scenario.script;
+  std::erase(candidate.scenario.by_hand, event_kind);
+  std::vector<std::size_t> removed;
   for (std::size_t at = 0; at < until; ++at) {
     Step& step = script[at];
-    if (what == "reads" ? step.verb == Verb::finish_read : is_message(step)) gone.push_back(at);
-    if (step.verb == Verb::by_hand) std::erase(step.args<ManualSchedulingArgs>().kinds, what);
+    if (event_kind == "reads" ? step.verb == Verb::finish_read : is_delivery_step(step)) {
+      removed.push_back(at);
+    }
+    if (step.verb == Verb::by_hand) std::erase(step.args<ManualSchedulingArgs>().kinds, event_kind);
   }
-  insert_by_hand(changed, until, scripted_kinds_at(recording, until));
-  remove_steps_keeping_waits(changed, gone);
-  return changed;
+  insert_scheduling_step(candidate, until, scripted_kinds_at(recording, until));
+  remove_steps_keeping_waits(candidate, removed);
+  return candidate;
 }
 
 RecordedRun with_silent_nodes_down(const RecordedRun& recording) {
-  RecordedRun changed = recording;
-  auto& script = changed.scenario.script;
+  RecordedRun candidate = recording;
+  auto& script = candidate.scenario.script;
   for (u32 node = 1; node <= recording.scenario.nodes; ++node) {
     const auto is_node_message = [&](const Step& step) {
-      return is_message(step) && touches(step, node);
+      return is_delivery_step(step) && involves_node(step, node);
     };
-    const auto silence = std::find_if(script.rbegin(), script.rend(), is_node_message).base();
-    if (3 * (script.end() - silence) <= std::ssize(script)) continue;
-    script.insert(silence, step_of(Verb::crash, node, VirtualTime{}));
+    const auto after_last_message =
+        std::find_if(script.rbegin(), script.rend(), is_node_message).base();
+    if (3 * (script.end() - after_last_message) <= std::ssize(script)) continue;
+    script.insert(after_last_message, step_of(Verb::crash, node, VirtualTime{}));
   }
-  return changed;
+  return candidate;
 }
 
-RecordedRun with_timers_from(const RecordedRun& recording, std::size_t from) {
-  RecordedRun changed = recording;
-  auto& script = changed.scenario.script;
+RecordedRun with_automatic_timers_from(const RecordedRun& recording, std::size_t from) {
+  RecordedRun candidate = recording;
+  auto& script = candidate.scenario.script;
   std::vector<std::string> by_hand = scripted_kinds_at(recording, from);
   std::erase(by_hand, "timers");
   const auto begin = script.begin() + static_cast<std::ptrdiff_t>(from);
@@ -115,11 +119,11 @@ RecordedRun with_timers_from(const RecordedRun& recording, std::size_t from) {
     if (step.verb == Verb::by_hand) std::erase(step.args<ManualSchedulingArgs>().kinds, "timers");
   }
   if (from == 0) {
-    changed.scenario.by_hand = std::move(by_hand);
+    candidate.scenario.by_hand = std::move(by_hand);
   } else {
-    insert_by_hand(changed, from, std::move(by_hand));
+    insert_scheduling_step(candidate, from, std::move(by_hand));
   }
-  return changed;
+  return candidate;
 }
 
 RecordedRun with_only_commands_and_faults(const RecordedRun& recording) {
@@ -127,42 +131,42 @@ RecordedRun with_only_commands_and_faults(const RecordedRun& recording) {
   constexpr std::array kSchedulingVerbs{deliver,     duplicate, exchange,     wake,
                                         campaign,    by_hand,   stream_up,    stream_down,
                                         finish_read, hold_disk, release_disk, run};
-  RecordedRun changed = with_automatic_disks(recording, false);
-  changed.scenario.by_hand.clear();
-  auto& script = changed.scenario.script;
+  RecordedRun candidate = with_automatic_disks(recording, false);
+  candidate.scenario.by_hand.clear();
+  auto& script = candidate.scenario.script;
   Step end{run};
   end.args<scenario::IntervalArgs>().interval = seconds(3);
   end.not_before = script.back().not_before;
   script.push_back(end);
-  std::vector<std::size_t> gone;
+  std::vector<std::size_t> removed;
   for (std::size_t at = 0; at + 1 < script.size(); ++at) {
-    if (std::ranges::count(kSchedulingVerbs, script[at].verb) != 0) gone.push_back(at);
+    if (std::ranges::count(kSchedulingVerbs, script[at].verb) != 0) removed.push_back(at);
   }
-  remove_steps_keeping_waits(changed, gone);
-  return changed;
+  remove_steps_keeping_waits(candidate, removed);
+  return candidate;
 }
 
 RecordedRun with_unscripted_suffix(const RecordedRun& recording, std::size_t from) {
   const auto& script = recording.scenario.script;
-  RecordedRun changed = without_steps(recording, from, script.size());
-  changed.scenario.script.emplace_back(Verb::by_hand);
+  RecordedRun candidate = without_steps(recording, from, script.size());
+  candidate.scenario.script.emplace_back(Verb::by_hand);
   std::ranges::move(
       with_only_commands_and_faults(without_steps(recording, 0, from)).scenario.script,
-      std::back_inserter(changed.scenario.script));
-  return changed;
+      std::back_inserter(candidate.scenario.script));
+  return candidate;
 }
 
 RecordedRun with_compaction(const RecordedRun& recording, std::size_t at) {
-  RecordedRun changed = recording;
-  auto& script = changed.scenario.script;
+  RecordedRun candidate = recording;
+  auto& script = candidate.scenario.script;
   if (at == script.size() && !scripted_kinds_at(recording, at).empty()) {
     script.emplace_back(Verb::by_hand);
     at += 1;
   }
   Step& compact = *script.emplace(script.begin() + static_cast<std::ptrdiff_t>(at), Verb::compact);
   compact.all_nodes = true;
-  changed.options.node.compacts_on_request = true;
-  return changed;
+  candidate.options.node.compacts_on_request = true;
+  return candidate;
 }
 
 }  // namespace snowflk::sim::search

@@ -27,7 +27,7 @@ void select_by_position(scenario::MessageArgs& message, const scenario::PickedMe
 }
 
 /// The leaders at the end of a run.
-struct Leaders final : scenario::Watcher {
+struct LeaderCollector final : scenario::Watcher {
   void ended(const World& world) override {
     for (const NodeId node : world.nodes()) {
       const auto raft = world.is_up(node) ? world.raft(node) : std::nullopt;
@@ -40,23 +40,23 @@ struct Leaders final : scenario::Watcher {
 
 /// The leaders after the first N steps of the script, for each N from 0 to all of them. Empty where
 /// an assertion ends the run.
-std::vector<std::vector<std::string>> leaders_after_each(const RecordedRun& recording,
-                                                         SearchContext& effort) {
+std::vector<std::vector<std::string>> leaders_after_each_step(const RecordedRun& recording,
+                                                              SearchContext& context) {
   const std::size_t steps = recording.scenario.script.size();
   std::vector<std::vector<std::string>> leaders(steps + 1);
-  const auto work = [&](u64 done) {
-    RecordedRun beginning = without_steps(recording, done, steps);
-    beginning.scenario.heal = false;
-    Leaders watcher;
-    static_cast<void>(scenario::run_in(beginning.scenario, beginning.options, &watcher));
+  const auto work = [&](u64 step_count) {
+    RecordedRun prefix = without_steps(recording, step_count, steps);
+    prefix.scenario.heal = false;
+    LeaderCollector watcher;
+    static_cast<void>(scenario::run_with_options(prefix.scenario, prefix.options, &watcher));
     return pack(watcher.found);
   };
-  const auto keep = [&](const SeedResult& result) {
+  const auto on_result = [&](const SeedResult& result) {
     if (result.status != RunStatus::finished) return true;
     leaders[result.seed] = unpack<std::vector<std::string>>(result.text);
     return true;
   };
-  effort.run_each(steps + 1, work, keep);
+  context.run_each(steps + 1, work, on_result);
   return leaders;
 }
 
@@ -66,13 +66,13 @@ Duration rounded_up(Duration wait, Duration unit) {
 
 }  // namespace
 
-RecordedRun to_file_form(const RecordedRun& recording, SearchContext& effort) {
-  RecordedRun written = recording;
-  written.scenario.heal = false;  // Only the script matters here.
-  const auto result = run_guarded(written.scenario, written.options, nullptr, effort);
-  if (effort.stopped()) return recording;
-  written.scenario.heal = recording.scenario.heal;
-  auto& script = written.scenario.script;
+RecordedRun to_scenario_file_steps(const RecordedRun& recording, SearchContext& context) {
+  RecordedRun exported = recording;
+  exported.scenario.heal = false;  // Only the script matters here.
+  const auto result = run_guarded(exported.scenario, exported.options, nullptr, context);
+  if (context.stopped()) return recording;
+  exported.scenario.heal = recording.scenario.heal;
+  auto& script = exported.scenario.script;
   script.resize(std::min(script.size(), result.steps_began.size()));
   for (std::size_t at = 0; at < script.size(); ++at) {
     const Duration wait = script[at].not_before - result.steps_began[at];
@@ -88,30 +88,30 @@ RecordedRun to_file_form(const RecordedRun& recording, SearchContext& effort) {
     script[at].set_verb(Verb::run);
     script[at].args<scenario::IntervalArgs>().interval = std::exchange(script[at].after, {});
   }
-  return written;
+  return exported;
 }
 
-RecordedRun with_round_waits(const RecordedRun& recording, const Failure& failure,
-                             SearchContext& effort) {
+RecordedRun with_rounded_waits(const RecordedRun& recording, const Failure& failure,
+                               SearchContext& context) {
   const auto rounded = [&](u64 index) {
     constexpr Duration kUnits[] = {milliseconds(100), milliseconds(10), milliseconds(1),
                                    microseconds(1)};
-    RecordedRun round = recording;
-    for (Step& step : round.scenario.script) step.after = rounded_up(step.after, kUnits[index]);
-    return round;
+    RecordedRun candidate = recording;
+    for (Step& step : candidate.scenario.script) step.after = rounded_up(step.after, kUnits[index]);
+    return candidate;
   };
-  const auto found = first_reproducing(failure, 4, rounded, effort);
+  const auto found = first_reproducing(failure, 4, rounded, context);
   return found ? rounded(found->index) : recording;
 }
 
-RecordedRun with_election_notes(const RecordedRun& recording, SearchContext& effort) {
+RecordedRun with_election_notes(const RecordedRun& recording, SearchContext& context) {
   constexpr std::size_t kStepsMax = 200;  // each step costs a run
-  RecordedRun named = recording;
-  auto& script = named.scenario.script;
-  if (script.size() > kStepsMax) return named;
-  effort.pass = "annotating elections";
-  const auto leaders = leaders_after_each(recording, effort);
-  if (effort.stopped()) return named;
+  RecordedRun annotated = recording;
+  auto& script = annotated.scenario.script;
+  if (script.size() > kStepsMax) return annotated;
+  context.pass = "annotating elections";
+  const auto leaders = leaders_after_each_step(recording, context);
+  if (context.stopped()) return annotated;
   for (std::size_t at = 0; at < script.size(); ++at) {
     std::vector<std::string> added = leaders[at + 1];
     for (const std::string& known : leaders[at]) std::erase(added, known);
@@ -119,18 +119,19 @@ RecordedRun with_election_notes(const RecordedRun& recording, SearchContext& eff
       script[at].note = fmt::format("After this step, {}.", fmt::join(added, ", "));
     }
   }
-  return named;
+  return annotated;
 }
 
 std::string file_of(const RecordedRun& recording, const Failure& failure, std::string_view origin) {
   RecordedRun described = recording;
-  const bool asserted = failure.property.starts_with("assertion: ");
+  const bool is_assertion = failure.property.starts_with("assertion: ");
   const bool is_schedule = described.scenario.recorded && !is_expectation_failure(failure);
-  const std::string_view form = described.scenario.script.empty() ? "world" : "scenario";
-  described.scenario.story = fmt::format(
-      "This {}, shrunk from {}, broke {} when it was found: {}", is_schedule ? "schedule" : form,
-      origin, asserted ? "an assertion" : failure.property, failure.sentence);
-  if (!is_schedule) return scenario::write_world(described.scenario, described.options);
+  const std::string_view kind_name = described.scenario.script.empty() ? "world" : "scenario";
+  described.scenario.story =
+      fmt::format("This {}, shrunk from {}, broke {} when it was found: {}",
+                  is_schedule ? "schedule" : kind_name, origin,
+                  is_assertion ? "an assertion" : failure.property, failure.sentence);
+  if (!is_schedule) return scenario::write_with_options(described.scenario, described.options);
   return scenario::write(described.scenario, described.options,
                          described.options.system->standard_expectation());
 }

@@ -11,14 +11,14 @@ namespace snowflk::sim::search {
 
 /// Converts absolute times to waits, and selects each message as the oldest, newest or Nth of its
 /// type on its link. This costs one run. If the search is stopped, the result may no longer fail.
-RecordedRun to_file_form(const RecordedRun& recording, SearchContext& effort);
+RecordedRun to_scenario_file_steps(const RecordedRun& recording, SearchContext& context);
 
 /// Rounds the waits up to the coarsest unit that still reproduces `failure`.
-RecordedRun with_round_waits(const RecordedRun& recording, const Failure& failure,
-                             SearchContext& effort);
+RecordedRun with_rounded_waits(const RecordedRun& recording, const Failure& failure,
+                               SearchContext& context);
 
 /// Annotates each step that elects a leader, unless the script is too long.
-RecordedRun with_election_notes(const RecordedRun& recording, SearchContext& effort);
+RecordedRun with_election_notes(const RecordedRun& recording, SearchContext& context);
 
 /// Returns the text of the scenario file. Its description gives the failure and `origin`, such as
 /// "seed 7 of FILE".

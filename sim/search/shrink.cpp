@@ -25,14 +25,14 @@ class Shrinker {
     run_passes(&Shrinker::unify_versions, &Shrinker::simplify_clients,
                &Shrinker::shorten_arguments);
     unscript_each_kind();
-    for (const std::size_t smallest : {64U, 8U, 1U}) {
+    for (const std::size_t chunk_min : {64U, 8U, 1U}) {
       // A fully scripted schedule makes a better test, so keep it while it shrinks well.
       constexpr std::size_t kScriptedChunksMax = 20;
       constexpr std::size_t kScriptedStepsSlack = 80;
-      if (size() > smallest * kScriptedChunksMax + kScriptedStepsSlack) unscript_order();
-      drop_steps(smallest);
+      if (size() > chunk_min * kScriptedChunksMax + kScriptedStepsSlack) unscript_order();
+      drop_steps(chunk_min);
       run_passes(&Shrinker::merge_finish_steps);
-      if (smallest <= 8) run_passes(&Shrinker::coarsen);
+      if (chunk_min <= 8) run_passes(&Shrinker::merge_deliveries);
       run_passes(&Shrinker::simplify_clients);
       unscript_each_kind();
     }
@@ -44,14 +44,14 @@ class Shrinker {
     if (best_->options.system->tuning().shrinks_by_random_edits) {
       run_passes(edit_at_random, &Shrinker::drop_nodes, &Shrinker::drop_waits);
     }
-    while (!exhausted() &&
-           (tidy() || coarsen() || unscript_order() || drop_windows() || drop_pairs())) {
+    while (!exhausted() && (simplify_steps() || merge_deliveries() || unscript_order() ||
+                            drop_windows() || drop_pairs())) {
       drop_steps(1);
     }
     run_passes(&Shrinker::simplify_clients, &Shrinker::simplify_commands,
                &Shrinker::reset_node_options, unscript_reads, unscript_streams,
-               &Shrinker::shorten_arguments_of_each, &Shrinker::drop_idle_releases);
-    return without_needless_steps();
+               &Shrinker::shorten_arguments_of_each, &Shrinker::drop_initial_disk_releases);
+    return minimize_single_steps();
   }
 
  private:
@@ -59,7 +59,7 @@ class Shrinker {
   [[nodiscard]] bool exhausted() const { return best_.exhausted(); }
 
   /// Adopts `candidate` if it is set and reproduces the failure.
-  bool offer(const std::optional<RecordedRun>& candidate) {
+  bool try_adopt(const std::optional<RecordedRun>& candidate) {
     return candidate && best_.adopt_first(1, [&](u64) { return *candidate; });
   }
 
@@ -84,7 +84,7 @@ class Shrinker {
     const std::size_t before = size();
     if (before <= kReadableStepsMax || exhausted()) return false;
     if (unscript_all(best_)) drop_nodes();
-    run_passes(&Shrinker::drop_kinds, insert_compaction, unscript_prefix, unscript_suffix);
+    run_passes(&Shrinker::drop_steps_by_kind, insert_compaction, unscript_prefix, unscript_suffix);
     return size() < before;
   }
   void reset_world_options() {
@@ -93,12 +93,12 @@ class Shrinker {
   void drop_in_flight_ops() {
     best_.attempt("no disk operations in flight", {with_nothing_in_flight(*best_)});
   }
-  void drop_idle_releases() {
-    best_.attempt("unscripted disk operations", {without_idle_releases(*best_)});
+  void drop_initial_disk_releases() {
+    best_.attempt("unscripted disk operations", {without_initial_disk_releases(*best_)});
   }
 
   /// Removes single steps until none can be removed.
-  ShrinkResult without_needless_steps() {
+  ShrinkResult minimize_single_steps() {
     best_.begin("fewer steps");
     std::size_t before = size() + 1;
     while (size() < before && !exhausted()) {
@@ -110,21 +110,21 @@ class Shrinker {
 
   /// Removes all steps of one kind at a time. A failure may need no requests, or no messages of
   /// some type, which removing chunks discovers only slowly.
-  void drop_kinds() {
+  void drop_steps_by_kind() {
     best_.begin("removing steps by kind");
-    for (const std::string& kind : kinds_of_steps(*best_)) {
+    for (const std::string& kind : frequent_step_kinds(*best_)) {
       best_.adopt_first(1, [&](u64) { return without_kind(*best_, kind); });
     }
   }
 
-  /// Removes chunks of steps, starting from the end, and halves the chunk size down to `smallest`.
-  void drop_steps(std::size_t smallest) {
+  /// Removes chunks of steps, starting from the end, and halves the chunk size down to `chunk_min`.
+  void drop_steps(std::size_t chunk_min) {
     best_.begin("fewer steps");
-    std::size_t chunk = std::max(size() / 2, smallest);
+    std::size_t chunk = std::max(size() / 2, chunk_min);
     while (!exhausted()) {
       drop_chunks(chunk);
-      if (chunk <= smallest) return;
-      chunk = std::max(chunk / 2, smallest);
+      if (chunk <= chunk_min) return;
+      chunk = std::max(chunk / 2, chunk_min);
     }
   }
 
@@ -132,36 +132,39 @@ class Shrinker {
     std::size_t end = size();
     while (end > 0 && !exhausted()) {
       const u64 chunks = (end + chunk - 1) / chunk;
-      const auto last_of = [&](u64 index) { return end - index * chunk; };
-      const auto make = [&](u64 index) {
-        const std::size_t to = last_of(index);
+      const auto chunk_end = [&](u64 index) { return end - index * chunk; };
+      const auto make_candidate = [&](u64 index) {
+        const std::size_t to = chunk_end(index);
         return without_steps(*best_, to - std::min(chunk, to), to);
       };
-      const auto index = best_.adopt_first(chunks, make);
+      const auto index = best_.adopt_first(chunks, make_candidate);
       if (!index) return;
-      end = std::min(last_of(*index) - std::min(chunk, last_of(*index)), size());
+      end = std::min(chunk_end(*index) - std::min(chunk, chunk_end(*index)), size());
     }
   }
 
   /// Merges or drops consecutive deliveries and requests, where who receives what matters more than
   /// when. Tries the whole schedule, then its halves, and so on. Returns true if it got shorter.
-  bool coarsen() {
+  bool merge_deliveries() {
     best_.begin("merging message deliveries");
     const std::size_t before = size();
     for (std::size_t parts = 1; parts <= 2 * phase_boundaries(*best_).size() && !exhausted();
          parts *= 2) {
-      for (std::size_t part = 0; part < parts && !exhausted(); ++part) coarsen_part(part, parts);
+      for (std::size_t part = 0; part < parts && !exhausted(); ++part) {
+        merge_deliveries_in_part(part, parts);
+      }
     }
     return size() < before;
   }
 
-  void coarsen_part(std::size_t part, std::size_t parts) {
+  void merge_deliveries_in_part(std::size_t part, std::size_t parts) {
     for (bool made_progress = true; made_progress && !exhausted();) {
       const std::vector<std::size_t> at = phase_boundaries(*best_);
       const std::size_t from = at[(at.size() - 1) * part / parts];
       const std::size_t to = at[(at.size() - 1) * (part + 1) / parts];
       if (from >= to) return;
-      made_progress = best_.attempt("merging message deliveries", coarser_within(*best_, from, to));
+      made_progress =
+          best_.attempt("merging message deliveries", coarsened_candidates(*best_, from, to));
     }
   }
 
@@ -173,10 +176,10 @@ class Shrinker {
     for (const std::size_t width : {2U, 3U, 4U, 6U}) {
       std::size_t end = size();
       while (end >= width && !exhausted()) {
-        const auto make = [&](u64 index) {
+        const auto make_candidate = [&](u64 index) {
           return without_steps(*best_, end - index - width, end - index);
         };
-        const auto index = best_.adopt_first(end - width + 1, make);
+        const auto index = best_.adopt_first(end - width + 1, make_candidate);
         if (!index) break;
         end = std::min(end - *index, size());
       }
@@ -192,12 +195,12 @@ class Shrinker {
     const std::size_t before = size();
     while (!exhausted()) {
       const u64 steps = size();
-      const auto make = [&](u64 first) {
+      const auto make_candidate = [&](u64 first) {
         std::size_t second = steps - 1;
         while (first >= second) first -= second--;
         return without_steps(without_steps(*best_, second, second + 1), first, first + 1);
       };
-      if (!best_.adopt_first(steps * (steps - 1) / 2, make)) break;
+      if (!best_.adopt_first(steps * (steps - 1) / 2, make_candidate)) break;
     }
     return size() < before;
   }
@@ -205,9 +208,9 @@ class Shrinker {
   /// Tries a crash in place of an upgrade, and the same version for all nodes.
   void unify_versions() {
     if (best_->scenario.versions.empty() && count_steps(*best_, Verb::upgrade) == 0) return;
-    const RecordedRun plain = without_upgrades(*best_);
-    best_.attempt("one version on all nodes",
-                  {without_starting_versions(plain), plain, without_starting_versions(*best_)});
+    const RecordedRun no_upgrades = without_upgrades(*best_);
+    best_.attempt("one version on all nodes", {without_starting_versions(no_upgrades), no_upgrades,
+                                               without_starting_versions(*best_)});
   }
 
   /// Completes consecutive disk operations in one step: everywhere, or else wherever possible.
@@ -218,7 +221,7 @@ class Shrinker {
     best_.attempt_smaller("merging disk steps", {with_merged_finish_steps(*best_)});
     constexpr std::size_t kStepsMax = 500;  // Each position costs one run.
     for (std::size_t at = 0; at < size() && size() <= kStepsMax && !exhausted(); ++at) {
-      offer(with_merged_finish_steps_at(*best_, at));
+      try_adopt(with_merged_finish_steps_at(*best_, at));
     }
     return size() < before;
   }
@@ -243,12 +246,12 @@ class Shrinker {
   /// Shortens the keys and values of all requests. One byte can make distinct keys collide, so a
   /// few bytes are tried next.
   void shorten_arguments() {
-    const RecordedRun split = with_one_entry_per_message(*best_);
+    const RecordedRun unbatched = with_one_entry_per_message(*best_);
     best_.attempt("shorter keys and values",
                   {with_short_arguments(*best_, 0, size(), kArgumentBytesMin),
                    with_short_arguments(*best_, 0, size(), kArgumentBytesShort),
-                   with_short_arguments(split, 0, size(), kArgumentBytesMin),
-                   with_short_arguments(split, 0, size(), kArgumentBytesShort)});
+                   with_short_arguments(unbatched, 0, size(), kArgumentBytesMin),
+                   with_short_arguments(unbatched, 0, size(), kArgumentBytesShort)});
   }
 
   /// Removes sessions and shared connections. A session id depends on all earlier log entries,
@@ -262,7 +265,7 @@ class Shrinker {
   void drop_writes_before_tokens() {
     best_.begin("fewer steps");
     for (std::size_t at = size(); at > 0 && !exhausted(); at = std::min(at - 1, size())) {
-      offer(without_write_before_tokens(*best_, at - 1));
+      try_adopt(without_write_before_tokens(*best_, at - 1));
     }
   }
 
@@ -296,16 +299,16 @@ class Shrinker {
 
   void shrink_caches() {
     best_.begin("small caches");
-    if (offer(with_a_small_cache(*best_))) shorten_arguments();
+    if (try_adopt(with_small_cache(*best_))) shorten_arguments();
   }
 
   /// Resets each node option to its default, if the failure still reproduces.
   void reset_node_options() {
     best_.begin("default options");
     for (std::size_t next = 0; !exhausted();) {
-      const std::vector<RecordedRun> quieter = default_node_option_candidates(*best_);
-      const auto found = best_.adopt_first(quieter.size() - std::min(next, quieter.size()),
-                                           [&](u64 index) { return quieter[next + index]; });
+      const std::vector<RecordedRun> candidates = default_node_option_candidates(*best_);
+      const auto found = best_.adopt_first(candidates.size() - std::min(next, candidates.size()),
+                                           [&](u64 index) { return candidates[next + index]; });
       if (!found) break;
       // An adopted candidate is absent from the next list, except for candidate 0, which is always
       // there.
@@ -341,23 +344,23 @@ class Shrinker {
   /// Removes all waits, or else as many as possible.
   void drop_waits() {
     best_.begin("less waiting");
-    const auto waits = [](const Step& step) { return step.not_before != VirtualTime{}; };
-    rewrite_all_or_each(without_waits, waits);
+    const auto has_wait = [](const Step& step) { return step.not_before != VirtualTime{}; };
+    rewrite_all_or_each(without_waits, has_wait);
   }
 
   /// Simplifies the script in ways that need not remove steps. Returns true if anything changed.
-  bool tidy() {
+  bool simplify_steps() {
     best_.begin("exchanges");
     const std::size_t before = size();
     bool changed = false;
     for (std::size_t at = 0; at < size() && !exhausted(); ++at) {
-      changed |= offer(with_exchange_at(*best_, at));
+      changed |= try_adopt(with_exchange_at(*best_, at));
     }
     changed |= merge_finish_steps();
     drop_writes_before_tokens();
     for (std::size_t at = 0; at < size() && !exhausted(); ++at) {
       if (best_->scenario.script[at].verb != Verb::wake) continue;
-      changed |= offer(with_campaign_at(*best_, at));
+      changed |= try_adopt(with_campaign_at(*best_, at));
     }
     unscript_disks(best_);
     drop_nodes();
@@ -373,10 +376,10 @@ class Shrinker {
 }  // namespace
 
 ShrinkResult shrink(const RecordedRun& recording, const Failure& failure,
-                    const ShrinkOptions& options, SearchContext& effort) {
-  ShrinkState best{recording, failure, options, effort};
+                    const ShrinkOptions& options, SearchContext& context) {
+  ShrinkState best{recording, failure, options, context};
   best.begin("fewer steps");
-  best.prune(run_candidate(recording, effort));
+  best.prune(run_candidate(recording, context));
   return Shrinker{best}.run();
 }
 

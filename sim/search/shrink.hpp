@@ -31,7 +31,7 @@ struct ShrinkResult {
 /// Minimizes `recording`. If the search is stopped, returns the smallest recording so far.
 /// REQUIRES: `recording` fails like `failure`.
 ShrinkResult shrink(const RecordedRun& recording, const Failure& failure,
-                    const ShrinkOptions& options, SearchContext& effort);
+                    const ShrinkOptions& options, SearchContext& context);
 
 using scenario::is_fault;
 u64 count_faults(const scenario::Scenario& scenario);

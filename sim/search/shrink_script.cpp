@@ -24,25 +24,29 @@ void erase_items(scenario::Value& value, std::size_t from, std::size_t to) {
 class FileShrinker {
  public:
   FileShrinker(RecordedRun recording, const Failure& failure, const ShrinkOptions& options,
-               SearchContext& effort)
+               SearchContext& context)
       : best_(std::move(recording)),
         failure_(failure),
         options_(options),
-        effort_(effort),
-        runs_before_(effort.runs) {}
+        context_(context),
+        runs_before_(context.runs) {}
 
   ShrinkResult run() {
-    effort_.pass = "fewer steps";
-    drop("expect", 1);
-    for (std::size_t chunk = size_of("script") / 2; chunk > 1; chunk /= 2) drop("script", chunk);
-    for (bool goes_on = true; goes_on;) goes_on = drop("script", 1);
+    context_.pass = "fewer steps";
+    drop_chunks("expect", 1);
+    for (std::size_t chunk = item_count("script") / 2; chunk > 1; chunk /= 2) {
+      drop_chunks("script", chunk);
+    }
+    for (bool goes_on = true; goes_on;) goes_on = drop_chunks("script", 1);
     return {.recording = best_, .runs = runs(), .minimal = !exhausted()};
   }
 
  private:
-  [[nodiscard]] u64 runs() const { return effort_.runs - runs_before_; }
-  [[nodiscard]] bool exhausted() const { return runs() >= options_.runs_max || !effort_.goes_on(); }
-  [[nodiscard]] std::size_t size_of(std::string_view key) const {
+  [[nodiscard]] u64 runs() const { return context_.runs - runs_before_; }
+  [[nodiscard]] bool exhausted() const {
+    return runs() >= options_.runs_max || !context_.goes_on();
+  }
+  [[nodiscard]] std::size_t item_count(std::string_view key) const {
     const scenario::Value* value = best_.scenario.file.find(key);
     return value == nullptr ? 0 : value->items.size();
   }
@@ -50,35 +54,37 @@ class FileShrinker {
   /// Removes items [from, to) of the member `key`. Returns nullopt if the result does not parse.
   [[nodiscard]] std::optional<RecordedRun> without_items(std::string_view key, std::size_t from,
                                                          std::size_t to) const {
-    scenario::Scenario less = best_.scenario;
-    const auto at =
-        static_cast<std::size_t>(std::ranges::find(less.file.keys, key) - less.file.keys.begin());
-    erase_items(less.file.items[at], from, to);
-    if (less.file.items[at].items.empty()) erase_items(less.file, at, at + 1);
-    auto read =
-        scenario::parse(scenario::write_world(less, best_.options), *less.type, less.user_code);
-    if (!read) return std::nullopt;
-    const WorldOptions options = scenario::run_options(*read, read->seed);
-    return RecordedRun{.scenario = *std::move(read), .options = options};
+    scenario::Scenario reduced = best_.scenario;
+    const auto at = static_cast<std::size_t>(std::ranges::find(reduced.file.keys, key) -
+                                             reduced.file.keys.begin());
+    erase_items(reduced.file.items[at], from, to);
+    if (reduced.file.items[at].items.empty()) erase_items(reduced.file, at, at + 1);
+    auto reparsed = scenario::parse(scenario::write_with_options(reduced, best_.options),
+                                    *reduced.type, reduced.user_code);
+    if (!reparsed) return std::nullopt;
+    const WorldOptions options = scenario::run_options(*reparsed, reparsed->seed);
+    return RecordedRun{.scenario = *std::move(reparsed), .options = options};
   }
 
   /// Removes chunks of the member `key`, starting from the end. Returns true if any were removed.
-  bool drop(std::string_view key, std::size_t chunk) {
-    const std::size_t before = size_of(key);
+  bool drop_chunks(std::string_view key, std::size_t chunk) {
+    const std::size_t before = item_count(key);
     for (std::size_t end = before; end > 0 && !exhausted(); end -= std::min(chunk, end)) {
-      effort_.steps = size_of("script");
-      auto less = without_items(key, end - std::min(chunk, end), end);
-      if (!less || !run_candidate(*less, effort_).failure.is_same_failure(failure_)) continue;
-      best_ = *std::move(less);
+      context_.steps = item_count("script");
+      auto reduced = without_items(key, end - std::min(chunk, end), end);
+      if (!reduced || !run_candidate(*reduced, context_).failure.is_same_failure(failure_)) {
+        continue;
+      }
+      best_ = *std::move(reduced);
       if (options_.smaller) options_.smaller(best_);
     }
-    return size_of(key) < before;
+    return item_count(key) < before;
   }
 
   RecordedRun best_;
   const Failure& failure_;
   const ShrinkOptions& options_;
-  SearchContext& effort_;
+  SearchContext& context_;
   u64 runs_before_;
 };
 
@@ -100,13 +106,13 @@ Failure require_same_message(Failure failure, const scenario::Scenario& scenario
 }
 
 ShrinkResult shrink_script(const RecordedRun& original, Failure failure,
-                           const ShrinkOptions& options, SearchContext& effort) {
+                           const ShrinkOptions& options, SearchContext& context) {
   failure = require_same_message(std::move(failure), original.scenario);
   RecordedRun world = original;
-  world.options = simpler_options(world.scenario, world.options, failure, effort);
-  world.options = smaller_world(world.scenario, world.options, failure, options.runs_max, effort);
+  world.options = simpler_options(world.scenario, world.options, failure, context);
+  world.options = smaller_world(world.scenario, world.options, failure, options.runs_max, context);
   world.scenario.nodes = world.options.nodes;
-  return FileShrinker{std::move(world), failure, options, effort}.run();
+  return FileShrinker{std::move(world), failure, options, context}.run();
 }
 
 }  // namespace snowflk::sim::search

@@ -20,9 +20,9 @@ std::string expectation_location(const Failure& failure);
 Failure require_same_message(Failure failure, const scenario::Scenario& scenario);
 
 /// Minimizes the scenario's options, script and expectations. Serialize the result with
-/// scenario::write_world().
+/// scenario::write_with_options().
 /// REQUIRES: `original` fails like `failure`.
 ShrinkResult shrink_script(const RecordedRun& original, Failure failure,
-                           const ShrinkOptions& options, SearchContext& effort);
+                           const ShrinkOptions& options, SearchContext& context);
 
 }  // namespace snowflk::sim::search

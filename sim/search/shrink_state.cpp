@@ -8,32 +8,32 @@
 namespace snowflk::sim::search {
 
 ShrinkState::ShrinkState(RecordedRun recording, const Failure& failure,
-                         const ShrinkOptions& options, SearchContext& effort)
+                         const ShrinkOptions& options, SearchContext& context)
     : recording_(std::move(recording)),
       failure_(failure),
       options_(options),
-      effort_(effort),
-      runs_before_(effort.runs) {}
+      context_(context),
+      runs_before_(context.runs) {}
 
 void ShrinkState::begin(std::string_view pass) const {
-  effort_.pass = pass;
-  effort_.steps = size();
+  context_.pass = pass;
+  context_.steps = size();
 }
 
 void ShrinkState::adopt(RecordedRun&& smaller) {
   recording_ = std::move(smaller);
-  effort_.steps = size();
+  context_.steps = size();
   if (options_.smaller) options_.smaller(recording_);
 }
 
 std::optional<u64> ShrinkState::adopt_first(u64 count,
-                                            const std::function<RecordedRun(u64)>& make) {
+                                            const std::function<RecordedRun(u64)>& make_candidate) {
   if (exhausted()) return std::nullopt;
-  const u64 most = std::min(count, options_.runs_max - runs());
-  auto found = first_reproducing(failure_, most, make, effort_);
+  const u64 attempts = std::min(count, options_.runs_max - runs());
+  auto found = first_reproducing(failure_, attempts, make_candidate, context_);
   if (!found) return std::nullopt;
-  adopt(make(found->index));
-  prune(found->trial);
+  adopt(make_candidate(found->index));
+  prune(found->attempt_result);
   return found->index;
 }
 
@@ -49,14 +49,14 @@ void ShrinkState::attempt_smaller(std::string_view pass, std::vector<RecordedRun
   attempt(pass, candidates);
 }
 
-void ShrinkState::prune(const AttemptResult& trial) {
-  if (trial.steps_done == 0) return;
+void ShrinkState::prune(const AttemptResult& attempt_result) {
+  if (attempt_result.steps_done == 0) return;
   RecordedRun pruned = recording_;
   auto& script = pruned.scenario.script;
-  if (!pruned.scenario.heal) script.resize(std::min(script.size(), trial.steps_done));
-  remove_steps_keeping_waits(pruned, trial.passed_over);
+  if (!pruned.scenario.heal) script.resize(std::min(script.size(), attempt_result.steps_done));
+  remove_steps_keeping_waits(pruned, attempt_result.passed_over);
   if (script.size() == size()) return;
-  if (first_reproducing(failure_, 1, [&](u64) { return pruned; }, effort_)) {
+  if (first_reproducing(failure_, 1, [&](u64) { return pruned; }, context_)) {
     adopt(std::move(pruned));
   }
 }

@@ -14,26 +14,28 @@ class ShrinkState {
  public:
   /// All arguments except `recording` must outlive this object.
   ShrinkState(RecordedRun recording, const Failure& failure, const ShrinkOptions& options,
-              SearchContext& effort);
+              SearchContext& context);
 
   const RecordedRun& operator*() const { return recording_; }
   const RecordedRun* operator->() const { return &recording_; }
   [[nodiscard]] std::size_t size() const { return recording_.scenario.script.size(); }
   [[nodiscard]] const Failure& failure() const { return failure_; }
-  [[nodiscard]] u64 runs() const { return effort_.runs - runs_before_; }
-  [[nodiscard]] bool exhausted() const { return runs() >= options_.runs_max || !effort_.goes_on(); }
+  [[nodiscard]] u64 runs() const { return context_.runs - runs_before_; }
+  [[nodiscard]] bool exhausted() const {
+    return runs() >= options_.runs_max || !context_.goes_on();
+  }
 
   /// Sets the pass name shown in progress reports.
   void begin(std::string_view pass) const;
   /// Adopts the first of `count` candidates that reproduces the failure, and returns its index.
-  std::optional<u64> adopt_first(u64 count, const std::function<RecordedRun(u64)>& make);
+  std::optional<u64> adopt_first(u64 count, const std::function<RecordedRun(u64)>& make_candidate);
   /// Runs a pass over `candidates`. Returns true if one was adopted.
   bool attempt(std::string_view pass, const std::vector<RecordedRun>& candidates);
   /// Like attempt(), but skips candidates that are not shorter. For rewrites that also add steps.
   void attempt_smaller(std::string_view pass, std::vector<RecordedRun> candidates);
   /// Removes the steps after the failure, and skipped steps, whose only effect was their wait.
-  /// `trial` is the result of running the current recording.
-  void prune(const AttemptResult& trial);
+  /// `attempt_result` is the result of running the current recording.
+  void prune(const AttemptResult& attempt_result);
 
  private:
   void adopt(RecordedRun&& smaller);
@@ -41,7 +43,7 @@ class ShrinkState {
   RecordedRun recording_;
   const Failure& failure_;
   const ShrinkOptions& options_;
-  SearchContext& effort_;
+  SearchContext& context_;
   u64 runs_before_;  // runs used before this shrinker started
 };
 

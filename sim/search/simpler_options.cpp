@@ -21,38 +21,40 @@ void reset_clocks(WorldOptions& options) {
 /// Adds a group's fault options in reverse order. The newest fault classes produce the least
 /// readable schedules, so they are disabled first.
 template <class Group>
-void add_fields(Group WorldOptions::* group, std::vector<FaultSource>& all) {
-  const auto first = std::ssize(all);
+void add_fields(Group WorldOptions::* group, std::vector<FaultSource>& sources) {
+  const auto first = std::ssize(sources);
   const auto add = [&]<class Member>(const Field<Group, Member>& field) {
     if (!scenario::enables_faults<Member>(field.name)) return;
     const auto reset = [group, member = field.member](WorldOptions& options) {
       options.*group.*member = Group{}.*member;
     };
-    all.insert(all.begin() + first, FaultSource{scenario::fault_name(field.name), reset});
+    sources.insert(sources.begin() + first, FaultSource{scenario::fault_name(field.name), reset});
   };
   with_fields<Group>([&](const auto&... field) { (add(field), ...); });
 }
 
 std::vector<FaultSource> all_fault_sources() {
-  std::vector<FaultSource> all;
-  all.push_back({"power_trials", [](WorldOptions& options) { options.node.power_trials_ppm = 0; }});
-  all.push_back(
+  std::vector<FaultSource> sources;
+  sources.push_back(
+      {"power_trials", [](WorldOptions& options) { options.node.power_trials_ppm = 0; }});
+  sources.push_back(
       {"connection_trial", [](WorldOptions& options) { options.node.connection_trial = false; }});
   // Disk options go first: a schedule that depends on a full disk needs long values.
-  add_fields(&WorldOptions::disk, all);
-  add_fields(&WorldOptions::faults, all);
-  all.push_back({"network", [](WorldOptions& options) { options.network = NetworkOptions{}; }});
-  add_fields(&WorldOptions::network, all);
-  all.push_back({"node", [](WorldOptions& options) { options.node = NodeSettings{}; }});
-  all.push_back({"drift", reset_clocks});
-  return all;
+  add_fields(&WorldOptions::disk, sources);
+  add_fields(&WorldOptions::faults, sources);
+  sources.push_back({"network", [](WorldOptions& options) { options.network = NetworkOptions{}; }});
+  add_fields(&WorldOptions::network, sources);
+  sources.push_back({"node", [](WorldOptions& options) { options.node = NodeSettings{}; }});
+  sources.push_back({"drift", reset_clocks});
+  return sources;
 }
 
 template <class T>
-bool equal(const T& a, const T& b) {
+bool fields_equal(const T& a, const T& b) {
   if constexpr (Described<T>) {
-    return with_fields<T>(
-        [&](const auto&... fields) { return (equal(a.*fields.member, b.*fields.member) && ...); });
+    return with_fields<T>([&](const auto&... fields) {
+      return (fields_equal(a.*fields.member, b.*fields.member) && ...);
+    });
   } else {
     return a == b;
   }
@@ -70,7 +72,7 @@ std::optional<WorldOptions> without_for_format(const scenario::Scenario& file,
   WorldOptions reduced = options;
   reduced.node = defaults;
   options.system->restrict_options(reduced);
-  if (equal(reduced, options)) return std::nullopt;
+  if (fields_equal(reduced, options)) return std::nullopt;
   return reduced;
 }
 
@@ -84,31 +86,32 @@ std::span<const FaultSource> fault_sources() {
 std::optional<WorldOptions> without(const WorldOptions& options, const FaultSource& source) {
   WorldOptions reduced = options;
   source.switch_off(reduced);
-  if (equal(reduced, options)) return std::nullopt;
+  if (fields_equal(reduced, options)) return std::nullopt;
   return reduced;
 }
 
 WorldOptions simpler_options(const scenario::Scenario& scenario, const WorldOptions& options,
-                             const Failure& failure, SearchContext& effort) {
-  effort.pass = "fewer faults";
+                             const Failure& failure, SearchContext& context) {
+  context.pass = "fewer faults";
   WorldOptions best = options;
-  const std::span<const FaultSource> all = fault_sources();
-  for (std::size_t next = 0; next < all.size();) {
-    std::vector<std::size_t> on;  // indexes into `all` of the remaining enabled fault sources
+  const std::span<const FaultSource> sources = fault_sources();
+  for (std::size_t next = 0; next < sources.size();) {
+    std::vector<std::size_t>
+        enabled;  // indexes into `sources` of the remaining enabled fault sources
     std::vector<WorldOptions> simpler;
-    for (std::size_t at = next; at < all.size(); ++at) {
-      if (auto reduced = without_for_format(scenario, best, all[at])) {
-        on.push_back(at);
+    for (std::size_t at = next; at < sources.size(); ++at) {
+      if (auto reduced = without_for_format(scenario, best, sources[at])) {
+        enabled.push_back(at);
         simpler.push_back(*std::move(reduced));
       }
     }
-    const auto make = [&](u64 index) {
+    const auto make_candidate = [&](u64 index) {
       return RecordedRun{.scenario = scenario, .options = simpler[index]};
     };
-    const auto found = first_reproducing(failure, simpler.size(), make, effort);
+    const auto found = first_reproducing(failure, simpler.size(), make_candidate, context);
     if (!found) break;
     best = simpler[found->index];
-    next = on[found->index] + 1;
+    next = enabled[found->index] + 1;
   }
   return best;
 }

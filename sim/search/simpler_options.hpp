@@ -24,6 +24,6 @@ std::optional<WorldOptions> without(const WorldOptions& options, const FaultSour
 
 /// Disables as many fault sources as possible while the run still reproduces `failure`.
 WorldOptions simpler_options(const scenario::Scenario& scenario, const WorldOptions& options,
-                             const Failure& failure, SearchContext& effort);
+                             const Failure& failure, SearchContext& context);
 
 }  // namespace snowflk::sim::search

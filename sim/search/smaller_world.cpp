@@ -15,27 +15,27 @@ constexpr u64 kSeedsPerQuickReduction = 3;
 constexpr u64 kEventsPerReduction =
     60'000;  // event budget per reduction; long runs try fewer seeds
 constexpr int kRoundsMax = 3;
-constexpr u64 kStepsShort = 400;  // short enough for delta debugging to work well
+constexpr u64 kShortScheduleSteps = 400;  // short enough for delta debugging to work well
 constexpr u64 kVariantsPerBatch = 16;
-constexpr u64 kVariantsWithoutGain = 600;
-constexpr u64 kVariantEvents = 1'500'000;  // event budget for all variants together
-constexpr u64 kEndProbeEvents = 4'000;     // approximate cost of the end-of-run probes
+constexpr u64 kVariantsWithoutProgressMax = 600;
+constexpr u64 kVariantEventBudget = 1'500'000;  // event budget for all variants together
+constexpr u64 kEndProbeEvents = 4'000;          // approximate cost of the end-of-run probes
 constexpr Duration kExtraTimeWithoutProbe = seconds(5);
 
 class WorldShrinker {
  public:
   WorldShrinker(const scenario::Scenario& scenario, const Failure& failure, u64 runs_max,
-                SearchContext& effort)
-      : scenario_(scenario), failure_(failure), runs_max_(runs_max), effort_(effort) {}
+                SearchContext& context)
+      : scenario_(scenario), failure_(failure), runs_max_(runs_max), context_(context) {}
 
   /// Applies each reduction repeatedly while the failure reproduces. Returns true if `best`
   /// changed.
-  bool cut(WorldOptions& best, u64 seeds_max) {
+  bool apply_reductions(WorldOptions& best, u64 seeds_max) {
     bool changed = false;
     for (const Reduction make_smaller : world_reductions()) {
-      const u64 affordable =
-          std::max(kEventsPerReduction / std::max<u64>(cost_, 1), kSeedsPerQuickReduction);
-      const u64 seeds = std::min({seeds_max, seeds_allowed(), affordable});
+      const u64 seeds_in_budget = std::max(kEventsPerReduction / std::max<u64>(events_per_run_, 1),
+                                           kSeedsPerQuickReduction);
+      const u64 seeds = std::min({seeds_max, seeds_allowed(), seeds_in_budget});
       for (WorldOptions next = best; make_smaller(next) && try_adopt(next, seeds, best);
            next = best) {
         changed = true;
@@ -57,8 +57,8 @@ class WorldShrinker {
       // NOLINTNEXTLINE(misc-const-correctness): the check overlooks pointers to members.
       WorldOptions next = best;
       u64& bound = next.node.*row.field.member;
-      const u64 usual = kDefaultNodeLimits.*row.field.member;
-      if (std::exchange(bound, usual) != usual) try_adopt(next, 1, best);
+      const u64 default_limit = kDefaultNodeLimits.*row.field.member;
+      if (std::exchange(bound, default_limit) != default_limit) try_adopt(next, 1, best);
     }
   }
 
@@ -68,32 +68,32 @@ class WorldShrinker {
     // Scripts, forks and crash points refer to times and events of this exact run.
     if (seeds_allowed() == 1 || !scenario_.script.empty()) return;
     u64 steps = end_at_failure(best);
-    const u64 events_before = effort_.events;
+    const u64 events_before = context_.events;
     u64 next = 0;
-    for (u64 end = kVariantsWithoutGain; steps > kStepsShort;) {
+    for (u64 end = kVariantsWithoutProgressMax; steps > kShortScheduleSteps;) {
       const u64 events =
-          effort_.events - events_before + (scenario_.heal ? next * kEndProbeEvents : 0);
+          context_.events - events_before + (scenario_.heal ? next * kEndProbeEvents : 0);
       const u64 tries = std::min(kVariantsPerBatch, runs_left());
-      if (next >= end || events >= kVariantEvents || tries == 0 || effort_.stopped()) return;
-      const auto make = [&](u64 index) {
-        return RecordedRun{.scenario = scenario_, .options = variant(best, next + index)};
+      if (next >= end || events >= kVariantEventBudget || tries == 0 || context_.stopped()) return;
+      const auto make_candidate = [&](u64 index) {
+        return RecordedRun{.scenario = scenario_, .options = random_variant(best, next + index)};
       };
-      const auto found = first_reproducing(failure_, tries, make, effort_);
+      const auto found = first_reproducing(failure_, tries, make_candidate, context_);
       if (!found) {
         next += tries;
         continue;
       }
-      WorldOptions varied = make(found->index).options;
+      WorldOptions varied = make_candidate(found->index).options;
       next += found->index + 1;
       const u64 varied_steps = end_at_failure(varied);
       if (varied_steps >= steps) continue;
       steps = varied_steps;
       best = std::move(varied);
-      end = next + kVariantsWithoutGain;
+      end = next + kVariantsWithoutProgressMax;
     }
   }
 
-  [[nodiscard]] u64 runs_left() const { return runs_max_ - std::min(runs_max_, effort_.runs); }
+  [[nodiscard]] u64 runs_left() const { return runs_max_ - std::min(runs_max_, context_.runs); }
 
  private:
   /// Forks and crash points refer to events of one run, so they rule out trying other seeds.
@@ -109,7 +109,7 @@ class WorldShrinker {
     scenario::Scenario unhealed = scenario_;
     unhealed.heal = false;
     Recorder recorder{ReadScheduling::automatic};
-    run_guarded(unhealed, world, &recorder, effort_);
+    run_guarded(unhealed, world, &recorder, context_);
     const auto script = recorder.recording(unhealed, world, false).scenario.script;
     if (script.empty()) return 0;
     WorldOptions shorter = world;
@@ -121,57 +121,58 @@ class WorldShrinker {
   bool try_adopt(const WorldOptions& next, u64 seeds, WorldOptions& best) {
     // A script may refer to any node, so its cluster size must not change.
     if (invalid(next) || (next.nodes != best.nodes && !scenario_.script.empty())) return false;
-    const auto make = [&](u64 index) {
-      RecordedRun tried{.scenario = scenario_, .options = next};
-      if (index != 0) tried.options.seed = index;
-      return tried;
+    const auto make_candidate = [&](u64 index) {
+      RecordedRun candidate{.scenario = scenario_, .options = next};
+      if (index != 0) candidate.options.seed = index;
+      return candidate;
     };
-    const u64 runs = effort_.runs;
-    const u64 events = effort_.events;
-    const auto found = first_reproducing(failure_, std::min(seeds, runs_left()), make, effort_);
+    const u64 runs = context_.runs;
+    const u64 events = context_.events;
+    const auto found =
+        first_reproducing(failure_, std::min(seeds, runs_left()), make_candidate, context_);
     const u64 probe_events = scenario_.heal ? kEndProbeEvents : 0;
-    if (effort_.runs > runs) {
-      cost_ = (effort_.events - events) / (effort_.runs - runs) + probe_events;
+    if (context_.runs > runs) {
+      events_per_run_ = (context_.events - events) / (context_.runs - runs) + probe_events;
     }
-    if (found) best = make(found->index).options;
+    if (found) best = make_candidate(found->index).options;
     return found.has_value();
   }
 
   const scenario::Scenario& scenario_;
   const Failure& failure_;
   u64 runs_max_;
-  SearchContext& effort_;
-  u64 cost_ = 0;  // mean events per run in the latest attempts
+  SearchContext& context_;
+  u64 events_per_run_ = 0;  // mean events per run in the latest attempts
 };
 
 }  // namespace
 
 WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOptions& options,
-                           const Failure& failure, u64 runs_max, SearchContext& effort) {
+                           const Failure& failure, u64 runs_max, SearchContext& context) {
   // Skip healing and the end-of-run probes if possible: they dominate the cost of passing runs.
   RecordedRun unhealed{.scenario = scenario, .options = options};
   unhealed.scenario.heal = false;
-  const bool needs_healing = !run_candidate(unhealed, effort).failure.is_same_failure(failure);
-  const scenario::Scenario& tried = needs_healing ? scenario : unhealed.scenario;
-  WorldShrinker shrinker{tried, failure, runs_max, effort};
+  const bool needs_healing = !run_candidate(unhealed, context).failure.is_same_failure(failure);
+  const scenario::Scenario& candidate = needs_healing ? scenario : unhealed.scenario;
+  WorldShrinker shrinker{candidate, failure, runs_max, context};
   WorldOptions best = options;
   // Try few seeds first: a frequent failure survives most reductions, which makes later runs cheap.
-  effort.pass = "a smaller world";
-  shrinker.cut(best, kSeedsPerQuickReduction);
+  context.pass = "a smaller world";
+  shrinker.apply_reductions(best, kSeedsPerQuickReduction);
   for (int round = 0; round < kRoundsMax && shrinker.runs_left() != 0; ++round) {
-    best = simpler_options(tried, best, failure, effort);
-    effort.pass = "a smaller world";
+    best = simpler_options(candidate, best, failure, context);
+    context.pass = "a smaller world";
     shrinker.drop_connection_probe(best);
     shrinker.reset_limits(best);
     const u64 seeds =
         round == 0 ? UINT64_MAX : scenario.system().tuning().seeds_per_later_reduction;
-    const bool was_reduced = shrinker.cut(best, seeds);
+    const bool was_reduced = shrinker.apply_reductions(best, seeds);
     if (round == 0) shrinker.find_earlier_failure(best);
     if (round > 0 && !was_reduced) break;
   }
-  const bool fails = run_candidate({.scenario = scenario, .options = best}, effort)
+  const bool fails = run_candidate({.scenario = scenario, .options = best}, context)
                          .failure.is_same_failure(failure);
-  return fails || effort.stopped() ? best : options;
+  return fails || context.stopped() ? best : options;
 }
 
 }  // namespace snowflk::sim::search

@@ -11,10 +11,10 @@
 namespace snowflk::sim::search {
 
 /// Returns smaller options that reproduce `failure`. The seed may differ: changing the options
-/// changes the run, so each candidate is tried with several seeds. Stops once `effort` has used
+/// changes the run, so each candidate is tried with several seeds. Stops once `context` has used
 /// `runs_max` runs.
 /// REQUIRES: a run with `options` fails like `failure`.
 WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOptions& options,
-                           const Failure& failure, u64 runs_max, SearchContext& effort);
+                           const Failure& failure, u64 runs_max, SearchContext& context);
 
 }  // namespace snowflk::sim::search

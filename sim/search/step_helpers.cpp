@@ -7,7 +7,7 @@ namespace snowflk::sim::search {
 using scenario::Step;
 using scenario::Verb;
 
-bool touches(const Step& step, u32 node) {
+bool involves_node(const Step& step, u32 node) {
   const auto is_node = [&](const scenario::NodeRef& ref) { return ref.number == node; };
   return std::ranges::any_of(step.nodes, is_node) ||
          std::ranges::any_of(step.links, [&](const scenario::LinkRef& link) {
@@ -15,15 +15,15 @@ bool touches(const Step& step, u32 node) {
          });
 }
 
-u64 count_finishes(const RecordedRun& recording, u32 node) {
+u64 count_disk_completions(const RecordedRun& recording, u32 node) {
   return static_cast<u64>(std::ranges::count_if(recording.scenario.script, [&](const Step& step) {
     return step.verb == Verb::finish && step.nodes[0].number == node;
   }));
 }
 
-bool drives_disks(const RecordedRun& recording) {
+bool has_scripted_disk_steps(const RecordedRun& recording) {
   for (u32 node = 1; node <= recording.scenario.nodes; ++node) {
-    if (count_finishes(recording, node) > 0) return true;
+    if (count_disk_completions(recording, node) > 0) return true;
   }
   return false;
 }

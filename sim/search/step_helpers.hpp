@@ -15,7 +15,7 @@ inline scenario::Step step_of(scenario::Verb verb, u32 node, VirtualTime at) {
   return step;
 }
 
-inline bool is_at(const scenario::Step& step, scenario::Verb verb, u32 node) {
+inline bool is_verb_at_node(const scenario::Step& step, scenario::Verb verb, u32 node) {
   return step.verb == verb && !step.nodes.empty() && step.nodes[0].number == node;
 }
 
@@ -25,7 +25,7 @@ inline bool is_crash_verb(scenario::Verb verb) {
   return verb == Verb::crash || verb == Verb::power_cut || verb == Verb::upgrade;
 }
 
-inline bool is_message(const scenario::Step& step) {
+inline bool is_delivery_step(const scenario::Step& step) {
   using scenario::Verb;
   return step.verb == Verb::deliver || step.verb == Verb::duplicate || step.verb == Verb::exchange;
 }
@@ -37,12 +37,12 @@ inline std::string_view message_type(const scenario::Step& step) {
 }
 
 /// Returns true if the step refers to `node`, directly or as an endpoint of a link.
-bool touches(const scenario::Step& step, u32 node);
+bool involves_node(const scenario::Step& step, u32 node);
 
 /// The number of steps that complete a disk operation of `node`.
-u64 count_finishes(const RecordedRun& recording, u32 node);
+u64 count_disk_completions(const RecordedRun& recording, u32 node);
 u64 count_steps(const RecordedRun& recording, scenario::Verb verb);
-bool drives_disks(const RecordedRun& recording);
+bool has_scripted_disk_steps(const RecordedRun& recording);
 /// Returns true if events of the kind `what`, such as "reads", are scripted from the start.
 bool is_scripted_from_start(const RecordedRun& recording, std::string_view what);
 

@@ -14,21 +14,22 @@ namespace {
 void unscript_disk_partly(ShrinkState& best, u32 node) {
   constexpr u64 kFinishStepsMin = 8;
   constexpr std::size_t kPositionsMax = 64;
-  if (count_finishes(*best, node) < kFinishStepsMin) return;
-  constexpr std::size_t kStepsRunMax = 32'000;  // step budget: long schedules try fewer positions
-  const std::size_t places = std::clamp<std::size_t>(kStepsRunMax / best.size(), 4, kPositionsMax);
-  const std::size_t stride = best.size() / places + 1;
-  std::vector<RecordedRun> later;
+  if (count_disk_completions(*best, node) < kFinishStepsMin) return;
+  constexpr std::size_t kStepBudget = 32'000;  // step budget: long schedules try fewer positions
+  const std::size_t position_count =
+      std::clamp<std::size_t>(kStepBudget / best.size(), 4, kPositionsMax);
+  const std::size_t stride = best.size() / position_count + 1;
+  std::vector<RecordedRun> hold_candidates;
   for (std::size_t from = best.size(); from > stride; from -= stride) {
-    later.push_back(with_disk_held_from(*best, node, from - 1));
+    hold_candidates.push_back(with_disk_held_from(*best, node, from - 1));
   }
-  best.attempt_smaller("partly unscripted disk operations", std::move(later));
+  best.attempt_smaller("partly unscripted disk operations", std::move(hold_candidates));
   if (best.exhausted()) return;
-  std::vector<RecordedRun> sooner;
+  std::vector<RecordedRun> release_candidates;
   for (std::size_t from = 1; from < best.size(); from += stride) {
-    sooner.push_back(with_disk_released_from(*best, node, from));
+    release_candidates.push_back(with_disk_released_from(*best, node, from));
   }
-  best.attempt_smaller("partly unscripted disk operations", std::move(sooner));
+  best.attempt_smaller("partly unscripted disk operations", std::move(release_candidates));
 }
 
 bool can_unscript(const ShrinkState& best) {
@@ -50,13 +51,13 @@ void unscript_streams(ShrinkState& best) {
 }
 
 void unscript_disks(ShrinkState& best) {
-  if (!drives_disks(*best)) return;
+  if (!has_scripted_disk_steps(*best)) return;
   if (best.attempt("disks",
                    {with_automatic_disks(*best, false), with_automatic_disks(*best, true)})) {
     return;
   }
   for (u32 node = 1; node <= best->scenario.nodes && !best.exhausted(); ++node) {
-    if (count_finishes(*best, node) == 0) continue;
+    if (count_disk_completions(*best, node) == 0) continue;
     if (best.attempt("disks", {with_automatic_disk(*best, node, false),
                                with_automatic_disk(*best, node, true)})) {
       continue;
@@ -67,12 +68,12 @@ void unscript_disks(ShrinkState& best) {
 
 void unscript_timers(ShrinkState& best) {
   constexpr u64 kWakeStepsMin = 16;
-  const bool is_stuck = best.failure().kind == ViolationKind::liveness;
-  if (!is_stuck && !best->options.system->tuning().shrinks_timers) return;
+  const bool is_liveness_failure = best.failure().kind == ViolationKind::liveness;
+  if (!is_liveness_failure && !best->options.system->tuning().shrinks_timers) return;
   if (count_steps(*best, scenario::Verb::wake) < kWakeStepsMin) return;
-  std::vector<RecordedRun> candidates{with_timers_from(*best, 0)};
+  std::vector<RecordedRun> candidates{with_automatic_timers_from(*best, 0)};
   for (std::size_t from = 1; from < best.size(); from *= 2) {
-    candidates.push_back(with_timers_from(*best, from));
+    candidates.push_back(with_automatic_timers_from(*best, from));
   }
   best.attempt_smaller("timers", std::move(candidates));
 }
@@ -84,8 +85,8 @@ bool unscript_all(ShrinkState& best) {
   best.begin("only commands and faults");
   const RecordedRun all_up = with_only_commands_and_faults(*best);
   const RecordedRun some_down = with_only_commands_and_faults(with_silent_nodes_down(*best));
-  const bool differ = some_down.scenario.script.size() != all_up.scenario.script.size();
-  const auto make = [&](u64 index) {
+  const bool has_silent_nodes = some_down.scenario.script.size() != all_up.scenario.script.size();
+  const auto make_candidate = [&](u64 index) {
     RecordedRun candidate = without_sessions(index < 2 * kSeeds ? all_up : some_down);
     if (index >= kSeeds) {
       candidate = with_requests_to_leader(candidate, 0, candidate.scenario.script.size());
@@ -93,16 +94,16 @@ bool unscript_all(ShrinkState& best) {
     if (index % kSeeds != 0) candidate.options.seed = candidate.scenario.seed = index;
     return candidate;
   };
-  return best.adopt_first((differ ? 3 : 2) * kSeeds, make).has_value();
+  return best.adopt_first((has_silent_nodes ? 3 : 2) * kSeeds, make_candidate).has_value();
 }
 
 void unscript_prefix(ShrinkState& best) {
-  for (const std::string_view what : {"messages", "reads"}) {
+  for (const std::string_view event_kind : {"messages", "reads"}) {
     if (!can_unscript(best)) return;
     std::vector<RecordedRun> candidates;
-    for (std::size_t exact = 0; exact < best.size() * 3 / 4;
-         exact = std::max(exact * 3 / 2, exact + 2)) {
-      candidates.push_back(with_unscripted_prefix(*best, what, best.size() - exact));
+    for (std::size_t scripted_steps = 0; scripted_steps < best.size() * 3 / 4;
+         scripted_steps = std::max(scripted_steps * 3 / 2, scripted_steps + 2)) {
+      candidates.push_back(with_unscripted_prefix(*best, event_kind, best.size() - scripted_steps));
     }
     best.attempt_smaller("unscripted first steps", std::move(candidates));
   }
@@ -110,10 +111,11 @@ void unscript_prefix(ShrinkState& best) {
 
 void unscript_suffix(ShrinkState& best) {
   if (!can_unscript(best)) return;
-  const std::size_t least = std::max<std::size_t>(best.size() / 32, 4);
+  const std::size_t suffix_min = std::max<std::size_t>(best.size() / 32, 4);
   std::vector<RecordedRun> candidates;
-  for (std::size_t freed = best.size() * 7 / 8; freed > least; freed = freed * 2 / 3) {
-    candidates.push_back(with_unscripted_suffix(*best, best.size() - freed));
+  for (std::size_t unscripted_steps = best.size() * 7 / 8; unscripted_steps > suffix_min;
+       unscripted_steps = unscripted_steps * 2 / 3) {
+    candidates.push_back(with_unscripted_suffix(*best, best.size() - unscripted_steps));
   }
   best.attempt_smaller("unscripted last steps", std::move(candidates));
 }

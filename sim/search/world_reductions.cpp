@@ -13,9 +13,9 @@ namespace {
 constexpr Duration kFaultPhaseMin = milliseconds(250);
 
 template <class Number>
-bool halve(Number& number, Number least) {
-  if (number <= least) return false;
-  number = std::max(number / 2, least);
+bool halve(Number& number, Number minimum) {
+  if (number <= minimum) return false;
+  number = std::max(number / 2, minimum);
   return true;
 }
 
@@ -81,7 +81,7 @@ void compress_time(WorldOptions& world, bool with_requests) {
 
 std::span<const Reduction> world_reductions() { return kReductions; }
 
-WorldOptions variant(const WorldOptions& world, u64 seed) {
+WorldOptions random_variant(const WorldOptions& world, u64 seed) {
   Prng random{seed, 0, 0};
   WorldOptions varied = world;
   for (u64 times = random.below(4); times > 0; --times) {
@@ -90,8 +90,8 @@ WorldOptions variant(const WorldOptions& world, u64 seed) {
   while (random.chance({1, 3})) varied.workload.operations /= 4;
   if (random.chance({1, 2})) reduce_nodes(varied, 3 + static_cast<u32>(random.below(3)));
   while (random.chance({1, 2})) vary_faults(varied, random);
-  for (const Reduction cut : kReductions) {
-    if (random.chance({1, 8})) cut(varied);
+  for (const Reduction reduction : kReductions) {
+    if (random.chance({1, 8})) reduction(varied);
   }
   if (invalid(varied)) varied = world;
   varied.seed = seed;

@@ -14,6 +14,6 @@ std::span<const Reduction> world_reductions();
 
 /// Returns `world` with a new seed and a few random changes: reductions, a disabled fault class, or
 /// more frequent faults and requests. The result is valid if `world` is.
-WorldOptions variant(const WorldOptions& world, u64 seed);
+WorldOptions random_variant(const WorldOptions& world, u64 seed);
 
 }  // namespace snowflk::sim::search

@@ -16,7 +16,7 @@ void Visitor::bytes(Bytes bytes) {
   measured_.buffers += bytes.size();
   if (sizes_ != nullptr) return;
   const u64 hash = hash64(bytes, kHashKey);
-  if (list_ == nullptr) {
+  if (dump_ == nullptr) {
     digest_.add(bytes.size());
     digest_.add(hash);
   } else {
@@ -30,7 +30,7 @@ void Visitor::page(const PageBytes& page) {
     last_page_ = page;
     last_page_hash_ = page.hash(kHashKey);
   }
-  if (list_ == nullptr) {
+  if (dump_ == nullptr) {
     digest_.add(*last_page_hash_);
   } else {
     add_line(fmt::format("a page, hash {:016x}", *last_page_hash_));
@@ -38,34 +38,34 @@ void Visitor::page(const PageBytes& page) {
 }
 
 void Visitor::add_line(std::string_view text) {
-  fmt::format_to(std::back_inserter(*list_), "{} = {}\n", path_, text);
+  fmt::format_to(std::back_inserter(*dump_), "{} = {}\n", path_, text);
 }
 void Visitor::add_line(u64 number) { add_line(fmt::format_int{number}.c_str()); }
 void Visitor::add_line(i64 number) { add_line(fmt::format_int{number}.c_str()); }
 
 void Visitor::enter_member(std::string_view name) {
-  lengths_.push_back(path_.size());
+  path_lengths_.push_back(path_.size());
   if (!path_.empty()) path_ += '.';
   path_ += name;
 }
 
-void Visitor::enter_element(std::size_t place) {
-  lengths_.push_back(path_.size());
+void Visitor::enter_element(std::size_t index) {
+  path_lengths_.push_back(path_.size());
   if (path_ == kHosts) {
-    path_ = fmt::format("n{}", place + 1);
+    path_ = fmt::format("n{}", index + 1);
     in_host_ = true;
   } else {
-    path_ += fmt::format("[{}]", place);
+    path_ += fmt::format("[{}]", index);
   }
 }
 
 void Visitor::enter_measured(std::string_view name) {
   constexpr std::size_t kPathComponentsMax = 5;
-  if (depth_below_path_ != 0 || lengths_.size() == kPathComponentsMax) {
+  if (depth_below_path_ != 0 || path_lengths_.size() == kPathComponentsMax) {
     depth_below_path_ += 1;
     return;
   }
-  add_measured();
+  flush_measured_size();
   enter_member(name);
 }
 
@@ -74,11 +74,11 @@ void Visitor::leave_measured() {
     depth_below_path_ -= 1;
     return;
   }
-  add_measured();
+  flush_measured_size();
   pop_path();
 }
 
-void Visitor::add_measured() {
+void Visitor::flush_measured_size() {
   // Most members are single scalars, too small to report.
   constexpr u64 kBytesMin = 64;
   const Size size = std::exchange(measured_, {});
@@ -89,12 +89,12 @@ void Visitor::add_measured() {
 }
 
 void Visitor::pop_path() {
-  if (in_host_ && lengths_.size() == 2) {
+  if (in_host_ && path_lengths_.size() == 2) {
     path_ = kHosts;
     in_host_ = false;
   }
-  path_.resize(lengths_.back());
-  lengths_.pop_back();
+  path_.resize(path_lengths_.back());
+  path_lengths_.pop_back();
 }
 
 }  // namespace snowflk::sim::state

@@ -31,8 +31,8 @@ class Visitor {
  public:
   /// Computes a digest.
   Visitor() = default;
-  /// Appends one "path = value" line per field to `list`, which must outlive the visitor.
-  explicit Visitor(std::string& list) : list_(&list) {}
+  /// Appends one "path = value" line per field to `dump_text`, which must outlive the visitor.
+  explicit Visitor(std::string& dump_text) : dump_(&dump_text) {}
   /// Adds memory usage to `sizes`, which must outlive the visitor.
   explicit Visitor(Sizes& sizes) : sizes_(&sizes) {}
 
@@ -42,7 +42,7 @@ class Visitor {
       value(number.value);
     } else if (sizes_ != nullptr) {
       measured_.numbers += sizeof(T);
-    } else if (list_ == nullptr) {
+    } else if (dump_ == nullptr) {
       digest_.add(static_cast<u64>(number));
     } else if constexpr (NamedEnum<T>) {
       add_line(name_of(number));
@@ -60,20 +60,20 @@ class Visitor {
 
   /// Descends into the member `name`, until the matching leave().
   void enter(std::string_view name) {
-    if (list_ != nullptr) enter_member(name);
+    if (dump_ != nullptr) enter_member(name);
     if (sizes_ != nullptr) enter_measured(name);
   }
-  /// Descends into the container element at index `place`, until the matching leave().
-  void enter(std::size_t place) {
-    if (list_ != nullptr) enter_element(place);
+  /// Descends into the container element at index `index`, until the matching leave().
+  void enter(std::size_t index) {
+    if (dump_ != nullptr) enter_element(index);
     if (sizes_ != nullptr) depth_below_path_ += 1;
   }
   void leave() {
-    if (list_ != nullptr) pop_path();
+    if (dump_ != nullptr) pop_path();
     if (sizes_ != nullptr) leave_measured();
   }
 
-  [[nodiscard]] bool measures() const { return sizes_ != nullptr; }
+  [[nodiscard]] bool is_measuring() const { return sizes_ != nullptr; }
   [[nodiscard]] Digest digest() const { return digest_.finished(); }
 
  private:
@@ -81,19 +81,19 @@ class Visitor {
   void add_line(u64 number);
   void add_line(i64 number);
   void enter_member(std::string_view name);
-  void enter_element(std::size_t place);
+  void enter_element(std::size_t index);
   void pop_path();
   void enter_measured(std::string_view name);
   void leave_measured();
-  void add_measured();
+  void flush_measured_size();
 
   Digest digest_;
   PageBytes last_page_;
   std::optional<u64> last_page_hash_;
 
-  std::string* list_ = nullptr;
-  std::string path_;                  // "n2.node.raft.commit_index"
-  std::vector<std::size_t> lengths_;  // length of `path_` before each component was added
+  std::string* dump_ = nullptr;
+  std::string path_;                       // "n2.node.raft.commit_index"
+  std::vector<std::size_t> path_lengths_;  // length of `path_` before each component was added
   bool in_host_ = false;
 
   Sizes* sizes_ = nullptr;

@@ -32,7 +32,7 @@ struct ListedMember {
 
 /// Parses a stringified member list, such as "SNOWFLK_NOT_STATE(options_), log_".
 template <std::size_t kCount>
-consteval std::array<ListedMember, kCount> read_list(std::string_view list) {
+consteval std::array<ListedMember, kCount> parse_member_list(std::string_view list) {
   std::array<ListedMember, kCount> members;
   bool is_state = true;
   for (ListedMember& member : members) {
@@ -65,7 +65,7 @@ struct StateAccess {
     value.visit_members(visit);
   }
   template <class T, std::size_t kCount>
-  static constexpr auto kList = sim::state::read_list<kCount>(T::kMembers);
+  static constexpr auto kList = sim::state::parse_member_list<kCount>(T::kMembers);
 };
 
 }  // namespace snowflk
@@ -97,21 +97,21 @@ void walk_members(Visitor& visitor, const T& value) {
   });
 }
 
-template <class Row>
-void walk_elements(Visitor& visitor, const Row& row) {
-  walk_member(visitor, "size", u64{row.size()});
-  for (std::size_t at = 0; at < row.size(); ++at) {
+template <class Container>
+void walk_elements(Visitor& visitor, const Container& container) {
+  walk_member(visitor, "size", u64{container.size()});
+  for (std::size_t at = 0; at < container.size(); ++at) {
     visitor.enter(at);
-    walk(visitor, row[at]);
+    walk(visitor, container[at]);
     visitor.leave();
   }
 }
 
 /// Visits a presence flag, and then the value if there is one.
 template <class T>
-void walk_nullable(Visitor& visitor, const T* held) {
-  visitor.value(held != nullptr);
-  if (held != nullptr) walk(visitor, *held);
+void walk_nullable(Visitor& visitor, const T* contents) {
+  visitor.value(contents != nullptr);
+  if (contents != nullptr) walk(visitor, *contents);
 }
 
 // Overloads for containers and wrappers, which have no member list.
@@ -126,17 +126,17 @@ void walk_container(Visitor& visitor, const std::shared_ptr<T>& value) {
 template <class... Ts>
 void walk_container(Visitor& visitor, const std::variant<Ts...>& value) {
   visitor.value(u64{value.index()});
-  std::visit([&](const auto& held) { walk(visitor, held); }, value);
+  std::visit([&](const auto& contents) { walk(visitor, contents); }, value);
 }
 template <class Map>
   requires requires { typename Map::mapped_type; }
 void walk_container(Visitor& visitor, const Map& value) {
   walk_member(visitor, "size", u64{value.size()});
   std::size_t at = 0;
-  for (const auto& [key, held] : value) {
+  for (const auto& [key, contents] : value) {
     visitor.enter(at++);
     walk_member(visitor, "key", key);
-    walk(visitor, held);
+    walk(visitor, contents);
     visitor.leave();
   }
 }
@@ -146,7 +146,7 @@ void walk_container(Visitor& visitor, const std::vector<T>& value) {
 }
 template <class T>
 void walk_container(Visitor& visitor, const Ring<T>& value) {
-  if (visitor.measures()) return walk_elements(visitor, value.slots());
+  if (visitor.is_measuring()) return walk_elements(visitor, value.slots());
   walk_elements(visitor, value);
 }
 template <class T, std::size_t kSize>

@@ -40,7 +40,7 @@ std::string log_line(const RaftView& raft) {
   return fmt::format("log {} | commit {}", log_row(*raft.log), raft.commit.value);
 }
 
-std::string phrase_terms(const raft::Log& log, LogIndex first, LogIndex last) {
+std::string format_entry_terms(const raft::Log& log, LogIndex first, LogIndex last) {
   // Terms never decrease along a log: if the first and the last are equal, all are.
   if (log.term_at(first) == log.term_at(last)) {
     return fmt::format("term {}", log.term_at(first).value);
@@ -48,7 +48,7 @@ std::string phrase_terms(const raft::Log& log, LogIndex first, LogIndex last) {
   return fmt::format("terms {}", term_row(log, first, last));
 }
 
-std::string phrase_entry(const Actor& actor, LogIndex index) {
+std::string describe_log_entry(const Actor& actor, LogIndex index) {
   SNOWFLK_ASSERT(actor.raft.has_value());
   const raft::EntryKind kind = actor.raft->log->entry(index).kind;
   if (kind == raft::EntryKind::no_op) return "no-op";
@@ -59,15 +59,17 @@ std::string phrase_entry(const Actor& actor, LogIndex index) {
   return format_payload(actor.source->options().type, actor.source->command_at(*actor.disk, index));
 }
 
-std::string phrase_entries(const Actor& actor, LogIndex first, LogIndex last) {
-  if (first == last) return fmt::format("entry {}: {}", first.value, phrase_entry(actor, first));
+std::string describe_log_entries(const Actor& actor, LogIndex first, LogIndex last) {
+  if (first == last) {
+    return fmt::format("entry {}: {}", first.value, describe_log_entry(actor, first));
+  }
   std::string text = fmt::format("entries {} to {}: ", first.value, last.value);
   const u64 count = last.value - first.value + 1;
   for (u64 at = 0; at + 1 < std::min(count, kEntriesShown); ++at) {
-    text += (at == 0 ? "" : ", ") + phrase_entry(actor, first + at);
+    text += (at == 0 ? "" : ", ") + describe_log_entry(actor, first + at);
   }
   if (count == 0) return text;
-  return text + (count > kEntriesShown ? " … " : ", ") + phrase_entry(actor, last);
+  return text + (count > kEntriesShown ? " … " : ", ") + describe_log_entry(actor, last);
 }
 
 }  // namespace snowflk::sim::story

@@ -15,13 +15,13 @@ std::string log_line(const RaftView& raft);
 
 /// Returns "term 4" if the entries share one term, else "terms 4 5 5 6". REQUIRES: they are in the
 /// log.
-std::string phrase_terms(const raft::Log& log, LogIndex first, LogIndex last);
+std::string format_entry_terms(const raft::Log& log, LogIndex first, LogIndex last);
 
 /// Describes an entry: "no-op", or its command read from memory or disk ("command" if unreadable).
 /// REQUIRES: `actor` is running Raft and has the entry.
-std::string phrase_entry(const Actor& actor, LogIndex index);
+std::string describe_log_entry(const Actor& actor, LogIndex index);
 /// Describes a range of entries, such as "entries 3 to 4: no-op, SET x \"1\"". Long ranges are
 /// elided. REQUIRES: `actor` is running Raft and has the entries.
-std::string phrase_entries(const Actor& actor, LogIndex first, LogIndex last);
+std::string describe_log_entries(const Actor& actor, LogIndex first, LogIndex last);
 
 }  // namespace snowflk::sim::story

@@ -14,20 +14,20 @@ namespace {
 
 constexpr i64 kSummaryIntervalNs = 1'000'000'000;
 
-std::string phrase_range(std::string_view verb, LogIndex first, LogIndex last) {
+std::string describe_entry_range(std::string_view verb, LogIndex first, LogIndex last) {
   if (first == last) return fmt::format("{} entry {}", verb, first.value);
   return fmt::format("{} entries {} to {}", verb, first.value, last.value);
 }
 
 }  // namespace
 
-void EventSummary::Span::add(VirtualTime at) {
+void EventSummary::TimeSpan::add(VirtualTime at) {
   if (!since) since = at;
   last = at;
 }
 
-bool EventSummary::Span::is_due(VirtualTime now, bool all) const {
-  return since && (all || now.value >= since->value + kSummaryIntervalNs);
+bool EventSummary::TimeSpan::is_due(VirtualTime now, bool flush_all) const {
+  return since && (flush_all || now.value >= since->value + kSummaryIntervalNs);
 }
 
 void EventSummary::outcome(VirtualTime at, Outcome outcome) {
@@ -35,28 +35,28 @@ void EventSummary::outcome(VirtualTime at, Outcome outcome) {
   clients_.add(at);
 }
 
-void EventSummary::Faults::add(VirtualTime at, NodeId node) {
+void EventSummary::FaultCounter::add(VirtualTime at, NodeId node) {
   SNOWFLK_ASSERT(!node.nobody());
   span.add(at);
   count += 1;
   nodes |= 1U << (node.value - 1);
 }
 
-void EventSummary::widen(Range& range, VirtualTime at, const Actor& leader, Range more) {
+void EventSummary::extend_range(Range& range, VirtualTime at, const Actor& leader, Range added) {
   SNOWFLK_ASSERT(matches_leader(leader));
-  SNOWFLK_ASSERT(more.first <= more.last);
-  if (range.empty()) range.first = more.first;
-  range.last = more.last;
+  SNOWFLK_ASSERT(added.first <= added.last);
+  if (range.empty()) range.first = added.first;
+  range.last = added.last;
   leader_ = leader;
   leader_at_ = at;
 }
 
 void EventSummary::append(VirtualTime at, const Actor& leader, LogIndex first, LogIndex last) {
-  widen(appends_, at, leader, {first, last});
+  extend_range(appends_, at, leader, {first, last});
 }
 
 void EventSummary::commit(VirtualTime at, const Actor& leader, LogIndex first, LogIndex last) {
-  widen(commits_, at, leader, {first, last});
+  extend_range(commits_, at, leader, {first, last});
 }
 
 bool EventSummary::matches_leader(const Actor& leader) const {
@@ -64,48 +64,52 @@ bool EventSummary::matches_leader(const Actor& leader) const {
   return leader_.node == leader.node && leader_.term == leader.term;
 }
 
-std::string EventSummary::phrase_leader() const {
+std::string EventSummary::describe_leader_activity() const {
   std::string text;
-  if (!appends_.empty()) text = phrase_range("appends", appends_.first, appends_.last);
+  if (!appends_.empty()) text = describe_entry_range("appends", appends_.first, appends_.last);
   if (commits_.empty()) return text;
   if (!text.empty()) text += ", ";
-  return text + phrase_range("commits", commits_.first, commits_.last);
+  return text + describe_entry_range("commits", commits_.first, commits_.last);
 }
 
-std::string EventSummary::phrase_clients() const {
+std::string EventSummary::describe_client_activity() const {
   static_assert(static_cast<u8>(Outcome::pending) == 0);
-  constexpr std::array<std::string_view, 4> kWords{"sent", "answered", "refused", "unknown"};
+  constexpr std::array<std::string_view, 4> kOutcomeLabels{"sent", "answered", "refused",
+                                                           "unknown"};
   std::string text = "clients:";
-  for (std::size_t i = 0; i < kWords.size(); ++i) {
+  for (std::size_t i = 0; i < kOutcomeLabels.size(); ++i) {
     if (outcomes_[i] == 0) continue;
-    text += fmt::format("{} {} {}", text.back() == ':' ? "" : ",", outcomes_[i], kWords[i]);
+    text += fmt::format("{} {} {}", text.back() == ':' ? "" : ",", outcomes_[i], kOutcomeLabels[i]);
   }
   return text;
 }
 
-void EventSummary::take_faults(Faults& faults, std::string_view one, std::string_view many,
-                               VirtualTime now, bool all, std::vector<SummaryLine>& lines) {
-  if (!faults.span.is_due(now, all)) return;
-  std::string text = faults.count == 1 ? fmt::format("{}:", one)
-                                       : fmt::format("{}, {} times in all:", many, faults.count);
+void EventSummary::flush_fault_counter(FaultCounter& faults, std::string_view singular,
+                                       std::string_view plural, VirtualTime now, bool flush_all,
+                                       std::vector<SummaryLine>& lines) {
+  if (!faults.span.is_due(now, flush_all)) return;
+  std::string text = faults.count == 1 ? fmt::format("{}:", singular)
+                                       : fmt::format("{}, {} times in all:", plural, faults.count);
   for (u32 bit = 0; bit < kNodesMax; ++bit) {
     if ((faults.nodes >> bit & 1) != 0) text += fmt::format(" n{}", bit + 1);
   }
   lines.push_back({.at = faults.span.last, .actor = Actor{}, .text = std::move(text)});
-  faults = Faults{};
+  faults = FaultCounter{};
 }
 
-std::vector<SummaryLine> EventSummary::take(VirtualTime now, bool all) {
+std::vector<SummaryLine> EventSummary::take(VirtualTime now, bool flush_all) {
   std::vector<SummaryLine> lines;
-  if (clients_.is_due(now, all)) {
-    lines.push_back({.at = clients_.last, .actor = Actor{}, .text = phrase_clients()});
-    clients_ = Span{};
+  if (clients_.is_due(now, flush_all)) {
+    lines.push_back({.at = clients_.last, .actor = Actor{}, .text = describe_client_activity()});
+    clients_ = TimeSpan{};
     outcomes_.fill(0);
   }
-  take_faults(jumps_, "a wall clock jumps", "wall clocks jump", now, all, lines);
-  take_faults(failed_reads_, "a disk fails to read", "disks fail to read", now, all, lines);
+  flush_fault_counter(clock_jumps_, "a wall clock jumps", "wall clocks jump", now, flush_all,
+                      lines);
+  flush_fault_counter(failed_reads_, "a disk fails to read", "disks fail to read", now, flush_all,
+                      lines);
   if (!appends_.empty() || !commits_.empty()) {
-    lines.push_back({.at = leader_at_, .actor = leader_, .text = phrase_leader()});
+    lines.push_back({.at = leader_at_, .actor = leader_, .text = describe_leader_activity()});
     appends_ = Range{};
     commits_ = Range{};
   }

@@ -27,7 +27,7 @@ class EventSummary {
  public:
   /// Counts a command that a client sent (Outcome::pending), or that ended with `outcome`.
   void outcome(VirtualTime at, Outcome outcome);
-  void clock_jump(VirtualTime at, NodeId node) { jumps_.add(at, node); }
+  void clock_jump(VirtualTime at, NodeId node) { clock_jumps_.add(at, node); }
   void failed_read(VirtualTime at, NodeId node) { failed_reads_.add(at, node); }
   /// The leader appended, or committed, the entries from `first` to `last`. REQUIRES:
   /// matches_leader(leader).
@@ -36,9 +36,9 @@ class EventSummary {
   /// Returns true unless entries from a different leader or term are still waiting to be printed.
   [[nodiscard]] bool matches_leader(const Actor& leader) const;
 
-  /// Removes and returns the summary lines that are due at `now`, in time order. Unless `all` is
-  /// set, client, clock and disk counts are held until they span one second.
-  std::vector<SummaryLine> take(VirtualTime now, bool all);
+  /// Removes and returns the summary lines that are due at `now`, in time order. Unless `flush_all`
+  /// is set, client, clock and disk counts are held until they span one second.
+  std::vector<SummaryLine> take(VirtualTime now, bool flush_all);
 
  private:
   struct Range {
@@ -47,33 +47,34 @@ class EventSummary {
     [[nodiscard]] bool empty() const { return last.value == 0; }
   };
   /// The times of the first and the last event that are counted.
-  struct Span {
+  struct TimeSpan {
     std::optional<VirtualTime> since;
     VirtualTime last;
     void add(VirtualTime at);
-    [[nodiscard]] bool is_due(VirtualTime now, bool all) const;
+    [[nodiscard]] bool is_due(VirtualTime now, bool flush_all) const;
   };
   /// How often one type of minor fault occurred, and on which nodes.
-  struct Faults {
-    Span span;
+  struct FaultCounter {
+    TimeSpan span;
     u64 count = 0;
     u32 nodes = 0;  // bitmask; bit 0 is node 1
     void add(VirtualTime at, NodeId node);
   };
-  void widen(Range& range, VirtualTime at, const Actor& leader, Range more);
-  [[nodiscard]] std::string phrase_leader() const;
-  [[nodiscard]] std::string phrase_clients() const;
-  static void take_faults(Faults& faults, std::string_view one, std::string_view many,
-                          VirtualTime now, bool all, std::vector<SummaryLine>& lines);
+  void extend_range(Range& range, VirtualTime at, const Actor& leader, Range added);
+  [[nodiscard]] std::string describe_leader_activity() const;
+  [[nodiscard]] std::string describe_client_activity() const;
+  static void flush_fault_counter(FaultCounter& faults, std::string_view singular,
+                                  std::string_view plural, VirtualTime now, bool flush_all,
+                                  std::vector<SummaryLine>& lines);
 
   Actor leader_;
   VirtualTime leader_at_;
   Range appends_;
   Range commits_;
-  Span clients_;
+  TimeSpan clients_;
   std::array<u64, 4> outcomes_{};  // indexed by Outcome; `pending` counts requests sent
-  Faults jumps_;
-  Faults failed_reads_;
+  FaultCounter clock_jumps_;
+  FaultCounter failed_reads_;
 };
 
 }  // namespace snowflk::sim::story

@@ -43,8 +43,8 @@ std::string_view why(raft::Contradiction contradiction) {
   return "?";
 }
 
-std::string_view why(node::SnapshotAbortReason hindrance) {
-  switch (hindrance) {
+std::string_view why(node::SnapshotAbortReason reason) {
+  switch (reason) {
     case node::SnapshotAbortReason::silent: return "that node does not answer";
     case node::SnapshotAbortReason::too_slow: return "that node is too slow";
     case node::SnapshotAbortReason::own_room: return "it needs to free its own disk space";
@@ -62,19 +62,22 @@ std::string why(wire::FrameFault fault) {
 
 /// A step may adopt two configurations. Members are listed only for the last, which the node still
 /// has.
-std::string phrase_configuration(const Actor& actor, const raft::ConfigurationUsed& used) {
-  const std::string which = used.index == LogIndex{}
-                                ? "its initial configuration again"
-                                : fmt::format("the configuration of entry {}", used.index.value);
+std::string describe_configuration_change(const Actor& actor, const raft::ConfigurationUsed& used) {
+  const std::string configuration_name =
+      used.index == LogIndex{} ? "its initial configuration again"
+                               : fmt::format("the configuration of entry {}", used.index.value);
   const raft::Raft* raft = actor.core;
-  if (raft == nullptr || raft->configuration_index() != used.index) return "uses " + which;
-  return fmt::format("uses {}: {}", which, text_of(raft->configuration()));
+  if (raft == nullptr || raft->configuration_index() != used.index) {
+    return "uses " + configuration_name;
+  }
+  return fmt::format("uses {}: {}", configuration_name, text_of(raft->configuration()));
 }
 
-std::string phrase_raft_event(const raft::Event& event, const Actor& actor,
-                              std::span<const node::Event> step) {
-  const auto own = actor.source != nullptr ? actor.source->describe_event(event) : std::nullopt;
-  if (own) return *own;
+std::string describe_raft_event(const raft::Event& event, const Actor& actor,
+                                std::span<const node::Event> step) {
+  const auto custom_text =
+      actor.source != nullptr ? actor.source->describe_event(event) : std::nullopt;
+  if (custom_text) return *custom_text;
   const NodeId self = actor.node;
   return std::visit<std::string>(
       Overloaded{
@@ -109,15 +112,15 @@ std::string phrase_raft_event(const raft::Event& event, const Actor& actor,
             if (!actor.raft) {  // The node stopped in this step, so its log is unavailable.
               return fmt::format("appends entries up to {}", last.value);
             }
-            return fmt::format("appends {} ({})", phrase_entries(actor, e.first, last),
-                               phrase_terms(*actor.raft->log, e.first, last));
+            return fmt::format("appends {} ({})", describe_log_entries(actor, e.first, last),
+                               format_entry_terms(*actor.raft->log, e.first, last));
           },
           [](const raft::LogTruncated& e) {
             return fmt::format("truncates its log from entry {}: it conflicts with the leader's",
                                e.from.value);
           },
           [](const raft::CommitAdvanced&) { return ""; },  // see Story::observe_commit()
-          [&](const raft::ConfigurationUsed& e) { return phrase_configuration(actor, e); },
+          [&](const raft::ConfigurationUsed& e) { return describe_configuration_change(actor, e); },
           [](const raft::TransferBegun& e) {
             return fmt::format("starts a leadership transfer to {}, and pauses writes", n(e.to));
           },
@@ -131,13 +134,13 @@ std::string phrase_raft_event(const raft::Event& event, const Actor& actor,
       event);
 }
 
-std::string phrase_tampering(const NodeTampered& e) {
+std::string describe_tampering(const NodeTampered& e) {
   if (e.how == Tampering::copy) return "its data directory is copied";
   if (e.how == Tampering::diverge) return "its state is silently corrupted";
   return "is killed, and its data directory is rolled back to an older copy";
 }
 
-auto storage_phrases() {
+auto storage_event_formatters() {
   return Overloaded{
       [](const node::Restored& e) {
         return fmt::format("restores a snapshot up to entry {}", e.index.value);
@@ -181,7 +184,7 @@ auto storage_phrases() {
   };
 }
 
-std::string phrase_node_event(const node::NodeEvent& event, const Actor& actor) {
+std::string describe_node_event(const node::NodeEvent& event, const Actor& actor) {
   return std::visit<std::string>(
       Overloaded{
           [&](const node::Started& e) {
@@ -222,12 +225,12 @@ std::string phrase_node_event(const node::NodeEvent& event, const Actor& actor) 
           [](const node::MemberTooOld& e) {
             return fmt::format("refuses {}, which is too old for the cluster", n(e.member));
           },
-          storage_phrases(),
+          storage_event_formatters(),
       },
       event);
 }
 
-std::string phrase_store_event(const bitcask::Event& event) {
+std::string describe_store_event(const bitcask::Event& event) {
   return std::visit<std::string>(
       Overloaded{
           [](const bitcask::TornTailDropped& e) {
@@ -248,7 +251,7 @@ std::string phrase_store_event(const bitcask::Event& event) {
       event);
 }
 
-std::string phrase_links(const LinksChanged& links) {
+std::string describe_link_change(const LinksChanged& links) {
   const std::string_view state = links.open ? "restored" : links.jammed ? "jammed" : "cut";
   if (links.from.nobody() && links.to.nobody()) {
     if (links.open) return "partition healed";
@@ -263,7 +266,7 @@ std::string phrase_links(const LinksChanged& links) {
                      n(links.to), state);
 }
 
-std::string phrase_partition(const ClusterSplit& split) {
+std::string describe_partition(const ClusterSplit& split) {
   std::string side;
   for (u32 bit = 0; bit < 32; ++bit) {
     if ((split.side >> bit & 1) != 0) side += fmt::format(" n{}", bit + 1);
@@ -271,7 +274,7 @@ std::string phrase_partition(const ClusterSplit& split) {
   return fmt::format("the network is partitioned:{} on one side", side);
 }
 
-std::string phrase_message_loss(const MessageTypeDropped& lost) {
+std::string describe_message_loss(const MessageTypeDropped& lost) {
   std::string links = "all links";
   if (!lost.from.nobody()) links += " from " + n(lost.from);
   if (!lost.to.nobody()) links += " to " + n(lost.to);
@@ -282,43 +285,44 @@ std::string phrase_message_loss(const MessageTypeDropped& lost) {
   return fmt::format("every {} message is lost on {}", name_of(lost.message), links);
 }
 
-std::string phrase_partition_shape(const PartialPartition& shaped) {
-  if (shaped.over) {
-    return fmt::format("the {} partition is healed", name_of(shaped.shape));
+std::string describe_partial_partition(const PartialPartition& partition) {
+  if (partition.over) {
+    return fmt::format("the {} partition is healed", name_of(partition.shape));
   }
-  switch (shaped.shape) {
+  switch (partition.shape) {
     case NetworkShape::bridge:
-      return fmt::format("the network is partitioned: only {} reaches both sides", n(shaped.node));
+      return fmt::format("the network is partitioned: only {} reaches both sides",
+                         n(partition.node));
     case NetworkShape::ring: return "the network is a ring: nodes reach only their neighbours";
     case NetworkShape::one_friend:
-      return fmt::format("{} can reach only one other node", n(shaped.node));
+      return fmt::format("{} can reach only one other node", n(partition.node));
   }
   return {};
 }
 
-std::string phrase_sector_fault(const SectorFaultInjected& e) {
-  const std::string place = fmt::format("{}, offset {}", bitcask::file_name(e.file), e.offset);
+std::string describe_sector_fault(const SectorFaultInjected& e) {
+  const std::string location = fmt::format("{}, offset {}", bitcask::file_name(e.file), e.offset);
   switch (e.kind) {
     case SectorFaultKind::bad_sector:
-      return fmt::format("a sector of its disk cannot be read ({})", place);
+      return fmt::format("a sector of its disk cannot be read ({})", location);
     case SectorFaultKind::stale_read:
-      return fmt::format("a page of its disk returns stale data ({})", place);
+      return fmt::format("a page of its disk returns stale data ({})", location);
     case SectorFaultKind::misdirected_read:
-      return fmt::format("reads of a page of its disk return another page ({})", place);
+      return fmt::format("reads of a page of its disk return another page ({})", location);
     case SectorFaultKind::misdirected_write:
-      return fmt::format("a write to a page of its disk went to another page ({})", place);
+      return fmt::format("a write to a page of its disk went to another page ({})", location);
   }
   return {};
 }
 
-std::string phrase_upgrade(const NodeUpgraded& e) {
+std::string describe_upgrade(const NodeUpgraded& e) {
   if (e.version == 0) return "is killed; it will start with this build's version";
   const i64 distance = e.version < 0 ? -e.version : e.version;
   return fmt::format("is killed; it will start {} {} {} this build", distance,
                      distance == 1 ? "version" : "versions", e.version < 0 ? "behind" : "ahead of");
 }
 
-std::string phrase_disk_error(const DiskOpFinished& op) {
+std::string describe_disk_error(const DiskOpFinished& op) {
   if (!op.refused) return {};
   return fmt::format("its disk fails to {}: {}", name_of(op.action),
                      op.error == bitcask::DiskError::no_space ? "no space" : "I/O error");
@@ -332,7 +336,7 @@ std::string seconds_text(i64 nanoseconds) {
   return fmt::format("{}.{:06}", nanoseconds / 1'000'000'000, nanoseconds % 1'000'000'000 / 1'000);
 }
 
-std::string phrase(const EventPayload& happening) {
+std::string phrase(const EventPayload& payload) {
   return std::visit<std::string>(
       Overloaded{
           [](const NodeCrashed& e) {
@@ -342,9 +346,9 @@ std::string phrase(const EventPayload& happening) {
           },
           [](const NodePaused&) { return "is paused"; },
           [](const NodeResumed&) { return "resumes"; },
-          [](const LinksChanged& e) { return phrase_links(e); },
-          [](const ClusterSplit& e) { return phrase_partition(e); },
-          [](const ClientsCut& e) {
+          [](const LinksChanged& e) { return describe_link_change(e); },
+          [](const ClusterSplit& e) { return describe_partition(e); },
+          [](const ClientPartition& e) {
             return e.over ? "is reachable by clients again" : "is cut off from clients";
           },
           [](const PowerCut&) { return "all machines lose power"; },
@@ -353,7 +357,7 @@ std::string phrase(const EventPayload& happening) {
             return fmt::format("the connection between {} and {} is reset", n(e.first),
                                n(e.second));
           },
-          [](const DiskOpFinished& e) { return phrase_disk_error(e); },
+          [](const DiskOpFinished& e) { return describe_disk_error(e); },
           [](const ReadFinished& e) { return e.failed ? "its disk fails to read" : ""; },
           [](const DiskStalled& e) {
             return e.over ? "its disk works normally again" : "its disk stalls";
@@ -370,9 +374,9 @@ std::string phrase(const EventPayload& happening) {
             return fmt::format("a bit flips on its disk ({}, offset {})",
                                bitcask::file_name(e.file), e.offset);
           },
-          [](const PartialPartition& e) { return phrase_partition_shape(e); },
-          [](const MessageTypeDropped& e) { return phrase_message_loss(e); },
-          [](const Swizzled& e) {
+          [](const PartialPartition& e) { return describe_partial_partition(e); },
+          [](const MessageTypeDropped& e) { return describe_message_loss(e); },
+          [](const RollingPartitionStep& e) {
             return fmt::format("all links of {} are {} (rolling partition)", n(e.node),
                                e.over     ? "restored"
                                : e.jammed ? "jammed"
@@ -382,16 +386,16 @@ std::string phrase(const EventPayload& happening) {
             return fmt::format("its clock runs {} ppm {} from now on", e.ppm < 0 ? -e.ppm : e.ppm,
                                e.ppm < 0 ? "slow" : "fast");
           },
-          [](const SectorFaultInjected& e) { return phrase_sector_fault(e); },
+          [](const SectorFaultInjected& e) { return describe_sector_fault(e); },
           [](const FileLost& e) {
             return fmt::format("loses power, and a file is lost: {}", bitcask::file_name(e.file));
           },
           [](const RangeDamaged& e) { return "loses power, and " + describe_range(e); },
           [](const NodeWiped&) { return "is killed, and its data directory is wiped"; },
-          [](const NodeTampered& e) { return phrase_tampering(e); },
+          [](const NodeTampered& e) { return describe_tampering(e); },
           [](const NodeFailedPermanently& e) { return std::string{phrase_of(e.fault)}; },
-          [](const NodeUpgraded& e) { return phrase_upgrade(e); },
-          [](const InputGiven& e) {
+          [](const NodeUpgraded& e) { return describe_upgrade(e); },
+          [](const ScriptedInputInjected& e) {
             return e.input == ScriptedInput::stop ? "is told to stop" : "";
           },
           [](const ClockJumped& e) {
@@ -399,19 +403,19 @@ std::string phrase(const EventPayload& happening) {
           },
           [](const auto&) { return ""; },
       },
-      happening);
+      payload);
 }
 
 std::string phrase(const node::Event& event, const Actor& actor,
                    std::span<const node::Event> step) {
   return std::visit(
-      Overloaded{[&](const raft::Event& e) { return phrase_raft_event(e, actor, step); },
-                 [&](const node::NodeEvent& e) { return phrase_node_event(e, actor); },
-                 [](const bitcask::Event& e) { return phrase_store_event(e); }},
+      Overloaded{[&](const raft::Event& e) { return describe_raft_event(e, actor, step); },
+                 [&](const node::NodeEvent& e) { return describe_node_event(e, actor); },
+                 [](const bitcask::Event& e) { return describe_store_event(e); }},
       event);
 }
 
-std::string phrase_command(const History& history, const Operation& operation) {
+std::string format_operation_command(const History& history, const Operation& operation) {
   std::string text;
   for (u32 at = 0; at < operation.word_count; ++at) {
     if (!text.empty()) text += ' ';
@@ -434,7 +438,7 @@ std::string wrapped(std::string_view text) {
   return out + std::string{rest} + "\n";
 }
 
-std::string phrase_reply(std::string_view resp) {
+std::string format_resp_reply(std::string_view resp) {
   if (resp.starts_with("*-")) return "nil";
   if (resp.empty()) return {};
   const char kind = resp.front();
@@ -454,7 +458,7 @@ std::string phrase_reply(std::string_view resp) {
   return std::string{first};
 }
 
-std::string phrase_refusal(const node::Reply& reply) {
+std::string rejection_message(const node::Reply& reply) {
   const auto view = machine::decode_reply(reply.reply);
   if (!view || view->head().kind != machine::ReplyKind::error) return {};
   if (view->head().error != machine::ErrorKind::refused) return {};

@@ -17,7 +17,7 @@ std::string n(NodeId node);
 std::string seconds_text(i64 nanoseconds);
 
 /// Describes a simulator event, such as a fault. Returns "" if the story omits it.
-std::string phrase(const EventPayload& happening);
+std::string phrase(const EventPayload& payload);
 
 /// Describes an event that a node emitted. Returns "" if the story omits it. `step` holds all
 /// events of the same step, so that redundant ones can be omitted. `actor` is the node after the
@@ -25,12 +25,12 @@ std::string phrase(const EventPayload& happening);
 std::string phrase(const node::Event& event, const Actor& actor, std::span<const node::Event> step);
 
 /// A client's command, "SET x 1"; long values are shortened.
-std::string phrase_command(const History& history, const Operation& operation);
+std::string format_operation_command(const History& history, const Operation& operation);
 /// Makes `text` printable and wraps it at 100 columns. Every line ends with a newline.
 std::string wrapped(std::string_view text);
 /// Formats a RESP reply like redis-cli: "OK", "\"1\"", "nil".
-std::string phrase_reply(std::string_view resp);
+std::string format_resp_reply(std::string_view resp);
 /// Returns the error message if `reply` rejects the request, else "".
-std::string phrase_refusal(const node::Reply& reply);
+std::string rejection_message(const node::Reply& reply);
 
 }  // namespace snowflk::sim::story

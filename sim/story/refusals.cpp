@@ -33,7 +33,7 @@ constexpr std::string_view kLogIsNewerReason = "its own log is more up to date";
 
 // "If votedFor is null or candidateId, and candidate's log is at least as up-to-date as receiver's
 // log, grant vote". Thesis §4.2.3 adds: unless the receiver has recently heard from a leader.
-std::string why_no_vote(NodeId from, const raft::RequestVote& m, const raft::Raft& raft) {
+std::string vote_denial_reason(NodeId from, const raft::RequestVote& m, const raft::Raft& raft) {
   const raft::HardState& state = raft.hard_state();
   // Only leader stickiness keeps a node from adopting a higher term.
   if (m.term > state.current_term) return leader_active_reason(raft);
@@ -46,14 +46,15 @@ std::string why_no_vote(NodeId from, const raft::RequestVote& m, const raft::Raf
 
 std::string describe_rejection(NodeId from, const raft::RequestVote& m, const raft::Raft& raft,
                                RejectionFilter filter) {
-  const std::string why = why_no_vote(from, m, raft);
-  if (why.empty()) return {};
+  const std::string reason = vote_denial_reason(from, m, raft);
+  if (reason.empty()) return {};
   // A vote for another node already has its own line in the story.
-  const bool free = raft.hard_state().voted_for.nobody();
-  if (filter != RejectionFilter::all && !(free && m.term == raft.hard_state().current_term)) {
+  const bool has_not_voted = raft.hard_state().voted_for.nobody();
+  if (filter != RejectionFilter::all &&
+      !(has_not_voted && m.term == raft.hard_state().current_term)) {
     return {};
   }
-  return fmt::format("refuses its vote to {} in term {}: {}", n(from), m.term.value, why);
+  return fmt::format("refuses its vote to {} in term {}: {}", n(from), m.term.value, reason);
 }
 
 /// Returns true if the step sends a pre-vote rejection to `to`.
@@ -70,13 +71,13 @@ std::string describe_rejection(NodeId from, const raft::PreVote& m, const raft::
                                const node::Effects& effects) {
   // A rejection that is held back until a disk sync is not reported.
   if (!sends_pre_vote_rejection(effects, from)) return {};
-  std::string why{kLogIsNewerReason};
+  std::string reason{kLogIsNewerReason};
   if (m.term <= raft.hard_state().current_term) {
-    why = stale_term_reason(raft);
+    reason = stale_term_reason(raft);
   } else if (raft.log().up_to_date(m.last_log_term, m.last_log_index)) {
-    why = leader_active_reason(raft);
+    reason = leader_active_reason(raft);
   }
-  return fmt::format("rejects the pre-vote of {}: {}", n(from), why);
+  return fmt::format("rejects the pre-vote of {}: {}", n(from), reason);
 }
 
 }  // namespace
@@ -129,11 +130,11 @@ std::string RejectionTracker::on_append(NodeId from, const raft::AppendEntries& 
                        log.term_at(prev).value, m.prev_log_term.value);
   }
   if (filter != RejectionFilter::all) return {};
-  Gap& gap = gaps_[raft.options().self.value];
-  const bool known =
+  ReportedGap& gap = gaps_[raft.options().self.value];
+  const bool already_reported =
       gap.term == term && gap.log_end == log.last_index() && gap.missing_index < prev;
-  if (known) return {};
-  gap = Gap{.term = term, .log_end = log.last_index(), .missing_index = prev};
+  if (already_reported) return {};
+  gap = ReportedGap{.term = term, .log_end = log.last_index(), .missing_index = prev};
   return fmt::format("lacks entry {}: refuses the entries after it, as its log ends at {}",
                      prev.value, log.last_index().value);
 }

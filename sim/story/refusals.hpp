@@ -34,7 +34,7 @@ class RejectionTracker {
     LogIndex from;
     friend bool operator==(const ReportedRetry&, const ReportedRetry&) = default;
   };
-  struct Gap {
+  struct ReportedGap {
     Term term;
     LogIndex log_end;
     LogIndex missing_index;
@@ -48,7 +48,7 @@ class RejectionTracker {
   std::array<std::array<ReportedRetry, kNodesMax + 1>, kNodesMax + 1> reported_retries_{};
   // Indexed by follower: the entry last reported missing. Rejections of later pipelined entries are
   // not reported again.
-  std::array<Gap, kNodesMax + 1> gaps_{};
+  std::array<ReportedGap, kNodesMax + 1> gaps_{};
 };
 
 }  // namespace snowflk::sim::story

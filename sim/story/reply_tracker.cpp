@@ -11,7 +11,7 @@ void ReplyTracker::observe(const StepRecord& record) {
     arrived_[request->connection].push_back(request->operation);
   }
   for (const node::Reply& reply : record.effects->replies) {
-    const std::string error = phrase_refusal(reply);
+    const std::string error = rejection_message(reply);
     const std::vector<OperationId>& operations = arrived_[reply.client.value];
     const u64 number = reply.request.value;  // Requests on a connection are numbered from 1.
     if (error.empty() || number == 0 || number > operations.size()) continue;
@@ -21,10 +21,10 @@ void ReplyTracker::observe(const StepRecord& record) {
 
 std::string ReplyTracker::phrase(const Returned& returned, const History& history) const {
   const Operation& operation = history.operation(returned.operation);
-  const std::string command = phrase_command(history, operation);
+  const std::string command = format_operation_command(history, operation);
   if (returned.outcome == Outcome::ok) {
     return fmt::format("client {} gets {} for {}", returned.client,
-                       phrase_reply(history.reply(operation)), command);
+                       format_resp_reply(history.reply(operation)), command);
   }
   const auto error = errors_.find(returned.operation);
   if (returned.outcome == Outcome::failed) {

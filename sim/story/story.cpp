@@ -21,7 +21,7 @@ constexpr std::string_view kReset = "\x1b[0m";
 
 std::string seconds_of(VirtualTime at) { return seconds_text(at.value); }
 
-bool begins_term(const node::Event& event) {
+bool is_election_win(const node::Event& event) {
   return event_if<raft::BecameLeader>(event) != nullptr;
 }
 
@@ -40,7 +40,7 @@ bool is_process_fault(const EventPayload& what) {
 
 /// Describes a received message of a user's system, such as "gets request_vote from n2: term 3".
 /// Returns "" for other steps.
-std::string message_in_step(const StepRecord& record, const Actor& actor) {
+std::string describe_received_message(const StepRecord& record, const Actor& actor) {
   const auto* frame = std::get_if<FrameDelivered>(&record.what);
   if (frame == nullptr || !record.stepped) return {};
   const auto fields = actor.source->describe_message(record.bytes);
@@ -49,8 +49,8 @@ std::string message_in_step(const StepRecord& record, const Actor& actor) {
                      fields->empty() ? "" : ": ", *fields);
 }
 
-void add(StoryLines& lines, std::string text, LineColour tone = LineColour::plain) {
-  if (!text.empty()) lines.push_back({.text = std::move(text), .tone = tone});
+void add(StoryLines& lines, std::string text, LineColour line_colour = LineColour::plain) {
+  if (!text.empty()) lines.push_back({.text = std::move(text), .line_colour = line_colour});
 }
 
 }  // namespace
@@ -65,8 +65,9 @@ void Story::observe(const StepRecord& record, const Actor& actor, const History&
   if (!add_to_summary(record)) {
     if (style_.every_operation) observe_operation(record, history);
     const bool is_recovery = std::holds_alternative<NodeResumed>(record.what);
-    const auto own = actor.node.nobody() ? std::nullopt : actor.source->describe_fault(record.what);
-    std::string text = own ? *own : phrase(record.what);
+    const auto custom_text =
+        actor.node.nobody() ? std::nullopt : actor.source->describe_fault(record.what);
+    std::string text = custom_text ? *custom_text : phrase(record.what);
     if (record.aimed && !text.empty()) text += " (targeted)";
     add(lines, std::move(text), is_recovery ? LineColour::plain : LineColour::fault);
   }
@@ -75,30 +76,33 @@ void Story::observe(const StepRecord& record, const Actor& actor, const History&
   observe_events(record, actor, notes, lines);
   // In a system that emits no events, different steps can have the same text. So repeats are not
   // collapsed when every message is requested.
-  print_step(record.at, actor, lines,
-             is_process_fault(record.what) || (notes.is_notable.has_value() && every_message_));
+  print_step(
+      record.at, actor, lines,
+      is_process_fault(record.what) || (notes.is_notable.has_value() && prints_all_messages_));
 }
 
 void Story::observe_events(const StepRecord& record, const Actor& actor, const StepNotes& notes,
                            StoryLines& lines) {
-  const bool acts = !record.effects->events.empty() || notes.is_notable.value_or(false);
-  const bool matters = every_message_ || (style_.every_operation && acts);
-  if (matters || !notes.printed.empty() || !notes.failure.empty()) {
-    add(lines, message_in_step(record, actor));
+  const bool has_activity = !record.effects->events.empty() || notes.is_notable.value_or(false);
+  const bool is_printed = prints_all_messages_ || (style_.every_operation && has_activity);
+  if (is_printed || !notes.printed.empty() || !notes.failure.empty()) {
+    add(lines, describe_received_message(record, actor));
   }
   for (const std::string& line : notes.printed) add(lines, "prints: " + line);
-  for (const std::string& line : actor.source->describe_actions(record, matters)) add(lines, line);
+  for (const std::string& line : actor.source->describe_actions(record, is_printed)) {
+    add(lines, line);
+  }
   bool log = false;
   for (const bool first : {true, false}) {
     for (const node::Event& event : record.effects->events) {
       if (prints_first(event) != first) continue;
       observe_event(record, actor, event, lines);
-      log = log || begins_term(event) || event_if<raft::LogTruncated>(event) != nullptr;
+      log = log || is_election_win(event) || event_if<raft::LogTruncated>(event) != nullptr;
     }
   }
-  const RejectionFilter wanted =
+  const RejectionFilter filter =
       style_.every_operation ? RejectionFilter::all : RejectionFilter::log_mismatches_only;
-  add(lines, refusals_.phrase(record, actor, wanted));
+  add(lines, rejections_.phrase(record, actor, filter));
   if (log && actor.raft) add(lines, log_line(*actor.raft));
   add(lines, notes.failure, LineColour::fault);
   for (const node::Halt& halt : record.effects->halt) {
@@ -111,20 +115,20 @@ void Story::observe_event(const StepRecord& record, const Actor& actor, const no
   if (const auto* commit = event_if<raft::CommitAdvanced>(event)) {
     observe_commit(record.at, actor, commit->commit_index, lines);
   }
-  if (begins_term(event)) commit_printed_ = std::max(commit_printed_, actor.raft->commit.value);
+  if (is_election_win(event)) commit_printed_ = std::max(commit_printed_, actor.raft->commit.value);
   const auto* appended = event_if<raft::EntriesAppended>(event);
   if (appended != nullptr && !style_.every_operation) {
     // Only a leader's entries are reported: its commits show that followers have them too.
     if (actor.standing != DisplayRole::leader) return;
     // Only the first entries of a term get their own line.
-    if (std::ranges::none_of(record.effects->events, begins_term)) {
+    if (std::ranges::none_of(record.effects->events, is_election_win)) {
       if (!summary_.matches_leader(actor)) flush_summaries(record.at, false, {});
       summary_.append(record.at, actor, appended->first, appended->first + (appended->count - 1));
       return;
     }
   }
-  const LineColour tone = begins_term(event) ? LineColour::success : LineColour::plain;
-  add(lines, phrase(event, actor, record.effects->events), tone);
+  const LineColour line_colour = is_election_win(event) ? LineColour::success : LineColour::plain;
+  add(lines, phrase(event, actor, record.effects->events), line_colour);
 }
 
 /// Adds the event to a summary if the style calls for that. Returns true if it did.
@@ -146,13 +150,14 @@ bool Story::add_to_summary(const StepRecord& record) {
 }
 
 void Story::observe_operation(const StepRecord& record, const History& history) {
-  answers_.observe(record);
+  replies_.observe(record);
   if (const auto* invoked = std::get_if<Invoked>(&record.what)) {
-    const std::string command = phrase_command(history, history.operation(invoked->operation));
+    const std::string command =
+        format_operation_command(history, history.operation(invoked->operation));
     print_step(record.at, Actor{},
                {{.text = fmt::format("client {} sends {}", invoked->client, command)}});
   } else if (const auto* returned = std::get_if<Returned>(&record.what)) {
-    print_step(record.at, Actor{}, {{.text = answers_.phrase(*returned, history)}});
+    print_step(record.at, Actor{}, {{.text = replies_.phrase(*returned, history)}});
   }
 }
 
@@ -168,7 +173,7 @@ void Story::observe_commit(VirtualTime at, const Actor& actor, LogIndex index, S
   const LogIndex first{commit_printed_ + 1};
   commit_printed_ = index.value;
   if (style_.every_operation) {
-    add(lines, "commits " + phrase_entries(actor, first, index));
+    add(lines, "commits " + describe_log_entries(actor, first, index));
     return;
   }
   if (!summary_.matches_leader(actor)) flush_summaries(at, false, {});
@@ -177,24 +182,24 @@ void Story::observe_commit(VirtualTime at, const Actor& actor, LogIndex index, S
 
 void Story::say(VirtualTime at, std::string_view text) {
   finish();
-  SNOWFLK_ASSERT(at >= printed_);
-  printed_ = at;
+  SNOWFLK_ASSERT(at >= last_printed_at_);
+  last_printed_at_ = at;
   *out_ += fmt::format("{:>11}  -- {}\n", seconds_of(at), printable(text));
 }
 
 void Story::finish() {
-  flush_summaries(printed_, true, {repeats_.begin(), repeats_.end()});
+  flush_summaries(last_printed_at_, true, {repeats_.begin(), repeats_.end()});
   repeats_.fill({});
 }
 
 void Story::print_step(VirtualTime at, const Actor& actor, const StoryLines& lines,
                        bool always_print) {
   if (lines.empty()) return;
-  std::vector<Repeats> repeats;
+  std::vector<RepeatedStep> repeats;
   if (!actor.node.nobody()) {
     std::string text;
-    for (const StoryLine& sentence : lines) text += (text.empty() ? "" : "; ") + sentence.text;
-    Repeats& previous = repeats_[actor.node.value];
+    for (const StoryLine& story_line : lines) text += (text.empty() ? "" : "; ") + story_line.text;
+    RepeatedStep& previous = repeats_[actor.node.value];
     if (!always_print && text == previous.text) {
       previous = {.times = previous.times + 1, .last = at, .actor = actor, .text = text};
       return;
@@ -203,35 +208,35 @@ void Story::print_step(VirtualTime at, const Actor& actor, const StoryLines& lin
     if (!always_print) previous.text = text;
   }
   flush_summaries(at, false, std::move(repeats));
-  for (const StoryLine& sentence : lines) print(at, actor, sentence);
+  for (const StoryLine& story_line : lines) print(at, actor, story_line);
 }
 
-void Story::flush_summaries(VirtualTime now, bool all, std::vector<Repeats> repeats) {
-  std::erase_if(repeats, [](const Repeats& counted) { return counted.times == 0; });
-  stable_sort_by_time(repeats, &Repeats::last);
+void Story::flush_summaries(VirtualTime now, bool all, std::vector<RepeatedStep> repeats) {
+  std::erase_if(repeats, [](const RepeatedStep& counted) { return counted.times == 0; });
+  stable_sort_by_time(repeats, &RepeatedStep::last);
   auto next = repeats.begin();
   for (const SummaryLine& line : summary_.take(now, all)) {
     for (; next != repeats.end() && next->last < line.at; ++next) print_repeats(*next);
-    print(std::max(printed_, line.at), line.actor, {.text = line.text});
+    print(std::max(last_printed_at_, line.at), line.actor, {.text = line.text});
   }
   for (; next != repeats.end(); ++next) print_repeats(*next);
 }
 
 /// Prints a repeat count, with the time of the last repeat if later lines were already printed.
-void Story::print_repeats(const Repeats& repeats) {
+void Story::print_repeats(const RepeatedStep& repeats) {
   const bool once = repeats.times == 1;
   std::string count = once ? "once" : fmt::format("{} times", repeats.times);
   count += " more";
-  if (repeats.last < printed_) {
+  if (repeats.last < last_printed_at_) {
     count += fmt::format(", {} {}", once ? "at" : "until", seconds_of(repeats.last));
   }
-  print(std::max(printed_, repeats.last), repeats.actor,
+  print(std::max(last_printed_at_, repeats.last), repeats.actor,
         {.text = fmt::format("({}: {})", count, repeats.text)});
 }
 
-void Story::print(VirtualTime at, const Actor& actor, const StoryLine& sentence) {
-  SNOWFLK_ASSERT(at >= printed_);  // Lines must be in time order.
-  printed_ = at;
+void Story::print(VirtualTime at, const Actor& actor, const StoryLine& story_line) {
+  SNOWFLK_ASSERT(at >= last_printed_at_);  // Lines must be in time order.
+  last_printed_at_ = at;
   std::string node;
   std::string role;
   std::string term;
@@ -240,10 +245,11 @@ void Story::print(VirtualTime at, const Actor& actor, const StoryLine& sentence)
     role = actor.label.empty() ? name_of(actor.standing) : actor.label;
     if (actor.standing >= DisplayRole::follower) term = fmt::format("{}", actor.term.value);
   }
-  const bool coloured = style_.colour && sentence.tone != LineColour::plain;
-  *out_ += fmt::format("{:>11}  {:<4}  {:<13}  {:>4}  {}{}{}\n", seconds_of(at), node, role, term,
-                       coloured ? (sentence.tone == LineColour::fault ? kRed : kGreen) : "",
-                       sentence.text, coloured ? kReset : "");
+  const bool coloured = style_.colour && story_line.line_colour != LineColour::plain;
+  *out_ +=
+      fmt::format("{:>11}  {:<4}  {:<13}  {:>4}  {}{}{}\n", seconds_of(at), node, role, term,
+                  coloured ? (story_line.line_colour == LineColour::fault ? kRed : kGreen) : "",
+                  story_line.text, coloured ? kReset : "");
 }
 
 std::string_view legend() {

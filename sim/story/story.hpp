@@ -32,13 +32,13 @@ enum class LineColour : u8 { plain, fault, success };
 
 struct StoryLine {
   std::string text;
-  LineColour tone = LineColour::plain;
+  LineColour line_colour = LineColour::plain;
 };
 /// The lines that describe one step, in order.
 using StoryLines = std::vector<StoryLine>;
 
 /// The last step that was printed for a node, and its repetitions since then.
-struct Repeats {
+struct RepeatedStep {
   u64 times = 0;
   VirtualTime last;
   Actor actor;       // the node's state at the last repetition
@@ -59,7 +59,7 @@ class Story {
   /// Flushes pending summaries and repeat counts.
   void finish();
   /// Sets whether to print messages to a user's Raft even when they change nothing.
-  void set_every_message(bool lines) { every_message_ = lines; }
+  void set_every_message(bool lines) { prints_all_messages_ = lines; }
 
  private:
   void observe_events(const StepRecord& record, const Actor& actor, const StepNotes& notes,
@@ -75,19 +75,19 @@ class Story {
   void print_step(VirtualTime at, const Actor& actor, const StoryLines& lines,
                   bool always_print = false);
   /// Prints the summaries that are due, merged with `repeats` in time order.
-  void flush_summaries(VirtualTime now, bool all, std::vector<Repeats> repeats);
-  void print_repeats(const Repeats& repeats);
-  void print(VirtualTime at, const Actor& actor, const StoryLine& sentence);
+  void flush_summaries(VirtualTime now, bool all, std::vector<RepeatedStep> repeats);
+  void print_repeats(const RepeatedStep& repeats);
+  void print(VirtualTime at, const Actor& actor, const StoryLine& story_line);
 
   Style style_;
-  bool every_message_ = false;
+  bool prints_all_messages_ = false;
   std::string* out_;
-  VirtualTime printed_;  // the time of the last line
+  VirtualTime last_printed_at_;  // the time of the last line
   u64 commit_printed_ = 0;
-  ReplyTracker answers_;
+  ReplyTracker replies_;
   EventSummary summary_;
-  RejectionTracker refusals_;
-  std::array<Repeats, kNodesMax + 1> repeats_;  // by node id
+  RejectionTracker rejections_;
+  std::array<RepeatedStep, kNodesMax + 1> repeats_;  // by node id
 };
 
 /// Returns help text that explains the story's columns and phrases.

@@ -33,8 +33,8 @@ void fit_clients(WorldOptions& options) {
     options.network.bytes_per_second = 0;
   }
   avoid_indeterminate_keys(options);
-  const bool is_store = options.type == &kv::key_value_type();
-  if (!is_store) workload.keyspace_ppm = 0;
+  const bool is_kv_store = options.type == &kv::key_value_type();
+  if (!is_kv_store) workload.keyspace_ppm = 0;
   // Commands that count or list all keys would expose the injected divergence to clients.
   if (options.faults.diverge_every != Duration{0}) workload.keyspace_ppm = workload.any_ppm = 0;
   if (workload.keyspace_ppm != 0) {
@@ -54,7 +54,7 @@ void fit_to_fault_model(const WorldOptions& before, WorldOptions& options) {
     options = before;
     return;
   }
-  if (options.nodes == 1 && !damages_its_only_node(before)) faults.rot_nodes_max = 0;
+  if (options.nodes == 1 && !corrupts_sole_node(before)) faults.rot_nodes_max = 0;
   faults.rot_nodes_max = std::min(faults.rot_nodes_max, options.nodes);
   faults.stop_one_by_one = false;
   node.founders = std::min(node.founders, options.nodes);
@@ -65,11 +65,11 @@ void fit_to_fault_model(const WorldOptions& before, WorldOptions& options) {
   options.system->fit_options(before, options);
   // Reset the timeout, or `enforce_fault_model()` would add the divergence detection time twice.
   if (faults.diverge_every != Duration{0}) options.converge_within = seconds(30);
-  GeneratorState draft;
-  draft.options = options;
-  enforce_fault_model(draft);
-  fit_state_size_limit(draft);
-  options = draft.options;
+  GeneratorState state;
+  state.options = options;
+  enforce_fault_model(state);
+  fit_state_size_limit(state);
+  options = state.options;
   if (options.versions.size() > initial_member_count(options)) {
     options.versions.resize(initial_member_count(options));
   }

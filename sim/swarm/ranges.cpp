@@ -13,8 +13,8 @@ struct Range {
   std::string_view option;
   u64 low = 0;
   u64 high = 0;
-  Ratio off{0, 1};  // probability of using `usual` instead of a sample
-  u64 usual = 0;
+  Ratio default_probability{0, 1};  // probability of using `default_value` instead of a sample
+  u64 default_value = 0;
 };
 
 constexpr u64 kUs = 1'000;
@@ -114,17 +114,17 @@ constexpr std::string_view kDependentOptions[] = {"garbage_ppm",
 struct Option {
   std::string_view name;
   u64 value = 0;
-  bool is_switch = false;
+  bool is_boolean = false;
 };
 
 template <class Options, class Visit>
 void for_each_option(Options& options, Visit visit) {
-  const auto in_groups = [&](auto&... group) { (for_each_field(group, visit), ...); };
-  in_groups(options.network, options.disk, options.clock, options.faults, options.workload,
-            options.node);
+  const auto visit_groups = [&](auto&... group) { (for_each_field(group, visit), ...); };
+  visit_groups(options.network, options.disk, options.clock, options.faults, options.workload,
+               options.node);
 }
 
-std::vector<Option> list_of(const WorldOptions& options) {
+std::vector<Option> flatten_options(const WorldOptions& options) {
   std::vector<Option> list;
   for_each_option(options, Overloaded{[&](std::string_view name, Duration time) {
                                         list.push_back({name, static_cast<u64>(time.value)});
@@ -162,7 +162,7 @@ std::optional<Range> range_of(const Option& option) {
                  row.shipped};
   }
   // Boolean options are usually enabled, as most are on a real server.
-  if (option.is_switch) return Range{name, 1, 1, {1, 8}};
+  if (option.is_boolean) return Range{name, 1, 1, {1, 8}};
   if (name.ends_with("_every_ns")) return Range{name, 250 * kMs, 8'000 * kMs, kOffHalfTheTime};
   if (name.ends_with("_ppm")) return Range{name, 62'500, kMillion, kOffHalfTheTime};
   return std::nullopt;
@@ -171,14 +171,15 @@ std::optional<Range> range_of(const Option& option) {
 /// Each option has its own random stream, so adding an option does not affect the others.
 void change_options(u64 seed, Ratio share, const std::vector<Option>& others,
                     WorldOptions& options) {
-  std::vector<Option> list = list_of(options);
+  std::vector<Option> list = flatten_options(options);
   for (std::size_t at = 0; at < list.size(); ++at) {
     Prng prng = stream_of(seed, hash64(as_bytes(list[at].name), 0), Stream::swarm_ranges);
     const auto range = prng.chance(share) ? range_of(list[at]) : std::nullopt;
     if (!range) continue;
-    const u64 drawn =
-        prng.chance(range->off) ? range->usual : log_uniform(prng, range->low, range->high);
-    list[at].value = others.empty() ? drawn : others[at].value;
+    const u64 sample = prng.chance(range->default_probability)
+                           ? range->default_value
+                           : log_uniform(prng, range->low, range->high);
+    list[at].value = others.empty() ? sample : others[at].value;
   }
   auto next = list.begin();
   for_each_option(
@@ -190,12 +191,12 @@ void change_options(u64 seed, Ratio share, const std::vector<Option>& others,
 
 }  // namespace
 
-void redraw_options(u64 seed, Ratio share, WorldOptions& options) {
+void resample_options(u64 seed, Ratio share, WorldOptions& options) {
   change_options(seed, share, {}, options);
 }
 
-void borrow_options(u64 seed, Ratio share, const WorldOptions& other, WorldOptions& options) {
-  change_options(seed, share, list_of(other), options);
+void copy_random_options(u64 seed, Ratio share, const WorldOptions& other, WorldOptions& options) {
+  change_options(seed, share, flatten_options(other), options);
 }
 
 }  // namespace snowflk::sim::swarm

@@ -13,9 +13,9 @@
 namespace snowflk::sim::swarm {
 
 /// Resamples each option with probability `share`. Call `fit_to_fault_model()` afterwards.
-void redraw_options(u64 seed, Ratio share, WorldOptions& options);
+void resample_options(u64 seed, Ratio share, WorldOptions& options);
 /// Copies each option from `other` with probability `share`. Call `fit_to_fault_model()`
 /// afterwards.
-void borrow_options(u64 seed, Ratio share, const WorldOptions& other, WorldOptions& options);
+void copy_random_options(u64 seed, Ratio share, const WorldOptions& other, WorldOptions& options);
 
 }  // namespace snowflk::sim::swarm

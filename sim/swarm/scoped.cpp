@@ -10,9 +10,9 @@ namespace {
 Stage first_stage_of(FaultClass kind) {
   using enum FaultClass;
   if (kind == partition || kind == one_way || kind == shape) return Stage::elections;
-  const bool ends_node = kind == process_crash || kind == machine_crash || kind == power_cut ||
-                         kind == effect_crash || kind == relapse;
-  return ends_node ? Stage::crashes : Stage::everything;
+  const bool is_crash = kind == process_crash || kind == machine_crash || kind == power_cut ||
+                        kind == effect_crash || kind == relapse;
+  return is_crash ? Stage::crashes : Stage::everything;
 }
 
 void limit_faults(Stage stage, FaultOptions& faults) {
@@ -38,7 +38,7 @@ void limit_to_stage(Stage stage, WorldOptions& options) {
 
 }  // namespace
 
-void limit_to(const Scope& scope, WorldOptions& options) {
+void limit_to_scope(const Scope& scope, WorldOptions& options) {
   options.scope = scope;
   if (!scope.has_size(options.nodes)) {
     const u32 sizes = scope.nodes_max - scope.nodes_min + 1;

@@ -6,6 +6,6 @@
 namespace snowflk::sim::swarm {
 
 /// Restricts the cluster size, faults and time scale of `options` to what `scope` allows.
-void limit_to(const Scope& scope, WorldOptions& options);
+void limit_to_scope(const Scope& scope, WorldOptions& options);
 
 }  // namespace snowflk::sim::swarm

@@ -11,7 +11,7 @@ namespace {
 
 /// Sets up rolling upgrades of a user-defined state machine, which need protocol version 5. Nodes
 /// usually start on an older version, and restart often enough that some also downgrade.
-void upgrade_type(u64 seed, WorldOptions& options) {
+void enable_state_machine_upgrades(u64 seed, WorldOptions& options) {
   options.node.minor = std::max<u32>(options.node.minor, wire::TypeVersion::kSince);
   options.versions.clear();
   options.faults.upgrade_every = Duration{0};
@@ -27,12 +27,12 @@ void upgrade_type(u64 seed, WorldOptions& options) {
 
 }  // namespace
 
-bool draws(u32 generator, Mode mode) {
+bool generator_supports(u32 generator, Mode mode) {
   return row_of(mode).first_generator <= generator && generator <= kGeneratorVersion;
 }
 
 WorldOptions swarm_options(u64 seed, u32 generator, Mode mode, const machine::Type& type) {
-  SNOWFLK_ASSERT(draws(generator, mode));
+  SNOWFLK_ASSERT(generator_supports(generator, mode));
   WorldOptions options;
   options.seed = seed;
   options.type = &type;
@@ -40,15 +40,15 @@ WorldOptions swarm_options(u64 seed, u32 generator, Mode mode, const machine::Ty
   pin_bounds(options.node);
   switch (mode) {
     case Mode::lite: swarm::draw_lite(generator, options); break;
-    case Mode::swarm: swarm::draw_by_table(generator, options); break;
+    case Mode::swarm: swarm::run_generator_steps(generator, options); break;
     case Mode::beyond:
-      swarm::draw_by_table(generator, options);
-      swarm::draw_beyond(generator, options);
+      swarm::run_generator_steps(generator, options);
+      swarm::draw_beyond_fault_model(generator, options);
       break;
     case Mode::protocol:
     default: swarm::draw_protocol(options); break;
   }
-  if (type.newest_version() > 1) upgrade_type(seed, options);
+  if (type.newest_version() > 1) enable_state_machine_upgrades(seed, options);
   SNOWFLK_ASSERT(!invalid(options));
   return options;
 }

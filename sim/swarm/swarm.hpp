@@ -14,7 +14,7 @@
 namespace snowflk::sim {
 
 /// Returns true if generator version `generator` supports `mode`.
-bool draws(u32 generator, Mode mode);
+bool generator_supports(u32 generator, Mode mode);
 
 /// Returns valid options. Equal arguments give equal options, also in every later build. REQUIRES:
 /// draws(generator, mode).

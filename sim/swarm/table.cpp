@@ -19,30 +19,30 @@ namespace snowflk::sim::swarm {
 namespace {
 
 // Predicates that select the worlds to which a step applies.
-bool any_world(const GeneratorState& /*draft*/) { return true; }
-bool has_faults(const GeneratorState& draft) { return !draft.is_fault_free; }
-bool has_faults_and_v5(const GeneratorState& draft) {
-  return has_faults(draft) && draft.options.node.minor >= kBaseProtocolVersion;
+bool any_world(const GeneratorState& /*state*/) { return true; }
+bool has_faults(const GeneratorState& state) { return !state.is_fault_free; }
+bool has_faults_and_v5(const GeneratorState& state) {
+  return has_faults(state) && state.options.node.minor >= kBaseProtocolVersion;
 }
-bool has_single_profile(const GeneratorState& draft) { return draft.has_exclusive_profile; }
-bool has_mixed_faults(const GeneratorState& draft) {
-  return has_faults(draft) && !has_single_profile(draft);
+bool has_single_profile(const GeneratorState& state) { return state.has_exclusive_profile; }
+bool has_mixed_faults(const GeneratorState& state) {
+  return has_faults(state) && !has_single_profile(state);
 }
-bool has_disk_faults(const GeneratorState& draft) { return !draft.has_reliable_disks; }
-bool unlimited_bandwidth(const GeneratorState& draft) {
-  return draft.options.network.bytes_per_second == 0;
+bool has_disk_faults(const GeneratorState& state) { return !state.has_reliable_disks; }
+bool unlimited_bandwidth(const GeneratorState& state) {
+  return state.options.network.bytes_per_second == 0;
 }
-bool has_crash_loops(const GeneratorState& draft) {
-  return draft.options.faults.relapse_every != Duration{0};
+bool has_crash_loops(const GeneratorState& state) {
+  return state.options.faults.relapse_every != Duration{0};
 }
-bool has_upgrades(const GeneratorState& draft) {
-  return draft.options.faults.upgrade_every != Duration{0};
+bool has_upgrades(const GeneratorState& state) {
+  return state.options.faults.upgrade_every != Duration{0};
 }
 
 constexpr u32 kLatest = kGeneratorVersion;
 
 // clang-format off
-constexpr GeneratorStep kDraws[] = {
+constexpr GeneratorStep kGeneratorSteps[] = {
     // draw                        share     applies_to        since  until  turn
     // The network
     {draw_delays,                  kAll,     any_world,            1, kLatest,  3},
@@ -206,7 +206,7 @@ consteval std::array<Row, kCount> sort_rows(const Row (&rows)[kCount]) {
   }
   return ordered;
 }
-constexpr std::array kOrderedGeneratorSteps = sort_rows(kDraws);
+constexpr std::array kOrderedGeneratorSteps = sort_rows(kGeneratorSteps);
 constexpr std::array kOrderedProfiles = sort_rows(kStressProfiles);
 
 }  // namespace
@@ -216,26 +216,26 @@ std::span<const ProfileRow> profiles_of(u32 generator) {
           std::ranges::upper_bound(kOrderedProfiles, generator, {}, &ProfileRow::since)};
 }
 
-void draw_by_table(u32 generator, WorldOptions& options) {
-  GeneratorState draft;
-  draft.options = options;
-  draft.generator = generator;
+void run_generator_steps(u32 generator, WorldOptions& options) {
+  GeneratorState state;
+  state.options = options;
+  state.generator = generator;
   for (const GeneratorStep& row : kOrderedGeneratorSteps) {
     if (row.since > generator) break;
     if (row.turn == 1) {
-      draft.stream = kStreams[row.since - 1];
-      draft.prng = stream_of(options.seed, 0, draft.stream);
+      state.stream = kStreams[row.since - 1];
+      state.prng = stream_of(options.seed, 0, state.stream);
     }
-    draft.share = row.share;
-    if (generator <= row.until && row.applies_to(draft)) {
-      row.draw(draft);
+    state.share = row.share;
+    if (generator <= row.until && row.applies_to(state)) {
+      row.draw(state);
     } else {
-      GeneratorState discarded = draft;
+      GeneratorState discarded = state;
       row.draw(discarded);
-      draft.prng = discarded.prng;
+      state.prng = discarded.prng;
     }
   }
-  options = draft.options;
+  options = state.options;
 }
 
 }  // namespace snowflk::sim::swarm

@@ -10,10 +10,10 @@ namespace snowflk::sim::swarm {
 inline constexpr Ratio kAll{1, 1};
 
 struct GeneratorStep {
-  void (*draw)(GeneratorState& draft) = nullptr;
+  void (*draw)(GeneratorState& state) = nullptr;
   /// The probability of enabling the feature. A step with several faults applies it to each one.
   Ratio share;
-  bool (*applies_to)(const GeneratorState& draft) = nullptr;  // selects the eligible worlds
+  bool (*applies_to)(const GeneratorState& state) = nullptr;  // selects the eligible worlds
   u32 since = 0;  // first generator version that runs this step
   u32 until = 0;  // last generator version that runs this step
   u32 turn = 0;   // 1-based order among the rows with the same `since`
@@ -33,6 +33,6 @@ struct ProfileRow {
 std::span<const ProfileRow> profiles_of(u32 generator);
 
 /// Runs all steps of a generator version on `options`, whose seed and type must be set.
-void draw_by_table(u32 generator, WorldOptions& options);
+void run_generator_steps(u32 generator, WorldOptions& options);
 
 }  // namespace snowflk::sim::swarm

@@ -8,12 +8,12 @@
 namespace snowflk::sim {
 
 bool ScriptRules::prepare_script(scenario::RunState& run) const {
-  if (!run.scenario->by_hand.empty()) take_over(run, run.scenario->by_hand);
+  if (!run.scenario->by_hand.empty()) set_manual_scheduling(run, run.scenario->by_hand);
   return true;
 }
 
 bool ScriptRules::wake(scenario::RunState& run, const scenario::Step& /*step*/, NodeId node) const {
-  run.controls().pass_deadline(node);
+  run.controls().fire_next_timer(node);
   return true;
 }
 
@@ -40,6 +40,6 @@ std::string System::unsupported_scope(const Scope& scope) const {
   return scope.waived.empty() ? "" : "--waive needs a user-supplied Raft: give --node";
 }
 
-std::string System::notes_on(const Violation& violation) const { return violation.details; }
+std::string System::violation_notes(const Violation& violation) const { return violation.details; }
 
 }  // namespace snowflk::sim

@@ -9,7 +9,7 @@
 namespace snowflk::sim::timeline {
 namespace {
 
-std::unexpected<std::string> differs_at(u64 event) {
+std::unexpected<std::string> replay_mismatch_error(u64 event) {
   return std::unexpected(
       fmt::format("event {} differs on replay: the run is not deterministic "
                   "(snowflk sim bisect names the field that differs)",
@@ -22,15 +22,15 @@ class StopAtEvent final : public scenario::Watcher {
   explicit StopAtEvent(u64 event) : event_(event) {}
   void event(const World& world, const StepRecord& record) override {
     if (record.event.value != event_) return;
-    moment_ = WorldAtEvent{.world = world, .line = {}};
-    trace_file::append_event(moment_->line, record, world.digest());
+    captured_ = WorldAtEvent{.world = world, .line = {}};
+    trace_file::append_event(captured_->line, record, world.digest());
   }
-  [[nodiscard]] bool goes_on() const override { return !moment_; }
-  std::optional<WorldAtEvent> take() { return std::move(moment_); }
+  [[nodiscard]] bool goes_on() const override { return !captured_; }
+  std::optional<WorldAtEvent> take() { return std::move(captured_); }
 
  private:
   u64 event_;
-  std::optional<WorldAtEvent> moment_;
+  std::optional<WorldAtEvent> captured_;
 };
 
 }  // namespace
@@ -43,56 +43,63 @@ void Timeline::event(const World& world, const StepRecord& record) {
   if (events() != 1 && (events() % events_per_copy_ != 0 || !world.copies_cheaply())) {
     return;
   }
-  copies_.push_back(Copy{.event = events(), .after_script_change = false, .world = world});
-  regular_copies_ += 1;
-  if (regular_copies_ > kCopiesMax) thin_out();
+  copies_.push_back(
+      WorldCheckpoint{.event = events(), .after_script_change = false, .world = world});
+  periodic_copies_ += 1;
+  if (periodic_copies_ > kCopiesMax) halve_checkpoints();
 }
 
 void Timeline::touched(const World& world) {
   if (events() == 0) return;  // A copy is always taken after the first event.
   if (!world.copies_cheaply()) return;
-  copies_.push_back(Copy{.event = events(), .after_script_change = true, .world = world});
+  copies_.push_back(
+      WorldCheckpoint{.event = events(), .after_script_change = true, .world = world});
 }
 
-void Timeline::thin_out() {
+void Timeline::halve_checkpoints() {
   events_per_copy_ *= 2;
-  const auto dropped = std::erase_if(copies_, [&](const Copy& copy) {
+  const auto dropped = std::erase_if(copies_, [&](const WorldCheckpoint& copy) {
     return !copy.after_script_change && copy.event != 1 && copy.event % events_per_copy_ != 0;
   });
-  regular_copies_ -= dropped;
+  periodic_copies_ -= dropped;
 }
 
 u64 Timeline::event_at(VirtualTime at) const {
   return static_cast<u64>(std::ranges::upper_bound(times_, at) - times_.begin());
 }
 
-std::expected<WorldAtEvent, std::string> Timeline::from_seed(u64 event) const {
+std::expected<WorldAtEvent, std::string> Timeline::replay_from_seed(u64 event) const {
   SNOWFLK_ASSERT(scenario_ != nullptr);
   StopAtEvent stopper{event};
-  static_cast<void>(scenario::run_in(*scenario_, copies_.front().world.options(), &stopper));
-  std::optional<WorldAtEvent> moment = stopper.take();
-  if (!moment || moment->world.digest() != digests_[event - 1]) return differs_at(event);
-  return *std::move(moment);
+  static_cast<void>(
+      scenario::run_with_options(*scenario_, copies_.front().world.options(), &stopper));
+  std::optional<WorldAtEvent> world_at_event = stopper.take();
+  if (!world_at_event || world_at_event->world.digest() != digests_[event - 1]) {
+    return replay_mismatch_error(event);
+  }
+  return *std::move(world_at_event);
 }
 
 std::expected<WorldAtEvent, std::string> Timeline::at(u64 event) const {
   SNOWFLK_ASSERT(event >= 1);
   SNOWFLK_ASSERT(event <= events());
   if (event == 1) return WorldAtEvent{.world = copies_.front().world, .line = first_line_};
-  if (!copies_.front().world.copies_cheaply()) return from_seed(event);
+  if (!copies_.front().world.copies_cheaply()) return replay_from_seed(event);
   // The last copy before the event. It includes what a script changed before the event.
-  const auto after =
-      std::ranges::partition_point(copies_, [&](const Copy& copy) { return copy.event < event; });
+  const auto after = std::ranges::partition_point(
+      copies_, [&](const WorldCheckpoint& copy) { return copy.event < event; });
   SNOWFLK_ASSERT(after != copies_.begin());
-  WorldAtEvent moment{.world = std::prev(after)->world, .line = {}};
+  WorldAtEvent world_at_event{.world = std::prev(after)->world, .line = {}};
   for (u64 next = std::prev(after)->event + 1; next <= event; ++next) {
-    const auto record = moment.world.step();
-    if (!record || moment.world.digest() != digests_[next - 1]) {
-      return differs_at(next);
+    const auto record = world_at_event.world.step();
+    if (!record || world_at_event.world.digest() != digests_[next - 1]) {
+      return replay_mismatch_error(next);
     }
-    if (next == event) trace_file::append_event(moment.line, *record, moment.world.digest());
+    if (next == event) {
+      trace_file::append_event(world_at_event.line, *record, world_at_event.world.digest());
+    }
   }
-  return moment;
+  return world_at_event;
 }
 
 }  // namespace snowflk::sim::timeline

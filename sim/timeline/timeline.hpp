@@ -45,18 +45,18 @@ class Timeline final : public scenario::Watcher {
   [[nodiscard]] std::expected<WorldAtEvent, std::string> at(u64 event) const;
 
  private:
-  struct Copy {
+  struct WorldCheckpoint {
     u64 event = 0;  // the last event before the copy
     bool after_script_change =
         false;  // the copy includes a change that a script made after that event
     World world;
   };
-  void thin_out();
-  [[nodiscard]] std::expected<WorldAtEvent, std::string> from_seed(u64 event) const;
+  void halve_checkpoints();
+  [[nodiscard]] std::expected<WorldAtEvent, std::string> replay_from_seed(u64 event) const;
 
   const scenario::Scenario* scenario_ = nullptr;
-  std::vector<Copy> copies_;
-  std::size_t regular_copies_ = 0;  // number of periodic copies in `copies_`
+  std::vector<WorldCheckpoint> copies_;
+  std::size_t periodic_copies_ = 0;  // number of periodic copies in `copies_`
   u64 events_per_copy_ = kEventsPerCopyMin;
   std::vector<Digest> digests_;     // the run's digest after each event
   std::vector<VirtualTime> times_;  // the time of each event

@@ -36,43 +36,43 @@ std::string background_tasks_of(const NodeActivity& activity) {
 
 NodeSummary summarize_node(const World& world, NodeId id) {
   const Host& host = world.host(id);
-  NodeSummary scene;
-  scene.node = id;
-  scene.standing = story::name_of(story::actor_of(world, id).standing);
-  scene.starts = host.starts;
-  scene.version = host.version;
+  NodeSummary summary;
+  summary.node = id;
+  summary.standing = story::name_of(story::actor_of(world, id).standing);
+  summary.starts = host.starts;
+  summary.version = host.version;
   if (const auto raft = host.node->view()) {
-    scene.term = raft->term;
-    scene.vote = raft->vote;
-    scene.leader = raft->leader;
-    scene.log_first = raft->log->first_index();
-    scene.log_last = raft->log->last_index();
-    scene.last_term = raft->log->last_term();
-    scene.commit = raft->commit;
-    scene.durable = host.node->durable_index();
+    summary.term = raft->term;
+    summary.vote = raft->vote;
+    summary.leader = raft->leader;
+    summary.log_first = raft->log->first_index();
+    summary.log_last = raft->log->last_index();
+    summary.last_term = raft->log->last_term();
+    summary.commit = raft->commit;
+    summary.durable = host.node->durable_index();
   }
-  scene.applied = host.node->applied_index();
+  summary.applied = host.node->applied_index();
   const raft::Raft* raft = host.node->raft();
   if (raft != nullptr && raft->configuration_index() != LogIndex{}) {
-    scene.members = text_of(raft->configuration());
+    summary.members = text_of(raft->configuration());
   }
   const NodeStatus status = host.node->status();
-  scene.refuses = status.refusal;
-  scene.snapshot = status.snapshot;
-  if (host.running) scene.chores = background_tasks_of(status.activity);
-  scene.clock = host.clock.monotonic(world.now());
-  scene.deadline = host.running ? host.deadline : kNever;
-  scene.drift_ppm = host.clock.drift_ppm();
-  scene.wall_offset =
+  summary.refuses = status.refusal;
+  summary.snapshot = status.snapshot;
+  if (host.running) summary.chores = background_tasks_of(status.activity);
+  summary.clock = host.clock.monotonic(world.now());
+  summary.deadline = host.running ? host.deadline : kNever;
+  summary.drift_ppm = host.clock.drift_ppm();
+  summary.wall_offset =
       milliseconds(host.clock.wall_error(world.now()).value / milliseconds(1).value);
   std::vector<bitcask::FoundFile> files;
   host.disk.list(files);
-  scene.files = files.size();
-  scene.disk_bytes = host.disk.used_bytes();
-  scene.waiting_log = host.disk.tasks(bitcask::Lane::log).size();
-  scene.waiting_background = host.disk.tasks(bitcask::Lane::background).size();
-  scene.disk_faults = disk_faults_of(host);
-  return scene;
+  summary.files = files.size();
+  summary.disk_bytes = host.disk.used_bytes();
+  summary.pending_log_ops = host.disk.tasks(bitcask::Lane::log).size();
+  summary.pending_background_ops = host.disk.tasks(bitcask::Lane::background).size();
+  summary.disk_faults = disk_faults_of(host);
+  return summary;
 }
 
 std::string message_text(const Message& message) {
@@ -92,12 +92,12 @@ std::string text_of(const World& world, const Pending& pending) {
   }
   const bool asks = pending.kind == EventKind::client_request;
   if (!asks && pending.kind != EventKind::client_reply) return {};
-  const Clients::ClientMessage& parcel = world.clients().parcel(pending.argument);
-  return fmt::format("{} of client {}, operation {}", asks ? "request" : "reply", parcel.client,
-                     parcel.operation.value);
+  const Clients::ClientMessage& client_message = world.clients().client_message(pending.argument);
+  return fmt::format("{} of client {}, operation {}", asks ? "request" : "reply",
+                     client_message.client, client_message.operation.value);
 }
 
-std::string words_of(const History& history, const Operation& operation) {
+std::string truncated_command_text(const History& history, const Operation& operation) {
   constexpr std::size_t kShownMax = 60;
   std::string text;
   for (u32 at = 0; at < operation.word_count && text.size() < kShownMax; ++at) {
@@ -111,22 +111,22 @@ std::string words_of(const History& history, const Operation& operation) {
 }  // namespace
 
 WorldSummary summarize_world(const World& world) {
-  WorldSummary scene;
-  scene.event = world.counters().events;
-  scene.at = world.now();
-  scene.healed = world.healed();
+  WorldSummary summary;
+  summary.event = world.counters().events;
+  summary.at = world.now();
+  summary.healed = world.healed();
   for (const NodeId id : world.nodes()) {
-    scene.nodes.push_back(summarize_node(world, id));
+    summary.nodes.push_back(summarize_node(world, id));
     for (const NodeId to : world.nodes()) {
       if (id == to || world.links().network().link(id, to) == LinkState::open) continue;
-      scene.links.push_back(LinkSummary{.from = id,
-                                        .to = to,
-                                        .state = name_of(world.links().network().link(id, to)),
-                                        .held = world.links().network().held(id, to)});
+      summary.links.push_back(LinkSummary{.from = id,
+                                          .to = to,
+                                          .state = name_of(world.links().network().link(id, to)),
+                                          .held = world.links().network().held(id, to)});
     }
   }
   for (const HeldMessage& held : world.links().holds().messages()) {
-    scene.in_flight.push_back(InFlightItem{
+    summary.in_flight.push_back(InFlightItem{
         .due = kEndOfTime,
         .what = fmt::format("{} n{} -> n{}", held.kind, held.from.value, held.to.value),
         .cause = held.cause});
@@ -134,20 +134,20 @@ WorldSummary summarize_world(const World& world) {
   for (const Pending& pending : world.schedule().in_order()) {
     std::string what = text_of(world, pending);
     if (what.empty()) continue;
-    scene.in_flight.push_back(
+    summary.in_flight.push_back(
         InFlightItem{.due = pending.at, .what = std::move(what), .cause = pending.cause});
   }
   const History& history = world.history();
   for (const Operation& operation : history.operations()) {
     if (operation.outcome != Outcome::pending) continue;
-    scene.clients.push_back(ClientSummary{.client = operation.process % kProcessIdStride,
-                                          .asks = words_of(history, operation),
-                                          .since = operation.invoked_at});
+    summary.clients.push_back(ClientSummary{.client = operation.process % kProcessIdStride,
+                                            .asks = truncated_command_text(history, operation),
+                                            .since = operation.invoked_at});
   }
-  scene.answered = world.clients().answered();
-  scene.digest = world.digest();
-  scene.state = state::digest_of(world);
-  return scene;
+  summary.answered = world.clients().answered();
+  summary.digest = world.digest();
+  summary.state = state::digest_of(world);
+  return summary;
 }
 
 }  // namespace snowflk::sim::timeline

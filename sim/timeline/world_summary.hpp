@@ -37,9 +37,9 @@ struct NodeSummary {
   // Disk state.
   u64 files = 0;
   u64 disk_bytes = 0;
-  u64 waiting_log = 0;         // operations pending in the disk's log queue
-  u64 waiting_background = 0;  // operations pending in the disk's background queue
-  std::string disk_faults;     // such as "full, 2 sector faults"; empty if none
+  u64 pending_log_ops = 0;         // operations pending in the disk's log queue
+  u64 pending_background_ops = 0;  // operations pending in the disk's background queue
+  std::string disk_faults;         // such as "full, 2 sector faults"; empty if none
   // append_json() writes the clock and disk fields after these.
   SNOWFLK_FIELDS(NodeSummary, node, standing, term, vote, leader, log_first, log_last, last_term,
                  commit, applied, durable, refuses, snapshot, chores, members, starts, version);
@@ -85,7 +85,7 @@ struct WorldSummary {
 /// The result points into `world`.
 WorldSummary summarize_world(const World& world);
 
-std::string print(const WorldSummary& scene);
-void append_json(trace::JsonWriter& json, const WorldSummary& scene);
+std::string print(const WorldSummary& summary);
+void append_json(trace::JsonWriter& json, const WorldSummary& summary);
 
 }  // namespace snowflk::sim::timeline

@@ -29,10 +29,10 @@ std::string timer_text(const NodeSummary& node) {
   return wait.value <= 0 ? "now" : fmt::format("in {}s", seconds_text(wait.value));
 }
 
-void append_nodes(std::string& out, const WorldSummary& scene) {
+void append_nodes(std::string& out, const WorldSummary& summary) {
   out += fmt::format("  {:<4} {:<14}{:>6}{:>6}{:>8}  {:<16}{:>8}{:>9}{:>9}\n", "node", "role",
                      "term", "vote", "leader", "log", "commit", "applied", "durable");
-  for (const NodeSummary& node : scene.nodes) {
+  for (const NodeSummary& node : summary.nodes) {
     out += fmt::format("  {:<4} {:<14}{:>6}{:>6}{:>8}  {:<16}{:>8}{:>9}{:>9}\n", name_of(node.node),
                        node.standing, node.term.value, name_of(node.vote), name_of(node.leader),
                        log_text(node), node.commit.value, node.applied.value, node.durable.value);
@@ -48,9 +48,9 @@ void append_nodes(std::string& out, const WorldSummary& scene) {
   }
 }
 
-void append_disks_and_clocks(std::string& out, const WorldSummary& scene) {
+void append_disks_and_clocks(std::string& out, const WorldSummary& summary) {
   bool heading_printed = false;
-  for (const NodeSummary& node : scene.nodes) {
+  for (const NodeSummary& node : summary.nodes) {
     // Skip nodes that have not started, or that the replayed journal does not cover.
     if (node.files == 0) continue;
     if (!heading_printed) out += "disks and clocks\n";
@@ -58,8 +58,8 @@ void append_disks_and_clocks(std::string& out, const WorldSummary& scene) {
     out += fmt::format(
         "  {:<4} start {}, {} files, {} KiB, {} log and {} background operations pending{}{}; "
         "wakes {}, drift {:+} ppm, wall clock offset {}\n",
-        name_of(node.node), node.starts, node.files, node.disk_bytes / 1024, node.waiting_log,
-        node.waiting_background, node.disk_faults.empty() ? "" : "; ", node.disk_faults,
+        name_of(node.node), node.starts, node.files, node.disk_bytes / 1024, node.pending_log_ops,
+        node.pending_background_ops, node.disk_faults.empty() ? "" : "; ", node.disk_faults,
         timer_text(node), node.drift_ppm, print(node.wall_offset));
   }
 }
@@ -68,52 +68,52 @@ void append_omitted(std::string& out, std::size_t count, std::size_t shown_max) 
   if (count > shown_max) out += fmt::format("  and {} more\n", count - shown_max);
 }
 
-void append_in_flight(std::string& out, const WorldSummary& scene) {
-  out += fmt::format("in flight: {}\n", scene.in_flight.size());
-  for (const InFlightItem& what : scene.in_flight | std::views::take(kInFlightShownMax)) {
+void append_in_flight(std::string& out, const WorldSummary& summary) {
+  out += fmt::format("in flight: {}\n", summary.in_flight.size());
+  for (const InFlightItem& what : summary.in_flight | std::views::take(kInFlightShownMax)) {
     const std::string due = what.due == kEndOfTime ? "held" : seconds_text(what.due.value);
     out += fmt::format("  {:<14}{} (by event {})\n", due, what.what, what.cause.value);
   }
-  append_omitted(out, scene.in_flight.size(), kInFlightShownMax);
+  append_omitted(out, summary.in_flight.size(), kInFlightShownMax);
 }
 
-void append_clients(std::string& out, const WorldSummary& scene) {
-  out += fmt::format("clients: {} waiting, {} answered so far\n", scene.clients.size(),
-                     scene.answered);
-  for (const ClientSummary& client : scene.clients | std::views::take(kClientsShownMax)) {
+void append_clients(std::string& out, const WorldSummary& summary) {
+  out += fmt::format("clients: {} waiting, {} answered so far\n", summary.clients.size(),
+                     summary.answered);
+  for (const ClientSummary& client : summary.clients | std::views::take(kClientsShownMax)) {
     out += fmt::format("  client {} since {}: {}\n", client.client,
                        seconds_text(client.since.value), client.asks);
   }
-  append_omitted(out, scene.clients.size(), kClientsShownMax);
+  append_omitted(out, summary.clients.size(), kClientsShownMax);
 }
 
 }  // namespace
 
-std::string print(const WorldSummary& scene) {
+std::string print(const WorldSummary& summary) {
   std::string out;
-  append_nodes(out, scene);
-  if (!scene.links.empty()) out += "links that are cut\n";
-  for (const LinkSummary& link : scene.links) {
+  append_nodes(out, summary);
+  if (!summary.links.empty()) out += "links that are cut\n";
+  for (const LinkSummary& link : summary.links) {
     out += fmt::format("  n{} -> n{} {}", link.from.value, link.to.value, link.state);
     out += link.held == 0 ? "\n" : fmt::format(", holds {}\n", link.held);
   }
-  append_in_flight(out, scene);
-  append_clients(out, scene);
-  append_disks_and_clocks(out, scene);
-  out += fmt::format("digest {}, state {}\n", trace_file::print(scene.digest),
-                     trace_file::print(scene.state));
+  append_in_flight(out, summary);
+  append_clients(out, summary);
+  append_disks_and_clocks(out, summary);
+  out += fmt::format("digest {}, state {}\n", trace_file::print(summary.digest),
+                     trace_file::print(summary.state));
   return out;
 }
 
-void append_json(trace::JsonWriter& json, const WorldSummary& scene) {
-  json.member("event", scene.event)
-      .member("t", scene.at.value)
-      .member("digest", trace_file::print(scene.digest))
-      .member("state", trace_file::print(scene.state))
-      .member("healed", scene.healed)
+void append_json(trace::JsonWriter& json, const WorldSummary& summary) {
+  json.member("event", summary.event)
+      .member("t", summary.at.value)
+      .member("digest", trace_file::print(summary.digest))
+      .member("state", trace_file::print(summary.state))
+      .member("healed", summary.healed)
       .key("nodes")
       .begin_array();
-  for (const NodeSummary& node : scene.nodes) {
+  for (const NodeSummary& node : summary.nodes) {
     json.begin_object()
         .members(node)
         .member("clock_ns", node.clock.value)
@@ -126,9 +126,9 @@ void append_json(trace::JsonWriter& json, const WorldSummary& scene) {
         .end_object();
   }
   json.end_array().key("links").begin_array();
-  for (const LinkSummary& link : scene.links) json.begin_object().members(link).end_object();
+  for (const LinkSummary& link : summary.links) json.begin_object().members(link).end_object();
   json.end_array().key("under_way").begin_array();
-  for (const InFlightItem& what : scene.in_flight) {
+  for (const InFlightItem& what : summary.in_flight) {
     json.begin_object().member("what", what.what).member("cause", what.cause.value).key("due");
     if (what.due == kEndOfTime) {
       json.null().end_object();
@@ -137,7 +137,7 @@ void append_json(trace::JsonWriter& json, const WorldSummary& scene) {
     }
   }
   json.end_array().key("clients").begin_array();
-  for (const ClientSummary& client : scene.clients) {
+  for (const ClientSummary& client : summary.clients) {
     json.begin_object().members(client).end_object();
   }
   json.end_array();

@@ -12,20 +12,20 @@ namespace {
 
 using Json = nlohmann::json;
 
-std::optional<std::string> text_of(const Json& object, const char* key) {
+std::optional<std::string> string_field(const Json& object, const char* key) {
   const auto found = object.find(key);
   if (found == object.end() || !found->is_string()) return std::nullopt;
   return bytes_of(found->get_ref<const std::string&>());
 }
 
-std::optional<u64> number_of(const Json& object, const char* key) {
+std::optional<u64> number_field(const Json& object, const char* key) {
   const auto found = object.find(key);
   if (found == object.end() || !found->is_number_unsigned()) return std::nullopt;
   return found->get<u64>();
 }
 
-std::optional<u64> hex_of(const Json& object, const char* key) {
-  const auto text = text_of(object, key);
+std::optional<u64> hex_field(const Json& object, const char* key) {
+  const auto text = string_field(object, key);
   if (!text) return std::nullopt;
   u64 word = 0;
   const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), word, 16);
@@ -33,7 +33,7 @@ std::optional<u64> hex_of(const Json& object, const char* key) {
   return word;
 }
 
-Json object_of(std::string_view line) {
+Json parse_json_object(std::string_view line) {
   // Deep nesting is safe, because the parser keeps its stack on the heap.
   Json parsed = Json::parse(line, nullptr, false);
   if (!parsed.is_object()) return Json{};
@@ -57,22 +57,23 @@ std::string bytes_of(const std::string& text) {
   return bytes;
 }
 
-std::expected<Identity, std::string> parse_header(std::string_view line, std::string_view wanted) {
+std::expected<Identity, std::string> parse_header(std::string_view line,
+                                                  std::string_view expected_schema) {
   if (line.empty()) return std::unexpected("the first line is empty: this is not a trace");
-  const Json object = object_of(line);
+  const Json object = parse_json_object(line);
   if (object.is_null()) return std::unexpected("the first line is not a JSON object");
-  const auto schema = text_of(object, "schema");
+  const auto schema = string_field(object, "schema");
   if (!schema) return std::unexpected("the first line has no \"schema\": this is not a trace");
-  if (*schema != wanted) {
+  if (*schema != expected_schema) {
     return std::unexpected(fmt::format("the schema is \"{}\", this build reads \"{}\"",
-                                       schema->substr(0, 40), wanted));
+                                       schema->substr(0, 40), expected_schema));
   }
-  const auto build = text_of(object, "build");
-  const auto generator = number_of(object, "generator");
-  const auto scenario = text_of(object, "scenario");
-  const auto text = text_of(object, "scenario_text");
-  const auto hash = hex_of(object, "scenario_hash");
-  const auto seed = number_of(object, "seed");
+  const auto build = string_field(object, "build");
+  const auto generator = number_field(object, "generator");
+  const auto scenario = string_field(object, "scenario");
+  const auto text = string_field(object, "scenario_text");
+  const auto hash = hex_field(object, "scenario_hash");
+  const auto seed = number_field(object, "seed");
   if (!build || !generator || !scenario || !text || !hash || !seed || *generator > UINT32_MAX) {
     return std::unexpected(
         "the first line lacks one of build, generator, scenario, "
@@ -87,12 +88,12 @@ std::expected<Identity, std::string> parse_header(std::string_view line, std::st
 }
 
 std::optional<TraceFooter> parse_footer(std::string_view line) {
-  const Json object = object_of(line);
-  const auto verdict = text_of(object, "verdict");
-  const auto property = text_of(object, "property");
-  const auto sentence = text_of(object, "sentence");
-  const auto events = number_of(object, "events");
-  const auto digest = text_of(object, "digest");
+  const Json object = parse_json_object(line);
+  const auto verdict = string_field(object, "verdict");
+  const auto property = string_field(object, "property");
+  const auto sentence = string_field(object, "sentence");
+  const auto events = number_field(object, "events");
+  const auto digest = string_field(object, "digest");
   if (!verdict || !property || !sentence || !events || !digest) return std::nullopt;
   return TraceFooter{.verdict = *verdict,
                      .property = *property,
@@ -102,15 +103,15 @@ std::optional<TraceFooter> parse_footer(std::string_view line) {
 }
 
 std::string describe_event(std::string_view line) {
-  const Json object = object_of(line);
-  const auto id = number_of(object, "i");
-  const auto at = number_of(object, "t");
-  const auto node = number_of(object, "n");
-  const auto kind = text_of(object, "k");
+  const Json object = parse_json_object(line);
+  const auto id = number_field(object, "i");
+  const auto at = number_field(object, "t");
+  const auto node = number_field(object, "n");
+  const auto kind = string_field(object, "k");
   if (!id || !at || !node || !kind || *at > static_cast<u64>(INT64_MAX)) return "its end";
-  const std::string place = *node == 0 ? std::string{} : fmt::format(" on node {}", *node);
+  const std::string node_suffix = *node == 0 ? std::string{} : fmt::format(" on node {}", *node);
   return fmt::format("event {} at {}s{}: {}", *id, story::seconds_text(static_cast<i64>(*at)),
-                     place, *kind);
+                     node_suffix, *kind);
 }
 
 }  // namespace snowflk::sim::trace_file

@@ -11,7 +11,7 @@ namespace {
 using spec::Action;
 using trace::JsonWriter;
 
-void shard_header_line(const StepView& view, JsonWriter& json) {
+void begin_step_line(const StepView& view, JsonWriter& json) {
   json.begin_object()
       .member("event", view.event)
       .member("time_ns", view.at.value)
@@ -20,20 +20,20 @@ void shard_header_line(const StepView& view, JsonWriter& json) {
 
 // ---- Messages, with the field names of the TLA+ specification ----
 
-void members_of(const raft::RequestVote& m, Bytes, JsonWriter& json) {
+void write_message_fields(const raft::RequestVote& m, Bytes, JsonWriter& json) {
   json.member("mtype", "RequestVoteRequest")
       .member("mterm", m.term.value)
       .member("mlastLogTerm", m.last_log_term.value)
       .member("mlastLogIndex", m.last_log_index.value);
 }
 
-void members_of(const raft::RequestVoteReply& m, Bytes, JsonWriter& json) {
+void write_message_fields(const raft::RequestVoteReply& m, Bytes, JsonWriter& json) {
   json.member("mtype", "RequestVoteResponse")
       .member("mterm", m.term.value)
       .member("mvoteGranted", m.vote_granted);
 }
 
-void members_of(const raft::AppendEntries& m, Bytes frame, JsonWriter& json) {
+void write_message_fields(const raft::AppendEntries& m, Bytes frame, JsonWriter& json) {
   json.member("mtype", "AppendEntriesRequest")
       .member("mterm", m.term.value)
       .member("mprevLogIndex", m.prev_log_index.value)
@@ -45,7 +45,7 @@ void members_of(const raft::AppendEntries& m, Bytes frame, JsonWriter& json) {
   json.end_array();
 }
 
-void members_of(const raft::AppendEntriesReply& m, Bytes, JsonWriter& json) {
+void write_message_fields(const raft::AppendEntriesReply& m, Bytes, JsonWriter& json) {
   json.member("mtype", "AppendEntriesResponse")
       .member("mterm", m.term.value)
       .member("msuccess", m.success)
@@ -53,11 +53,11 @@ void members_of(const raft::AppendEntriesReply& m, Bytes, JsonWriter& json) {
 }
 
 template <class T>
-bool write_as(Bytes frame, JsonWriter& json) {
-  const auto message = fields_in<T>(frame);
+bool write_message_as(Bytes frame, JsonWriter& json) {
+  const auto message = peek_fields<T>(frame);
   if (!message) return false;
   json.key("message").begin_object();
-  members_of(*message, frame, json);
+  write_message_fields(*message, frame, json);
   json.end_object();
   return true;
 }
@@ -66,13 +66,15 @@ bool write_as(Bytes frame, JsonWriter& json) {
 bool write_message(Bytes frame, JsonWriter& json) {
   const auto kind = peek_kind(frame);
   // A TransferVote has the fields of a RequestVote, and the specification treats it as one.
-  if (vote_request_in(frame)) return write_as<raft::RequestVote>(frame, json);
+  if (peek_vote_request(frame)) return write_message_as<raft::RequestVote>(frame, json);
   if (kind == wire::kKindOf<raft::RequestVoteReply>) {
-    return write_as<raft::RequestVoteReply>(frame, json);
+    return write_message_as<raft::RequestVoteReply>(frame, json);
   }
-  if (kind == wire::kKindOf<raft::AppendEntries>) return write_as<raft::AppendEntries>(frame, json);
+  if (kind == wire::kKindOf<raft::AppendEntries>) {
+    return write_message_as<raft::AppendEntries>(frame, json);
+  }
   if (kind == wire::kKindOf<raft::AppendEntriesReply>) {
-    return write_as<raft::AppendEntriesReply>(frame, json);
+    return write_message_as<raft::AppendEntriesReply>(frame, json);
   }
   return false;
 }
@@ -105,7 +107,7 @@ void TlaWriter::observe(const StepView& view, u64 cause) {
   if (finding) {
     ended_ = true;
     JsonWriter json{*out_};
-    shard_header_line(view, json);
+    begin_step_line(view, json);
     json.member("violation", finding->sentence).end_object();
     *out_ += '\n';
     return;
@@ -116,7 +118,7 @@ void TlaWriter::observe(const StepView& view, u64 cause) {
 void TlaWriter::taken(const StepView& view, Action action, NodeId peer,
                       const spec::Server& server) {
   JsonWriter json{*out_};
-  shard_header_line(view, json);
+  begin_step_line(view, json);
   json.member("action", name_of(action));
   if (!peer.nobody()) {
     json.member("from", peer.value).member("sent", cause_);
@@ -147,13 +149,16 @@ void TlaWriter::taken(const StepView& view, Action action, NodeId peer,
 /// Writes the log as a delta: the length of the unchanged prefix, and the terms that follow it.
 void TlaWriter::write_log(const spec::Server& server, JsonWriter& json) {
   std::vector<Term>& log = logs_[server.self().value - 1];
-  std::size_t kept = 0;
-  while (kept < log.size() && server.has_entry(LogIndex{kept + 1}, log[kept])) kept += 1;
+  std::size_t unchanged_prefix = 0;
+  while (unchanged_prefix < log.size() &&
+         server.has_entry(LogIndex{unchanged_prefix + 1}, log[unchanged_prefix])) {
+    unchanged_prefix += 1;
+  }
   const u64 last = server.last_index().value;
-  if (kept == log.size() && kept == last) return;
-  log.resize(kept);
-  json.member("logKept", kept).key("logAdded").begin_array();
-  for (u64 index = kept + 1; index <= last; ++index) {
+  if (unchanged_prefix == log.size() && unchanged_prefix == last) return;
+  log.resize(unchanged_prefix);
+  json.member("logKept", unchanged_prefix).key("logAdded").begin_array();
+  for (u64 index = unchanged_prefix + 1; index <= last; ++index) {
     log.push_back(server.term_at(LogIndex{index}));
     json.value(log.back().value);
   }
@@ -163,7 +168,7 @@ void TlaWriter::write_log(const spec::Server& server, JsonWriter& json) {
 void TlaWriter::write_send_action(const StepView& view, const node::Send& send) {
   const std::size_t before = out_->size();
   JsonWriter json{*out_};
-  shard_header_line(view, json);
+  begin_step_line(view, json);
   json.member("action", "Send").member("to", send.to.value);
   if (!write_message(send.frame, json)) return out_->resize(before);
   json.end_object();

@@ -56,12 +56,13 @@ void append_header(std::string& out, const Identity& identity, const WorldOption
 enum class DetailLevel : u8 { brief, whole };
 /// `digest` is the run's digest after this event, and `state` the digest of the world's state.
 void append_event(std::string& out, const StepRecord& record, const Digest& digest,
-                  DetailLevel extent = DetailLevel::brief, const std::optional<Digest>& state = {});
-void append_footer(std::string& out, const TraceFooter& ending);
+                  DetailLevel detail_level = DetailLevel::brief,
+                  const std::optional<Digest>& state = {});
+void append_footer(std::string& out, const TraceFooter& footer);
 
-/// Parses the header line of a file with the schema `wanted`, or returns an error message.
+/// Parses the header line of a file with the schema `expected_schema`, or returns an error message.
 std::expected<Identity, std::string> parse_header(std::string_view line,
-                                                  std::string_view wanted = kSchema);
+                                                  std::string_view expected_schema = kSchema);
 /// Parses the final verdict line. Returns nullopt if `line` is not one.
 std::optional<TraceFooter> parse_footer(std::string_view line);
 

@@ -25,11 +25,11 @@ std::string_view undecodable_frame_name(wire::FrameFault fault) {
 }
 
 void write_message(JsonWriter& json, Bytes frame) {
-  if (const auto message = user_message_in(frame)) {
+  if (const auto message = parse_user_message(frame)) {
     json.member("m", message->name).member("content", fmt::format("{:016x}", frame_hash(frame)));
     return;
   }
-  const u16 minor = wire::frame_minor(frame).value_or(wire::kFrameMinor);
+  const u16 minor = wire::frame_protocol_version(frame).value_or(wire::kProtocolVersion);
   // Take the cluster id from the frame: a journal's frames come from a real cluster.
   wire::FrameHeader header;
   trace::Reader{frame}.read(header);
@@ -52,14 +52,14 @@ void write_events(JsonWriter& json, const StepRecord& record) {
     json.begin_object().member("k", event.kName).members(event).end_object();
   };
   for (const node::Event& event : record.effects->events) {
-    std::visit([&](const auto& of_module) { std::visit(write, of_module); }, event);
+    std::visit([&](const auto& module_event) { std::visit(write, module_event); }, event);
   }
   json.end_array();
 }
 
 std::string hash_of(Bytes bytes) { return fmt::format("{:016x}", frame_hash(bytes)); }
 
-void write_sends(JsonWriter& json, const StepRecord& record, DetailLevel extent) {
+void write_sends(JsonWriter& json, const StepRecord& record, DetailLevel detail_level) {
   if (record.effects->sends.empty()) return;
   json.key("s").begin_array();
   for (std::size_t at = 0; at < record.effects->sends.size(); ++at) {
@@ -69,7 +69,7 @@ void write_sends(JsonWriter& json, const StepRecord& record, DetailLevel extent)
     if (at < record.notes.size()) {
       json.member("fate", name_of(record.notes[at].fate)).member("copies", record.notes[at].copies);
     }
-    if (extent == DetailLevel::whole) {
+    if (detail_level == DetailLevel::whole) {
       json.member("channel", static_cast<u64>(send.channel)).member("bytes", hash_of(send.frame));
     }
     json.end_object();
@@ -77,7 +77,7 @@ void write_sends(JsonWriter& json, const StepRecord& record, DetailLevel extent)
   json.end_array();
 }
 
-void write_disk(JsonWriter& json, const StepRecord& record, DetailLevel extent) {
+void write_disk(JsonWriter& json, const StepRecord& record, DetailLevel detail_level) {
   if (record.effects->disk.empty()) return;
   json.key("x").begin_array();
   for (const bitcask::DiskOp& op : record.effects->disk) {
@@ -88,7 +88,9 @@ void write_disk(JsonWriter& json, const StepRecord& record, DetailLevel extent) 
                          .member("file", bitcask::file_name(write.file))
                          .member("offset", write.offset)
                          .member("size", write.bytes.size());
-                     if (extent == DetailLevel::whole) json.member("bytes", hash_of(write.bytes));
+                     if (detail_level == DetailLevel::whole) {
+                       json.member("bytes", hash_of(write.bytes));
+                     }
                    },
                    [&](const auto& action) { json.member("k", action.kName).members(action); }},
         op.action);
@@ -98,7 +100,7 @@ void write_disk(JsonWriter& json, const StepRecord& record, DetailLevel extent) 
 }
 
 // Writes the fields that the digest covers but a brief line omits.
-void write_rest(JsonWriter& json, const StepRecord& record) {
+void write_detailed_fields(JsonWriter& json, const StepRecord& record) {
   if (!record.bytes.empty()) json.member("b", hash_of(record.bytes));
   if (!record.stepped) return;
   const node::Effects& effects = *record.effects;
@@ -149,7 +151,7 @@ void append_header(std::string& out, const Identity& identity, const WorldOption
 }
 
 void append_event(std::string& out, const StepRecord& record, const Digest& digest,
-                  DetailLevel extent, const std::optional<Digest>& state) {
+                  DetailLevel detail_level, const std::optional<Digest>& state) {
   JsonWriter json{out};
   json.begin_object()
       .member("i", record.event.value)
@@ -159,17 +161,17 @@ void append_event(std::string& out, const StepRecord& record, const Digest& dige
   std::visit([&](const auto& what) { json.member("k", what.kName).members(what); }, record.what);
   if (std::holds_alternative<FrameDelivered>(record.what)) write_message(json, record.bytes);
   write_events(json, record);
-  write_sends(json, record, extent);
-  write_disk(json, record, extent);
-  if (extent == DetailLevel::whole) write_rest(json, record);
+  write_sends(json, record, detail_level);
+  write_disk(json, record, detail_level);
+  if (detail_level == DetailLevel::whole) write_detailed_fields(json, record);
   json.member("d", print(digest));
   if (state) json.member("state", print(*state));
   json.end_object();
   out += '\n';
 }
 
-void append_footer(std::string& out, const TraceFooter& ending) {
-  JsonWriter{out}.begin_object().members(ending).end_object();
+void append_footer(std::string& out, const TraceFooter& footer) {
+  JsonWriter{out}.begin_object().members(footer).end_object();
   out += '\n';
 }
 

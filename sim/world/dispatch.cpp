@@ -21,8 +21,8 @@ bool is_stale_event(const Host& host, const Pending& pending) {
 /// Whether `a` and `b` are requests on the same connection, and `a` was sent first.
 bool is_sent_before(const Clients& clients, const Pending& a, const Pending& b) {
   if (a.kind != EventKind::client_request || b.kind != a.kind) return false;
-  const Clients::ClientMessage& first = clients.parcel(a.argument);
-  const Clients::ClientMessage& second = clients.parcel(b.argument);
+  const Clients::ClientMessage& first = clients.client_message(a.argument);
+  const Clients::ClientMessage& second = clients.client_message(b.argument);
   return first.connection == second.connection && first.request < second.request;
 }
 
@@ -88,27 +88,27 @@ bool on_boot(World& world, const Pending& pending, StepRecord& record) {
 
 bool on_crash(World& world, const Pending& pending, StepRecord& record) {
   Host& host = world.host(record.node);
-  const ScheduledCrash order = ScheduledCrash::unpacked(pending.argument);
-  record.what = NodeCrashed{.kind = order.kind};
-  if (order.version) {
-    host.set_next_version(*order.version);
-    record.what = NodeUpgraded{.version = *order.version};
+  const ScheduledCrash scheduled = ScheduledCrash::unpacked(pending.argument);
+  record.what = NodeCrashed{.kind = scheduled.kind};
+  if (scheduled.version) {
+    host.set_next_version(*scheduled.version);
+    record.what = NodeUpgraded{.version = *scheduled.version};
   }
   if (!host.running) {
-    if (order.kind == CrashKind::process) return order.version.has_value();
-    host.disk.crash(order.kind, order.unsynced);  // Drops the dead process's page cache.
-    record.kept = surviving_data(host, order.unsynced);
+    if (scheduled.kind == CrashKind::process) return scheduled.version.has_value();
+    host.disk.crash(scheduled.kind, scheduled.unsynced);  // Drops the dead process's page cache.
+    record.kept = surviving_data(host, scheduled.unsynced);
     return true;
   }
-  host.disk.set_in_flight_lanes(order.under_way);
-  world.supervisor().end(host, order.kind, order.unsynced, world.lifecycle_context());
-  record.kept = surviving_data(host, order.unsynced);
+  host.disk.set_in_flight_lanes(scheduled.under_way);
+  world.supervisor().end(host, scheduled.kind, scheduled.unsynced, world.lifecycle_context());
+  record.kept = surviving_data(host, scheduled.unsynced);
   record.stopped = true;
-  if (order.comes_back) world.supervisor().boot_later(host, world.lifecycle_context());
+  if (scheduled.comes_back) world.supervisor().schedule_restart(host, world.lifecycle_context());
   return true;
 }
 
-bool on_leave_out(World& world, const Pending& pending, StepRecord& record) {
+bool on_permanent_fault(World& world, const Pending& pending, StepRecord& record) {
   if (world.has_permanent_fault(record.node)) return false;
   const auto fault = static_cast<PermanentFault>(pending.argument);
   record.what = NodeFailedPermanently{.fault = fault};
@@ -158,10 +158,10 @@ bool on_wake(World& world, const Pending& pending, StepRecord& record) {
 bool on_scripted_input(World& world, const Pending& pending, StepRecord& record) {
   Host& host = world.host(record.node);
   if (!host.running) return false;
-  const auto given = static_cast<ScriptedInput>(pending.argument & 0xff);
+  const auto scripted = static_cast<ScriptedInput>(pending.argument & 0xff);
   const LogIndex up_to{pending.argument >> 8};
-  record.what = InputGiven{.input = given, .up_to = up_to};
-  switch (given) {
+  record.what = ScriptedInputInjected{.input = scripted, .up_to = up_to};
+  switch (scripted) {
     case ScriptedInput::deadline:
       record.what = DeadlineReached{};
       drive(world, host, node::DeadlinePassed{}, record);
@@ -218,7 +218,7 @@ bool on_read_done(World& world, const Pending& pending, StepRecord& record) {
 // ---- Clients --------------------------------------------------------------------------------
 
 /// The user-defined state machine of the running node with the highest applied index, or null.
-const AnyMachine* newest_state(std::span<const Host> hosts) {
+const AnyMachine* most_advanced_user_state(std::span<const Host> hosts) {
   const SimNode* newest = nullptr;
   for (const Host& host : hosts) {
     if (!host.running || host.node->phase() != node::Phase::running) continue;
@@ -226,7 +226,7 @@ const AnyMachine* newest_state(std::span<const Host> hosts) {
       newest = &*host.node;
     }
   }
-  return newest == nullptr ? nullptr : newest->typed_state();
+  return newest == nullptr ? nullptr : newest->user_state_machine();
 }
 
 bool on_request(World& world, const Pending& pending, StepRecord& record) {
@@ -236,14 +236,15 @@ bool on_request(World& world, const Pending& pending, StepRecord& record) {
                            pending.cause);  // The rejection is not recorded as an event.
     return false;
   }
-  if (!world.clients().arrives(pending.argument)) return false;
-  const Clients::ClientMessage& parcel = world.clients().parcel(pending.argument);
-  record.what = RequestArrived{
-      .client = parcel.client, .operation = parcel.operation, .connection = parcel.connection};
+  if (!world.clients().accept_request(pending.argument)) return false;
+  const Clients::ClientMessage& client_message = world.clients().client_message(pending.argument);
+  record.what = RequestArrived{.client = client_message.client,
+                               .operation = client_message.operation,
+                               .connection = client_message.connection};
   drive(world, host,
-        node::ClientRequest{.client = node::ClientId{parcel.connection},
-                            .request = node::RequestId{parcel.request},
-                            .command = parcel.bytes,
+        node::ClientRequest{.client = node::ClientId{client_message.connection},
+                            .request = node::RequestId{client_message.request},
+                            .command = client_message.bytes,
                             .more_follow = world.options().node.gathers_requests},
         record);
   world.clients().release(pending.argument);
@@ -252,9 +253,9 @@ bool on_request(World& world, const Pending& pending, StepRecord& record) {
 
 bool on_client(World& world, const Pending& pending, StepRecord& record) {
   if (pending.kind == EventKind::client_gone) {
-    const auto left = world.clients().leave(pending.argument);
-    if (!left) return false;
-    record.what = *left;
+    const auto disconnected = world.clients().leave(pending.argument);
+    if (!disconnected) return false;
+    record.what = *disconnected;
     Host& host = world.host(record.node);
     SNOWFLK_ASSERT(host.running);  // a crash ends its connections
     drive(world, host, node::ClientGone{.client = node::ClientId{pending.argument}}, record);
@@ -263,16 +264,18 @@ bool on_client(World& world, const Pending& pending, StepRecord& record) {
   record.node = {};
   if (pending.kind == EventKind::client_think) {
     world.system().route_clients(world);
-    const bool is_typed = kv::service_of(world.options().type).type() != nullptr;
+    const bool has_user_state_machine = kv::service_of(world.options().type).type() != nullptr;
     const auto invoked = world.clients().think(
-        pending.argument, is_typed ? newest_state(world.supervisor().hosts()) : nullptr,
+        pending.argument,
+        has_user_state_machine ? most_advanced_user_state(world.supervisor().hosts()) : nullptr,
         world.schedule(), world.current());
     if (invoked) record.what = *invoked;
     return invoked.has_value();
   }
   std::optional<Returned> returned;
   if (pending.kind == EventKind::client_reply) {
-    returned = world.clients().take_reply(pending.argument, world.schedule(), world.current());
+    returned =
+        world.clients().on_reply_arrived(pending.argument, world.schedule(), world.current());
   } else if (pending.kind == EventKind::client_broken) {
     returned =
         world.clients().on_connection_lost(pending.argument, world.schedule(), world.current());
@@ -293,14 +296,15 @@ bool handle_event(World& world, const Pending& pending, StepRecord& record) {
     case EventKind::stream_down: return on_stream(world, pending, record);
     case EventKind::stream_connect: {
       const auto [first, second] = world.links().streams().ends(pending.argument);
-      const bool both =
-          world.can_connect(first, second) && world.links().reach_each_other(first, second);
-      world.links().streams().connect(pending.argument, both, world.schedule(), pending.cause);
+      const bool is_reachable =
+          world.can_connect(first, second) && world.links().mutually_reachable(first, second);
+      world.links().streams().connect(pending.argument, is_reachable, world.schedule(),
+                                      pending.cause);
       return false;
     }
     case EventKind::stream_cut: {
       const auto [first, second] = world.links().streams().ends_of(pending.argument);
-      const bool still_cut = !world.links().reach_each_other(first, second);
+      const bool still_cut = !world.links().mutually_reachable(first, second);
       world.links().streams().on_partition_timeout(pending.argument, still_cut, world.schedule(),
                                                    pending.cause);
       return false;
@@ -316,7 +320,7 @@ bool handle_event(World& world, const Pending& pending, StepRecord& record) {
     case EventKind::fault: return begin_fault(world, pending, record);
     case EventKind::fault_continues: return continue_fault(world, pending, record);
     case EventKind::crash: return on_crash(world, pending, record);
-    case EventKind::leave_out: return on_leave_out(world, pending, record);
+    case EventKind::leave_out: return on_permanent_fault(world, pending, record);
     case EventKind::scripted_input: return on_scripted_input(world, pending, record);
     case EventKind::recorded: break;  // dispatch() has handled it.
     case EventKind::resume: {
@@ -341,29 +345,31 @@ bool dispatch(World& world, const Pending& pending, StepRecord& record) {
       return false;
     }
     // A pause backlog must not let this message overtake earlier ones delayed by a partition.
-    const bool queues = pending.kind == EventKind::stream_message &&
-                        world.links().streams().is_behind_others(pending.argument);
-    if (!queues && defer(host, world.clients(), pending)) return false;
+    const bool joins_held_queue =
+        pending.kind == EventKind::stream_message &&
+        world.links().streams().has_earlier_held_messages(pending.argument);
+    if (!joins_held_queue && defer(host, world.clients(), pending)) return false;
   }
   return handle_event(world, pending, record);
 }
 
 void dispatch_triggered_crash(World& world, StepRecord& record) {
   record.cause = world.supervisor().triggering_event();
-  const CrashTrigger trap = world.supervisor().execute_triggered_crash(world.lifecycle_context());
-  const Host& host = world.host(trap.node);
+  const CrashTrigger trigger =
+      world.supervisor().execute_triggered_crash(world.lifecycle_context());
+  const Host& host = world.host(trigger.node);
   record.at = world.now();
-  record.node = trap.node;
-  record.what = NodeCrashed{.kind = trap.crash};
+  record.node = trigger.node;
+  record.what = NodeCrashed{.kind = trigger.crash};
   record.stopped = true;
-  record.kept = surviving_data(host, trap.unsynced);
-  if (!trap.comes_back) return;
-  const FaultClass kind = trap.loses_vote ? FaultClass::lost_vote : FaultClass::effect_crash;
+  record.kept = surviving_data(host, trigger.unsynced);
+  if (!trigger.comes_back) return;
+  const FaultClass kind = trigger.loses_vote ? FaultClass::lost_vote : FaultClass::effect_crash;
   world.faults().count(kind);
   if (const auto on_triggered_crash = world.system().fault_effect(kind)->on_triggered_crash) {
-    on_triggered_crash(world, trap.node);
+    on_triggered_crash(world, trigger.node);
   }
-  world.supervisor().boot_later(host, world.lifecycle_context());
+  world.supervisor().schedule_restart(host, world.lifecycle_context());
 }
 
 }  // namespace snowflk::sim

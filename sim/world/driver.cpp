@@ -14,7 +14,7 @@ namespace {
 class WorldDriver {
  public:
   WorldDriver(World& world, Host& host, std::vector<SendResult>& notes)
-      : world_(world), host_(host), notes_(notes) {}
+      : world_(world), host_(host), send_results_(notes) {}
 
   void record(std::span<const node::Event> events);
   void perform(const bitcask::DiskOp& op);
@@ -27,19 +27,19 @@ class WorldDriver {
  private:
   /// Fires any crash trigger for this effect. Returns true if the crash precedes the effect. Once a
   /// trigger has fired, the step's remaining effects are dropped.
-  bool fires(std::string_view effect);
+  bool crashes_before(std::string_view effect);
   void send_future_frame(const node::Send& send);
-  [[nodiscard]] bool dead() const { return world_.supervisor().crash_is_triggered(); }
+  [[nodiscard]] bool is_crashing() const { return world_.supervisor().crash_is_triggered(); }
 
   World& world_;
   Host& host_;
-  std::vector<SendResult>& notes_;
+  std::vector<SendResult>& send_results_;
 };
 
 static_assert(node::Driver<WorldDriver>);
 
-bool WorldDriver::fires(std::string_view effect) {
-  return !world_.supervisor().traps().empty() &&
+bool WorldDriver::crashes_before(std::string_view effect) {
+  return !world_.supervisor().crash_triggers().empty() &&
          world_.supervisor().fire_crash_trigger(host_, effect, world_.current(), world_.now());
 }
 
@@ -49,12 +49,12 @@ void WorldDriver::record(std::span<const node::Event> events) {
 
 // Crash triggers on disk operations fire at completion (dispatch.cpp), not at submission.
 void WorldDriver::perform(const bitcask::DiskOp& op) {
-  if (dead()) return;
+  if (is_crashing()) return;
   host_.disk.issue(op, world_.schedule(), host_.starts, world_.current());
 }
 
 void WorldDriver::perform(const bitcask::DiskRead& read) {
-  if (dead()) return;
+  if (is_crashing()) return;
   host_.disk.issue(read, world_.schedule(), host_.starts, world_.current());
 }
 
@@ -63,29 +63,33 @@ void WorldDriver::perform(const bitcask::DiskRead& read) {
 void WorldDriver::send_future_frame(const node::Send& send) {
   host_.frames_sent += 1;
   if (host_.frames_sent % kFramesPerFutureFrame != 1) return;
-  if (fires(kUnknownKind)) return;
+  if (crashes_before(kUnknownKind)) return;
   std::vector<std::byte> frame;
   // Make each frame unique, because replay identifies recorded frames by content.
   const u64 number = u64{host_.starts} << 32 | host_.frames_sent / kFramesPerFutureFrame;
-  const node::Options& own = host_.node->options();
-  append_future_frame({.cluster = own.cluster, .self = own.self, .minor = own.version},
+  const node::Options& sender_options = host_.node->options();
+  append_future_frame({.cluster = sender_options.cluster,
+                       .self = sender_options.self,
+                       .minor = sender_options.version},
                       host_.version, number, frame);
   node::Send future_frame = send;
   future_frame.frame = frame;
-  world_.links().send(host_.id, future_frame, world_.present());
+  world_.links().send(host_.id, future_frame, world_.event_context());
 }
 
 void WorldDriver::perform(const node::Send& send) {
-  if (dead()) return;
+  if (is_crashing()) return;
   if (host_.version > 0) send_future_frame(send);
-  if (dead()) return;
-  if (!world_.supervisor().traps().empty() && fires(frame_name(send.frame))) return;
-  notes_.push_back(world_.links().send(host_.id, send, world_.present()));
+  if (is_crashing()) return;
+  if (!world_.supervisor().crash_triggers().empty() && crashes_before(frame_name(send.frame))) {
+    return;
+  }
+  send_results_.push_back(world_.links().send(host_.id, send, world_.event_context()));
 }
 
 void WorldDriver::perform(const node::Reply& reply) {
-  if (dead()) return;
-  if (fires("reply")) return;
+  if (is_crashing()) return;
+  if (crashes_before("reply")) return;
   world_.clients().answer(reply, world_.schedule(), world_.current());
 }
 
@@ -104,10 +108,10 @@ bool targets_faults(const World& world) {
 }
 
 void schedule_targeted_fault(World& world, NodeId node, EventId cause) {
-  world.schedule().push_first(Pending{.at = world.now(),
-                                      .cause = cause,
-                                      .argument = Faults::targeted_fault_argument(node),
-                                      .kind = EventKind::fault});
+  world.schedule().push_immediate(Pending{.at = world.now(),
+                                          .cause = cause,
+                                          .argument = Faults::targeted_fault_argument(node),
+                                          .kind = EventKind::fault});
 }
 
 void drive(World& world, Host& host, const node::Input& input, StepRecord& record) {

@@ -19,9 +19,9 @@ bool begin_fault(World& world, const Pending& pending, StepRecord& record) {
   if (!fault || !system.admit_fault(world, *fault)) return false;
   if (world.faults().is_scripted()) {
     const NodeId highest = world.members().highest();
-    const u32 added = 2 * set_of(highest) - 1;
-    fault->side &= added;
-    if (fault->node > highest || fault->side == added) return false;
+    const u32 known_nodes = 2 * node_mask_of(highest) - 1;
+    fault->side &= known_nodes;
+    if (fault->node > highest || fault->side == known_nodes) return false;
   }
   record.node = {};
   if (fault->is_aimed) world.faults().count(FaultClass::aimed);
@@ -37,8 +37,8 @@ bool continue_fault(World& world, const Pending& pending, StepRecord& record) {
   const OngoingFault ongoing = world.ongoing().at(pending.argument);
   const FaultEffect& effect = *world.system().fault_effect(ongoing.fault.kind);
   record.node = {};
-  if (ongoing.begins) return effect.next_part(world, ongoing, pending.argument, record);
-  if (ongoing.cut != 0) world.links().mend(ongoing.cut, world.present());
+  if (ongoing.begins) return effect.next_phase(world, ongoing, pending.argument, record);
+  if (ongoing.cut != 0) world.links().mend(ongoing.cut, world.event_context());
   effect.end(world, ongoing.fault, record);
   return true;
 }
@@ -51,7 +51,7 @@ Host& target_of(World& world, const Fault& fault, StepRecord& record) {
 void crash_and_restart(World& world, Host& host, CrashKind kind, StepRecord& record) {
   record.stopped = true;
   world.supervisor().end(host, kind, Unsynced::drawn, world.lifecycle_context());
-  world.supervisor().boot_later(host, world.lifecycle_context());
+  world.supervisor().schedule_restart(host, world.lifecycle_context());
 }
 
 }  // namespace snowflk::sim

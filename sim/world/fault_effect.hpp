@@ -16,7 +16,7 @@ struct FaultEffect {
   /// Ends an `OngoingFault` that has no further phase. Its links have already been restored.
   void (*end)(World&, const Fault&, StepRecord&) = nullptr;
   /// Starts the next phase of a multi-phase `OngoingFault`.
-  bool (*next_part)(World&, const OngoingFault&, u64 place, StepRecord&) = nullptr;
+  bool (*next_phase)(World&, const OngoingFault&, u64 fault_index, StepRecord&) = nullptr;
   /// Called after a crash trigger armed by this fault has crashed the node.
   void (*on_triggered_crash)(World&, NodeId) = nullptr;
 };

@@ -11,7 +11,7 @@ namespace {
 /// cannot parse such a frame, so the simulator drops it on the node's behalf.
 bool is_known_future_frame(const Host& host, const Message& message) {
   if (host.version <= 0 || message.damaged) return false;
-  const i64 version = version_of_kind(wire::kFrameMinor, message.bytes);
+  const i64 version = version_introducing_frame(wire::kProtocolVersion, message.bytes);
   return version > 0 && version <= host.version;
 }
 
@@ -30,12 +30,12 @@ void deliver_frame(World& world, Host& host, Message& message, StepRecord& recor
   if (!frame.damaged) {
     // Look up the frame type only if the sender runs a different version.
     frame.ahead = version_of_sender(world.options().node.minor, bytes) - host.version;
-    frame.foreign =
-        !versions_compatible(frame.ahead, 0) ||
-        (frame.ahead != 0 && version_of_kind(world.options().node.minor, bytes) > host.version);
+    frame.foreign = !versions_compatible(frame.ahead, 0) ||
+                    (frame.ahead != 0 &&
+                     version_introducing_frame(world.options().node.minor, bytes) > host.version);
   }
   frame.is_read = host.node->phase() == node::Phase::running;
-  frame.is_taken = frame.is_read && host.node->takes_frame(frame.from, message.bytes);
+  frame.sender_accepted = frame.is_read && host.node->accepts_frame(frame.from, message.bytes);
   record.what = frame;
   record.cause = message.cause;
   record.bytes = message.bytes;
@@ -44,8 +44,8 @@ void deliver_frame(World& world, Host& host, Message& message, StepRecord& recor
   // A driver closes the stream if the frame cannot be skipped.
   const auto fault = frame_rejection(world.buffers().effects.events);
   if (fault && wire::must_close_stream(*fault)) {
-    world.links().streams().break_pair(host.id, frame.from, BreakKind::reset, world.schedule(),
-                                       world.current());
+    world.links().streams().break_connection(host.id, frame.from, BreakKind::reset,
+                                             world.schedule(), world.current());
   }
 }
 

@@ -13,13 +13,13 @@ bool has_intact_disk(const Host& host) { return host.disk.damages().empty(); }
 void heal_node(World& world, Host& host, const DiskOptions& healthy) {
   host.disk.set_options(healthy);
   host.set_disk_full(false);
-  host.disk.set_lying(false);
+  host.disk.set_ignores_syncs(false);
   host.disk.clear_scripted_faults();
   host.heal_disk(world.schedule());
   host.stall_disk(world.now(), world.schedule());
   if (host.clients_cut) host.cut_clients(false, world.schedule());
   if (host.paused) host.resume(world.schedule());
-  if (!host.running) world.supervisor().boot_later(host, world.lifecycle_context());
+  if (!host.running) world.supervisor().schedule_restart(host, world.lifecycle_context());
 }
 
 }  // namespace
@@ -28,12 +28,12 @@ void Healing::begin(World& world) {
   SNOWFLK_ASSERT(this == &world.healing());
   SNOWFLK_ASSERT(!healed_);
   healed_ = true;
-  world.schedule().end_priorities();
-  world.schedule().end_delays();
+  world.schedule().disable_priorities();
+  world.schedule().disable_delays();
   world.faults().stop();
-  world.supervisor().traps().disarm();
-  world.links().heal_all(ReleaseOrder::drawn, world.present());
-  world.links().calm(world.options().network);
+  world.supervisor().crash_triggers().disarm();
+  world.links().heal_all(ReleaseOrder::drawn, world.event_context());
+  world.links().disable_message_faults(world.options().network);
   DiskOptions healthy = world.options().disk;
   healthy.write_error_ppm = healthy.sync_error_ppm = healthy.read_error_ppm = healthy.short_ppm = 0;
   healthy.garbage_ppm = healthy.lying_sync_ppm = healthy.slow_read_ppm = 0;
@@ -49,7 +49,7 @@ std::vector<FaultyNode> choose_faulty_minority(World& world,
   std::vector<FaultyNode> drawn;
   if (world.options().faults.left_out_max == 0) return drawn;
   Prng& prng = world.faults().healing_stream();
-  const u64 wanted = 1 + prng.below(world.options().faults.left_out_max);
+  const u64 faulty_count = 1 + prng.below(world.options().faults.left_out_max);
   std::vector<NodeId> order = world.nodes();
   for (std::size_t left = order.size(); left > 1; --left) {
     std::swap(order[left - 1], order[prng.below(left)]);
@@ -65,27 +65,27 @@ std::vector<FaultyNode> choose_faulty_minority(World& world,
   }
   for (const NodeId id : order) {
     PermanentFault fault{static_cast<u8>(1 + prng.below(kPermanentFaultCount))};
-    if (happens(prng, world.options().faults.left_out_stalled_ppm)) {
+    if (chance_ppm(prng, world.options().faults.left_out_stalled_ppm)) {
       fault = PermanentFault::disk_stalled;
     }
     if (std::ranges::count(exempt, fault) != 0) fault = PermanentFault::down;
-    if (drawn.size() == wanted || world.has_permanent_fault(id)) continue;
-    const u32 stays = healthy & ~(1U << (id.value - 1));
-    if (!world.is_majority(stays)) continue;
-    healthy = stays;
+    if (drawn.size() == faulty_count || world.has_permanent_fault(id)) continue;
+    const u32 remaining_healthy = healthy & ~(1U << (id.value - 1));
+    if (!world.is_majority(remaining_healthy)) continue;
+    healthy = remaining_healthy;
     drawn.push_back({.node = id, .fault = fault});
   }
   return drawn;
 }
 
-void leave_out(World& world, const FaultyNode& left_out) {
-  Host& host = world.host(left_out.node);
+void leave_out(World& world, const FaultyNode& faulty) {
+  Host& host = world.host(faulty.node);
   SNOWFLK_ASSERT(host.lasting == PermanentFault::none);
-  host.lasting = left_out.fault;
-  const u32 alone = set_of(host.id);
-  const u32 others = ((1U << world.size()) - 1) & ~alone;
+  host.lasting = faulty.fault;
+  const u32 faulty_mask = node_mask_of(host.id);
+  const u32 others = ((1U << world.size()) - 1) & ~faulty_mask;
   const auto cut_off = [&](const Cut& cut) {
-    world.links().cut_permanently(cut, world.present());
+    world.links().cut_permanently(cut, world.event_context());
     host.cut_clients(true, world.schedule());
   };
   switch (host.lasting) {
@@ -96,9 +96,11 @@ void leave_out(World& world, const FaultyNode& left_out) {
                                world.lifecycle_context());
       }
       break;
-    case PermanentFault::isolated: cut_off({.from = alone, .to = others, .both_ways = true}); break;
-    case PermanentFault::deaf: cut_off({.from = others, .to = alone}); break;
-    case PermanentFault::mute: cut_off({.from = alone, .to = others}); break;
+    case PermanentFault::isolated:
+      cut_off({.from = faulty_mask, .to = others, .both_ways = true});
+      break;
+    case PermanentFault::deaf: cut_off({.from = others, .to = faulty_mask}); break;
+    case PermanentFault::mute: cut_off({.from = faulty_mask, .to = others}); break;
     case PermanentFault::frozen: host.paused = host.running; break;
     case PermanentFault::disk_full: host.set_disk_full(true); break;
     case PermanentFault::disk_stalled: host.stall_disk(world.now(), world.schedule()); break;
@@ -106,13 +108,15 @@ void leave_out(World& world, const FaultyNode& left_out) {
 }
 
 void redirect_clients(World& world) {
-  u32 avoided = world.membership().outsiders(world.supervisor().hosts());
+  u32 avoided = world.membership().non_member_mask(world.supervisor().hosts());
   if (world.healed()) {
-    for (const NodeId id : world.nodes()) avoided |= world.has_permanent_fault(id) ? set_of(id) : 0;
+    for (const NodeId id : world.nodes()) {
+      avoided |= world.has_permanent_fault(id) ? node_mask_of(id) : 0;
+    }
   } else {
     // During the fault phase, clients also send requests to removed nodes.
-    const u32 added = (2U << (world.members().highest().value - 1)) - 1;
-    avoided &= ~added;
+    const u32 known_nodes = (2U << (world.members().highest().value - 1)) - 1;
+    avoided &= ~known_nodes;
   }
   world.clients().avoid(avoided);
 }

@@ -39,7 +39,7 @@ class Healing {
 std::vector<FaultyNode> choose_faulty_minority(World& world,
                                                std::initializer_list<PermanentFault> exempt);
 /// Injects a permanent fault. REQUIRES: the node has none yet.
-void leave_out(World& world, const FaultyNode& left_out);
+void leave_out(World& world, const FaultyNode& faulty);
 /// Updates the set of nodes that clients avoid, after a membership change or healing.
 void redirect_clients(World& world);
 

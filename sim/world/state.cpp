@@ -40,12 +40,13 @@ consteval std::size_t rank_of(std::string_view name) {
 }
 
 template <class Part>
-void walk_rank(Visitor& visitor, const Part& part, std::size_t rank);
+void walk_fields_with_rank(Visitor& visitor, const Part& part, std::size_t rank);
 
 template <bool kIsState, std::size_t kRank, class T>
-void walk_ranked(Visitor& visitor, std::string_view name, const T& member, std::size_t rank) {
+void walk_field_if_rank(Visitor& visitor, std::string_view name, const T& member,
+                        std::size_t rank) {
   if constexpr (kIsFlattened<T>) {
-    walk_rank(visitor, member, rank);
+    walk_fields_with_rank(visitor, member, rank);
   } else if (rank == kRank) {
     walk_member<kIsState>(visitor, name, member);
   }
@@ -53,19 +54,21 @@ void walk_ranked(Visitor& visitor, std::string_view name, const T& member, std::
 
 /// Visits the fields of `part` whose index in `kDumpOrder` is `rank`.
 template <class Part>
-void walk_rank(Visitor& visitor, const Part& part, std::size_t rank) {
+void walk_fields_with_rank(Visitor& visitor, const Part& part, std::size_t rank) {
   StateAccess::visit(part, [&]<class... Members>(const Members&... members) {
     static constexpr const auto& kList = StateAccess::kList<Part, sizeof...(Members)>;
     [&]<std::size_t... kAt>(std::index_sequence<kAt...>) {
-      (walk_ranked<kList[kAt].is_state, rank_of(kList[kAt].name)>(visitor, kList[kAt].name, members,
-                                                                  rank),
+      (walk_field_if_rank<kList[kAt].is_state, rank_of(kList[kAt].name)>(visitor, kList[kAt].name,
+                                                                         members, rank),
        ...);
     }(std::index_sequence_for<Members...>{});
   });
 }
 
 void walk_world(Visitor& visitor, const World& world) {
-  for (std::size_t rank = 0; rank <= kDumpOrder.size(); ++rank) walk_rank(visitor, world, rank);
+  for (std::size_t rank = 0; rank <= kDumpOrder.size(); ++rank) {
+    walk_fields_with_rank(visitor, world, rank);
+  }
 }
 
 }  // namespace

@@ -15,9 +15,9 @@ std::vector<Host> new_hosts(const WorldOptions& options) {
   hosts.reserve(options.nodes);
   for (u32 id = 1; id <= options.nodes; ++id) {
     Prng random = stream_of(options.seed, id, Stream::clock);
-    const bool may_be_wrong = options.clock.may_be_wrong(NodeId{id});
-    const i64 drift_max = may_be_wrong ? options.clock.drift_ppm_max : 0;
-    const Duration offset_max = may_be_wrong ? options.clock.wall_offset_max : Duration{0};
+    const bool may_be_inaccurate = options.clock.may_be_inaccurate(NodeId{id});
+    const i64 drift_max = may_be_inaccurate ? options.clock.drift_ppm_max : 0;
+    const Duration offset_max = may_be_inaccurate ? options.clock.wall_offset_max : Duration{0};
     const i64 drift = random.between(Duration{-drift_max}, Duration{drift_max}).value;
     const Instant origin{static_cast<i64>(random.below(1'000'000'000'000))};
     const Duration wall = random.between(Duration{-offset_max.value}, offset_max);
@@ -52,7 +52,7 @@ World::World(const WorldOptions& options)
   for (u32 id = 1; id <= options.nodes; ++id) {
     schedule_.push(Pending{.at = now(), .node = id, .kind = EventKind::boot});
   }
-  clients_.avoid(membership_.outsiders(lives_.hosts()));
+  clients_.avoid(membership_.non_member_mask(lives_.hosts()));
   clients_.begin(schedule_);
   faults_.begin(schedule_);
 }
@@ -115,7 +115,7 @@ bool World::idle() const {
 std::optional<StepRecord> World::step(VirtualTime limit) {
   std::optional<StepRecord> record;
   while (lives_.crash_is_triggered() || (!schedule_.empty() && schedule_.next().at <= limit)) {
-    if (take_next(limit, record.emplace())) return record;
+    if (run_next_event(limit, record.emplace())) return record;
   }
   if (limit != kEndOfTime) schedule_.advance_to(limit);
   record.reset();
@@ -124,14 +124,14 @@ std::optional<StepRecord> World::step(VirtualTime limit) {
 
 std::optional<StepRecord> World::step_scripted() {
   std::optional<StepRecord> record;
-  while (lives_.crash_is_triggered() || schedule_.first_is_due()) {
-    if (take_next(schedule_.now(), record.emplace())) return record;
+  while (lives_.crash_is_triggered() || schedule_.has_immediate_event()) {
+    if (run_next_event(schedule_.now(), record.emplace())) return record;
   }
   record.reset();
   return record;
 }
 
-bool World::take_next(VirtualTime limit, StepRecord& record) {
+bool World::run_next_event(VirtualTime limit, StepRecord& record) {
   record.event = current();
   buffers_.notes.clear();
   if (lives_.crash_is_triggered()) {
@@ -212,17 +212,17 @@ StepView World::view(const StepRecord& record) const {
   view.reads = buffers_.effects.reads;
   view.deadline_still_due =
       std::holds_alternative<DeadlineReached>(record.what) && view.deadline <= view.clock;
-  if (const auto* given = std::get_if<InputGiven>(&record.what)) {
-    view.campaign_forced = given->input == ScriptedInput::campaign;
-    view.told_to_stop = given->input == ScriptedInput::stop;
+  if (const auto* scripted = std::get_if<ScriptedInputInjected>(&record.what)) {
+    view.campaign_forced = scripted->input == ScriptedInput::campaign;
+    view.stop_requested = scripted->input == ScriptedInput::stop;
   }
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     view.received_from = frame->from;
     // Hide frames that the node ignored, except a handshake that made it accept the sender.
-    const bool counts =
-        frame->is_taken || view.log == nullptr || node.takes_frame(frame->from, record.bytes);
+    const bool is_visible = frame->sender_accepted || view.log == nullptr ||
+                            node.accepts_frame(frame->from, record.bytes);
     view.impossible = frame->impossible;
-    if (counts && frame->impossible == ForgedMessage::none) view.heard = record.bytes;
+    if (is_visible && frame->impossible == ForgedMessage::none) view.heard = record.bytes;
     view.frame_is_invalid = frame->damaged || frame->foreign;
   }
   node.complete_view(view);

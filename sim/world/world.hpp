@@ -67,7 +67,7 @@ class World {
   /// Ends the fault phase: stops injecting faults and heals all that are not permanent.
   void heal() { healing_.begin(*this); }
   /// Stops updating the digest, which speeds up throwaway copies used by checkers.
-  void end_digest() { keeps_digest_ = false; }
+  void disable_digest() { keeps_digest_ = false; }
   /// Reseeds the random streams; scheduled events are kept. Copies of a world that are forked with
   /// the same number behave identically.
   void fork(u64 number);
@@ -163,12 +163,12 @@ class World {
 
   /// The id of the event being processed or, between events, of the next one.
   [[nodiscard]] EventId current() const { return EventId{counters_.events + 1}; }
-  [[nodiscard]] EventContext present() { return {.schedule = schedule_, .event = current()}; }
+  [[nodiscard]] EventContext event_context() { return {.schedule = schedule_, .event = current()}; }
   [[nodiscard]] LifecycleContext lifecycle_context() {
     return {.options = options_,
             .membership = membership_,
             .healed = healed(),
-            .present = present(),
+            .event_context = event_context(),
             .streams = links_.streams(),
             .clients = clients_,
             .faults = faults_,
@@ -182,7 +182,7 @@ class World {
  private:
   /// REQUIRES: `id` is the only host, as in a journal replay (`Replay::numbers`).
   [[nodiscard, gnu::cold]] const Host& recorded_host(NodeId id) const;
-  bool take_next(VirtualTime limit, StepRecord& record);
+  bool run_next_event(VirtualTime limit, StepRecord& record);
   void add_to_digest(const StepRecord& record);
 
   WorldOptions options_;

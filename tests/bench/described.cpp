@@ -86,7 +86,7 @@ void compare_entries() {
         if (!service->encode(ours, entry)) std::abort();
       },
       [&] {
-        const auto call = typed::read_call(type_of<Taker>(), entry);
+        const auto call = typed::decode_call(type_of<Taker>(), entry);
         Put into;
         if (!call || !decode(call->fields, into)) std::abort();
         keep(&into);

@@ -72,7 +72,7 @@ bool makes_progress(const Load& load, u64 increments) {
 }
 
 bool hints_have_copies(const std::string& directory) {
-  return std::ranges::all_of(names_in(directory).value(), [&](const std::string& name) {
+  return std::ranges::all_of(list_directory(directory).value(), [&](const std::string& name) {
     const auto file = bitcask::parse_file_name(name);
     if (!file || file->kind != bitcask::FileKind::hint) return true;
     return std::filesystem::exists(

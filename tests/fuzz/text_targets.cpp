@@ -36,7 +36,7 @@ void server_config(Bytes input) {
   }
   // The text that is shown for a key must set it to the same value.
   for (const real::Key& key : real::keys()) {
-    if (!config.given(key.name)) continue;
+    if (!config.is_set(key.name)) continue;
     real::Config again;
     SNOWFLK_ASSERT(real::set(again, key, real::show(config, key)).has_value());
     SNOWFLK_ASSERT(real::show(again, key) == real::show(config, key));

@@ -21,7 +21,7 @@ std::string scenario_text(const WorldOptions& options) {
   SNOWFLK_ASSERT(options.start.empty());
   scenario::Scenario scenario;
   scenario.story = "A world that a property drew.";
-  return scenario::write_world(scenario, options);
+  return scenario::write_with_options(scenario, options);
 }
 
 void showValue(const WorldOptions& options, std::ostream& out) { out << scenario_text(options); }

@@ -45,16 +45,16 @@ struct Counter {
     clients = std::move(*Clients::start(config, secrets, poller, core, healthy));
   }
   [[nodiscard]] u16 port() const {
-    const std::string name = clients->listening_at();
+    const std::string name = clients->listen_addresses_text();
     return static_cast<u16>(std::stoul(name.substr(name.rfind(':') + 1)));
   }
   void turn() {
     const auto ready = poller.wait(milliseconds(1));
     for (const auto& each : ready) {
-      if (each.token.source == Source::client_listener) clients->on_listener(monotonic_now());
+      if (each.token.source == Source::client_listener) clients->on_listener_ready(monotonic_now());
       if (each.token.source == Source::client) clients->on_ready(each, monotonic_now());
     }
-    clients->on_time(monotonic_now());
+    clients->on_timer(monotonic_now());
     while (clients->settle(now())) {
     }
   }

@@ -108,7 +108,7 @@ class SmallBounds final : public scenario::Watcher {
       worlds += 1;
       if (members_may_change(options)) continue;
       options.node.minor = minor;
-      const scenario::RunResult result = scenario::run_in(random, options, this);
+      const scenario::RunResult result = scenario::run_with_options(random, options, this);
       if (result.violation) return result.violation->property + ": " + result.violation->sentence;
     }
     return {};

@@ -115,7 +115,7 @@ std::vector<CommandWithPath> all_commands(const CLI::App& root) {
 }
 
 /// A branch for each command. The shell takes the first that matches, so longer paths come first.
-std::string cases_of(const CLI::App& root, const ShellSyntax& shell) {
+std::string case_branches(const CLI::App& root, const ShellSyntax& shell) {
   std::string cases;
   const std::vector<CommandWithPath> all = all_commands(root);
   for (std::size_t at = all.size(); at > 0; --at) {
@@ -132,7 +132,7 @@ Exit print_completion(const CLI::App& root, std::string_view name) {
     return fail_with(fmt::format("expected bash, zsh or fish, found '{}'", name.substr(0, 40)));
   }
   return print_result(
-      fmt::format(fmt::runtime(shell->script), program_name(), cases_of(root, *shell)));
+      fmt::format(fmt::runtime(shell->script), program_name(), case_branches(root, *shell)));
 }
 
 }  // namespace

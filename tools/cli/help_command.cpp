@@ -48,7 +48,7 @@ std::string topic_text(const std::vector<std::string>& words, bool as_markdown) 
   const std::string rule = property_help(words.front());
   if (!rule.empty() && words.size() == 1) return wrapped_help(rule) + "\n";
   std::string tables = topic_tables(words.front());
-  if (words.size() == 2) tables = part_of_tables(tables, words.back());
+  if (words.size() == 2) tables = select_table_or_rows(tables, words.back());
   return as_markdown ? tables : as_plain_text(tables);
 }
 
@@ -79,14 +79,14 @@ Exit write_man_pages(const CLI::App& root, const std::string& directory) {
   std::error_code error;
   std::filesystem::create_directories(directory, error);
   if (error) return fail_with(fmt::format("{}: {}", directory, error.message()));
-  for (std::vector<const CLI::App*> left{&root}; !left.empty();) {
-    const CLI::App& command = *left.back();
-    left.pop_back();
+  for (std::vector<const CLI::App*> pending{&root}; !pending.empty();) {
+    const CLI::App& command = *pending.back();
+    pending.pop_back();
     std::vector<std::string> related;
     if (&command != &root) related.push_back(full_command_name(*command.get_parent()));
     for (const CLI::App* each : subcommands_of(command)) {
       related.push_back(full_command_name(*each));
-      left.push_back(each);
+      pending.push_back(each);
     }
     const std::string name = full_command_name(command);
     const auto problem = write_file(fmt::format("{}/{}.1", directory, man_name(name)),

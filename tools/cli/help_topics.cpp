@@ -38,7 +38,7 @@ std::string property_tables() {
   }
   text += "\n## Why a property was not checked\n\n| reason | meaning |\n| --- | --- |\n";
   for (const sim::SkipReasonRow& row : sim::skip_reason_rows()) {
-    text += fmt::format("| `{}` | {} |\n", name_of(row.excuse), row.meaning);
+    text += fmt::format("| `{}` | {} |\n", name_of(row.skip_reason), row.meaning);
   }
   return text;
 }
@@ -51,7 +51,7 @@ std::string topic_tables(std::string_view topic) {
   return {};
 }
 
-std::string part_of_tables(const std::string& tables, std::string_view name) {
+std::string select_table_or_rows(const std::string& tables, std::string_view name) {
   if (const std::size_t at = tables.find(fmt::format("## {}\n", name)); at != std::string::npos) {
     return tables.substr(at, tables.find("\n## ", at) - at);
   }
@@ -74,16 +74,18 @@ std::string suggest_table_or_row(const std::string& tables, std::string_view wor
     if (line.starts_with("## ")) names.push_back(titles.emplace_back(line.substr(3)));
     if (line.starts_with("| `")) names.push_back(line.substr(3, line.find('`', 3) - 3));
   }
-  if (const auto near = nearest(word, names)) return fmt::format("The nearest is \"{}\".", *near);
+  if (const auto closest = nearest(word, names)) {
+    return fmt::format("The nearest is \"{}\".", *closest);
+  }
   return fmt::format("The tables are \"{}\".", fmt::join(titles, "\", \""));
 }
 
 std::string suggest_topic(std::string_view word) {
   std::vector<std::string_view> names{"scenario", "checks"};
   for (const sim::PropertyRow& row : listed_properties()) names.push_back(row.name);
-  const auto near = nearest(word, names);
-  return near ? fmt::format("The nearest topic of help is \"{}\".", *near)
-              : R"(The other topics of help are "scenario" and "checks".)";
+  const auto closest = nearest(word, names);
+  return closest ? fmt::format("The nearest topic of help is \"{}\".", *closest)
+                 : R"(The other topics of help are "scenario" and "checks".)";
 }
 
 std::string property_help(std::string_view name) {
@@ -92,7 +94,9 @@ std::string property_help(std::string_view name) {
     return fmt::format("{} ({}): {}", row->name, row->kind, row->rule);
   }
   for (const sim::SkipReasonRow& row : sim::skip_reason_rows()) {
-    if (name_of(row.excuse) == name) return fmt::format("{} (skip reason): {}", name, row.meaning);
+    if (name_of(row.skip_reason) == name) {
+      return fmt::format("{} (skip reason): {}", name, row.meaning);
+    }
   }
   return {};
 }

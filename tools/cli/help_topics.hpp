@@ -11,7 +11,7 @@ std::string topic_tables(std::string_view topic);
 
 /// Extracts the table titled `name` from `tables`, or else all rows called `name`. Empty if nothing
 /// matches.
-std::string part_of_tables(const std::string& tables, std::string_view name);
+std::string select_table_or_rows(const std::string& tables, std::string_view name);
 
 /// Suggests the table or row name closest to `word`, or else lists the tables.
 std::string suggest_table_or_row(const std::string& tables, std::string_view word);

@@ -27,7 +27,7 @@ std::string roff_text(std::string_view text) {
   return result;
 }
 
-std::string in_capitals(std::string text) {
+std::string to_upper_ascii(std::string text) {
   for (char& each : text) {
     if (each >= 'a' && each <= 'z') each = static_cast<char>(each - 'a' + 'A');
   }
@@ -38,7 +38,7 @@ std::string in_capitals(std::string text) {
 std::string man_section(const std::string& title) {
   if (title == "Positionals:") return "ARGUMENTS";
   if (title == "Exit codes:") return "EXIT STATUS";
-  return in_capitals(title.substr(0, title.size() - 1));
+  return to_upper_ascii(title.substr(0, title.size() - 1));
 }
 
 /// Formats a list item. `gap` separates the name in `line` from its description.
@@ -83,7 +83,7 @@ std::string man_page(const std::string& command, const std::string& help,
   constexpr std::string_view kUsage = "Usage: ";
   const std::string name = man_name(command);
   std::string page = fmt::format(
-      ".TH {} 1 \"\" \"{}\"\n.nh\n.ad l\n.SH NAME\n{} \\-", in_capitals(name),
+      ".TH {} 1 \"\" \"{}\"\n.nh\n.ad l\n.SH NAME\n{} \\-", to_upper_ascii(name),
       command.substr(0, command.find(' ')) + " " + std::string{build_id()}, roff_text(name));
   std::istringstream lines{help};
   std::string line;

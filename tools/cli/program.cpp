@@ -10,7 +10,7 @@ namespace snowflk::host::cli {
 
 // A program with a user's Raft has no server, and the bundled scenarios expect our own Raft.
 Subcommands all_commands() {
-  static constexpr Subcommand kAll[] = {
+  static constexpr Subcommand kAllCommands[] = {
       sim_command("list", add_sim_list, RequiredTarget::our_raft),
       with_verdict(with_node("run", add_sim_run)),
       with_verdict(with_node("swarm", add_sim_swarm)),
@@ -47,7 +47,7 @@ Subcommands all_commands() {
        .needs = RequiredTarget::any_raft,
        .needs_all_commands = true},
   };
-  return kAll;
+  return kAllCommands;
 }
 
 }  // namespace snowflk::host::cli
@@ -56,7 +56,7 @@ namespace snowflk {
 
 int run_program(const AnyType& type, int argc, char** argv) {
   if (argc > 0) host::set_program_name(argv[0]);
-  if (const auto wrong = typed::invalid(type)) return static_cast<int>(host::fail_with(*wrong));
+  if (const auto problem = typed::invalid(type)) return static_cast<int>(host::fail_with(*problem));
   // Not static: one process may call run_program() for several state machine types in turn.
   const host::UserCode code{type};
   return host::cli::run_command(code.target(), host::cli::all_commands(), argc, argv);
@@ -64,7 +64,7 @@ int run_program(const AnyType& type, int argc, char** argv) {
 
 int run_program(const AnyProtocol& raft, int argc, char** argv) {
   if (argc > 0) host::set_program_name(argv[0]);
-  if (const auto wrong = sim::invalid(raft)) return static_cast<int>(host::fail_with(*wrong));
+  if (const auto problem = sim::invalid(raft)) return static_cast<int>(host::fail_with(*problem));
   const host::UserCode code{raft};
   return host::cli::run_command(code.target(), host::cli::all_commands(), argc, argv);
 }

@@ -44,7 +44,7 @@ def layouts(program: Program) -> Iterator[str]:
     yield section("Limits of frames and requests", "core/wire/limits.hpp",
                   ("kFrameBytesMax =", "kReplyDepthMax ="))
     yield section("Configuration", "core/raft/configuration.hpp")
-    yield section("Part of a snapshot", "core/node/snapshot/snapshot_parts.hpp")
+    yield section("Part of a snapshot", "core/node/snapshot/snapshot_chunks.hpp")
     yield section("Command", "core/kv/command.hpp")
     yield section("Ops", "core/kv/op.hpp",
                   ("Logs hold these numbers", r"^}\);"))

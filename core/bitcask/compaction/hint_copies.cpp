@@ -8,10 +8,10 @@ namespace snowflk::bitcask {
 std::optional<ManifestFile> HintCopyVerifier::make_progress(const Store& store, Output out) {
   while (!hints_.empty() && !hint_.busy() && !copy_.busy()) {
     const ManifestFile hint = hints_.back();
-    const bool in_manifest = store.manifest().lists(hint);
-    const bool differs = length_ != 0 && as_text(hint_.bytes()) != as_text(copy_.bytes());
+    const bool in_manifest = store.manifest().contains_hint(hint);
+    const bool chunk_differs = length_ != 0 && as_text(hint_.bytes()) != as_text(copy_.bytes());
     offset_ += length_;
-    if (in_manifest && !differs && offset_ < hint.bytes) {
+    if (in_manifest && !chunk_differs && offset_ < hint.bytes) {
       length_ = std::min(store.io_chunk_bytes(), hint.bytes - offset_);
       hint_.begin({FileKind::hint, hint.number}, offset_, length_, out);
       copy_.begin({FileKind::hint_copy, hint.number}, offset_, length_, out);
@@ -19,7 +19,7 @@ std::optional<ManifestFile> HintCopyVerifier::make_progress(const Store& store, 
     }
     hints_.pop_back();
     abandon_reads();
-    if (in_manifest && differs) return hint;
+    if (in_manifest && chunk_differs) return hint;
   }
   return std::nullopt;
 }
@@ -33,24 +33,24 @@ void HintCopyVerifier::abandon_reads() {
   hint_ = copy_ = {};
 }
 
-void HintCopies::make_progress(std::span<const FoundFile> files, bool may_begin, Store& store,
+void HintCopies::make_progress(std::span<const FoundFile> files, bool may_start_copy, Store& store,
                                Output out) {
-  if (active() && !reader_.busy()) copy(store, out);
+  if (active() && !reader_.busy()) advance_copy(store, out);
   if (active()) return;
   if (!std::exchange(surveyed_, true)) find_existing_copies(files, store);
-  if (planned_after_ != store.snapshots()) plan(files, store);
-  if (const auto hint = may_begin ? check_.make_progress(store, out) : std::nullopt) {
+  if (planned_after_ != store.snapshots()) plan_copies(files, store);
+  if (const auto hint = may_start_copy ? check_.make_progress(store, out) : std::nullopt) {
     faulty_.push_back(*hint);
     lacking_.push_back(*hint);
   }
-  if (!may_begin || lacking_.empty()) return;
+  if (!may_start_copy || lacking_.empty()) return;
   decoder_ = HintDecoder{lacking_.back().number};
   // Write under a temporary file number that matches no hint, so that a partial copy is never read
   // and is cleaned up after a crash.
   file_.create({FileKind::hint_copy, store.allocate_file_number()}, lacking_.back().bytes, out);
 }
 
-void HintCopies::plan(std::span<const FoundFile> files, Store& store) {
+void HintCopies::plan_copies(std::span<const FoundFile> files, Store& store) {
   planned_after_ = store.snapshots();
   lacking_ = store.durable_manifest().hints;
   for (const auto& [file, size] : files) {
@@ -64,7 +64,7 @@ void HintCopies::plan(std::span<const FoundFile> files, Store& store) {
   }
 }
 
-void HintCopies::copy(const Store& store, Output out) {
+void HintCopies::advance_copy(const Store& store, Output out) {
   const ManifestFile hint = lacking_.back();
   switch (file_.step()) {
     case FileWriterState::closed:
@@ -114,15 +114,15 @@ ReadStatus HintCopies::on_read(DiskReadId id, std::expected<Bytes, DiskError> by
   if (reader_.busy()) return ReadStatus::taken;
   const ManifestFile hint = lacking_.back();
   std::vector<std::byte> chunk{reader_.bytes().begin(), reader_.bytes().end()};
-  const bool ends = file_.position() + chunk.size() == hint.bytes;
-  if (decoder_.check(chunk, ends)) {
+  const bool is_last_chunk = file_.position() + chunk.size() == hint.bytes;
+  if (decoder_.check(chunk, is_last_chunk)) {
     file_.write(chunk, out);
     return ReadStatus::taken;
   }
   store.discard(file_.file());
   end_copy();
   // The hint may have been removed meanwhile.
-  return store.manifest().lists(hint) ? ReadStatus::rot : ReadStatus::taken;
+  return store.manifest().contains_hint(hint) ? ReadStatus::corruption : ReadStatus::taken;
 }
 
 }  // namespace snowflk::bitcask

@@ -48,8 +48,10 @@ class HintCopies {
 
   /// Removes copies of obsolete hints and works on the next missing copy. `files` is the directory
   /// listing. A copy that fails for lack of space is retried after the next snapshot.
-  void make_progress(std::span<const FoundFile> files, bool may_begin, Store& store, Output out);
-  /// Handles a completed read. Returns `ReadStatus::rot` if it shows that a live hint is corrupt.
+  void make_progress(std::span<const FoundFile> files, bool may_start_copy, Store& store,
+                     Output out);
+  /// Handles a completed read. Returns `ReadStatus::corruption` if it shows that a live hint is
+  /// corrupt.
   ReadStatus on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Store& store,
                      Output out);
   void on_done(u64 up_to, Output out) { file_.on_done(up_to, out); }
@@ -59,11 +61,11 @@ class HintCopies {
 
  private:
   void find_existing_copies(std::span<const FoundFile> files, const Store& store);
-  void plan(std::span<const FoundFile> files, Store& store);
-  void copy(const Store& store, Output out);
+  void plan_copies(std::span<const FoundFile> files, Store& store);
+  void advance_copy(const Store& store, Output out);
   void end_copy();
 
-  u64 planned_after_ = UINT64_MAX;     // store.snapshots() at the last plan()
+  u64 planned_after_ = UINT64_MAX;     // store.snapshots() at the last plan_copies()
   std::vector<ManifestFile> lacking_;  // hints without a copy; back() is in progress
   RangeReader reader_;
   HintDecoder decoder_;

@@ -14,17 +14,17 @@ const Keydir* expiries_of(const HintFileWriter::Content& content) {
 }
 
 // Upper bound on the encoded size of `keys`, including the chunk headers.
-u64 bytes_of_rows(const Keydir& keys) {
+u64 max_encoded_row_bytes(const Keydir& keys) {
   const u64 rows = keys.size() * kHintRowBytes + keys.key_bytes_bound();
-  return rows + (rows / kChunkBytes + keys.tables() + 3) * kChunkHeadBytes;
+  return rows + (rows / kChunkBytes + keys.tables() + 3) * kChunkHeaderBytes;
 }
 
 }  // namespace
 
-u64 HintFileWriter::bytes_for(const Content& content) {
+u64 HintFileWriter::max_file_size(const Content& content) {
   const Keydir* rows = expiries_of(content);
-  const u64 deadlines = rows != nullptr ? bytes_of_rows(*rows) : 0;
-  return bytes_of_rows(content.keys) + deadlines + content.state.size();
+  const u64 deadlines = rows != nullptr ? max_encoded_row_bytes(*rows) : 0;
+  return max_encoded_row_bytes(content.keys) + deadlines + content.state.size();
 }
 
 void HintFileWriter::begin() {
@@ -45,7 +45,7 @@ void HintFileWriter::create(const Content& content, Store& store, Output out) {
   rows_ = 0;
   ended_ = false;
   retry_at_ = kNever;
-  u64 bytes = bytes_for(content);
+  u64 bytes = max_file_size(content);
   // Leave space for keys that are added during the write.
   if (content.changed != nullptr && !store.is_quiet()) bytes += bytes / 4;
   file_.create({FileKind::hint, number}, align_up(bytes, kBlockBytes), out);
@@ -53,14 +53,14 @@ void HintFileWriter::create(const Content& content, Store& store, Output out) {
 
 /// Whether keydir tables remain to be written. Tables created by a split after encoding has
 /// finished hold no rows that this hint needs.
-bool HintFileWriter::has_tables(const Content& content) const {
+bool HintFileWriter::has_unwritten_tables(const Content& content) const {
   if (ended_) return false;
   const Keydir* deadlines = expiries_of(content);
   return table_ < content.keys.tables_end() ||
          (deadlines != nullptr && deadline_table_ < deadlines->tables_end());
 }
 
-void HintFileWriter::add_table(const Content& content, u16 format) {
+void HintFileWriter::encode_next_table(const Content& content, u16 format) {
   if (table_ == content.keys.tables_end()) {
     deadline_table_ = content.deadlines->for_each_in(deadline_table_, [&](Bytes key, u64 deadline) {
       encoder_.row(key, deadline, portion_, ChunkKind::deadlines);
@@ -70,8 +70,8 @@ void HintFileWriter::add_table(const Content& content, u16 format) {
   }
   table_ = content.keys.for_each_in(table_, [&](Bytes key, u64 place) {
     if (content.changed != nullptr && content.changed->find(key)) return;
-    const bool store_unchanged = format >= kSmallLengthsFormat || !Records::is_on_disk(place);
-    encoder_.row(key, store_unchanged ? place : without_small_length(place), portion_);
+    const bool keep_exact_length = format >= kSmallLengthsFormat || !Records::is_on_disk(place);
+    encoder_.row(key, keep_exact_length ? place : to_legacy_location(place), portion_);
     rows_ += 1;
   });
 }
@@ -87,10 +87,10 @@ bool HintFileWriter::make_progress(Instant now, const Content& content, Store& s
       return false;
     case FileWriterState::open: break;
   }
-  for (u64 i = 0; i < store.bounds().tables_per_step_max && has_tables(content); ++i) {
-    if (portion_.size() < store.io_chunk_bytes()) add_table(content, store.format());
+  for (u64 i = 0; i < store.bounds().tables_per_step_max && has_unwritten_tables(content); ++i) {
+    if (portion_.size() < store.io_chunk_bytes()) encode_next_table(content, store.format());
   }
-  if (!has_tables(content) && !ended_) {
+  if (!has_unwritten_tables(content) && !ended_) {
     content.state.empty() ? encoder_.finish(portion_) : encoder_.state(content.state, portion_);
     ended_ = true;
   }

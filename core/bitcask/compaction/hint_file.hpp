@@ -25,7 +25,7 @@ class HintFileWriter {
   };
 
   /// Returns an upper bound on the file size needed for `content`.
-  static u64 bytes_for(const Content& content);
+  static u64 max_file_size(const Content& content);
 
   [[nodiscard]] bool busy() const { return file_.busy(); }
   [[nodiscard]] bool lacks_space() const { return file_.step() == FileWriterState::full; }
@@ -37,7 +37,7 @@ class HintFileWriter {
   bool make_progress(Instant now, const Content& content, Store& store, Output out);
   [[nodiscard]] bool done() const { return file_.step() == FileWriterState::synced; }
   /// The manifest entry and the row count of the finished file. REQUIRES: done().
-  [[nodiscard]] ManifestFile listed() const {
+  [[nodiscard]] ManifestFile manifest_entry() const {
     return {.number = file_.file().number, .bytes = file_.size()};
   }
   [[nodiscard]] u64 rows() const { return rows_; }
@@ -49,8 +49,8 @@ class HintFileWriter {
 
  private:
   void create(const Content& content, Store& store, Output out);
-  [[nodiscard]] bool has_tables(const Content& content) const;
-  void add_table(const Content& content, u16 format);
+  [[nodiscard]] bool has_unwritten_tables(const Content& content) const;
+  void encode_next_table(const Content& content, u16 format);
 
   FileWriter file_;
   HintEncoder encoder_{0};

@@ -22,37 +22,37 @@ constexpr u64 kLiveEighthsIdleAndBloated = 6;
 constexpr u64 kLiveEighthsThorough = 7;
 
 /// Whether merging would reclaim at least an eighth of the bytes.
-bool reclaims_enough(const FileUsage& use) {
-  return 8 * merged_file_size(use.live) <= 7 * use.bytes;
+bool reclaims_enough(const FileUsage& usage) {
+  return 8 * merged_file_size(usage.live) <= 7 * usage.bytes;
 }
 
 /// Returns the merge candidates, emptiest first. Files get cheaper to merge as their records die,
 /// so most are left alone until the space is needed. `merge_small_files` includes all small files.
-std::vector<FileUsage*> merge_candidates(std::span<FileUsage> files, const MergePolicy& rules,
+std::vector<FileUsage*> merge_candidates(std::span<FileUsage> files, const MergePolicy& policy,
                                          bool merge_small_files) {
-  std::vector<FileUsage*> emptiest;
+  std::vector<FileUsage*> by_live_ratio;
   u64 bytes = 0;
   u64 live = 0;
   u64 hinted = 0;
   for (FileUsage& file : files) {
     if (file.live == 0) continue;
-    emptiest.push_back(&file);
+    by_live_ratio.push_back(&file);
     bytes += file.bytes;
     live += file.live;
     hinted += file.hinted;
   }
-  std::ranges::sort(emptiest, {}, [](const FileUsage* file) {
+  std::ranges::sort(by_live_ratio, {}, [](const FileUsage* file) {
     return std::pair{1024 * file->live / std::max<u64>(file->bytes, 1), file->number};
   });
   std::vector<FileUsage*> candidates;
-  for (FileUsage* file : emptiest) {
-    const u64 age = rules.next_number - (file->number & ~kMergedBit);
+  for (FileUsage* file : by_live_ratio) {
+    const u64 age = policy.next_number - (file->number & ~kMergedBit);
     u64 live_eighths = bytes > 2 * live || age > kOldFileAgeFactor * files.size()
                            ? kLiveEighthsOldOrBloated
                            : kLiveEighthsDefault;
-    if (rules.slack == 0 && bytes + hinted > 2 * live) live_eighths = kLiveEighthsIdleAndBloated;
-    if (rules.thorough) live_eighths = kLiveEighthsThorough;
-    const bool merged_as_small = merge_small_files && file->bytes < rules.small_bytes;
+    if (policy.slack == 0 && bytes + hinted > 2 * live) live_eighths = kLiveEighthsIdleAndBloated;
+    if (policy.thorough) live_eighths = kLiveEighthsThorough;
+    const bool merged_as_small = merge_small_files && file->bytes < policy.small_bytes;
     if (8 * file->live > live_eighths * file->bytes && !merged_as_small) continue;
     candidates.push_back(file);
     bytes = bytes - file->bytes + file->live;
@@ -74,46 +74,48 @@ bool is_bloated(std::span<const FileUsage> files) {
   return bytes > 2 * live;
 }
 
-u64 choose_files(std::span<FileUsage> files, const MergePolicy& rules, const NodeBounds& bounds) {
-  const auto is_small = [&](const FileUsage& file) { return file.bytes < rules.small_bytes; };
+u64 choose_files(std::span<FileUsage> files, const MergePolicy& policy, const NodeBounds& bounds) {
+  const auto is_small = [&](const FileUsage& file) { return file.bytes < policy.small_bytes; };
   const bool merge_small_files =
       std::cmp_greater_equal(std::ranges::count_if(files, is_small), bounds.small_files_max);
   for (FileUsage& file : files) file.chosen = file.live == 0;
-  FileUsage sum;
-  std::vector<FileUsage*> taken;
-  for (FileUsage* file : merge_candidates(files, rules, merge_small_files)) {
-    const u64 live = sum.live + file->live;
-    const bool fits =
-        live <= bounds.merge_bytes_max && sum.records + file->records <= bounds.merge_records_max;
+  FileUsage selected_usage;
+  std::vector<FileUsage*> selected;
+  for (FileUsage* file : merge_candidates(files, policy, merge_small_files)) {
+    const u64 live = selected_usage.live + file->live;
+    const bool within_limits = live <= bounds.merge_bytes_max &&
+                               selected_usage.records + file->records <= bounds.merge_records_max;
     // A selection that reclaims too little must not crowd out a large file that is worth merging.
-    const bool replaces =
-        !fits && !reclaims_enough(sum) && reclaims_enough(*file) && file->live <= rules.room;
-    if (replaces) {
-      sum = *file;
-      taken.assign(1, file);
+    const bool replaces_selection = !within_limits && !reclaims_enough(selected_usage) &&
+                                    reclaims_enough(*file) && file->live <= policy.room;
+    if (replaces_selection) {
+      selected_usage = *file;
+      selected.assign(1, file);
     }
-    if (replaces || (!taken.empty() && !fits) || live > rules.room) continue;
-    sum = {.bytes = sum.bytes + file->bytes, .live = live, .records = sum.records + file->records};
-    taken.push_back(file);
+    if (replaces_selection || (!selected.empty() && !within_limits) || live > policy.room) continue;
+    selected_usage = {.bytes = selected_usage.bytes + file->bytes,
+                      .live = live,
+                      .records = selected_usage.records + file->records};
+    selected.push_back(file);
   }
-  if (!reclaims_enough(sum) && (!merge_small_files || taken.size() < 2)) return 0;
-  for (FileUsage* file : taken) file->chosen = true;
-  return sum.records;
+  if (!reclaims_enough(selected_usage) && (!merge_small_files || selected.size() < 2)) return 0;
+  for (FileUsage* file : selected) file->chosen = true;
+  return selected_usage.records;
 }
 
-bool postpone_copies(std::span<FileUsage> files, const MergePolicy& rules) {
-  if (rules.thorough || rules.slack == 0) return false;
+bool postpone_copies(std::span<FileUsage> files, const MergePolicy& policy) {
+  if (policy.thorough || policy.slack == 0) return false;
   u64 bytes = 0;
   u64 live = 0;
-  u64 copied = 0;
+  u64 bytes_to_copy = 0;
   for (const FileUsage& file : files) {
     if (file.live == 0) continue;
-    if (file.chosen && file.bytes < rules.small_bytes) return false;
+    if (file.chosen && file.bytes < policy.small_bytes) return false;
     bytes += file.bytes;
     live += file.live;
-    copied += file.chosen ? file.live : 0;
+    bytes_to_copy += file.chosen ? file.live : 0;
   }
-  if (copied < kPostponedBytesMin || bytes > 2 * live + rules.slack) return false;
+  if (bytes_to_copy < kPostponedBytesMin || bytes > 2 * live + policy.slack) return false;
   for (FileUsage& file : files) file.chosen = file.live == 0;
   return true;
 }

@@ -39,11 +39,11 @@ bool is_bloated(std::span<const FileUsage> files);
 /// Sets `chosen` on the input files of the next merge (see docs/run/STORAGE.md for the policy).
 /// Every merge reduces the number of bytes or of files, so merging terminates. Returns the number
 /// of records to copy.
-u64 choose_files(std::span<FileUsage> files, const MergePolicy& rules,
+u64 choose_files(std::span<FileUsage> files, const MergePolicy& policy,
                  const NodeBounds& bounds = kShippedBounds);
 
-/// Deselects files with live records if there is a lot to copy and `rules.slack` permits waiting:
+/// Deselects files with live records if there is a lot to copy and `policy.slack` permits waiting:
 /// under write load, many of those records will be overwritten anyway. Returns true if it did so.
-bool postpone_copies(std::span<FileUsage> files, const MergePolicy& rules);
+bool postpone_copies(std::span<FileUsage> files, const MergePolicy& policy);
 
 }  // namespace snowflk::bitcask

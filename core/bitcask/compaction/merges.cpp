@@ -13,8 +13,8 @@ namespace snowflk::bitcask {
 namespace {
 
 /// Limits a merge to 125 MB/s. It may catch up after a short delay, such as a late timer.
-constexpr Duration kTimePerByte{8};
-constexpr Duration kDelayMax = milliseconds(10);
+constexpr Duration kMergeTimePerByte{8};
+constexpr Duration kThrottleCatchUpMax = milliseconds(10);
 
 /// Call on each iteration of a loop over [next, end) to prefetch keydir entries in groups.
 /// key_at(i) returns the i-th key.
@@ -55,7 +55,7 @@ void Merger::begin(const Records& records, const Store& store, bool thorough, u6
   // Space amplification grows from 2 to 3 once a sixth of the bytes on disk has died. Measuring
   // again after an eighth leaves a margin.
   outdated_at_ = records.dead_bytes();
-  for (const FileUsage& use : uses_) outdated_at_ += use.bytes / 8;
+  for (const FileUsage& usage : uses_) outdated_at_ += usage.bytes / 8;
   table_ = 0;
   if (!uses_.empty()) step_ = MergeStep::measuring;
 }
@@ -65,30 +65,30 @@ FileUsage* Merger::usage_of(u64 number) {
   return found == uses_.end() || found->number != number ? nullptr : &*found;
 }
 
-void Merger::measure(const Keydir& keys) {
-  table_ = keys.for_each_in(table_, [&](Bytes key, u64 slot) {
-    if (!Records::is_on_disk(slot)) return;
-    const auto location = RecordLocation::unpack(slot);
-    FileUsage* const use = usage_of(location.segment);
-    if (use == nullptr) return;
-    use->live += location.is_sized() ? location.length : record_bytes(key.size(), 0);
-    use->records += 1;
-    use->hinted += 2 * (kHintRowBytes + key.size());
-    use->unsized = use->unsized || !location.is_sized();
+void Merger::measure_next_table(const Keydir& keys) {
+  table_ = keys.for_each_in(table_, [&](Bytes key, u64 packed_location) {
+    if (!Records::is_on_disk(packed_location)) return;
+    const auto location = RecordLocation::unpack(packed_location);
+    FileUsage* const usage = usage_of(location.segment);
+    if (usage == nullptr) return;
+    usage->live += location.is_sized() ? location.length : record_bytes(key.size(), 0);
+    usage->records += 1;
+    usage->hinted += 2 * (kHintRowBytes + key.size());
+    usage->unsized = usage->unsized || !location.is_sized();
   });
 }
 
-void Merger::measure_again() {
-  for (FileUsage& use : uses_) use = {.number = use.number, .bytes = use.bytes};
+void Merger::restart_measuring() {
+  for (FileUsage& usage : uses_) usage = {.number = usage.number, .bytes = usage.bytes};
   table_ = 0;
   step_ = MergeStep::measuring;
 }
 
-void Merger::choose(const NodeBounds& bounds) {
+void Merger::choose_inputs(const NodeBounds& bounds) {
   moves_.reserve(std::min(choose_files(uses_, rules_, bounds), bounds.merge_records_max));
   postponed_ = postpone_copies(uses_, rules_) || (rules_.slack != 0 && is_bloated(uses_));
-  sizes_ =
-      std::ranges::any_of(uses_, [](const FileUsage& use) { return use.chosen && use.unsized; });
+  sizes_ = std::ranges::any_of(
+      uses_, [](const FileUsage& usage) { return usage.chosen && usage.unsized; });
   table_ = 0;
   moves_.clear();
   keys_.clear();
@@ -96,12 +96,12 @@ void Merger::choose(const NodeBounds& bounds) {
 }
 
 void Merger::collect_live_records(const Keydir& keys, u64 records_max) {
-  table_ = keys.for_each_in(table_, [&](Bytes, u64 slot) {
-    if (!Records::is_on_disk(slot) || moves_.size() >= records_max) return;
-    const auto location = RecordLocation::unpack(slot);
-    const FileUsage* const use = usage_of(location.segment);
-    if (use == nullptr || !use->chosen || (sizes_ && location.is_sized())) return;
-    moves_.push_back({.from = slot});
+  table_ = keys.for_each_in(table_, [&](Bytes, u64 packed_location) {
+    if (!Records::is_on_disk(packed_location) || moves_.size() >= records_max) return;
+    const auto location = RecordLocation::unpack(packed_location);
+    const FileUsage* const usage = usage_of(location.segment);
+    if (usage == nullptr || !usage->chosen || (sizes_ && location.is_sized())) return;
+    moves_.push_back({.from = packed_location});
     std::ranges::push_heap(moves_, {}, &Relocation::from);
   });
   next_ = moves_.size();
@@ -123,8 +123,8 @@ bool Merger::make_progress(Instant now, Records& records, Store& store, Output o
   switch (step_) {
     case MergeStep::idle: return false;
     case MergeStep::measuring:
-      while (table_ < end) measure(keys);
-      if (table_ == keys.tables_end()) choose(bounds);
+      while (table_ < end) measure_next_table(keys);
+      if (table_ == keys.tables_end()) choose_inputs(bounds);
       return true;
     case MergeStep::marking:
       while (table_ < end) collect_live_records(keys, bounds.merge_records_max);
@@ -142,7 +142,7 @@ bool Merger::make_progress(Instant now, Records& records, Store& store, Output o
       start_copying(store, out);
       return false;
     case MergeStep::sizing: return read_record_sizes(now, store, out);
-    case MergeStep::copying: copy(now, store, out); return step_ == MergeStep::measuring;
+    case MergeStep::copying: advance_copy(now, store, out); return step_ == MergeStep::measuring;
     case MergeStep::checking: return false;
     case MergeStep::naming:
       while (table_ < end) find_corrupt_keys(keys);
@@ -168,7 +168,8 @@ bool Merger::read_record_sizes(Instant now, const Store& store, Output out) {
 bool Merger::throttle(Instant now, u64 bytes) {
   pauses_ = now < next_copy_;
   if (pauses_) return true;
-  next_copy_ = std::max(next_copy_, now - kDelayMax) + kTimePerByte * static_cast<i64>(bytes);
+  next_copy_ =
+      std::max(next_copy_, now - kThrottleCatchUpMax) + kMergeTimePerByte * static_cast<i64>(bytes);
   return false;
 }
 
@@ -187,16 +188,16 @@ void Merger::start_copying(Store& store, Output out) {
   step_ = MergeStep::copying;
 }
 
-void Merger::copy(Instant now, const Store& store, Output out) {
+void Merger::advance_copy(Instant now, const Store& store, Output out) {
   if (reading_ || file_.step() == FileWriterState::busy) return;
   if (file_.step() == FileWriterState::full) {
     // The disk is full. Still remove fully dead files, which may free space for the next merge.
-    for (FileUsage& use : uses_) use.chosen = use.live == 0;
+    for (FileUsage& usage : uses_) usage.chosen = usage.live == 0;
     if (std::ranges::any_of(uses_, &FileUsage::chosen)) return finish(false, store.bounds());
     // A smaller merge may fit.
     rules_.room = std::min(rules_.room, file_.size()) * 2 / 3;
     file_.close();
-    return measure_again();
+    return restart_measuring();
   }
   if (file_.step() == FileWriterState::synced) {
     step_ = MergeStep::checking;
@@ -222,9 +223,10 @@ void Merger::issue_read(const Store& store, Output out) {
   window_end_ = next_ + 1;
   for (; window_end_ < moves_.size(); ++window_end_) {
     const auto location = RecordLocation::unpack(moves_[window_end_].from);
-    const bool near = location.segment == first.segment &&
-                      location.offset + location.length <= first.offset + store.io_chunk_bytes();
-    if (!near) break;
+    const bool within_chunk =
+        location.segment == first.segment &&
+        location.offset + location.length <= first.offset + store.io_chunk_bytes();
+    if (!within_chunk) break;
     end = std::max(end, location.offset + location.length);
   }
   read_.file = data_file(first.segment);
@@ -235,8 +237,8 @@ void Merger::issue_read(const Store& store, Output out) {
 }
 
 void Merger::issue_read_back(Output out) {
-  const u64 left = file_.position() - read_.offset;
-  read_.length = static_cast<u32>(std::min<u64>(left, kReadBytesMax));
+  const u64 bytes_left = file_.position() - read_.offset;
+  read_.length = static_cast<u32>(std::min<u64>(bytes_left, kReadBytesMax));
   read_.id = out.disk.read(read_.file, read_.offset, read_.length);
   reading_ = true;
 }
@@ -245,17 +247,17 @@ ReadStatus Merger::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes,
                            Store& store, Output out) {
   if (!reading_ || id != read_.id) return ReadStatus::not_mine;
   reading_ = false;
-  const Bytes got =
+  const Bytes bytes_read =
       bytes ? bytes->first(std::min<std::size_t>(bytes->size(), read_.length)) : Bytes{};
-  if (step_ == MergeStep::checking) return check(got, store, out);
-  return copy_live_records(got, records, store, out);
+  if (step_ == MergeStep::checking) return verify_read_back(bytes_read, store, out);
+  return copy_live_records(bytes_read, records, store, out);
 }
 
 /// Verifies the records in a completed read, and copies those that are still live.
 ReadStatus Merger::copy_live_records(Bytes bytes, const Records& records, Store& store,
                                      Output out) {
   const u64 number = file_.file().number | kMergedBit;
-  const auto bytes_of = [&](const Relocation& move) {
+  const auto record_bytes_of = [&](const Relocation& move) {
     const auto location = RecordLocation::unpack(move.from);
     const u64 at = location.offset - read_.offset;
     const Bytes read = at < bytes.size() ? bytes.subspan(at) : Bytes{};
@@ -264,15 +266,15 @@ ReadStatus Merger::copy_live_records(Bytes bytes, const Records& records, Store&
   const Keydir& keys = records.keydir();
   for (; next_ < window_end_; ++next_) {
     prefetch_group(records, next_, window_end_, [&](std::size_t at) {
-      return peek_record(bytes_of(moves_[at])).value_or(RecordView{}).key;
+      return peek_record(record_bytes_of(moves_[at])).value_or(RecordView{}).key;
     });
     Relocation& move = moves_[next_];
     const auto location = RecordLocation::unpack(move.from);
-    const auto record = store.check_record(location, bytes_of(move));
-    if (!record) return missed(location, record.error(), store, out);
+    const auto record = store.check_record(location, record_bytes_of(move));
+    if (!record) return on_failed_read(location, record.error(), store, out);
     tries_ = {};
     if (keys.find(record->key) != move.from) continue;  // The key was overwritten or deleted.
-    keep_key(move, record->key);
+    save_key(move, record->key);
     if (sizes_) {
       move.to = RecordLocation::of(location.segment, location.offset, record->bytes).pack();
       continue;
@@ -286,21 +288,21 @@ ReadStatus Merger::copy_live_records(Bytes bytes, const Records& records, Store&
   return ReadStatus::taken;
 }
 
-void Merger::keep_key(Relocation& move, Bytes key) {
+void Merger::save_key(Relocation& move, Bytes key) {
   move.key_at = keys_.size();
   move.key_bytes = key.size();
   keys_.insert(keys_.end(), key.begin(), key.end());
 }
 
-ReadStatus Merger::missed(const RecordLocation& location, ReadFault fault, Store& store,
-                          Output out) {
-  switch (tries_.missed(fault)) {
+ReadStatus Merger::on_failed_read(const RecordLocation& location, ReadFault fault, Store& store,
+                                  Output out) {
+  switch (tries_.on_failed_read(fault)) {
     case ReadVerdict::again: issue_read(store, out); return ReadStatus::taken;
     case ReadVerdict::failed: abort_merge(store); return ReadStatus::taken;
-    case ReadVerdict::rot: break;
+    case ReadVerdict::corruption: break;
   }
   rotten_ = location;
-  return ReadStatus::rot;
+  return ReadStatus::corruption;
 }
 
 void Merger::skip_corrupt_record() {
@@ -309,9 +311,9 @@ void Merger::skip_corrupt_record() {
 }
 
 /// Verifies the read-back of the new file against the CRC of what was written.
-ReadStatus Merger::check(Bytes bytes, Store& store, Output out) {
+ReadStatus Merger::verify_read_back(Bytes bytes, Store& store, Output out) {
   if (bytes.empty()) {
-    if (tries_.missed(ReadFault::too_short) != ReadVerdict::again) {
+    if (tries_.on_failed_read(ReadFault::too_short) != ReadVerdict::again) {
       abort_merge(store);
     } else {
       issue_read_back(out);
@@ -339,19 +341,19 @@ void Merger::abort_merge(Store& store) {
 }
 
 void Merger::start_relocating() {
-  const bool damaged =
+  const bool has_corrupt_records =
       std::ranges::find(moves_, kCorruptValueLocation.pack(), &Relocation::to) != moves_.end();
-  step_ = damaged ? MergeStep::naming : MergeStep::moving;
+  step_ = has_corrupt_records ? MergeStep::naming : MergeStep::moving;
   table_ = 0;
   next_ = 0;
 }
 
 /// Finds the keys of corrupt records by scanning the keydir; the key on disk cannot be trusted.
 void Merger::find_corrupt_keys(const Keydir& keys) {
-  table_ = keys.for_each_in(table_, [&](Bytes key, u64 slot) {
-    const auto move = std::ranges::lower_bound(moves_, slot, {}, &Relocation::from);
-    if (move == moves_.end() || move->from != slot) return;
-    if (move->to == kCorruptValueLocation.pack()) keep_key(*move, key);
+  table_ = keys.for_each_in(table_, [&](Bytes key, u64 packed_location) {
+    const auto move = std::ranges::lower_bound(moves_, packed_location, {}, &Relocation::from);
+    if (move == moves_.end() || move->from != packed_location) return;
+    if (move->to == kCorruptValueLocation.pack()) save_key(*move, key);
   });
 }
 
@@ -369,7 +371,7 @@ bool Merger::relocate_keys(Records& records, const NodeBounds& bounds) {
   }
   if (next_ < moves_.size()) return true;
   if (sizes_) {
-    measure_again();
+    restart_measuring();
     return true;
   }
   finish(true, bounds);
@@ -380,9 +382,9 @@ bool Merger::relocate_keys(Records& records, const NodeBounds& bounds) {
 /// written.
 void Merger::finish(bool made, const NodeBounds& bounds) {
   if (made) ready_.made.push_back({.number = file_.file().number, .bytes = file_.size()});
-  const bool all = moves_.size() < bounds.merge_records_max;
-  for (const FileUsage& use : uses_) {
-    if (use.chosen && (all || use.live == 0)) ready_.useless.push_back(use.number);
+  const bool collected_all = moves_.size() < bounds.merge_records_max;
+  for (const FileUsage& usage : uses_) {
+    if (usage.chosen && (collected_all || usage.live == 0)) ready_.useless.push_back(usage.number);
   }
   file_.close();
   moves_.clear();
@@ -390,6 +392,6 @@ void Merger::finish(bool made, const NodeBounds& bounds) {
   step_ = MergeStep::idle;
 }
 
-MergedFiles Merger::take_ready() { return std::exchange(ready_, {}); }
+MergedFiles Merger::take_results() { return std::exchange(ready_, {}); }
 
 }  // namespace snowflk::bitcask

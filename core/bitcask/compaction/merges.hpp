@@ -45,7 +45,7 @@ class Merger {
   void begin(const Records& records, const Store& store, bool thorough, u64 room);
   /// Whether begin() is worth calling again, because many records have died or copying was
   /// postponed.
-  [[nodiscard]] bool is_outdated(const Records& records) const {
+  [[nodiscard]] bool needs_remeasuring(const Records& records) const {
     return postponed_ || records.dead_bytes() > outdated_at_;
   }
   /// Does a bounded amount of work. Returns true if it should be called again immediately.
@@ -56,7 +56,7 @@ class Merger {
   ReadStatus on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Records& records,
                      Store& store, Output out);
   /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
-  [[nodiscard]] const RecordLocation& rotten() const { return rotten_; }
+  [[nodiscard]] const RecordLocation& corrupt_location() const { return rotten_; }
   /// Skips the corrupt record; its key will point to `kCorruptValueLocation`. REQUIRES: on_read()
   /// reported corruption.
   void skip_corrupt_record();
@@ -68,7 +68,7 @@ class Merger {
   }
   /// The files that the next snapshot must add to and remove from the manifest.
   [[nodiscard]] const MergedFiles& ready() const { return ready_; }
-  MergedFiles take_ready();
+  MergedFiles take_results();
 
   void on_done(u64 up_to, Output out) { file_.on_done(up_to, out); }
   bool on_disk_error(u64 sequence, DiskError error) { return file_.on_disk_error(sequence, error); }
@@ -83,20 +83,21 @@ class Merger {
   };
 
   [[nodiscard]] FileUsage* usage_of(u64 number);
-  void measure(const Keydir& keys);
-  void measure_again();
-  void choose(const NodeBounds& bounds);
+  void measure_next_table(const Keydir& keys);
+  void restart_measuring();
+  void choose_inputs(const NodeBounds& bounds);
   void collect_live_records(const Keydir& keys, u64 records_max);
   bool sort(u64 moves_max);
   bool read_record_sizes(Instant now, const Store& store, Output out);
   bool throttle(Instant now, u64 bytes);
   void start_copying(Store& store, Output out);
-  void copy(Instant now, const Store& store, Output out);
+  void advance_copy(Instant now, const Store& store, Output out);
   void issue_read(const Store& store, Output out);
   ReadStatus copy_live_records(Bytes bytes, const Records& records, Store& store, Output out);
-  void keep_key(Relocation& move, Bytes key);
-  ReadStatus missed(const RecordLocation& location, ReadFault fault, Store& store, Output out);
-  ReadStatus check(Bytes bytes, Store& store, Output out);
+  void save_key(Relocation& move, Bytes key);
+  ReadStatus on_failed_read(const RecordLocation& location, ReadFault fault, Store& store,
+                            Output out);
+  ReadStatus verify_read_back(Bytes bytes, Store& store, Output out);
   void issue_read_back(Output out);
   void start_relocating();
   void find_corrupt_keys(const Keydir& keys);

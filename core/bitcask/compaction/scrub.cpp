@@ -8,10 +8,10 @@ namespace snowflk::bitcask {
 
 void Scrubber::make_progress(Instant now, Duration interval, const Keydir& keys, const Store& store,
                              Output out) {
-  constexpr Duration kPerRead = milliseconds(5);
-  constexpr Duration kPerByte{100};
+  constexpr Duration kDelayPerRead = milliseconds(5);
+  constexpr Duration kDelayPerByte{100};
   // Snapshots and merges may have removed files meanwhile.
-  while (!hints_.empty() && !store.manifest().lists(hints_.back())) {
+  while (!hints_.empty() && !store.manifest().contains_hint(hints_.back())) {
     hints_.pop_back();
     hint_at_ = 0;
   }
@@ -26,58 +26,61 @@ void Scrubber::make_progress(Instant now, Duration interval, const Keydir& keys,
     length = std::min(store.io_chunk_bytes(), hint.bytes - hint_at_);
     reader_.begin({FileKind::hint, hint.number}, hint_at_, length, out);
   } else if (!places_.empty()) {
-    const auto place = RecordLocation::unpack(places_.back());
-    length = place.length;
-    reader_.begin(data_file(place.segment), place.offset, length, out);
+    const auto location = RecordLocation::unpack(places_.back());
+    length = location.length;
+    reader_.begin(data_file(location.segment), location.offset, length, out);
   } else if (table_ < keys.tables_end()) {
     if (table_ == 0) hints_ = store.durable_manifest().hints;
     visited_ = table_;
-    table_ = keys.for_each_in(table_, [&](Bytes, u64 slot) {
-      const bool has_record = Records::is_on_disk(slot) && slot != kCorruptValueLocation.pack();
-      if (has_record) places_.push_back(slot);
+    table_ = keys.for_each_in(table_, [&](Bytes, u64 packed_location) {
+      const bool has_record =
+          Records::is_on_disk(packed_location) && packed_location != kCorruptValueLocation.pack();
+      if (has_record) places_.push_back(packed_location);
     });
   } else {
     table_ = 0;
     passes_ += 1;
     return pause(now + interval);
   }
-  pause(now + kPerRead + kPerByte * static_cast<i64>(length));
+  pause(now + kDelayPerRead + kDelayPerByte * static_cast<i64>(length));
 }
 
-Scrubber::Finding Scrubber::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes,
-                                    const Keydir& keys, const Store& store, Output out) {
-  if (!reader_.on_read(id, bytes, out)) return Finding::not_mine;
-  if (reader_.busy()) return Finding::none;
+Scrubber::ScrubResult Scrubber::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes,
+                                        const Keydir& keys, const Store& store, Output out) {
+  if (!reader_.on_read(id, bytes, out)) return ScrubResult::not_mine;
+  if (reader_.busy()) return ScrubResult::none;
   if (hints_.empty()) return check_record(keys, store);
-  const bool in_manifest = store.manifest().lists(hints_.back());
-  const Finding finding = check_hint();
-  return in_manifest ? finding : Finding::none;
+  const bool in_manifest = store.manifest().contains_hint(hints_.back());
+  const ScrubResult finding = check_hint();
+  return in_manifest ? finding : ScrubResult::none;
 }
 
-Scrubber::Finding Scrubber::check_hint() {
+Scrubber::ScrubResult Scrubber::check_hint() {
   const Bytes read = reader_.bytes();
   hint_at_ += read.size();
-  const bool ends = hint_at_ == hints_.back().bytes;
-  const bool good = decoder_.check(read, ends);
-  if (good && !ends) return Finding::none;
+  const bool is_last_chunk = hint_at_ == hints_.back().bytes;
+  const bool is_valid = decoder_.check(read, is_last_chunk);
+  if (is_valid && !is_last_chunk) return ScrubResult::none;
   hints_.pop_back();
   hint_at_ = 0;
   decoder_ = HintDecoder{};
-  return good ? Finding::none : Finding::hint;
+  return is_valid ? ScrubResult::none : ScrubResult::hint;
 }
 
-Scrubber::Finding Scrubber::check_record(const Keydir& keys, const Store& store) {
-  const u64 place = places_.back();
-  const auto record = store.check_record(RecordLocation::unpack(place), reader_.bytes());
+Scrubber::ScrubResult Scrubber::check_record(const Keydir& keys, const Store& store) {
+  const u64 location = places_.back();
+  const auto record = store.check_record(RecordLocation::unpack(location), reader_.bytes());
   if (!record && record.error() == ReadFault::checksum) {
-    if (++wrong_ < kReadAttemptsMax) return Finding::none;
-    bool live = false;
-    keys.for_each_in(visited_, [&](Bytes, u64 slot) { live = live || slot == place; });
-    if (live) return Finding::record;
+    if (++wrong_ < kReadAttemptsMax) return ScrubResult::none;
+    bool is_live = false;
+    keys.for_each_in(visited_, [&](Bytes, u64 packed_location) {
+      is_live = is_live || packed_location == location;
+    });
+    if (is_live) return ScrubResult::record;
   }
   places_.pop_back();
   wrong_ = 0;
-  return Finding::none;
+  return ScrubResult::none;
 }
 
 }  // namespace snowflk::bitcask

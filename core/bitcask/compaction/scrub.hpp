@@ -15,7 +15,7 @@ namespace snowflk::bitcask {
 
 class Scrubber {
  public:
-  enum class Finding : u8 { not_mine, none, hint, record };
+  enum class ScrubResult : u8 { not_mine, none, hint, record };
 
   /// Suspends scrubbing until the given time.
   void pause(Instant until) { next_at_ = until; }
@@ -23,17 +23,19 @@ class Scrubber {
   /// Begins the next read. `interval`: the pause after a pass. REQUIRES: now >= deadline().
   void make_progress(Instant now, Duration interval, const Keydir& keys, const Store& store,
                      Output out);
-  Finding on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, const Keydir& keys,
-                  const Store& store, Output out);
+  ScrubResult on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, const Keydir& keys,
+                      const Store& store, Output out);
 
-  /// The location of the corrupt record. REQUIRES: on_read() returned `Finding::record`.
-  [[nodiscard]] RecordLocation rotten() const { return RecordLocation::unpack(places_.back()); }
+  /// The location of the corrupt record. REQUIRES: on_read() returned `ScrubResult::record`.
+  [[nodiscard]] RecordLocation corrupt_location() const {
+    return RecordLocation::unpack(places_.back());
+  }
   /// The number of completed scrub passes over all data.
   [[nodiscard]] u64 passes() const { return passes_; }
 
  private:
-  Finding check_hint();
-  Finding check_record(const Keydir& keys, const Store& store);
+  ScrubResult check_hint();
+  ScrubResult check_record(const Keydir& keys, const Store& store);
 
   Instant next_at_ = kNever;
   u64 passes_ = 0;

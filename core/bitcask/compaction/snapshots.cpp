@@ -21,16 +21,16 @@ KeyCount count_keys(const Keydir& keys) {
 
 }  // namespace
 
-bool Snapshotter::wastes_space(const Records& records, const Store& store, u64 more) const {
+bool Snapshotter::wastes_space(const Records& records, const Store& store, u64 extra_bytes) const {
   if (!store.is_quiet() || lacked_room_) return false;
-  u64 bytes = more;
+  u64 bytes = extra_bytes;
   for (const ManifestFile& hint : store.manifest().hints) bytes += hint.bytes;
-  const u64 needed = HintFileWriter::bytes_for(
+  const u64 needed = HintFileWriter::max_file_size(
       {.keys = records.keydir(), .state = state_, .deadlines = &records.deadlines().keys()});
   return bytes > needed + needed / 4 + kHintSlackBytes;
 }
 
-void Snapshotter::begin(const Records& records, const Store& store, u64 room) {
+void Snapshotter::begin(const Records& records, const Store& store, u64 free_bytes) {
   SNOWFLK_ASSERT(step_ == SnapshotStep::idle);
   hints_.clear();
   file_.begin();
@@ -41,13 +41,14 @@ void Snapshotter::begin(const Records& records, const Store& store, u64 room) {
       rows * kHintRowBytes + records.keydir().key_bytes_bound() + deadlines.key_bytes_bound();
   // Every hint holds a full copy of the state, but only the last is used. On a full disk, the stale
   // copies would take space that merges need.
-  const bool state_is_large = state_.size() > std::max(bytes, std::min(kChunkBytes, room / 4));
+  const bool state_is_large =
+      state_.size() > std::max(bytes, std::min(kChunkBytes, free_bytes / 4));
   const NodeBounds& bounds = store.bounds();
   const bool full_snapshot_due =
       rows_ + records.changes() > 2 * rows + bounds.spare_hint_rows_max || state_is_large ||
       store.manifest().hints.size() >= bounds.hints_max ||
       wastes_space(records, store, state_.size());
-  writes_all_ = distrusted_ || (full_snapshot_due && bytes < room);
+  writes_all_ = distrusted_ || (full_snapshot_due && bytes < free_bytes);
   step_ = writes_all_ ? SnapshotStep::writing_all : SnapshotStep::placing;
   wants_state_ = !writes_all_;
 }
@@ -60,7 +61,7 @@ void Snapshotter::freeze(LogIndex index, std::vector<std::byte>&& state, MergedF
   key_count_ = count_keys(records.keydir());
   state_ = std::move(state);
   merged_ = std::move(merged);
-  if (records.was_emptied()) {  // Older hints must go: erase_all() leaves no tombstones.
+  if (records.was_cleared()) {  // Older hints must go: erase_all() leaves no tombstones.
     for (const ManifestFile& hint : std::exchange(hints_, {})) {
       store.discard({FileKind::hint, hint.number});
     }
@@ -70,7 +71,7 @@ void Snapshotter::freeze(LogIndex index, std::vector<std::byte>&& state, MergedF
   records.freeze();
 }
 
-bool Snapshotter::write_frozen(Instant now, const Records& records, Store& store, Output out) {
+bool Snapshotter::write_frozen_keys(Instant now, const Records& records, Store& store, Output out) {
   const bool separate_state_hint =
       uses_state_hints(store) && state_.size() > store.bounds().inline_state_bytes_max;
   if (!file_.done()) {
@@ -83,7 +84,7 @@ bool Snapshotter::write_frozen(Instant now, const Records& records, Store& store
                                 .deadlines = &records.frozen_expiries()},
                                store, out);
   }
-  hints_.push_back(file_.listed());
+  hints_.push_back(file_.manifest_entry());
   rows_ += file_.rows();
   if (separate_state_hint && !std::exchange(writes_state_, true)) {
     file_.begin();
@@ -93,13 +94,13 @@ bool Snapshotter::write_frozen(Instant now, const Records& records, Store& store
   return true;
 }
 
-bool Snapshotter::make_progress(Instant now, const LogRetention& kept, Records& records,
+bool Snapshotter::make_progress(Instant now, const LogRetention& retention, Records& records,
                                 Store& store, Output out) {
   switch (step_) {
     case SnapshotStep::idle: return false;
     case SnapshotStep::writing_all:
       if (file_.done()) {
-        hints_.push_back(file_.listed());
+        hints_.push_back(file_.manifest_entry());
         rows_ = file_.rows();
       } else if (file_.lacks_space() && !distrusted_) {
         writes_all_ = false;  // Fall back to an incremental snapshot, which is smaller.
@@ -119,12 +120,12 @@ bool Snapshotter::make_progress(Instant now, const LogRetention& kept, Records& 
     case SnapshotStep::placing:
       if (wants_state_) return true;
       if (!records.frozen_are_on_disk()) {
-        store.cap_think_time();
+        store.request_derived_flush();
         return false;
       }
       step_ = SnapshotStep::writing;
       return true;
-    case SnapshotStep::writing: return write_frozen(now, records, store, out);
+    case SnapshotStep::writing: return write_frozen_keys(now, records, store, out);
     case SnapshotStep::listing:
       if (!store.can_edit()) return false;
       store.edit({.index = index_,
@@ -132,8 +133,8 @@ bool Snapshotter::make_progress(Instant now, const LogRetention& kept, Records& 
                   .replaces_hints = writes_all_,
                   .merged = merged_.made,
                   .useless = merged_.useless,
-                  .needed = kept.after,
-                  .segments_kept = kept.segments,
+                  .needed = retention.after,
+                  .segments_kept = retention.segments,
                   .key_count = key_count_,
                   .drops_last_hint = has_state_hint_ && uses_state_hints(store)},
                  out);

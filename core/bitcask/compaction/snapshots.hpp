@@ -51,16 +51,17 @@ class Snapshotter {
   /// Forces the next snapshot to be a full one, because a hint file is corrupt.
   void mark_hints_corrupt() { distrusted_ = true; }
   /// Called at startup if the last hint file holds only state and no keys.
-  void found_state_hint() { has_state_hint_ = true; }
+  void set_has_state_hint() { has_state_hint_ = true; }
   [[nodiscard]] bool has_corrupt_hints() const { return distrusted_; }
-  /// Whether the node is idle, and its hints plus `more` bytes are a quarter larger than a single
-  /// hint with all keys. The next snapshot then writes such a hint.
-  [[nodiscard]] bool wastes_space(const Records& records, const Store& store, u64 more = 0) const;
-  /// Starts a snapshot. It is a full one only if that needs fewer than `room` bytes, or if the
-  /// hints are corrupt. REQUIRES: step() is idle.
-  void begin(const Records& records, const Store& store, u64 room);
+  /// Whether the node is idle, and its hints plus `extra_bytes` bytes are a quarter larger than a
+  /// single hint with all keys. The next snapshot then writes such a hint.
+  [[nodiscard]] bool wastes_space(const Records& records, const Store& store,
+                                  u64 extra_bytes = 0) const;
+  /// Starts a snapshot. It is a full one only if that needs fewer than `free_bytes` bytes, or if
+  /// the hints are corrupt. REQUIRES: step() is idle.
+  void begin(const Records& records, const Store& store, u64 free_bytes);
   /// Whether the caller must call freeze() in this step.
-  [[nodiscard]] bool wants_state() const { return wants_state_; }
+  [[nodiscard]] bool needs_freeze() const { return wants_state_; }
   /// Captures the modified keys as of `index`, the last applied entry. `state` is the encoded
   /// `SnapshotState` at that index, and `merged` the results of finished merges.
   void freeze(LogIndex index, std::vector<std::byte>&& state, MergedFiles&& merged,
@@ -71,7 +72,7 @@ class Snapshotter {
     std::size_t segments = 0;  // minimum number of sealed segments to retain
   };
   /// Does a bounded amount of work. Returns true if it should be called again immediately.
-  bool make_progress(Instant now, const LogRetention& kept, Records& records, Store& store,
+  bool make_progress(Instant now, const LogRetention& retention, Records& records, Store& store,
                      Output out);
   /// When to retry after the disk was full; `kNever` if no retry is pending.
   [[nodiscard]] Instant deadline() const { return file_.deadline(); }
@@ -80,7 +81,7 @@ class Snapshotter {
   bool on_disk_error(u64 sequence, DiskError error) { return file_.on_disk_error(sequence, error); }
 
  private:
-  bool write_frozen(Instant now, const Records& records, Store& store, Output out);
+  bool write_frozen_keys(Instant now, const Records& records, Store& store, Output out);
 
   SnapshotStep step_ = SnapshotStep::idle;
   bool wants_state_ = false;

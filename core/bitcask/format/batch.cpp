@@ -13,56 +13,56 @@
 namespace snowflk::bitcask {
 namespace {
 
-void encode_header(const BatchHeader& header, std::byte* at) {
-  store_le<u32>(at + field::kMagicAt, field::kMagic);
-  store_le<u64>(at + field::kSequenceAt, header.sequence);
-  store_le<u64>(at + field::kDurableUptoAt, header.durable_upto);
-  store_le<u64>(at + field::kFirstIndexAt, header.first_index);
-  store_le<u64>(at + field::kTermAt, header.term.value);
-  store_le<u64>(at + field::kCommitAt, header.commit);
-  store_le<u64>(at + field::kTruncFromAt, header.trunc_from);
-  store_le<u64>(at + field::kChainAt, header.chain);
-  store_le<u64>(at + field::kKeptIncarnationAt, header.kept_incarnation);
-  store_le<u64>(at + field::kKeptSequenceAt, header.kept_sequence);
-  store_le<u32>(at + field::kSegmentLowAt, header.segment_low);
-  store_le<u32>(at + field::kVoteAt, header.vote.value);
-  store_le<u32>(at + field::kCountAt, header.count);
-  store_le<u32>(at + field::kDerivedCountAt, header.derived_count);
-  store_le<u32>(at + field::kPayloadBytesAt, header.payload_bytes);
-  store_le<u32>(at + field::kDerivedBytesAt, header.derived_bytes);
-  store_le<u32>(at + field::kBlocksAt, header.blocks);
-  store_le<u16>(at + field::kFlagsAt, header.flags);
-  store_le<u16>(at + field::kReservedAt, 0);
+void encode_header(const BatchHeader& header, std::byte* cursor) {
+  store_le<u32>(cursor + field::kMagicOffset, field::kMagic);
+  store_le<u64>(cursor + field::kSequenceOffset, header.sequence);
+  store_le<u64>(cursor + field::kDurableUptoOffset, header.durable_upto);
+  store_le<u64>(cursor + field::kFirstIndexOffset, header.first_index);
+  store_le<u64>(cursor + field::kTermOffset, header.term.value);
+  store_le<u64>(cursor + field::kCommitOffset, header.commit);
+  store_le<u64>(cursor + field::kTruncFromOffset, header.trunc_from);
+  store_le<u64>(cursor + field::kChainOffset, header.chain);
+  store_le<u64>(cursor + field::kRetainedIncarnationOffset, header.kept_incarnation);
+  store_le<u64>(cursor + field::kRetainedSequenceOffset, header.kept_sequence);
+  store_le<u32>(cursor + field::kSegmentLowOffset, header.segment_low);
+  store_le<u32>(cursor + field::kVoteOffset, header.vote.value);
+  store_le<u32>(cursor + field::kEntryCountOffset, header.count);
+  store_le<u32>(cursor + field::kDerivedCountOffset, header.derived_count);
+  store_le<u32>(cursor + field::kPayloadBytesOffset, header.payload_bytes);
+  store_le<u32>(cursor + field::kDerivedBytesOffset, header.derived_bytes);
+  store_le<u32>(cursor + field::kBlockCountOffset, header.blocks);
+  store_le<u16>(cursor + field::kFlagsOffset, header.flags);
+  store_le<u16>(cursor + field::kReservedOffset, 0);
 }
 
-std::byte* encode_entries(std::span<const EntryRow> entries, std::byte* at) {
+std::byte* encode_entries(std::span<const EntryRow> entries, std::byte* cursor) {
   for (const EntryRow& row : entries) {
-    store_entry_row(at, row);
-    at += kEntryRowBytes;
+    store_entry_row(cursor, row);
+    cursor += kEntryRowBytes;
   }
-  return at;
+  return cursor;
 }
 
-std::byte* encode_derived(std::span<const DerivedRow> derived, std::byte* at) {
+std::byte* encode_derived(std::span<const DerivedRow> derived, std::byte* cursor) {
   for (const DerivedRow& row : derived) {
-    store_le<u64>(at, row.index);
-    store_le<u32>(at + 8, row.sub);
-    store_le<u32>(at + 12, row.bytes);
-    at += kDerivedRowBytes;
+    store_le<u64>(cursor, row.index);
+    store_le<u32>(cursor + 8, row.sub);
+    store_le<u32>(cursor + 12, row.bytes);
+    cursor += kDerivedRowBytes;
   }
-  return at;
+  return cursor;
 }
 
-std::byte* put(Bytes bytes, std::byte* at) {
-  if (!bytes.empty()) std::memcpy(at, bytes.data(), bytes.size());
-  return at + bytes.size();
+std::byte* copy_and_advance(Bytes bytes, std::byte* cursor) {
+  if (!bytes.empty()) std::memcpy(cursor, bytes.data(), bytes.size());
+  return cursor + bytes.size();
 }
 
 /// Computes the checksum tree bottom-up (body sectors, checksum sectors, header), then copies the
-/// header to the trailer. The body must be zero after `filled` bytes.
-void seal(const BatchLayout& layout, u64 filled, u32 seed, MutableBytes batch) {
+/// header to the trailer. The body must be zero after `used_bytes` bytes.
+void write_checksum_tree(const BatchLayout& layout, u64 used_bytes, u32 seed, MutableBytes batch) {
   std::byte* const checksums = batch.data() + kDiskSectorBytes;
-  const u64 sectors_filled = align_up(filled, kDiskSectorBytes) / kDiskSectorBytes;
+  const u64 sectors_filled = align_up(used_bytes, kDiskSectorBytes) / kDiskSectorBytes;
   u32 crc = 0;
   for (u64 sector = 0; sector < layout.body; ++sector) {
     // Most sectors of a small batch are all zero, so compute their common checksum only once.
@@ -76,9 +76,9 @@ void seal(const BatchLayout& layout, u64 filled, u32 seed, MutableBytes batch) {
     const Bytes bytes = batch.subspan((1 + sector) * kDiskSectorBytes, kDiskSectorBytes);
     store_le<u32>(batch.data() + kBatchHeaderBytes + sector * sizeof(u32), crc32c(bytes, seed));
   }
-  const Bytes covered =
+  const Bytes checksummed_bytes =
       batch.subspan(field::kCrcCoverageOffset, kDiskSectorBytes - field::kCrcCoverageOffset);
-  store_le<u32>(batch.data() + field::kCrcAt, crc32c(covered, seed));
+  store_le<u32>(batch.data() + field::kCrcOffset, crc32c(checksummed_bytes, seed));
   std::memcpy(batch.data() + layout.trailer_offset(), batch.data(), kDiskSectorBytes);
 }
 
@@ -93,7 +93,7 @@ BatchLayout layout_for_body(u64 body_bytes) {
   return layout;
 }
 
-void encode_batch(BatchHeader& header, const BatchBody& body, const BatchLocation& place,
+void encode_batch(BatchHeader& header, const BatchBody& body, const BatchLocation& location,
                   std::vector<std::byte>& out) {
   SNOWFLK_ASSERT(body.payloads.size() % kPayloadAlign == 0);
   SNOWFLK_ASSERT(body.records.size() % kPayloadAlign == 0);
@@ -108,24 +108,24 @@ void encode_batch(BatchHeader& header, const BatchBody& body, const BatchLocatio
   out.resize(layout.bytes());
   std::memset(out.data(), 0, layout.body_offset());
   encode_header(header, out.data());
-  std::byte* at = encode_entries(body.entries, out.data() + layout.body_offset());
-  at = encode_derived(body.derived, at);
-  at = put(body.payloads, at);
-  at = put(body.records, at);
-  SNOWFLK_ASSERT(at == out.data() + layout.body_offset() + header.body_bytes());
-  SNOWFLK_ASSERT(at <= out.data() + layout.trailer_offset());
-  std::memset(at, 0, layout.trailer_offset() - layout.body_offset() - header.body_bytes());
-  mask_batch(header, body.entries, place, out);
-  seal(layout, header.body_bytes(), place.seed, out);
+  std::byte* cursor = encode_entries(body.entries, out.data() + layout.body_offset());
+  cursor = encode_derived(body.derived, cursor);
+  cursor = copy_and_advance(body.payloads, cursor);
+  cursor = copy_and_advance(body.records, cursor);
+  SNOWFLK_ASSERT(cursor == out.data() + layout.body_offset() + header.body_bytes());
+  SNOWFLK_ASSERT(cursor <= out.data() + layout.trailer_offset());
+  std::memset(cursor, 0, layout.trailer_offset() - layout.body_offset() - header.body_bytes());
+  mask_batch(header, body.entries, location, out);
+  write_checksum_tree(layout, header.body_bytes(), location.seed, out);
 }
 
-void store_entry_row(std::byte* at, const EntryRow& row) {
-  store_le<u64>(at, row.term.value);
-  store_le<i64>(at + 8, row.time.value);
-  store_le<u32>(at + 16, row.size);
-  store_le<u32>(at + 20, row.crc);
-  store_le<u32>(at + 24, row.kind);
-  store_le<u32>(at + 28, 0);
+void store_entry_row(std::byte* cursor, const EntryRow& row) {
+  store_le<u64>(cursor, row.term.value);
+  store_le<i64>(cursor + 8, row.time.value);
+  store_le<u32>(cursor + 16, row.size);
+  store_le<u32>(cursor + 20, row.crc);
+  store_le<u32>(cursor + 24, row.kind);
+  store_le<u32>(cursor + 28, 0);
 }
 
 void recompute_checksums(u64 body_bytes, u32 seed, MutableBytes batch) {
@@ -133,19 +133,20 @@ void recompute_checksums(u64 body_bytes, u32 seed, MutableBytes batch) {
   std::ranges::fill(batch.subspan(kDiskSectorBytes, layout.checksums * kDiskSectorBytes),
                     std::byte{0});
   std::ranges::fill(batch.subspan(layout.body_offset() + body_bytes), std::byte{0});
-  seal(layout, body_bytes, seed, batch);
+  write_checksum_tree(layout, body_bytes, seed, batch);
 }
 
 void mask_batch(const BatchHeader& header, std::span<const EntryRow> entries,
-                const BatchLocation& place, MutableBytes batch) {
-  u64 at = payload_offset(header);
+                const BatchLocation& location, MutableBytes batch) {
+  u64 cursor = payload_offset(header);
   const u64 records = records_offset(header);
   for (const EntryRow& row : entries) {
-    if (row.size > records - at) break;
-    mask_payload(batch.subspan(at, row.size), place.segment, place.offset + at);
-    at += align_up(row.size, kPayloadAlign);
+    if (row.size > records - cursor) break;
+    mask_payload(batch.subspan(cursor, row.size), location.segment, location.offset + cursor);
+    cursor += align_up(row.size, kPayloadAlign);
   }
-  mask_records(batch.subspan(records, header.derived_bytes), place.segment, place.offset + records);
+  mask_records(batch.subspan(records, header.derived_bytes), location.segment,
+               location.offset + records);
 }
 
 u64 chain_start(u32 seed) { return mix64(seed); }

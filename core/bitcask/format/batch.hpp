@@ -88,9 +88,9 @@ struct BatchLayout {
 /// Returns the layout of a batch of `units` sectors. REQUIRES: a positive multiple of
 /// `kSectorsPerBlock`.
 [[nodiscard]] constexpr BatchLayout layout_for_sectors(u64 units) {
-  const u64 between = units - 2;
-  const u64 checksums = (between + kChecksumsPerSector) / (kChecksumsPerSector + 1);
-  return BatchLayout{.units = units, .checksums = checksums, .body = between - checksums};
+  const u64 inner_sectors = units - 2;
+  const u64 checksums = (inner_sectors + kChecksumsPerSector) / (kChecksumsPerSector + 1);
+  return BatchLayout{.units = units, .checksums = checksums, .body = inner_sectors - checksums};
 }
 /// Returns the smallest layout whose body holds `body_bytes`.
 [[nodiscard]] BatchLayout layout_for_body(u64 body_bytes);
@@ -174,12 +174,12 @@ struct BatchBody {
 /// Encodes the batch into `out`, replacing its contents, and fills in the header's counts and
 /// sizes. REQUIRES: the rows of `body` match its payloads and records; the batch fits
 /// `kBatchBlocksMax`.
-void encode_batch(BatchHeader& header, const BatchBody& body, const BatchLocation& place,
+void encode_batch(BatchHeader& header, const BatchBody& body, const BatchLocation& location,
                   std::vector<std::byte>& out);
 
 /// Encode and decode one row of the entry table (`kEntryRowBytes` bytes).
-void store_entry_row(std::byte* at, const EntryRow& row);
-[[nodiscard]] EntryRow load_entry_row(const std::byte* at);
+void store_entry_row(std::byte* cursor, const EntryRow& row);
+[[nodiscard]] EntryRow load_entry_row(const std::byte* cursor);
 
 /// Recomputes the padding, checksums and trailer from the batch's header and body.
 void recompute_checksums(u64 body_bytes, u32 seed, MutableBytes batch);
@@ -188,7 +188,7 @@ void recompute_checksums(u64 body_bytes, u32 seed, MutableBytes batch);
 /// `entries` is the batch's entry table. If a row overruns the payload area, that payload and all
 /// later ones are skipped.
 void mask_batch(const BatchHeader& header, std::span<const EntryRow> entries,
-                const BatchLocation& place, MutableBytes batch);
+                const BatchLocation& location, MutableBytes batch);
 
 /// Extends the hash chain with the header sector `sector`. An incarnation's chain begins at
 /// chain_start() of its first segment's seed.

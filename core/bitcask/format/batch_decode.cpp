@@ -9,24 +9,24 @@
 namespace snowflk::bitcask {
 namespace {
 
-BatchHeader decode_header(const std::byte* at) {
-  return BatchHeader{.sequence = load_le<u64>(at + field::kSequenceAt),
-                     .durable_upto = load_le<u64>(at + field::kDurableUptoAt),
-                     .first_index = load_le<u64>(at + field::kFirstIndexAt),
-                     .term = {load_le<u64>(at + field::kTermAt)},
-                     .vote = {load_le<u32>(at + field::kVoteAt)},
-                     .commit = load_le<u64>(at + field::kCommitAt),
-                     .trunc_from = load_le<u64>(at + field::kTruncFromAt),
-                     .chain = load_le<u64>(at + field::kChainAt),
-                     .kept_incarnation = load_le<u64>(at + field::kKeptIncarnationAt),
-                     .kept_sequence = load_le<u64>(at + field::kKeptSequenceAt),
-                     .segment_low = load_le<u32>(at + field::kSegmentLowAt),
-                     .count = load_le<u32>(at + field::kCountAt),
-                     .derived_count = load_le<u32>(at + field::kDerivedCountAt),
-                     .payload_bytes = load_le<u32>(at + field::kPayloadBytesAt),
-                     .derived_bytes = load_le<u32>(at + field::kDerivedBytesAt),
-                     .blocks = load_le<u32>(at + field::kBlocksAt),
-                     .flags = load_le<u16>(at + field::kFlagsAt)};
+BatchHeader decode_header(const std::byte* cursor) {
+  return BatchHeader{.sequence = load_le<u64>(cursor + field::kSequenceOffset),
+                     .durable_upto = load_le<u64>(cursor + field::kDurableUptoOffset),
+                     .first_index = load_le<u64>(cursor + field::kFirstIndexOffset),
+                     .term = {load_le<u64>(cursor + field::kTermOffset)},
+                     .vote = {load_le<u32>(cursor + field::kVoteOffset)},
+                     .commit = load_le<u64>(cursor + field::kCommitOffset),
+                     .trunc_from = load_le<u64>(cursor + field::kTruncFromOffset),
+                     .chain = load_le<u64>(cursor + field::kChainOffset),
+                     .kept_incarnation = load_le<u64>(cursor + field::kRetainedIncarnationOffset),
+                     .kept_sequence = load_le<u64>(cursor + field::kRetainedSequenceOffset),
+                     .segment_low = load_le<u32>(cursor + field::kSegmentLowOffset),
+                     .count = load_le<u32>(cursor + field::kEntryCountOffset),
+                     .derived_count = load_le<u32>(cursor + field::kDerivedCountOffset),
+                     .payload_bytes = load_le<u32>(cursor + field::kPayloadBytesOffset),
+                     .derived_bytes = load_le<u32>(cursor + field::kDerivedBytesOffset),
+                     .blocks = load_le<u32>(cursor + field::kBlockCountOffset),
+                     .flags = load_le<u16>(cursor + field::kFlagsOffset)};
 }
 
 /// Whether the header's fields are consistent. A valid checksum does not guarantee this, since the
@@ -54,9 +54,9 @@ class SectorVerifier {
   /// Returns true if the sector matches its checksum. Otherwise updates state().
   bool verify(Bytes sector, const std::byte* expected) {
     if (crc32c(sector, seed_) == load_le<u32>(expected)) return true;
-    const bool blank = all_zero(sector);
-    if (!blank) state_ = BodyState::rotten;
-    if (blank && state_ == BodyState::intact) state_ = BodyState::unwritten;
+    const bool is_all_zero = all_zero(sector);
+    if (!is_all_zero) state_ = BodyState::rotten;
+    if (is_all_zero && state_ == BodyState::intact) state_ = BodyState::unwritten;
     return false;
   }
   [[nodiscard]] BodyState state() const { return state_; }
@@ -66,11 +66,11 @@ class SectorVerifier {
   BodyState state_ = BodyState::intact;
 };
 
-bool decode_entries(const BatchHeader& header, const std::byte* at,
+bool decode_entries(const BatchHeader& header, const std::byte* cursor,
                     std::vector<EntryRow>& entries) {
   u64 payload_bytes = 0;
-  for (u32 row = 0; row < header.count; ++row, at += kEntryRowBytes) {
-    const EntryRow entry = load_entry_row(at);
+  for (u32 row = 0; row < header.count; ++row, cursor += kEntryRowBytes) {
+    const EntryRow entry = load_entry_row(cursor);
     if (entry.kind == 0 || entry.term > header.term) return false;
     payload_bytes += align_up(entry.size, kPayloadAlign);
     entries.push_back(entry);
@@ -78,12 +78,13 @@ bool decode_entries(const BatchHeader& header, const std::byte* at,
   return payload_bytes == header.payload_bytes;
 }
 
-bool decode_derived(const BatchHeader& header, const std::byte* at,
+bool decode_derived(const BatchHeader& header, const std::byte* cursor,
                     std::vector<DerivedRow>& derived) {
   u64 record_bytes = 0;
-  for (u32 row = 0; row < header.derived_count; ++row, at += kDerivedRowBytes) {
-    derived.push_back(
-        {.index = load_le<u64>(at), .sub = load_le<u32>(at + 8), .bytes = load_le<u32>(at + 12)});
+  for (u32 row = 0; row < header.derived_count; ++row, cursor += kDerivedRowBytes) {
+    derived.push_back({.index = load_le<u64>(cursor),
+                       .sub = load_le<u32>(cursor + 8),
+                       .bytes = load_le<u32>(cursor + 12)});
     if (!counters_in_range({derived.back().index}) || derived.back().bytes == 0 ||
         derived.back().bytes % kPayloadAlign != 0) {
       return false;
@@ -97,9 +98,9 @@ bool decode_derived(const BatchHeader& header, const std::byte* at,
 
 std::optional<BatchHeader> decode_header_sector(Bytes sector, u32 seed, u64 segment) {
   SNOWFLK_ASSERT(sector.size() == kDiskSectorBytes);
-  if (load_le<u32>(sector.data() + field::kMagicAt) != field::kMagic) return std::nullopt;
+  if (load_le<u32>(sector.data() + field::kMagicOffset) != field::kMagic) return std::nullopt;
   if (crc32c(sector.subspan(field::kCrcCoverageOffset), seed) !=
-      load_le<u32>(sector.data() + field::kCrcAt)) {
+      load_le<u32>(sector.data() + field::kCrcOffset)) {
     return std::nullopt;
   }
   const BatchHeader header = decode_header(sector.data());
@@ -131,17 +132,17 @@ BodyState verify_body(const BatchHeader& header, Bytes batch, Bytes head, u32 se
 bool decode_tables(const BatchHeader& header, Bytes batch, std::vector<EntryRow>& entries,
                    std::vector<DerivedRow>& derived) {
   const BatchLayout layout = layout_for_sectors(header.blocks * kSectorsPerBlock);
-  const std::byte* at = batch.data() + layout.body_offset();
-  if (!decode_entries(header, at, entries)) return false;
-  return decode_derived(header, at + header.count * kEntryRowBytes, derived);
+  const std::byte* cursor = batch.data() + layout.body_offset();
+  if (!decode_entries(header, cursor, entries)) return false;
+  return decode_derived(header, cursor + header.count * kEntryRowBytes, derived);
 }
 
-EntryRow load_entry_row(const std::byte* at) {
-  return {.term = {load_le<u64>(at)},
-          .time = {load_le<i64>(at + 8)},
-          .size = load_le<u32>(at + 16),
-          .crc = load_le<u32>(at + 20),
-          .kind = static_cast<u8>(load_le<u32>(at + 24))};
+EntryRow load_entry_row(const std::byte* cursor) {
+  return {.term = {load_le<u64>(cursor)},
+          .time = {load_le<i64>(cursor + 8)},
+          .size = load_le<u32>(cursor + 16),
+          .crc = load_le<u32>(cursor + 20),
+          .kind = static_cast<u8>(load_le<u32>(cursor + 24))};
 }
 
 }  // namespace snowflk::bitcask

@@ -22,18 +22,18 @@ constexpr u32 kDivergedFlag = 8;
 constexpr u32 kHasExtensionFlag = 16;
 
 /// Optional fields stored after the array of ids.
-struct Extension {
+struct IdsExtension {
   static constexpr std::string_view kName = "extension";
   Term as_of_term;
   LogIndex restored;
   Duration promise;
   Bytes founders;  // node ids of the initial members, a u32 each
   Bytes members;
-  SNOWFLK_FIELDS(Extension, as_of_term, restored, promise, founders, members);
+  SNOWFLK_FIELDS(IdsExtension, as_of_term, restored, promise, founders, members);
 };
-constexpr std::size_t kKnownBytes = trace::kEncodedSize<KnownDirectory>;
-static_assert(kHeaderBytes + kIdsMax * (8 + 4) + trace::encoded_size(Extension{}) +
-                      kKnownDirectoriesMax * kKnownBytes <=
+constexpr std::size_t kKnownDirectoryBytes = trace::kEncodedSize<KnownDirectory>;
+static_assert(kHeaderBytes + kIdsMax * (8 + 4) + trace::encoded_size(IdsExtension{}) +
+                      kKnownDirectoriesMax * kKnownDirectoryBytes <=
                   kDiskSectorBytes,
               "must fit in one sector to be written atomically");
 
@@ -42,94 +42,94 @@ std::vector<std::byte> encode_extension(const DirectoryIds& ids) {
   std::vector<std::byte> bytes;
   if (ids.founders.empty() && ids.restored == LogIndex{} && ids.promise == Duration{}) return bytes;
   std::vector<std::byte> founders(ids.founders.size() * sizeof(u32));
-  std::byte* at = founders.data();
-  for (const NodeId founder : ids.founders) at = trace::store(at, founder);
+  std::byte* cursor = founders.data();
+  for (const NodeId founder : ids.founders) cursor = trace::store(cursor, founder);
   std::vector<std::byte> members;
   encode_known_directories(ids.members, members);
-  trace::encode(Extension{.as_of_term = ids.as_of_term,
-                          .restored = ids.restored,
-                          .promise = ids.promise,
-                          .founders = founders,
-                          .members = members},
+  trace::encode(IdsExtension{.as_of_term = ids.as_of_term,
+                             .restored = ids.restored,
+                             .promise = ids.promise,
+                             .founders = founders,
+                             .members = members},
                 bytes);
   return bytes;
 }
 
-bool decode_extension(Bytes bytes, DirectoryIds& into) {
-  const auto found = trace::decode<Extension>(bytes);
-  if (!found || !bytes.empty() || found->founders.size() % sizeof(u32) != 0) return false;
-  auto members = decode_known_directories(found->members);
-  if (!members || found->founders.size() > kIdsMax * sizeof(u32)) return false;
-  for (std::size_t at = 0; at < found->founders.size(); at += sizeof(u32)) {
-    const auto founder = trace::loaded<NodeId>(found->founders.data() + at);
-    if (founder <= (into.founders.empty() ? NodeId{} : into.founders.back())) return false;
-    into.founders.push_back(founder);
+bool decode_extension(Bytes bytes, DirectoryIds& result) {
+  const auto decoded = trace::decode<IdsExtension>(bytes);
+  if (!decoded || !bytes.empty() || decoded->founders.size() % sizeof(u32) != 0) return false;
+  auto members = decode_known_directories(decoded->members);
+  if (!members || decoded->founders.size() > kIdsMax * sizeof(u32)) return false;
+  for (std::size_t cursor = 0; cursor < decoded->founders.size(); cursor += sizeof(u32)) {
+    const auto founder = trace::loaded<NodeId>(decoded->founders.data() + cursor);
+    if (founder <= (result.founders.empty() ? NodeId{} : result.founders.back())) return false;
+    result.founders.push_back(founder);
   }
-  into.members = *std::move(members);
-  into.as_of_term = found->as_of_term;
-  into.restored = found->restored;
-  into.promise = found->promise;
-  return (into.members.empty() || !into.founders.empty()) && into.promise >= Duration{} &&
-         counters_in_range(
-             {into.as_of_term.value, into.restored.value, static_cast<u64>(into.promise.value)});
+  result.members = *std::move(members);
+  result.as_of_term = decoded->as_of_term;
+  result.restored = decoded->restored;
+  result.promise = decoded->promise;
+  return (result.members.empty() || !result.founders.empty()) && result.promise >= Duration{} &&
+         counters_in_range({result.as_of_term.value, result.restored.value,
+                            static_cast<u64>(result.promise.value)});
 }
 
 std::optional<DirectoryIds> decode_file(Bytes file) {
-  const auto opened = open_envelope(kIdsMagic, file);
-  if (!opened || opened->size() < kHeaderBytes) return std::nullopt;
-  const std::byte* at = opened->data();
-  const u64 count = load_le<u32>(at + 40);
-  if (count == 0 || count > kIdsMax || opened->size() < kHeaderBytes + count * 8) {
+  const auto envelope = open_envelope(kIdsMagic, file);
+  if (!envelope || envelope->size() < kHeaderBytes) return std::nullopt;
+  const std::byte* cursor = envelope->data();
+  const u64 count = load_le<u32>(cursor + 40);
+  if (count == 0 || count > kIdsMax || envelope->size() < kHeaderBytes + count * 8) {
     return std::nullopt;
   }
-  const u32 flags = load_le<u32>(at + 36);
-  DirectoryIds found{
-      .generation = load_le<u64>(at + 16),
-      .identity = {.cluster = {load_le<u64>(at + 24)}, .node = {load_le<u32>(at + 32)}},
+  const u32 flags = load_le<u32>(cursor + 36);
+  DirectoryIds decoded{
+      .generation = load_le<u64>(cursor + 16),
+      .identity = {.cluster = {load_le<u64>(cursor + 24)}, .node = {load_le<u32>(cursor + 32)}},
       .begun = (flags & kBootstrappedFlag) != 0,
       .early = (flags & kPredatesIdsFlag) != 0,
       .reused = (flags & kReusedDirectoryFlag) != 0,
       .differs = (flags & kDivergedFlag) != 0,
-      .doubt = load_le<u32>(at + 44),
-      .lost_votes = {load_le<u64>(at + 48)},
-      .as_of = {load_le<u64>(at + 56)},
+      .doubt = load_le<u32>(cursor + 44),
+      .lost_votes = {load_le<u64>(cursor + 48)},
+      .as_of = {load_le<u64>(cursor + 56)},
       .ids = {}};
   for (u64 i = 0; i < count; ++i) {
-    found.ids.push_back(load_le<u64>(at + kHeaderBytes + i * 8));
+    decoded.ids.push_back(load_le<u64>(cursor + kHeaderBytes + i * 8));
   }
-  const Bytes rest = opened->subspan(kHeaderBytes + count * 8);
-  if ((flags & kHasExtensionFlag) != 0 ? !decode_extension(rest, found) : !rest.empty()) {
+  const Bytes rest = envelope->subspan(kHeaderBytes + count * 8);
+  if ((flags & kHasExtensionFlag) != 0 ? !decode_extension(rest, decoded) : !rest.empty()) {
     return std::nullopt;
   }
   const bool counters_valid =
-      counters_in_range({found.generation, found.lost_votes.value, found.as_of.value});
-  if (found.generation == 0 || !counters_valid) return std::nullopt;
-  return found;
+      counters_in_range({decoded.generation, decoded.lost_votes.value, decoded.as_of.value});
+  if (decoded.generation == 0 || !counters_valid) return std::nullopt;
+  return decoded;
 }
 
-Bytes content_of(Bytes files, u64 number) {
+Bytes ids_file_contents(Bytes files, u64 number) {
   const Bytes rest = files.subspan(std::min<u64>(number * kIdsFileBytes, files.size()));
   return rest.first(std::min<u64>(kIdsFileBytes, rest.size()));
 }
 
 }  // namespace
 
-void encode_known_directories(const std::vector<KnownDirectory>& known,
+void encode_known_directories(const std::vector<KnownDirectory>& directories,
                               std::vector<std::byte>& out) {
-  for (const KnownDirectory& row : known) trace::encode(row, out);
+  for (const KnownDirectory& row : directories) trace::encode(row, out);
 }
 
 std::optional<std::vector<KnownDirectory>> decode_known_directories(Bytes bytes) {
-  if (bytes.size() > kKnownDirectoriesMax * kKnownBytes) return std::nullopt;
-  std::vector<KnownDirectory> known;
+  if (bytes.size() > kKnownDirectoriesMax * kKnownDirectoryBytes) return std::nullopt;
+  std::vector<KnownDirectory> directories;
   while (!bytes.empty()) {
     const auto row = trace::decode<KnownDirectory>(bytes);
-    if (!row || row->member <= (known.empty() ? NodeId{} : known.back().member)) {
+    if (!row || row->member <= (directories.empty() ? NodeId{} : directories.back().member)) {
       return std::nullopt;
     }
-    known.push_back(*row);
+    directories.push_back(*row);
   }
-  return known;
+  return directories;
 }
 
 void encode_ids(const DirectoryIds& ids, MutableBytes file) {
@@ -138,31 +138,33 @@ void encode_ids(const DirectoryIds& ids, MutableBytes file) {
   SNOWFLK_ASSERT(ids.ids.size() <= kIdsMax);
   std::ranges::fill(file, std::byte{0});
   const std::vector<std::byte> extension = encode_extension(ids);
-  std::byte* at = file.data();
-  store_le<u64>(at + 16, ids.generation);
-  store_le<u64>(at + 24, ids.identity.cluster.value);
-  store_le<u32>(at + 32, ids.identity.node.value);
-  store_le<u32>(at + 36,
+  std::byte* cursor = file.data();
+  store_le<u64>(cursor + 16, ids.generation);
+  store_le<u64>(cursor + 24, ids.identity.cluster.value);
+  store_le<u32>(cursor + 32, ids.identity.node.value);
+  store_le<u32>(cursor + 36,
                 (ids.begun ? kBootstrappedFlag : 0U) | (ids.early ? kPredatesIdsFlag : 0U) |
                     (ids.reused ? kReusedDirectoryFlag : 0U) | (ids.differs ? kDivergedFlag : 0U) |
                     (extension.empty() ? 0U : kHasExtensionFlag));
-  store_le<u32>(at + 40, static_cast<u32>(ids.ids.size()));
-  store_le<u32>(at + 44, ids.doubt);
-  store_le<u64>(at + 48, ids.lost_votes.value);
-  store_le<u64>(at + 56, ids.as_of.value);
+  store_le<u32>(cursor + 40, static_cast<u32>(ids.ids.size()));
+  store_le<u32>(cursor + 44, ids.doubt);
+  store_le<u64>(cursor + 48, ids.lost_votes.value);
+  store_le<u64>(cursor + 56, ids.as_of.value);
   for (std::size_t i = 0; i < ids.ids.size(); ++i) {
-    store_le<u64>(at + kHeaderBytes + i * 8, ids.ids[i]);
+    store_le<u64>(cursor + kHeaderBytes + i * 8, ids.ids[i]);
   }
   const std::size_t end = kHeaderBytes + ids.ids.size() * 8;
-  std::ranges::copy(extension, at + end);
+  std::ranges::copy(extension, cursor + end);
   seal_envelope(kIdsMagic, file.first(end + extension.size()));
 }
 
 std::optional<DirectoryIds> decode_ids(Bytes files) {
   std::optional<DirectoryIds> newest;
   for (u64 number = 0; number < kIdsFiles; ++number) {
-    auto found = decode_file(content_of(files, number));
-    if (found && (!newest || found->generation > newest->generation)) newest = std::move(found);
+    auto decoded = decode_file(ids_file_contents(files, number));
+    if (decoded && (!newest || decoded->generation > newest->generation)) {
+      newest = std::move(decoded);
+    }
   }
   return newest;
 }
@@ -181,20 +183,20 @@ u64 restored_id(u64 entropy, u64 backup) {
   return (mix64(backup) >> 33 << 32) | (mix64(entropy) >> 34 << 2) | 2;
 }
 
-bool from_different_backups(u64 one, u64 other) {
-  return one % 2 == 0 && other % 2 == 0 && one >> 32 != other >> 32;
+bool from_different_backups(u64 first_id, u64 second_id) {
+  return first_id % 2 == 0 && second_id % 2 == 0 && first_id >> 32 != second_id >> 32;
 }
 
 DirectoryIds bootstrapped_ids(Identity self, const std::vector<NodeId>& members) {
-  DirectoryIds agreed{.generation = 1,
-                      .identity = self,
-                      .begun = true,
-                      .early = false,
-                      .lost_votes = {},
-                      .as_of = {},
-                      .ids = {}};
-  for (const NodeId member : members) agreed.ids.push_back(directory_id(member.value));
-  return agreed;
+  DirectoryIds initial_ids{.generation = 1,
+                           .identity = self,
+                           .begun = true,
+                           .early = false,
+                           .lost_votes = {},
+                           .as_of = {},
+                           .ids = {}};
+  for (const NodeId member : members) initial_ids.ids.push_back(directory_id(member.value));
+  return initial_ids;
 }
 
 void IdsWriter::open(std::span<const FoundFile> files, Bytes contents) {
@@ -202,20 +204,20 @@ void IdsWriter::open(std::span<const FoundFile> files, Bytes contents) {
   for (u64 number = 0; number < kIdsFiles; ++number) {
     const FileId file{FileKind::ids, number};
     const bool exists = std::ranges::find(files, file, &FoundFile::file) != files.end();
-    const bool whole = has_file(files, file, kIdsFileBytes);
-    const auto held = exists ? decode_file(content_of(contents, number)) : std::nullopt;
-    if (whole) whole_ |= 1U << number;
-    if (!whole || !held) faulty_ |= 1U << number;
-    if (!held || held != newest) continue;
+    const bool has_full_size = has_file(files, file, kIdsFileBytes);
+    const auto file_ids = exists ? decode_file(ids_file_contents(contents, number)) : std::nullopt;
+    if (has_full_size) whole_ |= 1U << number;
+    if (!has_full_size || !file_ids) faulty_ |= 1U << number;
+    if (!file_ids || file_ids != newest) continue;
     source_ = number;
     unconfirmed_ = true;
     bytes_.resize(kIdsFileBytes);
-    encode_ids(*held, bytes_);
+    encode_ids(*file_ids, bytes_);
   }
 }
 
 bool IdsWriter::confirm(Output out) {
-  if (unconfirmed_ && !busy()) write_both(out);
+  if (unconfirmed_ && !busy()) write_both_files(out);
   return !unconfirmed_;
 }
 
@@ -224,22 +226,22 @@ void IdsWriter::write(const DirectoryIds& ids, Output out) {
   SNOWFLK_ASSERT(!busy());
   bytes_.resize(kIdsFileBytes);
   encode_ids(ids, bytes_);
-  write_both(out);
+  write_both_files(out);
 }
 
 // Syncs one file before touching the other, so that a crash leaves at least one intact.
-void IdsWriter::write_both(Output out) {
+void IdsWriter::write_both_files(Output out) {
   first_operation_ = out.disk.issued(Lane::background) + 1;
   const auto issue = [&](const DiskAction& action) {
     last_operation_ = out.disk.issue(Lane::background, action);
   };
   for (const u64 number : {1 - source_, source_}) {
     const FileId file{FileKind::ids, number};
-    const bool creates = (whole_ >> number & 1U) == 0;
-    if (creates) issue(Create{.file = file, .size = kIdsFileBytes});
+    const bool must_create = (whole_ >> number & 1U) == 0;
+    if (must_create) issue(Create{.file = file, .size = kIdsFileBytes});
     issue(Write{.file = file, .offset = 0, .bytes = bytes_});
     issue(Sync{.file = file});
-    if (creates) issue(SyncDirectory{});
+    if (must_create) issue(SyncDirectory{});
     whole_ |= 1U << number;
   }
 }

@@ -59,7 +59,7 @@ struct KnownDirectory {
   friend bool operator==(const KnownDirectory&, const KnownDirectory&) = default;
 };
 
-void encode_known_directories(const std::vector<KnownDirectory>& known,
+void encode_known_directories(const std::vector<KnownDirectory>& directories,
                               std::vector<std::byte>& out);
 /// Returns nullopt if a row is incomplete, the rows are not ascending, or there are too many.
 std::optional<std::vector<KnownDirectory>> decode_known_directories(Bytes bytes);
@@ -115,7 +115,7 @@ u64 directory_id(u64 entropy);
 /// Generates the id of a restored directory. It embeds bits of `backup`, a hash of the log.
 u64 restored_id(u64 entropy, u64 backup);
 /// Whether the two ids belong to directories that were restored from different backups.
-bool from_different_backups(u64 one, u64 other);
+bool from_different_backups(u64 first_id, u64 second_id);
 
 /// For the simulator: returns the ids of an already bootstrapped cluster, derived from the node
 /// ids.
@@ -141,7 +141,7 @@ class IdsWriter {
   }
 
  private:
-  void write_both(Output out);
+  void write_both_files(Output out);
 
   std::vector<std::byte> bytes_;
   bool unconfirmed_ = false;  // `bytes_` was read at startup and is not known to be durable

@@ -48,22 +48,23 @@ class EntryTable {
     places_.push_back(
         {.packed = EntryLocation::kNoLocation, .size = size, .crc = crc, .time = time});
   }
-  /// Removes the entries at and after `from`. REQUIRES: `from` > floor().
-  void truncate(LogIndex from) {
-    SNOWFLK_ASSERT(from > floor_);
-    if (from <= last_index()) places_.resize(from - floor_ - 1);
+  /// Removes the entries at and after `from_index`. REQUIRES: `from_index` > floor().
+  void truncate(LogIndex from_index) {
+    SNOWFLK_ASSERT(from_index > floor_);
+    if (from_index <= last_index()) places_.resize(from_index - floor_ - 1);
   }
   void place(LogIndex index, u64 segment, u64 offset) {
     SNOWFLK_ASSERT(index > floor_);
     SNOWFLK_ASSERT(index <= last_index());
     places_[index - floor_ - 1].packed = EntryLocation::pack(segment, offset);
   }
-  /// Forgets the entries up to `upto`. REQUIRES: floor() <= `upto` <= last_index().
-  void compact(LogIndex upto) {
-    SNOWFLK_ASSERT(upto <= last_index());
-    const auto count = static_cast<std::ptrdiff_t>(upto - floor_);
+  /// Forgets the entries up to `last_compacted`. REQUIRES: floor() <= `last_compacted` <=
+  /// last_index().
+  void compact(LogIndex last_compacted) {
+    SNOWFLK_ASSERT(last_compacted <= last_index());
+    const auto count = static_cast<std::ptrdiff_t>(last_compacted - floor_);
     places_.erase(places_.begin(), places_.begin() + count);
-    floor_ = upto;
+    floor_ = last_compacted;
   }
   void assign(LogIndex floor, std::vector<EntryLocation>&& places) {
     floor_ = floor;

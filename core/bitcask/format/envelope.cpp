@@ -17,9 +17,9 @@ void seal_envelope(u32 magic, MutableBytes bytes, u16 version) {
   store_le<u32>(bytes.data() + 4, crc32c(bytes.subspan(8)));
 }
 
-u16 envelope_version(Bytes opened) { return load_le<u16>(opened.data() + 8); }
+u16 envelope_version(Bytes envelope) { return load_le<u16>(envelope.data() + 8); }
 
-std::expected<Bytes, HeaderError> open_envelope(u32 magic, Bytes bytes, u16 newest) {
+std::expected<Bytes, HeaderError> open_envelope(u32 magic, Bytes bytes, u16 max_version) {
   if (all_zero(bytes.first(std::min<std::size_t>(bytes.size(), kDiskSectorBytes)))) {
     return std::unexpected(HeaderError::blank);
   }
@@ -33,7 +33,7 @@ std::expected<Bytes, HeaderError> open_envelope(u32 magic, Bytes bytes, u16 newe
   if (crc32c(bytes.subspan(8, length - 8)) != load_le<u32>(bytes.data() + 4)) {
     return std::unexpected(HeaderError::damaged);
   }
-  if (envelope_version(bytes) > newest) return std::unexpected(HeaderError::newer);
+  if (envelope_version(bytes) > max_version) return std::unexpected(HeaderError::newer);
   return bytes.first(length);
 }
 

@@ -24,10 +24,10 @@ inline constexpr u64 kEnvelopeBytes = 16;
 /// already in place. REQUIRES: bytes.size() >= kEnvelopeBytes.
 void seal_envelope(u32 magic, MutableBytes bytes, u16 version = kFormatVersion);
 /// Returns the structure at the start of `bytes`, including the prefix. Fails if it is blank or
-/// corrupt, or if its version exceeds `newest`.
+/// corrupt, or if its version exceeds `max_version`.
 std::expected<Bytes, HeaderError> open_envelope(u32 magic, Bytes bytes,
-                                                u16 newest = kFormatVersion);
+                                                u16 max_version = kFormatVersion);
 /// The version of a structure that open_envelope() has returned.
-u16 envelope_version(Bytes opened);
+u16 envelope_version(Bytes envelope);
 
 }  // namespace snowflk::bitcask

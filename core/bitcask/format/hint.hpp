@@ -36,7 +36,7 @@
 namespace snowflk::bitcask {
 
 enum class ChunkKind : u8 { rows = 1, state = 2, deadlines = 3 };
-inline constexpr u64 kChunkHeadBytes = 16;
+inline constexpr u64 kChunkHeaderBytes = 16;
 inline constexpr u64 kHintRowBytes = 12;  // excluding the key
 /// A chunk of rows is closed when it reaches this size.
 inline constexpr u64 kChunkBytes = 64ULL << 10;
@@ -59,7 +59,7 @@ class HintEncoder {
 
  private:
   void open(ChunkKind kind, std::vector<std::byte>& out);
-  void close(bool more, std::vector<std::byte>& out);
+  void close(bool has_next_chunk, std::vector<std::byte>& out);
 
   u64 file_ = 0;
   std::size_t begun_at_ = SIZE_MAX;  // buffer offset of the open chunk; SIZE_MAX if none
@@ -77,27 +77,31 @@ class HintDecoder {
   template <class Row, class State, class Deadline>
   bool feed(Bytes bytes, Row&& row, State&& state, Deadline&& deadline) {
     waiting_.insert(waiting_.end(), bytes.begin(), bytes.end());
-    std::size_t at = 0;
-    while (const auto chunk = next_chunk(Bytes{waiting_}.subspan(at))) {
+    std::size_t offset = 0;
+    while (const auto chunk = next_chunk(Bytes{waiting_}.subspan(offset))) {
       if (!*chunk) return false;
       const Chunk& read = **chunk;
       if (read.kind == ChunkKind::state) state(read.content);
-      if (read.kind == ChunkKind::rows && !each_row(read.content, row)) return false;
-      if (read.kind == ChunkKind::deadlines && !each_row(read.content, deadline)) return false;
-      may_end_ = !read.more;
-      at += kChunkHeadBytes + read.content.size();
+      if (read.kind == ChunkKind::rows && !for_each_row(read.content, row)) return false;
+      if (read.kind == ChunkKind::deadlines && !for_each_row(read.content, deadline)) return false;
+      may_end_ = !read.has_next_chunk;
+      offset += kChunkHeaderBytes + read.content.size();
     }
-    waiting_.erase(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(at));
-    if (waiting_.size() > kChunkHeadBytes && all_zero(waiting_)) waiting_.resize(kChunkHeadBytes);
+    waiting_.erase(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(offset));
+    if (waiting_.size() > kChunkHeaderBytes && all_zero(waiting_)) {
+      waiting_.resize(kChunkHeaderBytes);
+    }
     return true;
   }
   template <class Row, class State>
   bool feed(Bytes bytes, Row&& row, State&& state) {
     return feed(bytes, row, state, [](Bytes, u64) {});
   }
-  /// Like feed(), but only verifies the bytes. Set `ends` if they are the last of the file.
-  bool check(Bytes bytes, bool ends) {
-    return !bytes.empty() && feed(bytes, [](Bytes, u64) {}, [](Bytes) {}) && (!ends || at_end());
+  /// Like feed(), but only verifies the bytes. Set `is_end_of_file` if they are the last of the
+  /// file.
+  bool check(Bytes bytes, bool is_end_of_file) {
+    return !bytes.empty() &&
+           feed(bytes, [](Bytes, u64) {}, [](Bytes) {}) && (!is_end_of_file || at_end());
   }
   /// Whether the bytes so far form a complete file. Detects a lost final write, which leaves zeros.
   [[nodiscard]] bool at_end() const { return may_end_ && all_zero(waiting_); }
@@ -105,14 +109,14 @@ class HintDecoder {
  private:
   struct Chunk {
     ChunkKind kind;
-    bool more;
+    bool has_next_chunk;
     Bytes content;
   };
   /// Returns nullopt if more bytes are needed or only zeros remain, and an error on corruption.
   [[nodiscard]] std::optional<std::expected<Chunk, bool>> next_chunk(Bytes bytes) const;
 
   template <class Row>
-  static bool each_row(Bytes content, Row& row) {
+  static bool for_each_row(Bytes content, Row& row) {
     while (!content.empty()) {
       if (content.size() < kHintRowBytes) return false;
       const u64 place = load_le<u64>(content.data());

@@ -12,9 +12,9 @@ constexpr u32 kLogEndMagic = 0x444e4546;  // "FEND"
 constexpr u64 kLogEndEncodedBytes = 60;
 
 std::optional<LogEndRecord> decode_log_end_slot(Bytes slot) {
-  const auto opened = open_envelope(kLogEndMagic, slot);
-  if (!opened || opened->size() != kLogEndEncodedBytes) return std::nullopt;
-  const std::byte* const at = opened->data();
+  const auto envelope = open_envelope(kLogEndMagic, slot);
+  if (!envelope || envelope->size() != kLogEndEncodedBytes) return std::nullopt;
+  const std::byte* const at = envelope->data();
   const LogEndRecord record{
       .directory = load_le<u64>(at + 16),
       .batch = {.incarnation = {load_le<u64>(at + 24)}, .sequence = load_le<u64>(at + 32)},
@@ -52,12 +52,12 @@ u64 LogEndSlots::older_slot() const {
 }
 
 LogEndSlots decode_log_end(Bytes file, u64 directory) {
-  LogEndSlots found;
+  LogEndSlots decoded;
   for (std::size_t at = 0; at < kLogEndSlots && at * kLogEndSlotBytes < file.size(); ++at) {
     const auto record = decode_log_end_slot(file.subspan(at * kLogEndSlotBytes));
-    if (record && record->directory == directory) found.slots[at] = record;
+    if (record && record->directory == directory) decoded.slots[at] = record;
   }
-  return found;
+  return decoded;
 }
 
 }  // namespace snowflk::bitcask

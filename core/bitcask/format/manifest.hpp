@@ -112,7 +112,7 @@ struct Manifest {
   SNOWFLK_STATE(generation, identity, members, segments, snapshot, start, witnessed, merged, hints,
                 key_count);
 
-  [[nodiscard]] bool lists(const ManifestFile& hint) const {
+  [[nodiscard]] bool contains_hint(const ManifestFile& hint) const {
     return std::ranges::find(hints, hint) != hints.end();
   }
 };

@@ -13,12 +13,12 @@ constexpr u32 kMetaMagic = 0x54454d46;  // "FMET"
 // envelope 16 | generation 8 | cluster 8 | term 8 | incarnation 8 | manifest 8 | node 4 | vote 4 |
 // manifest crc 4 | flags 4
 constexpr u64 kMetaEncodedBytes = 72;
-constexpr u32 kHasIds = 1;
+constexpr u32 kHasIdsFlag = 1;
 static_assert(kEnvelopeBytes + 5 * 8 + 4 * 4 == kMetaEncodedBytes);
 static_assert(kMetaEncodedBytes <= kDiskSectorBytes,
               "must fit in one sector to be written atomically");
 
-bool any_slot_is(const MetaSlots& slots, HeaderError fault) {
+bool any_slot_has_error(const MetaSlots& slots, HeaderError fault) {
   for (const auto& file : slots.slots) {
     for (const auto& slot : file) {
       if (!slot && slot.error() == fault) return true;
@@ -28,19 +28,19 @@ bool any_slot_is(const MetaSlots& slots, HeaderError fault) {
 }
 
 std::optional<Meta> newest(const MetaSlots& slots) {
-  std::optional<Meta> best;
+  std::optional<Meta> latest;
   for (const auto& file : slots.slots) {
     for (const auto& slot : file) {
-      if (slot && (!best || slot->generation > best->generation)) best = *slot;
+      if (slot && (!latest || slot->generation > latest->generation)) latest = *slot;
     }
   }
-  return best;
+  return latest;
 }
 
-bool conflicting(const MetaSlots& slots, const Meta& best) {
+bool has_conflicting_copies(const MetaSlots& slots, const Meta& latest) {
   return std::ranges::any_of(slots.slots, [&](const auto& file) {
-    const auto& slot = file[best.generation % 2];
-    return slot && slot->generation == best.generation && *slot != best;
+    const auto& slot = file[latest.generation % 2];
+    return slot && slot->generation == latest.generation && *slot != latest;
   });
 }
 
@@ -48,10 +48,10 @@ bool conflicting(const MetaSlots& slots, const Meta& best) {
 // in both files, so finding g - 1 is proof. So is a blank slot next to generation 1. A file that is
 // missing, was recreated or is more than one generation behind proves nothing.
 bool proves_newest(const MetaSlots& slots, u64 file, u64 generation) {
-  const auto& later = slots.slots[file][(generation + 1) % 2];
-  if (later) return later->generation + 1 == generation;
-  const bool holds_first = generation == 1 && slots.slots[file][1].has_value();
-  return holds_first && later.error() == HeaderError::blank;
+  const auto& next_slot = slots.slots[file][(generation + 1) % 2];
+  if (next_slot) return next_slot->generation + 1 == generation;
+  const bool has_first_generation = generation == 1 && slots.slots[file][1].has_value();
+  return has_first_generation && next_slot.error() == HeaderError::blank;
 }
 
 }  // namespace
@@ -60,33 +60,34 @@ void encode_meta(const Meta& meta, MutableBytes slot) {
   SNOWFLK_ASSERT(slot.size() == kMetaSlotBytes);
   SNOWFLK_ASSERT(meta.generation > 0);
   std::ranges::fill(slot, std::byte{0});
-  std::byte* at = slot.data();
-  store_le<u64>(at + 16, meta.generation);
-  store_le<u64>(at + 24, meta.identity.cluster.value);
-  store_le<u64>(at + 32, meta.term.value);
-  store_le<u64>(at + 40, meta.incarnation.value);
-  store_le<u64>(at + 48, meta.manifest);
-  store_le<u32>(at + 56, meta.identity.node.value);
-  store_le<u32>(at + 60, meta.vote.value);
-  store_le<u32>(at + 64, meta.manifest_crc);
-  store_le<u32>(at + 68, meta.has_ids ? kHasIds : 0U);
+  std::byte* cursor = slot.data();
+  store_le<u64>(cursor + 16, meta.generation);
+  store_le<u64>(cursor + 24, meta.identity.cluster.value);
+  store_le<u64>(cursor + 32, meta.term.value);
+  store_le<u64>(cursor + 40, meta.incarnation.value);
+  store_le<u64>(cursor + 48, meta.manifest);
+  store_le<u32>(cursor + 56, meta.identity.node.value);
+  store_le<u32>(cursor + 60, meta.vote.value);
+  store_le<u32>(cursor + 64, meta.manifest_crc);
+  store_le<u32>(cursor + 68, meta.has_ids ? kHasIdsFlag : 0U);
   seal_envelope(kMetaMagic, slot.first(kMetaEncodedBytes), meta.format);
 }
 
 std::expected<Meta, HeaderError> decode_meta(Bytes slot, u64 parity, u16 newest) {
-  const auto opened = open_envelope(kMetaMagic, slot, newest);
-  if (!opened) return std::unexpected(opened.error());
-  if (opened->size() != kMetaEncodedBytes) return std::unexpected(HeaderError::damaged);
-  const std::byte* at = opened->data();
-  const Meta meta{.generation = load_le<u64>(at + 16),
-                  .identity = {.cluster = {load_le<u64>(at + 24)}, .node = {load_le<u32>(at + 56)}},
-                  .term = {load_le<u64>(at + 32)},
-                  .vote = {load_le<u32>(at + 60)},
-                  .incarnation = {load_le<u64>(at + 40)},
-                  .manifest = load_le<u64>(at + 48),
-                  .manifest_crc = load_le<u32>(at + 64),
-                  .has_ids = (load_le<u32>(at + 68) & kHasIds) != 0,
-                  .format = envelope_version(*opened)};
+  const auto envelope = open_envelope(kMetaMagic, slot, newest);
+  if (!envelope) return std::unexpected(envelope.error());
+  if (envelope->size() != kMetaEncodedBytes) return std::unexpected(HeaderError::damaged);
+  const std::byte* cursor = envelope->data();
+  const Meta meta{
+      .generation = load_le<u64>(cursor + 16),
+      .identity = {.cluster = {load_le<u64>(cursor + 24)}, .node = {load_le<u32>(cursor + 56)}},
+      .term = {load_le<u64>(cursor + 32)},
+      .vote = {load_le<u32>(cursor + 60)},
+      .incarnation = {load_le<u64>(cursor + 40)},
+      .manifest = load_le<u64>(cursor + 48),
+      .manifest_crc = load_le<u32>(cursor + 64),
+      .has_ids = (load_le<u32>(cursor + 68) & kHasIdsFlag) != 0,
+      .format = envelope_version(*envelope)};
   const bool counters_valid =
       counters_in_range({meta.generation, meta.term.value, meta.incarnation.value, meta.manifest});
   if (!counters_valid || meta.generation == 0 || meta.generation % 2 != parity) {
@@ -105,16 +106,20 @@ void read_meta_file(Bytes bytes, u64 file, MetaSlots& out, u16 newest) {
 }
 
 MetaChoice choose_meta(const MetaSlots& slots) {
-  if (any_slot_is(slots, HeaderError::newer)) return {.kind = MetaChoice::Kind::newer, .meta = {}};
-  const auto best = newest(slots);
-  if (!best) {
-    const bool damaged = any_slot_is(slots, HeaderError::damaged);
+  if (any_slot_has_error(slots, HeaderError::newer)) {
+    return {.kind = MetaChoice::Kind::newer, .meta = {}};
+  }
+  const auto latest = newest(slots);
+  if (!latest) {
+    const bool damaged = any_slot_has_error(slots, HeaderError::damaged);
     return {.kind = damaged ? MetaChoice::Kind::damaged : MetaChoice::Kind::blank, .meta = {}};
   }
-  if (conflicting(slots, *best)) return {.kind = MetaChoice::Kind::conflict, .meta = *best};
+  if (has_conflicting_copies(slots, *latest)) {
+    return {.kind = MetaChoice::Kind::conflict, .meta = *latest};
+  }
   const bool proven =
-      proves_newest(slots, 0, best->generation) || proves_newest(slots, 1, best->generation);
-  return {.kind = MetaChoice::Kind::found, .meta = *best, .proven = proven};
+      proves_newest(slots, 0, latest->generation) || proves_newest(slots, 1, latest->generation);
+  return {.kind = MetaChoice::Kind::found, .meta = *latest, .proven = proven};
 }
 
 bool is_self_sufficient(const MetaSlots& slots, u64 file, u64 newest) {

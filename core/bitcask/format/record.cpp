@@ -15,9 +15,9 @@ namespace {
 // has another meaning: the mantissa is n itself, and 0 stands for kLengthMax.
 constexpr u32 kMantissaBits = 4;
 constexpr u32 kImplicitMantissaBit = 1U << kMantissaBits;
-constexpr u32 kLastExponent = 15;
-constexpr u32 kSmallLengthCodeBase = kLastExponent << kMantissaBits;
-constexpr u64 kCodeMask = (1U << kLengthBits) - 1;
+constexpr u32 kReservedExponent = 15;
+constexpr u32 kSmallLengthCodeBase = kReservedExponent << kMantissaBits;
+constexpr u64 kLengthCodeMask = (1U << kLengthBits) - 1;
 
 u32 length_code(u32 bytes) {
   const u32 units = static_cast<u32>(align_up(bytes, kRecordAlign) / kRecordAlign);
@@ -28,8 +28,8 @@ u32 length_code(u32 bytes) {
     mantissa = (mantissa + 1) / 2;
     exponent += 1;
   }
-  SNOWFLK_ASSERT(exponent <= kLastExponent);
-  if (exponent == kLastExponent) return kSmallLengthCodeBase;
+  SNOWFLK_ASSERT(exponent <= kReservedExponent);
+  if (exponent == kReservedExponent) return kSmallLengthCodeBase;
   return (exponent << kMantissaBits) | (mantissa - kImplicitMantissaBit);
 }
 
@@ -53,15 +53,15 @@ void encode_record(Bytes key, Bytes value, std::vector<std::byte>& out) {
   const std::size_t start = out.size();
   const u32 bytes = record_bytes(key.size(), value.size());
   out.resize(start + bytes);
-  std::byte* at = out.data() + start;
-  store_le<u32>(at + 4, static_cast<u32>(key.size()));
-  store_le<u32>(at + 8, static_cast<u32>(value.size()));
-  store_le<u32>(at + 12, 0);
-  if (!key.empty()) std::memcpy(at + kRecordHeaderBytes, key.data(), key.size());
+  std::byte* cursor = out.data() + start;
+  store_le<u32>(cursor + 4, static_cast<u32>(key.size()));
+  store_le<u32>(cursor + 8, static_cast<u32>(value.size()));
+  store_le<u32>(cursor + 12, 0);
+  if (!key.empty()) std::memcpy(cursor + kRecordHeaderBytes, key.data(), key.size());
   if (!value.empty()) {
-    std::memcpy(at + kRecordHeaderBytes + key.size(), value.data(), value.size());
+    std::memcpy(cursor + kRecordHeaderBytes + key.size(), value.data(), value.size());
   }
-  store_le<u32>(at, crc32c(Bytes{at + 4, bytes - 4}));
+  store_le<u32>(cursor, crc32c(Bytes{cursor + 4, bytes - 4}));
 }
 
 u32 location_mask(u64 segment, u64 offset) {
@@ -69,11 +69,11 @@ u32 location_mask(u64 segment, u64 offset) {
 }
 
 void mask_records(MutableBytes records, u64 segment, u64 offset) {
-  u64 at = 0;
-  while (const auto next = peek_record(records.subspan(at))) {
-    std::byte* const record = records.data() + at;
-    store_le<u32>(record, load_le<u32>(record) ^ location_mask(segment, offset + at));
-    at += next->bytes;
+  u64 cursor = 0;
+  while (const auto next = peek_record(records.subspan(cursor))) {
+    std::byte* const record = records.data() + cursor;
+    store_le<u32>(record, load_le<u32>(record) ^ location_mask(segment, offset + cursor));
+    cursor += next->bytes;
   }
 }
 
@@ -115,14 +115,14 @@ u64 RecordLocation::pack() const {
 RecordLocation RecordLocation::unpack(u64 packed) {
   SNOWFLK_ASSERT(packed >> 63 == 0);
   const u64 units = (packed >> kLengthBits) & ((1ULL << kOffsetBits) - 1);
-  const u32 code = static_cast<u32>(packed & kCodeMask);
+  const u32 code = static_cast<u32>(packed & kLengthCodeMask);
   return RecordLocation{.segment = packed >> (kOffsetBits + kLengthBits),
                         .offset = units * kRecordAlign,
                         .length = length_of_code(code)};
 }
 
-u64 without_small_length(u64 packed) {
-  return (packed & kCodeMask) > kSmallLengthCodeBase ? packed & ~kCodeMask : packed;
+u64 to_legacy_location(u64 packed) {
+  return (packed & kLengthCodeMask) > kSmallLengthCodeBase ? packed & ~kLengthCodeMask : packed;
 }
 
 }  // namespace snowflk::bitcask

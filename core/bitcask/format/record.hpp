@@ -121,7 +121,7 @@ inline constexpr RecordLocation kCorruptValueLocation{.segment = 0, .offset = 0,
 /// `kCorruptValueLocation`.
 inline constexpr u16 kSmallLengthsFormat = 2;
 /// Converts a packed location to the older hint format, which omits the length of small records.
-[[nodiscard]] u64 without_small_length(u64 packed);
+[[nodiscard]] u64 to_legacy_location(u64 packed);
 
 inline constexpr unsigned kSegmentBits = 28;
 inline constexpr unsigned kOffsetBits = 27;  // in units of kRecordAlign

@@ -27,7 +27,7 @@ constexpr std::array kFileNamePatterns{FileNamePattern{FileKind::segment, "seg-"
                                        FileNamePattern{FileKind::hint, "hint-", ".idx"},
                                        FileNamePattern{FileKind::hint_copy, "keys-", ".dat"}};
 
-std::string decimal(u64 number) {
+std::string format_file_number(u64 number) {
   std::array<char, 24> text{};
   const auto end = std::to_chars(text.data(), text.data() + text.size(), number).ptr;
   return {text.data(), end};
@@ -48,28 +48,28 @@ std::optional<u64> parse_file_number(std::string_view text, int base) {
   return number;
 }
 
-std::optional<FileId> file_of(FileKind kind, std::string_view number, int base) {
+std::optional<FileId> parse_file_id(FileKind kind, std::string_view number, int base) {
   const auto value = parse_file_number(number, base);
   if (!value) return std::nullopt;
   return FileId{.kind = kind, .number = *value};
 }
 
-std::optional<FileId> parse_any_spelling(std::string_view name) {
+std::optional<FileId> parse_file_name_leniently(std::string_view name) {
   if (name == kLogEndName) return FileId{.kind = FileKind::log_end, .number = 0};
   if (name.starts_with(kMetaPrefix)) {
-    return file_of(FileKind::meta, name.substr(kMetaPrefix.size()), 10);
+    return parse_file_id(FileKind::meta, name.substr(kMetaPrefix.size()), 10);
   }
   if (name.starts_with(kIdsPrefix)) {
-    return file_of(FileKind::ids, name.substr(kIdsPrefix.size()), 10);
+    return parse_file_id(FileKind::ids, name.substr(kIdsPrefix.size()), 10);
   }
   if (name.starts_with(kReservePrefix)) {
-    return file_of(FileKind::reserve, name.substr(kReservePrefix.size()), 10);
+    return parse_file_id(FileKind::reserve, name.substr(kReservePrefix.size()), 10);
   }
   if (name.starts_with(kManifestNewPrefix)) {
-    return file_of(FileKind::manifest_new, name.substr(kManifestNewPrefix.size()), 10);
+    return parse_file_id(FileKind::manifest_new, name.substr(kManifestNewPrefix.size()), 10);
   }
   if (name.starts_with(kManifestPrefix)) {
-    return file_of(FileKind::manifest, name.substr(kManifestPrefix.size()), 10);
+    return parse_file_id(FileKind::manifest, name.substr(kManifestPrefix.size()), 10);
   }
   for (const FileNamePattern& pattern : kFileNamePatterns) {
     const std::size_t affix_bytes = pattern.prefix.size() + pattern.suffix.size();
@@ -77,7 +77,8 @@ std::optional<FileId> parse_any_spelling(std::string_view name) {
         !name.ends_with(pattern.suffix)) {
       continue;
     }
-    return file_of(pattern.kind, name.substr(pattern.prefix.size(), name.size() - affix_bytes), 16);
+    return parse_file_id(pattern.kind,
+                         name.substr(pattern.prefix.size(), name.size() - affix_bytes), 16);
   }
   return std::nullopt;
 }
@@ -86,11 +87,12 @@ std::optional<FileId> parse_any_spelling(std::string_view name) {
 
 std::string file_name(FileId file) {
   switch (file.kind) {
-    case FileKind::meta: return std::string(kMetaPrefix) + decimal(file.number);
-    case FileKind::manifest: return std::string(kManifestPrefix) + decimal(file.number);
-    case FileKind::manifest_new: return std::string(kManifestNewPrefix) + decimal(file.number);
-    case FileKind::ids: return std::string(kIdsPrefix) + decimal(file.number);
-    case FileKind::reserve: return std::string(kReservePrefix) + decimal(file.number);
+    case FileKind::meta: return std::string(kMetaPrefix) + format_file_number(file.number);
+    case FileKind::manifest: return std::string(kManifestPrefix) + format_file_number(file.number);
+    case FileKind::manifest_new:
+      return std::string(kManifestNewPrefix) + format_file_number(file.number);
+    case FileKind::ids: return std::string(kIdsPrefix) + format_file_number(file.number);
+    case FileKind::reserve: return std::string(kReservePrefix) + format_file_number(file.number);
     case FileKind::log_end: return std::string(kLogEndName);
     case FileKind::segment:
     case FileKind::merged:
@@ -105,7 +107,7 @@ std::string file_name(FileId file) {
 }
 
 std::optional<FileId> parse_file_name(std::string_view name) {
-  const auto file = parse_any_spelling(name);
+  const auto file = parse_file_name_leniently(name);
   // Accept only the canonical spelling: seg-1.log and meta.01 are foreign files.
   if (!file || file_name(*file) != name) return std::nullopt;
   const bool mirrored = file->kind == FileKind::meta || file->kind == FileKind::ids;

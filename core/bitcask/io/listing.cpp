@@ -38,11 +38,11 @@ u64 Listing::remove(FileId file) {
 }
 
 void Listing::on_done(Lane lane, u64 up_to) {
-  u64& ended = ended_[static_cast<unsigned>(lane)];
-  ended = std::max(ended, up_to);
+  u64& last_completed = ended_[static_cast<unsigned>(lane)];
+  last_completed = std::max(last_completed, up_to);
   if (lane != Lane::background) return;
   for (; !changes_.empty() && changes_.front().sequence <= up_to; changes_.pop_front()) {
-    const Change& change = changes_.front();
+    const PendingChange& change = changes_.front();
     const u64 size = change.removed ? remove(*change.removed) : change.size;
     if (!change.added) continue;
     remove(*change.added);
@@ -52,7 +52,7 @@ void Listing::on_done(Lane lane, u64 up_to) {
 
 void Listing::on_disk_error(Lane lane, u64 sequence) {
   if (lane == Lane::background) {
-    changes_.remove_if([&](const Change& change) { return change.sequence == sequence; });
+    changes_.remove_if([&](const PendingChange& change) { return change.sequence == sequence; });
   }
   on_done(lane, sequence);
 }

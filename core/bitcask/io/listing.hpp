@@ -31,7 +31,7 @@ class Listing {
 
  private:
   /// A pending create, rename or unlink. These are issued only on the background queue.
-  struct Change {
+  struct PendingChange {
     u64 sequence = 0;
     std::optional<FileId> removed{};
     std::optional<FileId> added{};
@@ -44,7 +44,7 @@ class Listing {
 
   std::vector<FoundFile> files_;
   u64 bytes_ = 0;
-  Ring<Change> changes_;  // directory changes that have not completed yet
+  Ring<PendingChange> changes_;  // directory changes that have not completed yet
   std::array<u64, kLaneCount> ended_{};
   SNOWFLK_STATE(files_, bytes_, changes_, ended_);
 };

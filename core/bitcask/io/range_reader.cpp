@@ -25,10 +25,10 @@ bool RangeReader::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, 
   constexpr unsigned kErrorsMax = 3;
   if (!busy() || id != read_.id) return false;
   if (bytes) {
-    const Bytes got = bytes->first(std::min<std::size_t>(bytes->size(), read_.length));
-    bytes_.insert(bytes_.end(), got.begin(), got.end());
-    read_.offset += got.size();
-    left_ = got.empty() ? 0 : left_ - got.size();
+    const Bytes bytes_read = bytes->first(std::min<std::size_t>(bytes->size(), read_.length));
+    bytes_.insert(bytes_.end(), bytes_read.begin(), bytes_read.end());
+    read_.offset += bytes_read.size();
+    left_ = bytes_read.empty() ? 0 : left_ - bytes_read.size();
   } else if (++errors_ == kErrorsMax) {
     left_ = 0;
   }

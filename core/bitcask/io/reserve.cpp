@@ -9,14 +9,14 @@ namespace snowflk::bitcask {
 namespace {
 
 constexpr u64 kReserveBytesMin = 4 * kSegmentBytesMin;
-constexpr u64 kReserveWantedMin = 16 * kSegmentBytesMin;
-constexpr Duration kProbePause = milliseconds(100);
+constexpr u64 kReserveTargetBytesMin = 16 * kSegmentBytesMin;
+constexpr Duration kSpaceProbeRetryDelay = milliseconds(100);
 constexpr Duration kLowSpaceDuration = seconds(1);
 
 }  // namespace
 
 void Reserve::open(std::span<const FoundFile> files, u64 segment_bytes) {
-  wanted_ = std::max(segment_bytes, kReserveWantedMin);
+  wanted_ = std::max(segment_bytes, kReserveTargetBytesMin);
   for (const FoundFile& found : files) {
     if (found.file.kind != FileKind::reserve) continue;
     const u64 bytes = found.file.number;
@@ -30,7 +30,7 @@ void Reserve::open(std::span<const FoundFile> files, u64 segment_bytes) {
       stale_.push_back(found.file);
     }
   }
-  wait(Instant{0});
+  schedule_attempt(Instant{0});
 }
 
 u64 Reserve::issue(const DiskAction& action, Output out) {
@@ -38,7 +38,7 @@ u64 Reserve::issue(const DiskAction& action, Output out) {
   return operations_.back();
 }
 
-void Reserve::wait(Instant until) {
+void Reserve::schedule_attempt(Instant until) {
   step_ = ReservePhase::waiting;
   retry_at_ = until;
   tried_ = released_ ? bytes_ : wanted_;
@@ -50,16 +50,16 @@ bool Reserve::release(Output out) {
   if (step_ == ReservePhase::allocating) issue(Unlink{.file = {FileKind::reserve, tried_}}, out);
   issue(Create{.file = {FileKind::reserve, bytes_}, .size = 0}, out);
   released_ = true;
-  wait(Instant{0});
+  schedule_attempt(Instant{0});
   return true;
 }
 
 /// Tests for free space by creating and removing a file of `bytes`. Returns the sequence number of
 /// the create, which fails if the space is not available.
 u64 Reserve::probe_free_space(u64 bytes, Output out) {
-  const u64 created_by = issue(Create{.file = kProbe, .size = bytes}, out);
+  const u64 create_sequence = issue(Create{.file = kProbe, .size = bytes}, out);
   issue(Unlink{.file = kProbe}, out);
-  return created_by;
+  return create_sequence;
 }
 
 void Reserve::probe(Output out) {
@@ -67,9 +67,9 @@ void Reserve::probe(Output out) {
   step_ = ReservePhase::probing;
 }
 
-void Reserve::monitor_free_space(Instant now, bool wanted, u64 used, Output out) {
+void Reserve::monitor_free_space(Instant now, bool enabled, u64 used, Output out) {
   if (look_.tight && now >= look_.until) look_ = {};
-  if (!wanted || look_.tight || released_ || bytes_ == 0 || !operations_.empty()) return;
+  if (!enabled || look_.tight || released_ || bytes_ == 0 || !operations_.empty()) return;
   if (look_.used != 0 && std::max(used, look_.used) - std::min(used, look_.used) < bytes_) return;
   look_ = {.operation = probe_free_space(4 * bytes_, out),
            .used = used,
@@ -80,7 +80,7 @@ bool Reserve::make_progress(Instant now, Output out) {
   if (step_ == ReservePhase::refused) {
     tried_ = align_up(tried_ / 2, kBlockBytes);
     if (released_ || (bytes_ == 0 && tried_ < kReserveBytesMin)) {
-      wait(now + kProbePause);
+      schedule_attempt(now + kSpaceProbeRetryDelay);
       return released_;
     }
   } else if (now < deadline()) {
@@ -104,13 +104,16 @@ void Reserve::on_done(u64 up_to, Output out) {
     bytes_ = tried_;
     unverified_ = false;
     step_ = ReservePhase::idle;
-    if (std::exchange(released_, false)) wait(Instant{0});  // A larger reserve may fit now.
+    if (std::exchange(released_, false)) {
+      schedule_attempt(Instant{0});  // A larger reserve may fit now.
+    }
   }
 }
 
 bool Reserve::on_disk_error(u64 sequence) {
-  const bool attempting = step_ == ReservePhase::probing || step_ == ReservePhase::allocating;
-  if (attempting && sequence == waits_for_) step_ = ReservePhase::refused;
+  const bool attempt_in_flight =
+      step_ == ReservePhase::probing || step_ == ReservePhase::allocating;
+  if (attempt_in_flight && sequence == waits_for_) step_ = ReservePhase::refused;
   if (step_ == ReservePhase::refused) unverified_ = false;
   if (sequence == look_.operation) look_.tight = true;
   return std::erase(operations_, sequence) != 0;

@@ -39,9 +39,9 @@ class Reserve {
   }
 
   /// Probes the free space, to notice early that the disk is filling up. It does so only if
-  /// `wanted`, and again whenever `used`, the directory's bytes, has changed by the size of the
+  /// `enabled`, and again whenever `used`, the directory's bytes, has changed by the size of the
   /// reserve.
-  void monitor_free_space(Instant now, bool wanted, u64 used, Output out);
+  void monitor_free_space(Instant now, bool enabled, u64 used, Output out);
   /// Whether a probe in the last second found less free space than four times the reserve.
   [[nodiscard]] bool is_space_low() const { return look_.tight; }
 
@@ -61,7 +61,7 @@ class Reserve {
   };
   u64 probe_free_space(u64 bytes, Output out);
   u64 issue(const DiskAction& action, Output out);
-  void wait(Instant until);
+  void schedule_attempt(Instant until);
   void probe(Output out);
 
   ReservePhase step_ = ReservePhase::idle;

@@ -5,10 +5,10 @@
 namespace snowflk::bitcask {
 
 bool ExpiryTable::set(Bytes key, WallTime deadline) {
-  const WallTime before = of(key);
-  if (before == deadline) return false;
-  if (before != kNoExpiry && --counts_[before] == 0) counts_.erase(before);
-  if (has_passed(before)) expired_ -= 1;
+  const WallTime old_expiry = of(key);
+  if (old_expiry == deadline) return false;
+  if (old_expiry != kNoExpiry && --counts_[old_expiry] == 0) counts_.erase(old_expiry);
+  if (has_passed(old_expiry)) expired_ -= 1;
   if (has_passed(deadline)) expired_ += 1;
   if (deadline == kNoExpiry) {
     keys_.erase(key);
@@ -28,8 +28,8 @@ void ExpiryTable::erase_all() {
 void ExpiryTable::set_time(WallTime time) {
   if (time == time_) return;
   const auto end = counts_.lower_bound(std::max(time, time_));
-  for (auto at = counts_.lower_bound(std::min(time, time_)); at != end; ++at) {
-    expired_ = time > time_ ? expired_ + at->second : expired_ - at->second;
+  for (auto it = counts_.lower_bound(std::min(time, time_)); it != end; ++it) {
+    expired_ = time > time_ ? expired_ + it->second : expired_ - it->second;
   }
   time_ = time;
 }

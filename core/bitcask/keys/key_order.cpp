@@ -19,21 +19,23 @@ u64 most_aligned_between(u64 low, u64 high) { return high & ~(std::bit_floor(low
   const auto weight = [&](const SplitEntry& entry) -> u64 {
     return by_bytes ? sizeof entry.value + entry.key.size() : 1;
   };
-  u64 total = 0;
+  u64 total_weight = 0;
   u64 lowest = UINT64_MAX;
   u64 highest = 0;
   for (const SplitEntry& entry : entries) {
-    total += weight(entry);
+    total_weight += weight(entry);
     lowest = std::min(lowest, entry.position);
     highest = std::max(highest, entry.position);
   }
   // The next bit of the hash divides ordinary keys evenly, so they need no sorting.
   const u64 middle = most_aligned_between(lowest, highest);
-  u64 below = 0;
+  u64 weight_below = 0;
   for (const SplitEntry& entry : entries) {
-    below += weight(entry) * (entry.position < middle ? 1 : 0);
+    weight_below += weight(entry) * (entry.position < middle ? 1 : 0);
   }
-  if (4 * std::min(below, total - below) >= total) return {.position = middle};
+  if (4 * std::min(weight_below, total_weight - weight_below) >= total_weight) {
+    return {.position = middle};
+  }
 
   for (SplitEntry& entry : entries) entry.position = exact_position(entry.hash, entry.key, salt);
   std::vector<SplitEntry> sorted{entries.begin(), entries.end()};
@@ -42,8 +44,8 @@ u64 most_aligned_between(u64 low, u64 high) { return high & ~(std::bit_floor(low
   });
   auto low = sorted.begin();
   auto high = sorted.end() - 1;
-  for (u64 sum = weight(*low); 4 * sum < total;) sum += weight(*++low);
-  for (u64 sum = weight(*high); 4 * sum < total;) sum += weight(*--high);
+  for (u64 sum = weight(*low); 4 * sum < total_weight;) sum += weight(*++low);
+  for (u64 sum = weight(*high); 4 * sum < total_weight;) sum += weight(*--high);
   SNOWFLK_ASSERT(low < high);
   if (low->position != high->position) {
     return {.position = most_aligned_between(low->position, high->position)};

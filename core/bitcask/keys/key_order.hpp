@@ -15,15 +15,15 @@
 
 namespace snowflk::bitcask {
 
-inline constexpr unsigned kCoarseBits = 32;
-inline constexpr unsigned kFineBits = 20;
-inline constexpr unsigned kKeyPositionBits = kCoarseBits + kFineBits;
-inline constexpr u64 kFineMask = (u64{1} << kFineBits) - 1;
+inline constexpr unsigned kPrimaryHashBits = 32;
+inline constexpr unsigned kTieBreakBits = 20;
+inline constexpr unsigned kKeyPositionBits = kPrimaryHashBits + kTieBreakBits;
+inline constexpr u64 kTieBreakMask = (u64{1} << kTieBreakBits) - 1;
 
 /// The position of a key with this hash64(), with zeros for the SipHash part.
-constexpr u64 coarse_position(u64 hash) { return hash >> (64 - kCoarseBits) << kFineBits; }
+constexpr u64 coarse_position(u64 hash) { return hash >> (64 - kPrimaryHashBits) << kTieBreakBits; }
 inline u64 exact_position(u64 hash, Bytes key, u64 salt) {
-  return coarse_position(hash) | siphash13(key, salt, 0) >> (64 - kFineBits);
+  return coarse_position(hash) | siphash13(key, salt, 0) >> (64 - kTieBreakBits);
 }
 
 /// The positions that start with the `bits` bits of `prefix`.

@@ -11,7 +11,7 @@ namespace snowflk::bitcask {
 namespace {
 
 /// A directory row that spans more than one table.
-constexpr u32 kSeveralTables = UINT32_MAX;
+constexpr u32 kSpansMultipleTables = UINT32_MAX;
 
 }  // namespace
 
@@ -24,16 +24,18 @@ Keydir::Keydir(u64 salt, u64 table_keys_max, u64 secret)
 
 // ---- Lookup ------------------------------------------------------------------------------------
 
-u32 Keydir::row_of(u64 hash) const { return depth_ == 0 ? 0 : directory_[hash >> (64 - depth_)]; }
+u32 Keydir::directory_lookup(u64 hash) const {
+  return depth_ == 0 ? 0 : directory_[hash >> (64 - depth_)];
+}
 
 u32 Keydir::table_of(u64 hash, Bytes key) const {
-  const u32 table = row_of(hash);
-  return table != kSeveralTables ? table : search_table(hash, key);
+  const u32 table = directory_lookup(hash);
+  return table != kSpansMultipleTables ? table : search_table(hash, key);
 }
 
 [[gnu::noinline]] u32 Keydir::search_table(u64 hash, Bytes key) const {
   const u64 coarse = coarse_position(hash);
-  const Range& last = ranges_[range_before(coarse + kFineMask + 1)];
+  const Range& last = ranges_[range_before(coarse + kTieBreakMask + 1)];
   if (last.begin < coarse) return last.table;
   return ranges_[range_at(exact_position(hash, key, salt_), as_text(key))].table;
 }
@@ -50,7 +52,7 @@ std::size_t Keydir::range_before(u64 position) const {
   return static_cast<std::size_t>(next - ranges_.begin()) - 1;
 }
 
-std::span<const Keydir::Range> Keydir::ranges_of(KeyRange range) const {
+std::span<const Keydir::Range> Keydir::overlapping_ranges(KeyRange range) const {
   return std::span{ranges_}
       .first(range_before(range.end()) + 1)
       .subspan(range_at(range.begin(), {}));
@@ -66,26 +68,26 @@ std::size_t Keydir::next_table(std::size_t number) const {
   return next == nullptr ? tables_end() : next->number;
 }
 
-bool Keydir::is_crowded(KeyRange range, u64 keys_max, u64 bytes_max) const {
-  const std::span<const Range> ranges = ranges_of(range);
+bool Keydir::range_exceeds_limits(KeyRange range, u64 keys_max, u64 bytes_max) const {
+  const std::span<const Range> ranges = overlapping_ranges(range);
   u64 keys = 0;
   u64 bytes = 0;
-  for (std::size_t at = 1; at + 1 < ranges.size(); ++at) {
-    keys += tables_[ranges[at].table].keys.size();
-    bytes += tables_[ranges[at].table].keys.live_bytes();
+  for (std::size_t index = 1; index + 1 < ranges.size(); ++index) {
+    keys += tables_[ranges[index].table].keys.size();
+    bytes += tables_[ranges[index].table].keys.live_bytes();
     if (keys > keys_max || bytes > bytes_max) return true;
   }
   return false;
 }
 
 void Keydir::prefetch_slot(u64 hash) const {
-  const u32 table = row_of(hash);
-  if (table != kSeveralTables) tables_[table].keys.prefetch_slot(hash);
+  const u32 table = directory_lookup(hash);
+  if (table != kSpansMultipleTables) tables_[table].keys.prefetch_slot(hash);
 }
 
 void Keydir::prefetch_entry(u64 hash) const {
-  const u32 table = row_of(hash);
-  if (table != kSeveralTables) tables_[table].keys.prefetch_entry(hash);
+  const u32 table = directory_lookup(hash);
+  if (table != kSpansMultipleTables) tables_[table].keys.prefetch_entry(hash);
 }
 
 std::optional<u64> Keydir::find(u64 hash, Bytes key) const {
@@ -97,9 +99,9 @@ std::optional<u64> Keydir::find(u64 hash, Bytes key) const {
 // Inlines all callees for speed; rare paths such as split() are marked noinline.
 [[gnu::flatten]] std::optional<u64> Keydir::put(u64 hash, Bytes key, u64 value) {
   const u32 table = table_of(hash, key);
-  const auto before = tables_[table].keys.put(hash, key, value);
+  const auto old_value = tables_[table].keys.put(hash, key, value);
   // NOLINTNEXTLINE(bugprone-optional-value-conversion): g++ copies an optional slowly, via memory.
-  if (before) return *before;
+  if (old_value) return *old_value;
   size_ += 1;
   key_bytes_ += KeydirTable::stored_bytes(key);
   if (tables_[table].keys.is_full(table_keys_max_)) split(table);
@@ -113,11 +115,11 @@ bool Keydir::replace(Bytes key, u64 expected, u64 value) {
 
 std::optional<u64> Keydir::erase(Bytes key) {
   const u64 hash = hash_of(key);
-  const auto before = tables_[table_of(hash, key)].keys.erase(hash, key);
-  if (!before) return std::nullopt;
+  const auto old_value = tables_[table_of(hash, key)].keys.erase(hash, key);
+  if (!old_value) return std::nullopt;
   size_ -= 1;
   key_bytes_ -= KeydirTable::stored_bytes(key);
-  return before;
+  return old_value;
 }
 
 void Keydir::clear() { *this = Keydir{salt_, table_keys_max_, secret_}; }
@@ -130,14 +132,15 @@ void Keydir::erase_all() {
 void Keydir::reserve(u64 keys, u64 key_bytes) {
   SNOWFLK_ASSERT(size_ == 0);
   unsigned bits = 0;
-  while (!KeydirTable::holds(keys >> bits, key_bytes, table_keys_max_)) bits += 1;
+  while (!KeydirTable::can_hold(keys >> bits, key_bytes, table_keys_max_)) bits += 1;
   tables_.resize(std::size_t{1} << bits);
   ranges_.resize(tables_.size());
-  for (u32 at = 0; at < tables_.size(); ++at) {
-    const u64 begin = KeyRange{.bits = bits, .prefix = at}.begin();
-    ranges_[at] = {.begin = begin, .table = at};
-    tables_[at] = {.keys = KeydirTable{salt_, secret_}, .from = {.position = begin}, .number = at};
-    tables_[at].keys.reserve(keys >> bits, key_bytes);
+  for (u32 index = 0; index < tables_.size(); ++index) {
+    const u64 begin = KeyRange{.bits = bits, .prefix = index}.begin();
+    ranges_[index] = {.begin = begin, .table = index};
+    tables_[index] = {
+        .keys = KeydirTable{salt_, secret_}, .from = {.position = begin}, .number = index};
+    tables_[index].keys.reserve(keys >> bits, key_bytes);
   }
   rebuild_directory();
 }
@@ -145,57 +148,58 @@ void Keydir::reserve(u64 keys, u64 key_bytes) {
 // ---- Splitting and joining ---------------------------------------------------------------------
 
 [[gnu::noinline]] void Keydir::split(u32 table) {
-  const u32 upper = static_cast<u32>(tables_.size());
+  const u32 new_table = static_cast<u32>(tables_.size());
   auto [bound, keys] = tables_[table].keys.split(table_keys_max_);
   const std::size_t range = range_at(bound.position, bound.key) + 1;
   ranges_.insert(ranges_.begin() + static_cast<std::ptrdiff_t>(range),
-                 {.begin = bound.position, .table = upper});
+                 {.begin = bound.position, .table = new_table});
   tables_.push_back({.keys = std::move(keys), .from = std::move(bound), .number = tables_end()});
-  2 * tables_.size() > directory_.size() ? rebuild_directory() : fill_rows(range);
+  2 * tables_.size() > directory_.size() ? rebuild_directory() : fill_directory_rows(range);
 
   // Adversarial keys can fill one range after another and leave the earlier ones empty. Let the
   // table count grow only while tables are a quarter full on average.
   const u64 tables_max = 4 + 4 * size_ / table_keys_max_ +
                          4 * (size_ * sizeof(u64) + key_bytes_) / KeydirTable::kArenaMax;
   // A skewed key distribution also leaves the tables preallocated by reserve() unused.
-  const bool is_skewed = row_of(ranges_[range].begin << (64 - kKeyPositionBits)) == kSeveralTables;
-  if (is_skewed || tables_.size() > tables_max) join_sparse_pair();
-  SNOWFLK_ASSERT(tables_.size() <= std::max<u64>(upper, tables_max));
+  const bool is_skewed =
+      directory_lookup(ranges_[range].begin << (64 - kKeyPositionBits)) == kSpansMultipleTables;
+  if (is_skewed || tables_.size() > tables_max) merge_sparse_tables();
+  SNOWFLK_ASSERT(tables_.size() <= std::max<u64>(new_table, tables_max));
   SNOWFLK_ASSERT(directory_.size() <= 4 * tables_.size());
 }
 
-void Keydir::join_sparse_pair() {
+void Keydir::merge_sparse_tables() {
   const auto low = std::ranges::adjacent_find(ranges_, [&](const Range& a, const Range& b) {
     return tables_[a.table].keys.can_join(tables_[b.table].keys, table_keys_max_);
   });
   if (low == ranges_.end()) return;
   // Keep the higher-numbered table, so that a traversal in progress misses no key.
-  const u32 kept = std::max(low[0].table, low[1].table);
-  const u32 removed = low[0].table + low[1].table - kept;
-  tables_[kept].keys.join(tables_[removed].keys);
-  tables_[kept].from = tables_[low->table].from;
-  low->table = kept;
+  const u32 surviving_table = std::max(low[0].table, low[1].table);
+  const u32 removed_table = low[0].table + low[1].table - surviving_table;
+  tables_[surviving_table].keys.join(tables_[removed_table].keys);
+  tables_[surviving_table].from = tables_[low->table].from;
+  low->table = surviving_table;
   ranges_.erase(low + 1);
-  tables_.erase(tables_.begin() + static_cast<std::ptrdiff_t>(removed));
-  for (Range& range : ranges_) range.table -= range.table > removed ? 1 : 0;
+  tables_.erase(tables_.begin() + static_cast<std::ptrdiff_t>(removed_table));
+  for (Range& range : ranges_) range.table -= range.table > removed_table ? 1 : 0;
   rebuild_directory();
 }
 
 void Keydir::rebuild_directory() {
-  directory_.assign(std::bit_ceil(2 * tables_.size()), kSeveralTables);
+  directory_.assign(std::bit_ceil(2 * tables_.size()), kSpansMultipleTables);
   depth_ = static_cast<unsigned>(std::countr_zero(directory_.size()));
-  for (std::size_t range = 0; range < ranges_.size(); ++range) fill_rows(range);
+  for (std::size_t range = 0; range < ranges_.size(); ++range) fill_directory_rows(range);
 }
 
 /// Updates the rows of `directory_` that `range` starts in or covers.
-void Keydir::fill_rows(std::size_t range) {
+void Keydir::fill_directory_rows(std::size_t range) {
   const unsigned shift = kKeyPositionBits - depth_;
   const u32 table = ranges_[range].table;
   const KeyBound& from = tables_[table].from;
   const u64 end =
       range + 1 < ranges_.size() ? ranges_[range + 1].begin >> shift : directory_.size();
   u64 row = from.position >> shift;
-  if (row << shift != from.position || !from.key.empty()) directory_[row++] = kSeveralTables;
+  if (row << shift != from.position || !from.key.empty()) directory_[row++] = kSpansMultipleTables;
   for (; row < end; ++row) directory_[row] = table;
 }
 

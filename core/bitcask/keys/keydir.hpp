@@ -63,17 +63,17 @@ class Keydir {
   /// keys.
   template <class Visit>
   void for_each_in_range(KeyRange range, Visit&& visit) const {
-    for (const Range& part : ranges_of(range)) {
+    for (const Range& part : overlapping_ranges(range)) {
       tables_[part.table].keys.for_each([&](Bytes key, u64) {
         const u64 hash = hash_of(key);
-        const u64 position =
-            range.bits > kCoarseBits ? exact_position(hash, key, salt_) : coarse_position(hash);
+        const u64 position = range.bits > kPrimaryHashBits ? exact_position(hash, key, salt_)
+                                                           : coarse_position(hash);
         if (KeyRange::around(position, range.bits).prefix == range.prefix) visit(key, position);
       });
     }
   }
   /// Whether `range` exceeds either limit, not counting its first and last table. Reads no key.
-  [[nodiscard]] bool is_crowded(KeyRange range, u64 keys_max, u64 bytes_max) const;
+  [[nodiscard]] bool range_exceeds_limits(KeyRange range, u64 keys_max, u64 bytes_max) const;
   /// An upper bound on the bytes of all keys.
   [[nodiscard]] u64 key_bytes_bound() const { return key_bytes_; }
 
@@ -101,19 +101,19 @@ class Keydir {
     SNOWFLK_STATE(begin, table);
   };
 
-  [[nodiscard]] u32 row_of(u64 hash) const;
+  [[nodiscard]] u32 directory_lookup(u64 hash) const;
   [[nodiscard]] u32 table_of(u64 hash, Bytes key) const;
   [[nodiscard]] u32 search_table(u64 hash, Bytes key) const;
   /// Returns the index in `ranges_` of the range that contains (`position`, `key`).
   [[nodiscard]] std::size_t range_at(u64 position, std::string_view key) const;
   /// The index of the last range that begins before `position`. REQUIRES: position > 0.
   [[nodiscard]] std::size_t range_before(u64 position) const;
-  [[nodiscard]] std::span<const Range> ranges_of(KeyRange range) const;
+  [[nodiscard]] std::span<const Range> overlapping_ranges(KeyRange range) const;
   [[nodiscard]] const Table* first_table_from(std::size_t number) const;
   void split(u32 table);
-  void join_sparse_pair();
+  void merge_sparse_tables();
   void rebuild_directory();
-  void fill_rows(std::size_t range);
+  void fill_directory_rows(std::size_t range);
 
   u64 salt_ = 0;
   u64 secret_ = 0;

@@ -16,7 +16,7 @@ constexpr u64 kSlotsMin = 8;
 constexpr u64 kShrinkBytesMin = 4096;  // erase() does not shrink smaller tables
 constexpr u32 kNoEntry = UINT32_MAX;
 constexpr u32 kArenaOffsetMask = (1U << 24) - 1;
-constexpr u64 kEntryHeadBytesMax = sizeof(u64) + 4;
+constexpr u64 kEntryHeaderBytesMax = sizeof(u64) + 4;
 
 constexpr u32 tag_of(u64 hash) { return static_cast<u32>(hash) & ~kArenaOffsetMask; }
 constexpr u64 arena_offset_of(u32 slot) { return slot & kArenaOffsetMask; }
@@ -30,8 +30,8 @@ constexpr u64 slots_for(u64 keys) { return std::bit_ceil(std::max(kSlotsMin, key
 /// memcmp would also load the bytes after a short key, which were not prefetched.
 bool is_same_key(Bytes a, Bytes b) {
   if (a.size() != b.size()) return false;
-  for (std::size_t at = 0; at + 8 <= a.size(); at += 8) {
-    if (load_le64(a.data() + at) != load_le64(b.data() + at)) return false;
+  for (std::size_t pos = 0; pos + 8 <= a.size(); pos += 8) {
+    if (load_le64(a.data() + pos) != load_le64(b.data() + pos)) return false;
   }
   return load_tail(a) == load_tail(b);
 }
@@ -40,13 +40,13 @@ bool is_same_key(Bytes a, Bytes b) {
 
 u64 KeydirTable::probe(u64 hash, Bytes key) const {
   SNOWFLK_ASSERT(size_ < slots_.size());
-  const u64 home = slot_hash_.of(hash, key);
-  u64 at = wrap_index(home);
-  for (; slots_[at] != kNoEntry; at = wrap_index(at + 1)) {
-    if (tag_of(slots_[at]) != tag_of(home)) continue;
-    if (is_same_key(entry_at(arena_offset_of(slots_[at])).key, key)) break;
+  const u64 home_hash = slot_hash_.of(hash, key);
+  u64 pos = wrap_index(home_hash);
+  for (; slots_[pos] != kNoEntry; pos = wrap_index(pos + 1)) {
+    if (tag_of(slots_[pos]) != tag_of(home_hash)) continue;
+    if (is_same_key(entry_at(arena_offset_of(slots_[pos])).key, key)) break;
   }
-  return at;
+  return pos;
 }
 
 void KeydirTable::prefetch_slot(u64 hash) const {
@@ -55,10 +55,12 @@ void KeydirTable::prefetch_slot(u64 hash) const {
 
 void KeydirTable::prefetch_entry(u64 hash) const {
   if (slots_.empty() || is_hardened()) return;
-  const u64 home = slot_hash_.of(hash);
-  u64 at = wrap_index(home);
-  while (slots_[at] != kNoEntry && tag_of(slots_[at]) != tag_of(home)) at = wrap_index(at + 1);
-  const u64 offset = slots_[at] == kNoEntry ? used_ : arena_offset_of(slots_[at]);
+  const u64 home_hash = slot_hash_.of(hash);
+  u64 pos = wrap_index(home_hash);
+  while (slots_[pos] != kNoEntry && tag_of(slots_[pos]) != tag_of(home_hash)) {
+    pos = wrap_index(pos + 1);
+  }
+  const u64 offset = slots_[pos] == kNoEntry ? used_ : arena_offset_of(slots_[pos]);
   prefetch_line(arena_.data() + offset);
   prefetch_line(arena_.data() + std::min<u64>(offset + 32, arena_.size()));
 }
@@ -73,13 +75,13 @@ std::optional<u64> KeydirTable::put(u64 hash, Bytes key, u64 value) {
   SNOWFLK_ASSERT(key.size() <= kKeyBytesMax);
   const u32 slot = slots_.empty() ? kNoEntry : slots_[probe(hash, key)];
   if (slot == kNoEntry) {
-    ensure_capacity(kEntryHeadBytesMax + key.size());
+    ensure_capacity(kEntryHeaderBytesMax + key.size());
     add(hash, key, value);
     return std::nullopt;
   }
-  const u64 before = value_at(arena_offset_of(slot));
+  const u64 old_value = value_at(arena_offset_of(slot));
   store_le<u64>(arena_.data() + arena_offset_of(slot), value);
-  return before;
+  return old_value;
 }
 
 bool KeydirTable::replace(u64 hash, Bytes key, u64 expected, u64 value) {
@@ -89,31 +91,31 @@ bool KeydirTable::replace(u64 hash, Bytes key, u64 expected, u64 value) {
 /// REQUIRES: the key is absent, and a slot is free.
 void KeydirTable::add(u64 hash, Bytes key, u64 value) {
   SNOWFLK_ASSERT(used_ < kArenaOffsetMask);
-  const u64 most = kEntryHeadBytesMax + key.size();
-  if (used_ + most > arena_.size()) grow_arena(most);
-  while (!link(hash, key, used_)) harden();
+  const u64 max_entry_bytes = kEntryHeaderBytesMax + key.size();
+  if (used_ + max_entry_bytes > arena_.size()) grow_arena(max_entry_bytes);
+  while (!try_insert_slot(hash, key, used_)) harden();
   size_ += 1;
 
   std::byte* end = arena_.data() + used_;
   store_le<u64>(end, value);
   end += sizeof(u64);
-  u64 number = 2 * key.size();
-  for (; number >= 0x80; number >>= 7) *end++ = static_cast<std::byte>(number | 0x80);
-  *end++ = static_cast<std::byte>(number);
+  u64 varint = 2 * key.size();
+  for (; varint >= 0x80; varint >>= 7) *end++ = static_cast<std::byte>(varint | 0x80);
+  *end++ = static_cast<std::byte>(varint);
   used_ = static_cast<u64>(std::copy_n(key.data(), key.size(), end) - arena_.data());
 }
 
 /// Inserts a slot for the entry at arena offset `offset`. Returns false on signs of hash flooding;
 /// the caller must then harden() and retry.
-bool KeydirTable::link(u64 hash, Bytes key, u64 offset) {
-  const u64 home = slot_hash_.of(hash, key);
-  u64 at = wrap_index(home);
-  for (; slots_[at] != kNoEntry; at = wrap_index(at + 1)) {
-    if (tag_of(slots_[at]) != tag_of(home) || is_hardened()) continue;
-    if (hash64(entry_at(arena_offset_of(slots_[at])).key, salt_) == hash) return false;
+bool KeydirTable::try_insert_slot(u64 hash, Bytes key, u64 offset) {
+  const u64 home_hash = slot_hash_.of(hash, key);
+  u64 pos = wrap_index(home_hash);
+  for (; slots_[pos] != kNoEntry; pos = wrap_index(pos + 1)) {
+    if (tag_of(slots_[pos]) != tag_of(home_hash) || is_hardened()) continue;
+    if (hash64(entry_at(arena_offset_of(slots_[pos])).key, salt_) == hash) return false;
   }
-  if (wrap_index(at - home) > kProbesMax && !is_hardened()) return false;
-  slots_[at] = tag_of(home) | static_cast<u32>(offset);
+  if (wrap_index(pos - home_hash) > kProbesMax && !is_hardened()) return false;
+  slots_[pos] = tag_of(home_hash) | static_cast<u32>(offset);
   return true;
 }
 
@@ -123,8 +125,8 @@ bool KeydirTable::link(u64 hash, Bytes key, u64 offset) {
   for (const u32 slot : std::exchange(slots_, std::vector<u32>(slots_.size(), kNoEntry))) {
     if (slot == kNoEntry) continue;
     const Bytes key = entry_at(arena_offset_of(slot)).key;
-    const bool linked = link(hash64(key, salt_), key, arena_offset_of(slot));
-    SNOWFLK_ASSERT(linked);
+    const bool inserted = try_insert_slot(hash64(key, salt_), key, arena_offset_of(slot));
+    SNOWFLK_ASSERT(inserted);
   }
 }
 
@@ -137,12 +139,12 @@ std::optional<u64> KeydirTable::erase(u64 hash, Bytes key) {
   dead_bytes_ += entry_at(offset).bytes;
   size_ -= 1;
   // The slots after the hole move back into it, unless that would put them before their home slot.
-  for (u64 at = wrap_index(hole + 1); slots_[at] != kNoEntry; at = wrap_index(at + 1)) {
-    const Bytes moved = entry_at(arena_offset_of(slots_[at])).key;
-    const u64 home = slot_hash_.of(hash64(moved, salt_), moved);
-    if (wrap_index(at - home) < wrap_index(at - hole)) continue;
-    slots_[hole] = slots_[at];
-    hole = at;
+  for (u64 pos = wrap_index(hole + 1); slots_[pos] != kNoEntry; pos = wrap_index(pos + 1)) {
+    const Bytes shifted_key = entry_at(arena_offset_of(slots_[pos])).key;
+    const u64 home_hash = slot_hash_.of(hash64(shifted_key, salt_), shifted_key);
+    if (wrap_index(pos - home_hash) < wrap_index(pos - hole)) continue;
+    slots_[hole] = slots_[pos];
+    hole = pos;
   }
   slots_[hole] = kNoEntry;
   const u64 value = value_at(offset);
@@ -159,7 +161,7 @@ KeydirTable KeydirTable::make_empty_table(u64 slots, u64 arena_bytes) const {
   return table;
 }
 
-bool KeydirTable::holds(u64 keys, u64 key_bytes, u64 keys_max) {
+bool KeydirTable::can_hold(u64 keys, u64 key_bytes, u64 keys_max) {
   return with_margin(keys) < keys_max && with_margin(keys) * (sizeof(u64) + key_bytes) < kArenaMax;
 }
 

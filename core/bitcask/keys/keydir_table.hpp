@@ -44,7 +44,7 @@ class KeydirTable {
   /// Adds the keys of `other`.
   void join(const KeydirTable& other);
   /// Whether one table can hold about `keys` keys of mean size `key_bytes`.
-  static bool holds(u64 keys, u64 key_bytes, u64 keys_max);
+  static bool can_hold(u64 keys, u64 key_bytes, u64 keys_max);
   /// Preallocates for `keys` keys of mean size `key_bytes`. REQUIRES: size() == 0.
   void reserve(u64 keys, u64 key_bytes);
   /// These bring a key's slot, and then its entry, into the processor's cache.
@@ -61,17 +61,17 @@ class KeydirTable {
   /// The encoded size of `key`, including its varint length.
   static u64 stored_bytes(Bytes key) {
     u64 bytes = key.size() + 1;
-    for (u64 number = 2 * key.size(); number >= 0x80; number >>= 7) bytes += 1;
+    for (u64 varint = 2 * key.size(); varint >= 0x80; varint >>= 7) bytes += 1;
     return bytes;
   }
 
   /// Calls visit(key, value) in the order of the arena.
   template <class Visit>
   void for_each(Visit&& visit) const {
-    for (u64 at = 0; at < used_;) {
-      const Entry entry = entry_at(at);
-      if (!entry.erased) visit(entry.key, value_at(at));
-      at += entry.bytes;
+    for (u64 pos = 0; pos < used_;) {
+      const Entry entry = entry_at(pos);
+      if (!entry.erased) visit(entry.key, value_at(pos));
+      pos += entry.bytes;
     }
   }
 
@@ -81,25 +81,25 @@ class KeydirTable {
     u64 bytes = 0;
     bool erased = false;
   };
-  [[nodiscard]] Entry entry_at(u64 at) const {
-    u64 end = at + sizeof(u64);
-    u64 number = 0;
+  [[nodiscard]] Entry entry_at(u64 pos) const {
+    u64 end = pos + sizeof(u64);
+    u64 varint = 0;
     for (unsigned shift = 0;; shift += 7) {
-      const u64 part = std::to_integer<u64>(arena_[end++]);
-      number |= (part & 0x7f) << shift;
-      if (part < 0x80) break;
+      const u64 varint_byte = std::to_integer<u64>(arena_[end++]);
+      varint |= (varint_byte & 0x7f) << shift;
+      if (varint_byte < 0x80) break;
     }
-    const std::size_t length = number / 2;
+    const std::size_t length = varint / 2;
     return {.key = {arena_.data() + end, length},
-            .bytes = end - at + length,
-            .erased = number % 2 != 0};
+            .bytes = end - pos + length,
+            .erased = varint % 2 != 0};
   }
-  [[nodiscard]] u64 value_at(u64 at) const { return load_le<u64>(arena_.data() + at); }
-  [[nodiscard]] u64 wrap_index(u64 at) const { return at & (slots_.size() - 1); }
+  [[nodiscard]] u64 value_at(u64 pos) const { return load_le<u64>(arena_.data() + pos); }
+  [[nodiscard]] u64 wrap_index(u64 pos) const { return pos & (slots_.size() - 1); }
   /// The slot of `key`, or the empty slot where it would go. REQUIRES: slots_ is not empty.
   [[nodiscard]] u64 probe(u64 hash, Bytes key) const;
   void add(u64 hash, Bytes key, u64 value);
-  [[nodiscard]] bool link(u64 hash, Bytes key, u64 offset);
+  [[nodiscard]] bool try_insert_slot(u64 hash, Bytes key, u64 offset);
   void harden();
   void ensure_capacity(u64 entry_bytes);
   void rebuild(u64 slots, u64 spare_bytes);

@@ -14,7 +14,7 @@
 
 namespace snowflk::bitcask {
 
-class Operands {
+class FetchedValues {
  public:
   void clear();
   /// Stores a copy of `value`, which was read from `location`.

@@ -12,7 +12,7 @@ namespace {
 
 /// Buffer capacity that a free slot may retain. Small, because the ring can have thousands of
 /// slots.
-constexpr std::size_t kKeptValueBytesMax = 256;
+constexpr std::size_t kRetainedSlotCapacityMax = 256;
 
 }  // namespace
 
@@ -22,14 +22,14 @@ u64 PendingDerived::add(LogIndex index, u32 sub, Bytes key, Bytes value) {
     SNOWFLK_ASSERT(std::tie(last.index, last.sub) < std::tie(index, sub));
   }
   if (size() == ring_.size()) grow();
-  Slot& added = slot(next_);
-  added.index = index;
-  added.sub = sub;
-  added.done = false;
-  added.key_bytes = key.size();
-  added.bytes.assign(key.begin(), key.end());
-  added.bytes.insert(added.bytes.end(), value.begin(), value.end());
-  bytes_ += added.bytes.size();
+  Slot& new_slot = slot(next_);
+  new_slot.index = index;
+  new_slot.sub = sub;
+  new_slot.done = false;
+  new_slot.key_bytes = key.size();
+  new_slot.bytes.assign(key.begin(), key.end());
+  new_slot.bytes.insert(new_slot.bytes.end(), value.begin(), value.end());
+  bytes_ += new_slot.bytes.size();
   return next_++;
 }
 
@@ -38,8 +38,8 @@ std::optional<u64> PendingDerived::find(LogIndex index, u32 sub) const {
   u64 high = next_;
   while (low < high) {
     const u64 middle = low + (high - low) / 2;
-    const Slot& at = slot(middle);
-    if (std::tie(at.index, at.sub) < std::tie(index, sub)) {
+    const Slot& entry = slot(middle);
+    if (std::tie(entry.index, entry.sub) < std::tie(index, sub)) {
       low = middle + 1;
     } else {
       high = middle;
@@ -54,36 +54,36 @@ std::optional<u64> PendingDerived::find(LogIndex index, u32 sub) const {
 Bytes PendingDerived::key(u64 handle) const {
   SNOWFLK_ASSERT(handle >= first_);
   SNOWFLK_ASSERT(handle < next_);
-  const Slot& at = slot(handle);
-  return Bytes{at.bytes}.first(at.key_bytes);
+  const Slot& entry = slot(handle);
+  return Bytes{entry.bytes}.first(entry.key_bytes);
 }
 
 Bytes PendingDerived::value(u64 handle) const {
   SNOWFLK_ASSERT(handle >= first_);
   SNOWFLK_ASSERT(handle < next_);
-  const Slot& at = slot(handle);
-  SNOWFLK_ASSERT(!at.done);
-  return Bytes{at.bytes}.subspan(at.key_bytes);
+  const Slot& entry = slot(handle);
+  SNOWFLK_ASSERT(!entry.done);
+  return Bytes{entry.bytes}.subspan(entry.key_bytes);
 }
 
 void PendingDerived::done(u64 handle) {
   SNOWFLK_ASSERT(handle >= first_);
   SNOWFLK_ASSERT(handle < next_);
-  Slot& at = slot(handle);
-  SNOWFLK_ASSERT(!at.done);
-  bytes_ -= at.bytes.size();
-  at.done = true;
-  at.bytes.clear();  // The state must not depend on the capacity, which a copy does not keep.
-  release_if_large(at.bytes, kKeptValueBytesMax);
+  Slot& entry = slot(handle);
+  SNOWFLK_ASSERT(!entry.done);
+  bytes_ -= entry.bytes.size();
+  entry.done = true;
+  entry.bytes.clear();  // The state must not depend on the capacity, which a copy does not keep.
+  release_if_large(entry.bytes, kRetainedSlotCapacityMax);
   while (first_ < next_ && slot(first_).done) ++first_;
 }
 
 void PendingDerived::grow() {
-  std::vector<Slot> larger(std::max<std::size_t>(8, 2 * ring_.size()));
+  std::vector<Slot> new_ring(std::max<std::size_t>(8, 2 * ring_.size()));
   for (u64 handle = first_; handle < next_; ++handle) {
-    larger[handle % larger.size()] = std::move(slot(handle));
+    new_ring[handle % new_ring.size()] = std::move(slot(handle));
   }
-  ring_ = std::move(larger);
+  ring_ = std::move(new_ring);
 }
 
 }  // namespace snowflk::bitcask

@@ -10,48 +10,51 @@ namespace snowflk::bitcask {
 namespace {
 
 // A keydir value is a packed location or, if this bit is set, a `PendingDerived` handle.
-constexpr u64 kComputed = 1ULL << 63;
+constexpr u64 kPendingHandleBit = 1ULL << 63;
 constexpr u64 kErased = HintEncoder::kErased;
 
 /// Whether `slot` refers to a derived value that is not on disk yet.
-bool waits_for_disk(u64 slot) { return slot != kErased && (slot & kComputed) != 0; }
+bool is_pending_derived(u64 slot) { return slot != kErased && (slot & kPendingHandleBit) != 0; }
 
 }  // namespace
 
-Found Records::resolve(u64 slot) const {
-  if ((slot & kComputed) != 0) {
-    return Found{
-        .where = Found::Where::memory, .value = pending_.value(slot & ~kComputed), .location = {}};
+KeyLookup Records::resolve(u64 slot) const {
+  if ((slot & kPendingHandleBit) != 0) {
+    return KeyLookup{.where = KeyLookup::Where::memory,
+                     .value = pending_.value(slot & ~kPendingHandleBit),
+                     .location = {}};
   }
   const auto location = RecordLocation::unpack(slot);
   const auto cached = cache_.find(location);
-  if (cached) return Found{.where = Found::Where::memory, .value = *cached, .location = location};
-  return Found{.where = Found::Where::file, .value = {}, .location = location};
+  if (cached) {
+    return KeyLookup{.where = KeyLookup::Where::memory, .value = *cached, .location = location};
+  }
+  return KeyLookup{.where = KeyLookup::Where::file, .value = {}, .location = location};
 }
 
-Found Records::find(Bytes key) const {
+KeyLookup Records::find(Bytes key) const {
   const auto slot = keydir_.find(key);
-  return slot && !deadlines_.has_expired(key) ? resolve(*slot) : Found{};
+  return slot && !deadlines_.has_expired(key) ? resolve(*slot) : KeyLookup{};
 }
 
 void Records::prefetch(std::span<const Bytes> keys) const {
   SNOWFLK_ASSERT(keys.size() <= kPrefetchMax);
   std::array<u64, kPrefetchMax> scratch{};
-  const auto words = std::span{scratch}.first(keys.size());
-  for (std::size_t at = 0; at < keys.size(); ++at) words[at] = keydir_.hash_of(keys[at]);
-  for (const u64 hash : words) keydir_.prefetch_slot(hash);
-  for (const u64 hash : words) keydir_.prefetch_entry(hash);
-  for (std::size_t at = 0; at < keys.size(); ++at) {
-    words[at] = keydir_.find(words[at], keys[at]).value_or(0);
+  const auto hashes_then_locations = std::span{scratch}.first(keys.size());
+  for (std::size_t i = 0; i < keys.size(); ++i) hashes_then_locations[i] = keydir_.hash_of(keys[i]);
+  for (const u64 hash : hashes_then_locations) keydir_.prefetch_slot(hash);
+  for (const u64 hash : hashes_then_locations) keydir_.prefetch_entry(hash);
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    hashes_then_locations[i] = keydir_.find(hashes_then_locations[i], keys[i]).value_or(0);
   }
-  cache_.prefetch(words);
+  cache_.prefetch(hashes_then_locations);
 }
 
 void Records::prefetch_for_change(std::span<const Bytes> keys) const {
   SNOWFLK_ASSERT(keys.size() <= kPrefetchMax);
   std::array<u64, kPrefetchMax> hashes{};
-  for (std::size_t at = 0; at < keys.size(); ++at) hashes[at] = prefetch_slots(keys[at]);
-  for (std::size_t at = 0; at < keys.size(); ++at) prefetch_entries(hashes[at]);
+  for (std::size_t i = 0; i < keys.size(); ++i) hashes[i] = prefetch_slots(keys[i]);
+  for (std::size_t i = 0; i < keys.size(); ++i) prefetch_entries(hashes[i]);
 }
 
 /// First prefetch stage of a put: the key's hash slots. Returns the hash for prefetch_entries().
@@ -67,12 +70,12 @@ void Records::prefetch_entries(u64 hash) const {
   changes_.prefetch_entry(hash);
 }
 
-std::optional<Bytes> Records::value_of(Bytes key, const Operands& operands) const {
-  const Found found = find(key);
+std::optional<Bytes> Records::value_of(Bytes key, const FetchedValues& operands) const {
+  const KeyLookup found = find(key);
   switch (found.where) {
-    case Found::Where::absent: return std::nullopt;
-    case Found::Where::memory: return found.value;
-    case Found::Where::file: break;
+    case KeyLookup::Where::absent: return std::nullopt;
+    case KeyLookup::Where::memory: return found.value;
+    case KeyLookup::Where::file: break;
   }
   const auto value = operands.find(found.location);
   SNOWFLK_ASSERT(value);  // The command requested it through `Query::ensure_loaded`.
@@ -80,7 +83,7 @@ std::optional<Bytes> Records::value_of(Bytes key, const Operands& operands) cons
 }
 
 /// Adds a key's previous record, if any, to the dead bytes. Returns whether the key existed.
-bool Records::count_dead(std::optional<u64> slot) {
+bool Records::add_dead_bytes(std::optional<u64> slot) {
   if (slot && is_on_disk(*slot)) dead_bytes_ += RecordLocation::unpack(*slot).length;
   return slot.has_value();
 }
@@ -94,10 +97,10 @@ void Records::put(Bytes key, Bytes value, RecordLocation location) {
   cache_.put(location, value);
 }
 
-Derived Records::put_computed(LogIndex index, u32 sub, Bytes key, Bytes value) {
+DerivedValue Records::put_computed(LogIndex index, u32 sub, Bytes key, Bytes value) {
   const u64 handle = pending_.add(index, sub, key, value);
-  put_slot(keydir_.hash_of(key), key, kComputed | handle);
-  return Derived{
+  put_slot(keydir_.hash_of(key), key, kPendingHandleBit | handle);
+  return DerivedValue{
       .index = index, .sub = sub, .key = pending_.key(handle), .value = pending_.value(handle)};
 }
 
@@ -106,7 +109,7 @@ void Records::put_uncached(Bytes key, RecordLocation location) {
 }
 
 void Records::put_slot(u64 hash, Bytes key, u64 slot) {
-  count_dead(keydir_.put(hash, key, slot));
+  add_dead_bytes(keydir_.put(hash, key, slot));
   if (tracks_) track_change(hash, key, slot);
 }
 
@@ -116,7 +119,7 @@ void Records::derived_durable(LogIndex index, u32 sub, RecordLocation location) 
   const Bytes key = pending_.key(*handle);
   cache_.prefetch_slot(location.pack());
   prefetch_entries(prefetch_slots(key));
-  const u64 slot = kComputed | *handle;
+  const u64 slot = kPendingHandleBit | *handle;
   // Repoint the key only if no later command has overwritten it.
   if (keydir_.replace(key, slot, location.pack())) cache_.put(location, pending_.value(*handle));
   if (tracks_) {
@@ -127,7 +130,7 @@ void Records::derived_durable(LogIndex index, u32 sub, RecordLocation location) 
 }
 
 bool Records::erase(Bytes key) {
-  const bool existed = count_dead(keydir_.erase(key));
+  const bool existed = add_dead_bytes(keydir_.erase(key));
   if (existed && tracks_) track_change(key, kErased);
   const bool had_expired = deadlines_.has_expired(key);
   set_deadline(key, kNoExpiry);
@@ -135,7 +138,7 @@ bool Records::erase(Bytes key) {
 }
 
 void Records::erase_all() {
-  keydir_.for_each([&](Bytes, u64 slot) { count_dead(slot); });
+  keydir_.for_each([&](Bytes, u64 slot) { add_dead_bytes(slot); });
   keydir_.erase_all();
   deadlines_.erase_all();
   changes_.clear();
@@ -150,7 +153,7 @@ void Records::set_deadline(Bytes key, WallTime deadline) {
   }
 }
 
-u64 Records::reap(std::size_t table) {
+u64 Records::erase_expired(std::size_t table) {
   std::vector<std::string> expired;
   deadlines_.keys().for_each_in(table, [&](Bytes key, u64 deadline) {
     if (deadlines_.has_passed({static_cast<i64>(deadline)})) expired.emplace_back(as_text(key));
@@ -161,30 +164,31 @@ u64 Records::reap(std::size_t table) {
 
 // A three-stage pipeline: prefetch the key's slots, prefetch its entries, then insert it.
 [[gnu::flatten]] void BulkPuts::put(u32 offset, u32 length, Bytes key) {
-  if (taken_ - done_ == kPipelineDepth) put_oldest();
-  row(taken_++) = {.key = key,
-                   .hash = records_.prefetch_slots(key),
-                   .place = RecordLocation::of(segment_, offset_ + offset, length).pack()};
-  if (taken_ >= kPipelineDepth / 2) {
-    records_.prefetch_entries(row(taken_ - kPipelineDepth / 2).hash);
+  if (queued_count_ - inserted_count_ == kPipelineDepth) put_oldest();
+  row(queued_count_++) = {
+      .key = key,
+      .hash = records_.prefetch_slots(key),
+      .encoded_location = RecordLocation::of(segment_, offset_ + offset, length).pack()};
+  if (queued_count_ >= kPipelineDepth / 2) {
+    records_.prefetch_entries(row(queued_count_ - kPipelineDepth / 2).hash);
   }
 }
 
 void BulkPuts::put_oldest() {
-  const Row& oldest = row(done_++);
-  records_.put_slot(oldest.hash, oldest.key, oldest.place);
+  const PendingPut& oldest = row(inserted_count_++);
+  records_.put_slot(oldest.hash, oldest.key, oldest.encoded_location);
 }
 
 void BulkPuts::flush() {
-  while (done_ < taken_) put_oldest();
+  while (inserted_count_ < queued_count_) put_oldest();
 }
 
 // ---- Snapshots ---------------------------------------------------------------------------------
 
 void Records::track_change(u64 hash, Bytes key, u64 slot) {
-  const auto before = changes_.put(hash, key, slot);
-  if (before && waits_for_disk(*before)) changes_computed_ -= 1;
-  if (waits_for_disk(slot)) changes_computed_ += 1;
+  const auto old_slot = changes_.put(hash, key, slot);
+  if (old_slot && is_pending_derived(*old_slot)) changes_computed_ -= 1;
+  if (is_pending_derived(slot)) changes_computed_ += 1;
 }
 
 void Records::freeze() {
@@ -201,11 +205,11 @@ bool Records::relocate(Bytes key, const RecordLocation& from, const RecordLocati
   return true;
 }
 
-void Records::load(Bytes key, u64 place) {
-  if (place == kErased) {
+void Records::load(Bytes key, u64 encoded_location) {
+  if (encoded_location == kErased) {
     keydir_.erase(key);
   } else {
-    keydir_.put(key, place);
+    keydir_.put(key, encoded_location);
   }
 }
 

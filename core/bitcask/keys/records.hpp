@@ -3,7 +3,7 @@
 // Values stay in the log entries that wrote them. `Records` holds a keydir that points into the
 // log, a bounded value cache, and the derived values that are not on disk yet. Before a command
 // runs, it declares the values that it needs (`Query::ensure_loaded` in machine.hpp), and those on
-// disk are passed in as `Operands`. No reply therefore depends on what happens to be cached.
+// disk are passed in as `FetchedValues`. No reply therefore depends on what happens to be cached.
 #pragma once
 
 #include <array>
@@ -23,7 +23,7 @@ namespace snowflk::bitcask {
 
 /// A value computed by a command, such as the result of INCR. The store writes it with the next
 /// batch, and derived_durable() reports its location. `sub` numbers one entry's values from 0.
-struct Derived {
+struct DerivedValue {
   LogIndex index;
   u32 sub = 0;
   Bytes key;  // `key` and `value` are valid until derived_durable(index, sub)
@@ -31,7 +31,7 @@ struct Derived {
 };
 
 /// The result of a key lookup.
-struct Found {
+struct KeyLookup {
   enum class Where : u8 { absent, memory, file };
   Where where = Where::absent;
   Bytes value;              // set for `Where::memory`; valid until the next modification
@@ -56,10 +56,10 @@ class Records {
         frozen_deadlines_(options.salt, options.table_keys_max, options.secret) {}
 
   /// Looks up `key`. Expired keys count as absent here, in size() and in for_each().
-  [[nodiscard]] Found find(Bytes key) const;
+  [[nodiscard]] KeyLookup find(Bytes key) const;
   /// Returns the value, valid until the next modification, or nullopt if the key is absent.
   /// REQUIRES: the value is in memory or in `operands`.
-  [[nodiscard]] std::optional<Bytes> value_of(Bytes key, const Operands& operands) const;
+  [[nodiscard]] std::optional<Bytes> value_of(Bytes key, const FetchedValues& operands) const;
   [[nodiscard]] u64 size() const { return keydir_.size() - deadlines_.expired(); }
   /// Prefetches these keys and their values. REQUIRES: there are at most kPrefetchMax.
   void prefetch(std::span<const Bytes> keys) const;
@@ -72,7 +72,7 @@ class Records {
   /// Like put(), but caches no value. `location` may be `kCorruptValueLocation`.
   void put_uncached(Bytes key, RecordLocation location);
   /// Stores a value computed by entry `index`. The result is valid until that value is durable.
-  Derived put_computed(LogIndex index, u32 sub, Bytes key, Bytes value);
+  DerivedValue put_computed(LogIndex index, u32 sub, Bytes key, Bytes value);
   /// Returns whether the key existed.
   bool erase(Bytes key);
   void erase_all();
@@ -82,10 +82,10 @@ class Records {
   void set_deadline(Bytes key, WallTime deadline);
   void set_time(WallTime time) { deadlines_.set_time(time); }
   /// Erases the expired keys in one table of deadlines().keys(). Returns their number.
-  u64 reap(std::size_t table);
+  u64 erase_expired(std::size_t table);
 
   /// Caches a value that was read from disk, possibly evicting others.
-  void remember(RecordLocation location, Bytes value) { cache_.put(location, value); }
+  void cache_value(RecordLocation location, Bytes value) { cache_.put(location, value); }
   /// The derived record (index, sub) is durable at `location`. If its key still has this value, the
   /// keydir points there from now on. Does nothing if the record is not pending.
   void derived_durable(LogIndex index, u32 sub, RecordLocation location);
@@ -98,7 +98,7 @@ class Records {
   [[nodiscard]] u64 changes() const { return changes_.size() + changed_deadlines_.size(); }
   [[nodiscard]] const Keydir& changed() const { return changes_; }
   /// Whether erase_all() was called since the last freeze(). If so, changed() holds every key.
-  [[nodiscard]] bool was_emptied() const { return was_emptied_; }
+  [[nodiscard]] bool was_cleared() const { return was_emptied_; }
   /// Moves the modified keys and their current locations to frozen(), for a snapshot to write.
   /// REQUIRES: frozen() is empty.
   void freeze();
@@ -121,7 +121,7 @@ class Records {
   /// As Keydir::reserve(), before the first load().
   void reserve(u64 keys, u64 key_bytes) { keydir_.reserve(keys, key_bytes); }
   /// Applies one row of a hint file.
-  void load(Bytes key, u64 place);
+  void load(Bytes key, u64 encoded_location);
   void load_expiry(Bytes key, WallTime deadline) { deadlines_.set(key, deadline); }
 
   /// Derived values that are not yet durable. The node applies backpressure when they pile up.
@@ -141,13 +141,13 @@ class Records {
 
  private:
   friend class BulkPuts;
-  [[nodiscard]] Found resolve(u64 slot) const;
+  [[nodiscard]] KeyLookup resolve(u64 slot) const;
   [[nodiscard]] u64 prefetch_slots(Bytes key) const;
   void prefetch_entries(u64 hash) const;
   void put_slot(u64 hash, Bytes key, u64 slot);
   void track_change(Bytes key, u64 slot) { track_change(changes_.hash_of(key), key, slot); }
   void track_change(u64 hash, Bytes key, u64 slot);
-  bool count_dead(std::optional<u64> slot);
+  bool add_dead_bytes(std::optional<u64> slot);
 
   Keydir keydir_;
   ValueCache cache_;
@@ -180,20 +180,20 @@ class BulkPuts {
 
  private:
   static constexpr std::size_t kPipelineDepth = 16;
-  struct Row {
+  struct PendingPut {
     Bytes key;
     u64 hash = 0;
-    u64 place = 0;
+    u64 encoded_location = 0;
   };
-  Row& row(std::size_t number) { return rows_[number % kPipelineDepth]; }
+  PendingPut& row(std::size_t number) { return rows_[number % kPipelineDepth]; }
   void put_oldest();
 
   Records& records_;
   u64 segment_;
   u64 offset_;
-  std::size_t taken_ = 0;
-  std::size_t done_ = 0;
-  std::array<Row, kPipelineDepth> rows_{};
+  std::size_t queued_count_ = 0;
+  std::size_t inserted_count_ = 0;
+  std::array<PendingPut, kPipelineDepth> rows_{};
 };
 
 }  // namespace snowflk::bitcask

@@ -18,32 +18,34 @@ std::optional<Bytes> ValueCache::find(RecordLocation location) const {
   const Slot slot = table_[slot_of(location.pack())];
   if (slot.place == 0) return std::nullopt;
   const u64 place = u64{slot.place - 1} * 8;
-  return Bytes{bytes_}.subspan(place + kHeadBytes, word_at(place + 8));
+  return Bytes{bytes_}.subspan(place + kEntryHeaderBytes, word_at(place + 8));
 }
 
 void ValueCache::put(RecordLocation location, Bytes value) {
-  const u64 need = bytes_of(value.size());
-  if (need > bytes_max_ / 4 || find(location)) return;
-  ensure_capacity(need);
-  if (bytes_.size() < head_ + need) bytes_.resize(head_ + need);
+  const u64 needed_bytes = entry_size(value.size());
+  if (needed_bytes > bytes_max_ / 4 || find(location)) return;
+  ensure_capacity(needed_bytes);
+  if (bytes_.size() < head_ + needed_bytes) bytes_.resize(head_ + needed_bytes);
   set_word(head_, location.pack());
   set_word(head_ + 8, value.size());
-  if (!value.empty()) std::memcpy(bytes_.data() + head_ + kHeadBytes, value.data(), value.size());
+  if (!value.empty()) {
+    std::memcpy(bytes_.data() + head_ + kEntryHeaderBytes, value.data(), value.size());
+  }
   insert(location.pack(), head_);
-  head_ += need;
+  head_ += needed_bytes;
   if (wrapped_) prefetch_slot(word_at(tail_));  // The next put is likely to evict the tail.
 }
 
-/// Evicts values until `need` bytes at `head_` are free and within the size limit.
-void ValueCache::ensure_capacity(u64 need) {
+/// Evicts values until `needed_bytes` bytes at `head_` are free and within the size limit.
+void ValueCache::ensure_capacity(u64 needed_bytes) {
   while (true) {
     if (wrapped_) {
-      if (head_ + need <= tail_) return;
+      if (head_ + needed_bytes <= tail_) return;
       evict_oldest();
-    } else if (head_ + need <= bytes_max_) {
+    } else if (head_ + needed_bytes <= bytes_max_) {
       return;
     } else {
-      SNOWFLK_ASSERT(count_ > 0);  // An empty ring begins at 0, and `need` fits in it.
+      SNOWFLK_ASSERT(count_ > 0);  // An empty ring begins at 0, and `needed_bytes` fits in it.
       end_ = head_;
       head_ = 0;
       wrapped_ = true;
@@ -54,7 +56,7 @@ void ValueCache::ensure_capacity(u64 need) {
 void ValueCache::evict_oldest() {
   SNOWFLK_ASSERT(count_ > 0);
   const u64 location = word_at(tail_);
-  const u64 bytes = bytes_of(word_at(tail_ + 8));
+  const u64 bytes = entry_size(word_at(tail_ + 8));
   remove_from_table(location);
   tail_ += bytes;
   if (wrapped_ && tail_ == end_) {
@@ -74,10 +76,10 @@ u64 ValueCache::slot_of(u64 location) const {
   SNOWFLK_ASSERT(count_ < table_.size());
   const u64 mask = table_.size() - 1;
   const u32 hash = hash_of(location);
-  for (u64 at = hash & mask;; at = (at + 1) & mask) {
-    const Slot slot = table_[at];
-    if (slot.place == 0) return at;
-    if (slot.hash == hash && word_at(u64{slot.place - 1} * 8) == location) return at;
+  for (u64 index = hash & mask;; index = (index + 1) & mask) {
+    const Slot slot = table_[index];
+    if (slot.place == 0) return index;
+    if (slot.hash == hash && word_at(u64{slot.place - 1} * 8) == location) return index;
   }
 }
 
@@ -91,10 +93,10 @@ void ValueCache::prefetch(std::span<const u64> locations) const {
   for (const u64 location : locations) prefetch_slot(location);
   for (const u64 location : locations) {
     const u32 hash = hash_of(location);
-    u64 at = hash & mask;
-    while (table_[at].place != 0 && table_[at].hash != hash) at = (at + 1) & mask;
-    if (table_[at].place == 0) continue;
-    const u64 place = u64{table_[at].place - 1} * 8;
+    u64 index = hash & mask;
+    while (table_[index].place != 0 && table_[index].hash != hash) index = (index + 1) & mask;
+    if (table_[index].place == 0) continue;
+    const u64 place = u64{table_[index].place - 1} * 8;
     prefetch_line(bytes_.data() + place);
     prefetch_line(bytes_.data() + std::min<u64>(place + 64, bytes_.size()));
   }
@@ -122,27 +124,27 @@ void ValueCache::remove_from_table(u64 location) {
   const u64 mask = table_.size() - 1;
   u64 hole = slot_of(location);
   SNOWFLK_ASSERT(table_[hole].place != 0);
-  for (u64 at = (hole + 1) & mask; table_[at].place != 0; at = (at + 1) & mask) {
-    const u64 wanted = table_[at].hash & mask;
-    const bool reachable = ((at - wanted) & mask) >= ((at - hole) & mask);
-    if (!reachable) continue;
-    table_[hole] = table_[at];
-    hole = at;
+  for (u64 index = (hole + 1) & mask; table_[index].place != 0; index = (index + 1) & mask) {
+    const u64 home_slot = table_[index].hash & mask;
+    const bool can_fill_hole = ((index - home_slot) & mask) >= ((index - hole) & mask);
+    if (!can_fill_hole) continue;
+    table_[hole] = table_[index];
+    hole = index;
   }
   table_[hole] = Slot{};
   count_ -= 1;
 }
 
 void ValueCache::rebuild_table(u64 slots) {
-  std::vector<Slot> old;
-  old.swap(table_);
+  std::vector<Slot> old_table;
+  old_table.swap(table_);
   table_.assign(slots, Slot{});
   const u64 mask = table_.size() - 1;
-  for (const Slot& slot : old) {
+  for (const Slot& slot : old_table) {
     if (slot.place == 0) continue;
-    u64 at = slot.hash & mask;
-    while (table_[at].place != 0) at = (at + 1) & mask;
-    table_[at] = slot;
+    u64 index = slot.hash & mask;
+    while (table_[index].place != 0) index = (index + 1) & mask;
+    table_[index] = slot;
   }
 }
 

@@ -41,8 +41,8 @@ class ValueCache {
     u32 hash = 0;
     SNOWFLK_STATE(place, hash);
   };
-  static constexpr u64 kHeadBytes = 16;
-  static u64 bytes_of(u64 value_bytes) { return kHeadBytes + (value_bytes + 7) / 8 * 8; }
+  static constexpr u64 kEntryHeaderBytes = 16;
+  static u64 entry_size(u64 value_bytes) { return kEntryHeaderBytes + (value_bytes + 7) / 8 * 8; }
 
   [[nodiscard]] u64 word_at(u64 place) const;
   void set_word(u64 place, u64 word);
@@ -52,7 +52,7 @@ class ValueCache {
   [[nodiscard]] u64 slot_of(u64 location) const;
   void insert(u64 location, u64 place);
   void remove_from_table(u64 location);
-  void ensure_capacity(u64 need);
+  void ensure_capacity(u64 needed_bytes);
   void evict_oldest();
   void harden();
   void rebuild_table(u64 slots);

@@ -29,14 +29,14 @@ void BatchBuffer::append(LogIndex index, const EntryRow& row, Bytes payload, u64
 void BatchBuffer::truncate(LogIndex from, bool already_written, u64 ticket) {
   u64 first_dropped_ticket = ticket;
   if (!entries_.empty() && from.value < first_index_ + entries_.size()) {
-    const std::size_t kept = from.value <= first_index_ ? 0 : from.value - first_index_;
+    const std::size_t kept_count = from.value <= first_index_ ? 0 : from.value - first_index_;
     u64 bytes = 0;
-    for (std::size_t i = 0; i < kept; ++i) bytes += align_up(entries_[i].size, kPayloadAlign);
+    for (std::size_t i = 0; i < kept_count; ++i) bytes += align_up(entries_[i].size, kPayloadAlign);
     // The truncation inherits the ticket of the first dropped entry, so that this ticket is not
     // reported durable before the truncation is.
-    first_dropped_ticket = tickets_[kept];
-    entries_.resize(kept);
-    tickets_.resize(kept);
+    first_dropped_ticket = tickets_[kept_count];
+    entries_.resize(kept_count);
+    tickets_.resize(kept_count);
     payloads_.resize(bytes);
   }
   if (!already_written) return;
@@ -57,23 +57,23 @@ u64 BatchBuffer::first_ticket() const {
   return trunc_ticket_ == 0 ? tickets_.front() : std::min(trunc_ticket_, tickets_.front());
 }
 
-BatchBuffer::BatchPrefix BatchBuffer::prefix(u64 load) const {
+BatchBuffer::BatchPrefix BatchBuffer::prefix(u64 max_body_bytes) const {
   // Fast path: this runs for every proposal, so avoid iterating when everything fits.
-  if (buffered_entry_bytes() + buffered_derived_bytes() <= load) return all();
+  if (buffered_entry_bytes() + buffered_derived_bytes() <= max_body_bytes) return all();
   BatchPrefix prefix;
-  u64 taken = 0;
+  u64 body_bytes = 0;
   // Reserve up to half of the batch for derived records, so that neither kind starves.
-  const u64 entry_budget = load - std::min(buffered_derived_bytes(), load / 2);
+  const u64 entry_budget = max_body_bytes - std::min(buffered_derived_bytes(), max_body_bytes / 2);
   for (const EntryRow& row : entries_) {
     const u64 payload = align_up(row.size, kPayloadAlign);
-    if (prefix.entries != 0 && taken + kEntryRowBytes + payload > entry_budget) break;
-    taken += kEntryRowBytes + payload;
+    if (prefix.entries != 0 && body_bytes + kEntryRowBytes + payload > entry_budget) break;
+    body_bytes += kEntryRowBytes + payload;
     prefix.entries += 1;
     prefix.payload_bytes += payload;
   }
   for (const DerivedRow& row : derived_) {
-    if (prefix.derived != 0 && taken + kDerivedRowBytes + row.bytes > load) break;
-    taken += kDerivedRowBytes + row.bytes;
+    if (prefix.derived != 0 && body_bytes + kDerivedRowBytes + row.bytes > max_body_bytes) break;
+    body_bytes += kDerivedRowBytes + row.bytes;
     prefix.derived += 1;
     prefix.record_bytes += row.bytes;
   }

@@ -36,15 +36,16 @@ class BatchBuffer {
   [[nodiscard]] u64 first_index() const { return entries_.empty() ? 0 : first_index_; }
   [[nodiscard]] u64 trunc_from() const { return trunc_from_; }
 
-  /// The prefix of the buffer that goes into one batch. prefix() limits it to `load` bytes, but
-  /// always includes the first entry and the first derived record, so oversized ones cannot starve.
+  /// The prefix of the buffer that goes into one batch. prefix() limits it to `max_body_bytes`
+  /// bytes, but always includes the first entry and the first derived record, so oversized ones
+  /// cannot starve.
   struct BatchPrefix {
     std::size_t entries = 0;
     u64 payload_bytes = 0;
     std::size_t derived = 0;
     u64 record_bytes = 0;
   };
-  [[nodiscard]] BatchPrefix prefix(u64 load) const;
+  [[nodiscard]] BatchPrefix prefix(u64 max_body_bytes) const;
   [[nodiscard]] BatchPrefix all() const;
   [[nodiscard]] BatchBody body(const BatchPrefix& prefix) const;
   /// Removes `prefix` and the pending truncation, once they have been encoded into a batch.

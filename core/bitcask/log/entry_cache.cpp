@@ -9,7 +9,7 @@ namespace snowflk::bitcask {
 namespace {
 
 constexpr u64 kCachedRowsMin = 64;
-constexpr u64 kBytesMin = 4096;
+constexpr u64 kEntryCacheBytesMin = 4096;
 
 }  // namespace
 
@@ -78,21 +78,23 @@ std::optional<u64> EntryCache::find_free_offset(u64 size) const {
 }
 
 void EntryCache::grow_bytes(u64 size) {
-  std::vector<std::byte> larger(std::max(kBytesMin, 2 * bytes_.size() + size));
+  std::vector<std::byte> new_ring(std::max(kEntryCacheBytesMin, 2 * bytes_.size() + size));
   u64 at = 0;
-  for (u64 nth = 0; nth < count_; ++nth) {
-    Row& moved = rows_[(first_row_ + nth) & (rows_.size() - 1)];
-    if (moved.size != 0) std::memcpy(larger.data() + at, bytes_.data() + moved.at, moved.size);
-    moved.at = at;
-    at += moved.size;
+  for (u64 position = 0; position < count_; ++position) {
+    Row& moved_row = rows_[(first_row_ + position) & (rows_.size() - 1)];
+    if (moved_row.size != 0) {
+      std::memcpy(new_ring.data() + at, bytes_.data() + moved_row.at, moved_row.size);
+    }
+    moved_row.at = at;
+    at += moved_row.size;
   }
-  bytes_.swap(larger);
+  bytes_.swap(new_ring);
 }
 
 void EntryCache::grow_rows() {
-  std::vector<Row> larger(std::max<u64>(kCachedRowsMin, 2 * rows_.size()));
-  for (u64 nth = 0; nth < count_; ++nth) larger[nth] = row(nth);
-  rows_.swap(larger);
+  std::vector<Row> new_ring(std::max<u64>(kCachedRowsMin, 2 * rows_.size()));
+  for (u64 position = 0; position < count_; ++position) new_ring[position] = row(position);
+  rows_.swap(new_ring);
   first_row_ = 0;
 }
 

@@ -34,8 +34,8 @@ class EntryCache {
     u32 size = 0;
     SNOWFLK_STATE(at, size);
   };
-  [[nodiscard]] const Row& row(u64 nth) const {
-    return rows_[(first_row_ + nth) & (rows_.size() - 1)];
+  [[nodiscard]] const Row& row(u64 position) const {
+    return rows_[(first_row_ + position) & (rows_.size() - 1)];
   }
   void evict();
   void pop_front();

@@ -7,28 +7,32 @@
 
 namespace snowflk::bitcask {
 
-void MetaWriter::start(const Meta& found, unsigned missing, Output out) {
-  durable_ = found;
-  wanted_ = found;
+void MetaWriter::start(const Meta& recovered, unsigned missing_files, Output out) {
+  durable_ = recovered;
+  wanted_ = recovered;
   slot_.resize(kMetaSlotBytes);
-  if (found.generation != 0) write(found, missing, out);
+  if (recovered.generation != 0) write(recovered, missing_files, out);
 }
 
 // Uses the background queue, which orders the erasure before the next manifest and therefore before
 // the next generation. That queue is not ordered after the write in start(), so the recovered
 // generation is synced here too, before anything is erased.
 void MetaWriter::erase_next_slot(unsigned unreadable_files, Output out) {
-  static constexpr std::array<std::byte, kMetaSlotBytes> kBlank{};
+  static constexpr std::array<std::byte, kMetaSlotBytes> kZeroSlot{};
   if (unreadable_files == 0) return;
-  const auto store = [&](u64 number, u64 generation, Bytes bytes) {
+  const auto write_and_sync_slot = [&](u64 number, u64 generation, Bytes bytes) {
     const FileId file{FileKind::meta, number};
     out.disk.issue(Lane::background,
                    Write{.file = file, .offset = meta_slot_offset(generation), .bytes = bytes});
     out.disk.issue(Lane::background, Sync{.file = file});
   };
-  for (u64 number = 0; number < kMetaFiles; ++number) store(number, durable_.generation, slot_);
   for (u64 number = 0; number < kMetaFiles; ++number) {
-    if ((unreadable_files >> number & 1U) != 0) store(number, durable_.generation + 1, kBlank);
+    write_and_sync_slot(number, durable_.generation, slot_);
+  }
+  for (u64 number = 0; number < kMetaFiles; ++number) {
+    if ((unreadable_files >> number & 1U) != 0) {
+      write_and_sync_slot(number, durable_.generation + 1, kZeroSlot);
+    }
   }
 }
 
@@ -78,18 +82,18 @@ void MetaWriter::flush(Output out) {
   write(wanted_, 0, out);
 }
 
-void MetaWriter::write(const Meta& meta, unsigned missing, Output out) {
+void MetaWriter::write(const Meta& meta, unsigned missing_files, Output out) {
   flying_ = meta;
   encode_meta(flying_, slot_);
   const u64 offset = meta_slot_offset(flying_.generation);
   for (u64 file = 0; file < kMetaFiles; ++file) {
-    if ((missing >> file & 1U) != 0) continue;
+    if ((missing_files >> file & 1U) != 0) continue;
     const u64 sequence = out.disk.issue(
         Lane::log, Write{.file = {FileKind::meta, file}, .offset = offset, .bytes = slot_});
     if (first_operation_ == 0) first_operation_ = sequence;
   }
   for (u64 file = 0; file < kMetaFiles; ++file) {
-    if ((missing >> file & 1U) != 0) continue;
+    if ((missing_files >> file & 1U) != 0) continue;
     last_operation_ = out.disk.issue(Lane::log, Sync{.file = {FileKind::meta, file}});
   }
 }
@@ -103,8 +107,8 @@ bool MetaWriter::on_done(u64 up_to) {
   return true;
 }
 
-void MetaWriter::write_again(Output out) {
-  SNOWFLK_ASSERT(at_rest());
+void MetaWriter::force_new_generation(Output out) {
+  SNOWFLK_ASSERT(is_quiescent());
   mark_dirty(0);
   flush(out);
 }

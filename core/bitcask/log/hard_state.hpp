@@ -17,9 +17,9 @@ class MetaWriter {
  public:
   /// Starts from the recovered metadata and first rewrites it, because it may be in only one file
   /// or only in the page cache. The next generation waits for that write; otherwise a later
-  /// recovery could not prove which generation is the newest (docs/build-on/FORMAT.md). `missing`
-  /// is a bitmask of the files that do not exist yet.
-  void start(const Meta& found, unsigned missing, Output out);
+  /// recovery could not prove which generation is the newest (docs/build-on/FORMAT.md).
+  /// `missing_files` is a bitmask of the files that do not exist yet.
+  void start(const Meta& recovered, unsigned missing_files, Output out);
   /// Zeroes the next slot of each file in the bitmask `unreadable_files`. That slot was unreadable,
   /// and may hold an unfinished generation whose number and manifest are about to be reused.
   /// REQUIRES: called right after start().
@@ -36,15 +36,15 @@ class MetaWriter {
 
   /// Writes the next generation if something has changed and none is in flight.
   void flush(Output out);
-  /// Writes the next generation even if nothing has changed. REQUIRES: at_rest().
-  void write_again(Output out);
+  /// Writes the next generation even if nothing has changed. REQUIRES: is_quiescent().
+  void force_new_generation(Output out);
   /// Handles completed log writes through `up_to`. Returns true if a generation became durable.
   bool on_done(u64 up_to);
   /// Whether this object issued operation `sequence` on the log's disk queue.
   [[nodiscard]] bool owns(u64 sequence) const;
 
   /// Whether all changes are durable.
-  [[nodiscard]] bool at_rest() const { return !dirty_ && first_operation_ == 0; }
+  [[nodiscard]] bool is_quiescent() const { return !dirty_ && first_operation_ == 0; }
   /// The newest durable generation.
   [[nodiscard]] const Meta& durable() const { return durable_; }
   /// The ticket of the oldest change that is not yet durable; 0 if none.
@@ -52,7 +52,7 @@ class MetaWriter {
 
  private:
   void mark_dirty(u64 ticket);
-  void write(const Meta& meta, unsigned missing, Output out);
+  void write(const Meta& meta, unsigned missing_files, Output out);
 
   Meta durable_;
   Meta flying_;  // the generation being written

@@ -8,13 +8,13 @@
 
 namespace snowflk::bitcask {
 
-void Rotation::start(Manifest&& manifest, u64 next_segment) {
+void SegmentRotator::start(Manifest&& manifest, u64 next_segment) {
   manifest_ = std::move(manifest);
   next_segment_ = next_segment;
 }
 
-void Rotation::make(const SegmentHeader& header, u64 base_index, unsigned missing_meta,
-                    Output out) {
+void SegmentRotator::make(const SegmentHeader& header, u64 base_index, unsigned missing_meta,
+                          Output out) {
   SNOWFLK_ASSERT(can_create_segment());
   SNOWFLK_ASSERT(header.segment == next_segment_);
   next_segment_ += 1;
@@ -26,24 +26,24 @@ void Rotation::make(const SegmentHeader& header, u64 base_index, unsigned missin
   begin(missing_meta_ != 0 ? RotationStep::creating_meta : RotationStep::creating_segment, out);
 }
 
-SegmentHeader Rotation::take() {
+SegmentHeader SegmentRotator::take() {
   SNOWFLK_ASSERT(ready());
-  const SegmentHeader taken = *spare_;
+  const SegmentHeader spare_header = *spare_;
   spare_.reset();
-  return taken;
+  return spare_header;
 }
 
-u64 Rotation::issue(const DiskAction& action, Output out) {
+u64 SegmentRotator::issue(const DiskAction& action, Output out) {
   waits_for_ = out.disk.issue(Lane::background, action);
   return waits_for_;
 }
 
-void Rotation::begin(RotationStep step, Output out) {
+void SegmentRotator::begin(RotationStep step, Output out) {
   step_ = step;
   switch (step) {
     case RotationStep::creating_meta:
     case RotationStep::creating_segment:
-    case RotationStep::creating_manifest: return create_next(out);
+    case RotationStep::creating_manifest: return issue_create(out);
     case RotationStep::writing_segment: return write_segment(out);
     case RotationStep::writing_manifest: return write_manifest(out);
     case RotationStep::renaming_manifest: return rename_manifest(out);
@@ -53,7 +53,7 @@ void Rotation::begin(RotationStep step, Output out) {
 }
 
 // Issues the current step's Create. If the disk is full, flush() retries it later.
-void Rotation::create_next(Output out) {
+void SegmentRotator::issue_create(Output out) {
   lacks_space_ = false;
   retry_at_.reset();
   if (step_ == RotationStep::creating_meta) {
@@ -71,7 +71,7 @@ void Rotation::create_next(Output out) {
   }
 }
 
-void Rotation::write_segment(Output out) {
+void SegmentRotator::write_segment(Output out) {
   const FileId file{FileKind::segment, header_.segment};
   header_bytes_.resize(kSegmentHeaderBytes);
   encode_segment_header(header_, header_bytes_);
@@ -81,14 +81,14 @@ void Rotation::write_segment(Output out) {
   issue(SyncDirectory{}, out);
 }
 
-void Rotation::list_segment() {
+void SegmentRotator::add_segment_to_manifest() {
   manifest_.segments.push_back(
       {.segment = header_.segment, .incarnation = header_.incarnation, .base_index = base_index_});
   manifest_.segments.back().bytes = header_.bytes;
   manifest_.identity = header_.identity;
 }
 
-void Rotation::write_next_manifest(Output out) {
+void SegmentRotator::write_next_manifest(Output out) {
   for (const Removal& removal : removals_) {
     if (!removal.durable) continue;
     std::erase_if(manifest_.segments,
@@ -100,20 +100,20 @@ void Rotation::write_next_manifest(Output out) {
   begin(RotationStep::creating_manifest, out);
 }
 
-void Rotation::write_manifest(Output out) {
+void SegmentRotator::write_manifest(Output out) {
   const FileId file{FileKind::manifest_new, manifest_.generation};
   issue(Write{.file = file, .offset = 0, .bytes = manifest_bytes_}, out);
   issue(Sync{.file = file}, out);
 }
 
-void Rotation::rename_manifest(Output out) {
+void SegmentRotator::rename_manifest(Output out) {
   issue(Rename{.from = {FileKind::manifest_new, manifest_.generation},
                .to = {FileKind::manifest, manifest_.generation}},
         out);
   issue(SyncDirectory{}, out);
 }
 
-void Rotation::on_done(u64 up_to, MetaWriter& meta, Output out) {
+void SegmentRotator::on_done(u64 up_to, MetaWriter& meta, Output out) {
   std::erase_if(ignorable_, [&](u64 sequence) { return sequence <= up_to; });
   for (Removal& removal : removals_) {
     if (removal.synced_by != 0 && removal.synced_by <= up_to) removal.durable = true;
@@ -132,7 +132,7 @@ void Rotation::on_done(u64 up_to, MetaWriter& meta, Output out) {
       ignorable_.push_back(issue(Unlink{.file = {FileKind::segment, header_.segment}}, out));
       issue(Create{.file = {FileKind::segment, header_.segment}, .size = header_.bytes}, out);
       return;
-    case RotationStep::writing_segment: list_segment(); return write_next_manifest(out);
+    case RotationStep::writing_segment: add_segment_to_manifest(); return write_next_manifest(out);
     case RotationStep::creating_manifest: return begin(RotationStep::writing_manifest, out);
     case RotationStep::writing_manifest: return begin(RotationStep::renaming_manifest, out);
     case RotationStep::renaming_manifest:
@@ -142,7 +142,7 @@ void Rotation::on_done(u64 up_to, MetaWriter& meta, Output out) {
   }
 }
 
-void Rotation::on_meta_durable(const MetaWriter& meta, Output out) {
+void SegmentRotator::on_meta_durable(const MetaWriter& meta, Output out) {
   if (step_ != RotationStep::committing_manifest) return;
   if (meta.durable().manifest != manifest_.generation) return;
   step_ = RotationStep::idle;
@@ -158,12 +158,12 @@ void Rotation::on_meta_durable(const MetaWriter& meta, Output out) {
 }
 
 // Unlinks stale files and obsolete segments. If a crash undoes that, the next startup repeats it.
-void Rotation::remove_files(Output out) {
+void SegmentRotator::remove_files(Output out) {
   removes_later_ = false;
   const auto is_pinned = [&](FileId file) {
-    const bool held = std::ranges::binary_search(held_, file);
-    withholds_ = withholds_ || held;
-    return held;
+    const bool pinned = std::ranges::binary_search(held_, file);
+    withholds_ = withholds_ || pinned;
+    return pinned;
   };
   const auto unlink = [&](FileId file) {
     ignorable_.push_back(out.disk.issue(Lane::background, Unlink{.file = file}));
@@ -175,8 +175,9 @@ void Rotation::remove_files(Output out) {
   }
   std::erase_if(stale_, [&](FileId file) { return !is_pinned(file); });
   for (const ManifestSegment& row : manifest_.segments) {
-    const auto known = std::ranges::find(removals_, row.segment, &Removal::segment);
-    if (!row.doomed || known != removals_.end() || is_pinned({FileKind::segment, row.segment})) {
+    const auto existing_removal = std::ranges::find(removals_, row.segment, &Removal::segment);
+    if (!row.doomed || existing_removal != removals_.end() ||
+        is_pinned({FileKind::segment, row.segment})) {
       continue;
     }
     unlink({FileKind::segment, row.segment});
@@ -185,25 +186,27 @@ void Rotation::remove_files(Output out) {
   // A segment stays in the manifest until its unlink is durable, because recovery treats an
   // unlisted segment with data as corruption. If there is no snapshot, the next startup drops the
   // row.
-  const auto waits = [](const Removal& removal) { return removal.synced_by == 0; };
-  if (manifest_.snapshot == LogIndex{} || std::ranges::none_of(removals_, waits)) return;
+  const auto awaits_directory_sync = [](const Removal& removal) { return removal.synced_by == 0; };
+  if (manifest_.snapshot == LogIndex{} || std::ranges::none_of(removals_, awaits_directory_sync)) {
+    return;
+  }
   const u64 synced_by = out.disk.issue(Lane::background, SyncDirectory{});
   for (Removal& removal : removals_) {
     if (removal.synced_by == 0) removal.synced_by = synced_by;
   }
 }
 
-bool Rotation::on_disk_error(u64 sequence, DiskError error, Output out) {
+bool SegmentRotator::on_disk_error(u64 sequence, DiskError error, Output out) {
   // If a segment's unlink failed, keep it in the manifest and retry later.
-  std::erase_if(removals_, [&](const Removal& one) { return one.unlinked_by == sequence; });
+  std::erase_if(removals_, [&](const Removal& removal) { return removal.unlinked_by == sequence; });
   if (std::erase(ignorable_, sequence) != 0) return true;
-  const bool creating = step_ == RotationStep::creating_meta ||
-                        step_ == RotationStep::creating_segment ||
-                        step_ == RotationStep::creating_manifest;
-  if (!creating || sequence != waits_for_ || error != DiskError::no_space) return false;
+  const bool is_create_step = step_ == RotationStep::creating_meta ||
+                              step_ == RotationStep::creating_segment ||
+                              step_ == RotationStep::creating_manifest;
+  if (!is_create_step || sequence != waits_for_ || error != DiskError::no_space) return false;
   if (step_ == RotationStep::creating_segment && header_.bytes > least_bytes_) {
     header_.bytes = least_bytes_;
-    create_next(out);
+    issue_create(out);
     return true;
   }
   if (!lacks_space_) out.events.emplace_back(NoSpace{});
@@ -211,24 +214,24 @@ bool Rotation::on_disk_error(u64 sequence, DiskError error, Output out) {
   return true;
 }
 
-void Rotation::flush(Instant now, Output out) {
+void SegmentRotator::flush(Instant now, Output out) {
   if (removes_later_ && can_edit()) remove_files(out);
   if (!lacks_space_) return;
   if (!retry_at_) retry_at_ = now + kNoSpaceRetryDelay;
-  if (now >= *retry_at_) create_next(out);
+  if (now >= *retry_at_) issue_create(out);
 }
 
-Instant Rotation::deadline() const {
+Instant SegmentRotator::deadline() const {
   if (!lacks_space_) return kNever;
   return retry_at_ ? *retry_at_ : Instant{0};
 }
 
-void Rotation::mark_obsolete(u64 segment) {
+void SegmentRotator::mark_obsolete(u64 segment) {
   for (ManifestSegment& row : manifest_.segments) {
     if (row.segment == segment) row.doomed = true;
   }
 }
 
-void Rotation::add_stale(FileId file) { stale_.push_back(file); }
+void SegmentRotator::add_stale(FileId file) { stale_.push_back(file); }
 
 }  // namespace snowflk::bitcask

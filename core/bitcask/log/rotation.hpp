@@ -34,7 +34,7 @@ enum class RotationStep : u8 {
   committing_manifest,  // point the metadata at the new manifest
 };
 
-class Rotation {
+class SegmentRotator {
  public:
   static constexpr Duration kNoSpaceRetryDelay = milliseconds(100);
 
@@ -114,10 +114,11 @@ class Rotation {
   /// Whether a pin is delaying the removal of an obsolete file.
   [[nodiscard]] bool pins_obsolete_files() const { return withholds_; }
   /// Drops the manifest rows of obsolete segments for which gone(segment) reports the file deleted.
-  template <class Gone>
-  void forget_deleted_segments(Gone&& gone) {
-    std::erase_if(manifest_.segments,
-                  [&](const ManifestSegment& row) { return row.doomed && gone(row.segment); });
+  template <class IsDeleted>
+  void forget_deleted_segments(IsDeleted&& is_deleted) {
+    std::erase_if(manifest_.segments, [&](const ManifestSegment& row) {
+      return row.doomed && is_deleted(row.segment);
+    });
   }
 
  private:
@@ -130,9 +131,9 @@ class Rotation {
   };
 
   void begin(RotationStep step, Output out);
-  void create_next(Output out);
+  void issue_create(Output out);
   void write_segment(Output out);
-  void list_segment();
+  void add_segment_to_manifest();
   void write_next_manifest(Output out);
   void write_manifest(Output out);
   void rename_manifest(Output out);

@@ -26,14 +26,14 @@ bool Writer::fits(u64 body_bytes) const {
   return position_ + layout_for_body(body_bytes).bytes() <= segment_.bytes;
 }
 
-u64 Writer::next_body(u64 more) const {
+u64 Writer::next_body_bytes(u64 extra_payload_bytes) const {
   const BatchBuffer::BatchPrefix prefix = gather_.prefix(load_max_);
-  const u64 load = prefix.entries * kEntryRowBytes + prefix.payload_bytes +
-                   prefix.derived * kDerivedRowBytes + prefix.record_bytes;
-  return load + (more == 0 ? 0 : more + kEntryRowBytes);
+  const u64 buffered_bytes = prefix.entries * kEntryRowBytes + prefix.payload_bytes +
+                             prefix.derived * kDerivedRowBytes + prefix.record_bytes;
+  return buffered_bytes + (extra_payload_bytes == 0 ? 0 : extra_payload_bytes + kEntryRowBytes);
 }
 
-BatchHeader Writer::header_of(const BatchContext& context) const {
+BatchHeader Writer::make_batch_header(const BatchContext& context) const {
   return BatchHeader{.sequence = sequence_ + 1,
                      .durable_upto = durable_,
                      .first_index = gather_.first_index(),
@@ -46,23 +46,23 @@ BatchHeader Writer::header_of(const BatchContext& context) const {
 }
 
 void Writer::write(const BatchContext& context, Output out) {
-  BatchHeader header = header_of(context);
+  BatchHeader header = make_batch_header(context);
   write_batch(header, gather_.prefix(load_max_), out);
 }
 
-void Writer::write_recovery_batch(const BatchContext& context, Incarnation kept, u64 kept_sequence,
-                                  Output out) {
+void Writer::write_recovery_batch(const BatchContext& context, Incarnation retained_incarnation,
+                                  u64 kept_sequence, Output out) {
   SNOWFLK_ASSERT(sequence_ == 0);
-  BatchHeader header = header_of(context);
+  BatchHeader header = make_batch_header(context);
   header.flags = kRecoveryBatchFlag;
-  header.kept_incarnation = kept.value;
+  header.kept_incarnation = retained_incarnation.value;
   header.kept_sequence = kept_sequence;
   write_batch(header, gather_.all(), out);
 }
 
 void Writer::write_sync_marker(const BatchContext& context, Output out) {
   SNOWFLK_ASSERT(!gather_.must_write());
-  BatchHeader header = header_of(context);
+  BatchHeader header = make_batch_header(context);
   header.flags = kSyncMarkerFlag;
   write_batch(header, {}, out);
   flight_.witness = true;

@@ -75,19 +75,19 @@ class Writer {
   /// The sequence number of this incarnation's last durable batch.
   [[nodiscard]] u64 durable_batch() const { return durable_; }
   /// The last log index according to the batches written so far.
-  [[nodiscard]] LogIndex written_last() const { return written_last_; }
+  [[nodiscard]] LogIndex last_written_index() const { return written_last_; }
 
   /// Whether a batch with a body of `body_bytes` fits into the rest of the segment.
   [[nodiscard]] bool fits(u64 body_bytes) const;
-  /// The body size of the next batch if a payload of `more` bytes were added.
-  [[nodiscard]] u64 next_body(u64 more) const;
+  /// The body size of the next batch if a payload of `extra_payload_bytes` bytes were added.
+  [[nodiscard]] u64 next_body_bytes(u64 extra_payload_bytes) const;
 
-  /// Writes and syncs the next batch. REQUIRES: nothing in flight; fits(next_body(0)).
+  /// Writes and syncs the next batch. REQUIRES: nothing in flight; fits(next_body_bytes(0)).
   void write(const BatchContext& context, Output out);
   /// Writes the recovery batch, the first after a restart. It holds all buffered changes, and
-  /// points to (`kept`, `kept_sequence`), the last batch that recovery retained.
-  void write_recovery_batch(const BatchContext& context, Incarnation kept, u64 kept_sequence,
-                            Output out);
+  /// points to (`retained_incarnation`, `kept_sequence`), the last batch that recovery retained.
+  void write_recovery_batch(const BatchContext& context, Incarnation retained_incarnation,
+                            u64 kept_sequence, Output out);
   /// Writes a sync marker: an empty batch that proves the previous batch durable.
   void write_sync_marker(const BatchContext& context, Output out);
 
@@ -100,12 +100,12 @@ class Writer {
   [[nodiscard]] bool owns(u64 sequence) const;
 
   /// The file offset of the first payload in the batch that was written last.
-  [[nodiscard]] u64 payloads_at() const { return payloads_at_; }
-  void set_written_last(LogIndex index) { written_last_ = index; }
+  [[nodiscard]] u64 payloads_offset() const { return payloads_at_; }
+  void set_last_written_index(LogIndex index) { written_last_ = index; }
 
  private:
   void write_batch(BatchHeader& header, const BatchBuffer::BatchPrefix& prefix, Output out);
-  [[nodiscard]] BatchHeader header_of(const BatchContext& context) const;
+  [[nodiscard]] BatchHeader make_batch_header(const BatchContext& context) const;
   void record_derived_locations(const BatchHeader& header, const BatchBody& body);
 
   SegmentHeader segment_;

@@ -11,7 +11,7 @@ class LogBuilder {
  public:
   LogBuilder(std::span<const SegmentScan> segments, const LogAnalysis& analysis,
              const LogStart& start, BuiltLog& out)
-      : segments_(segments), analysis_(analysis), compacted_(start.last_index), out_(out) {
+      : segments_(segments), analysis_(analysis), compacted_index_(start.last_index), out_(out) {
     out_.floor = start.last_index;
   }
 
@@ -22,11 +22,11 @@ class LogBuilder {
       const SegmentRegion& region = segment.regions[classified.region];
       const bool tail = k >= analysis_.proven_durable_count;
       if (out_.starts.empty() || out_.starts.back().segment != segment.header.segment) {
-        note_start(segment, region);
+        record_segment_start(segment, region);
       }
-      if (auto rot = take(segment, region, tail)) return rot;
+      if (auto corruption = replay_batch(segment, region, tail)) return corruption;
     }
-    if (out_.last_index().value < analysis_.commit || out_.last_index() < compacted_) {
+    if (out_.last_index().value < analysis_.commit || out_.last_index() < compacted_index_) {
       return missing_commit_error();
     }
     drop_compacted();
@@ -36,7 +36,7 @@ class LogBuilder {
   }
 
  private:
-  void note_start(const SegmentScan& segment, const SegmentRegion& region) {
+  void record_segment_start(const SegmentScan& segment, const SegmentRegion& region) {
     out_.starts.push_back({.segment = segment.header.segment,
                            .start = {.incarnation = segment.header.incarnation,
                                      .sequence = region.header.sequence - 1,
@@ -44,31 +44,31 @@ class LogBuilder {
                                      .last_index = out_.last_index()}});
   }
 
-  std::optional<Corruption> take(const SegmentScan& segment, const SegmentRegion& region,
-                                 bool tail) {
+  std::optional<Corruption> replay_batch(const SegmentScan& segment, const SegmentRegion& region,
+                                         bool tail) {
     const BatchHeader& header = region.header;
     if (header.trunc_from != 0) truncate(header.trunc_from, tail);
     if (header.count != 0 && header.first_index != out_.last_index().next().value) {
       return log_gap_error(segment, region);
     }
-    const u64 source_at = source_bytes_;
-    if (tail) add_source(segment, region);
+    const u64 tail_offset = tail_payload_bytes_;
+    if (tail) add_tail_source(segment, region);
     u64 offset = 0;
     for (u32 i = 0; i < header.count; ++i) {
-      const EntryRow& row = segment.entries[region.entries_at + i];
+      const EntryRow& row = segment.entries[region.first_entry_row + i];
       out_.entries.push_back({.term = row.term, .size = row.size, .kind = row.kind});
       if (tail) {
-        out_.tail.push_back({.row = row, .payload_at = source_at + offset});
+        out_.tail.push_back({.row = row, .payload_at = tail_offset + offset});
       } else {
-        const u64 at = region.offset + payload_offset(header) + offset;
-        out_.places.push_back({.packed = EntryLocation::pack(segment.header.segment, at),
+        const u64 file_offset = region.offset + payload_offset(header) + offset;
+        out_.places.push_back({.packed = EntryLocation::pack(segment.header.segment, file_offset),
                                .size = row.size,
                                .crc = row.crc,
                                .time = row.time});
       }
       offset += align_up(row.size, kPayloadAlign);
     }
-    if (!tail) take_derived(segment, region);
+    if (!tail) collect_derived_records(segment, region);
     return std::nullopt;
   }
 
@@ -76,42 +76,42 @@ class LogBuilder {
     if (from > out_.last_index().value) return;
     // The truncation may reach back into entries of batches that have been compacted.
     out_.floor = std::min(out_.floor, LogIndex{from - 1});
-    const u64 left = from - 1 - out_.floor.value;
-    if (left < out_.entries.size()) out_.entries.resize(left);
-    const u64 witnessed = out_.places.size();
-    if (left >= witnessed) {
-      out_.tail.resize(out_.entries.size() - witnessed);
+    const u64 remaining_entries = from - 1 - out_.floor.value;
+    if (remaining_entries < out_.entries.size()) out_.entries.resize(remaining_entries);
+    const u64 durable_entries = out_.places.size();
+    if (remaining_entries >= durable_entries) {
+      out_.tail.resize(out_.entries.size() - durable_entries);
       return;
     }
-    out_.places.resize(left);
+    out_.places.resize(remaining_entries);
     out_.tail.clear();
     if (tail) out_.trunc_from = from;
   }
 
   /// Drops replayed entries at or below the compaction point. A truncation can cause them to recur.
   void drop_compacted() {
-    const u64 count = compacted_ - out_.floor;
+    const u64 count = compacted_index_ - out_.floor;
     if (count == 0) return;
     SNOWFLK_ASSERT(count <= out_.places.size());  // Committed entries are proven durable.
-    const auto drop = [&](auto& from) {
+    const auto drop_prefix = [&](auto& from) {
       from.erase(from.begin(), from.begin() + static_cast<std::ptrdiff_t>(count));
     };
-    drop(out_.entries);
-    drop(out_.places);
-    out_.floor = compacted_;
+    drop_prefix(out_.entries);
+    drop_prefix(out_.places);
+    out_.floor = compacted_index_;
   }
 
-  void add_source(const SegmentScan& segment, const SegmentRegion& region) {
+  void add_tail_source(const SegmentScan& segment, const SegmentRegion& region) {
     out_.sources.push_back({.segment = segment.header.segment,
                             .offset = region.offset + payload_offset(region.header),
                             .bytes = region.header.payload_bytes});
-    source_bytes_ += region.header.payload_bytes;
+    tail_payload_bytes_ += region.header.payload_bytes;
   }
 
-  void take_derived(const SegmentScan& segment, const SegmentRegion& region) {
+  void collect_derived_records(const SegmentScan& segment, const SegmentRegion& region) {
     u64 offset = region.offset + records_offset(region.header);
     for (u32 i = 0; i < region.header.derived_count; ++i) {
-      const DerivedRow& row = segment.derived[region.derived_at + i];
+      const DerivedRow& row = segment.derived[region.first_derived_row + i];
       out_.derived.push_back(
           {.index = {row.index},
            .sub = row.sub,
@@ -121,16 +121,16 @@ class LogBuilder {
   }
 
   void sort_derived() {
-    const auto before = [](const DurableDerivedRecord& a, const DurableDerivedRecord& b) {
+    const auto record_less = [](const DurableDerivedRecord& a, const DurableDerivedRecord& b) {
       if (a.index != b.index) return a.index < b.index;
       if (a.sub != b.sub) return a.sub < b.sub;
       return a.location < b.location;
     };
-    const auto same = [](const DurableDerivedRecord& a, const DurableDerivedRecord& b) {
+    const auto is_duplicate = [](const DurableDerivedRecord& a, const DurableDerivedRecord& b) {
       return a.index == b.index && a.sub == b.sub;
     };
-    std::ranges::sort(out_.derived, before);
-    const auto duplicates = std::ranges::unique(out_.derived, same);
+    std::ranges::sort(out_.derived, record_less);
+    const auto duplicates = std::ranges::unique(out_.derived, is_duplicate);
     out_.derived.erase(duplicates.begin(), duplicates.end());
   }
 
@@ -139,7 +139,7 @@ class LogBuilder {
     return Corruption{
         .file = {FileKind::segment, segment.header.segment},
         .offset = region.offset,
-        .rule = rules::kGap,
+        .rule = rules::kLogGap,
         .what = "the batch begins at index " + std::to_string(region.header.first_index) +
                 ", but the log before it ends at " + std::to_string(out_.last_index().value)};
   }
@@ -150,16 +150,16 @@ class LogBuilder {
                       .offset = 0,
                       .rule = rules::kCommittedEntryMissing,
                       .what = "entries up to " +
-                              std::to_string(std::max(analysis_.commit, compacted_.value)) +
+                              std::to_string(std::max(analysis_.commit, compacted_index_.value)) +
                               " were committed here, but the log ends at " +
                               std::to_string(out_.last_index().value)};
   }
 
   std::span<const SegmentScan> segments_;
   const LogAnalysis& analysis_;
-  const LogIndex compacted_;
+  const LogIndex compacted_index_;
   BuiltLog& out_;
-  u64 source_bytes_ = 0;
+  u64 tail_payload_bytes_ = 0;
 };
 
 }  // namespace
@@ -167,7 +167,7 @@ class LogBuilder {
 std::optional<Corruption> build_log(std::span<const SegmentScan> segments,
                                     const LogAnalysis& analysis, BuiltLog& out,
                                     const LogStart& start) {
-  SNOWFLK_ASSERT(!analysis.rot);
+  SNOWFLK_ASSERT(!analysis.corruption);
   return LogBuilder(segments, analysis, start, out).run();
 }
 

@@ -25,76 +25,94 @@ struct EnumSet {
   }
 };
 
-struct Row {
-  EnumSet<DurabilityProof> standing;
+struct DecisionRow {
+  EnumSet<DurabilityProof> durability;
   EnumSet<HeadState> head;
   EnumSet<RegionBody> body;
   Verdict verdict;
   std::string_view rule;
 
   [[nodiscard]] constexpr bool covers(DurabilityProof s, HeadState h, RegionBody b) const {
-    return standing.has(s) && head.has(h) && body.has(b);
+    return durability.has(s) && head.has(h) && body.has(b);
   }
 };
 
-constexpr auto kBoth = HeadState::both;
-constexpr auto kOne = HeadState::one;
-constexpr auto kBlank = HeadState::blank;
-constexpr auto kGarbage = HeadState::garbage;
-constexpr auto kIntact = RegionBody::intact;
-constexpr auto kUnwritten = RegionBody::unwritten;
+constexpr auto kBothHeadersIntact = HeadState::both;
+constexpr auto kOneHeaderIntact = HeadState::one;
+constexpr auto kBlankHeader = HeadState::blank;
+constexpr auto kGarbageHeader = HeadState::garbage;
+constexpr auto kIntactBody = RegionBody::intact;
+constexpr auto kUnwrittenBody = RegionBody::unwritten;
 constexpr auto kCorruptBody = RegionBody::rotten;
-constexpr auto kEmpty = RegionBody::empty;
-constexpr auto kUnknown = RegionBody::unknown;
+constexpr auto kEmptyBody = RegionBody::empty;
+constexpr auto kUnknownBody = RegionBody::unknown;
 
 // A new segment is all zero, and its space is never reused. So bytes that an interrupted write did
 // not reach are still zero. Bytes that are neither zero nor what was written do not come from a
 // crash.
-constexpr std::array<Row, 12> kRows{{
+constexpr std::array<DecisionRow, 12> kDecisionTable{{
     {{dead},
-     {kBoth, kOne, kBlank, kGarbage},
-     {kIntact, kUnwritten, kCorruptBody, kUnknown},
+     {kBothHeadersIntact, kOneHeaderIntact, kBlankHeader, kGarbageHeader},
+     {kIntactBody, kUnwrittenBody, kCorruptBody, kUnknownBody},
      Verdict::dead,
      "dead-whatever-it-holds"},
-    {{dead, unwitnessed}, {kBlank}, {kEmpty}, Verdict::end, "nothing-was-written-here"},
+    {{dead, unwitnessed}, {kBlankHeader}, {kEmptyBody}, Verdict::end, "nothing-was-written-here"},
 
-    {{witnessed, unwitnessed}, {kBoth}, {kIntact}, Verdict::ok, "intact"},
+    {{witnessed, unwitnessed}, {kBothHeadersIntact}, {kIntactBody}, Verdict::ok, "intact"},
     // One intact header copy verifies all other sectors, so the bad copy is not repaired. If the
     // batch is not proven durable, the recovery batch rewrites its entries anyway.
-    {{witnessed}, {kOne}, {kIntact}, Verdict::ok, "intact-one-head-lost"},
-    {{unwitnessed}, {kOne}, {kIntact}, Verdict::ok, "intact-one-head-missing"},
+    {{witnessed}, {kOneHeaderIntact}, {kIntactBody}, Verdict::ok, "intact-one-head-lost"},
+    {{unwitnessed}, {kOneHeaderIntact}, {kIntactBody}, Verdict::ok, "intact-one-head-missing"},
 
     // The batch is proven durable, so any damage is corruption, even zeroed sectors.
-    {{witnessed}, {kBoth, kOne}, {kUnwritten}, Verdict::rotten, "witnessed-but-blank"},
-    {{witnessed}, {kBoth, kOne}, {kCorruptBody}, Verdict::rotten, "witnessed-but-rotten"},
     {{witnessed},
-     {kBlank, kGarbage},
-     {kEmpty, kUnknown},
+     {kBothHeadersIntact, kOneHeaderIntact},
+     {kUnwrittenBody},
+     Verdict::rotten,
+     "witnessed-but-blank"},
+    {{witnessed},
+     {kBothHeadersIntact, kOneHeaderIntact},
+     {kCorruptBody},
+     Verdict::rotten,
+     "witnessed-but-rotten"},
+    {{witnessed},
+     {kBlankHeader, kGarbageHeader},
+     {kEmptyBody, kUnknownBody},
      Verdict::rotten,
      rules::kDurableBatchLost},
 
     // The batch is not proven durable, so zeroed sectors indicate a torn write.
-    {{unwitnessed}, {kBoth, kOne}, {kUnwritten}, Verdict::torn, "cut-off-while-written"},
-    {{unwitnessed}, {kBoth, kOne}, {kCorruptBody}, Verdict::rotten, "neither-old-nor-new"},
-    {{unwitnessed}, {kBlank}, {kUnknown}, Verdict::torn, "head-never-written"},
-    {{unwitnessed}, {kGarbage}, {kUnknown}, Verdict::rotten, "head-neither-old-nor-new"},
+    {{unwitnessed},
+     {kBothHeadersIntact, kOneHeaderIntact},
+     {kUnwrittenBody},
+     Verdict::torn,
+     "cut-off-while-written"},
+    {{unwitnessed},
+     {kBothHeadersIntact, kOneHeaderIntact},
+     {kCorruptBody},
+     Verdict::rotten,
+     "neither-old-nor-new"},
+    {{unwitnessed}, {kBlankHeader}, {kUnknownBody}, Verdict::torn, "head-never-written"},
+    {{unwitnessed}, {kGarbageHeader}, {kUnknownBody}, Verdict::rotten, "head-neither-old-nor-new"},
 }};
 
 constexpr std::array kDurabilityProofs{dead, witnessed, unwitnessed};
-constexpr std::array kHeads{kBoth, kOne, kBlank, kGarbage};
-constexpr std::array kBodies{kIntact, kUnwritten, kCorruptBody, kEmpty, kUnknown};
+constexpr std::array kAllHeadStates{kBothHeadersIntact, kOneHeaderIntact, kBlankHeader,
+                                    kGarbageHeader};
+constexpr std::array kAllBodyStates{kIntactBody, kUnwrittenBody, kCorruptBody, kEmptyBody,
+                                    kUnknownBody};
 
-constexpr unsigned rows_that_cover(DurabilityProof s, HeadState h, RegionBody b) {
+constexpr unsigned count_matching_rows(DurabilityProof s, HeadState h, RegionBody b) {
   unsigned count = 0;
-  for (const Row& row : kRows) count += row.covers(s, h, b) ? 1U : 0U;
+  for (const DecisionRow& row : kDecisionTable) count += row.covers(s, h, b) ? 1U : 0U;
   return count;
 }
 
 constexpr bool each_case_has_one_row() {
   for (const DurabilityProof s : kDurabilityProofs) {
-    for (const HeadState h : kHeads) {
-      for (const RegionBody b : kBodies) {
-        if (is_valid_combination(h, b) && rows_that_cover(s, h, b) != 1) return false;
+    for (const HeadState h : kAllHeadStates) {
+      for (const RegionBody b : kAllBodyStates) {
+        if (is_valid_combination(h, b) && count_matching_rows(s, h, b) != 1) return false;
       }
     }
   }
@@ -104,10 +122,10 @@ static_assert(each_case_has_one_row(), "exactly one row covers each case");
 
 }  // namespace
 
-Classification classify(DurabilityProof standing, HeadState head, RegionBody body) {
+Classification classify(DurabilityProof durability, HeadState head, RegionBody body) {
   SNOWFLK_ASSERT(is_valid_combination(head, body));
-  for (const Row& row : kRows) {
-    if (row.covers(standing, head, body)) return {.verdict = row.verdict, .rule = row.rule};
+  for (const DecisionRow& row : kDecisionTable) {
+    if (row.covers(durability, head, body)) return {.verdict = row.verdict, .rule = row.rule};
   }
   SNOWFLK_ASSERT(false);
   return {};

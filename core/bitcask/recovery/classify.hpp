@@ -62,25 +62,25 @@ struct Classification {
 }
 
 /// REQUIRES: is_valid_combination(head, body).
-Classification classify(DurabilityProof standing, HeadState head, RegionBody body);
+Classification classify(DurabilityProof durability, HeadState head, RegionBody body);
 
 namespace rules {
 /// A batch that is proven durable is missing.
 inline constexpr std::string_view kDurableBatchLost = "witnessed-but-lost";
 // Names of the other kinds of corruption, which concern the log as a whole.
 inline constexpr std::string_view kSegmentMissing = "listed-segment-missing";
-inline constexpr std::string_view kSegmentSize = "segment-has-another-size";
-inline constexpr std::string_view kSegmentHeader = "segment-header-lost";
-inline constexpr std::string_view kUnlisted = "unlisted-segment-holds-bytes";
-inline constexpr std::string_view kManifest = "manifest-lost";
-inline constexpr std::string_view kDropped = "dropped-for-room";  // data_drop.hpp
-inline constexpr std::string_view kSequence = "batch-out-of-sequence";
-inline constexpr std::string_view kChain = "chain-broken";
+inline constexpr std::string_view kSegmentSizeMismatch = "segment-has-another-size";
+inline constexpr std::string_view kSegmentHeaderLost = "segment-header-lost";
+inline constexpr std::string_view kUnlistedSegmentHasData = "unlisted-segment-holds-bytes";
+inline constexpr std::string_view kManifestLost = "manifest-lost";
+inline constexpr std::string_view kDataDropped = "dropped-for-room";  // data_drop.hpp
+inline constexpr std::string_view kBatchOutOfSequence = "batch-out-of-sequence";
+inline constexpr std::string_view kHashChainBroken = "chain-broken";
 inline constexpr std::string_view kRetainedBatchMissing = "kept-batch-missing";
-inline constexpr std::string_view kGap = "gap-in-the-log";
+inline constexpr std::string_view kLogGap = "gap-in-the-log";
 inline constexpr std::string_view kCommittedEntryMissing = "committed-entry-missing";
-inline constexpr std::string_view kTwoVotes = "two-votes-in-a-term";
-inline constexpr std::string_view kReadBack = "read-back-differs";
+inline constexpr std::string_view kConflictingVotes = "two-votes-in-a-term";
+inline constexpr std::string_view kReadBackMismatch = "read-back-differs";
 /// The files are intact, but the state has diverged from the other members'
 /// (core/node/audit/comparison.hpp).
 inline constexpr std::string_view kStateDiffers = "state-differs";

@@ -9,17 +9,19 @@
 
 namespace snowflk::bitcask {
 
-bool DamagedBatch::open(const BatchExtent& extent, Bytes read, bool repair_entry_table) {
-  if (read.size() != extent.bytes) return false;
-  Bytes head = read.first(kDiskSectorBytes);
-  if (!decode_header_sector(head, extent.seed, extent.segment)) head = read.last(kDiskSectorBytes);
+bool DamagedBatch::open(const BatchExtent& extent, Bytes bytes_read, bool repair_entry_table) {
+  if (bytes_read.size() != extent.bytes) return false;
+  Bytes head = bytes_read.first(kDiskSectorBytes);
+  if (!decode_header_sector(head, extent.seed, extent.segment)) {
+    head = bytes_read.last(kDiskSectorBytes);
+  }
   const auto header = decode_header_sector(head, extent.seed, extent.segment);
   if (!header || header->blocks * kBlockBytes != extent.bytes) return false;
   if (header->sequence != extent.sequence) return false;  // This read was misdirected.
   if (header->first_index != extent.first.value || header->count != extent.count) return false;
 
   extent_ = extent;
-  bytes_.assign(read.begin(), read.end());
+  bytes_.assign(bytes_read.begin(), bytes_read.end());
   std::ranges::copy(head, bytes_.begin());
   table_at_ = layout_for_sectors(extent.bytes / kDiskSectorBytes).body_offset();
   payloads_end_ = records_offset(*header);
@@ -29,9 +31,9 @@ bool DamagedBatch::open(const BatchExtent& extent, Bytes read, bool repair_entry
   doubted_.clear();
   for (u64 sector = 0;
        repair_entry_table && sector * kDiskSectorBytes < extent.count * kEntryRowBytes; ++sector) {
-    const u32 crc =
-        crc32c(read.subspan(table_at_ + sector * kDiskSectorBytes, kDiskSectorBytes), extent.seed);
-    if (crc != load_le<u32>(read.data() + kDiskSectorBytes + sector * sizeof(u32))) {
+    const u32 crc = crc32c(
+        bytes_read.subspan(table_at_ + sector * kDiskSectorBytes, kDiskSectorBytes), extent.seed);
+    if (crc != load_le<u32>(bytes_read.data() + kDiskSectorBytes + sector * sizeof(u32))) {
       doubted_.push_back(sector);
     }
   }
@@ -44,22 +46,23 @@ bool DamagedBatch::row_is_suspect() const {
 
 /// Copies the current entry's payload, and returns whether it matches the CRC in the entry table.
 bool DamagedBatch::is_intact(std::vector<std::byte>& payload) const {
-  const EntryRow found = row();
-  if (found.kind == 0 || !fits(found)) return false;
-  const Bytes stored = Bytes{bytes_}.subspan(at_, found.size);
-  payload.assign(stored.begin(), stored.end());
+  const EntryRow entry_row = row();
+  if (entry_row.kind == 0 || !payload_fits(entry_row)) return false;
+  const Bytes stored_payload = Bytes{bytes_}.subspan(at_, entry_row.size);
+  payload.assign(stored_payload.begin(), stored_payload.end());
   mask_payload(payload, extent_.segment, extent_.offset + at_);
-  return crc32c(payload) == found.crc;
+  return crc32c(payload) == entry_row.crc;
 }
 
 /// Moves to the next entry, after zeroing the current entry's reserved fields and padding.
 void DamagedBatch::advance() {
-  const EntryRow found = row();
-  SNOWFLK_ASSERT(fits(found));
-  store_entry_row(bytes_.data() + row_at(), found);
-  const u64 padded = align_up(found.size, kPayloadAlign);
-  std::ranges::fill(MutableBytes{bytes_}.subspan(at_, padded).subspan(found.size), std::byte{0});
-  at_ += padded;
+  const EntryRow entry_row = row();
+  SNOWFLK_ASSERT(payload_fits(entry_row));
+  store_entry_row(bytes_.data() + row_offset(), entry_row);
+  const u64 padded_size = align_up(entry_row.size, kPayloadAlign);
+  std::ranges::fill(MutableBytes{bytes_}.subspan(at_, padded_size).subspan(entry_row.size),
+                    std::byte{0});
+  at_ += padded_size;
   next_ += 1;
 }
 
@@ -74,11 +77,11 @@ std::optional<LogIndex> DamagedBatch::wanted() {
 bool DamagedBatch::take(const EntryRow& row, Bytes payload) {
   SNOWFLK_ASSERT(next_ < extent_.count);
   SNOWFLK_ASSERT(row.size == payload.size());
-  if (!fits(row) || (row != this->row() && !row_is_suspect())) return false;
-  store_entry_row(bytes_.data() + row_at(), row);
-  const MutableBytes stored = MutableBytes{bytes_}.subspan(at_, row.size);
-  std::ranges::copy(payload, stored.begin());
-  mask_payload(stored, extent_.segment, extent_.offset + at_);
+  if (!payload_fits(row) || (row != this->row() && !row_is_suspect())) return false;
+  store_entry_row(bytes_.data() + row_offset(), row);
+  const MutableBytes stored_payload = MutableBytes{bytes_}.subspan(at_, row.size);
+  std::ranges::copy(payload, stored_payload.begin());
+  mask_payload(stored_payload, extent_.segment, extent_.offset + at_);
   advance();
   return true;
 }
@@ -95,15 +98,15 @@ bool DamagedBatch::seal() {
   std::array<std::byte, kDiskSectorBytes> head{};
   std::ranges::copy(bytes().first(kDiskSectorBytes), head.begin());
   const Bytes checksums = bytes().subspan(kDiskSectorBytes, table_at_ - kDiskSectorBytes);
-  const std::vector<std::byte> before{checksums.begin(), checksums.end()};
+  const std::vector<std::byte> old_checksums{checksums.begin(), checksums.end()};
   recompute_checksums(body_bytes_, extent_.seed, bytes_);
   // The header holds CRCs of CRCs, in which two bit flips in the body can cancel out. So a checksum
   // sector whose CRC is unchanged must also be unchanged byte for byte.
-  for (u64 at = 0; at < before.size(); at += kDiskSectorBytes) {
-    const Bytes old = Bytes{before}.subspan(at, kDiskSectorBytes);
+  for (u64 at = 0; at < old_checksums.size(); at += kDiskSectorBytes) {
+    const Bytes old_sector = Bytes{old_checksums}.subspan(at, kDiskSectorBytes);
     const Bytes recomputed = checksums.subspan(at, kDiskSectorBytes);
-    const bool was_intact = crc32c(old, extent_.seed) == crc32c(recomputed, extent_.seed);
-    if (was_intact && !std::ranges::equal(old, recomputed)) return false;
+    const bool was_intact = crc32c(old_sector, extent_.seed) == crc32c(recomputed, extent_.seed);
+    if (was_intact && !std::ranges::equal(old_sector, recomputed)) return false;
   }
   return std::ranges::equal(head, bytes().first(kDiskSectorBytes));
 }
@@ -111,7 +114,7 @@ bool DamagedBatch::seal() {
 std::optional<EntryRow> DamagedBatch::copy(LogIndex index, std::vector<std::byte>& payload) {
   SNOWFLK_ASSERT(extent_.has(index));
   for (; extent_.first + next_ < index; advance()) {
-    if (!fits(row())) return std::nullopt;
+    if (!payload_fits(row())) return std::nullopt;
   }
   return is_intact(payload) ? std::optional{row()} : std::nullopt;
 }

@@ -29,10 +29,10 @@ struct BatchExtent {
 /// Repairs the entries of one batch in log order.
 class DamagedBatch {
  public:
-  /// Loads the untrusted bytes `read`. Returns false if they are not the batch at `extent`. With
-  /// `repair_entry_table`, entry table rows in corrupt sectors are also fetched and may be
+  /// Loads the untrusted bytes `bytes_read`. Returns false if they are not the batch at `extent`.
+  /// With `repair_entry_table`, entry table rows in corrupt sectors are also fetched and may be
   /// replaced.
-  bool open(const BatchExtent& extent, Bytes read, bool repair_entry_table);
+  bool open(const BatchExtent& extent, Bytes bytes_read, bool repair_entry_table);
 
   /// Advances to the next entry that must be fetched from a peer. Returns nullopt if none remains.
   std::optional<LogIndex> wanted();
@@ -51,9 +51,11 @@ class DamagedBatch {
   std::optional<EntryRow> copy(LogIndex index, std::vector<std::byte>& payload);
 
  private:
-  [[nodiscard]] u64 row_at() const { return table_at_ + next_ * kEntryRowBytes; }
-  [[nodiscard]] EntryRow row() const { return load_entry_row(bytes_.data() + row_at()); }
-  [[nodiscard]] bool fits(const EntryRow& row) const { return row.size <= payloads_end_ - at_; }
+  [[nodiscard]] u64 row_offset() const { return table_at_ + next_ * kEntryRowBytes; }
+  [[nodiscard]] EntryRow row() const { return load_entry_row(bytes_.data() + row_offset()); }
+  [[nodiscard]] bool payload_fits(const EntryRow& row) const {
+    return row.size <= payloads_end_ - at_;
+  }
   [[nodiscard]] bool row_is_suspect() const;
   bool is_intact(std::vector<std::byte>& payload) const;
   void advance();

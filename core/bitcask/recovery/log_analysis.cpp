@@ -22,52 +22,57 @@ class LogAnalyzer {
  public:
   LogAnalyzer(std::span<const SegmentScan> segments, const LogStart& start,
               const BatchId& witnessed)
-      : segments_(segments), start_(start), witnessed_(witnessed) {}
+      : segments_(segments), start_(start), known_durable_(witnessed) {}
 
   LogAnalysis run() {
     group_by_incarnation();
     for (const IncarnationRange& group : groups_) assign_sequences(group);
-    const std::size_t live = newest_valid();
-    for (std::size_t g = live; g < groups_.size(); ++g) classify_newest(groups_[g], valid(g));
-    follow_recovery_batches(live);
-    classify_dead();
+    const std::size_t live_group = newest_valid_group();
+    for (std::size_t g = live_group; g < groups_.size(); ++g) {
+      classify_newest_group(groups_[g], has_valid_start(g));
+    }
+    follow_recovery_batches(live_group);
+    classify_discarded_regions();
     find_first_corruption();
-    if (live < groups_.size() && !out_.rot) keep_newest(live);
+    if (live_group < groups_.size() && !out_.corruption) retain_newest_group(live_group);
     return std::move(out_);
   }
 
  private:
-  [[nodiscard]] const SegmentRegion& region(std::size_t at) const {
-    return segments_[out_.regions[at].segment].regions[out_.regions[at].region];
+  [[nodiscard]] const SegmentRegion& region(std::size_t region_index) const {
+    return segments_[out_.regions[region_index].segment].regions[out_.regions[region_index].region];
   }
 
   void group_by_incarnation() {
     for (std::size_t s = 0; s < segments_.size(); ++s) {
       const Incarnation incarnation = segments_[s].header.incarnation;
       if (groups_.empty() || groups_.back().incarnation != incarnation) {
-        const bool named = incarnation == witnessed_.incarnation;
-        groups_.push_back({.incarnation = incarnation,
-                           .begin = out_.regions.size(),
-                           .end = out_.regions.size(),
-                           .proven_durable = named ? witnessed_.sequence : 0});
+        const bool has_known_durable_batch = incarnation == known_durable_.incarnation;
+        groups_.push_back(
+            {.incarnation = incarnation,
+             .begin = out_.regions.size(),
+             .end = out_.regions.size(),
+             .proven_durable = has_known_durable_batch ? known_durable_.sequence : 0});
       }
       for (std::size_t p = 0; p < segments_[s].regions.size(); ++p) {
         out_.regions.push_back({.segment = s, .region = p, .classification = {}});
-        if (segments_[s].regions[p].has_header()) note_header(segments_[s].regions[p].header);
+        if (segments_[s].regions[p].has_header()) {
+          accumulate_header_state(segments_[s].regions[p].header);
+        }
       }
       groups_.back().end = out_.regions.size();
     }
   }
 
   // The term, vote and commit index in an intact header are valid even if the body is corrupt.
-  void note_header(const BatchHeader& header) {
+  void accumulate_header_state(const BatchHeader& header) {
     groups_.back().proven_durable = std::max(groups_.back().proven_durable, header.durable_upto);
     out_.commit = std::max(out_.commit, header.commit);
     if (header.term > out_.term) {
       out_.term = header.term;
       out_.vote = header.vote;
     } else if (header.term == out_.term && !header.vote.nobody()) {
-      if (!out_.vote.nobody() && out_.vote != header.vote) out_.two_votes = true;
+      if (!out_.vote.nobody() && out_.vote != header.vote) out_.has_conflicting_votes = true;
       out_.vote = header.vote;
     }
   }
@@ -76,17 +81,17 @@ class LogAnalyzer {
   // has that same number, the gap is just the unused end of a segment, and gets 0.
   void assign_sequences(const IncarnationRange& group) {
     u64 next = is_partly_compacted(group) ? start_.sequence + 1 : 1;
-    for (std::size_t at = group.begin; at < group.end; ++at) {
-      if (region(at).has_header()) next = region(at).header.sequence;
-      out_.regions[at].sequence = next;
-      if (region(at).has_header()) next += 1;
+    for (std::size_t region_index = group.begin; region_index < group.end; ++region_index) {
+      if (region(region_index).has_header()) next = region(region_index).header.sequence;
+      out_.regions[region_index].sequence = next;
+      if (region(region_index).has_header()) next += 1;
     }
-    u64 following = 0;
-    for (std::size_t at = group.end; at > group.begin; --at) {
-      ClassifiedRegion& classified = out_.regions[at - 1];
-      if (region(at - 1).has_header()) {
-        following = classified.sequence;
-      } else if (classified.sequence == following) {
+    u64 following_sequence = 0;
+    for (std::size_t region_index = group.end; region_index > group.begin; --region_index) {
+      ClassifiedRegion& classified = out_.regions[region_index - 1];
+      if (region(region_index - 1).has_header()) {
+        following_sequence = classified.sequence;
+      } else if (classified.sequence == following_sequence) {
         classified.sequence = 0;
       }
     }
@@ -94,13 +99,13 @@ class LogAnalyzer {
 
   // Returns the newest incarnation whose recovery batch is intact. That batch determines which
   // batches of earlier incarnations are retained.
-  [[nodiscard]] std::size_t newest_valid() const {
+  [[nodiscard]] std::size_t newest_valid_group() const {
     for (std::size_t g = groups_.size(); g > 0; --g) {
-      if (valid(g - 1)) return g - 1;
+      if (has_valid_start(g - 1)) return g - 1;
     }
     return 0;
   }
-  [[nodiscard]] bool valid(std::size_t g) const {
+  [[nodiscard]] bool has_valid_start(std::size_t g) const {
     if (g >= groups_.size() || groups_[g].begin == groups_[g].end) return false;
     if (is_partly_compacted(groups_[g])) return true;
     const SegmentRegion& first = region(groups_[g].begin);
@@ -117,41 +122,43 @@ class LogAnalyzer {
     return batch <= BatchId{.incarnation = start_.incarnation, .sequence = start_.sequence};
   }
 
-  void classify_newest(const IncarnationRange& group, bool has_recovery_batch) {
-    bool dropped = false;
-    for (std::size_t at = group.begin; at < group.end; ++at) {
-      ClassifiedRegion& classified = out_.regions[at];
-      if (dropped || classified.sequence == 0) continue;  // not part of the log
-      classified.standing = classified.sequence <= group.proven_durable
-                                ? DurabilityProof::witnessed
-                                : DurabilityProof::unwitnessed;
-      classified.classification = classify(classified.standing, region(at).head, region(at).body);
+  void classify_newest_group(const IncarnationRange& group, bool has_recovery_batch) {
+    bool past_log_end = false;
+    for (std::size_t region_index = group.begin; region_index < group.end; ++region_index) {
+      ClassifiedRegion& classified = out_.regions[region_index];
+      if (past_log_end || classified.sequence == 0) continue;  // not part of the log
+      classified.durability = classified.sequence <= group.proven_durable
+                                  ? DurabilityProof::witnessed
+                                  : DurabilityProof::unwitnessed;
+      classified.classification =
+          classify(classified.durability, region(region_index).head, region(region_index).body);
       const Verdict verdict = classified.classification.verdict;
-      dropped = verdict == Verdict::torn || verdict == Verdict::end;
+      past_log_end = verdict == Verdict::torn || verdict == Verdict::end;
       if (!has_recovery_batch && verdict == Verdict::ok) {
-        out_.rot = corruption_at(at, rules::kSequence, "does not follow an intact first batch");
+        out_.corruption = corruption_at(region_index, rules::kBatchOutOfSequence,
+                                        "does not follow an intact first batch");
       }
     }
   }
 
   // Follows the back pointers of the recovery batches, from the newest incarnation to the oldest.
-  void follow_recovery_batches(std::size_t live) {
-    if (!valid(live)) return;
+  void follow_recovery_batches(std::size_t live_group) {
+    if (!has_valid_start(live_group)) return;
     std::vector<std::size_t> chain;  // indexes into `groups_`, newest incarnation first
-    BatchId kept = last_retained_batch(groups_[live]);
-    for (std::size_t g = live; kept.incarnation.value != 0 && !is_compacted(kept);) {
+    BatchId kept = last_retained_batch(groups_[live_group]);
+    for (std::size_t g = live_group; kept.incarnation.value != 0 && !is_compacted(kept);) {
       while (g > 0 && groups_[g - 1].incarnation > kept.incarnation) g -= 1;
       if (g == 0 || groups_[g - 1].incarnation != kept.incarnation) {
-        report_missing_batch(groups_[live], kept);
+        report_missing_batch(groups_[live_group], kept);
         return;
       }
       g -= 1;
       classify_retained(groups_[g], kept.sequence);
       chain.push_back(g);
-      if (!valid(g)) break;  // A corrupt recovery batch is reported separately.
+      if (!has_valid_start(g)) break;  // A corrupt recovery batch is reported separately.
       kept = last_retained_batch(groups_[g]);
     }
-    for (std::size_t c = chain.size(); c > 0; --c) keep(groups_[chain[c - 1]]);
+    for (std::size_t c = chain.size(); c > 0; --c) retain_batches(groups_[chain[c - 1]]);
   }
 
   [[nodiscard]] BatchId last_retained_batch(const IncarnationRange& group) const {
@@ -162,73 +169,80 @@ class LogAnalyzer {
     return {.incarnation = {header.kept_incarnation}, .sequence = header.kept_sequence};
   }
 
-  // Classifies an earlier incarnation. Everything after batch `upto` is ignored, even a stray copy
-  // of an earlier batch, just as it was by the recovery that chose `upto`.
-  void classify_retained(const IncarnationRange& group, u64 upto) {
+  // Classifies an earlier incarnation. Everything after batch `last_retained` is ignored, even a
+  // stray copy of an earlier batch, just as it was by the recovery that chose `last_retained`.
+  void classify_retained(const IncarnationRange& group, u64 last_retained) {
     u64 last = 0;
-    for (std::size_t at = group.begin; at < group.end && last < upto; ++at) {
-      ClassifiedRegion& classified = out_.regions[at];
-      if (classified.sequence == 0 || classified.sequence > upto) continue;  // not part of the log
-      classified.standing = DurabilityProof::witnessed;
-      classified.classification = classify(classified.standing, region(at).head, region(at).body);
+    for (std::size_t region_index = group.begin; region_index < group.end && last < last_retained;
+         ++region_index) {
+      ClassifiedRegion& classified = out_.regions[region_index];
+      if (classified.sequence == 0 || classified.sequence > last_retained) {
+        continue;  // not part of the log
+      }
+      classified.durability = DurabilityProof::witnessed;
+      classified.classification =
+          classify(classified.durability, region(region_index).head, region(region_index).body);
       last = classified.sequence;
     }
-    if (last < upto) {
-      report_missing_batch(group, {.incarnation = group.incarnation, .sequence = upto});
+    if (last < last_retained) {
+      report_missing_batch(group, {.incarnation = group.incarnation, .sequence = last_retained});
     }
   }
 
   void report_missing_batch(const IncarnationRange& group, const BatchId& kept) {
-    if (out_.rot) return;
+    if (out_.corruption) return;
     const std::size_t segment = group.begin < group.end ? out_.regions[group.begin].segment : 0;
-    out_.rot = Corruption{.file = {FileKind::segment, segments_[segment].header.segment},
-                          .offset = 0,
-                          .rule = rules::kRetainedBatchMissing,
-                          .what = "batch " + std::to_string(kept.sequence) + " of incarnation " +
-                                  std::to_string(kept.incarnation.value) +
-                                  " is kept by a later incarnation, but missing"};
+    out_.corruption =
+        Corruption{.file = {FileKind::segment, segments_[segment].header.segment},
+                   .offset = 0,
+                   .rule = rules::kRetainedBatchMissing,
+                   .what = "batch " + std::to_string(kept.sequence) + " of incarnation " +
+                           std::to_string(kept.incarnation.value) +
+                           " is kept by a later incarnation, but missing"};
   }
 
-  void classify_dead() {
-    for (std::size_t at = 0; at < out_.regions.size(); ++at) {
-      ClassifiedRegion& classified = out_.regions[at];
-      if (classified.standing != DurabilityProof::dead) continue;
-      classified.classification = classify(DurabilityProof::dead, region(at).head, region(at).body);
+  void classify_discarded_regions() {
+    for (std::size_t region_index = 0; region_index < out_.regions.size(); ++region_index) {
+      ClassifiedRegion& classified = out_.regions[region_index];
+      if (classified.durability != DurabilityProof::dead) continue;
+      classified.classification =
+          classify(DurabilityProof::dead, region(region_index).head, region(region_index).body);
     }
   }
 
   void find_first_corruption() {
-    for (std::size_t at = 0; at < out_.regions.size(); ++at) {
-      const ClassifiedRegion& classified = out_.regions[at];
+    for (std::size_t region_index = 0; region_index < out_.regions.size(); ++region_index) {
+      const ClassifiedRegion& classified = out_.regions[region_index];
       if (classified.classification.verdict != Verdict::rotten) continue;
-      out_.rot = corruption_at(at, classified.classification.rule, "is damaged");
+      out_.corruption = corruption_at(region_index, classified.classification.rule, "is damaged");
       return;
     }
   }
 
-  [[nodiscard]] Corruption corruption_at(std::size_t at, std::string_view rule,
-                                         std::string_view how) const {
-    const ClassifiedRegion& classified = out_.regions[at];
+  [[nodiscard]] Corruption corruption_at(std::size_t region_index, std::string_view rule,
+                                         std::string_view problem) const {
+    const ClassifiedRegion& classified = out_.regions[region_index];
     const SegmentHeader& header = segments_[classified.segment].header;
     return Corruption{.file = {FileKind::segment, header.segment},
-                      .offset = region(at).offset,
+                      .offset = region(region_index).offset,
                       .rule = rule,
                       .what = "batch " + std::to_string(classified.sequence) + " of incarnation " +
-                              std::to_string(header.incarnation.value) + " " + std::string(how)};
+                              std::to_string(header.incarnation.value) + " " +
+                              std::string(problem)};
   }
 
-  void keep_newest(std::size_t live) {
-    if (!valid(live)) {
+  void retain_newest_group(std::size_t live_group) {
+    if (!has_valid_start(live_group)) {
       out_.proven_durable_count = out_.kept.size();
       return;
     }
-    const IncarnationRange& group = groups_[live];
-    const std::size_t before = out_.kept.size();
-    keep(group);
+    const IncarnationRange& group = groups_[live_group];
+    const std::size_t earlier_batch_count = out_.kept.size();
+    retain_batches(group);
     out_.witnessed = last_retained_batch(group);
-    out_.proven_durable_count = before;
-    for (std::size_t k = before; k < out_.kept.size(); ++k) {
-      if (out_.regions[out_.kept[k]].standing != DurabilityProof::witnessed) break;
+    out_.proven_durable_count = earlier_batch_count;
+    for (std::size_t k = earlier_batch_count; k < out_.kept.size(); ++k) {
+      if (out_.regions[out_.kept[k]].durability != DurabilityProof::witnessed) break;
       out_.proven_durable_count = k + 1;
       out_.witnessed = {.incarnation = group.incarnation,
                         .sequence = out_.regions[out_.kept[k]].sequence};
@@ -236,30 +250,32 @@ class LogAnalyzer {
   }
 
   // Retains the valid batches of `group`, and verifies their sequence numbers and hash chain.
-  void keep(const IncarnationRange& group) {
+  void retain_batches(const IncarnationRange& group) {
     u64 expected = is_partly_compacted(group) ? start_.sequence + 1 : 1;
     u64 chain = start_.chain;
-    for (std::size_t at = group.begin; at < group.end; ++at) {
-      if (out_.regions[at].classification.verdict != Verdict::ok) continue;
-      const BatchHeader& header = region(at).header;
+    for (std::size_t region_index = group.begin; region_index < group.end; ++region_index) {
+      if (out_.regions[region_index].classification.verdict != Verdict::ok) continue;
+      const BatchHeader& header = region(region_index).header;
       if (expected == 1) {
-        chain = chain_start(segment_seed(segments_[out_.regions[at].segment].header));
+        chain = chain_start(segment_seed(segments_[out_.regions[region_index].segment].header));
       }
-      if (header.sequence != expected && !out_.rot) {
-        out_.rot = corruption_at(at, rules::kSequence, "is out of sequence");
+      if (header.sequence != expected && !out_.corruption) {
+        out_.corruption =
+            corruption_at(region_index, rules::kBatchOutOfSequence, "is out of sequence");
       }
-      if (header.chain != chain && !out_.rot) {
-        out_.rot = corruption_at(at, rules::kChain, "does not follow the one before it");
+      if (header.chain != chain && !out_.corruption) {
+        out_.corruption = corruption_at(region_index, rules::kHashChainBroken,
+                                        "does not follow the one before it");
       }
-      out_.kept.push_back(at);
-      chain = region(at).chain_after;
+      out_.kept.push_back(region_index);
+      chain = region(region_index).chain_after;
       expected = header.sequence + 1;
     }
   }
 
   std::span<const SegmentScan> segments_;
   const LogStart& start_;
-  const BatchId& witnessed_;
+  const BatchId& known_durable_;
   std::vector<IncarnationRange> groups_;
   LogAnalysis out_;
 };
@@ -269,14 +285,16 @@ class LogAnalyzer {
 Corruption dropped_data() {
   return {.file = kDroppedManifest,
           .offset = 0,
-          .rule = rules::kDropped,
+          .rule = rules::kDataDropped,
           .what = "the node has dropped its data to make room for the leader's snapshot"};
 }
 
-std::string corruption_message(const Corruption& rot) {
-  if (rot.rule == rules::kDropped) return rot.what + " (rule " + std::string(rot.rule) + ")";
-  return file_name(rot.file) + " at offset " + std::to_string(rot.offset) + ": " + rot.what +
-         " (rule " + std::string(rot.rule) + ")";
+std::string corruption_message(const Corruption& corruption) {
+  if (corruption.rule == rules::kDataDropped) {
+    return corruption.what + " (rule " + std::string(corruption.rule) + ")";
+  }
+  return file_name(corruption.file) + " at offset " + std::to_string(corruption.offset) + ": " +
+         corruption.what + " (rule " + std::string(corruption.rule) + ")";
 }
 
 LogAnalysis analyze_log(std::span<const SegmentScan> segments, const LogStart& start,

@@ -38,13 +38,13 @@ struct Corruption {
 /// The report for a directory whose data was deliberately dropped (data_drop.hpp).
 Corruption dropped_data();
 /// Formats a corruption report as an error message.
-std::string corruption_message(const Corruption& rot);
+std::string corruption_message(const Corruption& corruption);
 
 struct ClassifiedRegion {
   std::size_t segment = 0;  // index into the scanned segments
   std::size_t region = 0;   // index into that segment's `regions`
   u64 sequence = 0;         // sequence number of the batch found or expected here
-  DurabilityProof standing = DurabilityProof::dead;
+  DurabilityProof durability = DurabilityProof::dead;
   Classification classification;
 };
 
@@ -53,10 +53,10 @@ struct LogAnalysis {
   std::vector<std::size_t> kept;          // indexes of the retained batches, in log order
   std::size_t proven_durable_count = 0;   // length of the prefix of `kept` proven durable
   BatchId witnessed;                      // last batch proven durable
-  std::optional<Corruption> rot;          // the first corrupt or out-of-sequence batch
+  std::optional<Corruption> corruption;   // the first corrupt or out-of-sequence batch
   Term term;                              // highest term in any batch header
   NodeId vote;                            // the vote recorded for `term`
-  bool two_votes = false;                 // batches carry different votes for `term`
+  bool has_conflicting_votes = false;     // batches carry different votes for `term`
   u64 commit = 0;                         // highest commit index in any batch header
 };
 

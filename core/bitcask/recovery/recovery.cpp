@@ -36,32 +36,34 @@ void Recovery::start(const StoreOptions& options, std::span<const FoundFile> fil
   }
   for (auto& file : slots_.slots) file.fill(std::unexpected(HeaderError::blank));
   step_ = RecoveryStep::meta;
-  next_meta(out);
+  read_next_meta_file(out);
   make_progress(out);
 }
 
-std::optional<u64> Recovery::size_of(FileId file) const {
+std::optional<u64> Recovery::listed_file_size(FileId file) const {
   const auto at = std::ranges::lower_bound(files_, file, {}, &FoundFile::file);
   if (at == files_.end() || at->file != file) return std::nullopt;
   return at->size;
 }
 
-void Recovery::fail(std::string why, bool disk) {
+void Recovery::fail(std::string message, bool disk) {
   step_ = RecoveryStep::failed;
-  reason_ = std::move(why);
+  reason_ = std::move(message);
   disk_failed_ = disk;
 }
 
-void Recovery::refuse(const Corruption& rot, Output out) {
+void Recovery::report_corruption(const Corruption& corruption, Output out) {
   step_ = RecoveryStep::refused;
-  reason_ = corruption_message(rot);
-  rot_ = rot;
-  if (rot.rule == rules::kDropped) return;
-  out.events.emplace_back(CorruptionFound{.segment = rot.file.number, .offset = rot.offset});
+  reason_ = corruption_message(corruption);
+  rot_ = corruption;
+  if (corruption.rule == rules::kDataDropped) return;
+  out.events.emplace_back(
+      CorruptionFound{.segment = corruption.file.number, .offset = corruption.offset});
 }
 
-void Recovery::refuse(FileId file, std::string_view rule, std::string what, Output out) {
-  refuse(Corruption{.file = file, .offset = 0, .rule = rule, .what = std::move(what)}, out);
+void Recovery::report_corruption(FileId file, std::string_view rule, std::string what, Output out) {
+  report_corruption(Corruption{.file = file, .offset = 0, .rule = rule, .what = std::move(what)},
+                    out);
 }
 
 // ---- Reading ---------------------------------------------------------------------------------
@@ -81,7 +83,7 @@ void Recovery::read(FileId file, u64 offset, u64 end, Output out) {
 void Recovery::make_progress(Output out) {
   while (file_ended_) {
     file_ended_ = false;
-    file_ended(out);
+    on_end_of_file(out);
   }
 }
 
@@ -105,12 +107,12 @@ void Recovery::on_read(std::expected<Bytes, DiskError> bytes, Output out) {
                     std::to_string(read_.offset) + " (tried " + std::to_string(tries_) + " times)",
                 true);
   }
-  const Bytes got = bytes->first(std::min<std::size_t>(bytes->size(), read_.length));
+  const Bytes bytes_read = bytes->first(std::min<std::size_t>(bytes->size(), read_.length));
   tries_ = 0;
-  read_.offset += got.size();
-  take(got, out);
+  read_.offset += bytes_read.size();
+  consume_bytes(bytes_read, out);
   if (step_ == RecoveryStep::refused || step_ == RecoveryStep::failed) return;
-  file_ended_ = got.empty() || read_.offset == read_end_;  // empty: unexpected end of file
+  file_ended_ = bytes_read.empty() || read_.offset == read_end_;  // empty: unexpected end of file
   if (!file_ended_) return issue_read(out);
   make_progress(out);
 }
@@ -137,7 +139,7 @@ void Recovery::skip_unreadable_slot(Output out) {
   make_progress(out);
 }
 
-void Recovery::end_of_meta_file(u64 file) {
+void Recovery::finish_meta_file(u64 file) {
   read_meta_file(buffer_, file, slots_, options_.meta_format);
   for (u64 slot = 0; slot < 2; ++slot) {
     if ((unreadable_slots_ >> slot & 1U) == 0) continue;
@@ -146,20 +148,20 @@ void Recovery::end_of_meta_file(u64 file) {
   }
 }
 
-void Recovery::next_meta(Output out) {
+void Recovery::read_next_meta_file(Output out) {
   for (; current_ < kMetaFiles; ++current_) {
     const FileId file{FileKind::meta, current_};
-    const auto size = size_of(file);
+    const auto size = listed_file_size(file);
     if (size && *size > 0) return read(file, 0, std::min(*size, kMetaBytes), out);
   }
-  after_meta(out);
+  on_metadata_read(out);
 }
 
-void Recovery::note_meta_files(const MetaChoice& choice) {
+void Recovery::record_bad_meta_files(const MetaChoice& choice) {
   const bool is_new = choice.kind == MetaChoice::Kind::blank;
   for (u64 file = 0; file < kMetaFiles; ++file) {
     const auto& slots = slots_.slots[file];
-    const bool whole = size_of({FileKind::meta, file}) == kMetaBytes;
+    const bool whole = listed_file_size({FileKind::meta, file}) == kMetaBytes;
     if (!slots[0] && !slots[1] && !(is_new && whole)) missing_meta_ |= 1U << file;
     if (!is_new && !is_self_sufficient(slots_, file, choice.meta.generation)) {
       faulty_meta_ |= 1U << file;
@@ -179,16 +181,16 @@ unsigned Recovery::hiding_meta() const {
   return files;
 }
 
-void Recovery::fail_outdated() {
+void Recovery::fail_stale_metadata() {
   fail(
       "the newest metadata may be lost in both files, and this node's last vote with it, so it "
       "must not start under its old identity",
       meta_unreadable_);
 }
 
-void Recovery::after_meta(Output out) {
+void Recovery::on_metadata_read(Output out) {
   const MetaChoice choice = choose_meta(slots_);
-  note_meta_files(choice);
+  record_bad_meta_files(choice);
   SNOWFLK_MAYBE(choice.proven);
   SNOWFLK_MAYBE(missing_meta_ != 0);
   switch (choice.kind) {
@@ -205,12 +207,12 @@ void Recovery::after_meta(Output out) {
     case MetaChoice::Kind::blank: return start_without_metadata(out);
     case MetaChoice::Kind::found: break;
   }
-  if (!choice.proven) return fail_outdated();
+  if (!choice.proven) return fail_stale_metadata();
   meta_ = choice.meta;
-  const Identity ours{.cluster = options_.cluster, .node = options_.node};
-  if (meta_.identity != ours) {
+  const Identity own_identity{.cluster = options_.cluster, .node = options_.node};
+  if (meta_.identity != own_identity) {
     return fail("the directory belongs to " + identity_text(meta_.identity) + ", but this is " +
-                identity_text(ours));
+                identity_text(own_identity));
   }
   step_ = RecoveryStep::manifest;
   read_manifest(out);
@@ -228,28 +230,34 @@ void Recovery::start_without_metadata(Output out) {
   meta_ = Meta{};
   meta_.identity = {.cluster = options_.cluster, .node = options_.node};
   manifest_.members = options_.members;
-  after_manifest(out);
+  on_manifest_read(out);
 }
 
 // ---- The manifest ------------------------------------------------------------------------------
 
 void Recovery::read_manifest(Output out) {
   const FileId file{FileKind::manifest, meta_.manifest};
-  const auto size = size_of(file);
-  const auto is_later = [&](const FoundFile& other) {
+  const auto size = listed_file_size(file);
+  const auto is_newer_manifest = [&](const FoundFile& other) {
     return other.file.kind == file.kind && other.file.number > file.number;
   };
   // The only remaining metadata file may be stale, and a repair would keep its stale term and vote.
-  if (!size && missing_meta_ != 0 && std::ranges::any_of(files_, is_later)) return fail_outdated();
-  if (!size && found(kDroppedManifest)) return refuse(dropped_data(), out);
-  if (!size) return refuse(file, rules::kManifest, "the metadata names it, but it is missing", out);
+  if (!size && missing_meta_ != 0 && std::ranges::any_of(files_, is_newer_manifest)) {
+    return fail_stale_metadata();
+  }
+  if (!size && found(kDroppedManifest)) return report_corruption(dropped_data(), out);
+  if (!size) {
+    return report_corruption(file, rules::kManifestLost, "the metadata names it, but it is missing",
+                             out);
+  }
   if (*size > kManifestBytesMax) {
-    return refuse(file, rules::kManifest, "it is longer than a manifest can be", out);
+    return report_corruption(file, rules::kManifestLost, "it is longer than a manifest can be",
+                             out);
   }
   read(file, 0, *size, out);
 }
 
-void Recovery::after_manifest(Output out) {
+void Recovery::on_manifest_read(Output out) {
   for (const FoundFile& found : files_) {
     if (found.file.kind != FileKind::segment) continue;
     const bool listed = std::ranges::any_of(manifest_.segments, [&](const ManifestSegment& row) {
@@ -259,21 +267,21 @@ void Recovery::after_manifest(Output out) {
   }
   for (ManifestSegment& row : manifest_.segments) {
     next_segment_ = std::max(next_segment_, row.segment + 1);
-    row.bytes = size_of({FileKind::segment, row.segment}).value_or(0);
+    row.bytes = listed_file_size({FileKind::segment, row.segment}).value_or(0);
   }
-  if (const auto missing = missing_file()) {
+  if (const auto missing = find_missing_file()) {
     const auto& listed = missing->kind == FileKind::merged ? manifest_.merged : manifest_.hints;
     const u64 bytes = std::ranges::find(listed, missing->number, &ManifestFile::number)->bytes;
     const std::string what = found(*missing) ? "the manifest lists it with another size, " +
                                                    std::to_string(bytes) + " bytes"
                                              : "the manifest lists it, but it is missing";
-    return refuse(*missing, rules::kSegmentMissing, what, out);
+    return report_corruption(*missing, rules::kSegmentMissing, what, out);
   }
   read_log_end(out);
 }
 
 void Recovery::read_log_end(Output out) {
-  const auto size = size_of(kLogEndFile);
+  const auto size = listed_file_size(kLogEndFile);
   if (!options_.directory || !size) return begin_segments(out);
   step_ = RecoveryStep::log_end;
   read(kLogEndFile, 0, std::min(*size, kLogEndBytes), out);
@@ -282,26 +290,26 @@ void Recovery::read_log_end(Output out) {
 void Recovery::begin_segments(Output out) {
   step_ = RecoveryStep::segments;
   current_ = 0;
-  next_segment_file(out);
+  read_next_segment(out);
 }
 
 /// Returns a snapshot file that is missing or has the wrong size, if there is one.
-std::optional<FileId> Recovery::missing_file() const {
+std::optional<FileId> Recovery::find_missing_file() const {
   for (const ManifestFile& file : manifest_.merged) {
     const FileId id{FileKind::merged, file.number};
-    if (size_of(id) != file.bytes) return id;
+    if (listed_file_size(id) != file.bytes) return id;
   }
   for (const ManifestFile& file : manifest_.hints) {
     const FileId id{FileKind::hint, file.number};
     const FileId copy{FileKind::hint_copy, file.number};
-    if (size_of(id) != file.bytes && size_of(copy) != file.bytes) return id;
+    if (listed_file_size(id) != file.bytes && listed_file_size(copy) != file.bytes) return id;
   }
   return std::nullopt;
 }
 
 // ---- Processing completed reads ----------------------------------------------------------------
 
-void Recovery::take(Bytes bytes, Output out) {
+void Recovery::consume_bytes(Bytes bytes, Output out) {
   const bool whole = step_ == RecoveryStep::meta || step_ == RecoveryStep::manifest ||
                      step_ == RecoveryStep::log_end || step_ == RecoveryStep::tail ||
                      (step_ == RecoveryStep::segments && !scanning_);
@@ -316,17 +324,18 @@ void Recovery::take(Bytes bytes, Output out) {
           "there is a log but no metadata: this node's votes are lost, so it must not start under "
           "its old identity");
     }
-    refuse(read_.file, rules::kUnlisted, "no manifest lists it, but it is not empty", out);
+    report_corruption(read_.file, rules::kUnlistedSegmentHasData,
+                      "no manifest lists it, but it is not empty", out);
   }
 }
 
-void Recovery::file_ended(Output out) {
+void Recovery::on_end_of_file(Output out) {
   const FileId file = read_.file;
   switch (step_) {
     case RecoveryStep::meta:
-      end_of_meta_file(file.number);
+      finish_meta_file(file.number);
       current_ += 1;
-      return next_meta(out);
+      return read_next_meta_file(out);
     case RecoveryStep::manifest: {
       auto manifest = decode_manifest(buffer_);
       if (!manifest && manifest.error() == HeaderError::newer) {
@@ -334,8 +343,8 @@ void Recovery::file_ended(Output out) {
       }
       if (!manifest || manifest_crc(buffer_) != meta_.manifest_crc ||
           manifest->generation != meta_.manifest || manifest->identity != meta_.identity) {
-        return refuse(file, rules::kManifest, "it is not the manifest that the metadata names",
-                      out);
+        return report_corruption(file, rules::kManifestLost,
+                                 "it is not the manifest that the metadata names", out);
       }
       manifest_ = std::move(*manifest);
       if (!options_.members.empty() && options_.members != manifest_.members) {
@@ -344,7 +353,7 @@ void Recovery::file_ended(Output out) {
                     members_text(options_.members) +
                     ": their majorities need not overlap, and what was acknowledged could be lost");
       }
-      return after_manifest(out);
+      return on_manifest_read(out);
     }
     case RecoveryStep::log_end:
       log_end_ = decode_log_end(buffer_, options_.directory.value_or(0));
@@ -357,9 +366,9 @@ void Recovery::file_ended(Output out) {
       scanner_.finish(scans_.back());
       scanning_ = false;
       current_ += 1;
-      return next_segment_file(out);
-    case RecoveryStep::unlisted: current_ += 1; return next_unlisted(out);
-    case RecoveryStep::tail: return after_tail(out);
+      return read_next_segment(out);
+    case RecoveryStep::unlisted: current_ += 1; return read_next_unlisted_segment(out);
+    case RecoveryStep::tail: return verify_tail_payloads(out);
     case RecoveryStep::idle:
     case RecoveryStep::done:
     case RecoveryStep::refused:

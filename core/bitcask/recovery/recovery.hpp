@@ -54,7 +54,7 @@ class Recovery {
   [[nodiscard]] RecoveryStep step() const { return step_; }
   [[nodiscard]] const std::string& reason() const { return reason_; }
   /// The corruption that was found. REQUIRES: step() is `refused`.
-  [[nodiscard]] const Corruption& rot() const {
+  [[nodiscard]] const Corruption& corruption() const {
     SNOWFLK_ASSERT(rot_.has_value());
     return *rot_;
   }
@@ -87,49 +87,49 @@ class Recovery {
   [[nodiscard]] Bytes tail_payload(const TailEntry& entry) const;
   [[nodiscard]] u64 next_segment() const { return next_segment_; }
   /// Segments that are safe to delete, even if a power failure loses unsynced writes.
-  [[nodiscard]] const std::vector<u64>& useless() const { return useless_; }
+  [[nodiscard]] const std::vector<u64>& obsolete_segments() const { return useless_; }
   /// Segments that are safe to delete only once the next recovery batch is durable.
-  [[nodiscard]] const std::vector<u64>& replaced() const { return replaced_; }
+  [[nodiscard]] const std::vector<u64>& superseded_segments() const { return replaced_; }
   /// Merged files and hints that the manifest does not list, ascending.
   [[nodiscard]] std::vector<FoundFile> unlisted_snapshot_files() const;
   /// Unlisted segments and leftover manifests, to be deleted.
   [[nodiscard]] const std::vector<FileId>& stale() const { return stale_; }
-  [[nodiscard]] bool found(FileId file) const { return size_of(file).has_value(); }
+  [[nodiscard]] bool found(FileId file) const { return listed_file_size(file).has_value(); }
 
  private:
-  [[nodiscard]] std::optional<u64> size_of(FileId file) const;
-  void fail(std::string why, bool disk = false);
-  void refuse(const Corruption& rot, Output out);
-  void refuse(FileId file, std::string_view rule, std::string what, Output out);
+  [[nodiscard]] std::optional<u64> listed_file_size(FileId file) const;
+  void fail(std::string message, bool disk = false);
+  void report_corruption(const Corruption& corruption, Output out);
+  void report_corruption(FileId file, std::string_view rule, std::string what, Output out);
 
   /// Reads `file` from `offset` to `end`, at most kReadBytesMax at a time.
   void read(FileId file, u64 offset, u64 end, Output out);
   void issue_read(Output out);
   /// Processes finished files until a read is pending or recovery ends.
   void make_progress(Output out);
-  void take(Bytes bytes, Output out);
-  void file_ended(Output out);
+  void consume_bytes(Bytes bytes, Output out);
+  void on_end_of_file(Output out);
 
   [[nodiscard]] u64 end_of_slot() const;
   void skip_unreadable_slot(Output out);
-  void end_of_meta_file(u64 file);
-  void next_meta(Output out);
-  void after_meta(Output out);
-  void note_meta_files(const MetaChoice& choice);
-  void fail_outdated();
+  void finish_meta_file(u64 file);
+  void read_next_meta_file(Output out);
+  void on_metadata_read(Output out);
+  void record_bad_meta_files(const MetaChoice& choice);
+  void fail_stale_metadata();
   void start_without_metadata(Output out);
   void read_manifest(Output out);
-  [[nodiscard]] std::optional<FileId> missing_file() const;
-  void after_manifest(Output out);
+  [[nodiscard]] std::optional<FileId> find_missing_file() const;
+  void on_manifest_read(Output out);
   void read_log_end(Output out);
   void begin_segments(Output out);
   BatchId last_known_synced();
-  void next_segment_file(Output out);
+  void read_next_segment(Output out);
   bool begin_segment(Output out);
-  void next_unlisted(Output out);
-  void after_segments(Output out);
-  void next_tail(Output out);
-  void after_tail(Output out);
+  void read_next_unlisted_segment(Output out);
+  void on_segments_scanned(Output out);
+  void read_tail_payloads(Output out);
+  void verify_tail_payloads(Output out);
   void find_obsolete_files();
 
   StoreOptions options_;

@@ -16,15 +16,15 @@ constexpr u64 kWindowBytesMax = kBatchBlocksMax * kBlockBytes;
 SegmentScanner::SegmentScanner(const SegmentHeader& header)
     : header_(header),
       seed_(segment_seed(header)),
-      base_(kSegmentHeaderBytes),
+      view_offset_(kSegmentHeaderBytes),
       position_(kSegmentHeaderBytes) {
   SNOWFLK_ASSERT(header.bytes >= kSegmentHeaderBytes);
   SNOWFLK_ASSERT(header.bytes <= kSegmentBytesMax);
 }
 
 void SegmentScanner::feed(Bytes bytes, SegmentScan& out) {
-  const u64 fed = base_ + window_.size();
-  const u64 remaining = header_.bytes - std::min(header_.bytes, fed);
+  const u64 fed_until = view_offset_ + window_.size();
+  const u64 remaining = header_.bytes - std::min(header_.bytes, fed_until);
   bytes = bytes.first(std::min<u64>(bytes.size(), remaining));
   const bool has_buffered_bytes = !window_.empty();
   if (has_buffered_bytes) window_.insert(window_.end(), bytes.begin(), bytes.end());
@@ -38,8 +38,8 @@ void SegmentScanner::feed(Bytes bytes, SegmentScan& out) {
 // Buffers the bytes of the incomplete region for the next feed(). Most bytes are never copied.
 void SegmentScanner::buffer_remainder(bool in_window) {
   if (in_window) {
-    const auto used = static_cast<std::ptrdiff_t>(window_.size() - view_.size());
-    window_.erase(window_.begin(), window_.begin() + used);
+    const auto consumed_bytes = static_cast<std::ptrdiff_t>(window_.size() - view_.size());
+    window_.erase(window_.begin(), window_.begin() + consumed_bytes);
   } else {
     window_.assign(view_.begin(), view_.end());
   }
@@ -51,23 +51,23 @@ void SegmentScanner::finish(SegmentScan& out) {
   if (!in_hole_) {
     // The file ends within a batch, or within a block.
     in_hole_ = true;
-    hole_blank_ = false;
-    hole_empty_ = false;
+    hole_starts_with_zeros_ = false;
+    hole_is_all_zero_ = false;
   }
   close_hole(header_.bytes, out);
 }
 
-Bytes SegmentScanner::at(u64 offset, u64 bytes) const {
-  SNOWFLK_ASSERT(offset >= base_);
+Bytes SegmentScanner::bytes_at(u64 offset, u64 bytes) const {
+  SNOWFLK_ASSERT(offset >= view_offset_);
   SNOWFLK_ASSERT(offset + bytes <= end());
-  return view_.subspan(offset - base_, bytes);
+  return view_.subspan(offset - view_offset_, bytes);
 }
 
-std::optional<BatchHeader> SegmentScanner::head_at(u64 offset) const {
+std::optional<BatchHeader> SegmentScanner::decode_header_at(u64 offset) const {
   return decode_header_sector(sector_at(offset), seed_, header_.segment);
 }
 
-bool SegmentScanner::fits(u64 offset, const BatchHeader& header) const {
+bool SegmentScanner::fits_in_segment(u64 offset, const BatchHeader& header) const {
   return offset + header.blocks * kBlockBytes <= header_.bytes;
 }
 
@@ -77,16 +77,17 @@ bool SegmentScanner::step(SegmentScan& out) {
 
 bool SegmentScanner::step_at_batch(SegmentScan& out) {
   if (end() < position_ + kBlockBytes) return false;
-  const auto header = head_at(position_);
-  if (!header || !fits(position_, *header)) {
+  const auto header = decode_header_at(position_);
+  if (!header || !fits_in_segment(position_, *header)) {
     open_hole();
     return true;
   }
   const u64 bytes = header->blocks * kBlockBytes;
   if (end() < position_ + bytes) return false;
-  const u64 trailer_at = position_ + bytes - kDiskSectorBytes;
+  const u64 trailer_offset = position_ + bytes - kDiskSectorBytes;
   const Bytes head = sector_at(position_);
-  const bool both = std::memcmp(head.data(), sector_at(trailer_at).data(), kDiskSectorBytes) == 0;
+  const bool both =
+      std::memcmp(head.data(), sector_at(trailer_offset).data(), kDiskSectorBytes) == 0;
   add_batch(position_, *header, position_, both ? HeadState::both : HeadState::one, out);
   return true;
 }
@@ -94,58 +95,59 @@ bool SegmentScanner::step_at_batch(SegmentScan& out) {
 void SegmentScanner::open_hole() {
   in_hole_ = true;
   searched_until_ = position_;
-  hole_blank_ = all_zero(sector_at(position_));
-  hole_empty_ = true;
+  hole_starts_with_zeros_ = all_zero(sector_at(position_));
+  hole_is_all_zero_ = true;
 }
 
 bool SegmentScanner::step_in_hole(SegmentScan& out) {
   const u64 block = searched_until_;
   if (end() < block + kBlockBytes) return false;
   if (block > position_) {
-    const auto header = head_at(block);
-    if (header && fits(block, *header)) {
+    const auto header = decode_header_at(block);
+    if (header && fits_in_segment(block, *header)) {
       close_hole(block, out);
       return true;
     }
   }
-  const u64 trailer_at = block + kBlockBytes - kDiskSectorBytes;
-  if (const auto trailer = head_at(trailer_at)) {
+  const u64 trailer_offset = block + kBlockBytes - kDiskSectorBytes;
+  if (const auto trailer = decode_header_at(trailer_offset)) {
     const u64 bytes = trailer->blocks * kBlockBytes;
     const u64 end_of_batch = block + kBlockBytes;
-    if (bytes <= end_of_batch - std::max(position_, base_)) {
+    if (bytes <= end_of_batch - std::max(position_, view_offset_)) {
       const u64 start = end_of_batch - bytes;
       close_hole(start, out);
-      add_batch(start, *trailer, trailer_at, HeadState::one, out);
+      add_batch(start, *trailer, trailer_offset, HeadState::one, out);
       return true;
     }
   }
-  hole_empty_ = hole_empty_ && all_zero(at(block, kBlockBytes));
+  hole_is_all_zero_ = hole_is_all_zero_ && all_zero(bytes_at(block, kBlockBytes));
   searched_until_ = block + kBlockBytes;
   if (searched_until_ > kWindowBytesMax) drop_before(searched_until_ - kWindowBytesMax);
   return true;
 }
 
-void SegmentScanner::close_hole(u64 until, SegmentScan& out) {
+void SegmentScanner::close_hole(u64 end_offset, SegmentScan& out) {
   SNOWFLK_ASSERT(in_hole_);
-  SNOWFLK_ASSERT(until >= position_);
+  SNOWFLK_ASSERT(end_offset >= position_);
   in_hole_ = false;
-  if (until == position_) return;
-  SegmentRegion region{.offset = position_, .bytes = until - position_};
-  region.head = hole_blank_ ? HeadState::blank : HeadState::garbage;
-  region.body = hole_blank_ && hole_empty_ ? RegionBody::empty : RegionBody::unknown;
+  if (end_offset == position_) return;
+  SegmentRegion region{.offset = position_, .bytes = end_offset - position_};
+  region.head = hole_starts_with_zeros_ ? HeadState::blank : HeadState::garbage;
+  region.body =
+      hole_starts_with_zeros_ && hole_is_all_zero_ ? RegionBody::empty : RegionBody::unknown;
   out.regions.push_back(region);
-  position_ = until;
+  position_ = end_offset;
 }
 
 void SegmentScanner::add_batch(u64 offset, const BatchHeader& header, u64 head_offset,
                                HeadState head, SegmentScan& out) {
   SNOWFLK_ASSERT(offset == position_);
-  const Bytes batch = at(offset, header.blocks * kBlockBytes);
+  const Bytes batch = bytes_at(offset, header.blocks * kBlockBytes);
   const Bytes sector = sector_at(head_offset);
   SegmentRegion region{.offset = offset, .bytes = batch.size(), .head = head, .header = header};
   region.chain_after = chain_after(header.chain, sector);
-  region.entries_at = out.entries.size();
-  region.derived_at = out.derived.size();
+  region.first_entry_row = out.entries.size();
+  region.first_derived_row = out.derived.size();
   switch (verify_body(header, batch, sector, seed_)) {
     case BodyState::intact: region.body = RegionBody::intact; break;
     case BodyState::unwritten: region.body = RegionBody::unwritten; break;
@@ -153,8 +155,8 @@ void SegmentScanner::add_batch(u64 offset, const BatchHeader& header, u64 head_o
   }
   if (region.body == RegionBody::intact &&
       !decode_tables(header, batch, out.entries, out.derived)) {
-    out.entries.resize(region.entries_at);
-    out.derived.resize(region.derived_at);
+    out.entries.resize(region.first_entry_row);
+    out.derived.resize(region.first_derived_row);
     region.body = RegionBody::rotten;
   }
   out.regions.push_back(region);
@@ -163,9 +165,9 @@ void SegmentScanner::add_batch(u64 offset, const BatchHeader& header, u64 head_o
 }
 
 void SegmentScanner::drop_before(u64 offset) {
-  if (offset <= base_) return;
-  view_ = view_.subspan(offset - base_);
-  base_ = offset;
+  if (offset <= view_offset_) return;
+  view_ = view_.subspan(offset - view_offset_);
+  view_offset_ = offset;
 }
 
 }  // namespace snowflk::bitcask

@@ -20,10 +20,11 @@ struct SegmentRegion {
   u64 bytes = 0;
   HeadState head = HeadState::blank;
   RegionBody body = RegionBody::empty;
-  BatchHeader header{};        // valid if `has_header()`
-  u64 chain_after = 0;         // hash chain value expected in the next batch's header
-  std::size_t entries_at = 0;  // first index into `SegmentScan::entries`, if the body is intact
-  std::size_t derived_at = 0;
+  BatchHeader header{};  // valid if `has_header()`
+  u64 chain_after = 0;   // hash chain value expected in the next batch's header
+  std::size_t first_entry_row =
+      0;  // first index into `SegmentScan::entries`, if the body is intact
+  std::size_t first_derived_row = 0;
 
   [[nodiscard]] bool has_header() const {
     return head == HeadState::both || head == HeadState::one;
@@ -52,17 +53,17 @@ class SegmentScanner {
   void finish(SegmentScan& out);
 
  private:
-  [[nodiscard]] u64 end() const { return base_ + view_.size(); }
-  [[nodiscard]] Bytes at(u64 offset, u64 bytes) const;
-  [[nodiscard]] Bytes sector_at(u64 offset) const { return at(offset, kDiskSectorBytes); }
+  [[nodiscard]] u64 end() const { return view_offset_ + view_.size(); }
+  [[nodiscard]] Bytes bytes_at(u64 offset, u64 bytes) const;
+  [[nodiscard]] Bytes sector_at(u64 offset) const { return bytes_at(offset, kDiskSectorBytes); }
   bool step(SegmentScan& out);
   bool step_at_batch(SegmentScan& out);
   bool step_in_hole(SegmentScan& out);
-  void close_hole(u64 until, SegmentScan& out);
+  void close_hole(u64 end_offset, SegmentScan& out);
   void add_batch(u64 offset, const BatchHeader& header, u64 head_offset, HeadState head,
                  SegmentScan& out);
-  [[nodiscard]] std::optional<BatchHeader> head_at(u64 offset) const;
-  [[nodiscard]] bool fits(u64 offset, const BatchHeader& header) const;
+  [[nodiscard]] std::optional<BatchHeader> decode_header_at(u64 offset) const;
+  [[nodiscard]] bool fits_in_segment(u64 offset, const BatchHeader& header) const;
   void open_hole();
   void drop_before(u64 offset);
   void buffer_remainder(bool in_window);
@@ -71,12 +72,12 @@ class SegmentScanner {
   u32 seed_ = 0;
   std::vector<std::byte> window_;  // kept between calls of feed(): the bytes not scanned yet
   Bytes view_;                     // during feed(): the bytes to scan, in window_ or its argument
-  u64 base_ = 0;                   // file offset of `view_`
+  u64 view_offset_ = 0;            // file offset of `view_`
   u64 position_ = 0;               // start of the next region or of the current hole
   bool in_hole_ = false;
-  u64 searched_until_ = 0;   // in a hole: end of the blocks searched for a header
-  bool hole_blank_ = false;  // the hole's first sector is all zero
-  bool hole_empty_ = false;  // the whole hole is zero so far
+  u64 searched_until_ = 0;               // in a hole: end of the blocks searched for a header
+  bool hole_starts_with_zeros_ = false;  // the hole's first sector is all zero
+  bool hole_is_all_zero_ = false;        // the whole hole is zero so far
 };
 
 }  // namespace snowflk::bitcask

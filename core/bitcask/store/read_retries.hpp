@@ -14,14 +14,14 @@ inline constexpr u32 kChecksumFailuresMin = 2;
 enum class ReadStatus : u8 {
   not_mine,  // another component issued the read
   taken,
-  rot,     // the data is corrupt
-  failed,  // an I/O error persisted through all retries
+  corruption,  // the data is corrupt
+  failed,      // an I/O error persisted through all retries
 };
 
 enum class ReadVerdict : u8 {
-  again,   // retry; the error may be transient
-  failed,  // persistent I/O error
-  rot,     // the data on disk is corrupt
+  again,       // retry; the error may be transient
+  failed,      // persistent I/O error
+  corruption,  // the data on disk is corrupt
 };
 
 /// Tracks the attempts of one read.
@@ -29,7 +29,7 @@ class ReadRetries {
  public:
   /// Records a failed attempt and returns what to do next. Neither short reads nor a single
   /// checksum failure establish corruption.
-  ReadVerdict missed(ReadFault fault);
+  ReadVerdict on_failed_read(ReadFault fault);
 
  private:
   u32 made_ = 1;   // attempts, including the current one

@@ -28,19 +28,19 @@ Store::Store(const StoreOptions& options) : options_(options), cache_(options.ca
   SNOWFLK_ASSERT(options.batch_bytes_max <= options.segment_bytes / 4);
 }
 
-void Store::fail(std::string why, bool disk) {
+void Store::fail(std::string message, bool disk) {
   if (stopped()) return;
   state_ = StoreState::failed;
   rot_.reset();
   disk_failed_ = disk;
-  reason_ = std::move(why);
+  reason_ = std::move(message);
 }
 
 // ---- Disk completions --------------------------------------------------------------------------
 
 void Store::open(std::span<const FoundFile> files, Output out) {
   recovery_.start(options_, files, out);
-  after_recovery(out);
+  check_recovery_result(out);
 }
 
 bool Store::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out) {
@@ -48,11 +48,11 @@ bool Store::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output
   // Discard the events of a rescan, which would be duplicates.
   std::vector<Event> discarded_events;
   recovery_.on_read(bytes, surveying_ ? Output{out.disk, discarded_events} : out);
-  after_recovery(out);
+  check_recovery_result(out);
   return true;
 }
 
-void Store::after_recovery(Output out) {
+void Store::check_recovery_result(Output out) {
   if (stopped()) return;
   if (recovery_.step() == RecoveryStep::failed) {
     fail(recovery_.reason(), recovery_.disk_failed());
@@ -62,7 +62,7 @@ void Store::after_recovery(Output out) {
   } else if (recovery_.step() == RecoveryStep::refused) {
     state_ = StoreState::refusing;
     reason_ = recovery_.reason();
-    rot_ = recovery_.rot();
+    rot_ = recovery_.corruption();
   } else if (recovery_.step() == RecoveryStep::done) {
     begin_incarnation(out);
   }
@@ -77,11 +77,11 @@ void Store::on_done(Lane lane, u64 up_to, Output out) {
     if (rotation_.step() == RotationStep::committing_manifest) meta_.flush(out);
     return;
   }
-  if (writer_.is_batch_synced(up_to)) after_batch(up_to, out);
-  if (meta_.on_done(up_to)) after_meta(out);
+  if (writer_.is_batch_synced(up_to)) on_batch_durable(up_to, out);
+  if (meta_.on_done(up_to)) on_metadata_durable(out);
 }
 
-void Store::after_meta(Output out) {
+void Store::on_metadata_durable(Output out) {
   rotation_.on_meta_durable(meta_, out);
   // The manifest pointer may have been queued behind the rewrite of the recovered metadata. Write
   // it here, because flush() does not write metadata while the store is opening.
@@ -90,19 +90,19 @@ void Store::after_meta(Output out) {
     // Write a second metadata generation, so that both slots of a repaired file are valid. If a
     // lost file reappears, it is then too old to pass as the current vote. The recovery batch is
     // queued behind this write.
-    if (recovery_.faulty_meta() != 0) meta_.write_again(out);
+    if (recovery_.faulty_meta() != 0) meta_.force_new_generation(out);
     // Never store a vote in metadata generation 2: if its slots were zeroed, recovery would accept
     // generation 1 as the newest and lose the vote. So write generation 2 now. Stores without
     // LOG_END emulate older releases, and skip this.
-    if (meta_.durable().generation == 1 && options_.directory) meta_.write_again(out);
+    if (meta_.durable().generation == 1 && options_.directory) meta_.force_new_generation(out);
     write_recovery_batch(out);
   }
   const bool recovery_batch_durable = state_ == StoreState::opening && writer_.durable_batch() != 0;
   if (recovery_batch_durable && rotation_.can_edit()) become_ready(out);
-  if (edited_ != 0 && meta_.durable().manifest >= edited_) after_edit();
+  if (edited_ != 0 && meta_.durable().manifest >= edited_) on_edit_durable();
 }
 
-void Store::after_batch(u64 up_to, Output out) {
+void Store::on_batch_durable(u64 up_to, Output out) {
   const InFlightBatch& in_flight_batch = writer_.in_flight_batch();
   SNOWFLK_ASSERT(up_to >= in_flight_batch.last_operation);
   durable_index_ = LogIndex{in_flight_batch.valid_last};
@@ -120,16 +120,16 @@ void Store::after_batch(u64 up_to, Output out) {
   }
   writer_.complete_batch();
   witness_at_.reset();
-  if (state_ == StoreState::opening) after_recovery_batch(out);
+  if (state_ == StoreState::opening) on_recovery_batch_durable(out);
 }
 
 // Startup waits until superseded segments are marked obsolete in the manifest. Otherwise a node in
 // a crash loop would fill its disk.
-void Store::after_recovery_batch(Output out) {
-  if (recovery_.replaced().empty()) return become_ready(out);
+void Store::on_recovery_batch_durable(Output out) {
+  if (recovery_.superseded_segments().empty()) return become_ready(out);
   rotation_.edit(
       [&](Manifest&) {
-        for (const u64 segment : recovery_.replaced()) rotation_.mark_obsolete(segment);
+        for (const u64 segment : recovery_.superseded_segments()) rotation_.mark_obsolete(segment);
       },
       out);
 }
@@ -145,28 +145,28 @@ void Store::become_ready(Output out) {
 void Store::on_disk_error(Lane lane, u64 sequence, DiskError error, Output out) {
   if (stopped()) return;
   if (lane == Lane::background && rotation_.on_disk_error(sequence, error, out)) return;
-  const std::string why = " (" + std::string(name_of(error)) + ")";
+  const std::string message = " (" + std::string(name_of(error)) + ")";
   if (lane == Lane::background && log_end_.owns(sequence)) {
     if (error == DiskError::no_space) return log_end_.on_no_space(sequence, out);
-    return fail(file_name(kLogEndFile) + " could not be written or synced" + why, true);
+    return fail(file_name(kLogEndFile) + " could not be written or synced" + message, true);
   }
   if (lane == Lane::log && meta_.owns(sequence)) {
-    return fail("the metadata could not be written or synced" + why, true);
+    return fail("the metadata could not be written or synced" + message, true);
   }
   if (lane == Lane::log && writer_.owns(sequence)) {
     return fail("batch " + std::to_string(writer_.in_flight_batch().sequence) +
                     " could not be written or "
                     "synced to " +
-                    file_name({FileKind::segment, writer_.segment().segment}) + why,
+                    file_name({FileKind::segment, writer_.segment().segment}) + message,
                 true);
   }
-  if (survey_) return fail("a repair could not be written or synced" + why, true);
-  fail("a segment could not be created or added to the manifest" + why, true);
+  if (survey_) return fail("a repair could not be written or synced" + message, true);
+  fail("a segment could not be created or added to the manifest" + message, true);
 }
 
 // ---- Startup after recovery --------------------------------------------------------------------
 
-SegmentHeader Store::next_header(u64 bytes) const {
+SegmentHeader Store::next_segment_header(u64 bytes) const {
   const u64 segment = rotation_.next_segment();
   return SegmentHeader{.identity = {.cluster = options_.cluster, .node = options_.node},
                        .segment = segment,
@@ -184,9 +184,9 @@ void Store::begin_incarnation(Output out) {
   }
 
   const Meta& meta = recovery_.meta();
-  const bool batch_newer = analysis.term > meta.term;
+  const bool log_has_newer_term = analysis.term > meta.term;
   const Term term = std::max(meta.term, analysis.term);
-  NodeId vote = batch_newer ? analysis.vote : meta.vote;
+  NodeId vote = log_has_newer_term ? analysis.vote : meta.vote;
   if (analysis.term == meta.term && vote.nobody()) vote = analysis.vote;
   Incarnation incarnation = meta.incarnation;
   for (const ManifestSegment& row : recovery_.manifest().segments) {
@@ -212,7 +212,7 @@ void Store::begin_incarnation(Output out) {
   log_end_.start(has_file(recovery_.files(), kLogEndFile, kLogEndBytes),
                  recovery_.log_end().older_slot());
   rotation_.start(std::move(recovery_.manifest()), recovery_.next_segment());
-  for (const u64 segment : recovery_.useless()) rotation_.mark_obsolete(segment);
+  for (const u64 segment : recovery_.obsolete_segments()) rotation_.mark_obsolete(segment);
   rotation_.forget_deleted_segments(
       [&](u64 segment) { return !recovery_.found({FileKind::segment, segment}); });
   for (const FileId file : recovery_.stale()) rotation_.add_stale(file);
@@ -222,19 +222,20 @@ void Store::begin_incarnation(Output out) {
     tail_bytes += kEntryRowBytes + align_up(entry.row.size, kPayloadAlign);
   }
   // Start with a small segment: the node may restart soon, and unused space is not trimmed.
-  const u64 small = std::max(align_up(options_.segment_bytes / 16, kBlockBytes), kSegmentBytesMin);
-  make_segment(small, tail_bytes, log.last_index_before_tail().value, recovery_.missing_meta(),
-               out);
+  const u64 initial_segment_bytes =
+      std::max(align_up(options_.segment_bytes / 16, kBlockBytes), kSegmentBytesMin);
+  make_segment(initial_segment_bytes, tail_bytes, log.last_index_before_tail().value,
+               recovery_.missing_meta(), out);
 }
 
 /// Makes a segment of the usual size, or a larger one if a batch with `body_bytes` needs it.
-void Store::make_segment(u64 usual, u64 body_bytes, u64 base_index, unsigned missing_meta,
+void Store::make_segment(u64 preferred_bytes, u64 body_bytes, u64 base_index, unsigned missing_meta,
                          Output out) {
-  const u64 needed = segment_bytes_for(body_bytes);
-  const u64 bytes = std::max(std::min(usual, sizes_.most), needed);
+  const u64 needed_bytes = segment_bytes_for(body_bytes);
+  const u64 bytes = std::max(std::min(preferred_bytes, sizes_.most), needed_bytes);
   rotation_.set_headroom(state_ == StoreState::ready ? sizes_.headroom : 0);
-  rotation_.make(next_header(bytes), base_index, missing_meta, out);
-  rotation_.set_fallback_size(std::max(sizes_.least, needed));
+  rotation_.make(next_segment_header(bytes), base_index, missing_meta, out);
+  rotation_.set_fallback_size(std::max(sizes_.least, needed_bytes));
 }
 
 // Writes the recovery batch, which points to the last batch retained from earlier incarnations and
@@ -250,7 +251,7 @@ void Store::write_recovery_batch(Output out) {
        .start = {.incarnation = writer_.segment().incarnation, .last_index = durable_index_}});
   entries_.assign(log.floor, std::move(log.places));
   cache_.set_durable(durable_index_);
-  writer_.set_written_last(log.trunc_from == 0 ? durable_index_ : LogIndex{log.trunc_from});
+  writer_.set_last_written_index(log.trunc_from == 0 ? durable_index_ : LogIndex{log.trunc_from});
   if (log.trunc_from != 0) writer_.truncate(LogIndex{log.trunc_from}, 0);
   u64 index = durable_index_.value;
   for (const TailEntry& entry : log.tail) {
@@ -261,20 +262,20 @@ void Store::write_recovery_batch(Output out) {
     writer_.batch_buffer().append(LogIndex{index}, entry.row, payload, 0);
   }
   SNOWFLK_ASSERT(index == recovered_.floor.value + recovered_.entries.size());
-  writer_.write_recovery_batch(context(recovered_.commit), analysis.witnessed.incarnation,
+  writer_.write_recovery_batch(batch_context(recovered_.commit), analysis.witnessed.incarnation,
                                analysis.witnessed.sequence, out);
   record_entry_locations();
 }
 
 // ---- Writing -----------------------------------------------------------------------------------
 
-BatchContext Store::context(LogIndex commit) const {
+BatchContext Store::batch_context(LogIndex commit) const {
   return {.term = meta_.wanted().term, .vote = meta_.wanted().vote, .commit = commit};
 }
 
 void Store::record_entry_locations() {
   const InFlightBatch& in_flight_batch = writer_.in_flight_batch();
-  u64 offset = writer_.payloads_at();
+  u64 offset = writer_.payloads_offset();
   for (u32 i = 0; i < in_flight_batch.count; ++i) {
     const LogIndex index{in_flight_batch.first_index + i};
     entries_.place(index, writer_.segment().segment, offset);
@@ -306,12 +307,14 @@ void Store::maybe_write_batch(LogIndex commit, Output out) {
   const BatchBuffer& batch_buffer = writer_.batch_buffer();
   // Write derived records alone once they pile up: above their limit they block new entries, so no
   // batch would come to carry them.
-  const u64 enough = std::min(writer_.body_bytes_max() / 2, bounds().derived_bytes_max);
-  const bool derived_alone =
-      batch_buffer.has_derived() && (hurries_ || batch_buffer.buffered_derived_bytes() >= enough);
-  if (writer_.flying() || !(batch_buffer.must_write() || derived_alone)) return;
+  const u64 derived_flush_threshold =
+      std::min(writer_.body_bytes_max() / 2, bounds().derived_bytes_max);
+  const bool must_flush_derived =
+      batch_buffer.has_derived() &&
+      (hurries_ || batch_buffer.buffered_derived_bytes() >= derived_flush_threshold);
+  if (writer_.flying() || !(batch_buffer.must_write() || must_flush_derived)) return;
   if (!ensure_segment_space(out)) return;
-  writer_.write(context(std::min(commit, durable_index_)), out);
+  writer_.write(batch_context(std::min(commit, durable_index_)), out);
   record_entry_locations();
   hurries_ = hurries_ && batch_buffer.has_derived();
   const bool half_full = writer_.position() > writer_.segment().bytes / 2;
@@ -321,7 +324,7 @@ void Store::maybe_write_batch(LogIndex commit, Output out) {
 bool Store::ensure_segment_space(Output out) {
   // The spare segment may be too small for an entry that arrived after it was created. It then
   // stays empty, and a larger one is created.
-  while (!writer_.fits(writer_.next_body(0))) {
+  while (!writer_.fits(writer_.next_body_bytes(0))) {
     if (rotation_.can_create_segment()) make_next_segment(out);
     if (!rotation_.ready()) return false;
     const SegmentHeader next = rotation_.take();
@@ -332,7 +335,8 @@ bool Store::ensure_segment_space(Output out) {
 }
 
 void Store::make_next_segment(Output out) {
-  make_segment(options_.segment_bytes, writer_.next_body(0), entries_.last_index().value, 0, out);
+  make_segment(options_.segment_bytes, writer_.next_body_bytes(0), entries_.last_index().value, 0,
+               out);
 }
 
 // Writes a sync marker once the log is idle, so that later corruption of the last batch is not
@@ -349,13 +353,14 @@ void Store::maybe_write_sync_marker(Instant now, LogIndex commit, Output out) {
     return;
   }
   witness_at_.reset();
-  writer_.write_sync_marker(context(std::min(commit, durable_index_)), out);
+  writer_.write_sync_marker(batch_context(std::min(commit, durable_index_)), out);
 }
 
 Instant Store::deadline() const {
   if (stopped()) return kNever;
-  const bool records = state_ == StoreState::ready && !installing_;
-  const Instant retry = std::min(rotation_.deadline(), records ? log_end_.deadline() : kNever);
+  const bool writes_log_end = state_ == StoreState::ready && !installing_;
+  const Instant retry =
+      std::min(rotation_.deadline(), writes_log_end ? log_end_.deadline() : kNever);
   return witness_at_ ? std::min(*witness_at_, retry) : retry;
 }
 

@@ -126,15 +126,15 @@ class Store {
   /// The error message, if state() is `refusing` or `failed`.
   [[nodiscard]] const std::string& reason() const { return reason_; }
   /// The corruption that was found. Null unless state() is `refusing`.
-  [[nodiscard]] const Corruption* rot() const { return rot_ ? &*rot_ : nullptr; }
+  [[nodiscard]] const Corruption* corruption() const { return rot_ ? &*rot_ : nullptr; }
   /// Whether the failure was an I/O error, which a restart may fix, rather than an unusable
   /// directory.
   [[nodiscard]] bool disk_failed() const { return disk_failed_; }
 
-  /// The result of recovery. REQUIRES: ready; forget_recovered() has not been called.
+  /// The result of recovery. REQUIRES: ready; release_recovered_entries() has not been called.
   [[nodiscard]] const Recovered& recovered() const;
   /// Frees the entries in recovered(), once the node has copied them.
-  void forget_recovered();
+  void release_recovered_entries();
 
   // ---- Mutations. All require state() == ready ----------------------------------------------
 
@@ -206,25 +206,27 @@ class Store {
   /// Whether a pin is delaying the removal of an obsolete file.
   [[nodiscard]] bool has_pinned_obsolete_files() const { return rotation_.pins_obsolete_files(); }
   /// The bytes of the last `count` sealed segments. REQUIRES: count <= sealed_segments().
-  [[nodiscard]] u64 bytes_of_sealed(std::size_t count) const;
+  [[nodiscard]] u64 sealed_segment_bytes(std::size_t count) const;
   /// The total size of the live files, excluding the active and spare segments. Also valid after a
   /// corrupt directory has been rescanned.
   [[nodiscard]] u64 stored_bytes() const;
   /// Whether no other manifest update is in progress.
   [[nodiscard]] bool can_edit() const { return edited_ == 0 && rotation_.can_edit(); }
-  /// How many segments a snapshot at index `covered` would compact, retaining `kept` sealed ones.
-  [[nodiscard]] std::size_t compactable_segments(LogIndex covered, std::size_t kept) const;
+  /// How many segments a snapshot at index `snapshot_index` would compact, retaining
+  /// `segments_to_keep` sealed ones.
+  [[nodiscard]] std::size_t compactable_segments(LogIndex snapshot_index,
+                                                 std::size_t segments_to_keep) const;
   /// Commits the snapshot to the manifest, and compacts the segments that it covers. REQUIRES:
   /// can_edit(); the snapshot's files and the records that they refer to are durable.
   void edit(const SnapshotEdit& snapshot, Output out);
   /// Replaces the log and snapshot with a snapshot received from a peer. Afterwards the directory
-  /// must be reopened with a new `Store`. REQUIRES: `at_rest()`.
+  /// must be reopened with a new `Store`. REQUIRES: `is_quiescent()`.
   void install(const SnapshotEdit& snapshot, Output out);
-  [[nodiscard]] bool at_rest() const;
+  [[nodiscard]] bool is_quiescent() const;
   /// Whether install() has taken effect.
   [[nodiscard]] bool installed() const { return installing_ && edited_ == 0; }
   /// Forces the buffered derived records to be written soon, even without new entries.
-  void cap_think_time() { hurries_ = writer_.batch_buffer().has_derived(); }
+  void request_derived_flush() { hurries_ = writer_.batch_buffer().has_derived(); }
   /// Whether a recent merge removed the file of `location`, so that the key must be looked up
   /// again.
   [[nodiscard]] bool was_merged(const RecordLocation& location) const;
@@ -249,9 +251,9 @@ class Store {
   void begin_damage_scan(std::span<const FoundFile> files, Output out);
   [[nodiscard]] bool is_scanning_damage() const { return surveying_; }
   /// The result of the rescan; null until it has finished.
-  [[nodiscard]] const DamageScan* survey() const { return survey_ ? &*survey_ : nullptr; }
+  [[nodiscard]] const DamageScan* damage_scan() const { return survey_ ? &*survey_ : nullptr; }
   /// Like install(), for a corrupt directory. `term` is that of the snapshot's last entry.
-  /// REQUIRES: `survey()`; `at_rest()`.
+  /// REQUIRES: `damage_scan()`; `is_quiescent()`.
   void replace(const SnapshotEdit& snapshot, Term term, Output out);
 
   // ---- Queries and reads --------------------------------------------------------------------
@@ -302,39 +304,41 @@ class Store {
   /// Reports corruption of durable data. The store stops writing and enters the `refusing` state.
   void enter_corrupt_state(const RecordLocation& location, Output out);
   void enter_corrupt_state(FileId file, u64 offset, Output out);
-  /// Enters `refusing` because all data is suspect, as after divergence. `why` becomes reason().
-  void refuse_all(std::string_view rule, std::string why);
+  /// Enters `refusing` because all data is suspect, as after divergence. `message` becomes
+  /// reason().
+  void mark_all_data_suspect(std::string_view rule, std::string message);
   /// Enters `refusing` because the data is about to be dropped (data_drop.hpp).
-  void refuse_dropped();
+  void mark_data_dropped();
   /// Emits an event for a corrupt record, but keeps running. Ignores consecutive duplicates.
   void report_corrupt_record(const RecordLocation& location, Output out);
   /// Marks segment `number` for early compaction, and seals it if it is active. Ignores merged
   /// files.
   void retire(u64 number);
   /// Whether a segment passed to retire() is still part of the log. REQUIRES: ready.
-  [[nodiscard]] bool is_retiring() const { return starts_.front().segment <= retired_; }
+  [[nodiscard]] bool has_retired_segment() const { return starts_.front().segment <= retired_; }
 
   void check_invariants() const;
 
  private:
-  void fail(std::string why, bool disk);
-  void after_recovery(Output out);
+  void fail(std::string message, bool disk);
+  void check_recovery_result(Output out);
   void begin_incarnation(Output out);
   void write_recovery_batch(Output out);
-  void after_batch(u64 up_to, Output out);
-  void after_meta(Output out);
-  void after_recovery_batch(Output out);
+  void on_batch_durable(u64 up_to, Output out);
+  void on_metadata_durable(Output out);
+  void on_recovery_batch_durable(Output out);
   void become_ready(Output out);
   void make_next_segment(Output out);
   bool ensure_segment_space(Output out);
   void maybe_write_batch(LogIndex commit, Output out);
   void maybe_write_sync_marker(Instant now, LogIndex commit, Output out);
   void record_entry_locations();
-  void after_edit();
+  void on_edit_durable();
   void end_damage_scan();
-  void make_segment(u64 usual, u64 body_bytes, u64 base_index, unsigned missing_meta, Output out);
-  [[nodiscard]] BatchContext context(LogIndex commit) const;
-  [[nodiscard]] SegmentHeader next_header(u64 bytes) const;
+  void make_segment(u64 preferred_bytes, u64 body_bytes, u64 base_index, unsigned missing_meta,
+                    Output out);
+  [[nodiscard]] BatchContext batch_context(LogIndex commit) const;
+  [[nodiscard]] SegmentHeader next_segment_header(u64 bytes) const;
   [[nodiscard]] bool stopped() const {
     if (state_ == StoreState::refusing) return !surveying_ && !survey_;
     return state_ == StoreState::failed;
@@ -348,7 +352,7 @@ class Store {
   Recovery recovery_;
   Recovered recovered_;
   MetaWriter meta_;
-  Rotation rotation_;
+  SegmentRotator rotation_;
   Writer writer_;
   LogEndWriter log_end_;
   EntryTable entries_;

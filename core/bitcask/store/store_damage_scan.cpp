@@ -12,11 +12,12 @@ bool begins_segment(const Recovery& recovery, std::size_t segment, u64 sequence)
   const Incarnation incarnation = recovery.scans()[segment].header.incarnation;
   const LogStart& start = recovery.manifest().start;
   if (sequence == 1 + (incarnation == start.incarnation ? start.sequence : 0)) return true;
-  const auto precedes = [&](const SegmentRegion& region) {
+  const auto is_previous_batch = [&](const SegmentRegion& region) {
     return region.has_header() && region.header.sequence + 1 == sequence;
   };
   return std::ranges::any_of(std::span{recovery.scans()}.first(segment), [&](const auto& scan) {
-    return scan.header.incarnation == incarnation && std::ranges::any_of(scan.regions, precedes);
+    return scan.header.incarnation == incarnation &&
+           std::ranges::any_of(scan.regions, is_previous_batch);
   });
 }
 
@@ -24,17 +25,19 @@ bool begins_segment(const Recovery& recovery, std::size_t segment, u64 sequence)
 /// offset, so only an unbroken run of batches from the start of the segment rules out a misdirected
 /// read. Repairing at the wrong offset would overwrite another batch.
 bool is_at_original_offset(const Recovery& recovery, const ClassifiedRegion& classified) {
-  const auto row =
+  const auto regions_so_far =
       std::span{recovery.scans()[classified.segment].regions}.first(classified.region + 1);
-  const auto breaks = [](const SegmentRegion& first, const SegmentRegion& second) {
+  const auto breaks_sequence = [](const SegmentRegion& first, const SegmentRegion& second) {
     return !first.has_header() || !second.has_header() ||
            first.header.sequence + 1 != second.header.sequence;
   };
-  if (std::ranges::adjacent_find(row, breaks) != row.end()) return false;
-  return begins_segment(recovery, classified.segment, row.front().header.sequence);
+  if (std::ranges::adjacent_find(regions_so_far, breaks_sequence) != regions_so_far.end()) {
+    return false;
+  }
+  return begins_segment(recovery, classified.segment, regions_so_far.front().header.sequence);
 }
 
-std::vector<BatchExtent> extents_of(const Recovery& recovery) {
+std::vector<BatchExtent> collect_batch_extents(const Recovery& recovery) {
   std::vector<BatchExtent> batches;
   for (const ClassifiedRegion& classified : recovery.analysis().regions) {
     const SegmentScan& scan = recovery.scans()[classified.segment];
@@ -56,23 +59,23 @@ std::vector<BatchExtent> extents_of(const Recovery& recovery) {
 /// Builds a manifest of all data files present, for install() to remove. The real one may be lost.
 Manifest manifest_of_all_files(const Recovery& recovery, const std::vector<NodeId>& members) {
   const Meta& meta = recovery.meta();
-  Manifest all{
+  Manifest full_manifest{
       .generation = meta.manifest, .identity = meta.identity, .members = members, .segments = {}};
   for (const auto& [file, size] : recovery.files()) {
     if (file.number == 0 || file.number >= kMergedBit) continue;
     if (file.kind == FileKind::segment) {
-      all.segments.push_back({.segment = file.number, .incarnation = meta.incarnation});
-      all.segments.back().bytes = size;
+      full_manifest.segments.push_back({.segment = file.number, .incarnation = meta.incarnation});
+      full_manifest.segments.back().bytes = size;
     }
-    if (file.kind == FileKind::merged) all.merged.push_back({file.number, size});
-    if (file.kind == FileKind::hint) all.hints.push_back({file.number, size});
+    if (file.kind == FileKind::merged) full_manifest.merged.push_back({file.number, size});
+    if (file.kind == FileKind::hint) full_manifest.hints.push_back({file.number, size});
   }
-  return all;
+  return full_manifest;
 }
 
 }  // namespace
 
-void Store::refuse_dropped() {
+void Store::mark_data_dropped() {
   state_ = StoreState::refusing;
   survey_.reset();
   rot_ = dropped_data();
@@ -89,46 +92,49 @@ void Store::begin_damage_scan(std::span<const FoundFile> files, Output out) {
   options_.first_number = std::max(options_.first_number, next_number());
   options_.bootstrap = false;
   options_.synced = synced();
-  Store fresh{options_};
-  fresh.state_ = StoreState::refusing;
-  fresh.reason_ = std::move(reason_);
-  fresh.rot_ = std::move(rot_);
-  fresh.surveying_ = true;
-  *this = std::move(fresh);
+  Store new_store{options_};
+  new_store.state_ = StoreState::refusing;
+  new_store.reason_ = std::move(reason_);
+  new_store.rot_ = std::move(rot_);
+  new_store.surveying_ = true;
+  *this = std::move(new_store);
   open(files, out);
 }
 
 void Store::end_damage_scan() {
-  const Manifest& listed = recovery_.manifest();
+  const Manifest& recovered_manifest = recovery_.manifest();
   const FileId rotten = rot_->file;
-  const bool scanned = std::ranges::any_of(recovery_.scans(), [&](const SegmentScan& scan) {
-    return FileId{FileKind::segment, scan.header.segment} == rotten;
-  });
+  const bool file_was_scanned =
+      std::ranges::any_of(recovery_.scans(), [&](const SegmentScan& scan) {
+        return FileId{FileKind::segment, scan.header.segment} == rotten;
+      });
   // The snapshot does not need an unlisted merged file, because the merge's inputs still exist.
   const bool is_unlisted_merge_output =
       rotten.kind == FileKind::merged &&
-      std::ranges::count(listed.merged, rotten.number, &ManifestFile::number) == 0;
-  survey_ = DamageScan{
-      .meta = recovery_.meta(),
-      .missing_meta = recovery_.missing_meta(),
-      .hiding_meta = recovery_.hiding_meta(),
-      .log_is_intact = recovery_.step() == RecoveryStep::done,
-      .rot_is_in_log = scanned || is_unlisted_merge_output || rot_->rule != rules::kReadBack,
-      .batches = extents_of(recovery_)};
-  const u64 last_hint = listed.hints.empty() ? 0 : listed.hints.back().number;
+      std::ranges::count(recovered_manifest.merged, rotten.number, &ManifestFile::number) == 0;
+  survey_ = DamageScan{.meta = recovery_.meta(),
+                       .missing_meta = recovery_.missing_meta(),
+                       .hiding_meta = recovery_.hiding_meta(),
+                       .log_is_intact = recovery_.step() == RecoveryStep::done,
+                       .rot_is_in_log = file_was_scanned || is_unlisted_merge_output ||
+                                        rot_->rule != rules::kReadBackMismatch,
+                       .batches = collect_batch_extents(recovery_)};
+  const u64 last_hint =
+      recovered_manifest.hints.empty() ? 0 : recovered_manifest.hints.back().number;
   rotation_.start(manifest_of_all_files(recovery_, options_.members),
                   std::max(recovery_.next_segment(), last_hint + 1));
   // A metadata copy that is unreadable now may point to a later manifest after a restart.
-  const auto is_later = [&](const FoundFile& found) {
-    return found.file.kind == FileKind::manifest && found.file.number > listed.generation;
+  const auto is_newer_manifest = [&](const FoundFile& found) {
+    return found.file.kind == FileKind::manifest &&
+           found.file.number > recovered_manifest.generation;
   };
-  const bool may_be_old =
-      recovery_.faulty_meta() != 0 && std::ranges::any_of(recovery_.files(), is_later);
-  const bool is_last = listed.generation != 0 && !may_be_old;
+  const bool manifest_may_be_stale =
+      recovery_.faulty_meta() != 0 && std::ranges::any_of(recovery_.files(), is_newer_manifest);
+  const bool manifest_is_latest = recovered_manifest.generation != 0 && !manifest_may_be_stale;
   // Discard the partial snapshot that an interrupted repair may have left. No manifest lists it.
   for (const auto& [file, size] : recovery_.files()) {
     const bool is_snapshot_file = file.kind == FileKind::merged || file.kind == FileKind::hint;
-    if (is_last && is_snapshot_file && file.number > last_hint) rotation_.discard(file);
+    if (manifest_is_latest && is_snapshot_file && file.number > last_hint) rotation_.discard(file);
   }
   recovery_ = Recovery{};
   surveying_ = false;

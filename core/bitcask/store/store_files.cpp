@@ -10,16 +10,17 @@ namespace {
 
 constexpr std::size_t kRecentlyMergedMax = 1024;
 
-void add_files(std::vector<ManifestFile>& to, const std::vector<ManifestFile>& files) {
-  to.insert(to.end(), files.begin(), files.end());
+void add_files(std::vector<ManifestFile>& destination, const std::vector<ManifestFile>& files) {
+  destination.insert(destination.end(), files.begin(), files.end());
 }
 
 /// Returns the segment at which the log would start after compacting up to `index` while retaining
-/// `kept` sealed segments, or null if there is none.
-const SegmentStart* last_start(const std::vector<SegmentStart>& starts, LogIndex index,
-                               std::size_t kept) {
-  for (std::size_t left = starts.size() - std::min(starts.size(), kept); left > 0; --left) {
-    if (starts[left - 1].start.last_index <= index) return &starts[left - 1];
+/// `segments_to_keep` sealed segments, or null if there is none.
+const SegmentStart* log_start_after_compaction(const std::vector<SegmentStart>& starts,
+                                               LogIndex index, std::size_t segments_to_keep) {
+  for (std::size_t remaining = starts.size() - std::min(starts.size(), segments_to_keep);
+       remaining > 0; --remaining) {
+    if (starts[remaining - 1].start.last_index <= index) return &starts[remaining - 1];
   }
   return nullptr;
 }
@@ -29,8 +30,9 @@ const SegmentStart* last_start(const std::vector<SegmentStart>& starts, LogIndex
 void Store::edit(const SnapshotEdit& snapshot, Output out) {
   SNOWFLK_ASSERT(can_edit());
   SNOWFLK_ASSERT(snapshot.index <= durable_index_);
-  const LogIndex covered = std::min(snapshot.index, snapshot.needed);
-  const SegmentStart* const start = last_start(starts_, covered, snapshot.segments_kept);
+  const LogIndex snapshot_index = std::min(snapshot.index, snapshot.needed);
+  const SegmentStart* const start =
+      log_start_after_compaction(starts_, snapshot_index, snapshot.segments_kept);
   rotation_.edit(
       [&](Manifest& manifest) {
         manifest.key_count = snapshot.key_count;
@@ -76,7 +78,7 @@ void Store::edit(const SnapshotEdit& snapshot, Output out) {
 }
 
 void Store::install(const SnapshotEdit& snapshot, Output out) {
-  SNOWFLK_ASSERT(at_rest());
+  SNOWFLK_ASSERT(is_quiescent());
   rotation_.edit(
       [&](Manifest& manifest) {
         for (const ManifestFile& hint : manifest.hints) {
@@ -110,7 +112,7 @@ void Store::pin_files() {
   rotation_.pin(std::move(files));
 }
 
-u64 Store::bytes_of_sealed(std::size_t count) const {
+u64 Store::sealed_segment_bytes(std::size_t count) const {
   u64 bytes = 0;
   const auto& rows = manifest().segments;
   for (const SegmentStart& start : std::span{starts_}.last(count + 1).first(count)) {
@@ -130,18 +132,21 @@ u64 Store::stored_bytes() const {
   return bytes;
 }
 
-bool Store::at_rest() const {
-  return can_edit() && !writer_.flying() && !writer_.batch_buffer().must_write() && meta_.at_rest();
+bool Store::is_quiescent() const {
+  return can_edit() && !writer_.flying() && !writer_.batch_buffer().must_write() &&
+         meta_.is_quiescent();
 }
 
-std::size_t Store::compactable_segments(LogIndex covered, std::size_t kept) const {
-  const SegmentStart* const start = last_start(starts_, covered, kept);
+std::size_t Store::compactable_segments(LogIndex snapshot_index,
+                                        std::size_t segments_to_keep) const {
+  const SegmentStart* const start =
+      log_start_after_compaction(starts_, snapshot_index, segments_to_keep);
   // After a truncation, a later segment may start below the last compacted index.
   if (start == nullptr || start->start.last_index < floor()) return 0;
   return static_cast<std::size_t>(start - starts_.data());
 }
 
-void Store::after_edit() {
+void Store::on_edit_durable() {
   edited_ = 0;
   if (installing_) return;
   counted_ = rotation_.manifest();

@@ -23,7 +23,7 @@ const Recovered& Store::recovered() const {
   return recovered_;
 }
 
-void Store::forget_recovered() {
+void Store::release_recovered_entries() {
   recovered_.entries = {};
   recovered_.derived = {};
   recovered_.unlisted = {};
@@ -33,20 +33,21 @@ bool Store::can_append(u64 bytes) const {
   if (state_ != StoreState::ready || log_end_.is_closing()) return false;
   const BatchBuffer& batch_buffer = writer_.batch_buffer();
   if (batch_buffer.buffered_derived_bytes() > options_.batch_bytes_max) return false;
-  const u64 load =
+  const u64 buffered_bytes =
       batch_buffer.buffered_entry_bytes() + kEntryRowBytes + align_up(bytes, kPayloadAlign);
-  if (batch_buffer.must_write() && load > std::min(options_.batch_bytes_max, sizes_.gathered)) {
+  if (batch_buffer.must_write() &&
+      buffered_bytes > std::min(options_.batch_bytes_max, sizes_.gathered)) {
     return false;
   }
   if (rotation_.ready()) return true;
-  if (writer_.fits(writer_.next_body(align_up(bytes, kPayloadAlign)))) return true;
+  if (writer_.fits(writer_.next_body_bytes(align_up(bytes, kPayloadAlign)))) return true;
   // Accept the entry if nothing else is buffered; a large enough segment will be created for it.
   return !batch_buffer.must_write() && !rotation_.lacks_space();
 }
 
 bool Store::out_of_space(u64 bytes) const {
   if (state_ != StoreState::ready || !rotation_.lacks_space()) return false;
-  return !writer_.fits(writer_.next_body(align_up(bytes, kPayloadAlign)));
+  return !writer_.fits(writer_.next_body_bytes(align_up(bytes, kPayloadAlign)));
 }
 
 WallTime Store::time_at(LogIndex index) const { return entries_.at(index).time; }
@@ -60,34 +61,38 @@ std::optional<Bytes> Store::payload(LogIndex index) const {
 
 DiskReadId Store::read_payload(LogIndex index, Output out) const {
   SNOWFLK_ASSERT(index <= durable_index_);
-  const EntryLocation& place = entries_.at(index);
-  SNOWFLK_ASSERT(place.written());
-  return out.disk.read({FileKind::segment, place.segment()}, place.offset(), place.size);
+  const EntryLocation& entry_location = entries_.at(index);
+  SNOWFLK_ASSERT(entry_location.written());
+  return out.disk.read({FileKind::segment, entry_location.segment()}, entry_location.offset(),
+                       entry_location.size);
 }
 
 std::expected<void, ReadFault> Store::check_payload(LogIndex index, Bytes read,
                                                     MutableBytes payload) const {
-  const EntryLocation& place = entries_.at(index);
-  SNOWFLK_ASSERT(payload.size() == place.size);
-  if (read.size() < place.size) return std::unexpected(ReadFault::too_short);
-  std::copy_n(read.data(), place.size, payload.data());  // GCC 12's ranges::copy goes byte by byte.
-  mask_payload(payload, place.segment(), place.offset());
-  if (crc32c(payload) != place.crc) return std::unexpected(ReadFault::checksum);
+  const EntryLocation& entry_location = entries_.at(index);
+  SNOWFLK_ASSERT(payload.size() == entry_location.size);
+  if (read.size() < entry_location.size) return std::unexpected(ReadFault::too_short);
+  std::copy_n(read.data(), entry_location.size,
+              payload.data());  // GCC 12's ranges::copy goes byte by byte.
+  mask_payload(payload, entry_location.segment(), entry_location.offset());
+  if (crc32c(payload) != entry_location.crc) return std::unexpected(ReadFault::checksum);
   return {};
 }
 
 RecordLocation Store::payload_location(LogIndex index) const {
-  const EntryLocation& place = entries_.at(index);
-  SNOWFLK_ASSERT(place.written());
-  return {.segment = place.segment(), .offset = place.offset(), .length = place.size};
+  const EntryLocation& entry_location = entries_.at(index);
+  SNOWFLK_ASSERT(entry_location.written());
+  return {.segment = entry_location.segment(),
+          .offset = entry_location.offset(),
+          .length = entry_location.size};
 }
 
 RecordLocation Store::record_location(LogIndex index, u32 offset, u32 bytes) const {
   SNOWFLK_ASSERT(index <= durable_index_);
-  const EntryLocation& place = entries_.at(index);
-  SNOWFLK_ASSERT(place.written());
-  SNOWFLK_ASSERT(offset + bytes <= align_up(place.size, kPayloadAlign));
-  return RecordLocation::of(place.segment(), place.offset() + offset, bytes);
+  const EntryLocation& entry_location = entries_.at(index);
+  SNOWFLK_ASSERT(entry_location.written());
+  SNOWFLK_ASSERT(offset + bytes <= align_up(entry_location.size, kPayloadAlign));
+  return RecordLocation::of(entry_location.segment(), entry_location.offset() + offset, bytes);
 }
 
 DiskReadId Store::read_record(const RecordLocation& location, Output out) const {
@@ -103,8 +108,9 @@ std::expected<RecordView, ReadFault> Store::check_record(const RecordLocation& l
   if (segment_ends_by(counted_, location.segment, location.offset + read.size())) {
     return std::unexpected(ReadFault::checksum);
   }
-  const bool shorter = record.error() == RecordError::too_short && read.size() < location.length;
-  return std::unexpected(shorter ? ReadFault::too_short : ReadFault::checksum);
+  const bool is_short_read =
+      record.error() == RecordError::too_short && read.size() < location.length;
+  return std::unexpected(is_short_read ? ReadFault::too_short : ReadFault::checksum);
 }
 
 void Store::enter_corrupt_state(const RecordLocation& location, Output out) {
@@ -118,17 +124,17 @@ void Store::enter_corrupt_state(FileId file, u64 offset, Output out) {
   state_ = StoreState::refusing;
   rot_ = Corruption{.file = file,
                     .offset = offset,
-                    .rule = rules::kReadBack,
+                    .rule = rules::kReadBackMismatch,
                     .what = "bytes read back fail their checksum"};
   reason_ = corruption_message(*rot_);
   out.events.emplace_back(CorruptionFound{.segment = file.number, .offset = offset});
 }
 
-void Store::refuse_all(std::string_view rule, std::string why) {
+void Store::mark_all_data_suspect(std::string_view rule, std::string message) {
   if (stopped()) return;
   state_ = StoreState::refusing;
-  rot_ = Corruption{.file = {}, .offset = 0, .rule = rule, .what = why};
-  reason_ = std::move(why);
+  rot_ = Corruption{.file = {}, .offset = 0, .rule = rule, .what = message};
+  reason_ = std::move(message);
 }
 
 void Store::report_corrupt_record(const RecordLocation& location, Output out) {

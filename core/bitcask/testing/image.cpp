@@ -67,9 +67,9 @@ class ImageMaker {
 
 std::vector<ImageFile> make_image(const StoreOptions& options, const ImageLog& log) {
   SNOWFLK_ASSERT(log.commit.value <= log.entries.size());
-  StoreOptions fresh = options;
-  fresh.bootstrap = true;
-  ImageMaker maker(fresh);
+  StoreOptions bootstrap_options = options;
+  bootstrap_options.bootstrap = true;
+  ImageMaker maker(bootstrap_options);
   maker.set_hard_state(log.term, log.vote);
   for (std::size_t i = 0; i < log.entries.size(); ++i) {
     maker.append(LogIndex{i + 1}, log.entries[i]);

@@ -13,7 +13,7 @@ namespace {
 constexpr u64 kBlockBytes = 4096;
 constexpr u64 kSegmentBytesMin = 64ULL << 10;
 
-std::optional<std::string> invalid_members(const Options& options) {
+std::optional<std::string> validate_members(const Options& options) {
   if (options.self.nobody()) return "the node's own id is 0; ids start at 1";
   if (options.voters.empty()) return "the cluster has no members";
   if (options.voters.size() > raft::kVotersMax) return "the cluster has more than 9 members";
@@ -31,7 +31,7 @@ std::optional<std::string> invalid_members(const Options& options) {
   return std::nullopt;
 }
 
-std::optional<std::string> invalid_times(const Options& options) {
+std::optional<std::string> validate_timeouts(const Options& options) {
   if (options.heartbeat_interval <= Duration{0}) return "the heartbeat interval is not positive";
   if (options.election_timeout_min <= options.heartbeat_interval) {
     return "the election timeout is not longer than the heartbeat interval";
@@ -45,7 +45,7 @@ std::optional<std::string> invalid_times(const Options& options) {
   return std::nullopt;
 }
 
-std::optional<std::string> invalid_sizes(const Options& options) {
+std::optional<std::string> validate_sizes(const Options& options) {
   if (options.segment_bytes < kSegmentBytesMin || options.segment_bytes % kBlockBytes != 0) {
     return "the segment size is below 65536 bytes, or not a multiple of 4096";
   }
@@ -57,7 +57,7 @@ std::optional<std::string> invalid_sizes(const Options& options) {
   return std::nullopt;
 }
 
-std::optional<std::string> invalid_bounds(const NodeBounds& bounds) {
+std::optional<std::string> validate_bounds(const NodeBounds& bounds) {
   for (const BoundRow& row : kBoundRows) {
     const u64 value = bounds.*row.field.member;
     if (value >= row.least && value <= row.most) continue;
@@ -75,10 +75,10 @@ static_assert(std::ranges::any_of(kBoundRows, [](const BoundRow& row) {
 }  // namespace
 
 std::optional<std::string> invalid(const Options& options) {
-  if (auto why = invalid_members(options)) return why;
-  if (auto why = invalid_times(options)) return why;
-  if (auto why = invalid_sizes(options)) return why;
-  return invalid_bounds(options.bounds);
+  if (auto error = validate_members(options)) return error;
+  if (auto error = validate_timeouts(options)) return error;
+  if (auto error = validate_sizes(options)) return error;
+  return validate_bounds(options.bounds);
 }
 
 }  // namespace snowflk::node

@@ -56,10 +56,10 @@ struct Options {
   bool introduces = true;
   /// The node's protocol version (core/node/membership/versions.hpp). The simulator lowers it to
   /// emulate older releases, which disables all newer features.
-  u16 version = wire::kFrameMinor;
+  u16 version = wire::kProtocolVersion;
   /// The cluster's protocol version until a log entry activates another. Real clusters use the
   /// default, which predates version negotiation; only the simulator starts with a newer one.
-  u16 first_version = wire::kFirstMinor;
+  u16 first_version = wire::kBaseProtocolVersion;
   /// Enables snapshots and merges of files with mostly dead records. Disabled in some simulations.
   bool compacts = true;
   /// Enable repair of corruption from peers, and the disk space reserve. Disabled in some
@@ -85,13 +85,13 @@ struct Options {
 /// Whether the protocol version supports directory ids
 /// (core/node/membership/member_directories.hpp).
 constexpr bool supports_directory_ids(const Options& options) {
-  return options.version >= wire::kSinceOf<wire::Introduction>;
+  return options.version >= wire::kMinVersionOf<wire::Introduction>;
 }
 
 /// Whether the protocol version supports replica consistency checks and detects rolled-back data
 /// directories.
 constexpr bool supports_consistency_checks(const Options& options) {
-  return options.version >= wire::Compare::kSince;
+  return options.version >= wire::CompareRequest::kSince;
 }
 
 /// Whether the protocol version verifies that members are reachable before a membership change or a
@@ -102,11 +102,13 @@ constexpr bool checks_reachability(const Options& options) { return options.vers
 constexpr bool batches_proposals(const Options& options) { return options.version >= 6; }
 
 /// The on-disk metadata format version that makes binaries older than protocol `version` refuse a
-/// data directory. Protocol versions up to `wire::kFirstMinor` share format 0.
+/// data directory. Protocol versions up to `wire::kBaseProtocolVersion` share format 0.
 constexpr u16 meta_format_of(u16 version) {
-  return version > wire::kFirstMinor ? static_cast<u16>(version - wire::kFirstMinor) : u16{0};
+  return version > wire::kBaseProtocolVersion
+             ? static_cast<u16>(version - wire::kBaseProtocolVersion)
+             : u16{0};
 }
-static_assert(meta_format_of(wire::kFrameMinor) == bitcask::kMetaFormat,
+static_assert(meta_format_of(wire::kProtocolVersion) == bitcask::kMetaFormat,
               "each protocol version needs a new metadata format version");
 
 /// Upper bound on the duration of a graceful shutdown.

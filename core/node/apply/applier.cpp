@@ -10,10 +10,13 @@
 namespace snowflk::node {
 namespace {
 
-std::optional<Replacement> replacement_in(const std::optional<machine::AdminCommand>& order) {
-  if (!order || order->kind != machine::AdminCommand::Kind::replace_member) return std::nullopt;
-  return Replacement{.member = {static_cast<u32>(order->operands[0])},
-                     .directory = static_cast<u64>(order->operands[1])};
+std::optional<Replacement> directory_replacement_of(
+    const std::optional<machine::AdminCommand>& admin_command) {
+  if (!admin_command || admin_command->kind != machine::AdminCommand::Kind::replace_member) {
+    return std::nullopt;
+  }
+  return Replacement{.member = {static_cast<u32>(admin_command->operands[0])},
+                     .directory = static_cast<u64>(admin_command->operands[1])};
 }
 
 constexpr std::size_t kPrefetchedEntries = 16;
@@ -32,8 +35,8 @@ void prefetch_after(LogIndex index, const bitcask::Store& store, const bitcask::
     if (!record) continue;
     keys[count++] = record->key;
     if (record->value.empty()) read_keys[read_count++] = record->key;
-    const auto place = store.record_location(at, bitcask::kPayloadPrefixBytes, record->bytes);
-    records.cache().prefetch_slot(place.pack());
+    const auto location = store.record_location(at, bitcask::kPayloadPrefixBytes, record->bytes);
+    records.cache().prefetch_slot(location.pack());
   }
   records.prefetch_for_change(std::span{keys}.first(count));
   records.prefetch(std::span{read_keys}.first(read_count));
@@ -54,12 +57,13 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
   if (index > last || fetch_.has_multiple_reads_pending()) return std::nullopt;
   if (fetch_.is_reading() && !store.payload(index)) return std::nullopt;  // Wait for the value.
   const raft::EntryInfo& entry = log.entry(index);
-  const machine::EntryHead head{.index = index, .term = entry.term, .time = store.time_at(index)};
+  const machine::EntryMetadata head{
+      .index = index, .term = entry.term, .time = store.time_at(index)};
   reply_.clear();
-  order_.reset();
+  admin_command_.reset();
   if (entry.kind != raft::EntryKind::command) {
-    const u16 begins = raft::version_of(entry.kind);
-    if (begins != 0) replica_.machine().begin_version(begins);
+    const u16 activated_version = raft::version_of(entry.kind);
+    if (activated_version != 0) replica_.machine().begin_version(activated_version);
     replica_.skip(head);
     ahead_.applied(index);  // A configuration's payload may have been read ahead.
     if (entry.kind == raft::EntryKind::configuration) machine::ReplyWriter{reply_}.ok();
@@ -69,18 +73,18 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
   const auto payload = ahead_.payload(index, last, store, out);
   if (!payload) return std::nullopt;
   if (index.value % kPrefetchedEntries == 0) prefetch_after(index, store, replica_.records());
-  const machine::ApplyStatus ran = apply_command(head, entry.size, *payload, store, out);
-  if (ran == machine::ApplyStatus::waits) return std::nullopt;
-  if (ran == machine::ApplyStatus::stops) {
-    const auto why = machine::decode_reply(reply_);
-    SNOWFLK_ASSERT(why.has_value());
+  const machine::ApplyStatus status = apply_command(head, entry.size, *payload, store, out);
+  if (status == machine::ApplyStatus::waits) return std::nullopt;
+  if (status == machine::ApplyStatus::stops) {
+    const auto error_reply = machine::decode_reply(reply_);
+    SNOWFLK_ASSERT(error_reply.has_value());
     return AppliedEntry{
-        .index = index, .term = entry.term, .reply = why->head().bytes, .stops = true};
+        .index = index, .term = entry.term, .reply = error_reply->head().bytes, .stops = true};
   }
   SNOWFLK_ASSERT(replica_.applied() == index);
   const bool needed_corrupt_value = fetch_.damaged().has_value();
   fetch_.clear();
-  for (const bitcask::Derived& derived : derived_) {
+  for (const bitcask::DerivedValue& derived : derived_) {
     store.add_derived(derived.index, derived.sub, derived.key, derived.value);
   }
   derived_.clear();
@@ -89,50 +93,53 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
                       .term = entry.term,
                       .payload_hash = replica_.last_hash(),
                       .reply = reply_,
-                      .replacement = replacement_in(order_),
+                      .replacement = directory_replacement_of(admin_command_),
                       .needed_corrupt_value = needed_corrupt_value};
 }
 
-machine::ApplyStatus Applier::apply_command(const machine::EntryHead& head, u32 size, Bytes payload,
-                                            bitcask::Store& store, bitcask::Output out) {
+machine::ApplyStatus Applier::apply_command(const machine::EntryMetadata& head, u32 size,
+                                            Bytes payload, bitcask::Store& store,
+                                            bitcask::Output out) {
   SNOWFLK_ASSERT(head.index == replica_.applied().next());
   machine::ReplyWriter reply{reply_};
   derived_.clear();
   // All replicas see the same payload and protocol version, so they skip the same entries.
-  const machine::ApplyStatus ran =
-      replica_.apply(head, payload, version_, place_of(head.index, size, store), fetch_.given(),
-                     {reply, derived_, order_});
-  SNOWFLK_ASSERT(ran != machine::ApplyStatus::waits || replica_.applied() < head.index);
-  if (ran == machine::ApplyStatus::waits) fetch_.ask(store, out);
-  if (ran == machine::ApplyStatus::malformed) {
+  const machine::ApplyStatus status =
+      replica_.apply(head, payload, version_, locate_payload(head.index, size, store),
+                     fetch_.loaded_values(), {reply, derived_, admin_command_});
+  SNOWFLK_ASSERT(status != machine::ApplyStatus::waits || replica_.applied() < head.index);
+  if (status == machine::ApplyStatus::waits) fetch_.start_reads(store, out);
+  if (status == machine::ApplyStatus::malformed) {
     reply.error(machine::ErrorKind::command, machine::kMalformedText);
   }
-  return ran;
+  return status;
 }
 
 /// Returns the payload's location in the log, and the locations of any derived values that were
 /// persisted for the entry before a restart.
-machine::PayloadLocation Applier::place_of(LogIndex index, u32 size, const bitcask::Store& store) {
+machine::PayloadLocation Applier::locate_payload(LogIndex index, u32 size,
+                                                 const bitcask::Store& store) {
   SNOWFLK_ASSERT(index <= store.durable_index());
   const bitcask::RecordLocation payload = store.record_location(index, 0, std::max(size, 1U));
-  machine::PayloadLocation place{
+  machine::PayloadLocation location{
       .segment = payload.segment, .offset = payload.offset, .has_peers = has_peers_};
   while (recovered_next_ < recovered_.size() && recovered_[recovered_next_].index < index) {
     recovered_next_ += 1;
   }
-  place.derived = std::span{recovered_}.subspan(recovered_next_);
-  return place;
+  location.derived = std::span{recovered_}.subspan(recovered_next_);
+  return location;
 }
 
 bitcask::ReadStatus Applier::on_read(bitcask::DiskReadId id,
                                      std::expected<Bytes, bitcask::DiskError> bytes,
                                      const bitcask::Store& store, bitcask::Output out) {
   const bitcask::ReadStatus payload = ahead_.on_read(id, bytes, store, out);
-  if (payload == bitcask::ReadStatus::rot) rotten_ = ahead_.rotten();
+  if (payload == bitcask::ReadStatus::corruption) rotten_ = ahead_.corrupt_location();
   if (payload != bitcask::ReadStatus::not_mine) return payload;
-  const bitcask::ReadStatus operand = fetch_.on_read(id, bytes, store, replica_.records(), out);
-  if (operand == bitcask::ReadStatus::rot) rotten_ = fetch_.rotten();
-  return operand;
+  const bitcask::ReadStatus value_status =
+      fetch_.on_read(id, bytes, store, replica_.records(), out);
+  if (value_status == bitcask::ReadStatus::corruption) rotten_ = fetch_.corrupt_location();
+  return value_status;
 }
 
 void Applier::derived_durable(std::span<const bitcask::DurableDerivedRecord> derived) {

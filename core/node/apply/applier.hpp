@@ -58,7 +58,7 @@ class Applier {
                               std::expected<Bytes, bitcask::DiskError> bytes,
                               const bitcask::Store& store, bitcask::Output out);
   /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
-  [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
+  [[nodiscard]] const bitcask::RecordLocation& corrupt_location() const { return rotten_; }
   /// Whether the corruption is in a value that a command reads, rather than in a log entry.
   [[nodiscard]] bool corruption_is_in_value() const { return fetch_.is_damaged(rotten_); }
   /// Records the on-disk locations of derived values that have become durable.
@@ -69,9 +69,9 @@ class Applier {
   [[nodiscard]] machine::Replica& replica() { return replica_; }
 
  private:
-  machine::ApplyStatus apply_command(const machine::EntryHead& head, u32 size, Bytes payload,
+  machine::ApplyStatus apply_command(const machine::EntryMetadata& head, u32 size, Bytes payload,
                                      bitcask::Store& store, bitcask::Output out);
-  machine::PayloadLocation place_of(LogIndex index, u32 size, const bitcask::Store& store);
+  machine::PayloadLocation locate_payload(LogIndex index, u32 size, const bitcask::Store& store);
 
   machine::Replica replica_;
   u16 version_;
@@ -84,10 +84,10 @@ class Applier {
 
   // Scratch buffers, reused across entries.
   std::vector<std::byte> reply_;
-  std::vector<bitcask::Derived> derived_;
-  std::optional<machine::AdminCommand> order_;
+  std::vector<bitcask::DerivedValue> derived_;
+  std::optional<machine::AdminCommand> admin_command_;
   SNOWFLK_STATE(replica_, SNOWFLK_NOT_STATE(version_), ahead_, fetch_, rotten_, recovered_,
-                recovered_next_, has_peers_, SNOWFLK_NOT_STATE(reply_, derived_, order_));
+                recovered_next_, has_peers_, SNOWFLK_NOT_STATE(reply_, derived_, admin_command_));
 };
 
 }  // namespace snowflk::node

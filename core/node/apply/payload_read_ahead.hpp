@@ -24,17 +24,17 @@ class PayloadReadAhead {
                               std::expected<Bytes, bitcask::DiskError> bytes,
                               const bitcask::Store& store, bitcask::Output out);
   /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
-  [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
+  [[nodiscard]] const bitcask::RecordLocation& corrupt_location() const { return rotten_; }
   /// Discards the buffered payloads up to `index`, which has been applied.
   void applied(LogIndex index);
 
  private:
-  void ask(LogIndex first, LogIndex last, const bitcask::Store& store, bitcask::Output out);
-  bitcask::ReadStatus take(std::size_t at, std::expected<Bytes, bitcask::DiskError> bytes,
-                           const bitcask::Store& store, bitcask::Output out);
+  void start_reads(LogIndex first, LogIndex last, const bitcask::Store& store, bitcask::Output out);
+  bitcask::ReadStatus complete_read(std::size_t at, std::expected<Bytes, bitcask::DiskError> bytes,
+                                    const bitcask::Store& store, bitcask::Output out);
 
   /// Larger buffers are freed after use. Log replay fills every slot, and slots are never freed.
-  static constexpr std::size_t kKeptBytesMax = 256;
+  static constexpr std::size_t kRetainedBufferBytesMax = 256;
   struct BufferedPayload {
     LogIndex index;
     bitcask::DiskReadId id;
@@ -42,7 +42,7 @@ class PayloadReadAhead {
     bool arrived = false;
     u64 offset = 0;  // payload offset within the coalesced read
     std::vector<std::byte> payload;
-    void release() { release_if_large(payload, kKeptBytesMax); }
+    void release() { release_if_large(payload, kRetainedBufferBytesMax); }
     SNOWFLK_STATE(index, id, tries, arrived, offset, payload);
   };
   Ring<BufferedPayload> ahead_;  // consecutive indexes

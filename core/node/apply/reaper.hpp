@@ -13,7 +13,7 @@ class Reaper {
     if (now < deadline(records)) return;
     const bitcask::Keydir& keys = records.deadlines().keys();
     table_ = keys.next_table(table_) % keys.tables_end();
-    reaped_ += records.reap(table_);
+    reaped_ += records.erase_expired(table_);
     next_at_ = now + milliseconds(static_cast<i64>(bounds.reap_pause_ms));
   }
   [[nodiscard]] Instant deadline(const bitcask::Records& records) const {

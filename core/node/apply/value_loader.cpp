@@ -15,16 +15,16 @@ std::string corrupt_value_error(const bitcask::RecordLocation& location) {
 }
 
 std::optional<bitcask::RecordLocation> ValueLoader::damaged() const {
-  for (const bitcask::RecordLocation& location : wanted_) {
+  for (const bitcask::RecordLocation& location : missing_locations_) {
     if (is_damaged(location)) return location;
   }
   return std::nullopt;
 }
 
-void ValueLoader::ask(const bitcask::Store& store, bitcask::Output out) {
+void ValueLoader::start_reads(const bitcask::Store& store, bitcask::Output out) {
   std::set<bitcask::RecordLocation> in_flight;
-  for (const auto& [id, asked] : asked_) in_flight.insert(asked.location);
-  for (const bitcask::RecordLocation& location : wanted_) {
+  for (const auto& [id, pending] : asked_) in_flight.insert(pending.location);
+  for (const bitcask::RecordLocation& location : missing_locations_) {
     if (is_damaged(location) || !in_flight.insert(location).second) continue;
     asked_[store.read_record(location, out)] = {.location = location, .tries = {}};
     bytes_ += location.length;
@@ -37,29 +37,29 @@ bitcask::ReadStatus ValueLoader::on_read(bitcask::DiskReadId id,
                                          bitcask::Output out) {
   const auto found = asked_.extract(id);
   if (found.empty()) return bitcask::ReadStatus::not_mine;
-  PendingValueRead* const asked = &found.mapped();
+  PendingValueRead* const pending = &found.mapped();
 
-  const bitcask::RecordLocation location = asked->location;
+  const bitcask::RecordLocation location = pending->location;
   const auto record =
       bytes ? store.check_record(location, *bytes) : std::unexpected{bitcask::ReadFault::too_short};
   if (record) {
     operands_.add(location, record->value);
-    records.remember(location, record->value);
+    records.cache_value(location, record->value);
     return bitcask::ReadStatus::taken;
   }
   if (store.was_merged(location)) {
     // A merge has moved the record. The command is retried and requests the new location.
     return bitcask::ReadStatus::taken;
   }
-  const bitcask::ReadVerdict verdict = asked->tries.missed(record.error());
+  const bitcask::ReadVerdict verdict = pending->tries.on_failed_read(record.error());
   if (verdict == bitcask::ReadVerdict::again) {
-    asked_[store.read_record(location, out)] = *asked;
+    asked_[store.read_record(location, out)] = *pending;
     return bitcask::ReadStatus::taken;
   }
   rotten_ = location;
   if (verdict == bitcask::ReadVerdict::failed) return bitcask::ReadStatus::failed;
   operands_.add_damaged(location);
-  return bitcask::ReadStatus::rot;
+  return bitcask::ReadStatus::corruption;
 }
 
 }  // namespace snowflk::node

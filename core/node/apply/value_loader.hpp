@@ -20,9 +20,9 @@ std::string corrupt_value_error(const bitcask::RecordLocation& location);
 class ValueLoader {
  public:
   /// Returns the values loaded so far, for one attempt to execute the command.
-  machine::LoadedValues given() {
-    wanted_.clear();
-    return {operands_, wanted_};
+  machine::LoadedValues loaded_values() {
+    missing_locations_.clear();
+    return {operands_, missing_locations_};
   }
   /// Returns the location of a corrupt value that the last attempt requested, if any.
   [[nodiscard]] std::optional<bitcask::RecordLocation> damaged() const;
@@ -37,7 +37,7 @@ class ValueLoader {
   /// Total size of the records requested from disk.
   [[nodiscard]] u64 bytes() const { return bytes_; }
   /// Starts disk reads for the values that the last attempt was missing.
-  void ask(const bitcask::Store& store, bitcask::Output out);
+  void start_reads(const bitcask::Store& store, bitcask::Output out);
   /// Handles a completed disk read. Returns `not_mine` if another component issued it.
   /// `records` may cache the value.
   bitcask::ReadStatus on_read(bitcask::DiskReadId id,
@@ -46,7 +46,7 @@ class ValueLoader {
                               bitcask::Output out);
 
   /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
-  [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
+  [[nodiscard]] const bitcask::RecordLocation& corrupt_location() const { return rotten_; }
   void clear() {
     operands_.clear();
     asked_.clear();
@@ -60,12 +60,12 @@ class ValueLoader {
     SNOWFLK_STATE(location, tries);
   };
 
-  bitcask::Operands operands_;
+  bitcask::FetchedValues operands_;
   std::map<bitcask::DiskReadId, PendingValueRead> asked_;
   u64 bytes_ = 0;
-  std::vector<bitcask::RecordLocation> wanted_;
+  std::vector<bitcask::RecordLocation> missing_locations_;
   bitcask::RecordLocation rotten_;
-  SNOWFLK_STATE(operands_, asked_, bytes_, SNOWFLK_NOT_STATE(wanted_), rotten_);
+  SNOWFLK_STATE(operands_, asked_, bytes_, SNOWFLK_NOT_STATE(missing_locations_), rotten_);
 };
 
 }  // namespace snowflk::node

@@ -8,17 +8,17 @@ void Auditor::make_progress(const Context& context, Membership& membership) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   if (!supports_consistency_checks(context.options)) return;
   sync_members(membership);
-  if (context.is_alone()) return clear_divergence(context, membership);
+  if (context.is_only_member()) return clear_divergence(context, membership);
   const NodeId self = context.options.self;
-  const bool leads = context.leads() && context.members.has(self) &&
-                     membership.uses(*context.raft, wire::Compare::kSince);
+  const bool is_leader = context.is_leader() && context.members.has(self) &&
+                         membership.is_version_active(*context.raft, wire::CompareRequest::kSince);
   const auto participates = [&](NodeId peer) {
     return context.peers().epoch(peer) != 0 && !membership.directories().refuses(peer) &&
            !membership.versions().refuses(peer);
   };
   const LogIndex last = context.raft->log().last_index();
   if (const auto hash_request = comparison_.maybe_start_round(
-          context.now, leads ? context.term() : Term{}, last, context.records().keydir())) {
+          context.now, is_leader ? context.term() : Term{}, last, context.records().keydir())) {
     for (const NodeId peer : context.members.ids()) {
       if (!participates(peer)) continue;
       comparison_.expect_reply_from(peer);
@@ -27,15 +27,15 @@ void Auditor::make_progress(const Context& context, Membership& membership) {
     comparison_.expect_reply_from(self);
     on_hash_request(context, self, *hash_request);
   }
-  if (const auto answer = comparison_.take_answer()) {
+  if (const auto answer = comparison_.take_hash_reply()) {
     context.send(comparison_.asker(), *answer);
     comparison_.on_reply(context.now, self, *answer);
   }
-  if (const auto table = comparison_.maybe_finish_round(context.now)) {
+  if (const auto round_hashes = comparison_.maybe_finish_round(context.now)) {
     for (const NodeId peer : context.members.ids()) {
-      if (participates(peer)) context.send(peer, *table);
+      if (participates(peer)) context.send(peer, *round_hashes);
     }
-    on_round_hashes(context, membership, self, *table);
+    on_round_hashes(context, membership, self, *round_hashes);
     SNOWFLK_ASSERT(!comparison_.differs_from_majority());  // A leader cannot be outvoted.
   }
 }
@@ -48,7 +48,7 @@ void Auditor::sync_members(const Membership& membership) {
 // A sole member is its own majority, so its state is authoritative. Wait until the configuration is
 // applied, because a truncation could otherwise bring the other members back.
 void Auditor::clear_divergence(const Context& context, Membership& membership) {
-  SNOWFLK_ASSERT(context.is_alone());
+  SNOWFLK_ASSERT(context.is_only_member());
   const LogIndex applied = context.replica.applied();
   if (!comparison_.has_unresolved_divergence() || applied < membership.configured()) return;
   comparison_.clear_divergence();
@@ -58,7 +58,7 @@ void Auditor::clear_divergence(const Context& context, Membership& membership) {
 
 // Only the leader may begin a comparison.
 void Auditor::on_hash_request(const Context& context, NodeId from,
-                              const wire::Compare& hash_request) {
+                              const wire::CompareRequest& hash_request) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   if (from != context.raft->leader()) return;
   comparison_.on_hash_request(from, hash_request);
@@ -66,16 +66,16 @@ void Auditor::on_hash_request(const Context& context, NodeId from,
 }
 
 void Auditor::on_round_hashes(const Context& context, Membership& membership, NodeId from,
-                              const wire::ComparisonResult& table) {
+                              const wire::ComparisonResult& round_hashes) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   if (from != context.raft->leader()) return;
-  if (comparison_.on_round_hashes(context.now, from, table)) {
-    context.emit(StatesCompared{.index = table.index,
+  if (comparison_.on_round_hashes(context.now, from, round_hashes)) {
+    context.emit(StatesCompared{.index = round_hashes.index,
                                 .differing = comparison_.result().differing.size(),
                                 .disputed = comparison_.has_unresolved_divergence()});
   }
   membership.directories().set_suspect_slice(comparison_.doubt());
-  if (comparison_.has_unresolved_divergence()) comparison_.cap_think_time(context.now);
+  if (comparison_.has_unresolved_divergence()) comparison_.schedule_early_round(context.now);
   if (!comparison_.differs_from_majority()) return;
   membership.directories().set_diverged(true);
 }

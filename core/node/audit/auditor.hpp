@@ -17,21 +17,22 @@ class Auditor {
   /// Starts a round, sends this node's hash or publishes the results, whichever is due.
   void make_progress(const Context& context, Membership& membership);
   /// Schedules the next round early. Called when a member has started.
-  void cap_think_time(Instant now) { comparison_.cap_think_time(now); }
+  void schedule_early_round(Instant now) { comparison_.schedule_early_round(now); }
   /// Must be called after every applied entry.
   void on_applied(const Context& context) {
     comparison_.on_applied(context.replica, context.store, context.out());
   }
-  void on_hash_request(const Context& context, NodeId from, const wire::Compare& hash_request);
+  void on_hash_request(const Context& context, NodeId from,
+                       const wire::CompareRequest& hash_request);
   void on_reply(Instant now, NodeId from, const wire::CompareReply& reply) {
     comparison_.on_reply(now, from, reply);
   }
   /// Handles the hashes of a finished round. Sets `MemberDirectories::differs()` if this node has
   /// diverged from the leader and a majority.
   void on_round_hashes(const Context& context, Membership& membership, NodeId from,
-                       const wire::ComparisonResult& table);
+                       const wire::ComparisonResult& round_hashes);
   ReadResult on_read(const Context& context, const ReadDone& input) {
-    return ReadResult::taken_if(
+    return ReadResult::handled_if(
         comparison_.on_read(input.id, input.bytes, context.store, context.out()));
   }
   [[nodiscard]] Instant deadline() const { return comparison_.deadline(); }

@@ -15,7 +15,7 @@ constexpr i64 kRoundTimeouts = 4;  // the timer restarts when the leader's own h
 /// Rounds per maximum election timeout while all keys are being swept.
 constexpr i64 kSweepRoundsPerTimeout = 64;
 /// Each multiple of this many hashed bytes adds one base delay to the time between rounds.
-constexpr u64 kBytesPerPause = 1U << 20;
+constexpr u64 kHashedBytesPerDelayUnit = 1U << 20;
 
 /// `hashes` is indexed by member position. 0 means that the member did not reply.
 bool has_majority(const raft::Configuration& members, std::span<const u64> hashes, u64 hash) {
@@ -26,25 +26,28 @@ bool has_majority(const raft::Configuration& members, std::span<const u64> hashe
 ComparisonResult evaluate_hashes(std::span<const u64> hashes, const raft::Configuration& members,
                                  std::size_t leader) {
   SNOWFLK_ASSERT(leader < hashes.size());
-  u64 common = 0;  // the hash that a majority reported, or 0
-  u64 any = 0;
+  u64 majority_hash = 0;  // the hash that a majority reported, or 0
+  u64 some_hash = 0;
   for (const u64 hash : hashes) {
     if (hash == 0) continue;
-    any = hash;
-    if (has_majority(members, hashes, hash)) common = hash;
+    some_hash = hash;
+    if (has_majority(members, hashes, hash)) majority_hash = hash;
   }
   ComparisonResult result;
-  if (std::ranges::all_of(hashes, [&](u64 hash) { return hash == 0 || hash == any; })) {
+  if (std::ranges::all_of(hashes, [&](u64 hash) { return hash == 0 || hash == some_hash; })) {
     return result;
   }
   for (std::size_t at = 0; at < hashes.size(); ++at) {
-    if (hashes[at] != 0 && hashes[at] != common) result.differing.push_back(members.ids()[at]);
+    if (hashes[at] != 0 && hashes[at] != majority_hash) {
+      result.differing.push_back(members.ids()[at]);
+    }
   }
   SNOWFLK_ASSERT(!result.differing.empty());
-  if (common == 0 || hashes[leader] == 0) {
+  if (majority_hash == 0 || hashes[leader] == 0) {
     result.agreement = Agreement::no_majority;
   } else {
-    result.agreement = hashes[leader] == common ? Agreement::outvoted : Agreement::leader_differs;
+    result.agreement =
+        hashes[leader] == majority_hash ? Agreement::outvoted : Agreement::leader_differs;
   }
   return result;
 }
@@ -59,17 +62,17 @@ Comparison::Comparison(const Options& options)
       interval_(static_cast<i64>(options.bounds.timeouts_per_comparison)) {}
 
 void Comparison::set_members(const raft::Configuration& members, LogIndex index) {
-  const auto moved = [&](u32 bits) {
-    u32 kept = 0;
+  const auto remap_mask = [&](u32 bits) {
+    u32 remapped = 0;
     for (const NodeId member : members.ids()) {
       if (members_.has(member) && (bits & bit_of(member)) != 0) {
-        kept |= 1U << members.position(member);
+        remapped |= 1U << members.position(member);
       }
     }
-    return kept;
+    return remapped;
   };
-  suspects_ = moved(suspects_);
-  swept_ = moved(swept_);
+  suspects_ = remap_mask(suspects_);
+  swept_ = remap_mask(swept_);
   members_ = members;
   configured_ = index;
   round_ = {};
@@ -81,20 +84,20 @@ void Comparison::set_members(const raft::Configuration& members, LogIndex index)
   if (result_.agreement == Agreement::outvoted && result_.differing.empty()) result_ = {};
 }
 
-Duration Comparison::pause(i64 timeouts) const {
-  return timeout_ * (timeouts * static_cast<i64>(1 + hash_.bytes() / kBytesPerPause));
+Duration Comparison::scaled_delay(i64 timeouts) const {
+  return timeout_ * (timeouts * static_cast<i64>(1 + hash_.bytes() / kHashedBytesPerDelayUnit));
 }
 
 // ---- The leader --------------------------------------------------------------------------------
 
-std::optional<wire::Compare> Comparison::maybe_start_round(Instant now, Term term,
-                                                           LogIndex last_index,
-                                                           const bitcask::Keydir& keys) {
+std::optional<wire::CompareRequest> Comparison::maybe_start_round(Instant now, Term term,
+                                                                  LogIndex last_index,
+                                                                  const bitcask::Keydir& keys) {
   if (term != term_) {
     term_ = term;
     round_ = {};
     silent_ = 0;
-    due_at_ = term == Term{} ? kNever : now + pause(kEarlyRoundTimeouts);
+    due_at_ = term == Term{} ? kNever : now + scaled_delay(kEarlyRoundTimeouts);
   }
   if (round_ != LogIndex{} || now < due_at_) return std::nullopt;
   round_ = last_index;
@@ -107,11 +110,11 @@ std::optional<wire::Compare> Comparison::maybe_start_round(Instant now, Term ter
   slice_ = slice.code;
   // The round needs a timeout: committing the entry may require sending a snapshot, which an
   // unresolved divergence blocks.
-  due_at_ = now + pause(kRoundTimeouts);
+  due_at_ = now + scaled_delay(kRoundTimeouts);
   awaited_ = 0;
   hurried_ = false;
   table_.assign(members_.ids().size() * sizeof(u64), std::byte{0});
-  return wire::Compare{.index = round_, .slice = slice_};
+  return wire::CompareRequest{.index = round_, .slice = slice_};
 }
 
 void Comparison::on_reply(Instant now, NodeId from, const wire::CompareReply& reply) {
@@ -119,7 +122,7 @@ void Comparison::on_reply(Instant now, NodeId from, const wire::CompareReply& re
   SNOWFLK_ASSERT(table_.size() == members_.ids().size() * sizeof(u64));
   awaited_ &= ~bit_of(from);
   trace::store(table_.data() + position_of(from) * sizeof(u64), reply.hash);
-  if (from == self_) due_at_ = now + pause(kRoundTimeouts);
+  if (from == self_) due_at_ = now + scaled_delay(kRoundTimeouts);
 }
 
 std::optional<wire::ComparisonResult> Comparison::maybe_finish_round(Instant now) {
@@ -129,23 +132,23 @@ std::optional<wire::ComparisonResult> Comparison::maybe_finish_round(Instant now
     return std::nullopt;
   }
   silent_ = 0;
-  due_at_ = now + pause(hurried_ ? kEarlyRoundTimeouts : interval_);
+  due_at_ = now + scaled_delay(hurried_ ? kEarlyRoundTimeouts : interval_);
   return wire::ComparisonResult{.index = std::exchange(round_, {}),
                                 .slice = slice_,
                                 .hashes = table_,
                                 .configured = configured_};
 }
 
-void Comparison::cap_think_time(Instant now) {
+void Comparison::schedule_early_round(Instant now) {
   hurried_ = true;
   if (term_ != Term{} && round_ == LogIndex{}) {
-    due_at_ = std::min(due_at_, now + pause(kEarlyRoundTimeouts));
+    due_at_ = std::min(due_at_, now + scaled_delay(kEarlyRoundTimeouts));
   }
 }
 
 // ---- Each member -------------------------------------------------------------------------------
 
-void Comparison::on_hash_request(NodeId from, const wire::Compare& hash_request) {
+void Comparison::on_hash_request(NodeId from, const wire::CompareRequest& hash_request) {
   task_ = {.step = HashStage::waiting,
            .asker = from,
            .index = hash_request.index,
@@ -160,7 +163,7 @@ void Comparison::begin_hash(const machine::Replica& replica, const bitcask::Stor
   if (task_.step == HashStage::hashing) hash_.begin(replica, Slice{task_.slice}, store, out);
 }
 
-std::optional<wire::CompareReply> Comparison::take_answer() {
+std::optional<wire::CompareReply> Comparison::take_hash_reply() {
   if (task_.step == HashStage::hashing) {
     const auto hash = hash_.result();
     if (!hash) return std::nullopt;
@@ -172,76 +175,80 @@ std::optional<wire::CompareReply> Comparison::take_answer() {
   return wire::CompareReply{.index = task_.index, .slice = task_.slice, .hash = task_.hash};
 }
 
-bool Comparison::on_round_hashes(Instant now, NodeId leader, const wire::ComparisonResult& table) {
-  if (table.configured != configured_ || !members_.has(self_) || !members_.has(leader)) {
+bool Comparison::on_round_hashes(Instant now, NodeId leader,
+                                 const wire::ComparisonResult& round_hashes) {
+  if (round_hashes.configured != configured_ || !members_.has(self_) || !members_.has(leader)) {
     return false;
   }
-  if (table.hashes.size() != members_.ids().size() * sizeof(u64)) return false;
+  if (round_hashes.hashes.size() != members_.ids().size() * sizeof(u64)) return false;
   std::array<u64, raft::kMembersMax> all{};
   const std::span<u64> hashes = std::span{all}.first(members_.ids().size());
   u32 answered = 0;
   for (std::size_t at = 0; at < hashes.size(); ++at) {
-    hashes[at] = trace::loaded<u64>(table.hashes.data() + at * sizeof(u64));
+    hashes[at] = trace::loaded<u64>(round_hashes.hashes.data() + at * sizeof(u64));
     if (hashes[at] != 0) answered |= 1U << at;
   }
   // An answer from before this node was restarted or rebuilt says nothing about its state.
-  const u64 own = hashes[position_of(self_)];
-  const bool is_ours = task_.index == table.index && task_.slice == table.slice;
-  if (own != 0 && (!is_ours || own != task_.hash)) return false;
+  const u64 own_hash = hashes[position_of(self_)];
+  const bool matches_last_request =
+      task_.index == round_hashes.index && task_.slice == round_hashes.slice;
+  if (own_hash != 0 && (!matches_last_request || own_hash != task_.hash)) return false;
 
   ComparisonResult result = evaluate_hashes(hashes, members_, position_of(leader));
-  result.index = table.index;
-  const Slice slice{table.slice};
+  result.index = round_hashes.index;
+  const Slice slice{round_hashes.slice};
   const bool all_agree = result.agreement == Agreement::all;
   advance_sweep(slice, result, answered);
   // A node that has missed the round learns nothing about its own state.
-  const u64 hash_to_confirm = is_state_suspect() ? own : hashes[position_of(leader)];
+  const u64 hash_to_confirm = is_state_suspect() ? own_hash : hashes[position_of(leader)];
   bool changed = false;
   if (!track_divergence(slice, result, has_majority(members_, hashes, hash_to_confirm))) {
     changed = result.agreement != result_.agreement || result.differing != result_.differing;
     result_ = std::move(result);
   }
-  if (!has_majority(members_, hashes, own)) return changed;
-  if (!is_state_suspect()) confirmed_ = table.index;
-  const bool sweeps = has_unresolved_divergence() || (suspects_ & answered) != 0;
-  if (leader == self_ && all_agree && sweeps) {
-    due_at_ = now + pause(1) / kSweepRoundsPerTimeout;
+  if (!has_majority(members_, hashes, own_hash)) return changed;
+  if (!is_state_suspect()) confirmed_ = round_hashes.index;
+  const bool is_sweeping = has_unresolved_divergence() || (suspects_ & answered) != 0;
+  if (leader == self_ && all_agree && is_sweeping) {
+    due_at_ = now + scaled_delay(1) / kSweepRoundsPerTimeout;
     silent_ = ~answered;
   }
   return changed;
 }
 
-void Comparison::advance_sweep(Slice slice, const ComparisonResult& found, u32 answered) {
-  const u32 present = suspects_ & answered;
-  if (found.agreement != Agreement::all) {
-    for (const NodeId member : found.differing) suspects_ |= bit_of(member);
+void Comparison::advance_sweep(Slice slice, const ComparisonResult& round_result, u32 answered) {
+  const u32 responding_suspects = suspects_ & answered;
+  if (round_result.agreement != Agreement::all) {
+    for (const NodeId member : round_result.differing) suspects_ |= bit_of(member);
     suspicion_.begin(slice);
     swept_ = suspects_;
-  } else if (present != 0 && slice.has(suspicion_.position())) {
-    if ((swept_ & present) == 0) {  // Other suspects respond now: restart the sweep for them.
+  } else if (responding_suspects != 0 && slice.has(suspicion_.position())) {
+    if ((swept_ & responding_suspects) ==
+        0) {  // Other suspects respond now: restart the sweep for them.
       suspicion_.begin(slice);
-      swept_ = present;
+      swept_ = responding_suspects;
     }
-    swept_ &= present;
-    suspicion_.pass(slice);
+    swept_ &= responding_suspects;
+    suspicion_.advance_past(slice);
     if (suspicion_.is_done()) suspects_ &= ~std::exchange(swept_, 0);
   }
   cursor_ = (suspects_ & answered) != 0 ? suspicion_.position() : static_cast<u32>(slice.end());
   SNOWFLK_ASSERT((swept_ & ~suspects_) == 0);  // Only suspects are swept.
 }
 
-bool Comparison::track_divergence(Slice slice, const ComparisonResult& found, bool confirmed) {
-  if (!found.is_unresolved_divergence()) {
-    if (std::ranges::binary_search(found.differing, self_)) return false;  // Outvoted.
-    if (confirmed && slice.has(dispute_.position())) dispute_.pass(slice);
+bool Comparison::track_divergence(Slice slice, const ComparisonResult& round_result,
+                                  bool confirmed) {
+  if (!round_result.is_unresolved_divergence()) {
+    if (std::ranges::binary_search(round_result.differing, self_)) return false;  // Outvoted.
+    if (confirmed && slice.has(dispute_.position())) dispute_.advance_past(slice);
     return has_unresolved_divergence() && !dispute_.is_done();
   }
-  disputed_in_ = slice.middle();
+  disputed_in_ = slice.midpoint();
   dispute_.begin(slice);
   // Keep a majority's finding that the leader diverged, even if a member misses a later round.
   return result_.agreement == Agreement::leader_differs &&
-         found.agreement == Agreement::no_majority &&
-         found.differing.size() < members_.ids().size();
+         round_result.agreement == Agreement::no_majority &&
+         round_result.differing.size() < members_.ids().size();
 }
 
 bool Comparison::is_state_suspect() const {
@@ -252,7 +259,7 @@ bool Comparison::is_state_suspect() const {
 void Comparison::resume(u32 doubt) {
   if (doubt == 0) return;
   disputed_in_ = doubt;
-  dispute_.begin(Slice::with_middle(doubt));
+  dispute_.begin(Slice::from_midpoint(doubt));
   result_.agreement = Agreement::no_majority;
 }
 

@@ -67,19 +67,19 @@ class Comparison {
   /// Must be called in every step. `term` is the current term if this node is the leader, otherwise
   /// 0. Returns the request if a round starts. The caller must then call `expect_reply_from()` for
   /// each recipient, including this node.
-  std::optional<wire::Compare> maybe_start_round(Instant now, Term term, LogIndex last_index,
-                                                 const bitcask::Keydir& keys);
+  std::optional<wire::CompareRequest> maybe_start_round(Instant now, Term term, LogIndex last_index,
+                                                        const bitcask::Keydir& keys);
   void expect_reply_from(NodeId member) { awaited_ |= bit_of(member); }
   void on_reply(Instant now, NodeId from, const wire::CompareReply& reply);
   /// Returns the members' hashes if the round has finished. Valid until the next call.
   std::optional<wire::ComparisonResult> maybe_finish_round(Instant now);
   /// Schedules the next round early. Called when a member has started.
-  void cap_think_time(Instant now);
+  void schedule_early_round(Instant now);
   [[nodiscard]] Instant deadline() const { return due_at_; }
 
   // ---- Each member --------------------------------------------------------------------------
 
-  void on_hash_request(NodeId from, const wire::Compare& hash_request);
+  void on_hash_request(NodeId from, const wire::CompareRequest& hash_request);
   /// Must be called after every request and every applied entry.
   void on_applied(const machine::Replica& replica, const bitcask::Store& store,
                   bitcask::Output out) {
@@ -93,10 +93,10 @@ class Comparison {
     return hash_.on_read(id, bytes, store, out);
   }
   /// Returns the hash reply for `asker()` once it is ready. Each reply is returned only once.
-  std::optional<wire::CompareReply> take_answer();
+  std::optional<wire::CompareReply> take_hash_reply();
   [[nodiscard]] NodeId asker() const { return task_.asker; }
   /// Evaluates the hashes sent by `leader`. Returns whether the result changed, ignoring its index.
-  bool on_round_hashes(Instant now, NodeId leader, const wire::ComparisonResult& table);
+  bool on_round_hashes(Instant now, NodeId leader, const wire::ComparisonResult& round_hashes);
 
   /// The result of the last round, or of the round that found a still unresolved divergence.
   [[nodiscard]] const ComparisonResult& result() const { return result_; }
@@ -106,7 +106,7 @@ class Comparison {
   /// Whether this node's state is suspect: a divergence is unresolved, and no majority has agreed
   /// with this node.
   [[nodiscard]] bool is_state_suspect() const;
-  /// If this node's state is suspect, `Slice::middle()` of the mismatching slice. Otherwise 0.
+  /// If this node's state is suspect, `Slice::midpoint()` of the mismatching slice. Otherwise 0.
   [[nodiscard]] u32 doubt() const { return is_state_suspect() ? disputed_in_ : 0; }
   /// Marks the state as suspect again, given the value of `doubt()` from before a restart.
   void resume(u32 doubt);
@@ -134,14 +134,14 @@ class Comparison {
 
   void begin_hash(const machine::Replica& replica, const bitcask::Store& store,
                   bitcask::Output out);
-  void advance_sweep(Slice slice, const ComparisonResult& found, u32 answered);
+  void advance_sweep(Slice slice, const ComparisonResult& round_result, u32 answered);
   /// Tracks an unresolved divergence. Returns true if the previous result must be kept instead of
-  /// `found`, the result for `slice`.
-  bool track_divergence(Slice slice, const ComparisonResult& found, bool confirmed);
+  /// `round_result`, the result for `slice`.
+  bool track_divergence(Slice slice, const ComparisonResult& round_result, bool confirmed);
   [[nodiscard]] std::size_t position_of(NodeId member) const { return members_.position(member); }
   [[nodiscard]] u32 bit_of(NodeId member) const { return 1U << position_of(member); }
   /// Returns `timeouts` maximum election timeouts, scaled up if the last hash was expensive.
-  [[nodiscard]] Duration pause(i64 timeouts) const;
+  [[nodiscard]] Duration scaled_delay(i64 timeouts) const;
 
   raft::Configuration members_;
   LogIndex configured_;  // log index of `members_`
@@ -165,7 +165,7 @@ class Comparison {
   u32 suspects_ = 0;     // bit mask of members that diverged and have not matched on all keys since
   u32 swept_ = 0;        // the suspects that have replied in every round of the current sweep
   Sweep suspicion_;      // keys on which `suspects_` must still match
-  u32 disputed_in_ = 0;  // `Slice::middle()` of the slice with the unresolved divergence
+  u32 disputed_in_ = 0;  // `Slice::midpoint()` of the slice with the unresolved divergence
   Sweep dispute_;        // keys that a majority must still confirm to resolve the divergence
   ComparisonResult result_;
   LogIndex confirmed_;

@@ -22,12 +22,12 @@ struct Slice {
   /// Wire encoding: a position in the upper 32 bits, and the prefix length in the lowest 6 bits.
   u64 code = 0;
 
-  /// Returns the slice containing `position` that holds about `wanted` out of `keys` keys.
-  static Slice around(u64 position, u64 keys, u64 wanted = kShippedBounds.slice_keys);
+  /// Returns the slice containing `position` that holds about `target_keys` out of `keys` keys.
+  static Slice around(u64 position, u64 keys, u64 target_keys = kShippedBounds.slice_keys);
   /// Like the other overload, but narrows the slice if adversarial keys make it too large.
-  static Slice around(u64 position, const bitcask::Keydir& keys, u64 wanted);
-  /// Reconstructs a slice from the result of middle().
-  static Slice with_middle(u32 middle);
+  static Slice around(u64 position, const bitcask::Keydir& keys, u64 target_keys);
+  /// Reconstructs a slice from the result of midpoint().
+  static Slice from_midpoint(u32 midpoint);
   [[nodiscard]] unsigned bits() const;
   [[nodiscard]] u64 begin() const;
   [[nodiscard]] u64 end() const;
@@ -36,7 +36,7 @@ struct Slice {
   /// have colliding hashes.
   [[nodiscard]] bool is_oversized(const bitcask::Keydir& keys) const;
   /// The slice's midpoint, which encodes both its start and its size. Never 0.
-  [[nodiscard]] u32 middle() const;
+  [[nodiscard]] u32 midpoint() const;
   [[nodiscard]] bool has(u64 position) const { return begin() <= position && position < end(); }
 };
 
@@ -48,7 +48,7 @@ class Sweep {
   /// The next position to check.
   [[nodiscard]] u32 position() const { return position_; }
   /// Advances past `slice`. REQUIRES: `slice` contains position().
-  void pass(Slice slice);
+  void advance_past(Slice slice);
   [[nodiscard]] bool is_done() const { return left_ == 0; }
 
  private:

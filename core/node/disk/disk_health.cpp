@@ -11,7 +11,7 @@ namespace {
 /// The log counts as full if it cannot take this many payload bytes.
 constexpr u64 kMinFreeLogBytes = 4096;
 
-bool can_take(const Context& context, u64 bytes) {
+bool has_append_capacity(const Context& context, u64 bytes) {
   const bool fits = context.store.can_append(bytes);
   SNOWFLK_MAYBE(fits);
   return fits && context.records().pending().bytes() <= context.options.bounds.derived_bytes_max;
@@ -21,29 +21,29 @@ bool can_take(const Context& context, u64 bytes) {
 
 void DiskHealth::open(const Context& context, std::span<const bitcask::FoundFile> files) {
   if (context.options.reserves) reserve_.open(files, context.options.segment_bytes);
-  size_segments(context);
+  update_segment_sizes(context);
 }
 
 /// A merge must fit into the reserve, so no segment is larger than the reserve. On a full disk, new
 /// segments are much smaller.
-void DiskHealth::size_segments(const Context& context) const {
+void DiskHealth::update_segment_sizes(const Context& context) const {
   if (!context.options.reserves) return;
   constexpr u64 kSmallSegmentsPerReserve = 16;
-  const u64 reserved = reserve_.bytes();
-  if (reserved == 0) {
+  const u64 reserve_size = reserve_.bytes();
+  if (reserve_size == 0) {
     return context.store.set_sizes(
         {.most = 4 * bitcask::kSegmentBytesMin, .least = bitcask::kSegmentBytesMin});
   }
-  const u64 small =
-      std::max(bitcask::align_up(reserved / kSmallSegmentsPerReserve, bitcask::kBlockBytes),
+  const u64 small_segment_bytes =
+      std::max(bitcask::align_up(reserve_size / kSmallSegmentsPerReserve, bitcask::kBlockBytes),
                bitcask::kSegmentBytesMin);
   // Only a snapshot frees space, and it holds the machine's state and the replies of all sessions.
   // Leave headroom for that plus a margin, between an eighth and a half of the reserve.
   const u64 state = context.replica.sessions().bytes() + context.replica.machine().saved_bytes();
-  const u64 headroom = std::clamp(state + reserved / 16, reserved / 8, reserved / 2);
-  context.store.set_sizes({.most = is_full() ? small : reserved,
-                           .least = small,
-                           .gathered = reserved / 4,
+  const u64 headroom = std::clamp(state + reserve_size / 16, reserve_size / 8, reserve_size / 2);
+  context.store.set_sizes({.most = is_full() ? small_segment_bytes : reserve_size,
+                           .least = small_segment_bytes,
+                           .gathered = reserve_size / 4,
                            .headroom = is_full() ? headroom : 0});
 }
 
@@ -54,13 +54,13 @@ void DiskHealth::on_done(const Context& context, u64 up_to) {
   if (reserve_.is_unverified() && context.store.state() == bitcask::StoreState::opening) {
     reallocate_reserve(context);
   }
-  size_segments(context);
+  update_segment_sizes(context);
 }
 
 void DiskHealth::on_no_space(const Context& context) {
   if (!reserve_.release(context.out())) return;
   SNOWFLK_ASSERT(is_full());
-  size_segments(context);
+  update_segment_sizes(context);
   context.store.retry();
 }
 
@@ -73,7 +73,7 @@ bool DiskHealth::poll_free_space(const Context& context, bool in_use) {
   if (is_full() != full_.has_value()) {
     context.emit(DiskFullChanged{.full = is_full()});
     full_.reset();
-    if (is_full()) full_ = Full{.since = context.now};
+    if (is_full()) full_ = DiskFullState{.since = context.now};
     broadcast_disk_status(context);
   }
   SNOWFLK_ASSERT(is_full() == full_.has_value());
@@ -104,8 +104,8 @@ std::optional<raft::StepDownReason> DiskHealth::check_for_stall(const Context& c
   const bool full = out_of_space(context);
   // Keep tracking the rejected append after its request is gone: the request may time out before
   // the stall is detected.
-  if (!full && refused_room_ != 0 && can_take(context, refused_room_)) refused_room_ = 0;
-  if (!context.leads() || context.is_only_voter() || !is_full_or_stalled(context)) {
+  if (!full && refused_room_ != 0 && has_append_capacity(context, refused_room_)) refused_room_ = 0;
+  if (!context.is_leader() || context.is_only_voter() || !is_full_or_stalled(context)) {
     return std::nullopt;
   }
   return full ? raft::StepDownReason::disk_full : raft::StepDownReason::disk_stalled;
@@ -117,15 +117,15 @@ std::optional<raft::StepDownReason> DiskHealth::check_for_stall(const Context& c
 /// only one (§5.2), but disks are slower than networks.
 bool DiskHealth::is_full_or_stalled(const Context& context) const {
   const Duration timeout = context.options.election_timeout_max * 2;
-  const bool writes_stall = write_watch_.has_waited(context.now, timeout);
-  const bool reads_stall = read_watch_.has_waited(context.now, timeout);
+  const bool writes_stall = write_watch_.is_stalled_for(context.now, timeout);
+  const bool reads_stall = read_watch_.is_stalled_for(context.now, timeout);
   return out_of_space(context) || writes_stall || reads_stall;
 }
 
 /// A node with a full disk lets others campaign first. It still campaigns on every third timeout,
 /// because they may be unable to win.
 bool DiskHealth::yields_election(const Context& context) {
-  SNOWFLK_ASSERT(!context.leads());
+  SNOWFLK_ASSERT(!context.is_leader());
   constexpr u32 kCampaignEveryNthTimeout = 3;
   return full_ && majority_has_space(context) && ++full_->timeouts % kCampaignEveryNthTimeout != 0;
 }
@@ -138,12 +138,13 @@ bool DiskHealth::is_newly_full(const Context& context) const {
 }
 
 bool DiskHealth::can_yield_leadership(const Context& context) const {
-  if (!context.leads() || is_newly_full(context)) return false;
+  if (!context.is_leader() || is_newly_full(context)) return false;
   return context.members.holds_for_majority([&](NodeId voter) {
     const raft::Progress& progress = context.raft->progress(voter);
-    const bool follows = progress.match_index != LogIndex{} &&
-                         context.now - progress.last_contact < context.options.election_timeout_min;
-    return context.peers().epoch(voter) != 0 && follows &&
+    const bool is_responsive =
+        progress.match_index != LogIndex{} &&
+        context.now - progress.last_contact < context.options.election_timeout_min;
+    return context.peers().epoch(voter) != 0 && is_responsive &&
            !context.peers().is_full(voter, context.now);
   });
 }
@@ -166,21 +167,21 @@ bool DiskHealth::majority_has_space(const Context& context) const {
 /// A new leader cannot commit until a majority stores its whole log, even on full disks. The
 /// uncommitted entries must therefore fit in the reserve, with up to one block of padding each.
 bool DiskHealth::uncommitted_exceeds_quota(const Context& context) const {
-  SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(context.is_leader());
   if (reserve_.bytes() == 0 || context.is_only_voter()) return false;
   const u64 entries = context.raft->log().last_index() - context.raft->commit_index();
-  const bool pads = is_full() || context.peers().any_is_full(context.now);
-  const u64 padding = pads ? entries * bitcask::kBlockBytes : 0;
+  const bool counts_padding = is_full() || context.peers().any_is_full(context.now);
+  const u64 padding = counts_padding ? entries * bitcask::kBlockBytes : 0;
   return context.raft->uncommitted_bytes() + padding > reserve_.bytes() / 4;
 }
 
 bool DiskHealth::has_space(const Context& context, u64 bytes) {
-  const bool has = can_take(context, bytes);
-  if (!has) refused_room_ = std::max({refused_room_, bytes, u64{1}});  // No-ops have size 0.
-  return has;
+  const bool fits = has_append_capacity(context, bytes);
+  if (!fits) refused_room_ = std::max({refused_room_, bytes, u64{1}});  // No-ops have size 0.
+  return fits;
 }
 
-bool DiskHealth::takes_entries(const Context& context, u32 count, u64 bytes) {
+bool DiskHealth::accepts_entries(const Context& context, u32 count, u64 bytes) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   const bool fits = count == 0 || context.store.can_append(bytes);
   if (!fits) refused_room_ = std::max({refused_room_, bytes, u64{1}});

@@ -25,7 +25,7 @@ class DiskHealth {
  public:
   void open(const Context& context, std::span<const bitcask::FoundFile> files);
   /// Sets the store's segment size limits.
-  void size_segments(const Context& context) const;
+  void update_segment_sizes(const Context& context) const;
 
   [[nodiscard]] bool is_full() const { return reserve_.is_released(); }
   /// For status reports. Like is_full(), but false at startup until the free space is verified.
@@ -44,8 +44,8 @@ class DiskHealth {
   bool on_disk_error(u64 sequence) { return reserve_.on_disk_error(sequence); }
   /// Releases the reserve after another file has run out of space.
   void on_no_space(const Context& context);
-  void reads_begun(u64 count) { reads_begun_ += count; }
-  void read_ended() { reads_ended_ += 1; }
+  void on_reads_started(u64 count) { reads_begun_ += count; }
+  void on_read_completed() { reads_ended_ += 1; }
 
   // ---- In each step --------------------------------------------------------------------------
 
@@ -57,8 +57,8 @@ class DiskHealth {
     reserve_.make_progress(context.now, context.out());
   }
   /// Probes the remaining free space while the node retains files for followers.
-  void monitor_free_space(const Context& context, bool keeps_files, u64 file_bytes) {
-    reserve_.monitor_free_space(context.now, keeps_files, file_bytes, context.out());
+  void monitor_free_space(const Context& context, bool retains_files, u64 file_bytes) {
+    reserve_.monitor_free_space(context.now, retains_files, file_bytes, context.out());
   }
   /// Tracks disk progress. Returns a reason if the leader must step down.
   [[nodiscard]] std::optional<raft::StepDownReason> check_for_stall(const Context& context);
@@ -95,7 +95,7 @@ class DiskHealth {
   /// Whether a rejected append is still waiting for space in the log.
   [[nodiscard]] bool awaits_space() const { return refused_room_ != 0; }
   /// Whether a follower can accept `count` entries totalling `bytes` bytes.
-  bool takes_entries(const Context& context, u32 count, u64 bytes);
+  bool accepts_entries(const Context& context, u32 count, u64 bytes);
   /// Whether a follower with a full disk has used up its reserve quota for new entries.
   [[nodiscard]] bool reserve_quota_exhausted(const Context& context) const;
 
@@ -105,7 +105,7 @@ class DiskHealth {
   }
 
  private:
-  struct Full {
+  struct DiskFullState {
     Instant since{};
     Instant tell_at{};     // when to notify peers again
     LogIndex merged_at{};  // applied index at the last attempt to free space
@@ -119,7 +119,7 @@ class DiskHealth {
   [[nodiscard]] bool can_yield_leadership(const Context& context) const;
 
   bitcask::Reserve reserve_;
-  std::optional<Full> full_;
+  std::optional<DiskFullState> full_;
   u64 refused_room_ = 0;       // size of the largest append that is waiting for space
   StallDetector write_watch_;  // detects stalled writes and syncs
   StallDetector read_watch_;

@@ -10,18 +10,18 @@ namespace snowflk::node {
 
 class StallDetector {
  public:
-  /// `has_pending` is true if the disk has pending work. `ended` is a counter that changes on
-  /// progress.
-  void observe(Instant now, bool has_pending, u64 ended) {
+  /// `has_pending` is true if the disk has pending work. `completed_count` is a counter that
+  /// changes on progress.
+  void observe(Instant now, bool has_pending, u64 completed_count) {
     if (!has_pending) {
       since_ = kNever;
-    } else if (since_ == kNever || ended != ended_) {
+    } else if (since_ == kNever || completed_count != ended_) {
       since_ = now;
     }
-    ended_ = ended;
+    ended_ = completed_count;
   }
-  [[nodiscard]] bool has_waited(Instant now, Duration span) const {
-    return since_ != kNever && now - since_ >= span;
+  [[nodiscard]] bool is_stalled_for(Instant now, Duration timeout) const {
+    return since_ != kNever && now - since_ >= timeout;
   }
 
  private:

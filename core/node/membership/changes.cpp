@@ -12,18 +12,20 @@ using machine::MemberVerb;
 
 /// Builds the target configuration of a membership change. Changes are idempotent, so an operator
 /// can retry a command whose outcome is unknown.
-class Plan {
+class ConfigurationBuilder {
  public:
-  Plan(const raft::Configuration& from, const DirectoryTable& table)
+  ConfigurationBuilder(const raft::Configuration& from, const DirectoryTable& table)
       : members_(from.members()), highest_(from.highest()), table_(table) {}
 
   /// Applies `change`. Returns an error message if it is invalid.
-  std::optional<std::string> take(const MemberChange& change) {
+  std::optional<std::string> apply_change(const MemberChange& change) {
     const std::string name = text_of(std::vector{change.member});
     const auto found = std::ranges::find(members_, change.member, &raft::Member::id);
     const bool is_member = found != members_.end();
     if (!is_valid_address(change.address)) return "ERR that is no address";
-    if (change.verb == MemberVerb::add) return is_member ? add_again(change, *found) : add(change);
+    if (change.verb == MemberVerb::add) {
+      return is_member ? check_repeated_add(change, *found) : add(change);
+    }
     if (!is_member && change.verb == MemberVerb::remove && change.member <= highest_) return {};
     if (!is_member) return "ERR there is no " + name;
     if (change.verb == MemberVerb::promote) found->is_voter = true;
@@ -60,11 +62,11 @@ class Plan {
     return {};
   }
 
-  [[nodiscard]] std::optional<std::string> add_again(const MemberChange& change,
-                                                     const raft::Member& member) const {
-    const bool is_same =
+  [[nodiscard]] std::optional<std::string> check_repeated_add(const MemberChange& change,
+                                                              const raft::Member& member) const {
+    const bool same_directory =
         change.directory == member.directory || change.directory == table_.id_of(member.id);
-    if (is_same && change.directory != 0) return {};
+    if (same_directory && change.directory != 0) return {};
     return "ERR " + text_of(std::vector{member.id}) + " exists, with another data directory";
   }
 
@@ -75,43 +77,45 @@ class Plan {
 
 }  // namespace
 
-void Membership::take_configuration(const raft::Raft& raft) {
+void Membership::adopt_configuration(const raft::Raft& raft) {
   members_ = raft.configuration();
   configured_ = raft.configuration_index();
   versions_.set_members(members_.ids());
 }
 
 raft::Configuration Membership::effective_configuration(LogIndex index,
-                                                        raft::Configuration named) const {
+                                                        raft::Configuration logged) const {
   if (index <= directories_.restored()) return founders_;
-  return named;
+  return logged;
 }
 
 void Membership::on_applied(const Context& context, LogIndex index, Term term) {
   SNOWFLK_ASSERT(index == context.replica.applied());
   const raft::Configured* entry = context.raft->log().configured_at(index);
   SNOWFLK_ASSERT(entry != nullptr && entry->index == index);
-  const bool removed = directories_.is_removed();
-  directories_.follow(entry->configuration, index, term);
-  if (directories_.is_removed() && !removed) context.emit(Removed{});
+  const bool was_removed = directories_.is_removed();
+  directories_.apply_configuration(entry->configuration, index, term);
+  if (directories_.is_removed() && !was_removed) context.emit(Removed{});
 }
 
-std::vector<NodeId> Membership::others() const {
-  std::vector<NodeId> others;
-  if (directories_.is_removed()) return others;  // A removed node requests no repairs.
-  for (const bitcask::KnownDirectory& row : directories_.table().rows) others.push_back(row.member);
-  if (configured_ > directories_.as_of()) others = members_.ids();
-  std::erase(others, self_);
-  return others;
+std::vector<NodeId> Membership::repair_peers() const {
+  std::vector<NodeId> repair_peers;
+  if (directories_.is_removed()) return repair_peers;  // A removed node requests no repairs.
+  for (const bitcask::KnownDirectory& row : directories_.table().rows) {
+    repair_peers.push_back(row.member);
+  }
+  if (configured_ > directories_.as_of()) repair_peers = members_.ids();
+  std::erase(repair_peers, self_);
+  return repair_peers;
 }
 
 std::expected<raft::Configuration, std::string> Membership::plan(Bytes changes) const {
   SNOWFLK_ASSERT(!members_.is_joint());
-  const auto wanted = machine::decode_changes(changes);
-  SNOWFLK_ASSERT(wanted.has_value());
-  Plan plan{members_, directories_.table()};
-  for (const MemberChange& change : *wanted) {
-    if (auto error = plan.take(change)) return std::unexpected{*std::move(error)};
+  const auto decoded_changes = machine::decode_changes(changes);
+  SNOWFLK_ASSERT(decoded_changes.has_value());
+  ConfigurationBuilder plan{members_, directories_.table()};
+  for (const MemberChange& change : *decoded_changes) {
+    if (auto error = plan.apply_change(change)) return std::unexpected{*std::move(error)};
   }
   return plan.result();
 }
@@ -125,18 +129,20 @@ bool Membership::is_unreachable(const Context& context, NodeId member) {
 }
 
 /// A majority must support leadership transfer: older versions ignore `TransferVote`.
-bool Membership::can_take_over(const Context& context, NodeId member) const {
-  const auto knows_transfers = [&](NodeId it) { return versions_.of(it) >= raft::kWholeRaftSince; };
-  return knows_transfers(self_) && knows_transfers(member) &&
-         members_.holds_for_majority(knows_transfers) && !directories_.refuses(member) &&
+bool Membership::is_transfer_candidate(const Context& context, NodeId member) const {
+  const auto supports_transfer = [&](NodeId peer) {
+    return versions_.of(peer) >= raft::kWholeRaftSince;
+  };
+  return supports_transfer(self_) && supports_transfer(member) &&
+         members_.holds_for_majority(supports_transfer) && !directories_.refuses(member) &&
          context.raft->answers(context.now, member) && !is_unreachable(context, member) &&
          context.peers().has_space(member, context.now);
 }
 
 NodeId Membership::successor(const Context& context) const {
-  SNOWFLK_ASSERT(context.leads());
-  return context.raft->successor(context.now,
-                                 [&](NodeId member) { return can_take_over(context, member); });
+  SNOWFLK_ASSERT(context.is_leader());
+  return context.raft->successor(
+      context.now, [&](NodeId member) { return is_transfer_candidate(context, member); });
 }
 
 }  // namespace snowflk::node

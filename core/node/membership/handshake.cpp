@@ -40,7 +40,7 @@ void Membership::send_handshake(const Context& context, NodeId to) {
   const Term term = context.raft ? context.term() : Term{};
   const bool asks = directories_.announced_id_of(to) == 0;
   if (context.options.version >= wire::Directories::kSince) {
-    wire::Directories peer_message = directories_.directories(term, introduction_);
+    wire::Directories peer_message = directories_.directories(term, handshake_buffer_);
     peer_message.damaged = damaged;
     peer_message.asks = asks;
     context.send(to, peer_message);
@@ -48,15 +48,15 @@ void Membership::send_handshake(const Context& context, NodeId to) {
   }
   // Older versions would mistake a corrupt node's term for the current term.
   if (damaged) return;
-  if (const auto peer_message = directories_.introduction(term, introduction_)) {
+  if (const auto peer_message = directories_.introduction(term, handshake_buffer_)) {
     context.send(to, *peer_message);
   }
 }
 
 void Membership::send_handshake_to_all(const Context& context) {
-  const bool all = context.phase == Phase::waiting || context.options.introduces;
+  const bool send_to_all = context.phase == Phase::waiting || context.options.introduces;
   context.peers().for_each_connected([&](NodeId peer) {
-    if (all || directories_.waits(peer)) send_handshake(context, peer);
+    if (send_to_all || directories_.awaits_admission(peer)) send_handshake(context, peer);
   });
 }
 
@@ -81,8 +81,9 @@ std::optional<PeerHandshake> Membership::decode_handshake(const Context& context
     return PeerHandshake::of(frame.from, *peer_message);
   }
   const auto* peer_message = std::get_if<wire::Introduction>(&frame.body);
-  const bool has_both = std::min(frame.minor, context.options.version) >= wire::Directories::kSince;
-  if (peer_message == nullptr || has_both) return std::nullopt;
+  const bool sends_both_formats =
+      std::min(frame.minor, context.options.version) >= wire::Directories::kSince;
+  if (peer_message == nullptr || sends_both_formats) return std::nullopt;
   return PeerHandshake::of(frame.from, *peer_message, founders_.ids());
 }
 
@@ -94,25 +95,26 @@ bool Membership::on_directory_handshake(const Context& context, const PeerHandsh
   }
   const NodeId from = peer_message.from;
   if (context.phase == Phase::refusing) {
-    if (directories_.begun()) directories_.hear(peer_message);
+    if (directories_.begun()) directories_.on_handshake(peer_message);
     if (asks && peer_message.begun && !peer_message.damaged) send_handshake(context, from);
     return true;
   }
-  const bool refused = directories_.begun() && directories_.refuses(from);
-  const bool removed = directories_.is_removed();
+  const bool was_refused = directories_.begun() && directories_.refuses(from);
+  const bool was_removed = directories_.is_removed();
   const NodeId refused_by = directories_.refused_by();
-  const bool answers = directories_.hear(peer_message) || (asks && peer_message.begun);
-  const bool newly_refused = directories_.begun() && directories_.refuses(from) && !refused;
+  const bool should_reply = directories_.on_handshake(peer_message) || (asks && peer_message.begun);
+  const bool newly_refused = directories_.begun() && directories_.refuses(from) && !was_refused;
   if (newly_refused) context.emit(MemberRefused{.member = from});
-  if (directories_.is_removed() && !removed) context.emit(Removed{});
+  if (directories_.is_removed() && !was_removed) context.emit(Removed{});
   if (!directories_.refused_by().nobody() && refused_by.nobody()) {
     context.emit(DirectoryRejected{.by = directories_.refused_by()});
   }
   // Resend to a member that has missed a directory replacement. It may still have been booting when
   // the first handshake arrived.
-  const bool is_behind = newly_refused || (peer_message.begun &&
-                                           peer_message.table.as_of < directories_.stored_as_of());
-  if (answers || (is_behind && supports_consistency_checks(context.options))) {
+  const bool is_behind =
+      newly_refused ||
+      (peer_message.begun && peer_message.table.as_of < directories_.durable_table_index());
+  if (should_reply || (is_behind && supports_consistency_checks(context.options))) {
     send_handshake(context, from);
   }
   return true;
@@ -142,22 +144,23 @@ bool Membership::awaits_handshake(const Context& context, const wire::Frame& fra
 void Membership::probe_for_rollback(const Context& context, NodeId from,
                                     const raft::AppendEntriesReply& reply) const {
   const Term term = context.term();
-  if (reply.success || reply.term != term || !context.leads()) return;
+  if (reply.success || reply.term != term || !context.is_leader()) return;
   if (!members_.has(from)) return;
   if (!supports_consistency_checks(context.options) ||
-      versions_.of(from) < wire::Acknowledged::kSince) {
+      versions_.of(from) < wire::LastAcknowledged::kSince) {
     return;
   }
   const LogIndex match = context.raft->progress(from).match_index;
   if (match == LogIndex{} || (reply.conflict_index >= match && reply.match_index > match)) return;
   context.send(from,
-               wire::Acknowledged{
+               wire::LastAcknowledged{
                    .term = term, .index = match, .entry_term = context.raft->log().term_at(match)});
 }
 
 /// Only a leader of a later term could have truncated the acknowledged entry, so this check is
 /// valid however long the message was delayed.
-bool Membership::proves_rollback(const Context& context, const wire::Acknowledged& peer_message) {
+bool Membership::proves_rollback(const Context& context,
+                                 const wire::LastAcknowledged& peer_message) {
   if (peer_message.term < context.term()) return false;
   return !context.has_entry(peer_message.index, peer_message.entry_term);
 }
@@ -176,12 +179,12 @@ void Membership::store_ids(const Context& context) {
   const bool must_write_ids = phase != Phase::stopped && directories_.must_persist_exclusion();
   if (phase != Phase::running && phase != Phase::waiting && !must_write_ids) return;
   if (!supports_directory_ids(context.options) || ids_writer_.busy()) return;
-  if (const auto ids = directories_.unwritten()) ids_writer_.write(*ids, context.out());
+  if (const auto ids = directories_.begin_persist()) ids_writer_.write(*ids, context.out());
 }
 
 bool Membership::on_done(const Context& context, u64 up_to) {
   if (!ids_writer_.on_done(up_to, context.out())) return false;
-  directories_.written();
+  directories_.on_persisted();
   if (directories_.has_stored_id()) context.store.set_has_ids();
   return true;
 }

@@ -44,10 +44,10 @@ ReadResult LoggedConfigurations::on_read(const Context& context, const ReadDone&
     read_.reset();
     return {bitcask::ReadStatus::taken};
   }
-  switch (tries_.missed(intact ? bitcask::ReadFault::checksum : intact.error())) {
+  switch (tries_.on_failed_read(intact ? bitcask::ReadFault::checksum : intact.error())) {
     case bitcask::ReadVerdict::again: break;
-    case bitcask::ReadVerdict::rot:
-      return {bitcask::ReadStatus::rot, store.payload_location(looked_at_)};
+    case bitcask::ReadVerdict::corruption:
+      return {bitcask::ReadStatus::corruption, store.payload_location(looked_at_)};
     case bitcask::ReadVerdict::failed: return {bitcask::ReadStatus::failed};
   }
   read_ = store.read_payload(looked_at_, context.out());

@@ -25,7 +25,7 @@ void MemberDirectories::set_id(NodeId member, u64 id) {
   if (row != wanted_.table.rows.end()) *row = {.member = member, .id = id};
 }
 
-void MemberDirectories::set_own(u64 id) {
+void MemberDirectories::set_own_id(u64 id) {
   wanted_.own = id;
   set_id(identity_.node, id);
 }
@@ -39,13 +39,13 @@ void MemberDirectories::open(std::optional<bitcask::DirectoryIds> found, u64 ent
       wanted_.own = wanted_.table.id_of(identity_.node);
     } else if (found->founders == founders_) {
       joins_ = true;
-      set_own(found->ids.front());
+      set_own_id(found->ids.front());
       if (!found->members.empty()) wanted_.table.rows = found->members;
     }
   }
   if (wanted_.own == 0) {
     wanted_ = durable_;
-    set_own(bitcask::directory_id(entropy));
+    set_own_id(bitcask::directory_id(entropy));
     wanted_.begun = founders_.size() == 1 && !joins_;  // A single member needs no confirmation.
     return;
   }
@@ -63,7 +63,7 @@ void MemberDirectories::open(std::optional<bitcask::DirectoryIds> found, u64 ent
   durable_ = writing_ = wanted_;
 }
 
-std::optional<bitcask::DirectoryIds> MemberDirectories::unwritten() {
+std::optional<bitcask::DirectoryIds> MemberDirectories::begin_persist() {
   if (wanted_ == durable_) return std::nullopt;
   writing_ = wanted_;
   const DirectoryTable& table = wanted_.table;
@@ -90,7 +90,7 @@ std::optional<bitcask::DirectoryIds> MemberDirectories::unwritten() {
   return ids;
 }
 
-void MemberDirectories::written() {
+void MemberDirectories::on_persisted() {
   durable_ = writing_;
   generation_ += 1;
   if (!wanted_.begun) bootstrap_if_all_agree();
@@ -108,7 +108,7 @@ void MemberDirectories::mark_ids_lost() {
 
 void MemberDirectories::give_up(u64 entropy) {
   for (KnownDirectory& row : wanted_.table.rows) row = {.member = row.member};
-  set_own(bitcask::directory_id(entropy));
+  set_own_id(bitcask::directory_id(entropy));
   wanted_.begun = wanted_.early = false;
   wanted_.reused = true;
 }
@@ -124,13 +124,14 @@ void MemberDirectories::replace(NodeId member, u64 directory, LogIndex index, Te
   if (member != identity_.node) set_id(member, directory);
 }
 
-void MemberDirectories::follow(const raft::Configuration& members, LogIndex index, Term term) {
+void MemberDirectories::apply_configuration(const raft::Configuration& members, LogIndex index,
+                                            Term term) {
   if (index <= as_of()) return;
   DirectoryTable next{.as_of = index, .as_of_term = term};
   for (const raft::Member& member : members.members()) {
-    const KnownDirectory* known = wanted_.table.find(member.id);
-    next.rows.push_back(known != nullptr ? *known
-                                         : KnownDirectory{member.id, member.directory, true});
+    const KnownDirectory* recorded = wanted_.table.find(member.id);
+    next.rows.push_back(recorded != nullptr ? *recorded
+                                            : KnownDirectory{member.id, member.directory, true});
   }
   wanted_.table = std::move(next);
 }
@@ -138,7 +139,7 @@ void MemberDirectories::follow(const raft::Configuration& members, LogIndex inde
 void MemberDirectories::restore(const DirectoryTable& table) {
   if (table.as_of <= as_of()) return;
   wanted_.table = table;
-  if (table.id_of(identity_.node) != own()) set_own(own());
+  if (table.id_of(identity_.node) != own()) set_own_id(own());
 }
 
 // ---- Peer handshakes ---------------------------------------------------------------------------
@@ -152,44 +153,46 @@ const PeerHandshake* MemberDirectories::handshake_of(NodeId member) const {
 bool MemberDirectories::is_replaced(const PeerHandshake& peer_message) const {
   if (!begun() || !peer_message.begun || peer_message.restored != restored()) return false;
   if (peer_message.table.as_of == LogIndex{} || peer_message.table.as_of < as_of()) return false;
-  const u64 known = peer_message.table.id_of(identity_.node);
-  return known != 0 && known != own();
+  const u64 recorded = peer_message.table.id_of(identity_.node);
+  return recorded != 0 && recorded != own();
 }
 
 bool MemberDirectories::refuses(NodeId member) const {
   if (!begun()) return true;
   // Accept a member that has sent no handshake. Old versions never send one, and for newer ones
   // `Membership::awaits_handshake()` filters the messages.
-  const PeerHandshake* heard = handshake_of(member);
-  if (heard == nullptr) return false;
-  if (heard->begun && heard->restored != restored()) return true;  // Different backup lineage.
+  const PeerHandshake* handshake = handshake_of(member);
+  if (handshake == nullptr) return false;
+  if (handshake->begun && handshake->restored != restored()) {
+    return true;  // Different backup lineage.
+  }
   // A node that is not listed has been admitted by an entry that this node has not applied yet.
-  const KnownDirectory* known = wanted_.table.find(member);
-  return known != nullptr && heard->own != known->id && !is_vouched_for(*heard);
+  const KnownDirectory* recorded = wanted_.table.find(member);
+  return recorded != nullptr && handshake->own != recorded->id && !is_confirmed_by_peer(*handshake);
 }
 
-/// Whether a trusted peer with a newer table confirms the directory id in `shown`. This is needed
+/// Whether a trusted peer with a newer table confirms the directory id in `claim`. This is needed
 /// when the replaced member is the leader, since only it can send the replacement entry. Unlisted
 /// peers are trusted too, because all the members that this node knows may have been removed.
-bool MemberDirectories::is_vouched_for(const PeerHandshake& shown) const {
+bool MemberDirectories::is_confirmed_by_peer(const PeerHandshake& claim) const {
   return std::ranges::any_of(heard_, [&](const PeerHandshake& other) {
     if (!other.begun || other.table.as_of <= as_of()) return false;
-    const KnownDirectory* known = wanted_.table.find(other.from);
-    const bool is_trusted = known == nullptr || other.own == known->id;
-    return is_trusted && other.table.id_of(shown.from) == shown.own;
+    const KnownDirectory* recorded = wanted_.table.find(other.from);
+    const bool is_trusted = recorded == nullptr || other.own == recorded->id;
+    return is_trusted && other.table.id_of(claim.from) == claim.own;
   });
 }
 
 /// Whether an admitted peer has a different directory id on record for this node. A peer with no id
 /// on record belongs to a cluster that was bootstrapped without this new directory.
 bool MemberDirectories::rejects_our_id(const PeerHandshake& peer_message) const {
-  const u64 known = peer_message.table.id_of(identity_.node);
-  if (!peer_message.begun || known == own()) return false;
+  const u64 recorded = peer_message.table.id_of(identity_.node);
+  if (!peer_message.begun || recorded == own()) return false;
   // The peer has not yet applied the entry that admits this directory.
   if (begun() && (peer_message.table.as_of < as_of() || peer_message.restored != restored())) {
     return false;
   }
-  return known != 0 || !begun();
+  return recorded != 0 || !begun();
 }
 
 NodeId MemberDirectories::refused_by() const {
@@ -199,28 +202,28 @@ NodeId MemberDirectories::refused_by() const {
 }
 
 bool MemberDirectories::is_refused_by(NodeId member) const {
-  const PeerHandshake* heard = handshake_of(member);
-  return heard != nullptr && rejects_our_id(*heard);
+  const PeerHandshake* handshake = handshake_of(member);
+  return handshake != nullptr && rejects_our_id(*handshake);
 }
 
 std::vector<NodeId> MemberDirectories::missing() const {
   std::vector<NodeId> missing;
   for (const NodeId founder : founders_) {
-    const PeerHandshake* heard = handshake_of(founder);
-    const bool confirms = heard != nullptr && heard->table.rows == durable_.table.rows;
+    const PeerHandshake* handshake = handshake_of(founder);
+    const bool confirms = handshake != nullptr && handshake->table.rows == durable_.table.rows;
     if (founder != identity_.node && !confirms) missing.push_back(founder);
   }
   return missing;
 }
 
 u64 MemberDirectories::announced_id_of(NodeId member) const {
-  const PeerHandshake* heard = handshake_of(member);
-  return heard == nullptr ? 0 : heard->own;
+  const PeerHandshake* handshake = handshake_of(member);
+  return handshake == nullptr ? 0 : handshake->own;
 }
 
-bool MemberDirectories::waits(NodeId member) const {
-  const PeerHandshake* heard = handshake_of(member);
-  return heard != nullptr && !heard->begun;
+bool MemberDirectories::awaits_admission(NodeId member) const {
+  const PeerHandshake* handshake = handshake_of(member);
+  return handshake != nullptr && !handshake->begun;
 }
 
 wire::Directories MemberDirectories::directories(Term term, std::vector<std::byte>& scratch) const {
@@ -247,7 +250,7 @@ std::optional<wire::Introduction> MemberDirectories::introduction(
                             .ids = scratch};
 }
 
-bool MemberDirectories::hear(const PeerHandshake& peer_message) {
+bool MemberDirectories::on_handshake(const PeerHandshake& peer_message) {
   if (peer_message.from == identity_.node) return false;
   forget(peer_message.from);
   heard_.insert(std::ranges::lower_bound(heard_, peer_message.from, {}, &PeerHandshake::from),
@@ -258,9 +261,9 @@ bool MemberDirectories::hear(const PeerHandshake& peer_message) {
     if (wanted_.table.id_of(peer_message.from) == 0 && peer_message.early) {
       set_id(peer_message.from, peer_message.own);
     }
-    const bool is_later = peer_message.begun && peer_message.restored == restored() &&
-                          peer_message.table.as_of > as_of();
-    if (is_later && peer_message.table.has_changed() && own_row == nullptr) {
+    const bool has_newer_table = peer_message.begun && peer_message.restored == restored() &&
+                                 peer_message.table.as_of > as_of();
+    if (has_newer_table && peer_message.table.has_changed() && own_row == nullptr) {
       wanted_.table = peer_message.table;
     }
     return !peer_message.begun;

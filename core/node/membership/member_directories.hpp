@@ -97,7 +97,7 @@ class MemberDirectories {
   /// The directory id that `member` announced, or 0 if it has not.
   [[nodiscard]] u64 announced_id_of(NodeId member) const;
   /// Whether `member` announced that it is waiting for admission.
-  [[nodiscard]] bool waits(NodeId member) const;
+  [[nodiscard]] bool awaits_admission(NodeId member) const;
   /// The highest term in which a previous directory of this node may have voted.
   [[nodiscard]] Term lost_votes() const { return durable_.lost_votes; }
   /// After a restore from backup, configurations up to this index are ignored: they belong to the
@@ -107,11 +107,11 @@ class MemberDirectories {
   /// Applies the entry at (`index`, `term`) that assigns `directory` to `member`.
   void replace(NodeId member, u64 directory, LogIndex index, Term term);
   /// Applies the configuration entry at (`index`, `term`).
-  void follow(const raft::Configuration& members, LogIndex index, Term term);
+  void apply_configuration(const raft::Configuration& members, LogIndex index, Term term);
 
   [[nodiscard]] const DirectoryTable& table() const { return wanted_.table; }
   [[nodiscard]] LogIndex as_of() const { return wanted_.table.as_of; }
-  [[nodiscard]] LogIndex stored_as_of() const { return durable_.table.as_of; }
+  [[nodiscard]] LogIndex durable_table_index() const { return durable_.table.as_of; }
   /// Adopts a snapshot's table if it is newer than the current one.
   void restore(const DirectoryTable& table);
 
@@ -121,18 +121,18 @@ class MemberDirectories {
   [[nodiscard]] std::optional<wire::Introduction> introduction(
       Term term, std::vector<std::byte>& scratch) const;
   /// Processes a peer's handshake. Returns true if this node should send a handshake in reply.
-  bool hear(const PeerHandshake& peer_message);
+  bool on_handshake(const PeerHandshake& peer_message);
   /// Discards the handshake of `member`. A new connection may lead to a different directory.
   void forget(NodeId member);
 
   /// Returns the state to persist, or nullopt if it is already durable.
-  [[nodiscard]] std::optional<bitcask::DirectoryIds> unwritten();
-  /// Marks the state last returned by unwritten() as durable.
-  void written();
+  [[nodiscard]] std::optional<bitcask::DirectoryIds> begin_persist();
+  /// Marks the state last returned by begin_persist() as durable.
+  void on_persisted();
 
  private:
   /// The persisted state. See `bitcask::DirectoryIds` for the fields.
-  struct Stored {
+  struct PersistedState {
     u64 own = 0;
     bool begun = false;
     bool early = false;
@@ -144,16 +144,16 @@ class MemberDirectories {
     Duration promise{};
     DirectoryTable table{};
     SNOWFLK_STATE(own, begun, early, reused, differs, doubt, lost_votes, restored, promise, table);
-    friend bool operator==(const Stored&, const Stored&) = default;
+    friend bool operator==(const PersistedState&, const PersistedState&) = default;
   };
 
   /// Returns the handshake of `member`, or null if none was received.
   [[nodiscard]] const PeerHandshake* handshake_of(NodeId member) const;
-  [[nodiscard]] bool is_vouched_for(const PeerHandshake& shown) const;
+  [[nodiscard]] bool is_confirmed_by_peer(const PeerHandshake& claim) const;
   [[nodiscard]] bool rejects_our_id(const PeerHandshake& peer_message) const;
   [[nodiscard]] bool is_initial_member(NodeId node) const;
   void set_id(NodeId member, u64 id);
-  void set_own(u64 id);
+  void set_own_id(u64 id);
   void on_bootstrap_handshake(const PeerHandshake& peer_message);
   void bootstrap_if_all_agree();
 
@@ -161,9 +161,9 @@ class MemberDirectories {
   std::vector<NodeId> founders_;
   bool joins_;
   u64 generation_ = 0;  // generation of `durable_`
-  Stored durable_;
-  Stored wanted_;                     // the latest state, which may not be durable yet
-  Stored writing_;                    // the write in flight; equals `durable_` if there is none
+  PersistedState durable_;
+  PersistedState wanted_;             // the latest state, which may not be durable yet
+  PersistedState writing_;            // the write in flight; equals `durable_` if there is none
   std::vector<PeerHandshake> heard_;  // received handshakes, sorted by sender
   SNOWFLK_STATE(identity_, founders_, joins_, generation_, durable_, wanted_, writing_, heard_);
 };

@@ -35,20 +35,20 @@ class Membership {
   /// The log index of members(), or 0 for the initial configuration.
   [[nodiscard]] LogIndex configured() const { return configured_; }
   /// Adopts the latest configuration of `raft`.
-  void take_configuration(const raft::Raft& raft);
-  /// Returns the effective configuration for the entry at `index`, whose payload is `named`.
+  void adopt_configuration(const raft::Raft& raft);
+  /// Returns the effective configuration for the entry at `index`, whose payload is `logged`.
   /// Entries restored from a backup map to the initial members.
   [[nodiscard]] raft::Configuration effective_configuration(LogIndex index,
-                                                            raft::Configuration named) const;
+                                                            raft::Configuration logged) const;
   /// Must be called when a configuration entry is applied.
   void on_applied(const Context& context, LogIndex index, Term term);
   /// The peers that may hold copies of this node's data. Available even if the log is unreadable.
-  [[nodiscard]] std::vector<NodeId> others() const;
+  [[nodiscard]] std::vector<NodeId> repair_peers() const;
   /// Returns the configuration that results from `changes`, or an error message for the client.
   /// REQUIRES: members() is not a joint configuration.
   [[nodiscard]] std::expected<raft::Configuration, std::string> plan(Bytes changes) const;
   /// Whether `member` is a valid leadership transfer target.
-  [[nodiscard]] bool can_take_over(const Context& context, NodeId member) const;
+  [[nodiscard]] bool is_transfer_candidate(const Context& context, NodeId member) const;
   /// Returns the most up-to-date valid transfer target, or NodeId{} if there is none.
   [[nodiscard]] NodeId successor(const Context& context) const;
   /// Whether the leader is disconnected from `member` or has not heard from it for a few
@@ -88,7 +88,7 @@ class Membership {
                           const raft::AppendEntriesReply& reply) const;
   /// Whether `peer_message` proves that this node's directory was rolled back to a stale copy.
   [[nodiscard]] static bool proves_rollback(const Context& context,
-                                            const wire::Acknowledged& peer_message);
+                                            const wire::LastAcknowledged& peer_message);
   /// Whether `command` names the directory id announced by a currently rejected member. This keeps
   /// an operator from locking out a healthy member.
   [[nodiscard]] bool can_replace(const machine::AdminCommand& command) const;
@@ -101,20 +101,21 @@ class Membership {
 
   // ---- Leases (leases.cpp) -----------------------------------------------------------------
 
-  /// Raises the persisted lease duration after a leader has requested a lease of length `asked`.
-  void raise_lease_duration(const Context& context, Duration asked);
+  /// Raises the persisted lease duration after a leader has requested a lease of length
+  /// `requested`.
+  void raise_lease_duration(const Context& context, Duration requested);
   /// Tells `raft` whether it may use leases, and the longest lease that it may grant.
   void allow_leases(const Context& context, raft::Raft& raft);
 
   // ---- Versions (upgrades.cpp) ---------------------------------------------------------------
 
   /// Whether a committed entry has activated protocol version `version` or a later one.
-  [[nodiscard]] bool uses(const raft::Raft& raft, u16 version) const {
+  [[nodiscard]] bool is_version_active(const raft::Raft& raft, u16 version) const {
     return versions_.in_use(raft.commit_index()) >= version;
   }
   /// Whether compaction is enabled and the active protocol version supports snapshots.
   [[nodiscard]] bool can_compact(const Options& options, const raft::Raft& raft) const {
-    return options.compacts && uses(raft, wire::kSinceOf<wire::InstallSnapshot>);
+    return options.compacts && is_version_active(raft, wire::kMinVersionOf<wire::InstallSnapshot>);
   }
   /// Must be called for every entry appended to the store.
   void note_entry(bitcask::Store& store, LogIndex index, raft::EntryKind kind);
@@ -126,10 +127,10 @@ class Membership {
   /// member whose version is too old.
   [[nodiscard]] bool accepts_message_from(const Context& context, NodeId from,
                                           const wire::Body& body) const;
-  /// Validates an operator's request to activate protocol version `own` without waiting for some
-  /// members. Returns an error message if the request is invalid.
+  /// Validates an operator's request to activate protocol version `own_version` without waiting for
+  /// some members. Returns an error message if the request is invalid.
   [[nodiscard]] std::optional<std::string> validate_forced_upgrade(
-      u16 own, const machine::AdminCommand& order) const;
+      u16 own_version, const machine::AdminCommand& admin_command) const;
   /// Returns the error message for a command that needs a protocol version that is not yet active.
   [[nodiscard]] std::string unsupported_command_error(
       NodeId leader, const machine::CommandInfo& command_info) const;
@@ -153,10 +154,10 @@ class Membership {
   TypeVersions type_versions_;
   bitcask::IdsWriter ids_writer_;
   Instant introduce_at_ = kNever;
-  Instant ask_at_ = kLongAgo;            // rate limit: earliest time to request a handshake again
-  std::vector<std::byte> introduction_;  // scratch buffer
+  Instant ask_at_ = kLongAgo;  // rate limit: earliest time to request a handshake again
+  std::vector<std::byte> handshake_buffer_;  // scratch buffer
   SNOWFLK_STATE(self_, founders_, members_, configured_, directories_, versions_, type_versions_,
-                ids_writer_, introduce_at_, ask_at_, SNOWFLK_NOT_STATE(introduction_));
+                ids_writer_, introduce_at_, ask_at_, SNOWFLK_NOT_STATE(handshake_buffer_));
 };
 
 }  // namespace snowflk::node

@@ -9,7 +9,7 @@ namespace snowflk::node {
 namespace {
 
 /// Whether the leader has applied all entries of earlier terms.
-bool has_applied_its_term(const Context& context) {
+bool has_applied_current_term(const Context& context) {
   return context.raft->log().term_at(context.replica.applied()) == context.term();
 }
 
@@ -40,7 +40,7 @@ void TypeVersions::on_frame(const Context& context, NodeId from,
 }
 
 void TypeVersions::forget(NodeId peer) {
-  std::erase_if(heard_, [&](const PeerTypeVersion& heard) { return heard.peer == peer; });
+  std::erase_if(heard_, [&](const PeerTypeVersion& announced) { return announced.peer == peer; });
 }
 
 std::vector<NodeId> TypeVersions::lacking(const Options& options,
@@ -48,32 +48,37 @@ std::vector<NodeId> TypeVersions::lacking(const Options& options,
   std::vector<NodeId> lacking = members.ids();
   std::erase_if(lacking, [&](NodeId member) {
     if (member == options.self) return own_ >= version;
-    const auto heard = std::ranges::find(heard_, member, &PeerTypeVersion::peer);
-    if (heard == heard_.end() || heard->newest < version) return false;
-    return heard->newest > version || heard->mark == options.type->schema_hash(version);
+    const auto announced = std::ranges::find(heard_, member, &PeerTypeVersion::peer);
+    if (announced == heard_.end() || announced->newest < version) return false;
+    return announced->newest > version || announced->mark == options.type->schema_hash(version);
   });
   return lacking;
 }
 
 /// The newest version that all members have, if the cluster does not use it yet; else 0.
-u32 TypeVersions::due(const Context& context) const {
-  if (!context.leads()) return 0;
-  u32 common = own_;
-  for (const PeerTypeVersion& heard : heard_) {
-    if (context.members.has(heard.peer)) common = std::min(common, heard.newest);
+u32 TypeVersions::upgrade_target(const Context& context) const {
+  if (!context.is_leader()) return 0;
+  u32 common_version = own_;
+  for (const PeerTypeVersion& announced : heard_) {
+    if (context.members.has(announced.peer)) {
+      common_version = std::min(common_version, announced.newest);
+    }
   }
-  if (common <= context.replica.machine().type_version() || has_proposed(context, common)) return 0;
-  return lacking(context.options, context.members, common).empty() ? common : 0;
+  if (common_version <= context.replica.machine().type_version() ||
+      has_proposed(context, common_version)) {
+    return 0;
+  }
+  return lacking(context.options, context.members, common_version).empty() ? common_version : 0;
 }
 
 bool TypeVersions::upgrade_may_be_pending(const Context& context) const {
   return own_ != 1 && own_ > context.replica.machine().type_version() &&
-         !has_applied_its_term(context);
+         !has_applied_current_term(context);
 }
 
-std::optional<machine::TypeSwitch> TypeVersions::take_switch(const Context& context) {
-  const u32 version = due(context);
-  if (version == 0 || !has_applied_its_term(context)) return std::nullopt;
+std::optional<machine::TypeSwitch> TypeVersions::take_pending_upgrade(const Context& context) {
+  const u32 version = upgrade_target(context);
+  if (version == 0 || !has_applied_current_term(context)) return std::nullopt;
   if (!context.raft->transferee().nobody()) return std::nullopt;
   const machine::Machine& machine = context.replica.machine();
   SNOWFLK_ASSERT(version > machine.type_version());
@@ -81,10 +86,10 @@ std::optional<machine::TypeSwitch> TypeVersions::take_switch(const Context& cont
   // If this binary does not support the active type version, the state is empty: applying any
   // command would have halted the node.
   const bool is_empty = machine.type_version() < context.options.type->oldest_version();
-  const machine::TypeSwitch wanted{.version = version, .from_scratch = is_empty};
+  const machine::TypeSwitch type_switch{.version = version, .from_scratch = is_empty};
   if (std::exchange(tried_, version) != version) {
-    if (auto tried = machine.clone()->switch_type(wanted, {}); !tried) {
-      failure_ = std::move(tried).error();
+    if (auto dry_run = machine.clone()->switch_type(type_switch, {}); !dry_run) {
+      failure_ = std::move(dry_run).error();
       own_ = machine.type_version();
       context.peers().for_each_connected([&](NodeId peer) { send_version(context, peer, false); });
       return std::nullopt;
@@ -92,7 +97,7 @@ std::optional<machine::TypeSwitch> TypeVersions::take_switch(const Context& cont
   }
   proposed_in_ = context.term();
   proposed_ = version;
-  return wanted;
+  return type_switch;
 }
 
 }  // namespace snowflk::node

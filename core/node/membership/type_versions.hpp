@@ -30,11 +30,13 @@ class TypeVersions {
                                             const raft::Configuration& members, u32 version) const;
   /// Whether this node is the leader and all members support a newer type version that has not been
   /// proposed yet.
-  [[nodiscard]] bool is_due(const Context& context) const { return own_ != 1 && due(context) != 0; }
+  [[nodiscard]] bool is_due(const Context& context) const {
+    return own_ != 1 && upgrade_target(context) != 0;
+  }
   /// Returns the version switch that the leader must append now, if any. The migration is first
   /// tried on a copy of the state. If that fails, the node stops offering the version and sets
   /// failure().
-  [[nodiscard]] std::optional<machine::TypeSwitch> take_switch(const Context& context);
+  [[nodiscard]] std::optional<machine::TypeSwitch> take_pending_upgrade(const Context& context);
   /// Whether this leader supports a newer type version than the active one, and has yet to apply
   /// the entries of earlier terms.
   [[nodiscard]] bool upgrade_may_be_pending(const Context& context) const;
@@ -54,7 +56,7 @@ class TypeVersions {
   };
 
   void send_version(const Context& context, NodeId peer, bool asks) const;
-  [[nodiscard]] u32 due(const Context& context) const;
+  [[nodiscard]] u32 upgrade_target(const Context& context) const;
 
   u32 own_;  // the newest version that this node offers
   std::vector<PeerTypeVersion> heard_;

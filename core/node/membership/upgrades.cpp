@@ -17,12 +17,12 @@ void Membership::note_entry(bitcask::Store& store, LogIndex index, raft::EntryKi
 
 void Membership::note_version(const Context& context, NodeId member, u16 version) {
   if (version == versions_.of(member)) return;
-  versions_.heard(member, version);
+  versions_.record_version(member, version);
   if (versions_.refuses(member)) context.emit(MemberTooOld{.member = member});
 }
 
 u16 Membership::version_to_activate(const Context& context) const {
-  if (versions_.needed() >= context.options.version || !context.leads()) return 0;
+  if (versions_.needed() >= context.options.version || !context.is_leader()) return 0;
   if (!context.raft->transferee().nobody()) return 0;
   // A leader that has removed itself may run an older version than all remaining members.
   const u16 common = std::min(versions_.common(), context.options.version);
@@ -45,11 +45,11 @@ bool Membership::accepts_message_from(const Context& context, NodeId from,
 }
 
 std::optional<std::string> Membership::validate_forced_upgrade(
-    u16 own, const machine::AdminCommand& admin_command) const {
+    u16 own_version, const machine::AdminCommand& admin_command) const {
   SNOWFLK_ASSERT(admin_command.kind == machine::AdminCommand::Kind::give_up);
-  if (versions_.needed() >= own) return "ERR the cluster uses its newest version";
-  std::vector<NodeId> behind = versions_.behind(own);
-  const auto is_left = [&](NodeId member) { return versions_.of(member) >= own; };
+  if (versions_.needed() >= own_version) return "ERR the cluster uses its newest version";
+  std::vector<NodeId> behind = versions_.behind(own_version);
+  const auto is_upgraded = [&](NodeId member) { return versions_.of(member) >= own_version; };
   for (const i64 number : admin_command.operands) {
     if (number == 0) continue;
     const auto found = std::ranges::find(behind, number, [](NodeId id) { return i64{id.value}; });
@@ -59,7 +59,9 @@ std::optional<std::string> Membership::validate_forced_upgrade(
     behind.erase(found);
   }
   if (!behind.empty()) return "ERR upgrade or give up " + text_of(behind) + " as well";
-  if (!members_.holds_for_majority(is_left)) return "ERR a majority of the members must be left";
+  if (!members_.holds_for_majority(is_upgraded)) {
+    return "ERR a majority of the members must be left";
+  }
   return std::nullopt;
 }
 

@@ -16,7 +16,7 @@ std::string text_of(const std::vector<NodeId>& members) {
 Versions::Versions(const std::vector<NodeId>& members, NodeId self, u16 own, u16 first)
     : members_(members), heard_{{.id = self, .version = own}}, first_(first) {}
 
-void Versions::heard(NodeId member, u16 version) {
+void Versions::record_version(NodeId member, u16 version) {
   auto at = std::ranges::lower_bound(heard_, member, {}, &PeerVersion::id);
   if (at == heard_.end() || at->id != member) at = heard_.insert(at, {.id = member});
   at->version = version;
@@ -24,7 +24,8 @@ void Versions::heard(NodeId member, u16 version) {
 
 void Versions::forget_non_member(NodeId node) {
   if (std::ranges::binary_search(members_, node)) return;
-  std::erase_if(heard_, [&](const PeerVersion& heard) { return heard.id == node; });
+  std::erase_if(heard_,
+                [&](const PeerVersion& record_version) { return record_version.id == node; });
 }
 
 u16 Versions::of(NodeId member) const {
@@ -53,8 +54,8 @@ u16 Versions::in_use(LogIndex commit) const {
 
 std::pair<LogIndex, u16> Versions::last_activation_at(LogIndex index) const {
   std::pair<LogIndex, u16> last{};
-  for (const Activation& begun : begun_) {
-    if (begun.index <= index) last = {begun.index, begun.version};
+  for (const Activation& activation : begun_) {
+    if (activation.index <= index) last = {activation.index, activation.version};
   }
   return last;
 }

@@ -37,7 +37,7 @@ class Versions {
   /// Updates the member list after a configuration change.
   void set_members(const std::vector<NodeId>& members) { members_ = members; }
   /// Records the version from a frame header. The sender need not be a member.
-  void heard(NodeId member, u16 version);
+  void record_version(NodeId member, u16 version);
   /// Forgets the version of a disconnected node, unless it is a member.
   void forget_non_member(NodeId node);
   /// The version that `member` last reported, or 0 if unknown.

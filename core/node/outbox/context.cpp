@@ -4,9 +4,9 @@
 
 namespace snowflk::node {
 
-bool Context::has_entry(LogIndex index, Term of_term) const {
+bool Context::has_entry(LogIndex index, Term entry_term) const {
   SNOWFLK_ASSERT(raft.has_value());
-  return index <= raft->commit_index() || raft->log().contains(index, of_term);
+  return index <= raft->commit_index() || raft->log().contains(index, entry_term);
 }
 
 }  // namespace snowflk::node

@@ -45,26 +45,26 @@ struct Context {
   }
 
   // The following methods require the running phase.
-  [[nodiscard]] bool leads() const { return raft->role() == raft::Role::leader; }
+  [[nodiscard]] bool is_leader() const { return raft->role() == raft::Role::leader; }
   [[nodiscard]] bool is_only_voter() const { return members.is_only_voter(options.self); }
   /// Whether this node is the only member, counting learners.
-  [[nodiscard]] bool is_alone() const { return members.ids().size() == 1 && is_only_voter(); }
+  [[nodiscard]] bool is_only_member() const { return members.ids().size() == 1 && is_only_voter(); }
   /// Whether a corrupt value fails only the commands that read it, instead of taking the node out
   /// of service. This applies to a sole voter, which has no other voter to repair from. A merge
   /// that skips such a value points its key at `bitcask::kCorruptValueLocation`. A larger cluster
   /// can only inherit these markers from a backup or from its time as a single voter, so all its
   /// replicas have the same ones.
-  [[nodiscard]] bool serves_with_damage() const {
-    constexpr u16 kSinceDamageMarks = 5;
-    static_assert(meta_format_of(kSinceDamageMarks) == bitcask::kSmallLengthsFormat);
-    return is_only_voter() && options.version >= kSinceDamageMarks;
+  [[nodiscard]] bool tolerates_corrupt_values() const {
+    constexpr u16 kCorruptValueMarkersMinVersion = 5;
+    static_assert(meta_format_of(kCorruptValueMarkersMinVersion) == bitcask::kSmallLengthsFormat);
+    return is_only_voter() && options.version >= kCorruptValueMarkersMinVersion;
   }
   [[nodiscard]] Term term() const { return raft->hard_state().current_term; }
-  /// Whether `index` is committed, or the log has an entry of `of_term` there. "If existing log
+  /// Whether `index` is committed, or the log has an entry of `entry_term` there. "If existing log
   /// entry has same index and term as snapshot's last included entry, retain log entries following
   /// it and reply" (Figure 13): those entries may have been committed with this node's
   /// acknowledgement.
-  [[nodiscard]] bool has_entry(LogIndex index, Term of_term) const;
+  [[nodiscard]] bool has_entry(LogIndex index, Term entry_term) const;
 };
 
 /// The result of offering a completed disk read to a component's on_read().
@@ -73,16 +73,16 @@ struct ReadResult {
   /// Location of the corrupt record. Corruption without a location is in a snapshot's hint file.
   std::optional<bitcask::RecordLocation> place = std::nullopt;
 
-  static ReadResult taken_if(bool taken) {
+  static ReadResult handled_if(bool taken) {
     return {taken ? bitcask::ReadStatus::taken : bitcask::ReadStatus::not_mine};
   }
   /// Wraps `status`. On corruption, takes the location from `reader`.
   template <class Reader>
   static ReadResult of(bitcask::ReadStatus status, const Reader& reader) {
-    if (status != bitcask::ReadStatus::rot) return {status};
-    return {status, reader.rotten()};
+    if (status != bitcask::ReadStatus::corruption) return {status};
+    return {status, reader.corrupt_location()};
   }
-  [[nodiscard]] bool is_mine() const { return status != bitcask::ReadStatus::not_mine; }
+  [[nodiscard]] bool was_handled() const { return status != bitcask::ReadStatus::not_mine; }
 };
 
 }  // namespace snowflk::node

@@ -17,7 +17,7 @@ class EffectsWriter {
   void send(Effects& effects, NodeId to, Channel channel, u64 epoch, Encode encode) {
     const std::size_t begin = effects.arena.size();
     encode(effects.arena);
-    frames_.push_back(Place{.begin = begin, .end = effects.arena.size()});
+    frames_.push_back(ArenaRange{.begin = begin, .end = effects.arena.size()});
     effects.sends.push_back(Send{.to = to, .channel = channel, .epoch = epoch, .frame = {}});
   }
 
@@ -26,7 +26,7 @@ class EffectsWriter {
   void reply(Effects& effects, ClientId client, RequestId request, Encode encode) {
     const std::size_t begin = effects.arena.size();
     encode(effects.arena);
-    replies_.push_back(Place{.begin = begin, .end = effects.arena.size()});
+    replies_.push_back(ArenaRange{.begin = begin, .end = effects.arena.size()});
     effects.replies.push_back(Reply{.client = client, .request = request, .reply = {}});
   }
 
@@ -45,16 +45,16 @@ class EffectsWriter {
   }
 
  private:
-  struct Place {
+  struct ArenaRange {
     std::size_t begin = 0;
     std::size_t end = 0;
   };
-  static Bytes span(const Effects& effects, Place place) {
-    return Bytes{effects.arena}.subspan(place.begin, place.end - place.begin);
+  static Bytes span(const Effects& effects, ArenaRange range) {
+    return Bytes{effects.arena}.subspan(range.begin, range.end - range.begin);
   }
 
-  std::vector<Place> frames_;
-  std::vector<Place> replies_;
+  std::vector<ArenaRange> frames_;
+  std::vector<ArenaRange> replies_;
 };
 
 }  // namespace snowflk::node

@@ -46,7 +46,8 @@ class Peers {
     return found != streams_.end() && now < found->full_until;
   }
   [[nodiscard]] bool any_is_full(Instant now) const {
-    return std::ranges::any_of(streams_, [&](const Stream& one) { return now < one.full_until; });
+    return std::ranges::any_of(streams_,
+                               [&](const Stream& stream) { return now < stream.full_until; });
   }
   /// Treats `peer` as unable to accept entries until `until`, because it awaits a rebuild.
   void set_rebuilding_until(NodeId peer, Instant until) { find_or_add(peer).out_until = until; }
@@ -74,7 +75,7 @@ class Peers {
     const auto found = std::ranges::find(streams_, peer, &Stream::peer);
     if (found != streams_.end()) return *found;
     if (streams_.size() >= kTrackedPeersMax) {
-      std::erase_if(streams_, [](const Stream& one) { return !one.stands; });
+      std::erase_if(streams_, [](const Stream& stream) { return !stream.stands; });
     }
     return *streams_.insert(std::ranges::lower_bound(streams_, peer, {}, &Stream::peer),
                             Stream{.peer = peer});

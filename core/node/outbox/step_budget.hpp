@@ -23,10 +23,10 @@ class StepBudget {
   [[nodiscard]] bool may_answer() const { return entries_ != 0 && reply_bytes_ != 0; }
   [[nodiscard]] bool may_apply() const { return may_answer() && entry_work_ < work_max_; }
   [[nodiscard]] bool may_read() const { return may_answer() && read_work_ < work_max_; }
-  [[nodiscard]] bool spent() const { return !may_apply() || !may_read(); }
+  [[nodiscard]] bool is_exhausted() const { return !may_apply() || !may_read(); }
 
-  /// Charges one applied entry. `work` is in the units of machine::Query::spend(), and may exceed
-  /// the budget because a command is never split across steps.
+  /// Charges one applied entry. `work` is in the units of machine::Query::charge_work(), and may
+  /// exceed the budget because a command is never split across steps.
   void spend_entry(u64 work) {
     entries_ -= std::min<u64>(entries_, 1);
     entry_work_ += work;

@@ -9,24 +9,26 @@
 namespace snowflk::node {
 
 void BlockRepair::begin(const bitcask::Store& store, Instant start) {
-  SNOWFLK_ASSERT(store.survey() != nullptr);
-  SNOWFLK_ASSERT(store.rot() != nullptr);
-  const bitcask::DamageScan& survey = *store.survey();
-  const bitcask::Corruption& rot = *store.rot();
+  SNOWFLK_ASSERT(store.damage_scan() != nullptr);
+  SNOWFLK_ASSERT(store.corruption() != nullptr);
+  const bitcask::DamageScan& damage_scan = *store.damage_scan();
+  const bitcask::Corruption& corruption = *store.corruption();
   step_ = RepairStage::pausing;
   again_at_ = start;
-  if (rot.rule == bitcask::rules::kStateDiffers) return abandon();
-  for (const bitcask::BatchExtent& batch : survey.batches) {
+  if (corruption.rule == bitcask::rules::kStateDiffers) return abandon();
+  for (const bitcask::BatchExtent& batch : damage_scan.batches) {
     if (batch.damaged) batches_.push_back(batch);
   }
   if (!batches_.empty()) return;
-  if (!survey.log_is_intact) return abandon();
+  if (!damage_scan.log_is_intact) return abandon();
   // The scan found the log intact: the read error was transient, or recovery does not need the
   // file.
-  if (survey.rot_is_in_log) return;
-  if (rot.bytes == 0) return abandon();
-  const u64 merged = rot.file.kind == bitcask::FileKind::merged ? bitcask::kMergedBit : 0;
-  place_ = {.segment = rot.file.number | merged, .offset = rot.offset, .length = rot.bytes};
+  if (damage_scan.rot_is_in_log) return;
+  if (corruption.bytes == 0) return abandon();
+  const u64 merged = corruption.file.kind == bitcask::FileKind::merged ? bitcask::kMergedBit : 0;
+  place_ = {.segment = corruption.file.number | merged,
+            .offset = corruption.offset,
+            .length = corruption.bytes};
   step_ = RepairStage::finding_key;
 }
 
@@ -59,9 +61,9 @@ std::optional<BlockRepair::PeerRequest> BlockRepair::make_progress(
     read_next(out);
   }
   while (step_ == RepairStage::asking) {
-    const NodeId to = poll_.due(now, streams);
+    const NodeId to = poll_.next_recipient(now, streams);
     if (!to.nobody()) return PeerRequest{.to = to, .message = {.index = wanted_, .key = key_}};
-    if (!poll_.is_over()) return std::nullopt;
+    if (!poll_.all_peers_tried()) return std::nullopt;
     step_ = RepairStage::failed;
     if (!place_) next_entry(batch_.keep(), out);
   }
@@ -103,19 +105,19 @@ bool BlockRepair::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::
     poll_.begin();
   } else {
     attempt_ = 0;
-    try_batch(out);
+    try_repair_batch(out);
   }
   return true;
 }
 
 /// The first attempt trusts the batch's local entry table. Each further attempt takes the corrupt
 /// rows from a different peer, because peers may have different entries at the same index.
-void BlockRepair::try_batch(bitcask::Output out) {
+void BlockRepair::try_repair_batch(bitcask::Output out) {
   SNOWFLK_ASSERT(!place_);
   SNOWFLK_ASSERT(!reader_.busy());
   for (; attempt_ <= poll_.size(); ++attempt_) {
     if (!batch_.open(batches_.back(), reader_.bytes(), attempt_ > 0)) break;
-    if (attempt_ > 0) poll_.prefer(attempt_ - 1);
+    if (attempt_ > 0) poll_.prefer_peer(attempt_ - 1);
     if (advance_batch(out)) return;
   }
   step_ = RepairStage::failed;
@@ -137,15 +139,17 @@ bool BlockRepair::advance_batch(bitcask::Output out) {
   return true;
 }
 
-void BlockRepair::next_entry(bool has_last, bitcask::Output out) {
-  if (has_last && advance_batch(out)) return;
+void BlockRepair::next_entry(bool entry_recovered, bitcask::Output out) {
+  if (entry_recovered && advance_batch(out)) return;
   attempt_ += 1;
-  try_batch(out);
+  try_repair_batch(out);
 }
 
 bool BlockRepair::on_reply(NodeId from, const wire::RepairReply& reply, bitcask::Output out) {
-  if (step_ != RepairStage::asking || !poll_.awaits(from) || reply.index != wanted_) return false;
-  if (reply.found && place_ && take_value(reply.data, out)) return true;
+  if (step_ != RepairStage::asking || !poll_.awaits_reply_from(from) || reply.index != wanted_) {
+    return false;
+  }
+  if (reply.found && place_ && repair_value(reply.data, out)) return true;
   const bitcask::EntryRow row{.term = reply.entry_term,
                               .time = {static_cast<i64>(reply.time_ms)},
                               .size = static_cast<u32>(reply.data.size()),
@@ -155,12 +159,12 @@ bool BlockRepair::on_reply(NodeId from, const wire::RepairReply& reply, bitcask:
     next_entry(true, out);
     return true;
   }
-  poll_.pass();
+  poll_.skip_peer();
   return false;
 }
 
 /// The peer may have an older or newer value, so accept it only if it matches the local checksum.
-bool BlockRepair::take_value(Bytes value, bitcask::Output out) {
+bool BlockRepair::repair_value(Bytes value, bitcask::Output out) {
   SNOWFLK_ASSERT(step_ == RepairStage::asking);
   SNOWFLK_ASSERT(place_.has_value());
   record_.clear();
@@ -176,18 +180,19 @@ bool BlockRepair::take_value(Bytes value, bitcask::Output out) {
 
 /// Rewrites only the range that differs from what was read. If a crash tears the write, each sector
 /// is either repaired or no worse than before.
-void BlockRepair::write(bitcask::FileId file, u64 offset, Bytes restored, bitcask::Output out) {
+void BlockRepair::write(bitcask::FileId file, u64 offset, Bytes repaired_bytes,
+                        bitcask::Output out) {
   SNOWFLK_ASSERT(step_ != RepairStage::writing);
   const Bytes found = reader_.bytes();
   std::size_t begin = 0;
-  std::size_t end = restored.size();
-  while (begin < end && restored[begin] == found[begin]) begin += 1;
-  while (begin < end && restored[end - 1] == found[end - 1]) end -= 1;
+  std::size_t end = repaired_bytes.size();
+  while (begin < end && repaired_bytes[begin] == found[begin]) begin += 1;
+  while (begin < end && repaired_bytes[end - 1] == found[end - 1]) end -= 1;
   if (begin < end) {
-    out.disk.issue(
-        bitcask::Lane::log,
-        bitcask::Write{
-            .file = file, .offset = offset + begin, .bytes = restored.subspan(begin, end - begin)});
+    out.disk.issue(bitcask::Lane::log,
+                   bitcask::Write{.file = file,
+                                  .offset = offset + begin,
+                                  .bytes = repaired_bytes.subspan(begin, end - begin)});
   }
   synced_by_ = out.disk.issue(bitcask::Lane::log, bitcask::Sync{.file = file});
   step_ = RepairStage::writing;

@@ -61,11 +61,11 @@ class BlockRepair {
   void abandon();
   void find_key(const bitcask::Keydir& keys);
   void read_next(bitcask::Output out);
-  void try_batch(bitcask::Output out);
+  void try_repair_batch(bitcask::Output out);
   bool advance_batch(bitcask::Output out);
-  void next_entry(bool has_last, bitcask::Output out);
-  bool take_value(Bytes value, bitcask::Output out);
-  void write(bitcask::FileId file, u64 offset, Bytes restored, bitcask::Output out);
+  void next_entry(bool entry_recovered, bitcask::Output out);
+  bool repair_value(Bytes value, bitcask::Output out);
+  void write(bitcask::FileId file, u64 offset, Bytes repaired_bytes, bitcask::Output out);
 
   RepairStage step_ = RepairStage::idle;
   Instant again_at_ = kNever;

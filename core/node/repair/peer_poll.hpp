@@ -18,30 +18,30 @@ class PeerPoll {
 
   [[nodiscard]] std::size_t size() const { return peers_.size(); }
   /// Starts a new request.
-  void begin() { follow_redirect(at_, 0); }
-  /// Tries the `nth` peer first for the next request.
-  void prefer(std::size_t nth) { at_ = nth; }
+  void begin() { move_to_peer(at_, 0); }
+  /// Tries the `peer_index` peer first for the next request.
+  void prefer_peer(std::size_t peer_index) { at_ = peer_index; }
   /// Moves on to the next peer, because the current one cannot help.
-  void pass() { follow_redirect((at_ + 1) % size(), passed_ + 1); }
+  void skip_peer() { move_to_peer((at_ + 1) % size(), passed_ + 1); }
   /// Returns the peer to send to now, or NodeId{} while waiting or after all peers have been tried.
-  NodeId due(Instant now, const Peers& streams) {
+  NodeId next_recipient(Instant now, const Peers& streams) {
     if (now >= until_) silent_ |= 1U << at_;
-    while (!is_over() && (silent_ >> at_ & 1U) != 0) pass();
-    if (is_over() || sent_) return {};
+    while (!all_peers_tried() && (silent_ >> at_ & 1U) != 0) skip_peer();
+    if (all_peers_tried() || sent_) return {};
     sent_ = streams.epoch(peers_[at_]) != 0;
     if (sent_ || until_ == kNever) until_ = now + timeout_;
     return sent_ ? peers_[at_] : NodeId{};
   }
 
-  [[nodiscard]] bool awaits(NodeId peer) const { return sent_ && peers_[at_] == peer; }
-  [[nodiscard]] bool is_over() const { return passed_ == size(); }
+  [[nodiscard]] bool awaits_reply_from(NodeId peer) const { return sent_ && peers_[at_] == peer; }
+  [[nodiscard]] bool all_peers_tried() const { return passed_ == size(); }
   [[nodiscard]] bool all_answered() const { return silent_ == 0; }
   [[nodiscard]] Instant deadline() const { return until_; }
 
  private:
-  void follow_redirect(std::size_t at, std::size_t passed) {
+  void move_to_peer(std::size_t at, std::size_t peers_tried) {
     at_ = at;
-    passed_ = passed;
+    passed_ = peers_tried;
     sent_ = false;
     until_ = kNever;
   }

@@ -16,7 +16,7 @@ namespace snowflk::node {
 /// The data in a returned reply is valid until the next call.
 class RepairSource {
  public:
-  struct Answer {
+  struct AddressedReply {
     NodeId to;
     wire::RepairReply reply;
   };
@@ -24,13 +24,14 @@ class RepairSource {
   // The next two methods return nullopt if a disk read is needed first. A peer's new read replaces
   // its pending read.
   /// `log` may be null if this node is corrupt itself; the store's corruption scan is used instead.
-  std::optional<Answer> of_entry(NodeId peer, LogIndex index, const raft::Log* log,
-                                 const bitcask::Store& store, bitcask::Output out);
-  std::optional<Answer> of_value(NodeId peer, const bitcask::Found& found, bitcask::Output out);
+  std::optional<AddressedReply> serve_entry(NodeId peer, LogIndex index, const raft::Log* log,
+                                            const bitcask::Store& store, bitcask::Output out);
+  std::optional<AddressedReply> serve_value(NodeId peer, const bitcask::KeyLookup& found,
+                                            bitcask::Output out);
   /// Sets `answer` if this read completes a request. Returns false if the read was issued
   /// elsewhere.
   bool on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
-               bitcask::Output out, std::optional<Answer>& answer);
+               bitcask::Output out, std::optional<AddressedReply>& answer);
 
  private:
   struct PendingRepairRead {
@@ -42,8 +43,8 @@ class RepairSource {
     bitcask::RangeReader reader{};
     SNOWFLK_STATE(peer, index, place, row, batch, reader);
   };
-  std::nullopt_t read(PendingRepairRead wanted, bitcask::Output out);
-  std::optional<bitcask::EntryRow> take_data(const PendingRepairRead& wanted);
+  std::nullopt_t read(PendingRepairRead pending, bitcask::Output out);
+  std::optional<bitcask::EntryRow> verify_and_copy_data(const PendingRepairRead& pending);
 
   std::vector<PendingRepairRead> wanted_;
   std::vector<std::byte> data_;

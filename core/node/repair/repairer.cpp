@@ -17,40 +17,42 @@ bool Repairer::can_repair(const Options& options, const Membership& membership,
                           const bitcask::Store& store) const {
   if (!options.repairs) return false;
   // The node's own vote cannot be recovered from a peer.
-  const bitcask::Corruption* rot = store.rot();
-  if (rot == nullptr || rot->rule == bitcask::rules::kTwoVotes) return false;
-  return !block_repair_.is_stuck() || !membership.others().empty();
+  const bitcask::Corruption* corruption = store.corruption();
+  if (corruption == nullptr || corruption->rule == bitcask::rules::kConflictingVotes) return false;
+  return !block_repair_.is_stuck() || !membership.repair_peers().empty();
 }
 
 bool Repairer::make_progress(const Context& context, const Membership& membership, Prng& random) {
   SNOWFLK_ASSERT(context.phase == Phase::refusing && !context.raft);
   if (!has_begun()) begin(context, random);
-  if (const auto question =
-          block_repair_.make_progress(context.now, context.options, membership.others(),
+  if (const auto peer_request =
+          block_repair_.make_progress(context.now, context.options, membership.repair_peers(),
                                       context.peers(), context.records().keydir(), context.out())) {
-    context.send(question->to, question->message);
+    context.send(peer_request->to, peer_request->message);
   }
   if (block_repair_.done()) return true;
-  ask_for_rebuild(context, membership);
+  request_rebuild(context, membership);
   return false;
 }
 
 void Repairer::begin(const Context& context, Prng& random) {
   SNOWFLK_ASSERT(!has_begun());
   const Instant now = context.now;
-  const bitcask::Corruption* rot = context.store.rot();
-  SNOWFLK_ASSERT(rot != nullptr);
+  const bitcask::Corruption* corruption = context.store.corruption();
+  SNOWFLK_ASSERT(corruption != nullptr);
   // If the same location is corrupt again after a repair, try a rebuild into new files first.
-  const bool again = last_rot_ && last_rot_->file == rot->file && last_rot_->offset == rot->offset;
-  last_rot_ = *rot;
-  rebuild_ = {.token = random.next(), .ask_at = again ? now : kNever};
-  block_repair_.begin(context.store, again ? now + context.options.election_timeout_max * 4 : now);
+  const bool is_repeat_corruption =
+      last_rot_ && last_rot_->file == corruption->file && last_rot_->offset == corruption->offset;
+  last_rot_ = *corruption;
+  rebuild_ = {.token = random.next(), .ask_at = is_repeat_corruption ? now : kNever};
+  block_repair_.begin(context.store,
+                      is_repeat_corruption ? now + context.options.election_timeout_max * 4 : now);
 }
 
-void Repairer::ask_for_rebuild(const Context& context, const Membership& membership) {
+void Repairer::request_rebuild(const Context& context, const Membership& membership) {
   SNOWFLK_ASSERT(!block_repair_.done());
   const MemberDirectories& directories = membership.directories();
-  if (membership.others().empty()) {
+  if (membership.repair_peers().empty()) {
     rebuild_.ask_at = kNever;
   } else if (rebuild_.ask_at == kNever && block_repair_.is_stuck()) {
     context.emit(SnapshotWanted{});
@@ -58,12 +60,13 @@ void Repairer::ask_for_rebuild(const Context& context, const Membership& members
   }
   if (context.now < rebuild_.ask_at) return;
   rebuild_.ask_at = context.now + context.options.election_timeout_min;
-  const bitcask::DamageScan* survey = context.store.survey();
-  SNOWFLK_ASSERT(survey != nullptr);
+  const bitcask::DamageScan* damage_scan = context.store.damage_scan();
+  SNOWFLK_ASSERT(damage_scan != nullptr);
   // A replacement directory may not yet have persisted the term from lost_votes().
-  const bool unstored = survey->meta.term == Term{} ||
-                        (directories.is_reused() && survey->meta.term < directories.lost_votes());
-  const Term term = unstored ? directories.lost_votes().next() : survey->meta.term;
+  const bool term_not_persisted =
+      damage_scan->meta.term == Term{} ||
+      (directories.is_reused() && damage_scan->meta.term < directories.lost_votes());
+  const Term term = term_not_persisted ? directories.lost_votes().next() : damage_scan->meta.term;
   const wire::Rebuild request{.token = rebuild_.token,
                               .last_term = term,
                               .members = wire::members_hash(context.options.voters)};
@@ -77,7 +80,7 @@ void Repairer::on_reply(const Context& context, NodeId from, const wire::RepairR
   context.emit(RepairDataReceived{.from = from, .index = reply.index, .bytes = reply.data.size()});
 }
 
-bool Repairer::accepts_part(const wire::InstallSnapshot& part) {
+bool Repairer::accepts_chunk(const wire::InstallSnapshot& part) {
   SNOWFLK_ASSERT(has_begun());
   SNOWFLK_ASSERT(!is_dropping());
   const LogEnd end{part.last_included_term, part.last_included_index};
@@ -91,7 +94,7 @@ void Repairer::begin_drop(const Context& context) {
   SNOWFLK_ASSERT(context.options.repairs);
   context.emit(DataDropped{});
   data_drop_.begin();
-  context.store.refuse_dropped();
+  context.store.mark_data_dropped();
 }
 
 // ---- Any node ----------------------------------------------------------------------------------
@@ -99,9 +102,10 @@ void Repairer::begin_drop(const Context& context) {
 void Repairer::on_request(const Context& context, NodeId from, const wire::Repair& request) {
   on_damaged_peer(context, from);
   const raft::Log* log = context.raft ? &context.raft->log() : nullptr;
-  const auto copy = request.index == LogIndex{}
-                        ? source_.of_value(from, context.records().find(request.key), context.out())
-                        : source_.of_entry(from, request.index, log, context.store, context.out());
+  const auto copy =
+      request.index == LogIndex{}
+          ? source_.serve_value(from, context.records().find(request.key), context.out())
+          : source_.serve_entry(from, request.index, log, context.store, context.out());
   if (copy) context.send(copy->to, copy->reply);
 }
 
@@ -138,23 +142,23 @@ void Repairer::scrub(const Context& context, const Membership& membership) {
 }
 
 ReadResult Repairer::on_read(const Context& context, const ReadDone& input) {
-  std::optional<RepairSource::Answer> copy;
+  std::optional<RepairSource::AddressedReply> copy;
   if (source_.on_read(input.id, input.bytes, context.out(), copy)) {
     if (copy) context.send(copy->to, copy->reply);
     return {bitcask::ReadStatus::taken};
   }
   if (context.phase != Phase::running) {
-    return ReadResult::taken_if(block_repair_.on_read(input.id, input.bytes, context.out()));
+    return ReadResult::handled_if(block_repair_.on_read(input.id, input.bytes, context.out()));
   }
-  using Finding = bitcask::Scrubber::Finding;
+  using ScrubResult = bitcask::Scrubber::ScrubResult;
   switch (scrub_.on_read(input.id, input.bytes, context.records().keydir(), context.store,
                          context.out())) {
-    case Finding::not_mine: return {};
-    case Finding::none: return {bitcask::ReadStatus::taken};
-    case Finding::hint: return {bitcask::ReadStatus::rot};
-    case Finding::record: break;
+    case ScrubResult::not_mine: return {};
+    case ScrubResult::none: return {bitcask::ReadStatus::taken};
+    case ScrubResult::hint: return {bitcask::ReadStatus::corruption};
+    case ScrubResult::record: break;
   }
-  return ReadResult::of(bitcask::ReadStatus::rot, scrub_);
+  return ReadResult::of(bitcask::ReadStatus::corruption, scrub_);
 }
 
 }  // namespace snowflk::node

@@ -38,11 +38,11 @@ class Repairer {
   /// Whether a repair has started and not yet finished.
   [[nodiscard]] bool is_in_progress() const { return has_begun() && !block_repair_.done(); }
   void on_reply(const Context& context, NodeId from, const wire::RepairReply& reply);
-  void on_reply(const wire::RebuildReply& reply) { rebuild_.hear(reply); }
+  void on_reply(const wire::RebuildReply& reply) { rebuild_.record_reply(reply); }
   /// Whether a snapshot up to `end` is at least as up-to-date as the corrupt log.
   [[nodiscard]] bool accepts(const LogEnd& end) const { return rebuild_.accepts(end); }
   /// Like accepts(), for a snapshot chunk. Also records the sender's term for use in replies.
-  bool accepts_part(const wire::InstallSnapshot& part);
+  bool accepts_chunk(const wire::InstallSnapshot& part);
   [[nodiscard]] Term sender_term() const { return rebuild_.sender_term; }
   /// When to poll the repair again. REQUIRES: `is_in_progress()`.
   [[nodiscard]] Instant deadline() const {
@@ -74,7 +74,7 @@ class Repairer {
 
  private:
   void begin(const Context& context, Prng& random);
-  void ask_for_rebuild(const Context& context, const Membership& membership);
+  void request_rebuild(const Context& context, const Membership& membership);
 
   BlockRepair block_repair_;
   Rebuild rebuild_;

@@ -20,7 +20,7 @@ class DurabilityGate {
   /// Queues `message` until the change with `ticket` is durable. Tickets must never decrease.
   void hold(u64 ticket, const raft::Outgoing& message) {
     SNOWFLK_ASSERT(held_.empty() || held_.back().ticket <= ticket);
-    held_.push_back(Held{.ticket = ticket, .message = message});
+    held_.push_back(HeldMessage{.ticket = ticket, .message = message});
   }
 
   /// Whether the first message may be sent, given that all writes up to `durable_ticket` are
@@ -42,12 +42,12 @@ class DurabilityGate {
   void clear() { held_.clear(); }
 
  private:
-  struct Held {
+  struct HeldMessage {
     u64 ticket = 0;
     raft::Outgoing message;
     SNOWFLK_STATE(ticket, message);
   };
-  Ring<Held> held_;
+  Ring<HeldMessage> held_;
   SNOWFLK_STATE(held_);
 };
 

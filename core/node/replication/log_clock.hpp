@@ -36,10 +36,10 @@ class LogClock {
   WallTime stamp(const Context& context, const Versions& versions);
 
   /// Whether the leader has clock readings from a majority. Until then its time may be far behind.
-  [[nodiscard]] bool is_set(const Context& context) const {
-    return !asks_voters(context) || set_in_ == context.term();
+  [[nodiscard]] bool is_synchronized(const Context& context) const {
+    return !uses_majority_clock(context) || set_in_ == context.term();
   }
-  [[nodiscard]] WallTime present(const Context& context) const;
+  [[nodiscard]] WallTime current_time(const Context& context) const;
   [[nodiscard]] WallTime last_timestamp() const { return last_stamp_; }
   /// The timestamp of the last applied entry.
   [[nodiscard]] WallTime applied_timestamp(const Context& context) const {
@@ -50,19 +50,19 @@ class LogClock {
   [[nodiscard]] bool is_ahead() const { return is_ahead_; }
 
   /// Log time may lag, and catching up would shorten a TTL that starts now. Returns how much longer
-  /// a command that arrived at `came` must wait so that its TTL loses at most `tolerance_ms`.
+  /// a command that arrived at `arrived_at` must wait so that its TTL loses at most `tolerance_ms`.
   /// Returns nullopt if the clocks have been too far apart for too long.
   [[nodiscard]] std::optional<Duration> ttl_admission_delay(const Context& context,
-                                                            const Versions& versions, Instant came,
-                                                            i64 tolerance_ms);
+                                                            const Versions& versions,
+                                                            Instant arrived_at, i64 tolerance_ms);
 
  private:
-  static bool asks_voters(const Context& context) {
+  static bool uses_majority_clock(const Context& context) {
     return context.options.agrees_on_time && context.options.version >= wire::ClockReading::kSince;
   }
-  void follow_majority(const Context& context, const Versions& versions);
+  void advance_to_majority_time(const Context& context, const Versions& versions);
   [[nodiscard]] i64 lag_ms(const Context& context, const Versions& versions) const {
-    return voters_.latest(context, versions).value - present(context).value;
+    return voters_.majority_time_upper_bound(context, versions).value - current_time(context).value;
   }
 
   VoterClocks voters_;

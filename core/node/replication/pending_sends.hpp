@@ -30,18 +30,18 @@ class PendingSends {
                               const bitcask::Store& store, bitcask::Output out, Send send) {
     const std::size_t at = find(id);
     if (at == waiting_.size()) return bitcask::ReadStatus::not_mine;
-    const bitcask::ReadStatus fetched = fill(waiting_[at], id, bytes, store, out);
+    const bitcask::ReadStatus status = fill_payload(waiting_[at], id, bytes, store, out);
     const bool complete = waiting_[at].wanted.empty();
     if (complete) send(waiting_[at].to, waiting_[at].message, entries(at));
     // A message with an unreadable entry is not sent at all. The follower rejects the next
     // heartbeat, and the leader sends the entries again.
-    if (complete || fetched != bitcask::ReadStatus::taken) {
+    if (complete || status != bitcask::ReadStatus::taken) {
       waiting_.erase(waiting_.begin() + static_cast<std::ptrdiff_t>(at));
     }
-    return fetched;
+    return status;
   }
   /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
-  [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
+  [[nodiscard]] const bitcask::RecordLocation& corrupt_location() const { return rotten_; }
 
   void clear() { waiting_.clear(); }
 
@@ -52,7 +52,7 @@ class PendingSends {
     bitcask::ReadRetries tries;
     SNOWFLK_STATE(id, row, tries);
   };
-  struct Waiting {
+  struct QueuedMessage {
     NodeId to;
     raft::AppendEntries message;
     std::vector<wire::Entry> rows;  // entries() fills in the payloads once all are loaded
@@ -62,12 +62,12 @@ class PendingSends {
   };
 
   [[nodiscard]] std::size_t find(bitcask::DiskReadId id) const;
-  bitcask::ReadStatus fill(Waiting& waiting, bitcask::DiskReadId id,
-                           std::expected<Bytes, bitcask::DiskError> bytes,
-                           const bitcask::Store& store, bitcask::Output out);
+  bitcask::ReadStatus fill_payload(QueuedMessage& queued, bitcask::DiskReadId id,
+                                   std::expected<Bytes, bitcask::DiskError> bytes,
+                                   const bitcask::Store& store, bitcask::Output out);
   std::span<const wire::Entry> entries(std::size_t at);
 
-  std::vector<Waiting> waiting_;
+  std::vector<QueuedMessage> waiting_;
   bitcask::RecordLocation rotten_;
   SNOWFLK_STATE(waiting_, rotten_);
 };

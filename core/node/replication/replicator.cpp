@@ -50,17 +50,18 @@ std::span<const raft::ReadOutcome> Replicator::process_raft_output(
 
   for (const raft::Event& event : raft_output_.events) {
     if (std::holds_alternative<raft::ConfigurationUsed>(event)) {
-      membership.take_configuration(*context.raft);
+      membership.adopt_configuration(*context.raft);
     }
     context.effects.events.emplace_back(event);
   }
   for (const raft::Outgoing& message : raft_output_.messages) {
     if (message.gate == raft::Gate::durable) {
       // Drop replies if too many are held. The peer retries, as after a lost message.
-      const bool answers = std::holds_alternative<raft::AppendEntriesReply>(message.message) ||
-                           std::holds_alternative<raft::RequestVoteReply>(message.message);
-      const bool is_crowded = answers && gate_.size() >= context.options.bounds.held_answers_max;
-      if (is_crowded && message.to != context.options.self) continue;
+      const bool is_reply = std::holds_alternative<raft::AppendEntriesReply>(message.message) ||
+                            std::holds_alternative<raft::RequestVoteReply>(message.message);
+      const bool too_many_held =
+          is_reply && gate_.size() >= context.options.bounds.held_answers_max;
+      if (too_many_held && message.to != context.options.self) continue;
       gate_.hold(store.ticket(), message);
     } else {
       transmit(context, membership, message);
@@ -73,23 +74,23 @@ std::span<const raft::ReadOutcome> Replicator::process_raft_output(
 
 void Replicator::on_append_entries(Instant now, raft::Raft& raft, const Membership& membership,
                                    NodeId from, const wire::AppendEntriesView& view,
-                                   bool takes_entries) {
+                                   bool accepts_entries) {
   raft::AppendEntries message = view.message;
   view.copy_infos(entry_infos_);
-  if (!takes_entries) {
+  if (!accepts_entries) {
     message.entry_count = 0;
     entry_infos_.clear();
   }
   SNOWFLK_ASSERT(entry_infos_.size() == message.entry_count);
   std::vector<raft::Configuration> configurations;
-  if (takes_entries && view.version() >= raft::kWholeRaftSince) {
+  if (accepts_entries && view.version() >= raft::kWholeRaftSince) {
     LogIndex index = message.prev_log_index;
     view.for_each([&](const wire::Entry& entry) {
       index = index.next();
       if (entry.info.kind != raft::EntryKind::configuration) return;
-      auto named = raft::Configuration::decode(entry.payload);
-      SNOWFLK_ASSERT(named.has_value());  // wire::decode() has checked it.
-      configurations.push_back(membership.effective_configuration(index, *std::move(named)));
+      auto logged = raft::Configuration::decode(entry.payload);
+      SNOWFLK_ASSERT(logged.has_value());  // wire::decode() has checked it.
+      configurations.push_back(membership.effective_configuration(index, *std::move(logged)));
     });
   }
   raft.on(now, from, raft::Message{message}, {entry_infos_, configurations}, raft_output_);
@@ -97,7 +98,7 @@ void Replicator::on_append_entries(Instant now, raft::Raft& raft, const Membersh
 
 LogIndex Replicator::propose(const Context& context, raft::Raft& raft, Membership& membership,
                              raft::EntryKind kind, Bytes payload) {
-  SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(context.is_leader());
   const auto size = static_cast<u32>(payload.size());
   const auto index = gathers_ ? raft.propose_unsent(context.now, kind, size, raft_output_)
                               : raft.propose(context.now, kind, size, raft_output_);

@@ -35,16 +35,16 @@ class Replicator {
       const Context& context, Membership& membership,
       const wire::AppendEntriesView* view = nullptr);
 
-  /// Passes an AppendEntries to Raft. If `takes_entries` is false, the entries are stripped: the
+  /// Passes an AppendEntries to Raft. If `accepts_entries` is false, the entries are stripped: the
   /// message acts as a heartbeat, and the leader resends them later.
   void on_append_entries(Instant now, raft::Raft& raft, const Membership& membership, NodeId from,
-                         const wire::AppendEntriesView& view, bool takes_entries);
+                         const wire::AppendEntriesView& view, bool accepts_entries);
   /// Appends an entry, and returns its index. REQUIRES: the node leads.
   LogIndex propose(const Context& context, raft::Raft& raft, Membership& membership,
                    raft::EntryKind kind, Bytes payload);
   /// Starts batching proposals instead of sending each one. Otherwise the first few of a burst
   /// would fill the in-flight window, and the rest would wait for a follower's fsync.
-  void gather() { gathers_ = true; }
+  void begin_batching() { gathers_ = true; }
   /// Stops batching. Returns whether Raft has unsent proposals.
   [[nodiscard]] bool end_batching() {
     gathers_ = false;

@@ -21,15 +21,15 @@ bool can_probe(const Context& context, const Versions& versions, NodeId peer) {
 
 }  // namespace
 
-WallTime later_by(WallTime time, Duration passed) {
+WallTime add_elapsed(WallTime time, Duration elapsed) {
   return {std::clamp<i64>(time.value, 0, static_cast<i64>(wire::kCountMax)) +
-          passed.value / milliseconds(1).value};
+          elapsed.value / milliseconds(1).value};
 }
 
 void VoterClocks::on_reading(const Context& context, NodeId from,
                              const wire::ClockReading& reading) {
   if (reading.asks) return send_reading(context, from);
-  keep(context, from, {.time = reading.wall, .asked = {}, .came = context.now});
+  record_sample(context, from, {.time = reading.wall, .asked = {}, .came = context.now});
 }
 
 void VoterClocks::on_probe(const Context& context, NodeId from, const wire::ClockProbe& probe) {
@@ -37,25 +37,25 @@ void VoterClocks::on_probe(const Context& context, NodeId from, const wire::Cloc
     return send_clock(context, from, wire::ClockProbe{probe.term, probe.asked, context.wall});
   }
   // Ignore replies from other terms: they may refer to the monotonic clock from before a restart.
-  if (!context.leads() || probe.term != context.term() || probe.asked > context.now) return;
-  keep(context, from, {.time = probe.wall, .asked = probe.asked, .came = context.now});
+  if (!context.is_leader() || probe.term != context.term() || probe.asked > context.now) return;
+  record_sample(context, from, {.time = probe.wall, .asked = probe.asked, .came = context.now});
 }
 
-void VoterClocks::keep(const Context& context, NodeId from, const ClockSample& heard) {
+void VoterClocks::record_sample(const Context& context, NodeId from, const ClockSample& sample) {
   SNOWFLK_ASSERT(from != context.options.self);
-  heard_[from] = heard;
-  std::erase_if(heard_, [&](const auto& one) { return !context.members.has(one.first); });
+  heard_[from] = sample;
+  std::erase_if(heard_, [&](const auto& entry) { return !context.members.has(entry.first); });
 }
 
 void VoterClocks::send_reading(const Context& context, NodeId to) {
   send_clock(context, to, wire::ClockReading{.wall = context.wall});
 }
 
-void VoterClocks::ask(const Context& context, const Versions& versions, bool urgent) {
-  SNOWFLK_ASSERT(context.leads());
+void VoterClocks::request_readings(const Context& context, const Versions& versions, bool urgent) {
+  SNOWFLK_ASSERT(context.is_leader());
   const Duration heartbeat = context.options.heartbeat_interval;
-  const Duration pause = urgent ? heartbeat / 2 : heartbeat * kHeartbeatsPerReading;
-  if (context.now < asked_at_ + pause) return;
+  const Duration poll_interval = urgent ? heartbeat / 2 : heartbeat * kHeartbeatsPerReading;
+  if (context.now < asked_at_ + poll_interval) return;
   asked_at_ = context.now;
   for (const NodeId peer : context.members.ids()) {
     if (peer == context.options.self || versions.of(peer) < wire::ClockReading::kSince) continue;
@@ -72,34 +72,35 @@ std::optional<VoterClocks::ClockSample> VoterClocks::of(const Context& context,
                                                         NodeId voter) const {
   // Older versions do not report their clocks, and are assumed to agree with the leader.
   const u16 version = versions.of(voter);
-  const bool trusts =
+  const bool assumed_in_sync =
       version != 0 && version < wire::ClockReading::kSince && !versions.refuses(voter);
-  if (voter == context.options.self || trusts) {
+  if (voter == context.options.self || assumed_in_sync) {
     return ClockSample{context.wall, context.now, context.now};
   }
   const Duration age_max = context.options.heartbeat_interval * (2 * kHeartbeatsPerReading);
   const auto found = heard_.find(voter);
   if (found == heard_.end() || context.now - found->second.came > age_max) return std::nullopt;
-  ClockSample heard = found->second;
-  if (!can_probe(context, versions, voter)) heard.asked = heard.came;  // Round trip unknown.
-  return heard;
+  ClockSample sample = found->second;
+  if (!can_probe(context, versions, voter)) sample.asked = sample.came;  // Round trip unknown.
+  return sample;
 }
 
-std::optional<WallTime> VoterClocks::earliest(const Context& context,
-                                              const Versions& versions) const {
+std::optional<WallTime> VoterClocks::majority_time_lower_bound(const Context& context,
+                                                               const Versions& versions) const {
   constexpr WallTime kNoReading{-1};
-  const WallTime reached = context.members.majority_reached([&](NodeId voter) {
-    const auto heard = of(context, versions, voter);
-    return heard ? later_by(heard->time, context.now - heard->came) : kNoReading;
+  const WallTime majority_wall_time = context.members.majority_reached([&](NodeId voter) {
+    const auto sample = of(context, versions, voter);
+    return sample ? add_elapsed(sample->time, context.now - sample->came) : kNoReading;
   });
-  return reached == kNoReading ? std::nullopt : std::optional{reached};
+  return majority_wall_time == kNoReading ? std::nullopt : std::optional{majority_wall_time};
 }
 
-WallTime VoterClocks::latest(const Context& context, const Versions& versions) const {
+WallTime VoterClocks::majority_time_upper_bound(const Context& context,
+                                                const Versions& versions) const {
   return context.members.majority_reached([&](NodeId voter) {
-    const auto heard = of(context, versions, voter);
-    if (!heard || !heard->asked) return WallTime{INT64_MAX};
-    return later_by(heard->time, context.now - *heard->asked);
+    const auto sample = of(context, versions, voter);
+    if (!sample || !sample->asked) return WallTime{INT64_MAX};
+    return add_elapsed(sample->time, context.now - *sample->asked);
   });
 }
 

@@ -9,8 +9,8 @@
 
 namespace snowflk::node {
 
-/// Returns `time` + `passed`, with `time` clamped to prevent overflow.
-WallTime later_by(WallTime time, Duration passed);
+/// Returns `time` + `elapsed`, with `time` clamped to prevent overflow.
+WallTime add_elapsed(WallTime time, Duration elapsed);
 
 class VoterClocks {
  public:
@@ -19,18 +19,19 @@ class VoterClocks {
   static void send_reading(const Context& context, NodeId to);
   /// Discards the readings received before `time`.
   void forget_before(Instant time) {
-    std::erase_if(heard_, [&](const auto& one) { return one.second.came < time; });
+    std::erase_if(heard_, [&](const auto& entry) { return entry.second.came < time; });
   }
   /// Requests clock readings from all members. Rate-limited; `urgent` shortens the interval.
-  void ask(const Context& context, const Versions& versions, bool urgent);
+  void request_readings(const Context& context, const Versions& versions, bool urgent);
 
   /// A lower bound on the time that a majority has reached, or nullopt without recent readings from
   /// a majority.
-  [[nodiscard]] std::optional<WallTime> earliest(const Context& context,
-                                                 const Versions& versions) const;
+  [[nodiscard]] std::optional<WallTime> majority_time_lower_bound(const Context& context,
+                                                                  const Versions& versions) const;
   /// An upper bound on the time that a majority has reached. A voter without a reading could have
   /// any time, so the result may be INT64_MAX.
-  [[nodiscard]] WallTime latest(const Context& context, const Versions& versions) const;
+  [[nodiscard]] WallTime majority_time_upper_bound(const Context& context,
+                                                   const Versions& versions) const;
 
  private:
   /// A clock reading. The voter sampled `time` between the request (`asked`) and the reply
@@ -41,7 +42,7 @@ class VoterClocks {
     Instant came;
     SNOWFLK_STATE(time, asked, came);
   };
-  void keep(const Context& context, NodeId from, const ClockSample& heard);
+  void record_sample(const Context& context, NodeId from, const ClockSample& sample);
   [[nodiscard]] std::optional<ClockSample> of(const Context& context, const Versions& versions,
                                               NodeId voter) const;
 

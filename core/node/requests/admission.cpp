@@ -11,7 +11,7 @@ bool needs_space(const machine::CommandInfo& command_info) {
   if (command_info.node_command) {
     return command_info.node_command->op == machine::NodeOp::open_session;
   }
-  return !command_info.frees && !command_info.admin_command;
+  return !command_info.frees_space && !command_info.admin_command;
 }
 
 /// Re-encodes `command` for an older protocol version, so that it keeps working during a rolling
@@ -19,16 +19,18 @@ bool needs_space(const machine::CommandInfo& command_info) {
 std::vector<std::byte> downgrade_command(const Requests::Dependencies& deps, Bytes command) {
   const Context& context = deps.context;
   const Versions& versions = deps.membership.versions();
-  if (versions.needed() == wire::kFrameMinor) return {};
-  const u16 of_leader = context.leads() ? versions.needed() : versions.of(context.raft->leader());
-  const u16 version =
-      std::min(context.options.version, of_leader != 0 ? of_leader : wire::kFrameMinor);
+  if (versions.needed() == wire::kProtocolVersion) return {};
+  const u16 leader_version =
+      context.is_leader() ? versions.needed() : versions.of(context.raft->leader());
+  const u16 version = std::min(context.options.version,
+                               leader_version != 0 ? leader_version : wire::kProtocolVersion);
   return context.replica.machine().downgrade_command(command, version);
 }
 
-std::span<const Bytes> needed_keys(std::span<const Bytes> all,
+std::span<const Bytes> needed_keys(std::span<const Bytes> declared_keys,
                                    const machine::CommandInfo& command_info) {
-  return all.empty() && command_info.needs ? std::span{&*command_info.needs, 1} : all;
+  return declared_keys.empty() && command_info.needs ? std::span{&*command_info.needs, 1}
+                                                     : declared_keys;
 }
 
 }  // namespace
@@ -63,21 +65,25 @@ Requests::AdmitResult Requests::admit(const Dependencies& deps, const Origin& or
   }
   SNOWFLK_ASSERT(context.phase == Phase::running);
 
-  const std::vector<std::byte> older = downgrade_command(deps, command);
-  if (!older.empty()) command = older;
+  const std::vector<std::byte> downgraded = downgrade_command(deps, command);
+  if (!downgraded.empty()) command = downgraded;
   const machine::Replica& replica = context.replica;
   const machine::CommandInfo command_info = replica.classify(command, context.options.version);
   if (command_info.access == machine::Access::malformed) {
-    const bool is_new = replica.classify(command, UINT16_MAX).access != machine::Access::malformed;
-    return is_new ? refuse("ERR unknown command") : fail(NodeError::malformed);
+    const bool needs_newer_version =
+        replica.classify(command, UINT16_MAX).access != machine::Access::malformed;
+    return needs_newer_version ? refuse("ERR unknown command") : fail(NodeError::malformed);
   }
-  if (const auto held = hold_for_type(deps, origin, command, command_info)) return *held;
+  if (const auto early_result = check_type_version(deps, origin, command, command_info)) {
+    return *early_result;
+  }
   // Only the leader knows the current log time. Older protocol versions have no key expiry.
-  if (command_info.needs_time && deps.membership.uses(*context.raft, wire::ClockReading::kSince)) {
+  if (command_info.needs_time &&
+      deps.membership.is_version_active(*context.raft, wire::ClockReading::kSince)) {
     return admit_timed_read(deps, origin, command, command_info);
   }
   if (command_info.access == machine::Access::read) return admit_read(context, origin, command);
-  if (!context.leads()) return forward(deps, origin, command, command_info);
+  if (!context.is_leader()) return forward(deps, origin, command, command_info);
   return admit_as_leader(deps, origin, command, command_info);
 }
 
@@ -98,7 +104,7 @@ Requests::AdmitResult Requests::admit_as_leader(const Dependencies& deps, const 
                                                 const machine::CommandInfo& command_info) {
   const Context& context = deps.context;
   const Membership& membership = deps.membership;
-  SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(context.is_leader());
   SNOWFLK_ASSERT(command_info.access == machine::Access::write);
   const auto refuse = [&](std::string_view text) {
     context.refuse(origin, text);
@@ -106,44 +112,44 @@ Requests::AdmitResult Requests::admit_as_leader(const Dependencies& deps, const 
   };
   // Thesis §3.10: "The prior leader stops accepting new client requests."
   if (!context.raft->transferee().nobody()) return AdmitResult::wait;
-  if (!deps.replicator.clock().is_set(context)) return AdmitResult::wait;
-  const bool grows = needs_space(command_info);
-  if (grows && !deps.disk.majority_has_space(context)) return refuse(machine::kDiskFullText);
-  if (grows && deps.disk.is_full()) {
+  if (!deps.replicator.clock().is_synchronized(context)) return AdmitResult::wait;
+  const bool uses_space = needs_space(command_info);
+  if (uses_space && !deps.disk.majority_has_space(context)) return refuse(machine::kDiskFullText);
+  if (uses_space && deps.disk.is_full()) {
     if (deps.disk.expects_other_leader(context)) return AdmitResult::wait;
     return refuse(machine::kDiskFullText);
   }
   using Kind = machine::AdminCommand::Kind;
   if (command_info.admin_command && command_info.admin_command->kind == Kind::give_up) {
-    const auto why =
+    const auto rejection =
         membership.validate_forced_upgrade(context.options.version, *command_info.admin_command);
-    if (why) return refuse(*why);
+    if (rejection) return refuse(*rejection);
     // The version entry performs the upgrade, and the command entry produces the client's reply.
     // Check for space first, so that both are appended together.
-    if (const auto held = hold_for_space(deps, origin, command)) return *held;
+    if (const auto early_result = apply_backpressure(deps, origin, command)) return *early_result;
     propose_version(deps, context.options.version);
     propose(deps, origin, raft::EntryKind::command, command);
     return AdmitResult::done;
   }
-  if (!membership.uses(*context.raft, command_info.since)) {
+  if (!membership.is_version_active(*context.raft, command_info.since)) {
     // If all members support the version, its activation is about to commit.
     if (membership.versions().common() >= command_info.since) return AdmitResult::wait;
     return refuse(membership.unsupported_command_error(context.options.self, command_info));
   }
-  const bool replaces =
+  const bool replaces_member =
       command_info.admin_command && command_info.admin_command->kind == Kind::replace_member;
-  if (replaces && !membership.can_replace(*command_info.admin_command)) {
+  if (replaces_member && !membership.can_replace(*command_info.admin_command)) {
     return refuse("ERR no refused member shows this directory");
   }
   // The lost directory may have granted a lease that its replacement would not honour.
-  if (replaces) deps.raft->end_lease();
+  if (replaces_member) deps.raft->end_lease();
   if (command_info.node_command) {
     return admit_node_command(deps, origin, command, *command_info.node_command);
   }
-  if (const auto held = hold_for_clocks(deps, origin, command_info)) return *held;
+  if (const auto early_result = check_clock_lag(deps, origin, command_info)) return *early_result;
   const std::vector<Bytes> needs = context.replica.required_keys(command);
   const std::span<const Bytes> keys = needed_keys(needs, command_info);
-  if (const auto held = check_values(context, origin, keys)) return *held;
+  if (const auto early_result = check_values(context, origin, keys)) return *early_result;
   return admit_write(deps, origin, command);
 }
 
@@ -151,21 +157,23 @@ Requests::AdmitResult Requests::admit_as_leader(const Dependencies& deps, const 
 std::optional<Requests::AdmitResult> Requests::check_values(const Context& context,
                                                             const Origin& origin,
                                                             std::span<const Bytes> keys) {
-  SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(context.is_leader());
   const auto is_in_file = [&](Bytes key) {
-    return context.records().find(key).where == bitcask::Found::Where::file;
+    return context.records().find(key).where == bitcask::KeyLookup::Where::file;
   };
   if (std::ranges::none_of(keys, is_in_file)) return std::nullopt;
-  std::vector<bitcask::RecordLocation> places;
+  std::vector<bitcask::RecordLocation> locations;
   for (const Bytes key : keys) {
-    const bitcask::Found found = context.records().find(key);
+    const bitcask::KeyLookup found = context.records().find(key);
     // Include cached values, because reading the others might evict them.
     if (found.location == bitcask::RecordLocation{}) continue;
-    if (found.location != bitcask::kCorruptValueLocation && !context.serves_with_damage()) continue;
-    places.push_back(found.location);
+    if (found.location != bitcask::kCorruptValueLocation && !context.tolerates_corrupt_values()) {
+      continue;
+    }
+    locations.push_back(found.location);
   }
-  if (places.empty()) return std::nullopt;
-  const WriteCheck::Verdict verdict = write_check_.of(places, context.store, context.out());
+  if (locations.empty()) return std::nullopt;
+  const WriteCheck::Verdict verdict = write_check_.of(locations, context.store, context.out());
   SNOWFLK_ASSERT(write_check_.active());
   if (verdict == WriteCheck::Verdict::intact) return std::nullopt;
   if (verdict == WriteCheck::Verdict::reading) return AdmitResult::wait;
@@ -178,10 +186,11 @@ std::optional<Requests::AdmitResult> Requests::check_values(const Context& conte
 }
 
 /// Applies backpressure. Returns nullopt if the write can be appended now.
-std::optional<Requests::AdmitResult> Requests::hold_for_space(const Dependencies& deps,
-                                                              const Origin& origin, Bytes command) {
+std::optional<Requests::AdmitResult> Requests::apply_backpressure(const Dependencies& deps,
+                                                                  const Origin& origin,
+                                                                  Bytes command) {
   const Context& context = deps.context;
-  SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(context.is_leader());
   SNOWFLK_ASSERT(!deps.stopping);
   const u64 uncommitted = context.raft->uncommitted_bytes();
   if (uncommitted != 0 &&
@@ -197,7 +206,7 @@ std::optional<Requests::AdmitResult> Requests::hold_for_space(const Dependencies
 
 Requests::AdmitResult Requests::admit_write(const Dependencies& deps, const Origin& origin,
                                             Bytes command) {
-  if (const auto held = hold_for_space(deps, origin, command)) return *held;
+  if (const auto early_result = apply_backpressure(deps, origin, command)) return *early_result;
   propose(deps, origin, raft::EntryKind::command, command);
   return AdmitResult::done;
 }

@@ -43,8 +43,8 @@ void Requests::on_forward(const Dependencies& deps, NodeId from, const wire::For
   const u64 epoch = context.peers().epoch(from);
   if (epoch == 0) return;  // The stream is gone, so the answer could not reach the peer.
   const Origin origin = Origin::of_peer(from, epoch, ForwardId{forward.id});
-  const bool others_wait = context.leads() && !parking_.empty();
-  if (others_wait || admit(deps, origin, forward.command) == AdmitResult::wait) {
+  const bool has_parked_requests = context.is_leader() && !parking_.empty();
+  if (has_parked_requests || admit(deps, origin, forward.command) == AdmitResult::wait) {
     park(context, origin, forward.command);
   }
 }
@@ -54,24 +54,24 @@ void Requests::on_forward_reply(const Context& context, NodeId from,
   SNOWFLK_ASSERT(from != context.options.self);
   SNOWFLK_MAYBE(context.raft && context.now >= context.raft->deadline());
   // Ignore the reply if its request has already been answered or predates a restart.
-  const Forwarded* forwarded = forwards_.find(from, ForwardId{reply.id});
+  const ForwardedCommand* forwarded = forwards_.find(from, ForwardId{reply.id});
   if (forwarded == nullptr) return;
-  const auto read = machine::decode_reply(reply.reply);
+  const auto decoded_reply = machine::decode_reply(reply.reply);
   std::optional<machine::NodeError> error;
-  if (read) error = machine::node_error_of(read->head());
+  if (decoded_reply) error = machine::node_error_of(decoded_reply->head());
   const bool is_malformed = error && *error == machine::NodeError::malformed;
   if (error && needs_other_leader(*error) && !forwarded->overtaken) {
     awaits_leader_ = true;
-    return forwards_.refused(forwarded->id, [&](const Forwarded& again) {
-      parking_.add_again(again.origin, again.command, context.now,
-                         std::min(context.now + context.options.park_timeout, again.deadline),
-                         Forwards::rank_of(again));
+    return forwards_.refused(forwarded->id, [&](const ForwardedCommand& rejected) {
+      parking_.requeue(rejected.origin, rejected.command, context.now,
+                       std::min(context.now + context.options.park_timeout, rejected.deadline),
+                       ForwardedCommands::rank_of(rejected));
     });
   }
   const Origin origin = forwarded->origin;
-  forwards_.answered(forwarded->id,
-                     [&](const Forwarded& before) { fail_forward(context, before); });
-  if (!read) {
+  forwards_.on_answered(forwarded->id,
+                        [&](const ForwardedCommand& earlier) { fail_forward(context, earlier); });
+  if (!decoded_reply) {
     context.answer(origin, machine::NodeError::outcome_unknown);
   } else if (is_malformed) {
     // The command was valid here, so the leader's version must be too old for it.
@@ -82,12 +82,13 @@ void Requests::on_forward_reply(const Context& context, NodeId from,
 }
 
 void Requests::on_peer_down(const Context& context, const PeerDown& input) {
-  forwards_.broken(input.peer, input.epoch,
-                   [&](const Forwarded& forwarded) { fail_forward(context, forwarded); });
+  forwards_.on_stream_broken(input.peer, input.epoch, [&](const ForwardedCommand& forwarded) {
+    fail_forward(context, forwarded);
+  });
 }
 
 /// Fails a forwarded command for which no result will arrive.
-void Requests::fail_forward(const Context& context, const Forwarded& forwarded) {
+void Requests::fail_forward(const Context& context, const ForwardedCommand& forwarded) {
   SNOWFLK_ASSERT(forwarded.origin.kind != Origin::Kind::peer);  // At most one hop.
   context.answer(forwarded.origin, forwarded.refused ? machine::NodeError::no_leader
                                                      : machine::NodeError::outcome_unknown);

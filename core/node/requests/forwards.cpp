@@ -4,13 +4,13 @@
 
 namespace snowflk::node {
 
-ForwardId Forwards::add(NodeId leader, u64 epoch, const Origin& origin, Bytes command,
-                        Instant deadline) {
+ForwardId ForwardedCommands::add(NodeId leader, u64 epoch, const Origin& origin, Bytes command,
+                                 Instant deadline) {
   SNOWFLK_ASSERT(!leader.nobody());
   SNOWFLK_ASSERT(epoch != 0);
   last_.value += 1;
   if (empty() || waiting_.back().leader != leader || waiting_.back().epoch != epoch) run_ = last_;
-  Forwarded& forwarded = waiting_.extend();
+  ForwardedCommand& forwarded = waiting_.extend();
   forwarded.id = last_;
   forwarded.leader = leader;
   forwarded.epoch = epoch;
@@ -21,10 +21,10 @@ ForwardId Forwards::add(NodeId leader, u64 epoch, const Origin& origin, Bytes co
   return last_;
 }
 
-bool Forwards::would_reorder(const Origin& origin, NodeId leader, u64 epoch) const {
+bool ForwardedCommands::would_reorder(const Origin& origin, NodeId leader, u64 epoch) const {
   if (empty() || origin.kind != Origin::Kind::client) return false;
-  const auto is_on_same_stream = [&](const Forwarded& one) {
-    return one.leader == leader && one.epoch == epoch && !one.refused;
+  const auto is_on_same_stream = [&](const ForwardedCommand& pending) {
+    return pending.leader == leader && pending.epoch == epoch && !pending.refused;
   };
   if (!has_refused_ && waiting_.front().id >= run_ && is_on_same_stream(waiting_.front())) {
     return false;
@@ -37,25 +37,25 @@ bool Forwards::would_reorder(const Origin& origin, NodeId leader, u64 epoch) con
   return false;
 }
 
-const Forwarded* Forwards::find(NodeId leader, ForwardId id) const {
+const ForwardedCommand* ForwardedCommands::find(NodeId leader, ForwardId id) const {
   for (std::size_t at = 0; at < waiting_.size(); ++at) {
-    const Forwarded& one = waiting_[at];
-    if (one.id == id) return one.leader == leader && !one.refused ? &one : nullptr;
+    const ForwardedCommand& pending = waiting_[at];
+    if (pending.id == id) return pending.leader == leader && !pending.refused ? &pending : nullptr;
   }
   return nullptr;
 }
 
-Forwarded& Forwards::with(ForwardId id) {
+ForwardedCommand& ForwardedCommands::get_by_id(ForwardId id) {
   SNOWFLK_ASSERT(id <= last_);
   std::size_t at = 0;
   while (waiting_[at].id != id) at += 1;
   return waiting_[at];
 }
 
-ForwardId Forwards::last_unanswered(ClientId client) const {
+ForwardId ForwardedCommands::last_unanswered(ClientId client) const {
   for (std::size_t at = waiting_.size(); at > 0; --at) {
-    const Forwarded& one = waiting_[at - 1];
-    if (one.origin.is_client(client) && !one.refused) return one.id;
+    const ForwardedCommand& pending = waiting_[at - 1];
+    if (pending.origin.is_client(client) && !pending.refused) return pending.id;
   }
   return ForwardId{};
 }

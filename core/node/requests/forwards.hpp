@@ -13,11 +13,11 @@
 #include "core/base/ring.hpp"
 #include "core/base/state.hpp"
 #include "core/node/outbox/origin.hpp"
-#include "core/node/requests/parking.hpp"
+#include "core/node/requests/parked_requests.hpp"
 
 namespace snowflk::node {
 
-struct Forwarded {
+struct ForwardedCommand {
   ForwardId id;
   NodeId leader;
   u64 epoch = 0;
@@ -30,7 +30,7 @@ struct Forwarded {
   SNOWFLK_STATE(id, leader, epoch, origin, command, deadline, refused, overtaken);
 };
 
-class Forwards {
+class ForwardedCommands {
  public:
   [[nodiscard]] bool empty() const { return waiting_.empty(); }
   [[nodiscard]] std::size_t size() const { return waiting_.size(); }
@@ -42,46 +42,48 @@ class Forwards {
 
   /// The sort key in the queue of parked requests. A rejected command is retried before all
   /// requests that arrived after it.
-  [[nodiscard]] static u64 rank_of(const Forwarded& forwarded) { return forwarded.id.value * 2; }
+  [[nodiscard]] static u64 rank_of(const ForwardedCommand& forwarded) {
+    return forwarded.id.value * 2;
+  }
   [[nodiscard]] u64 next_rank() const { return last_.value * 2 + 1; }
 
   /// Returns the command that awaits this reply, or null. Valid until the next mutation.
-  [[nodiscard]] const Forwarded* find(NodeId leader, ForwardId id) const;
+  [[nodiscard]] const ForwardedCommand* find(NodeId leader, ForwardId id) const;
   /// Removes an answered command. The client's earlier commands can no longer be retried, so this
-  /// calls `give_up` for those that were rejected.
-  template <class GiveUp>
-  void answered(ForwardId id, GiveUp give_up) {
-    const ClientId client = with(id).origin.client;
-    remove_if([&](Forwarded& one) {
-      if (one.id >= id || !one.origin.is_client(client)) return one.id == id;
-      one.overtaken = true;
-      if (one.refused) give_up(one);
-      return one.refused;
+  /// calls `fail` for those that were rejected.
+  template <class Fail>
+  void on_answered(ForwardId id, Fail fail) {
+    const ClientId client = get_by_id(id).origin.client;
+    remove_if([&](ForwardedCommand& pending) {
+      if (pending.id >= id || !pending.origin.is_client(client)) return pending.id == id;
+      pending.overtaken = true;
+      if (pending.refused) fail(pending);
+      return pending.refused;
     });
   }
   /// Marks a command as rejected because the leader has changed. It is held until the client's
-  /// later commands are answered. Calls `again`, in order, for each command that can now be
+  /// later commands are answered. Calls `retry`, in order, for each command that can now be
   /// retried.
-  template <class Again>
-  void refused(ForwardId id, Again again) {
-    const ClientId client = with(id).origin.client;
-    with(id).refused = true;
+  template <class Retry>
+  void refused(ForwardId id, Retry retry) {
+    const ClientId client = get_by_id(id).origin.client;
+    get_by_id(id).refused = true;
     has_refused_ = true;
-    const ForwardId unanswered = last_unanswered(client);
-    remove_if([&](const Forwarded& one) {
-      if (!one.origin.is_client(client) || one.id <= unanswered) return false;
-      again(one);
+    const ForwardId last_unanswered_id = last_unanswered(client);
+    remove_if([&](const ForwardedCommand& pending) {
+      if (!pending.origin.is_client(client) || pending.id <= last_unanswered_id) return false;
+      retry(pending);
       return true;
     });
   }
 
-  /// Removes the commands sent to `peer` on broken streams up to `epoch`, calling `give_up` for
+  /// Removes the commands sent to `peer` on broken streams up to `epoch`, calling `fail` for
   /// each.
-  template <class GiveUp>
-  void broken(NodeId peer, u64 epoch, GiveUp give_up) {
-    remove_if([&](const Forwarded& forwarded) {
+  template <class Fail>
+  void on_stream_broken(NodeId peer, u64 epoch, Fail fail) {
+    remove_if([&](const ForwardedCommand& forwarded) {
       if (forwarded.leader != peer || forwarded.epoch > epoch) return false;
-      give_up(forwarded);
+      fail(forwarded);
       return true;
     });
   }
@@ -89,30 +91,31 @@ class Forwards {
   /// Records the current leader. After a change, previous leaders have until `until` to reply, so
   /// that a crashed or partitioned one does not keep clients waiting. Pass kNever while they cannot
   /// know the outcomes yet; a later call then sets the deadline.
-  void followed(NodeId leader, Instant until) {
+  void set_leader(NodeId leader, Instant until) {
     if (leader == leader_ && has_set_limit_) return;
     leader_ = leader;
     has_set_limit_ = until != kNever || waiting_.empty();
     superseded_until_ = waiting_.empty() ? kNever : until;
   }
 
-  template <class GiveUp>
-  void expire(Instant now, GiveUp give_up) {
+  template <class Fail>
+  void expire(Instant now, Fail fail) {
     while (!waiting_.empty() && waiting_.front().deadline <= now) {
-      give_up(waiting_.front());
+      fail(waiting_.front());
       waiting_.pop_front();
     }
     if (superseded_until_ > now) return;
     superseded_until_ = kNever;
-    remove_if([&](const Forwarded& forwarded) {
+    remove_if([&](const ForwardedCommand& forwarded) {
       if (forwarded.leader == leader_) return false;
-      give_up(forwarded);
+      fail(forwarded);
       return true;
     });
   }
 
   void forget(ClientId client) {
-    remove_if([&](const Forwarded& forwarded) { return forwarded.origin.is_client(client); });
+    remove_if(
+        [&](const ForwardedCommand& forwarded) { return forwarded.origin.is_client(client); });
   }
 
   [[nodiscard]] Instant deadline() const {
@@ -121,20 +124,20 @@ class Forwards {
   }
 
  private:
-  [[nodiscard]] Forwarded& with(ForwardId id);
+  [[nodiscard]] ForwardedCommand& get_by_id(ForwardId id);
   /// Returns the client's last unanswered command, or 0 if all were rejected.
   [[nodiscard]] ForwardId last_unanswered(ClientId client) const;
-  template <class Unwanted>
-  void remove_if(Unwanted unwanted) {
+  template <class Predicate>
+  void remove_if(Predicate predicate) {
     has_refused_ = false;
-    waiting_.remove_if([&](Forwarded& one) {
-      const bool should_remove = unwanted(one);
-      if (!should_remove && one.refused) has_refused_ = true;
+    waiting_.remove_if([&](ForwardedCommand& pending) {
+      const bool should_remove = predicate(pending);
+      if (!should_remove && pending.refused) has_refused_ = true;
       return should_remove;
     });
   }
 
-  Ring<Forwarded> waiting_;
+  Ring<ForwardedCommand> waiting_;
   NodeId leader_;                      // most recent known leader
   Instant superseded_until_ = kNever;  // deadline for replies from previous leaders
   bool has_set_limit_ = false;

@@ -6,7 +6,7 @@ namespace snowflk::node {
 namespace {
 
 /// Formats the error for a rejected membership change. BUSY means that a retry may succeed.
-std::string error_for(const raft::ChangeRefusal& refusal) {
+std::string membership_error_text(const raft::ChangeRefusal& refusal) {
   using Reason = raft::ChangeRefusal::Reason;
   switch (refusal.reason) {
     case Reason::not_ready: break;
@@ -25,26 +25,28 @@ std::string error_for(const raft::ChangeRefusal& refusal) {
 }  // namespace
 
 Requests::AdmitResult Requests::admit_node_command(const Dependencies& deps, const Origin& origin,
-                                                   Bytes command, const machine::NodeCommand& own) {
-  SNOWFLK_ASSERT(deps.membership.uses(*deps.context.raft, machine::kNodeCommandsMinVersion));
-  switch (own.op) {
-    case machine::NodeOp::change_members: return change_members(deps, origin, own.changes);
-    case machine::NodeOp::transfer: return transfer(deps, origin, own.subject);
+                                                   Bytes command,
+                                                   const machine::NodeCommand& node_command) {
+  SNOWFLK_ASSERT(
+      deps.membership.is_version_active(*deps.context.raft, machine::kNodeCommandsMinVersion));
+  switch (node_command.op) {
+    case machine::NodeOp::change_members: return change_members(deps, origin, node_command.changes);
+    case machine::NodeOp::transfer: return transfer(deps, origin, node_command.subject);
     case machine::NodeOp::close_session: return admit_write(deps, origin, command);
     case machine::NodeOp::begin_type:
-    case machine::NodeOp::switch_type:  // Only propose_switch() may append these.
+    case machine::NodeOp::switch_type:  // Only propose_type_upgrade() may append these.
       deps.context.answer(origin, machine::NodeError::malformed);
       return AdmitResult::done;
     case machine::NodeOp::open_session: break;
   }
   const NodeBounds& bounds = deps.context.options.bounds;
-  std::vector<std::byte> bounded;
-  trace::encode(machine::NodeCommand{.op = own.op,
+  std::vector<std::byte> command_with_limits;
+  trace::encode(machine::NodeCommand{.op = node_command.op,
                                      .bounds = {.sessions = bounds.sessions_max,
                                                 .bytes = bounds.session_bytes_max,
                                                 .idle_ms = bounds.session_ms_max}},
-                bounded);
-  return admit_write(deps, origin, bounded);
+                command_with_limits);
+  return admit_write(deps, origin, command_with_limits);
 }
 
 /// Starts a membership change. The client gets its reply when the first configuration entry is
@@ -53,33 +55,38 @@ Requests::AdmitResult Requests::change_members(const Dependencies& deps, const O
                                                Bytes changes) {
   using Reason = raft::ChangeRefusal::Reason;
   const Context& context = deps.context;
-  SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(context.is_leader());
   const auto refuse = [&](std::string_view text) {
     context.refuse(origin, text);
     return AdmitResult::done;
   };
-  if (context.members.is_joint()) return refuse(error_for({.reason = Reason::under_way}));
+  if (context.members.is_joint()) {
+    return refuse(membership_error_text({.reason = Reason::under_way}));
+  }
   const auto next = deps.membership.plan(changes);
   if (!next) return refuse(next.error());
   if (!deps.disk.has_space(context, next->encoded_bytes())) return AdmitResult::wait;
   raft::Output& output = deps.replicator.raft_output();
   if (checks_reachability(context.options) && !deps.raft->refusal_of(context.now, *next)) {
-    const auto is_linked = [&](NodeId it) {
-      return it == context.options.self || context.peers().epoch(it) != 0;
+    const auto is_connected = [&](NodeId member) {
+      return member == context.options.self || context.peers().epoch(member) != 0;
     };
-    if (!next->holds_for_majority(is_linked)) return refuse(error_for({Reason::no_majority}));
-    const Instant came = parking_.first_arrival(context.now);
+    if (!next->holds_for_majority(is_connected)) {
+      return refuse(membership_error_text({Reason::no_majority}));
+    }
+    const Instant arrived_at = parking_.first_arrival(context.now);
     const bool majority_reachable =
-        roll_call_.has_majority(context, *deps.raft, *next, came, output);
+        roll_call_.has_majority(context, *deps.raft, *next, arrived_at, output);
     on_raft_output(context, deps.replicator.process_raft_output(context, deps.membership));
     if (!majority_reachable) {
-      retry_at_ = roll_call_.again_at();
+      retry_at_ = roll_call_.next_probe_at();
       return AdmitResult::wait;
     }
   }
   const auto refusal = deps.raft->change(context.now, *next, output);
   if (refusal) {
-    return refusal->reason == Reason::not_ready ? AdmitResult::wait : refuse(error_for(*refusal));
+    return refusal->reason == Reason::not_ready ? AdmitResult::wait
+                                                : refuse(membership_error_text(*refusal));
   }
   await_entry(deps, origin, output.configured);
   return AdmitResult::done;
@@ -89,7 +96,7 @@ Requests::AdmitResult Requests::change_members(const Dependencies& deps, const O
 Requests::AdmitResult Requests::transfer(const Dependencies& deps, const Origin& origin,
                                          u64 target) {
   const Context& context = deps.context;
-  SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(context.is_leader());
   SNOWFLK_ASSERT(context.raft->transferee().nobody());
   const auto refuse = [&](const std::string& text) {
     context.refuse(origin, text);
@@ -104,7 +111,7 @@ Requests::AdmitResult Requests::transfer(const Dependencies& deps, const Origin&
   if (!context.members.has(to)) return refuse("ERR there is no " + name);
   if (!context.members.stays_voter(to)) return refuse("ERR " + name + " is no voter");
   if (to != context.options.self) {
-    if (!deps.membership.can_take_over(context, to)) {
+    if (!deps.membership.is_transfer_candidate(context, to)) {
       return refuse("BUSY " + name + " does not answer, or has no room on its disk");
     }
     deps.raft->transfer(context.now, to, deps.replicator.raft_output());

@@ -39,15 +39,15 @@ class Proposals {
       proposal.origin = Origin{};
       if (proposal.term == term) break;
     }
-    drop_unwanted();
+    drop_leading_without_client();
   }
 
   /// Removes timed-out proposals, calling unknown(proposal) for each.
-  template <class Unknown>
-  void expire(Instant now, Unknown unknown) {
+  template <class OnTimeout>
+  void expire(Instant now, OnTimeout on_timeout) {
     while (!waiting_.empty() && (waiting_.front().origin.kind == Origin::Kind::nobody ||
                                  waiting_.front().deadline <= now)) {
-      if (waiting_.front().origin.kind != Origin::Kind::nobody) unknown(waiting_.front());
+      if (waiting_.front().origin.kind != Origin::Kind::nobody) on_timeout(waiting_.front());
       waiting_.pop_front();
     }
   }
@@ -56,7 +56,7 @@ class Proposals {
     for (std::size_t at = 0; at < waiting_.size(); ++at) {
       if (waiting_[at].origin.is_client(client)) waiting_[at].origin = Origin{};
     }
-    drop_unwanted();
+    drop_leading_without_client();
   }
 
   [[nodiscard]] Instant deadline() const {
@@ -65,7 +65,7 @@ class Proposals {
   [[nodiscard]] std::size_t size() const { return waiting_.size(); }
 
  private:
-  void drop_unwanted() {
+  void drop_leading_without_client() {
     while (!waiting_.empty() && waiting_.front().origin.kind == Origin::Kind::nobody) {
       waiting_.pop_front();
     }

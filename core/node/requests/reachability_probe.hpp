@@ -8,23 +8,24 @@ namespace snowflk::node {
 
 class ReachabilityProbe {
  public:
-  /// Whether a majority of `voters` has answered a probe sent after `came`. Sends a probe once per
-  /// heartbeat interval. REQUIRES: the node is the leader, and all of `voters` are current members.
+  /// Whether a majority of `voters` has answered a probe sent after `arrived_at`. Sends a probe
+  /// once per heartbeat interval. REQUIRES: the node is the leader, and all of `voters` are current
+  /// members.
   bool has_majority(const Context& context, raft::Raft& raft, const raft::Configuration& voters,
-                    Instant came, raft::Output& out) {
-    const bool is_new = term_ != context.term() || came_ != came;
+                    Instant arrived_at, raft::Output& out) {
+    const bool is_new = term_ != context.term() || came_ != arrived_at;
     if (is_new || context.now >= again_at_) {
       const u64 round = raft.call_roll(out);
       if (is_new) first_round_ = round;
       term_ = context.term();
-      came_ = came;
+      came_ = arrived_at;
       again_at_ = context.now + context.options.heartbeat_interval;
     }
     return voters.holds_for_majority([&](NodeId voter) {
       return voter == context.options.self || raft.progress(voter).read_round >= first_round_;
     });
   }
-  [[nodiscard]] Instant again_at() const { return again_at_; }
+  [[nodiscard]] Instant next_probe_at() const { return again_at_; }
 
  private:
   Term term_;

@@ -27,10 +27,12 @@ void Reads::clear_awaited_entries() {
   for (std::size_t at = 0; at < waiting_.size(); ++at) waiting_[at].awaited = {};
 }
 
-bool Reads::gathered() const { return !waiting_.empty() && !waiting_.back().confirmed; }
+bool Reads::has_unconfirmed_reads() const {
+  return !waiting_.empty() && !waiting_.back().confirmed;
+}
 
-void Reads::on_round_sent(raft::ReadId id, Instant ask_again_at) {
-  SNOWFLK_ASSERT(gathered());
+void Reads::on_round_sent(raft::ReadId id, Instant resend_at) {
+  SNOWFLK_ASSERT(has_unconfirmed_reads());
   if (!asked_) {
     asked_ = true;
     asked_round_ = gathering_round_;
@@ -39,7 +41,7 @@ void Reads::on_round_sent(raft::ReadId id, Instant ask_again_at) {
   }
   SNOWFLK_ASSERT(first_asked_ <= id);
   last_asked_ = id;
-  ask_again_at_ = ask_again_at;
+  ask_again_at_ = resend_at;
 }
 
 void Reads::on_round_result(const raft::ReadOutcome& outcome) {
@@ -67,7 +69,7 @@ WaitingRead* Reads::first_ready(LogIndex applied) {
 std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
                                              const bitcask::Store& store, bitcask::Output out,
                                              StepBudget& budget) {
-  if (auto fetched = answer_fetched(replica, store, out, budget)) return fetched;
+  if (auto fetch_result = answer_after_disk_read(replica, store, out, budget)) return fetch_result;
   while (WaitingRead* read = first_ready(replica.applied())) {
     if (!budget.may_read() || fetched_bytes() >= store.bounds().fetched_bytes_max) break;
     if (prefetched_ == 0) prefetched_ = prefetch(replica.records());
@@ -78,7 +80,7 @@ std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
       pop_ready();
       return answered;
     }
-    fetch_.ask(store, out);
+    fetch_.start_reads(store, out);
     fetching_.push_back(
         FetchingRead{.read = std::move(*read), .fetch = std::exchange(fetch_, ValueLoader{})});
     pop_ready();
@@ -102,17 +104,17 @@ std::size_t Reads::prefetch(const bitcask::Records& records) const {
 
 /// Each read that waits for the disk costs CPU time in every step, so it is charged a minimum size.
 u64 Reads::fetched_bytes() const {
-  constexpr u64 kBytesMin = 64 << 10;
+  constexpr u64 kMinChargedBytes = 64 << 10;
   u64 bytes = 0;
   for (std::size_t at = 0; at < fetching_.size(); ++at) {
-    bytes += std::max(fetching_[at].fetch.bytes(), kBytesMin);
+    bytes += std::max(fetching_[at].fetch.bytes(), kMinChargedBytes);
   }
   return bytes;
 }
 
-std::optional<ReadAnswer> Reads::answer_fetched(const machine::Replica& replica,
-                                                const bitcask::Store& store, bitcask::Output out,
-                                                StepBudget& budget) {
+std::optional<ReadAnswer> Reads::answer_after_disk_read(const machine::Replica& replica,
+                                                        const bitcask::Store& store,
+                                                        bitcask::Output out, StepBudget& budget) {
   for (std::size_t at = 0; at < fetching_.size(); ++at) {
     FetchingRead& fetching = fetching_[at];
     if (!budget.may_read()) break;
@@ -122,7 +124,7 @@ std::optional<ReadAnswer> Reads::answer_fetched(const machine::Replica& replica,
       reply_.clear();
       machine::ReplyWriter{reply_}.error(machine::ErrorKind::refused, machine::kDiskErrorText);
     } else if (!answer(fetching.read.command, replica, fetching.fetch, budget)) {
-      fetching.fetch.ask(store, out);
+      fetching.fetch.start_reads(store, out);
       continue;
     }
     const Origin origin = fetching.read.origin;
@@ -138,10 +140,11 @@ bool Reads::answer(Bytes command, const machine::Replica& replica, ValueLoader& 
   reply_.clear();
   machine::ReplyWriter reply{reply_};
   u64 work = 0;
-  const machine::ApplyStatus ran = replica.read(command, fetch.given(), reply, ++attempts_, &work);
+  const machine::ApplyStatus status =
+      replica.read(command, fetch.loaded_values(), reply, ++attempts_, &work);
   budget.spend_read(work);
-  SNOWFLK_ASSERT(ran != machine::ApplyStatus::malformed);  // Validated at admission.
-  if (ran == machine::ApplyStatus::done) return true;
+  SNOWFLK_ASSERT(status != machine::ApplyStatus::malformed);  // Validated at admission.
+  if (status == machine::ApplyStatus::done) return true;
   const auto damaged = fetch.damaged();
   if (damaged) reply.error(machine::ErrorKind::refused, corrupt_value_error(*damaged));
   return damaged.has_value();
@@ -153,14 +156,17 @@ bitcask::ReadStatus Reads::on_read(bitcask::DiskReadId id,
                                    bitcask::Output out) {
   for (std::size_t at = 0; at < fetching_.size(); ++at) {
     FetchingRead& fetching = fetching_[at];
-    const bitcask::ReadStatus fetched = fetching.fetch.on_read(id, bytes, store, records, out);
-    if (fetched == bitcask::ReadStatus::not_mine) continue;
-    if (fetched == bitcask::ReadStatus::rot) rotten_ = fetching.fetch.rotten();
-    if (fetched == bitcask::ReadStatus::failed) fetching.failed = true;
-    if (fetched != bitcask::ReadStatus::taken || !fetching.fetch.has_multiple_reads_pending()) {
+    const bitcask::ReadStatus fetch_result = fetching.fetch.on_read(id, bytes, store, records, out);
+    if (fetch_result == bitcask::ReadStatus::not_mine) continue;
+    if (fetch_result == bitcask::ReadStatus::corruption) {
+      rotten_ = fetching.fetch.corrupt_location();
+    }
+    if (fetch_result == bitcask::ReadStatus::failed) fetching.failed = true;
+    if (fetch_result != bitcask::ReadStatus::taken ||
+        !fetching.fetch.has_multiple_reads_pending()) {
       fetching.news = true;
     }
-    return fetched == bitcask::ReadStatus::failed ? bitcask::ReadStatus::taken : fetched;
+    return fetch_result == bitcask::ReadStatus::failed ? bitcask::ReadStatus::taken : fetch_result;
   }
   return bitcask::ReadStatus::not_mine;
 }
@@ -169,7 +175,7 @@ void Reads::forget(ClientId client) {
   waiting_.remove_if([&](const WaitingRead& read) { return read.origin.is_client(client); });
   fetching_.remove_if(
       [&](const FetchingRead& fetching) { return fetching.read.origin.is_client(client); });
-  if (!gathered()) asked_ = false;
+  if (!has_unconfirmed_reads()) asked_ = false;
 }
 
 Instant Reads::expiry() const {

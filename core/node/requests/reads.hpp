@@ -53,11 +53,11 @@ class Reads {
   [[nodiscard]] std::size_t size() const { return waiting_.size() + fetching_.size(); }
 
   /// Whether to start a round: reads need a read index, and no round is in flight.
-  [[nodiscard]] bool round_due() const { return !asked_ && gathered(); }
+  [[nodiscard]] bool round_due() const { return !asked_ && has_unconfirmed_reads(); }
   /// Whether the current round's ReadIndex request has timed out and should be resent.
   [[nodiscard]] bool round_overdue(Instant now) const { return asked_ && now >= ask_again_at_; }
   /// Records that ReadIndex request `id` was sent, either for a new round or as a retry.
-  void on_round_sent(raft::ReadId id, Instant ask_again_at);
+  void on_round_sent(raft::ReadId id, Instant resend_at);
   /// Abandons the current round. Its reads join the next one.
   void abandon_round() { asked_ = false; }
   /// Handles a ReadIndex result. A reply to any attempt of the current round serves all its reads,
@@ -81,18 +81,18 @@ class Reads {
                               const bitcask::Store& store, bitcask::Records& records,
                               bitcask::Output out);
   /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
-  [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
+  [[nodiscard]] const bitcask::RecordLocation& corrupt_location() const { return rotten_; }
 
   /// Calls expired(origin) for each read whose deadline has passed.
-  template <class Expired>
-  void expire(Instant now, Expired expired) {
+  template <class OnExpired>
+  void expire(Instant now, OnExpired on_expired) {
     while (!waiting_.empty() && waiting_.front().deadline <= now) {
-      expired(waiting_.front().origin);
+      on_expired(waiting_.front().origin);
       waiting_.pop_front();
     }
     fetching_.remove_if([&](const FetchingRead& fetching) {
       if (fetching.read.deadline > now) return false;
-      expired(fetching.read.origin);
+      on_expired(fetching.read.origin);
       return true;
     });
     if (waiting_.empty()) asked_ = false;
@@ -103,12 +103,12 @@ class Reads {
   [[nodiscard]] Instant deadline() const;
 
  private:
-  [[nodiscard]] bool gathered() const;
+  [[nodiscard]] bool has_unconfirmed_reads() const;
   [[nodiscard]] u64 fetched_bytes() const;
   [[nodiscard]] std::size_t prefetch(const bitcask::Records& records) const;
-  std::optional<ReadAnswer> answer_fetched(const machine::Replica& replica,
-                                           const bitcask::Store& store, bitcask::Output out,
-                                           StepBudget& budget);
+  std::optional<ReadAnswer> answer_after_disk_read(const machine::Replica& replica,
+                                                   const bitcask::Store& store, bitcask::Output out,
+                                                   StepBudget& budget);
   bool answer(Bytes command, const machine::Replica& replica, ValueLoader& fetch,
               StepBudget& budget);
 

@@ -7,8 +7,8 @@ namespace snowflk::node {
 void Requests::on_request(const Dependencies& deps, const ClientRequest& input) {
   const Origin origin = Origin::of_client(input.client, input.request);
   // Parked requests go first, so that the requests of a client are admitted in their order.
-  const bool others_wait = deps.context.phase == Phase::running && !parking_.empty();
-  if (others_wait || admit(deps, origin, input.command) == AdmitResult::wait) {
+  const bool has_parked_requests = deps.context.phase == Phase::running && !parking_.empty();
+  if (has_parked_requests || admit(deps, origin, input.command) == AdmitResult::wait) {
     park(deps.context, origin, input.command);
   }
 }
@@ -37,12 +37,12 @@ void Requests::on_raft_output(const Context& context, std::span<const raft::Read
   const NodeId leader = context.raft->leader();
   if (!leader.nobody()) {
     const raft::Raft& raft = *context.raft;
-    const bool is_decided =
+    const bool outcomes_are_known =
         forwards_.empty() || raft.log().term_at(raft.commit_index()) == context.term();
-    forwards_.followed(leader,
-                       is_decided ? context.now + context.options.election_timeout_max : kNever);
+    forwards_.set_leader(
+        leader, outcomes_are_known ? context.now + context.options.election_timeout_max : kNever);
   }
-  if (!context.leads()) reads_.clear_awaited_entries();
+  if (!context.is_leader()) reads_.clear_awaited_entries();
   for (const raft::ReadOutcome& outcome : reads) reads_.on_round_result(outcome);
 }
 
@@ -56,10 +56,10 @@ void Requests::on_applied(const Context& context, const AppliedEntry& entry) {
 }
 
 ReadResult Requests::on_read(const Context& context, const ReadDone& input) {
-  const ReadResult checked = ReadResult::of(
+  const ReadResult check_result = ReadResult::of(
       write_check_.on_read(input.id, input.bytes, context.store, context.records(), context.out()),
       write_check_);
-  if (checked.is_mine()) return checked;
+  if (check_result.was_handled()) return check_result;
   return ReadResult::of(
       reads_.on_read(input.id, input.bytes, context.store, context.records(), context.out()),
       reads_);
@@ -68,19 +68,19 @@ ReadResult Requests::on_read(const Context& context, const ReadDone& input) {
 void Requests::make_progress(const Dependencies& deps) {
   const Context& context = deps.context;
   SNOWFLK_ASSERT(context.phase == Phase::running);
-  if (deps.membership.directories().is_removed() && !context.leads()) {
+  if (deps.membership.directories().is_removed() && !context.is_leader()) {
     // A removed node receives no more entries, so its pending reads could never complete.
     reads_.expire(kNever, [&](const Origin& it) { context.refuse(it, machine::kRemovedText); });
   }
   if (reads_.round_due() || reads_.round_overdue(context.now)) request_read_index(deps);
   while (context.outbox.budget().may_read()) {
-    const auto answered =
+    const auto read_answer =
         reads_.next_answer(context.replica, context.store, context.out(), context.outbox.budget());
-    if (!answered) break;
-    context.answer(answered->origin, answered->reply);
+    if (!read_answer) break;
+    context.answer(read_answer->origin, read_answer->reply);
   }
   retry_at_ = kNever;
-  parking_.retry([&](const Parked& waiting) {
+  parking_.retry([&](const ParkedRequest& waiting) {
     if (write_check_.has_multiple_reads_pending()) return false;
     return admit(deps, waiting.origin, waiting.command) == AdmitResult::done;
   });
@@ -101,9 +101,9 @@ void Requests::request_read_index(const Dependencies& deps) {
   }
   // A follower retries, because the request or its reply may be lost. A leader always gets a
   // result.
-  const Instant again =
-      context.leads() ? kNever : context.now + context.options.heartbeat_interval * 2;
-  reads_.on_round_sent(id, again);
+  const Instant resend_at =
+      context.is_leader() ? kNever : context.now + context.options.heartbeat_interval * 2;
+  reads_.on_round_sent(id, resend_at);
   on_raft_output(context, deps.replicator.process_raft_output(context, deps.membership));
 }
 
@@ -112,10 +112,10 @@ void Requests::expire(const Dependencies& deps, Instant time) {
   const Context& context = deps.context;
   // If the disk is full, report that instead of a missing leader or quorum.
   const bool full = deps.disk.out_of_space(context);
-  parking_.expire(time, [&](const Parked& waiting) {
+  parking_.expire(time, [&](const ParkedRequest& waiting) {
     context.answer(waiting.origin, full ? NodeError::disk_error : NodeError::no_leader);
   });
-  forwards_.expire(time, [&](const Forwarded& waiting) { fail_forward(context, waiting); });
+  forwards_.expire(time, [&](const ForwardedCommand& waiting) { fail_forward(context, waiting); });
   fail_proposals(context, time);
   reads_.expire(time, [&](const Origin& origin) {
     if (context.phase == Phase::refusing) {
@@ -123,7 +123,7 @@ void Requests::expire(const Dependencies& deps, Instant time) {
     }
     context.answer(origin, full ? NodeError::disk_error : NodeError::no_quorum_for_read);
   });
-  SNOWFLK_ASSERT(time != kNever || under_way() + parked() == 0);
+  SNOWFLK_ASSERT(time != kNever || in_flight() + parked() == 0);
 }
 
 void Requests::fail_proposals(const Context& context, Instant time) {

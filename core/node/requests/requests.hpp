@@ -13,7 +13,7 @@
 #include "core/node/disk/disk_health.hpp"
 #include "core/node/replication/replicator.hpp"
 #include "core/node/requests/forwards.hpp"
-#include "core/node/requests/parking.hpp"
+#include "core/node/requests/parked_requests.hpp"
 #include "core/node/requests/proposals.hpp"
 #include "core/node/requests/reachability_probe.hpp"
 #include "core/node/requests/reads.hpp"
@@ -52,7 +52,7 @@ class Requests {
   /// leader.
   void propose_version(const Dependencies& deps, u16 version);
   /// Proposes a switch to a newer version of the user-defined type, if all members support one.
-  void propose_switch(const Dependencies& deps);
+  void propose_type_upgrade(const Dependencies& deps);
   /// Requests a read index if needed, executes ready reads and retries parked requests.
   void make_progress(const Dependencies& deps);
   /// Fails the requests whose deadline is at or before `time`. Pass kNever to fail all.
@@ -64,7 +64,7 @@ class Requests {
     return std::min({parking_.deadline(), forwards_.deadline(), reads_.expiry()});
   }
   /// Whether reads are waiting for a ReadIndex round that could start now.
-  [[nodiscard]] bool wants_round(const Context& context) const {
+  [[nodiscard]] bool needs_read_index_round(const Context& context) const {
     return reads_.round_due() && !context.raft->leader().nobody();
   }
   [[nodiscard]] Instant deadline() const {
@@ -77,7 +77,7 @@ class Requests {
   [[nodiscard]] std::size_t forwarded() const { return forwards_.size(); }
   [[nodiscard]] std::size_t reading() const { return reads_.size(); }
   /// Number of requests in flight, excluding parked ones.
-  [[nodiscard]] std::size_t under_way() const { return proposed() + forwarded() + reading(); }
+  [[nodiscard]] std::size_t in_flight() const { return proposed() + forwarded() + reading(); }
 
   /// Whether more requests can be batched before the next `make_progress()` without overflowing a
   /// queue.
@@ -100,14 +100,14 @@ class Requests {
                               const machine::CommandInfo& command_info);
   std::optional<AdmitResult> check_values(const Context& context, const Origin& origin,
                                           std::span<const Bytes> keys);
-  std::optional<AdmitResult> hold_for_space(const Dependencies& deps, const Origin& origin,
-                                            Bytes command);
+  std::optional<AdmitResult> apply_backpressure(const Dependencies& deps, const Origin& origin,
+                                                Bytes command);
   AdmitResult admit_write(const Dependencies& deps, const Origin& origin, Bytes command);
   void await_entry(const Dependencies& deps, const Origin& origin, LogIndex index);
   void propose(const Dependencies& deps, const Origin& origin, raft::EntryKind kind, Bytes payload);
   // node_commands.cpp
   AdmitResult admit_node_command(const Dependencies& deps, const Origin& origin, Bytes command,
-                                 const machine::NodeCommand& own);
+                                 const machine::NodeCommand& node_command);
   AdmitResult change_members(const Dependencies& deps, const Origin& origin, Bytes changes);
   AdmitResult transfer(const Dependencies& deps, const Origin& origin, u64 target);
   // ticks.cpp
@@ -115,22 +115,23 @@ class Requests {
   void tick_if_due(const Dependencies& deps);
   AdmitResult admit_timed_read(const Dependencies& deps, const Origin& origin, Bytes command,
                                const machine::CommandInfo& command_info);
-  std::optional<AdmitResult> hold_for_clocks(const Dependencies& deps, const Origin& origin,
+  std::optional<AdmitResult> check_clock_lag(const Dependencies& deps, const Origin& origin,
                                              const machine::CommandInfo& command_info);
   // type_switch.cpp
-  std::optional<AdmitResult> hold_for_type(const Dependencies& deps, const Origin& origin,
-                                           Bytes command, const machine::CommandInfo& command_info);
+  std::optional<AdmitResult> check_type_version(const Dependencies& deps, const Origin& origin,
+                                                Bytes command,
+                                                const machine::CommandInfo& command_info);
   // forwarding.cpp
   AdmitResult forward(const Dependencies& deps, const Origin& origin, Bytes command,
                       const machine::CommandInfo& command_info);
-  static void fail_forward(const Context& context, const Forwarded& forwarded);
+  static void fail_forward(const Context& context, const ForwardedCommand& forwarded);
   // requests.cpp
   void park(const Context& context, const Origin& origin, Bytes command);
   void request_read_index(const Dependencies& deps);
 
   Proposals proposals_;
-  Forwards forwards_;
-  Parking parking_;
+  ForwardedCommands forwards_;
+  ParkedRequests parking_;
   Reads reads_;
   WriteCheck write_check_;
   bool awaits_leader_ = false;  // a forwarded command was rejected; wait for an AppendEntries

@@ -21,7 +21,7 @@ constexpr i64 kTtlToleranceDivisor = 100;
 /// allowed on a full disk.
 bool Requests::tick(const Dependencies& deps) {
   const Context& context = deps.context;
-  SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(context.is_leader());
   SNOWFLK_ASSERT(!deps.stopping);
   if (!context.raft->transferee().nobody() || deps.disk.uncommitted_exceeds_quota(context)) {
     return false;
@@ -34,20 +34,22 @@ bool Requests::tick(const Dependencies& deps) {
 void Requests::tick_if_due(const Dependencies& deps) {
   const Context& context = deps.context;
   tick_at_ = kNever;
-  if (!context.leads() || deps.stopping) return;
+  if (!context.is_leader() || deps.stopping) return;
   if (context.replica.applied() < context.raft->log().last_index()) return;
   const bitcask::ExpiryTable& deadlines = context.records().deadlines();
   const WallTime next = deadlines.next();
   if (next == bitcask::kNoExpiry) return;
-  const i64 time = deps.replicator.clock().present(context).value;
-  const i64 last = deadlines.time().value;
-  i64 due = next.value;
+  const i64 time = deps.replicator.clock().current_time(context).value;
+  const i64 last_ms = deadlines.time().value;
+  i64 due_ms = next.value;
   // Tick periodically while log time is ahead of the wall clocks. A new leader resumes from the
   // last timestamp, which would extend every TTL by the time since then.
   if (deps.replicator.clock().is_ahead()) {
-    due = std::min(due, last + std::max(kExpiryRecheckMs, (due - last) / kTtlToleranceDivisor));
+    due_ms = std::min(
+        due_ms, last_ms + std::max(kExpiryRecheckMs, (due_ms - last_ms) / kTtlToleranceDivisor));
   }
-  const i64 wait = std::max(std::min(due - time, kExpiryRecheckMs) + 1, last - time + kTickMs);
+  const i64 wait =
+      std::max(std::min(due_ms - time, kExpiryRecheckMs) + 1, last_ms - time + kTickMs);
   if (wait <= 0 && tick(deps)) return;
   tick_at_ = context.now + milliseconds(wait > 0 ? wait : kTickMs);
 }
@@ -59,32 +61,34 @@ Requests::AdmitResult Requests::admit_timed_read(const Dependencies& deps, const
                                                  const machine::CommandInfo& command_info) {
   const Context& context = deps.context;
   SNOWFLK_ASSERT(command_info.needs_time);
-  if (!context.leads()) return forward(deps, origin, command, command_info);
+  if (!context.is_leader()) return forward(deps, origin, command, command_info);
   const LogClock& clock = deps.replicator.clock();
-  if (!clock.is_set(context)) return AdmitResult::wait;
-  const bool is_stale = clock.present(context).value - clock.last_timestamp().value >= kTickMs;
-  const bool matters = context.records().deadlines().next() != bitcask::kNoExpiry;
-  if (is_stale && matters && !tick(deps)) return AdmitResult::wait;
+  if (!clock.is_synchronized(context)) return AdmitResult::wait;
+  const bool is_stale = clock.current_time(context).value - clock.last_timestamp().value >= kTickMs;
+  const bool has_expiring_keys = context.records().deadlines().next() != bitcask::kNoExpiry;
+  if (is_stale && has_expiring_keys && !tick(deps)) return AdmitResult::wait;
   return admit_read(context, origin, command, context.raft->log().last_index());
 }
 
 /// Delays or rejects a write whose TTL could be cut short by clock lag. Returns nullopt if it may
 /// proceed. Commands of user-defined types may start a TTL without declaring it; they are delayed
 /// only for a large lag and never rejected.
-std::optional<Requests::AdmitResult> Requests::hold_for_clocks(
+std::optional<Requests::AdmitResult> Requests::check_clock_lag(
     const Dependencies& deps, const Origin& origin, const machine::CommandInfo& command_info) {
   const Context& context = deps.context;
-  const bool is_unknown = command_info.span_ms == 0 &&
-                          context.options.version >= wire::ClockProbe::kSince &&
-                          context.replica.machine().typed() != nullptr;
-  if (command_info.span_ms == 0 && !is_unknown) return std::nullopt;
-  const Duration large = context.options.election_timeout_min;
-  const i64 tolerance_ms = is_unknown ? large.value / milliseconds(1).value
-                                      : command_info.span_ms / kTtlToleranceDivisor + kTickMs;
-  const Instant came = is_unknown ? context.now - large : parking_.first_arrival(context.now);
+  const bool may_have_undeclared_ttl = command_info.shortest_ttl_ms == 0 &&
+                                       context.options.version >= wire::ClockProbe::kSince &&
+                                       context.replica.machine().typed() != nullptr;
+  if (command_info.shortest_ttl_ms == 0 && !may_have_undeclared_ttl) return std::nullopt;
+  const Duration large_lag = context.options.election_timeout_min;
+  const i64 tolerance_ms = may_have_undeclared_ttl
+                               ? large_lag.value / milliseconds(1).value
+                               : command_info.shortest_ttl_ms / kTtlToleranceDivisor + kTickMs;
+  const Instant arrived_at =
+      may_have_undeclared_ttl ? context.now - large_lag : parking_.first_arrival(context.now);
   const auto wait = deps.replicator.clock().ttl_admission_delay(context, deps.membership.versions(),
-                                                                came, tolerance_ms);
-  if (wait ? *wait == Duration{0} : is_unknown) return std::nullopt;
+                                                                arrived_at, tolerance_ms);
+  if (wait ? *wait == Duration{0} : may_have_undeclared_ttl) return std::nullopt;
   if (wait) {
     retry_at_ = context.now + *wait;
     return AdmitResult::wait;

@@ -4,23 +4,23 @@
 
 namespace snowflk::node {
 
-void Requests::propose_switch(const Dependencies& deps) {
+void Requests::propose_type_upgrade(const Dependencies& deps) {
   const Context& context = deps.context;
   SNOWFLK_ASSERT(context.phase == Phase::running);
   TypeVersions& versions = deps.membership.type_versions();
   if (!versions.is_due(context)) return;
-  if (!deps.replicator.clock().is_set(context)) return;
+  if (!deps.replicator.clock().is_synchronized(context)) return;
   if (deps.membership.versions().needed() < machine::kNodeCommandsMinVersion) return;
   if (!deps.disk.has_space(context, machine::TypeSwitch{}.encoded().size())) return;
-  if (const auto due = versions.take_switch(context)) {
-    propose(deps, Origin{}, raft::EntryKind::command, due->encoded());
+  if (const auto type_switch = versions.take_pending_upgrade(context)) {
+    propose(deps, Origin{}, raft::EntryKind::command, type_switch->encoded());
   }
 }
 
 /// Handles commands that need a newer type version. Returns nullopt if the command proceeds
 /// normally. Only the leader knows whether an upgrade is pending, so a follower forwards such
 /// commands, even reads.
-std::optional<Requests::AdmitResult> Requests::hold_for_type(
+std::optional<Requests::AdmitResult> Requests::check_type_version(
     const Dependencies& deps, const Origin& origin, Bytes command,
     const machine::CommandInfo& command_info) {
   const Context& context = deps.context;
@@ -32,23 +32,25 @@ std::optional<Requests::AdmitResult> Requests::hold_for_type(
     return AdmitResult::done;
   };
   const TypeVersions& versions = deps.membership.type_versions();
-  const bool writes = command_info.access == machine::Access::write;
-  const bool is_ahead = needed != 1 && needed > context.replica.machine().type_version();
-  if (is_ahead && needed > context.options.type->newest_version()) {
+  const bool is_write = command_info.access == machine::Access::write;
+  const bool needs_upgrade = needed != 1 && needed > context.replica.machine().type_version();
+  if (needs_upgrade && needed > context.options.type->newest_version()) {
     return refuse({context.options.self});
   }
-  if (!context.leads()) {
+  if (!context.is_leader()) {
     const NodeId leader = context.raft->leader();
     const bool lacks_stream = !leader.nobody() && context.peers().epoch(leader) == 0;
-    if (!is_ahead || lacks_stream) return std::nullopt;
+    if (!needs_upgrade || lacks_stream) return std::nullopt;
     return forward(deps, origin, command, command_info);
   }
   // Wait for a possible upgrade, so that a new cluster applies its first command in the newest
   // version.
-  if ((writes || is_ahead) && versions.upgrade_may_be_pending(context)) return AdmitResult::wait;
-  if (!is_ahead) return std::nullopt;
+  if ((is_write || needs_upgrade) && versions.upgrade_may_be_pending(context)) {
+    return AdmitResult::wait;
+  }
+  if (!needs_upgrade) return std::nullopt;
   if (versions.has_proposed(context, needed)) return AdmitResult::wait;
-  if (!writes) return std::nullopt;  // The state machine rejects the read.
+  if (!is_write) return std::nullopt;  // The state machine rejects the read.
   const std::vector<NodeId> lacking = versions.lacking(context.options, context.members, needed);
   return lacking.empty() ? AdmitResult::wait : refuse(lacking);
 }

@@ -6,21 +6,21 @@
 
 namespace snowflk::node {
 
-WriteCheck::Verdict WriteCheck::of(std::span<const bitcask::RecordLocation> places,
+WriteCheck::Verdict WriteCheck::of(std::span<const bitcask::RecordLocation> locations,
                                    const bitcask::Store& store, bitcask::Output out) {
-  SNOWFLK_ASSERT(!places.empty());
-  std::vector<bitcask::RecordLocation> sorted{places.begin(), places.end()};
+  SNOWFLK_ASSERT(!locations.empty());
+  std::vector<bitcask::RecordLocation> sorted{locations.begin(), locations.end()};
   std::ranges::sort(sorted);
-  const bool continues =
+  const bool is_same_check =
       std::ranges::includes(places_, sorted) &&
       (verdict_ != Verdict::damaged || std::ranges::binary_search(sorted, damaged_));
-  if (continues) return verdict_;
+  if (is_same_check) return verdict_;
   places_ = std::move(sorted);
   fetch_.clear();
-  fetch_.given().wanted = places_;
+  fetch_.loaded_values().wanted = places_;
   damaged_ = bitcask::kCorruptValueLocation;
   verdict_ = fetch_.damaged() ? Verdict::damaged : Verdict::reading;
-  if (verdict_ == Verdict::reading) fetch_.ask(store, out);
+  if (verdict_ == Verdict::reading) fetch_.start_reads(store, out);
   return verdict_;
 }
 
@@ -28,17 +28,17 @@ bitcask::ReadStatus WriteCheck::on_read(bitcask::DiskReadId id,
                                         std::expected<Bytes, bitcask::DiskError> bytes,
                                         const bitcask::Store& store, bitcask::Records& records,
                                         bitcask::Output out) {
-  const bitcask::ReadStatus fetched = fetch_.on_read(id, bytes, store, records, out);
-  if (fetched == bitcask::ReadStatus::taken && !fetch_.is_reading() &&
+  const bitcask::ReadStatus status = fetch_.on_read(id, bytes, store, records, out);
+  if (status == bitcask::ReadStatus::taken && !fetch_.is_reading() &&
       verdict_ == Verdict::reading) {
     verdict_ = Verdict::intact;
   }
-  if (fetched == bitcask::ReadStatus::rot) {
+  if (status == bitcask::ReadStatus::corruption) {
     verdict_ = Verdict::damaged;
-    damaged_ = fetch_.rotten();
+    damaged_ = fetch_.corrupt_location();
   }
-  if (fetched == bitcask::ReadStatus::failed) verdict_ = Verdict::unreadable;
-  return fetched;
+  if (status == bitcask::ReadStatus::failed) verdict_ = Verdict::unreadable;
+  return status;
 }
 
 }  // namespace snowflk::node

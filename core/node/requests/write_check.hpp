@@ -16,8 +16,8 @@ class WriteCheck {
  public:
   enum class Verdict : u8 { reading, intact, damaged, unreadable };
 
-  /// Returns the status of the values at `places`, and starts reading them if necessary.
-  Verdict of(std::span<const bitcask::RecordLocation> places, const bitcask::Store& store,
+  /// Returns the status of the values at `locations`, and starts reading them if necessary.
+  Verdict of(std::span<const bitcask::RecordLocation> locations, const bitcask::Store& store,
              bitcask::Output out);
   /// Handles a completed disk read. Returns `not_mine` if another component issued it.
   bitcask::ReadStatus on_read(bitcask::DiskReadId id,
@@ -25,7 +25,9 @@ class WriteCheck {
                               const bitcask::Store& store, bitcask::Records& records,
                               bitcask::Output out);
   /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
-  [[nodiscard]] const bitcask::RecordLocation& rotten() const { return fetch_.rotten(); }
+  [[nodiscard]] const bitcask::RecordLocation& corrupt_location() const {
+    return fetch_.corrupt_location();
+  }
 
   /// Whether a check is in progress or its result is cached.
   [[nodiscard]] bool active() const { return !places_.empty(); }

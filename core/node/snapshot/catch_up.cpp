@@ -23,14 +23,16 @@ constexpr i64 kRebuildRequestTimeouts = 8;   // lifetime of a rebuild request
 /// Whether this leader should send `voter` a snapshot whose last index is `snapshot`.
 bool CatchUp::should_send_snapshot(const Context& context, const NodeStatus& node_status,
                                    NodeId voter, LogIndex snapshot) const {
-  if (!context.leads() || node_status.is_state_suspect || !context.members.has(voter)) return false;
-  const LogIndex needed = rebuilds_.needed_by(voter);
+  if (!context.is_leader() || node_status.is_state_suspect || !context.members.has(voter)) {
+    return false;
+  }
+  const LogIndex needed = rebuilds_.required_index_for(voter);
   if (needed != LogIndex{}) return snapshot >= needed;
   return context.raft->progress(voter).state == raft::ProgressState::snapshot;
 }
 
 bool CatchUp::follower_needs_snapshot(const Context& context) {
-  return context.leads() && std::ranges::any_of(context.members.ids(), [&](NodeId member) {
+  return context.is_leader() && std::ranges::any_of(context.members.ids(), [&](NodeId member) {
            return context.peers().epoch(member) != 0 &&
                   context.raft->progress(member).state == raft::ProgressState::snapshot;
          });
@@ -40,58 +42,59 @@ void CatchUp::make_progress(const Context& context, const Membership& membership
                             const NodeStatus& node_status) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   const LogIndex snapshot = context.store.snapshot();
-  const auto in_pieces = [&] {
-    return membership.uses(*context.raft, wire::kSinceOf<wire::InstallState>);
+  const auto split_state = [&] {
+    return membership.is_version_active(*context.raft, wire::kMinVersionOf<wire::InstallState>);
   };
   rebuilds_.expire(context.now, context.term());
-  if (context.leads()) watch_followers(context, membership, node_status);
+  if (context.is_leader()) check_lagging_followers(context, membership, node_status);
   if (sender_.active() &&
       !should_send_snapshot(context, node_status, sender_.to(), sender_.index())) {
     sender_.end(context.store);
   }
-  if (sender_.active() && sender_.is_ignored(context.now, context.options.election_timeout_max *
-                                                              kSnapshotSilenceTimeouts)) {
+  if (sender_.active() && sender_.has_timed_out(context.now, context.options.election_timeout_max *
+                                                                 kSnapshotSilenceTimeouts)) {
     abort_snapshot_send(context, SnapshotAbortReason::silent);
   }
   if (!refused_.peer.nobody() &&
-      (in_pieces() || !should_send_snapshot(context, node_status, refused_.peer, snapshot))) {
+      (split_state() || !should_send_snapshot(context, node_status, refused_.peer, snapshot))) {
     refused_ = {};  // The install is possible now, or is not needed any more.
   }
-  if (context.leads() && !sender_.active() && node_status.has_snapshot &&
+  if (context.is_leader() && !sender_.active() && node_status.has_snapshot &&
       refused_.index != snapshot) {
-    begin_install(context, membership, node_status);
+    begin_snapshot_send(context, membership, node_status);
   }
-  if (sender_.active()) send_part(context, in_pieces());
+  if (sender_.active()) send_chunk(context, split_state());
 }
 
 /// Serves followers round-robin, so that an unresponsive one cannot starve the others.
-void CatchUp::begin_install(const Context& context, const Membership& membership,
-                            const NodeStatus& node_status) {
-  SNOWFLK_ASSERT(context.leads());
+void CatchUp::begin_snapshot_send(const Context& context, const Membership& membership,
+                                  const NodeStatus& node_status) {
+  SNOWFLK_ASSERT(context.is_leader());
   SNOWFLK_ASSERT(node_status.has_snapshot);
-  const auto waits = [&](NodeId voter) {
+  const auto awaits_snapshot = [&](NodeId voter) {
     if (context.peers().epoch(voter) == 0) return false;
     if (!should_send_snapshot(context, node_status, voter, context.store.snapshot())) return false;
     const Duration silence = context.now - context.raft->progress(voter).last_contact;
-    const bool answers = rebuilds_.needed_by(voter) != LogIndex{} ||
-                         silence < context.options.election_timeout_max * 2;
-    return answers && laggards_.may_begin(voter, context.now, context.store.is_quiet());
+    const bool is_responsive = rebuilds_.required_index_for(voter) != LogIndex{} ||
+                               silence < context.options.election_timeout_max * 2;
+    return is_responsive &&
+           laggards_.may_start_transfer(voter, context.now, context.store.is_quiet());
   };
   const auto& voters = context.members.ids();
   const auto after = std::ranges::upper_bound(voters, last_helped_);
-  auto next = std::find_if(after, voters.end(), waits);
-  if (next == voters.end()) next = std::find_if(voters.begin(), after, waits);
-  if (next == voters.end() || !waits(*next)) return;
+  auto next = std::find_if(after, voters.end(), awaits_snapshot);
+  if (next == voters.end()) next = std::find_if(voters.begin(), after, awaits_snapshot);
+  if (next == voters.end() || !awaits_snapshot(*next)) return;
   last_helped_ = *next;
   sender_.begin(*next, membership.directories().own(), context.now, context.store);
 }
 
-/// `in_pieces` is true if all members accept a large state split across several chunks.
-void CatchUp::send_part(const Context& context, bool in_pieces) {
-  SNOWFLK_ASSERT(context.leads());
+/// `split_state` is true if all members accept a large state split across several chunks.
+void CatchUp::send_chunk(const Context& context, bool split_state) {
+  SNOWFLK_ASSERT(context.is_leader());
   SNOWFLK_ASSERT(sender_.active());
   const u64 piece_bytes =
-      in_pieces
+      split_state
           ? std::max(kPieceBytesMin, context.options.bounds.state_bytes_max / kChunksPerMaxState)
           : UINT64_MAX;
   const auto part = sender_.make_progress(
@@ -107,7 +110,7 @@ void CatchUp::send_part(const Context& context, bool in_pieces) {
                                       .done = part->done,
                                       .data = part->data};
   if (part->piece) {
-    SNOWFLK_ASSERT(in_pieces);
+    SNOWFLK_ASSERT(split_state);
     return context.send(
         to, wire::InstallState{
                 .part = message, .offset = part->piece->offset, .hash = part->piece->hash});
@@ -129,8 +132,10 @@ void CatchUp::abort_snapshot_send(const Context& context, SnapshotAbortReason wh
   const Instant now = context.now;
   const NodeId follower = sender_.to();
   context.emit(SnapshotSendAborted{.member = follower, .why = why});
-  const Instant later = now + context.options.election_timeout_max * kSnapshotBackoffTimeouts;
-  laggards_.give_up(follower, why == SnapshotAbortReason::no_room ? now : later, later);
+  const Instant backoff_until =
+      now + context.options.election_timeout_max * kSnapshotBackoffTimeouts;
+  laggards_.on_transfer_aborted(follower, why == SnapshotAbortReason::no_room ? now : backoff_until,
+                                backoff_until);
   // Even an idle leader waits for a heartbeat interval before it tries again.
   Instant& until = laggards_.of(follower).no_snapshot_until;
   until = std::max(until, now + context.options.heartbeat_interval);
@@ -140,9 +145,9 @@ void CatchUp::abort_snapshot_send(const Context& context, SnapshotAbortReason wh
 
 /// Tracks how long each follower has lagged, and sends `FollowerBehind` to those that may be out of
 /// space.
-void CatchUp::watch_followers(const Context& context, const Membership& membership,
-                              const NodeStatus& node_status) {
-  SNOWFLK_ASSERT(context.leads());
+void CatchUp::check_lagging_followers(const Context& context, const Membership& membership,
+                                      const NodeStatus& node_status) {
+  SNOWFLK_ASSERT(context.is_leader());
   if (!laggards_.is_due(context.now, context.options.heartbeat_interval, context.term())) return;
   const bitcask::Store& store = context.store;
   const raft::Raft& raft = *context.raft;
@@ -153,61 +158,66 @@ void CatchUp::watch_followers(const Context& context, const Membership& membersh
     if (voter == context.options.self) continue;
     const raft::Progress& progress = raft.progress(voter);
     std::optional<WallTime>& since = laggards_.of(voter).lacks_since;
-    const LogIndex lacked = std::max(progress.match_index, store.floor()).next();
-    const bool is_unknown =
+    const LogIndex first_missing = std::max(progress.match_index, store.floor()).next();
+    const bool progress_unknown =
         progress.match_index == LogIndex{} && progress.state == raft::ProgressState::probe;
-    if (progress.match_index >= commit || is_unknown) {
+    if (progress.match_index >= commit || progress_unknown) {
       since.reset();
     } else if (!since || progress.match_index >= store.floor()) {
-      since = lacked <= commit ? store.time_at(lacked) : context.wall;
+      since = first_missing <= commit ? store.time_at(first_missing) : context.wall;
     }
     // A follower that cannot persist the entries it accepted never replies, so its progress is
     // unknown.
     const bool is_stuck =
         progress.match_index < commit && context.peers().is_full(voter, context.now);
-    const bool may_lack_room =
+    const bool may_lack_space =
         should_send_snapshot(context, node_status, voter, commit) || is_stuck;
-    if (!may_lack_room || !membership.uses(raft, wire::kSinceOf<wire::FollowerBehind>)) continue;
-    const LogIndex held = can_rebuild ? quorum_match_without(context, voter) : LogIndex{};
-    context.send(voter, wire::FollowerBehind{.held_index = held,
-                                             .held_term = raft.log().term_at(held),
+    if (!may_lack_space ||
+        !membership.is_version_active(raft, wire::kMinVersionOf<wire::FollowerBehind>)) {
+      continue;
+    }
+    const LogIndex quorum_index = can_rebuild ? quorum_match_without(context, voter) : LogIndex{};
+    context.send(voter, wire::FollowerBehind{.held_index = quorum_index,
+                                             .held_term = raft.log().term_at(quorum_index),
                                              .bytes = store.stored_bytes()});
   }
 }
 
 /// Returns the last committed index stored on a healthy majority that excludes `follower`, or 0.
 LogIndex CatchUp::quorum_match_without(const Context& context, NodeId follower) const {
-  SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(context.is_leader());
   SNOWFLK_ASSERT(follower != context.options.self);
-  const LogIndex held = context.members.majority_reached([&](NodeId voter) {
+  const LogIndex quorum_index = context.members.majority_reached([&](NodeId voter) {
     const raft::Progress& progress = context.raft->progress(voter);
-    const bool is_fit =
+    const bool is_healthy =
         context.now - progress.last_contact < context.options.election_timeout_min &&
         progress.state != raft::ProgressState::snapshot &&
-        rebuilds_.needed_by(voter) == LogIndex{} && !context.peers().is_full(voter, context.now);
-    const bool counts = voter != follower && (is_fit || voter == context.options.self);
-    return counts ? progress.match_index : LogIndex{};
+        rebuilds_.required_index_for(voter) == LogIndex{} &&
+        !context.peers().is_full(voter, context.now);
+    const bool counts_for_quorum =
+        voter != follower && (is_healthy || voter == context.options.self);
+    return counts_for_quorum ? progress.match_index : LogIndex{};
   });
-  return std::min(held, context.raft->commit_index());
+  return std::min(quorum_index, context.raft->commit_index());
 }
 
 bool CatchUp::on_reply(const Context& context, NodeId from,
                        const wire::InstallSnapshotReply& reply) {
-  if (!context.leads() || reply.term != context.term()) return false;
+  if (!context.is_leader() || reply.term != context.term()) return false;
   if (reply.installed) {
-    if (reply.last_included_index >= rebuilds_.needed_by(from)) rebuilds_.forget(from);
+    if (reply.last_included_index >= rebuilds_.required_index_for(from)) rebuilds_.forget(from);
     return true;
   }
   if (sender_.to() == from && sender_.index() == reply.last_included_index) {
-    sender_.wants(reply.next_part, context.now);
+    sender_.on_chunk_requested(reply.next_part, context.now);
   }
   return false;
 }
 
-void CatchUp::on_no_room(const Context& context, NodeId from,
-                         const wire::NoDiskSpace& peer_message) {
-  if (!context.leads() || !context.members.has(from)) return;
-  Laggards::Follower& follower = laggards_.of(from);
+void CatchUp::on_follower_out_of_space(const Context& context, NodeId from,
+                                       const wire::NoDiskSpace& peer_message) {
+  if (!context.is_leader() || !context.members.has(from)) return;
+  LaggingFollowers::Follower& follower = laggards_.of(from);
   if (context.now >= follower.no_log_until) context.emit(MemberOutOfSpace{.member = from});
   follower.no_log_until = context.now + context.options.election_timeout_max;
   if (!peer_message.for_snapshot) return;
@@ -218,7 +228,7 @@ void CatchUp::on_no_room(const Context& context, NodeId from,
 bool CatchUp::on_rebuild(const Context& context, const Membership& membership, NodeId from,
                          const wire::Rebuild& request) {
   context.peers().set_rebuilding_until(from, context.now + context.options.election_timeout_max);
-  if (!context.leads() || !membership.can_compact(context.options, *context.raft)) return false;
+  if (!context.is_leader() || !membership.can_compact(context.options, *context.raft)) return false;
   if (request.members != wire::members_hash(context.options.voters)) return false;
   if (!context.members.has(from)) return false;
   const LogEnd end{context.raft->log().last_term(), context.raft->log().last_index()};
@@ -227,7 +237,7 @@ bool CatchUp::on_rebuild(const Context& context, const Membership& membership, N
   if (request.last_term > end.term) return true;
   const Instant until =
       context.now + context.options.election_timeout_max * kRebuildRequestTimeouts;
-  const LogEnd needed = rebuilds_.ask(from, request.token, end, until);
+  const LogEnd needed = rebuilds_.register_request(from, request.token, end, until);
   context.send(from, wire::RebuildReply{.token = request.token,
                                         .last_log_term = needed.term,
                                         .last_log_index = needed.index});
@@ -240,7 +250,7 @@ ReadResult CatchUp::on_read(const Context& context, const ReadDone& input) {
   if (status == bitcask::ReadStatus::not_mine || status == bitcask::ReadStatus::taken) {
     return {status};
   }
-  if (status == bitcask::ReadStatus::rot &&
+  if (status == bitcask::ReadStatus::corruption &&
       sender_.corrupt_record_is_live(context.records().keydir())) {
     return ReadResult::of(status, sender_);
   }

@@ -10,7 +10,7 @@
 
 #include "core/node/disk/disk_health.hpp"
 #include "core/node/membership/membership.hpp"
-#include "core/node/snapshot/laggards.hpp"
+#include "core/node/snapshot/lagging_followers.hpp"
 #include "core/node/snapshot/rebuild.hpp"
 #include "core/node/snapshot/refused_install.hpp"
 #include "core/node/snapshot/snapshot_sender.hpp"
@@ -29,20 +29,20 @@ class CatchUp {
   /// Resets the snapshot transfer and its log retention. Called when the store is reopened.
   void cancel();
   /// Ends the snapshot transfer and unpins its files.
-  void end_install(bitcask::Store& store) { sender_.end(store); }
+  void end_snapshot_send(bitcask::Store& store) { sender_.end(store); }
 
   // ---- Log retention (log_retention.cpp) -----------------------------------------------------
 
   /// Returns the highest index that may be compacted.
-  [[nodiscard]] LogIndex kept_after(const Context& context, const DiskSpace& disk_space) const;
+  [[nodiscard]] LogIndex retain_after(const Context& context, const DiskSpace& disk_space) const;
   /// Whether files are retained only for followers. Call in every step, before
   /// `enforce_retention_limit()`.
-  bool keeps_files(const Context& context, const DiskSpace& disk_space);
+  bool retains_files(const Context& context, const DiskSpace& disk_space);
   /// Aborts the snapshot transfer if it pins too much log or disk space.
   void enforce_retention_limit(const Context& context, const DiskSpace& disk_space);
   /// Called when compaction is idle, which means that an aborted transfer's files have been
   /// removed.
-  void on_merged() { laggards_.merged(); }
+  void on_compaction_idle() { laggards_.on_merges_done(); }
 
   // ---- Snapshot transfers (catch_up.cpp) -----------------------------------------------------
 
@@ -52,7 +52,8 @@ class CatchUp {
   /// Returns whether the follower has installed the snapshot. The caller then tells Raft.
   [[nodiscard]] bool on_reply(const Context& context, NodeId from,
                               const wire::InstallSnapshotReply& reply);
-  void on_no_room(const Context& context, NodeId from, const wire::NoDiskSpace& peer_message);
+  void on_follower_out_of_space(const Context& context, NodeId from,
+                                const wire::NoDiskSpace& peer_message);
   /// Handles a corrupt node's snapshot request (rebuild.hpp). Returns true if the leader must step
   /// down.
   [[nodiscard]] bool on_rebuild(const Context& context, const Membership& membership, NodeId from,
@@ -60,14 +61,14 @@ class CatchUp {
   /// Whether this node is the leader and a connected follower needs a snapshot.
   [[nodiscard]] static bool follower_needs_snapshot(const Context& context);
   /// Whether a corrupt node needs a newer snapshot, and one taken now would be recent enough.
-  [[nodiscard]] bool rebuild_waits(const Context& context) const {
-    return rebuilds_.waits_for(context.store.snapshot(), context.replica.applied());
+  [[nodiscard]] bool rebuild_needs_snapshot(const Context& context) const {
+    return rebuilds_.needs_newer_snapshot(context.store.snapshot(), context.replica.applied());
   }
   ReadResult on_read(const Context& context, const ReadDone& input);
   [[nodiscard]] Instant deadline() const { return sender_.deadline(); }
 
   [[nodiscard]] const SnapshotSender& sender() const { return sender_; }
-  [[nodiscard]] const Laggards& laggards() const { return laggards_; }
+  [[nodiscard]] const LaggingFollowers& lagging_followers() const { return laggards_; }
   /// Why the leader refuses to send a snapshot. Empty if it does not.
   [[nodiscard]] const std::string& refusal() const { return refused_.reason; }
 
@@ -83,17 +84,17 @@ class CatchUp {
                                         LogIndex index) const;
   [[nodiscard]] bool should_send_snapshot(const Context& context, const NodeStatus& node_status,
                                           NodeId voter, LogIndex snapshot) const;
-  void begin_install(const Context& context, const Membership& membership,
-                     const NodeStatus& node_status);
-  void send_part(const Context& context, bool in_pieces);
+  void begin_snapshot_send(const Context& context, const Membership& membership,
+                           const NodeStatus& node_status);
+  void send_chunk(const Context& context, bool split_state);
   void abort_snapshot_send(const Context& context, SnapshotAbortReason why);
-  void watch_followers(const Context& context, const Membership& membership,
-                       const NodeStatus& node_status);
+  void check_lagging_followers(const Context& context, const Membership& membership,
+                               const NodeStatus& node_status);
   [[nodiscard]] LogIndex quorum_match_without(const Context& context, NodeId follower) const;
 
   SnapshotSender sender_;
-  Laggards laggards_;
-  Rebuilds rebuilds_;
+  LaggingFollowers laggards_;
+  RebuildRequests rebuilds_;
   RefusedInstall refused_;
   NodeId last_helped_;               // recipient of the last snapshot
   std::size_t helped_segments_ = 0;  // extra log segments retained while that recipient catches up

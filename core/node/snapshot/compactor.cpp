@@ -10,7 +10,7 @@ namespace snowflk::node {
 namespace {
 
 /// Take a snapshot once this many segments can be compacted. One is enough on an idle node.
-constexpr std::size_t kSegmentsMin = 2;
+constexpr std::size_t kSnapshotTriggerSegments = 2;
 /// Sealed segments retained for slightly lagging followers.
 constexpr std::size_t kSegmentsForFollowers = 1;
 /// Sealed segments retained while peers may request repairs. Every restart seals a segment.
@@ -30,12 +30,12 @@ std::vector<std::byte> snapshot_state(const Context& context, const Membership& 
   if (!table.has_changed()) table.encode_ids(directories);
   encode_terms(terms_until(context.raft->log(), applied), terms);
   save_machine(context.replica.machine(), membership.versions().in_use(applied), machine);
-  const auto [since, version] = membership.versions().last_activation_at(applied);
+  const auto [activated_at, version] = membership.versions().last_activation_at(applied);
   std::vector<std::byte> encoded;
   trace::encode(SnapshotState{.index = applied,
                               .digest = context.replica.digest(),
                               .stamp = last_timestamp,
-                              .version_since = since,
+                              .version_since = activated_at,
                               .version = version,
                               .as_of = membership.directories().as_of(),
                               .directories = directories,
@@ -53,8 +53,8 @@ std::vector<std::byte> snapshot_state(const Context& context, const Membership& 
 bool snapshot_is_positional(const Context& context, const Versions& versions) {
   const LogIndex snapshot = context.store.snapshot();
   if (context.replica.machine().typed() == nullptr || snapshot == LogIndex{}) return false;
-  const auto [since, version] = versions.last_activation_at(context.replica.applied());
-  return version >= machine::kFullStateMinVersion && snapshot < since;
+  const auto [activated_at, version] = versions.last_activation_at(context.replica.applied());
+  return version >= machine::kFullStateMinVersion && snapshot < activated_at;
 }
 
 /// Whether the log has entries from before the last upgrade of a user-defined type. They are
@@ -82,23 +82,25 @@ Compactor::Outcome Compactor::make_progress(const Context& context, const Member
   bitcask::Records& records = context.records();
   const bitcask::Output out = context.out();
   Outcome outcome;
-  if (expects_repairs_until_ == kNever && !context.raft->leader().nobody()) expect_repairs(context);
+  if (expects_repairs_until_ == kNever && !context.raft->leader().nobody()) {
+    retain_log_for_repairs(context);
+  }
   if (log_has_older_type(context) && !node_status.disk_space.is_full) {
     store.retire(store.record_location(context.replica.machine().upgraded_at(), 0, 1).segment);
   }
-  const bitcask::Snapshotter::LogRetention kept = log_retention(context, node_status);
+  const bitcask::Snapshotter::LogRetention retention = log_retention(context, node_status);
   const u64 disk_space =
       node_status.disk_space.is_full ? node_status.disk_space.reserve_bytes : UINT64_MAX;
-  if (snapshot_is_due(context, membership, node_status, kept) && store.can_edit()) {
+  if (snapshot_is_due(context, membership, node_status, retention) && store.can_edit()) {
     snapshots_.begin(records, store, disk_space / 16);
   }
-  outcome.has_more_work = snapshots_.make_progress(context.now, kept, records, store, out);
-  if (snapshots_.wants_state() && !merges_.is_partly_relocated()) {
-    const u64 emptied = merges_.ready().useless.size();
-    if (emptied != 0) context.emit(FilesMerged{.files = emptied});
+  outcome.has_more_work = snapshots_.make_progress(context.now, retention, records, store, out);
+  if (snapshots_.needs_freeze() && !merges_.is_partly_relocated()) {
+    const u64 obsolete_files = merges_.ready().useless.size();
+    if (obsolete_files != 0) context.emit(FilesMerged{.files = obsolete_files});
     snapshots_.freeze(context.replica.applied(),
                       snapshot_state(context, membership, node_status.last_timestamp),
-                      merges_.take_ready(), records, store);
+                      merges_.take_results(), records, store);
   }
   // Only segments that a snapshot has removed from the Raft log can be merged.
   const bool idle =
@@ -125,29 +127,33 @@ Compactor::Outcome Compactor::make_progress(const Context& context, const Member
 /// Returns how much log to retain so that followers can catch up without a snapshot.
 bitcask::Snapshotter::LogRetention Compactor::log_retention(const Context& context,
                                                             const NodeStatus& node_status) const {
-  SNOWFLK_ASSERT(node_status.kept_after <= context.replica.applied());
+  SNOWFLK_ASSERT(node_status.retain_after <= context.replica.applied());
   if (context.options.compacts_on_request) return {.after = released_};
-  if (context.is_alone()) return {.after = context.replica.applied()};
-  if (node_status.disk_space.is_full) return {.after = node_status.kept_after};
-  const bool for_repairs = context.now < expects_repairs_until_ && !compacts_all();
-  if (!for_repairs && log_has_older_type(context)) return {.after = node_status.kept_after};
-  const bitcask::Snapshotter::LogRetention kept{
-      .after = node_status.kept_after,
+  if (context.is_only_member()) return {.after = context.replica.applied()};
+  if (node_status.disk_space.is_full) return {.after = node_status.retain_after};
+  const bool for_repairs = context.now < expects_repairs_until_ && !is_compacting_manually();
+  if (!for_repairs && log_has_older_type(context)) return {.after = node_status.retain_after};
+  const bitcask::Snapshotter::LogRetention retention{
+      .after = node_status.retain_after,
       .segments = for_repairs ? kSegmentsForRepairs : kSegmentsForFollowers};
   // The log can only be cut at a segment boundary that no retained entry precedes. After a
   // truncation, the nearest such boundary may be far before the retained segments.
   const bitcask::Store& store = context.store;
-  if (expects_repairs_until_ == kNever) return kept;  // No leader yet: retain the log for repairs.
-  if (store.sealed_segments() <= kPinnedSegmentsMax) return kept;
-  const std::size_t staying = store.compactable_segments(kept.after, 0) -
-                              store.compactable_segments(kept.after, kept.segments);
-  return staying > kPinnedSegmentsMax ? bitcask::Snapshotter::LogRetention{.after = kept.after}
-                                      : kept;
+  if (expects_repairs_until_ == kNever) {
+    return retention;  // No leader yet: retain the log for repairs.
+  }
+  if (store.sealed_segments() <= kPinnedSegmentsMax) return retention;
+  const std::size_t pinned_segments =
+      store.compactable_segments(retention.after, 0) -
+      store.compactable_segments(retention.after, retention.segments);
+  return pinned_segments > kPinnedSegmentsMax
+             ? bitcask::Snapshotter::LogRetention{.after = retention.after}
+             : retention;
 }
 
 bool Compactor::snapshot_is_due(const Context& context, const Membership& membership,
                                 const NodeStatus& node_status,
-                                const bitcask::Snapshotter::LogRetention& kept) const {
+                                const bitcask::Snapshotter::LogRetention& retention) const {
   const bitcask::Store& store = context.store;
   const LogIndex applied = context.replica.applied();
   if (applied == LogIndex{} || snapshots_.step() != bitcask::SnapshotStep::idle) return false;
@@ -155,20 +161,22 @@ bool Compactor::snapshot_is_due(const Context& context, const Membership& member
   if (snapshots_.has_corrupt_hints()) return true;
   if (!membership.can_compact(context.options, *context.raft)) return false;
   if (snapshot_is_positional(context, membership.versions())) return true;
-  if (node_status.rebuild_waits) return true;
+  if (node_status.rebuild_needs_snapshot) return true;
   if (manual_ == ManualCompaction::snapshot && store.snapshot() < manual_at_) return true;
   if (context.options.compacts_on_request) {
-    const bool can_cut = store.floor() < released_ && store.compactable_segments(released_, 0) != 0;
-    return can_cut || !merges_.ready().empty();
+    const bool can_compact_log =
+        store.floor() < released_ && store.compactable_segments(released_, 0) != 0;
+    return can_compact_log || !merges_.ready().empty();
   }
   if (!node_status.disk_space.is_full && snapshots_.wastes_space(context.records(), store)) {
     return true;
   }
-  const bool urgent = store.is_quiet() || node_status.disk_space.is_full || store.is_retiring();
-  const std::size_t min_segments = urgent ? 1 : kSegmentsMin;
+  const bool urgent =
+      store.is_quiet() || node_status.disk_space.is_full || store.has_retired_segment();
+  const std::size_t min_segments = urgent ? 1 : kSnapshotTriggerSegments;
   // Also bound the memory for tracking changed keys, and the entries replayed at startup.
   const NodeBounds& bounds = context.options.bounds;
-  return store.compactable_segments(kept.after, kept.segments) >= min_segments ||
+  return store.compactable_segments(retention.after, retention.segments) >= min_segments ||
          !merges_.ready().empty() || context.records().changes() >= bounds.snapshot_changes_max ||
          applied - store.snapshot() >= bounds.snapshot_entries_max;
 }
@@ -185,9 +193,9 @@ void Compactor::begin_merge_if_due(const Context& context, bool is_full, u64 dis
              merges_.ready().empty()) {
     manual_ = ManualCompaction::none;  // The last merge has found nothing to do.
   }
-  if (context.options.compacts_on_request && !compacts_all()) return;
+  if (context.options.compacts_on_request && !is_compacting_manually()) return;
   // Deletions create garbage but too little log to trigger a snapshot, so also check when idle.
-  const bool has_garbage = store.is_quiet() && merges_.is_outdated(context.records());
+  const bool has_garbage = store.is_quiet() && merges_.needs_remeasuring(context.records());
   if (merged_after_ == store.snapshots() && !has_garbage) return;
   merged_after_ = store.snapshots();
   merges_.begin(context.records(), store, manual_ == ManualCompaction::merge || is_full,
@@ -205,14 +213,14 @@ void Compactor::release_log(const Context& context, LogIndex up_to) {
   released_ = std::max(released_, up_to == LogIndex{} ? applied : std::min(up_to, applied));
 }
 
-void Compactor::renew_snapshot(const Context& context) {
+void Compactor::replace_corrupt_snapshot(const Context& context) {
   if (!snapshots_.has_corrupt_hints()) context.emit(SnapshotDamaged{});
   snapshots_.mark_hints_corrupt();
 }
 
 /// Nodes detect log corruption at startup, and often restart together. After a start or a repair
 /// request, a node therefore retains extra log until it has known a leader for a while.
-void Compactor::expect_repairs(const Context& context) {
+void Compactor::retain_log_for_repairs(const Context& context) {
   if (!context.options.repairs) return;
   const Duration wait = context.options.election_timeout_max * limits::kRepairWaitTimeouts;
   expects_repairs_until_ =
@@ -226,13 +234,13 @@ void Compactor::on_done(const Context& context, u64 up_to) {
 }
 
 ReadResult Compactor::on_read(const Context& context, const ReadDone& input) {
-  const bitcask::ReadStatus copied =
+  const bitcask::ReadStatus copy_status =
       hint_copies_.on_read(input.id, input.bytes, context.store, context.out());
-  if (copied != bitcask::ReadStatus::not_mine) return {copied};
+  if (copy_status != bitcask::ReadStatus::not_mine) return {copy_status};
   const ReadResult merged = ReadResult::of(
       merges_.on_read(input.id, input.bytes, context.records(), context.store, context.out()),
       merges_);
-  if (merged.place && context.serves_with_damage()) merges_.skip_corrupt_record();
+  if (merged.place && context.tolerates_corrupt_values()) merges_.skip_corrupt_record();
   return merged;
 }
 

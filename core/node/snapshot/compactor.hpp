@@ -20,8 +20,8 @@ class Compactor {
   /// Status supplied by other components.
   struct NodeStatus {
     DiskSpace disk_space;
-    LogIndex kept_after;         // Followers still need the entries after this index.
-    bool rebuild_waits = false;  // A damaged follower waits for the next snapshot.
+    LogIndex retain_after;                // Followers still need the entries after this index.
+    bool rebuild_needs_snapshot = false;  // A damaged follower waits for the next snapshot.
     WallTime last_timestamp;
     std::span<const bitcask::FoundFile> files;
   };
@@ -33,7 +33,7 @@ class Compactor {
 
   void start(const Context& context, bool last_hint_lacks_rows) {
     seen_snapshots_ = context.store.snapshots();
-    if (last_hint_lacks_rows) snapshots_.found_state_hint();
+    if (last_hint_lacks_rows) snapshots_.set_has_state_hint();
   }
   /// Cancels any snapshot or merge. REQUIRES: no disk operation is in flight.
   void cancel();
@@ -46,14 +46,14 @@ class Compactor {
   /// Allows the log to be compacted up to `up_to`; see `Compact::up_to`.
   void release_log(const Context& context, LogIndex up_to);
   /// Replaces a damaged snapshot. The state in memory is intact, so this needs no peer.
-  void renew_snapshot(const Context& context);
+  void replace_corrupt_snapshot(const Context& context);
   /// Keeps more of the log for a while, because peers may ask for repairs.
-  void expect_repairs(const Context& context);
+  void retain_log_for_repairs(const Context& context);
 
   /// Handles the completion of background disk operations up to sequence number `up_to`.
   void on_done(const Context& context, u64 up_to);
   /// Handles a failed disk operation. Returns true if it was on an optional hint file copy.
-  bool on_copy_refused(const DiskRefused& input) {
+  bool on_hint_copy_error(const DiskRefused& input) {
     return hint_copies_.on_disk_error(input.sequence, input.error);
   }
   /// Handles a failed disk operation. Returns true if it belongs to a snapshot or merge, which then
@@ -68,13 +68,13 @@ class Compactor {
   }
 
   /// Whether compact_all() has work left.
-  [[nodiscard]] bool compacts_all() const { return manual_ != ManualCompaction::none; }
+  [[nodiscard]] bool is_compacting_manually() const { return manual_ != ManualCompaction::none; }
   [[nodiscard]] bool is_snapshotting() const {
     return snapshots_.step() != bitcask::SnapshotStep::idle || hint_copies_.active();
   }
   [[nodiscard]] bool is_merging() const { return merges_.step() != bitcask::MergeStep::idle; }
   [[nodiscard]] bool is_active() const {
-    return compacts_all() || is_snapshotting() || is_merging();
+    return is_compacting_manually() || is_snapshotting() || is_merging();
   }
   /// Whether the disk may still read from this object's write buffers.
   [[nodiscard]] bool busy() const {
@@ -92,7 +92,7 @@ class Compactor {
   void check_invariants(const Context& context) const {
     SNOWFLK_ASSERT(context.store.floor() <= context.store.snapshot());
     SNOWFLK_ASSERT(context.store.snapshot() <= context.replica.applied());
-    SNOWFLK_ASSERT(!compacts_all() || manual_at_ <= context.replica.applied());
+    SNOWFLK_ASSERT(!is_compacting_manually() || manual_at_ <= context.replica.applied());
   }
 
  private:
@@ -103,7 +103,7 @@ class Compactor {
       const Context& context, const NodeStatus& node_status) const;
   [[nodiscard]] bool snapshot_is_due(const Context& context, const Membership& membership,
                                      const NodeStatus& node_status,
-                                     const bitcask::Snapshotter::LogRetention& kept) const;
+                                     const bitcask::Snapshotter::LogRetention& retention) const;
   void begin_merge_if_due(const Context& context, bool is_full, u64 disk_space);
 
   bitcask::Snapshotter snapshots_;

@@ -19,13 +19,15 @@ constexpr u64 kCheckpointBytesMax = 16ULL << 20;
 }  // namespace
 
 std::vector<bitcask::FoundFile> InstallCheckpoint::files() const {
-  std::vector<bitcask::FoundFile> all;
-  all.reserve(merged.size() + hints.size());
-  for (const auto& one : merged) {
-    all.push_back({{bitcask::FileKind::merged, one.number}, one.bytes});
+  std::vector<bitcask::FoundFile> all_files;
+  all_files.reserve(merged.size() + hints.size());
+  for (const auto& entry : merged) {
+    all_files.push_back({{bitcask::FileKind::merged, entry.number}, entry.bytes});
   }
-  for (const auto& one : hints) all.push_back({{bitcask::FileKind::hint, one.number}, one.bytes});
-  return all;
+  for (const auto& entry : hints) {
+    all_files.push_back({{bitcask::FileKind::hint, entry.number}, entry.bytes});
+  }
+  return all_files;
 }
 
 std::vector<std::byte> encode_checkpoint(const InstallCheckpoint& checkpoint) {
@@ -80,7 +82,7 @@ std::optional<InstallCheckpoint> CheckpointSearch::make_progress(bitcask::Store&
     const bitcask::FileId file{bitcask::FileKind::hint, found->file};
     out.disk.issue(bitcask::Lane::background, bitcask::Sync{.file = file});
   }
-  for (const bitcask::FoundFile& useless : unlisted_) store.discard(useless.file);
+  for (const bitcask::FoundFile& orphan : unlisted_) store.discard(orphan.file);
   *this = {};
   return found;
 }
@@ -108,16 +110,17 @@ std::optional<InstallCheckpoint> CheckpointSearch::validate_checkpoint() {
       reader_.bytes(), [](Bytes, u64) {}, [&](Bytes state) { found = decode_checkpoint(state); });
   if (!found) return std::nullopt;
   found->file = read.file.number;
-  std::vector<bitcask::FoundFile> named = found->files();
-  named.push_back(read);
+  std::vector<bitcask::FoundFile> referenced = found->files();
+  referenced.push_back(read);
   const auto less = [](const bitcask::FoundFile& a, const bitcask::FoundFile& b) {
     return std::tie(a.file, a.size) < std::tie(b.file, b.size);
   };
-  std::ranges::sort(named, less);
+  std::ranges::sort(referenced, less);
   // Reject a stale checkpoint, whose files have since been installed or deleted.
-  if (!std::ranges::includes(unlisted_, named, less)) return std::nullopt;
-  std::erase_if(unlisted_,
-                [&](const auto& one) { return std::ranges::binary_search(named, one, less); });
+  if (!std::ranges::includes(unlisted_, referenced, less)) return std::nullopt;
+  std::erase_if(unlisted_, [&](const auto& entry) {
+    return std::ranges::binary_search(referenced, entry, less);
+  });
   return found;
 }
 

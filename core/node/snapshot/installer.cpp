@@ -26,8 +26,8 @@ void Installer::cancel(const Options& options) {
   shortage_ = {};
 }
 
-void Installer::on_part(const Context& context, NodeId from, const wire::InstallSnapshot& message,
-                        const std::optional<StatePiece>& piece) {
+void Installer::on_chunk(const Context& context, NodeId from, const wire::InstallSnapshot& message,
+                         const std::optional<StatePiece>& piece) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   // Accept chunks only from the current leader, as learned from its heartbeats.
   if (message.term != context.term() || context.raft->leader() != from) return;
@@ -38,28 +38,30 @@ void Installer::on_part(const Context& context, NodeId from, const wire::Install
         wire::InstallSnapshotReply{
             .term = message.term, .last_included_index = index, .next_part = 0, .installed = true});
   }
-  take_part(context, from, message, piece);
+  store_chunk(context, from, message, piece);
 }
 
-void Installer::take_part(const Context& context, NodeId from, const wire::InstallSnapshot& message,
-                          const std::optional<StatePiece>& piece) {
+void Installer::store_chunk(const Context& context, NodeId from,
+                            const wire::InstallSnapshot& message,
+                            const std::optional<StatePiece>& piece) {
   SNOWFLK_ASSERT(!is_installing());
   if (search_.active()) return;  // The leader resends the chunk.
   const LogIndex index = message.last_included_index;
   if (refused_.peer == from && refused_.index == index) return;
-  const SnapshotPart part{
+  const SnapshotChunk part{
       .number = message.part, .done = message.done, .data = message.data, .piece = piece};
-  const auto why =
+  const auto rejection =
       receiver_.take(from, index, message.last_included_term, part, context.options, context.store);
-  if (!why) return;
+  if (!rejection) return;
   refused_ = {.peer = from,
               .index = index,
               .reason = "this node stays behind, because the snapshot of " +
-                        text_of(std::vector{from}) + " is refused: " + *why};
+                        text_of(std::vector{from}) + " is refused: " + *rejection};
 }
 
-bool Installer::on_behind(const Context& context, NodeId from, const wire::FollowerBehind& notice,
-                          const NodeStatus& node_status) {
+bool Installer::on_follower_behind(const Context& context, NodeId from,
+                                   const wire::FollowerBehind& notice,
+                                   const NodeStatus& node_status) {
   SNOWFLK_ASSERT(!is_installing());
   if (context.raft && context.raft->leader() != from) return false;
   if (context.raft && node_status.is_merging) {
@@ -69,20 +71,21 @@ bool Installer::on_behind(const Context& context, NodeId from, const wire::Follo
   const bool for_snapshot = receiver_.lacks_space();
   if (!for_snapshot && !(context.raft && node_status.refuses_entries)) return false;
   const Duration timeout = context.options.election_timeout_max;
-  const Duration lasted = shortage_.lasts(
+  const Duration stalled_for = shortage_.stall_duration(
       context.now, {.last = context.store.last_index(), .part = receiver_.next_part()}, timeout);
-  if (lasted < timeout) return false;
+  if (stalled_for < timeout) return false;
   // The leader's data may have shrunk enough to fit in the space of the chunks received so far.
   const u64 received = receiver_.bytes();
   if (for_snapshot && notice.bytes <= received && receiver_.can_drop() &&
-      shortage_.tries(notice.bytes)) {
+      shortage_.should_restart_transfer(notice.bytes)) {
     shortage_.end();
     receiver_.drop(context.store);
     return false;
   }
-  const bool has_waited = lasted >= timeout + kWaitPerByte * static_cast<i64>(notice.bytes);
-  const u64 own = context.store.stored_bytes();
-  const bool would_fit = own != 0 && notice.bytes + node_status.reserve_bytes <= own + received;
+  const bool has_waited = stalled_for >= timeout + kWaitPerByte * static_cast<i64>(notice.bytes);
+  const u64 local_bytes = context.store.stored_bytes();
+  const bool would_fit =
+      local_bytes != 0 && notice.bytes + node_status.reserve_bytes <= local_bytes + received;
   if (has_waited && would_fit && can_safely_drop_data(context, notice, node_status)) return true;
   if (for_snapshot || has_waited) context.send(from, wire::NoDiskSpace{for_snapshot});
   return false;
@@ -99,16 +102,16 @@ void Installer::resume(const Context& context) {
 
 bool Installer::make_progress(const Context& context, Term term) {
   SNOWFLK_ASSERT(is_active() && !is_installing());
-  const bool useless = context.raft && context.has_entry(receiver_.index(), receiver_.term());
-  if (useless && receiver_.can_drop()) {
+  const bool is_obsolete = context.raft && context.has_entry(receiver_.index(), receiver_.term());
+  if (is_obsolete && receiver_.can_drop()) {
     receiver_.drop(context.store);
     return false;
   }
   const bool has_more_work = receiver_.make_progress(context.now, context.store, context.out());
-  if (receiver_.step() == SnapshotReceiver::ReceiveStage::complete && !useless) {
+  if (receiver_.step() == SnapshotReceiver::ReceiveStage::complete && !is_obsolete) {
     context.emit(SnapshotReceived{.index = receiver_.index(), .from = receiver_.from()});
     receiver_.begin_install();
-  } else if (receiver_.take_answer()) {
+  } else if (receiver_.take_reply_due()) {
     context.send(receiver_.from(),
                  wire::InstallSnapshotReply{.term = term,
                                             .last_included_index = receiver_.index(),
@@ -120,7 +123,7 @@ bool Installer::make_progress(const Context& context, Term term) {
 
 void Installer::install(const Context& context) const {
   SNOWFLK_ASSERT(is_installing() && !context.raft);
-  SNOWFLK_ASSERT(context.store.at_rest());
+  SNOWFLK_ASSERT(context.store.is_quiescent());
   if (context.phase == Phase::refusing) {
     return context.store.replace(receiver_.edit(), receiver_.term(), context.out());
   }

@@ -41,14 +41,15 @@ class Installer {
   void cancel(const Options& options);
 
   /// Handles a snapshot chunk on a running node, after checking its term and sender.
-  void on_part(const Context& context, NodeId from, const wire::InstallSnapshot& message,
-               const std::optional<StatePiece>& piece);
+  void on_chunk(const Context& context, NodeId from, const wire::InstallSnapshot& message,
+                const std::optional<StatePiece>& piece);
   /// Stores a chunk that the caller has already validated.
-  void take_part(const Context& context, NodeId from, const wire::InstallSnapshot& message,
-                 const std::optional<StatePiece>& piece);
+  void store_chunk(const Context& context, NodeId from, const wire::InstallSnapshot& message,
+                   const std::optional<StatePiece>& piece);
   /// Returns true if the node must delete its data to make space for a snapshot.
-  [[nodiscard]] bool on_behind(const Context& context, NodeId from,
-                               const wire::FollowerBehind& notice, const NodeStatus& node_status);
+  [[nodiscard]] bool on_follower_behind(const Context& context, NodeId from,
+                                        const wire::FollowerBehind& notice,
+                                        const NodeStatus& node_status);
 
   /// Advances the search begun by start(). Must be called before `make_progress()`.
   void resume(const Context& context);
@@ -63,7 +64,7 @@ class Installer {
     return receiver_.on_disk_error(input.sequence, input.error);
   }
   ReadResult on_read(const Context& context, const ReadDone& input) {
-    return ReadResult::taken_if(search_.on_read(input.id, input.bytes, context.out()));
+    return ReadResult::handled_if(search_.on_read(input.id, input.bytes, context.out()));
   }
   [[nodiscard]] Instant deadline() const { return receiver_.deadline(); }
 

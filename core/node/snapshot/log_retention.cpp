@@ -13,7 +13,7 @@ constexpr std::size_t kFollowerLagSegmentsMax = 8;
 constexpr u64 kLowSpaceRetentionFactor = 2;
 
 /// How many sealed segments have entries after `index`.
-std::size_t sealed_after(const bitcask::Store& store, LogIndex index) {
+std::size_t sealed_segments_after(const bitcask::Store& store, LogIndex index) {
   return store.sealed_segments() - store.compactable_segments(index, 0);
 }
 
@@ -29,39 +29,42 @@ void CatchUp::cancel() {
 bool CatchUp::may_keep_log_after(const Context& context, const DiskSpace& disk_space,
                                  LogIndex index) const {
   const bitcask::Store& store = context.store;
-  const std::size_t sealed = sealed_after(store, index);
-  const std::size_t unapplied = std::min(sealed, sealed_after(store, context.replica.applied()));
+  const std::size_t sealed = sealed_segments_after(store, index);
+  const std::size_t unapplied =
+      std::min(sealed, sealed_segments_after(store, context.replica.applied()));
   if (!disk_space.is_low) return sealed - unapplied <= kFollowerLagSegmentsMax + helped_segments_;
-  const u64 bytes = store.bytes_of_sealed(sealed) - store.bytes_of_sealed(unapplied);
+  const u64 bytes = store.sealed_segment_bytes(sealed) - store.sealed_segment_bytes(unapplied);
   return sealed - unapplied <= kFollowerLagSegmentsMax &&
          bytes <= kLowSpaceRetentionFactor * disk_space.reserve_bytes;
 }
 
-LogIndex CatchUp::kept_after(const Context& context, const DiskSpace& disk_space) const {
+LogIndex CatchUp::retain_after(const Context& context, const DiskSpace& disk_space) const {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   LogIndex after = context.replica.applied();
   if (sender_.active()) after = std::min(after, sender_.index());
-  if (!context.leads()) return after;
+  if (!context.is_leader()) return after;
   for (const NodeId voter : context.members.ids()) {
     const raft::Progress& progress = context.raft->progress(voter);
     if (progress.match_index >= after || progress.state == raft::ProgressState::snapshot) continue;
-    const bool answers =
+    const bool is_responsive =
         context.now - progress.last_contact < context.options.election_timeout_max * 2;
     const bool has_space = context.now >= laggards_.of(voter).no_log_until;
-    if (answers && has_space && may_keep_log_after(context, disk_space, progress.match_index)) {
+    if (is_responsive && has_space &&
+        may_keep_log_after(context, disk_space, progress.match_index)) {
       after = progress.match_index;
     }
   }
   return after;
 }
 
-bool CatchUp::keeps_files(const Context& context, const DiskSpace& disk_space) {
+bool CatchUp::retains_files(const Context& context, const DiskSpace& disk_space) {
   const bitcask::Store& store = context.store;
   if (sender_.active()) helped_segments_ = sender_.bytes() / store.segment_bytes();
   helped_segments_ = std::min(helped_segments_, store.sealed_segments());
   if (sender_.active()) return true;
-  return store.sealed_segments() > 2 && sealed_after(store, kept_after(context, disk_space)) >=
-                                            sealed_after(store, context.replica.applied()) + 2;
+  return store.sealed_segments() > 2 &&
+         sealed_segments_after(store, retain_after(context, disk_space)) >=
+             sealed_segments_after(store, context.replica.applied()) + 2;
 }
 
 /// The log after the snapshot is retained during a transfer, or the follower would need one

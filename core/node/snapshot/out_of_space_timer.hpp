@@ -21,7 +21,7 @@ class OutOfSpaceTimer {
 
   /// Called when a leader's message finds the node out of space. Returns how long it has been stuck
   /// at `position`. A silence longer than `gap` resets the timer, because the message may be stale.
-  Duration lasts(Instant now, const Position& position, Duration gap) {
+  Duration stall_duration(Instant now, const Position& position, Duration gap) {
     if (since_ == kNever || position != position_ || now - seen_at_ > gap) since_ = now;
     position_ = position;
     seen_at_ = now;
@@ -31,7 +31,9 @@ class OutOfSpaceTimer {
   void end() { since_ = kNever; }
   /// Whether to restart the transfer for a snapshot of size `bytes`. Returns true only if that is
   /// smaller than every size tried before.
-  bool tries(u64 bytes) { return bytes < std::exchange(tried_, std::min(tried_, bytes)); }
+  bool should_restart_transfer(u64 bytes) {
+    return bytes < std::exchange(tried_, std::min(tried_, bytes));
+  }
 
  private:
   Position position_;

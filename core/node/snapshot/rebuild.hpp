@@ -34,7 +34,7 @@ struct Rebuild {
   SNOWFLK_STATE(token, ask_at, needed, sender_term);
 
   /// The position from any one reply is sufficient, so keep the lowest.
-  void hear(const wire::RebuildReply& reply) {
+  void record_reply(const wire::RebuildReply& reply) {
     const LogEnd end{reply.last_log_term, reply.last_log_index};
     if (reply.token == token) needed = std::min(needed.value_or(end), end);
   }
@@ -42,37 +42,37 @@ struct Rebuild {
 };
 
 /// The rebuild requests that a leader has answered.
-class Rebuilds {
+class RebuildRequests {
  public:
   /// Returns the position that the node's snapshot must reach: the leader's log `end` when `token`
   /// was first seen. The request expires at `until`.
-  LogEnd ask(NodeId node, u64 token, const LogEnd& end, Instant until) {
-    const auto known = std::ranges::find(asked_, node, &PendingRebuild::node);
-    const bool same = known != asked_.end() && known->token == token;
-    const LogEnd needed = same ? known->needed : end;
+  LogEnd register_request(NodeId node, u64 token, const LogEnd& end, Instant until) {
+    const auto existing = std::ranges::find(asked_, node, &PendingRebuild::node);
+    const bool same_token = existing != asked_.end() && existing->token == token;
+    const LogEnd needed = same_token ? existing->needed : end;
     forget(node);
     asked_.push_back({.node = node, .token = token, .needed = needed, .until = until});
     return needed;
   }
   void forget(NodeId node) {
-    std::erase_if(asked_, [&](const PendingRebuild& asked) { return asked.node == node; });
+    std::erase_if(asked_, [&](const PendingRebuild& pending) { return pending.node == node; });
   }
   /// Removes requests that have expired or were answered in another term.
   void expire(Instant now, Term term) {
-    std::erase_if(asked_, [&](const PendingRebuild& asked) {
-      return asked.until <= now || asked.needed.term != term;
+    std::erase_if(asked_, [&](const PendingRebuild& pending) {
+      return pending.until <= now || pending.needed.term != term;
     });
   }
 
   /// The index that a snapshot for `node` must reach, or 0 if it has not requested a rebuild.
-  [[nodiscard]] LogIndex needed_by(NodeId node) const {
-    const auto known = std::ranges::find(asked_, node, &PendingRebuild::node);
-    return known == asked_.end() ? LogIndex{} : known->needed.index;
+  [[nodiscard]] LogIndex required_index_for(NodeId node) const {
+    const auto existing = std::ranges::find(asked_, node, &PendingRebuild::node);
+    return existing == asked_.end() ? LogIndex{} : existing->needed.index;
   }
   /// Whether a snapshot at `next` would satisfy a request that the snapshot at `last` does not.
-  [[nodiscard]] bool waits_for(LogIndex last, LogIndex next) const {
-    return std::ranges::any_of(asked_, [&](const PendingRebuild& asked) {
-      return last < asked.needed.index && asked.needed.index <= next;
+  [[nodiscard]] bool needs_newer_snapshot(LogIndex last, LogIndex next) const {
+    return std::ranges::any_of(asked_, [&](const PendingRebuild& pending) {
+      return last < pending.needed.index && pending.needed.index <= next;
     });
   }
 

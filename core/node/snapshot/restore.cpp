@@ -16,22 +16,22 @@ void Restore::begin(const bitcask::Store& store, std::span<const bitcask::FoundF
   begun_ = true;
   first_version_ = options.first_version;
   founders_ = options.voters;
-  prepare(replica.machine(), options);
+  init_machine(replica.machine(), options);
   const bitcask::Manifest& manifest = store.durable_manifest();
   snapshot_ = manifest.snapshot;
   keys_ = manifest.key_count.keys;
-  u64 all_bytes = 0;
+  u64 total_hint_bytes = 0;
   for (const auto& [number, bytes] : manifest.hints) {
     const bool has_copy = has_file(files, {bitcask::FileKind::hint_copy, number}, bytes);
     hints_.push_back({.number = number, .bytes = bytes, .has_copy = has_copy});
     if (!has_file(files, {bitcask::FileKind::hint, number}, bytes)) {
       fall_back_to_copy(hints_.back());
     }
-    all_bytes += bytes;
+    total_hint_bytes += bytes;
   }
   // Reserve no memory for a key count that is too large for the hints to hold.
   const u64 key_bytes = manifest.key_count.mean_bytes;
-  if (keys_ != 0 && keys_ <= all_bytes / (key_bytes + 1)) {
+  if (keys_ != 0 && keys_ <= total_hint_bytes / (key_bytes + 1)) {
     replica.records().reserve(keys_, key_bytes);
   }
   if (!hints_.empty()) read_file(out);
@@ -50,9 +50,9 @@ bool Restore::fall_back_to_copy(Hint& hint) {
 /// trailing chunks. Files written before snowflk 0.3 do not reveal which.
 bitcask::ReadStatus Restore::read_all_copies(bitcask::Output out) {
   SNOWFLK_ASSERT(next_ + 1 == hints_.size());
-  bool any = false;
-  for (Hint& hint : hints_) any = fall_back_to_copy(hint) || any;
-  if (!any) return bitcask::ReadStatus::rot;
+  bool has_any_copy = false;
+  for (Hint& hint : hints_) has_any_copy = fall_back_to_copy(hint) || has_any_copy;
+  if (!has_any_copy) return bitcask::ReadStatus::corruption;
   next_ = 0;
   read_file(out);
   return bitcask::ReadStatus::taken;
@@ -68,11 +68,11 @@ void Restore::read_file(bitcask::Output out) {
   read_next_range(out);
 }
 
-bitcask::ReadStatus Restore::missed(bitcask::ReadFault fault, bitcask::Output out) {
-  const bitcask::ReadVerdict verdict = tries_.missed(fault);
+bitcask::ReadStatus Restore::on_failed_read(bitcask::ReadFault fault, bitcask::Output out) {
+  const bitcask::ReadVerdict verdict = tries_.on_failed_read(fault);
   if (verdict != bitcask::ReadVerdict::again && !fall_back_to_copy(hints_[next_])) {
-    return verdict == bitcask::ReadVerdict::rot ? bitcask::ReadStatus::rot
-                                                : bitcask::ReadStatus::failed;
+    return verdict == bitcask::ReadVerdict::corruption ? bitcask::ReadStatus::corruption
+                                                       : bitcask::ReadStatus::failed;
   }
   read_file(out);
   return bitcask::ReadStatus::taken;
@@ -89,10 +89,12 @@ bitcask::ReadStatus Restore::on_read(bitcask::DiskReadId id,
                                      std::expected<Bytes, bitcask::DiskError> bytes,
                                      machine::Replica& replica, bitcask::Output out) {
   if (!begun_ || done() || id != read_.id) return bitcask::ReadStatus::not_mine;
-  if (!bytes || bytes->empty()) return missed(bitcask::ReadFault::too_short, out);
-  const Bytes got = bytes->first(std::min<std::size_t>(bytes->size(), read_.length));
-  read_.offset += got.size();
-  if (!take(got, replica)) return missed(bitcask::ReadFault::checksum, out);
+  if (!bytes || bytes->empty()) return on_failed_read(bitcask::ReadFault::too_short, out);
+  const Bytes received = bytes->first(std::min<std::size_t>(bytes->size(), read_.length));
+  read_.offset += received.size();
+  if (!decode_hint_bytes(received, replica)) {
+    return on_failed_read(bitcask::ReadFault::checksum, out);
+  }
   if (!refusal_.empty()) return bitcask::ReadStatus::failed;
   if (read_.offset < hints_[next_].bytes) {
     read_next_range(out);
@@ -101,7 +103,7 @@ bitcask::ReadStatus Restore::on_read(bitcask::DiskReadId id,
   const bool is_last = next_ + 1 == hints_.size();
   // The last hint file must match the snapshot index in the manifest.
   if (!decoder_.at_end() || (is_last && index_ != snapshot_)) {
-    return missed(bitcask::ReadFault::checksum, out);
+    return on_failed_read(bitcask::ReadFault::checksum, out);
   }
   if (is_last && keys_ != 0 && keys_ != replica.records().keydir().size()) {
     return read_all_copies(out);
@@ -115,26 +117,26 @@ bitcask::ReadStatus Restore::on_read(bitcask::DiskReadId id,
   return bitcask::ReadStatus::taken;
 }
 
-bool Restore::take(Bytes bytes, machine::Replica& replica) {
-  bool good = true;
-  const bool whole = decoder_.feed(
+bool Restore::decode_hint_bytes(Bytes bytes, machine::Replica& replica) {
+  bool state_valid = true;
+  const bool decoded = decoder_.feed(
       bytes,
-      [&](Bytes key, u64 place) {
+      [&](Bytes key, u64 packed_location) {
         has_rows_ = true;
-        replica.records().load(key, place);
+        replica.records().load(key, packed_location);
       },
-      [&](Bytes state) { good = good && take_state(state, replica); },
+      [&](Bytes state) { state_valid = state_valid && load_state(state, replica); },
       [&](Bytes key, u64 ms) {
         has_rows_ = true;
         replica.records().load_expiry(key, {static_cast<i64>(ms)});
       });
-  return whole && good;
+  return decoded && state_valid;
 }
 
-bool Restore::take_state(Bytes bytes, machine::Replica& replica) {
+bool Restore::load_state(Bytes bytes, machine::Replica& replica) {
   const auto state = trace::decode<SnapshotState>(bytes);
-  auto rest = state ? decode_extension(*state, bytes) : std::nullopt;
-  if (!rest) return false;
+  auto extension = state ? decode_extension(*state, bytes) : std::nullopt;
+  if (!extension) return false;
   auto terms = decode_terms(state->terms);
   if (!terms || terms->empty() || terms->back().last != state->index) return false;
   index_ = state->index;
@@ -143,18 +145,18 @@ bool Restore::take_state(Bytes bytes, machine::Replica& replica) {
   version_ = state->version;
   terms_ = std::move(*terms);
   // A snapshot restored from a backup may have different initial members.
-  directories_ = rest->table.has_changed()
-                     ? std::move(rest->table)
+  directories_ = extension->table.has_changed()
+                     ? std::move(extension->table)
                      : DirectoryTable::of(state->as_of, founders_, state->directories)
                            .value_or(DirectoryTable{});
-  configured_ = std::move(rest->configured);
-  replica.sessions() = std::move(rest->sessions);
-  deadlines_ = rest->deadlines.count;
-  replica.records().set_time(rest->deadlines.time);
+  configured_ = std::move(extension->configured);
+  replica.sessions() = std::move(extension->sessions);
+  deadlines_ = extension->deadlines.count;
+  replica.records().set_time(extension->deadlines.time);
   replica.restore(state->index, state->digest);
   // Load only the final state. Earlier hint files may use an obsolete field order.
   if (index_ != snapshot_) return true;
-  const machine::LoadedScenario loaded = load_machine(*state, first_version_, replica.machine());
+  const machine::LoadResult loaded = load_machine(*state, first_version_, replica.machine());
   if (!loaded) refusal_ = loaded.error();
   return true;
 }

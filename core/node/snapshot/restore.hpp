@@ -28,7 +28,7 @@ class Restore {
                               machine::Replica& replica, bitcask::Output out);
 
   /// The corrupt file. REQUIRES: on_read() reported corruption.
-  [[nodiscard]] bitcask::FileId rotten() const { return read_.file; }
+  [[nodiscard]] bitcask::FileId corrupt_location() const { return read_.file; }
   /// Why the state machine rejected an intact snapshot, in which case on_read() returns `failed`.
   /// Otherwise empty.
   [[nodiscard]] const std::string& refusal() const { return refusal_; }
@@ -58,9 +58,9 @@ class Restore {
   bitcask::ReadStatus read_all_copies(bitcask::Output out);
   void read_next_range(bitcask::Output out);
   void read_file(bitcask::Output out);
-  bitcask::ReadStatus missed(bitcask::ReadFault fault, bitcask::Output out);
-  [[nodiscard]] bool take(Bytes bytes, machine::Replica& replica);
-  [[nodiscard]] bool take_state(Bytes bytes, machine::Replica& replica);
+  bitcask::ReadStatus on_failed_read(bitcask::ReadFault fault, bitcask::Output out);
+  [[nodiscard]] bool decode_hint_bytes(Bytes bytes, machine::Replica& replica);
+  [[nodiscard]] bool load_state(Bytes bytes, machine::Replica& replica);
 
   bool begun_ = false;
   bool used_copy_ = false;

@@ -6,7 +6,7 @@
 #include "core/base/assert.hpp"
 #include "core/bitcask/format/merged_file.hpp"
 #include "core/bitcask/format/record.hpp"
-#include "core/node/snapshot/snapshot_parts.hpp"
+#include "core/node/snapshot/snapshot_chunks.hpp"
 #include "core/node/snapshot/snapshot_state.hpp"
 
 namespace snowflk::node {
@@ -14,7 +14,7 @@ void SnapshotReceiver::drop(bitcask::Store& store) {
   SNOWFLK_ASSERT(can_drop());
   if (!active()) return;
   if (received_.file != 0) store.discard({bitcask::FileKind::hint, received_.file});
-  for (const bitcask::FoundFile& made : received_.files()) store.discard(made.file);
+  for (const bitcask::FoundFile& written_file : received_.files()) store.discard(written_file.file);
   if (file_.step() != bitcask::FileWriterState::closed) store.discard(file_.file());
   hint_.drop(store);
   *this = SnapshotReceiver{file_bytes_};
@@ -27,28 +27,30 @@ void SnapshotReceiver::resume(const InstallCheckpoint& checkpoint) {
 }
 
 /// Chunks from different series must not be mixed: one could resurrect a key that the other omits.
-bool SnapshotReceiver::continues_with(NodeId from, LogIndex index, u64 part) const {
-  if (from != received_.from || first_of_series(part) != first_of_series(next_part_)) return false;
-  if (first_of_series(part) != 0) return index >= received_.index;
+bool SnapshotReceiver::continues_transfer(NodeId from, LogIndex index, u64 part) const {
+  if (from != received_.from || first_chunk_of_series(part) != first_chunk_of_series(next_part_)) {
+    return false;
+  }
+  if (first_chunk_of_series(part) != 0) return index >= received_.index;
   return index == received_.index && part != 0;
 }
 
 std::optional<std::string> SnapshotReceiver::take(NodeId from, LogIndex index, Term term,
-                                                  const SnapshotPart& part, const Options& options,
+                                                  const SnapshotChunk& part, const Options& options,
                                                   bitcask::Store& store) {
   if (step_ >= ReceiveStage::finishing || !part_.empty()) return {};
-  if (!continues_with(from, index, part.number)) {
+  if (!continues_transfer(from, index, part.number)) {
     if (!can_drop()) return {};  // The leader resends the chunk.
     drop(store);
     received_.from = from;
-    next_part_ = first_of_series(part.number);
+    next_part_ = first_chunk_of_series(part.number);
   }
   received_.index = index;
   received_.term = term;
-  step_ = ReceiveStage::answering;
+  step_ = ReceiveStage::writing_chunk;
   if (!pieces_.includes(part)) next_part_ -= pieces_.forget();
   if (part.number != next_part_) return {};
-  if (part.done || part.piece) return take_state(part, options, store);
+  if (part.done || part.piece) return load_state(part, options, store);
   next_part_ += 1;
   for (bitcask::Keydir* rows : {&keys_, &deadlines_}) {
     if (rows->size() == 0) {
@@ -62,7 +64,7 @@ std::optional<std::string> SnapshotReceiver::take(NodeId from, LogIndex index, T
 
 /// The state is validated before it is written: the node must not give up its data for a snapshot
 /// from which it cannot start.
-std::optional<std::string> SnapshotReceiver::take_state(const SnapshotPart& part,
+std::optional<std::string> SnapshotReceiver::load_state(const SnapshotChunk& part,
                                                         const Options& options,
                                                         bitcask::Store& store) {
   SNOWFLK_ASSERT(part.number == next_part_);
@@ -89,10 +91,10 @@ std::optional<std::string> SnapshotReceiver::take_state(const SnapshotPart& part
 void SnapshotReceiver::add_rows(bitcask::Store& store) {
   SNOWFLK_ASSERT(file_.step() == bitcask::FileWriterState::open);
   SNOWFLK_ASSERT(taken_ <= part_.size());
-  Bytes left = Bytes{part_}.subspan(taken_);
-  while (!left.empty() && portion_.size() < store.io_chunk_bytes()) {
-    Bytes rest = left;
-    const auto row = take_row(rest);
+  Bytes remaining = Bytes{part_}.subspan(taken_);
+  while (!remaining.empty() && portion_.size() < store.io_chunk_bytes()) {
+    Bytes rest = remaining;
+    const auto row = consume_row(rest);
     if (!row) {  // Malformed; a correct leader never sends this.
       drop(store);
       return;
@@ -114,36 +116,36 @@ void SnapshotReceiver::add_rows(bitcask::Store& store) {
     } else {
       keys_.put(row->key, bitcask::HintEncoder::kErased);
     }
-    taken_ += left.size() - rest.size();
-    left = rest;
+    taken_ += remaining.size() - rest.size();
+    remaining = rest;
   }
-  if (!left.empty()) return;
+  if (!remaining.empty()) return;
   part_.clear();
   taken_ = 0;
 }
 
 /// Returns true if more work is ready.
 bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask::Output out) {
-  SNOWFLK_ASSERT(writing_ == Writing::records);
+  SNOWFLK_ASSERT(writing_ == WriteStage::records);
   switch (file_.step()) {
     case bitcask::FileWriterState::busy: return false;
     case bitcask::FileWriterState::synced:
       received_.merged.push_back({.number = file_.file().number, .bytes = file_.size()});
       file_.close();
-      writing_ = Writing::hint;
+      writing_ = WriteStage::hint;
       return true;
     case bitcask::FileWriterState::full:
-      if (retry_at_ == kNever) retry_at_ = now + bitcask::Rotation::kNoSpaceRetryDelay;
+      if (retry_at_ == kNever) retry_at_ = now + bitcask::SegmentRotator::kNoSpaceRetryDelay;
       if (now < retry_at_) return false;
       retry_at_ = kNever;
       [[fallthrough]];
     case bitcask::FileWriterState::closed: {
       if (part_.empty()) return false;
-      const u64 least = bitcask::kMergedHeaderBytes + part_.size() + bitcask::kBlockBytes;
+      const u64 min_file_bytes = bitcask::kMergedHeaderBytes + part_.size() + bitcask::kBlockBytes;
       const u64 number = store.allocate_file_number();
       file_.create({bitcask::FileKind::merged, number},
                    std::max(std::min(file_bytes_, store.sizes().most),
-                            bitcask::align_up(least, bitcask::kBlockBytes)),
+                            bitcask::align_up(min_file_bytes, bitcask::kBlockBytes)),
                    out, store.sizes().headroom);
       portion_.clear();
       bitcask::encode_merged_header({.identity = store.identity(), .number = number}, portion_);
@@ -154,10 +156,10 @@ bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask
   add_rows(store);
   if (!active()) return false;
   const bool is_full = !part_.empty() && portion_.size() < store.io_chunk_bytes();
-  const bool ends = is_full || step_ == ReceiveStage::finishing;
-  if (portion_.size() >= store.io_chunk_bytes() || (ends && !portion_.empty())) {
+  const bool finishes_file = is_full || step_ == ReceiveStage::finishing;
+  if (portion_.size() >= store.io_chunk_bytes() || (finishes_file && !portion_.empty())) {
     file_.write(portion_, out);
-  } else if (ends) {
+  } else if (finishes_file) {
     file_.sync(out);
   }
   return false;
@@ -165,20 +167,20 @@ bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask
 
 /// Writes a hint file, followed by a checkpoint unless the transfer is complete.
 bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::Output out) {
-  SNOWFLK_ASSERT(writing_ != Writing::records);
+  SNOWFLK_ASSERT(writing_ != WriteStage::records);
   if (!hint_.done()) {
     return hint_.make_progress(now, {.keys = keys_, .state = state_, .deadlines = &deadlines_},
                                store, out);
   }
-  const bitcask::ManifestFile written = hint_.listed();
+  const bitcask::ManifestFile written = hint_.manifest_entry();
   hint_.begin();
   keys_.clear();
   deadlines_.clear();
-  if (writing_ == Writing::checkpoint) {
-    const u64 former = std::exchange(received_.file, written.number);
-    if (former != 0) store.discard({bitcask::FileKind::hint, former});
+  if (writing_ == WriteStage::checkpoint) {
+    const u64 previous_checkpoint = std::exchange(received_.file, written.number);
+    if (previous_checkpoint != 0) store.discard({bitcask::FileKind::hint, previous_checkpoint});
     state_.clear();
-    writing_ = Writing::records;
+    writing_ = WriteStage::records;
     return true;
   }
   received_.hints.push_back(written);
@@ -189,22 +191,22 @@ bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::O
   // The file filled up mid-chunk, so resume with that chunk. Replaying rows in order is harmless.
   received_.next_part = next_part_ - 1;
   state_ = encode_checkpoint(received_);
-  writing_ = Writing::checkpoint;
+  writing_ = WriteStage::checkpoint;
   return true;
 }
 
 bool SnapshotReceiver::make_progress(Instant now, bitcask::Store& store, bitcask::Output out) {
   if (!active() || step_ >= ReceiveStage::complete) return false;
   if (step_ == ReceiveStage::finishing && file_.step() == bitcask::FileWriterState::closed) {
-    writing_ = Writing::hint;
+    writing_ = WriteStage::hint;
   }
-  if (writing_ == Writing::records) return write_records(now, store, out);
+  if (writing_ == WriteStage::records) return write_records(now, store, out);
   return write_hint(now, store, out);
 }
 
-bool SnapshotReceiver::take_answer() {
-  if (step_ != ReceiveStage::answering || !part_.empty()) return false;
-  step_ = ReceiveStage::listening;
+bool SnapshotReceiver::take_reply_due() {
+  if (step_ != ReceiveStage::writing_chunk || !part_.empty()) return false;
+  step_ = ReceiveStage::awaiting_chunk;
   return true;
 }
 

@@ -12,7 +12,7 @@
 #include "core/bitcask/store/store.hpp"
 #include "core/node/api/options.hpp"
 #include "core/node/snapshot/install_checkpoint.hpp"
-#include "core/node/snapshot/snapshot_parts.hpp"
+#include "core/node/snapshot/snapshot_chunks.hpp"
 
 namespace snowflk::node {
 
@@ -20,11 +20,11 @@ class SnapshotReceiver {
  public:
   /// The stage of the transfer.
   enum class ReceiveStage : u8 {
-    listening,  // waiting for a chunk
-    answering,  // writing a chunk; the next one is requested afterwards
-    finishing,  // the last chunk has arrived; writing the final files
-    complete,   // all files are durable
-    installing  // the node is restarting from the snapshot
+    awaiting_chunk,  // waiting for a chunk
+    writing_chunk,   // writing a chunk; the next one is requested afterwards
+    finishing,       // the last chunk has arrived; writing the final files
+    complete,        // all files are durable
+    installing       // the node is restarting from the snapshot
   };
 
   /// `file_bytes` is the target size of data files. An oversized record gets a larger file.
@@ -40,7 +40,7 @@ class SnapshotReceiver {
   /// Total size of the completed files.
   [[nodiscard]] u64 bytes() const {
     u64 sum = 0;
-    for (const bitcask::FoundFile& made : received_.files()) sum += made.size;
+    for (const bitcask::FoundFile& written_file : received_.files()) sum += written_file.size;
     return sum;
   }
   [[nodiscard]] ReceiveStage step() const { return step_; }
@@ -49,12 +49,12 @@ class SnapshotReceiver {
   void resume(const InstallCheckpoint& checkpoint);
   /// Accepts a chunk. A different sender or series restarts the transfer. If the chunk completes a
   /// state that the state machine rejects, discards the transfer and returns the reason.
-  std::optional<std::string> take(NodeId from, LogIndex index, Term term, const SnapshotPart& part,
+  std::optional<std::string> take(NodeId from, LogIndex index, Term term, const SnapshotChunk& part,
                                   const Options& options, bitcask::Store& store);
   /// Does a bounded amount of work. Returns true if more work is ready.
   bool make_progress(Instant now, bitcask::Store& store, bitcask::Output out);
   /// Whether to request next_part() from the sender now. Returns true once per chunk.
-  bool take_answer();
+  bool take_reply_due();
   /// REQUIRES: step() is complete.
   void begin_install();
   [[nodiscard]] bitcask::SnapshotEdit edit() const;
@@ -77,10 +77,10 @@ class SnapshotReceiver {
   }
 
  private:
-  enum class Writing : u8 { records, hint, checkpoint };
+  enum class WriteStage : u8 { records, hint, checkpoint };
 
-  [[nodiscard]] bool continues_with(NodeId from, LogIndex index, u64 part) const;
-  std::optional<std::string> take_state(const SnapshotPart& part, const Options& options,
+  [[nodiscard]] bool continues_transfer(NodeId from, LogIndex index, u64 part) const;
+  std::optional<std::string> load_state(const SnapshotChunk& part, const Options& options,
                                         bitcask::Store& store);
   bool write_hint(Instant now, bitcask::Store& store, bitcask::Output out);
   void add_rows(bitcask::Store& store);
@@ -88,8 +88,8 @@ class SnapshotReceiver {
 
   u64 file_bytes_;
   InstallCheckpoint received_;
-  ReceiveStage step_ = ReceiveStage::listening;
-  Writing writing_ = Writing::records;
+  ReceiveStage step_ = ReceiveStage::awaiting_chunk;
+  WriteStage writing_ = WriteStage::records;
   u64 next_part_ = 0;
   std::vector<std::byte> part_;  // the chunk being written
   std::size_t taken_ = 0;        // bytes of `part_` consumed

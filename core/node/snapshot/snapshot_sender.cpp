@@ -5,7 +5,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/hash.hpp"
-#include "core/node/snapshot/snapshot_parts.hpp"
+#include "core/node/snapshot/snapshot_chunks.hpp"
 
 namespace snowflk::node {
 
@@ -49,7 +49,7 @@ void SnapshotSender::seek_to_chunk(u64 part) {
   keys_.clear();
   asked_ = added_ = 0;
   part_.clear();
-  cutting_ = first_of_series(part);
+  cutting_ = first_chunk_of_series(part);
   cut_bytes_ = 0;
   number_ = part;
   step_ = ChunkStage::loading;
@@ -57,12 +57,12 @@ void SnapshotSender::seek_to_chunk(u64 part) {
   again_at_ = kNever;
 }
 
-void SnapshotSender::wants(u64 part, Instant now) {
+void SnapshotSender::on_chunk_requested(u64 part, Instant now) {
   heard_at_ = now;
   if (part == number_ || step_ == ChunkStage::loading) {
     return;  // A stale reply, or a lost chunk that the timer will resend.
   }
-  if (part != 0 && first_of_series(part) != first_of_series(number_)) return;
+  if (part != 0 && first_chunk_of_series(part) != first_chunk_of_series(number_)) return;
   if (part != number_ + 1) return seek_to_chunk(part);
   number_ = part;
   tries_ = {};
@@ -72,26 +72,26 @@ void SnapshotSender::wants(u64 part, Instant now) {
   part_.clear();
 }
 
-std::optional<SnapshotPart> SnapshotSender::make_progress(Instant now, Duration timeout,
-                                                          u64 piece_bytes,
-                                                          const bitcask::Store& store,
-                                                          bitcask::Output out) {
+std::optional<SnapshotChunk> SnapshotSender::make_progress(Instant now, Duration timeout,
+                                                           u64 piece_bytes,
+                                                           const bitcask::Store& store,
+                                                           bitcask::Output out) {
   SNOWFLK_ASSERT(active());
   if (step_ == ChunkStage::loading) piece_.reset();
   // Loop until a read is pending, because nothing else would trigger the next step soon.
   for (std::size_t before = SIZE_MAX; step_ == ChunkStage::loading && before != added_;) {
     before = added_;
-    ask_for_values(store, out);
+    start_value_reads(store, out);
     add_values();
   }
   if (step_ == ChunkStage::loading && added_ == rows_.size() && !reading_) {
-    const bool is_beyond = cutting_ + state_.parts(piece_bytes) <= number_;
-    if (hint_ == hints_.size() && is_beyond) seek_to_chunk(0);  // There is no such part.
+    const bool is_past_last_chunk = cutting_ + state_.parts(piece_bytes) <= number_;
+    if (hint_ == hints_.size() && is_past_last_chunk) seek_to_chunk(0);  // There is no such part.
     if (hint_ < hints_.size()) {
       heard_at_ = now;
       read_hint(store, out);
     } else {
-      const SnapshotPart part = state_.part(number_, cutting_, piece_bytes);
+      const SnapshotChunk part = state_.part(number_, cutting_, piece_bytes);
       part_.assign(part.data.begin(), part.data.end());
       piece_ = part.piece;
       is_last_ = part.done;
@@ -103,7 +103,7 @@ std::optional<SnapshotPart> SnapshotSender::make_progress(Instant now, Duration 
   }
   step_ = ChunkStage::sent;
   again_at_ = now + timeout;
-  return SnapshotPart{.number = number_, .done = is_last_, .data = part_, .piece = piece_};
+  return SnapshotChunk{.number = number_, .done = is_last_, .data = part_, .piece = piece_};
 }
 
 void SnapshotSender::read_hint(const bitcask::Store& store, bitcask::Output out) {
@@ -121,7 +121,7 @@ void SnapshotSender::read_hint(const bitcask::Store& store, bitcask::Output out)
   reading_ = true;
 }
 
-void SnapshotSender::add_row(Bytes key, u64 place, u64 part_bytes, std::optional<u64> deadline) {
+void SnapshotSender::add_row(Bytes key, u64 place, u64 chunk_bytes, std::optional<u64> deadline) {
   if (cutting_ >= number_) {
     rows_.push_back({.key_at = keys_.size(),
                      .key_bytes = key.size(),
@@ -134,17 +134,17 @@ void SnapshotSender::add_row(Bytes key, u64 place, u64 part_bytes, std::optional
   cut_bytes_ +=
       deleted ? kSnapshotRowHeadBytes + key.size() : bitcask::RecordLocation::unpack(place).length;
   if (deadline) cut_bytes_ += sizeof(u64);
-  if (cut_bytes_ < part_bytes) return;
+  if (cut_bytes_ < chunk_bytes) return;
   cutting_ += 1;
   cut_bytes_ = 0;
 }
 
-bitcask::ReadStatus SnapshotSender::take_hint(Bytes bytes, const bitcask::Store& store) {
+bitcask::ReadStatus SnapshotSender::decode_hint_block(Bytes bytes, const bitcask::Store& store) {
   SNOWFLK_ASSERT(read_.offset + bytes.size() <= hints_[hint_].bytes);
   rows_.clear();
   keys_.clear();
   asked_ = added_ = 0;
-  const bool good =
+  const bool decoded =
       !bytes.empty() &&
       decoder_.feed(
           bytes, [&](Bytes key, u64 place) { add_row(key, place, store.io_chunk_bytes()); },
@@ -153,17 +153,17 @@ bitcask::ReadStatus SnapshotSender::take_hint(Bytes bytes, const bitcask::Store&
             add_row(key, bitcask::HintEncoder::kErased, store.io_chunk_bytes(), deadline);
           });
   // A hint chunk with a corrupt length looks unfinished at end of file, and hides later chunks.
-  const bool ends = read_.offset + bytes.size() == hints_[hint_].bytes;
-  if (!good || (ends && !decoder_.at_end())) {
+  const bool at_end_of_file = read_.offset + bytes.size() == hints_[hint_].bytes;
+  if (!decoded || (at_end_of_file && !decoder_.at_end())) {
     const auto fault = bytes.empty() ? bitcask::ReadFault::too_short : bitcask::ReadFault::checksum;
-    const bitcask::ReadVerdict verdict = tries_.missed(fault);
+    const bitcask::ReadVerdict verdict = tries_.on_failed_read(fault);
     seek_to_chunk(number_);
-    if (verdict == bitcask::ReadVerdict::rot) return bitcask::ReadStatus::rot;
+    if (verdict == bitcask::ReadVerdict::corruption) return bitcask::ReadStatus::corruption;
     return verdict == bitcask::ReadVerdict::again ? bitcask::ReadStatus::taken
                                                   : bitcask::ReadStatus::failed;
   }
   read_.offset += bytes.size();
-  if (ends) {
+  if (at_end_of_file) {
     hint_ += 1;
     read_.offset = 0;
     if (std::exchange(cut_bytes_, 0) != 0) cutting_ += 1;
@@ -171,7 +171,7 @@ bitcask::ReadStatus SnapshotSender::take_hint(Bytes bytes, const bitcask::Store&
   return bitcask::ReadStatus::taken;
 }
 
-void SnapshotSender::ask_for_values(const bitcask::Store& store, bitcask::Output out) {
+void SnapshotSender::start_value_reads(const bitcask::Store& store, bitcask::Output out) {
   for (; asked_ < rows_.size() && asked_ < added_ + store.bounds().install_reads_max; ++asked_) {
     Row& row = rows_[asked_];
     row.arrived = row.place == bitcask::HintEncoder::kErased ||
@@ -213,7 +213,7 @@ bitcask::ReadStatus SnapshotSender::on_read(bitcask::DiskReadId id,
   if (!active()) return bitcask::ReadStatus::not_mine;
   if (reading_ && id == read_.id) {
     reading_ = false;
-    return take_hint(
+    return decode_hint_block(
         bytes ? bytes->first(std::min<std::size_t>(bytes->size(), read_.length)) : Bytes{}, store);
   }
   for (std::size_t at = added_; at < asked_; ++at) {
@@ -227,14 +227,14 @@ bitcask::ReadStatus SnapshotSender::on_read(bitcask::DiskReadId id,
       row.arrived = true;
       return bitcask::ReadStatus::taken;
     }
-    const bitcask::ReadVerdict verdict = row.tries.missed(record.error());
+    const bitcask::ReadVerdict verdict = row.tries.on_failed_read(record.error());
     if (verdict == bitcask::ReadVerdict::again) {
       row.id = store.read_record(location, out);
       return bitcask::ReadStatus::taken;
     }
     rotten_ = location;
-    return verdict == bitcask::ReadVerdict::rot ? bitcask::ReadStatus::rot
-                                                : bitcask::ReadStatus::failed;
+    return verdict == bitcask::ReadVerdict::corruption ? bitcask::ReadStatus::corruption
+                                                       : bitcask::ReadStatus::failed;
   }
   return bitcask::ReadStatus::not_mine;
 }

@@ -17,7 +17,7 @@
 #include "core/bitcask/keys/keydir.hpp"
 #include "core/bitcask/store/store.hpp"
 #include "core/node/apply/value_loader.hpp"
-#include "core/node/snapshot/snapshot_parts.hpp"
+#include "core/node/snapshot/snapshot_chunks.hpp"
 
 namespace snowflk::node {
 
@@ -35,13 +35,13 @@ class SnapshotSender {
   void end(bitcask::Store& store);
   /// Reads the data for the next chunk. Returns a chunk to send now, or to resend after `timeout`.
   /// A state larger than `piece_bytes` is split across chunks.
-  std::optional<SnapshotPart> make_progress(Instant now, Duration timeout, u64 piece_bytes,
-                                            const bitcask::Store& store, bitcask::Output out);
+  std::optional<SnapshotChunk> make_progress(Instant now, Duration timeout, u64 piece_bytes,
+                                             const bitcask::Store& store, bitcask::Output out);
   /// Handles the follower's request for chunk `part`.
-  void wants(u64 part, Instant now);
+  void on_chunk_requested(u64 part, Instant now);
   /// Whether the follower has not answered for `timeout`. After the last part the follower
   /// restarts, so it gets as much extra time as the transfer took.
-  [[nodiscard]] bool is_ignored(Instant now, Duration timeout) const {
+  [[nodiscard]] bool has_timed_out(Instant now, Duration timeout) const {
     return now - heard_at_ > (is_last_ ? timeout + (heard_at_ - begun_at_) : timeout);
   }
   [[nodiscard]] Instant deadline() const { return again_at_; }
@@ -53,7 +53,7 @@ class SnapshotSender {
   /// record. REQUIRES: on_read() reported corruption.
   [[nodiscard]] bool corrupt_record_is_live(const bitcask::Keydir& keys) const;
   /// The location of the corrupt record.
-  [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
+  [[nodiscard]] const bitcask::RecordLocation& corrupt_location() const { return rotten_; }
 
  private:
   /// The stage of the current chunk.
@@ -74,10 +74,10 @@ class SnapshotSender {
   };
 
   void seek_to_chunk(u64 part);
-  void add_row(Bytes key, u64 place, u64 part_bytes, std::optional<u64> deadline = {});
+  void add_row(Bytes key, u64 place, u64 chunk_bytes, std::optional<u64> deadline = {});
   void read_hint(const bitcask::Store& store, bitcask::Output out);
-  bitcask::ReadStatus take_hint(Bytes bytes, const bitcask::Store& store);
-  void ask_for_values(const bitcask::Store& store, bitcask::Output out);
+  bitcask::ReadStatus decode_hint_block(Bytes bytes, const bitcask::Store& store);
+  void start_value_reads(const bitcask::Store& store, bitcask::Output out);
   void add_values();
 
   NodeId to_;

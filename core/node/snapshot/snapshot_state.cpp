@@ -31,16 +31,16 @@ void append_extension(const raft::Configured* configured, const DirectoryTable& 
   }
   std::vector<std::byte> configuration;
   std::vector<std::byte> members;
-  std::vector<std::byte> saved;
+  std::vector<std::byte> saved_sessions;
   if (configured != nullptr) configured->configuration.encode(configuration);
   if (table.has_changed()) bitcask::encode_known_directories(table.rows, members);
-  sessions.save(saved);
+  sessions.save(saved_sessions);
   trace::encode(
       EncodedSnapshotExtension{.configured = configured != nullptr ? configured->index : LogIndex{},
                                .configuration = configuration,
                                .as_of_term = table.as_of_term,
                                .members = members,
-                               .sessions = saved},
+                               .sessions = saved_sessions},
       out);
   if (deadlines.count != 0) trace::encode(deadlines, out);
 }
@@ -55,18 +55,18 @@ std::optional<SnapshotExtension> decode_extension(const SnapshotState& state, By
   auto rows = bitcask::decode_known_directories(encoded->members);
   auto sessions = machine::Sessions::load(encoded->sessions);
   if (!rows || !sessions || rows->empty() != (encoded->as_of_term == Term{})) return std::nullopt;
-  SnapshotExtension rest{
+  SnapshotExtension extension{
       .table = {.as_of = state.as_of, .as_of_term = encoded->as_of_term, .rows = *std::move(rows)},
       .sessions = *std::move(sessions),
       .deadlines = *deadlines};
-  if (encoded->configured == LogIndex{}) return rest;
+  if (encoded->configured == LogIndex{}) return extension;
   auto configuration = raft::Configuration::decode(encoded->configuration);
   if (!configuration) return std::nullopt;
-  rest.configured = {.index = encoded->configured, .configuration = *std::move(configuration)};
-  return rest;
+  extension.configured = {.index = encoded->configured, .configuration = *std::move(configuration)};
+  return extension;
 }
 
-void prepare(machine::Machine& machine, const Options& options) {
+void init_machine(machine::Machine& machine, const Options& options) {
   machine.set_bounds(options.bounds);
   machine.begin_version(options.first_version);
 }
@@ -76,28 +76,29 @@ void save_machine(const machine::Machine& machine, u16 version, std::vector<std:
   machine.save(out);
 }
 
-machine::LoadedScenario load_machine(const SnapshotState& state, u16 first_version,
-                                     machine::Machine& machine) {
-  const bool is_whole = std::max(state.version, first_version) >= machine::kFullStateMinVersion;
-  return is_whole ? machine.load(state.machine) : machine.load_positional(state.machine);
+machine::LoadResult load_machine(const SnapshotState& state, u16 first_version,
+                                 machine::Machine& machine) {
+  const bool has_full_state =
+      std::max(state.version, first_version) >= machine::kFullStateMinVersion;
+  return has_full_state ? machine.load(state.machine) : machine.load_positional(state.machine);
 }
 
 std::optional<std::string> validate_snapshot_state(Bytes encoded, LogIndex index,
                                                    const Options& options, u64 secret) {
   const auto state = trace::decode<SnapshotState>(encoded);
   if (!state || state->index != index) return std::nullopt;
-  const auto made = options.type->make();
-  made->set_secret(secret);
-  const machine::LoadedScenario loaded = load_machine(*state, options.first_version, *made);
+  const auto scratch_machine = options.type->make();
+  scratch_machine->set_secret(secret);
+  const machine::LoadResult loaded = load_machine(*state, options.first_version, *scratch_machine);
   return loaded ? std::nullopt : std::optional{loaded.error()};
 }
 
 std::vector<raft::TermRun> terms_until(std::vector<raft::TermRun> terms, LogIndex upto) {
-  const auto beyond = std::ranges::lower_bound(terms, upto, {}, &raft::TermRun::last);
-  if (beyond == terms.end()) return terms;
-  const bool has_some = upto != LogIndex{};
-  if (has_some) beyond->last = upto;
-  terms.erase(has_some ? beyond + 1 : beyond, terms.end());
+  const auto last_run = std::ranges::lower_bound(terms, upto, {}, &raft::TermRun::last);
+  if (last_run == terms.end()) return terms;
+  const bool keeps_last_run = upto != LogIndex{};
+  if (keeps_last_run) last_run->last = upto;
+  terms.erase(keeps_last_run ? last_run + 1 : last_run, terms.end());
   return terms;
 }
 
@@ -125,8 +126,8 @@ std::optional<std::vector<raft::TermRun>> decode_terms(Bytes bytes) {
   for (; !bytes.empty(); bytes = bytes.subspan(kTermBytes)) {
     const raft::TermRun run{.last = trace::loaded<LogIndex>(bytes.data()),
                             .term = trace::loaded<Term>(bytes.data() + sizeof(u64))};
-    const raft::TermRun before = terms.empty() ? raft::TermRun{} : terms.back();
-    if (run.last <= before.last || run.term <= before.term) return std::nullopt;
+    const raft::TermRun previous = terms.empty() ? raft::TermRun{} : terms.back();
+    if (run.last <= previous.last || run.term <= previous.term) return std::nullopt;
     terms.push_back(run);
   }
   return terms;

@@ -62,12 +62,12 @@ void append_extension(const raft::Configured* configured, const DirectoryTable& 
 std::optional<SnapshotExtension> decode_extension(const SnapshotState& state, Bytes bytes);
 
 /// Sets the limits and the initial protocol version of a new state machine.
-void prepare(machine::Machine& machine, const Options& options);
+void init_machine(machine::Machine& machine, const Options& options);
 /// Appends `SnapshotState::machine`, in a format that protocol version `version` can read.
 void save_machine(const machine::Machine& machine, u16 version, std::vector<std::byte>& out);
 /// Loads `state.machine` into `machine`. For `first_version`, see `Options`.
-machine::LoadedScenario load_machine(const SnapshotState& state, u16 first_version,
-                                     machine::Machine& machine);
+machine::LoadResult load_machine(const SnapshotState& state, u16 first_version,
+                                 machine::Machine& machine);
 /// Returns the reason if this program's state machine would reject the encoded snapshot state at
 /// `index`. Corruption is not reported here; recovery detects it.
 std::optional<std::string> validate_snapshot_state(Bytes encoded, LogIndex index,

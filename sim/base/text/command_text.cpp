@@ -30,10 +30,12 @@ std::string name_of_command(const kv::CommandView& command) {
   }
   if (command.has(kv::kReturnInteger)) return "SETNX";
   if (command.op() == kv::Op::flush) return "FLUSHALL";
-  if (command.op() == kv::Op::expire) return command.has(kv::kFromNow) ? "PEXPIRE" : "PEXPIREAT";
+  if (command.op() == kv::Op::expire) {
+    return command.has(kv::kRelativeExpiry) ? "PEXPIRE" : "PEXPIREAT";
+  }
   if (command.op() == kv::Op::ttl) {
     return fmt::format("{}{}", command.has(kv::kInSeconds) ? "" : "P",
-                       command.has(kv::kFromNow) ? "TTL" : "EXPIRETIME");
+                       command.has(kv::kRelativeExpiry) ? "TTL" : "EXPIRETIME");
   }
   std::string text{kv::name_of(command.op())};
   std::ranges::transform(text, text.begin(), [](char c) {
@@ -42,36 +44,37 @@ std::string name_of_command(const kv::CommandView& command) {
   return text;
 }
 
-std::string options_in(const kv::CommandView& command) {
+std::string format_command_flags(const kv::CommandView& command) {
   std::string text;
   const bool is_getex = command.op() == kv::Op::getex;
   if (command.has(kv::kHasExpiry) && (is_getex || command.op() == kv::Op::set)) {
-    text += fmt::format(" PX{} {}", command.has(kv::kFromNow) ? "" : "AT", command.operand());
+    text +=
+        fmt::format(" PX{} {}", command.has(kv::kRelativeExpiry) ? "" : "AT", command.operand());
   }
   if (is_getex) return command.flags() == 0 ? " PERSIST" : text;
   if (command.op() == kv::Op::copy) return command.flags() == 0 ? " REPLACE" : "";
-  constexpr auto kWords =
+  constexpr auto kFlagNames =
       std::to_array<std::pair<u16, std::string_view>>({{kv::kIfAbsent, " NX"},
                                                        {kv::kIfPresent, " XX"},
                                                        {kv::kReturnOld, " GET"},
                                                        {kv::kKeepTtl, " KEEPTTL"},
-                                                       {kv::kIfLater, " GT"},
-                                                       {kv::kIfEarlier, " LT"},
-                                                       {kv::kInBits, " BIT"}});
-  for (const auto& [flag, word] : kWords) {
+                                                       {kv::kIfExpiryLater, " GT"},
+                                                       {kv::kIfExpiryEarlier, " LT"},
+                                                       {kv::kRangeInBits, " BIT"}});
+  for (const auto& [flag, word] : kFlagNames) {
     if (command.has(flag) && !command.has(kv::kReturnInteger)) text += word;
   }
   return text;
 }
 
 /// Formats a decoded log command as the equivalent Redis command line.
-std::string phrase_command_of(const kv::CommandView& command) {
+std::string format_kv_command(const kv::CommandView& command) {
   if (command.op() == kv::Op::say) return "(a fixed reply)";
   if (kv::is_transaction(command.op())) {
     const std::vector<kv::CommandView> parts = command.parts();
     std::string text = "MULTI; ";
     for (u64 at = 0; at < std::min<u64>(parts.size(), kKeysShown); ++at) {
-      text += phrase_command_of(parts[at]) + "; ";
+      text += format_kv_command(parts[at]) + "; ";
     }
     return text + (parts.size() > kKeysShown ? "…; EXEC" : "EXEC");
   }
@@ -94,23 +97,23 @@ std::string phrase_command_of(const kv::CommandView& command) {
       name == "INCR" || name == "DECR" || name == "GETEX" || name == "SETRANGE";
   const u32 operands = operands_printed ? 0 : command.spec().operands;
   for (u32 at = 0; at < operands; ++at) text += fmt::format(" {}", command.operand(at));
-  return text + options_in(command);
+  return text + format_command_flags(command);
 }
 
-std::string phrase_command_in(const machine::Type* of, Bytes payload) {
-  if (const auto command = kv::decode_command(payload)) return phrase_command_of(*command);
-  const AnyType* const type = kv::service_of(of).type();
+std::string format_encoded_command(const machine::Type* machine_type, Bytes payload) {
+  if (const auto command = kv::decode_command(payload)) return format_kv_command(*command);
+  const AnyType* const type = kv::service_of(machine_type).type();
   if (type == nullptr) return "command";
-  const auto call = typed::read_call(*type, payload);
+  const auto call = typed::decode_call(*type, payload);
   return call ? typed::phrase(*type, *call) : "command";
 }
 
 }  // namespace
 
 void append_quoted_value(std::string& text, std::string_view value) {
-  if (value.size() > kWordDisplayBytesMax || value.contains('"') || value.contains('\\') ||
+  if (value.size() > kArgumentDisplayBytesMax || value.contains('"') || value.contains('\\') ||
       printable(value) != value) {
-    return trace::append_quoted(text, as_bytes(value), kWordDisplayBytesMax);
+    return trace::append_quoted(text, as_bytes(value), kArgumentDisplayBytesMax);
   }
   text += fmt::format("\"{}\"", value);
 }
@@ -118,23 +121,25 @@ void append_quoted_value(std::string& text, std::string_view value) {
 void append_value(std::string& text, std::string_view value) {
   const bool plain =
       !value.empty() && std::ranges::all_of(value, [](char c) { return c > ' ' && c < 0x7f; });
-  if (plain && value.size() <= kWordDisplayBytesMax) {
+  if (plain && value.size() <= kArgumentDisplayBytesMax) {
     text += value;
   } else {
     append_quoted_value(text, value);
   }
 }
 
-std::string format_payload(const machine::Type* of, Bytes payload) {
-  if (const auto own = machine::decode_node_command(payload)) {
-    return own->subject == 0 ? std::string{name_of(own->op)}
-                             : fmt::format("{} {}", name_of(own->op), own->subject);
+std::string format_payload(const machine::Type* machine_type, Bytes payload) {
+  if (const auto node_command = machine::decode_node_command(payload)) {
+    return node_command->subject == 0
+               ? std::string{name_of(node_command->op)}
+               : fmt::format("{} {}", name_of(node_command->op), node_command->subject);
   }
   if (const auto call = machine::decode_session_call(payload)) {
-    return fmt::format("{} (call {} of session {})", phrase_command_in(of, call->command),
-                       call->tag.sequence, call->tag.session);
+    return fmt::format("{} (call {} of session {})",
+                       format_encoded_command(machine_type, call->command), call->tag.sequence,
+                       call->tag.session);
   }
-  return phrase_command_in(of, payload);
+  return format_encoded_command(machine_type, payload);
 }
 
 }  // namespace snowflk::sim

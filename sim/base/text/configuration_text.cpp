@@ -5,10 +5,10 @@
 namespace snowflk::sim {
 
 std::string text_of(const raft::Configuration& members) {
-  const auto list = [&](auto is) {
+  const auto list = [&](auto predicate) {
     std::string text;
     for (const raft::Member& member : members.members()) {
-      if (std::invoke(is, member)) text += " n" + std::to_string(member.id.value);
+      if (std::invoke(predicate, member)) text += " n" + std::to_string(member.id.value);
     }
     return text;
   };

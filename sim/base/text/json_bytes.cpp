@@ -26,15 +26,16 @@ bool is_utf8(std::string_view text) {
   for (std::size_t at = 0; at < text.size(); ++at) {
     const auto lead = utf8_lead(static_cast<u8>(text[at]));
     if (!lead || at + lead->first >= text.size()) return false;
-    auto [more, code] = *lead;
-    for (const std::size_t last = at + more; at < last; ++at) {
+    auto [continuation_bytes, code] = *lead;
+    for (const std::size_t last = at + continuation_bytes; at < last; ++at) {
       const u8 next = static_cast<u8>(text[at + 1]);
       if ((next & 0xc0U) != 0x80) return false;
       code = (code << 6) | (next & 0x3fU);
     }
-    const bool too_long = (more == 2 && code < 0x800) || (more == 3 && code < 0x10000);
+    const bool overlong =
+        (continuation_bytes == 2 && code < 0x800) || (continuation_bytes == 3 && code < 0x10000);
     const bool surrogate = code >= 0xd800 && code < 0xe000;
-    if (too_long || surrogate || code > 0x10ffff) return false;
+    if (overlong || surrogate || code > 0x10ffff) return false;
   }
   return true;
 }

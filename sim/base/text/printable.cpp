@@ -14,16 +14,16 @@ std::string printable(std::string_view text, std::size_t bytes_max) {
   for (std::size_t at = 0; at < text.size();) {
     if (at >= bytes_max) return out + "...";
     const auto byte = static_cast<unsigned char>(text[at]);
-    const auto letter =
+    const auto character =
         text.substr(at, static_cast<std::size_t>(std::max(std::countl_one(byte), 1)));
     const bool is_plain =
-        byte < 0x80 ? byte >= 0x20 && byte != 0x7f : letter >= "\xc2\xa0" && is_utf8(letter);
+        byte < 0x80 ? byte >= 0x20 && byte != 0x7f : character >= "\xc2\xa0" && is_utf8(character);
     if (is_plain) {
-      out += letter;
+      out += character;
     } else {
       out += byte == '\n' || byte == '\t' ? " " : fmt::format("\\x{:02x}", byte);
     }
-    at += is_plain ? letter.size() : 1;
+    at += is_plain ? character.size() : 1;
   }
   return out;
 }
@@ -38,10 +38,10 @@ std::vector<std::string> printable_lines(std::string_view text) {
   return lines;
 }
 
-std::string last_errors(std::string_view printed) {
+std::string format_stderr_tail(std::string_view stderr_text) {
   constexpr std::size_t kLinesMax = 20;
   constexpr std::size_t kLineBytesMax = 300;
-  const std::vector<std::string> lines = printable_lines(printed);
+  const std::vector<std::string> lines = printable_lines(stderr_text);
   std::string text = lines.empty() ? "" : "its last lines on standard error:\n";
   for (std::size_t at = lines.size() - std::min(lines.size(), kLinesMax); at < lines.size(); ++at) {
     text += "  " + printable(lines[at], kLineBytesMax) + '\n';

@@ -15,6 +15,6 @@ std::string printable(std::string_view text, std::size_t bytes_max = std::string
 std::vector<std::string> printable_lines(std::string_view text);
 
 /// Formats the last lines of a program's stderr under a heading. Empty if there are none.
-std::string last_errors(std::string_view printed);
+std::string format_stderr_tail(std::string_view stderr_text);
 
 }  // namespace snowflk::sim

@@ -61,15 +61,15 @@ class Clock {
     return at;
   }
 
-  void jump_wall(Duration by) {
+  void jump_wall(Duration delta) {
     constexpr i64 kOffsetMax = INT64_MAX / 2;
-    wall_offset_ = Duration{std::clamp((wall_offset_ + by).value, -kOffsetMax, kOffsetMax)};
+    wall_offset_ = Duration{std::clamp((wall_offset_ + delta).value, -kOffsetMax, kOffsetMax)};
   }
 
-  /// Advances both clocks. REQUIRES: `by` is not negative.
-  void advance(VirtualTime at, Duration by) {
-    SNOWFLK_ASSERT(by.value >= 0);
-    base_ = monotonic(at) + by;
+  /// Advances both clocks. REQUIRES: `delta` is not negative.
+  void advance(VirtualTime at, Duration delta) {
+    SNOWFLK_ASSERT(delta.value >= 0);
+    base_ = monotonic(at) + delta;
     since_ = at;
   }
 

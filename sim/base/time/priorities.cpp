@@ -59,7 +59,7 @@ u32 Priorities::lane_of(const Pending& pending) const {
   return first_global_lane;
 }
 
-bool Priorities::changes(u32 lane) {
+bool Priorities::apply_change_point(u32 lane) {
   bool changed = false;
   for (std::size_t i = 0; i < change_at_.size(); ++i) {
     if (has_changed_[i] || change_at_[i] != step_) continue;

@@ -37,14 +37,14 @@ class Priorities {
   Priorities(u64 seed, u32 nodes, const PriorityOptions& options);
 
   [[nodiscard]] u32 lane_of(const Pending& pending) const;
-  [[nodiscard]] u64 of(u32 lane) const { return of_[lane]; }
+  [[nodiscard]] u64 priority_of(u32 lane) const { return of_[lane]; }
   [[nodiscard]] Duration window() const { return options_.window; }
   /// Call before running `lane`. Returns true if this is a change point, which lowers the lane's
   /// priority; the caller must then choose again.
-  bool changes(u32 lane);
+  bool apply_change_point(u32 lane);
   void count_step() { step_ += 1; }
   /// Whether the PCT step budget is used up, so that events run in time order again.
-  [[nodiscard]] bool is_over() const { return step_ >= options_.steps; }
+  [[nodiscard]] bool is_exhausted() const { return step_ >= options_.steps; }
 
  private:
   PriorityOptions options_;

@@ -6,7 +6,7 @@ namespace snowflk::sim {
 
 void Schedule::push_to_heap(const Pending& pending) {
   heap_.push_back(pending);
-  std::push_heap(heap_.begin(), heap_.end(), Later{});
+  std::push_heap(heap_.begin(), heap_.end(), RunsLater{});
 }
 
 void Schedule::flush_front_to_heap() {
@@ -14,7 +14,7 @@ void Schedule::flush_front_to_heap() {
   front_.clear();
 }
 
-void Schedule::end_delays() {
+void Schedule::disable_delays() {
   wake_delay_max_ = 0;
   if (std::exchange(tick_, 0) == 0) return;
   flush_front_to_heap();
@@ -22,19 +22,19 @@ void Schedule::end_delays() {
     if (pending.tie == 0 || pending.at <= now_) continue;
     pending.at = std::clamp(VirtualTime{static_cast<i64>(pending.tie - 1)}, now_, pending.at);
   }
-  std::ranges::make_heap(heap_, Later{});
+  std::ranges::make_heap(heap_, RunsLater{});
 }
 
 void Schedule::cancel(EventKind kind) {
   flush_front_to_heap();
   std::erase_if(heap_, [&](const Pending& pending) { return pending.kind == kind; });
-  std::ranges::make_heap(heap_, Later{});
+  std::ranges::make_heap(heap_, RunsLater{});
 }
 
 void Schedule::refill_front() {
   const auto count = static_cast<std::ptrdiff_t>(std::min(kFrontMin, heap_.size()));
   for (std::ptrdiff_t taken = 0; taken < count; ++taken) {
-    std::pop_heap(heap_.begin(), heap_.end() - taken, Later{});
+    std::pop_heap(heap_.begin(), heap_.end() - taken, RunsLater{});
   }
   front_.insert(front_.begin(), heap_.end() - count, heap_.end());
   heap_.erase(heap_.end() - count, heap_.end());
@@ -47,49 +47,52 @@ void Schedule::insert(Pending& pending) {
     for (std::size_t at = 0; at < kFrontMin; ++at) push_to_heap(front_[at]);
     front_.erase(front_.begin(), front_.begin() + kFrontMin);
   }
-  if (priorities_ || (!heap_.empty() && Later{}(pending, heap_.front()))) {
+  if (priorities_ || (!heap_.empty() && RunsLater{}(pending, heap_.front()))) {
     return push_to_heap(pending);
   }
   std::size_t at = front_.size();
   front_.emplace_back();
-  for (; at > 0 && Later{}(pending, front_[at - 1]); --at) front_[at] = front_[at - 1];
+  for (; at > 0 && RunsLater{}(pending, front_[at - 1]); --at) front_[at] = front_[at - 1];
   front_[at] = pending;
 }
 
-// The index of the next event in the heap. Events of push_first() that are due go first; then the
-// first event of the lane with the highest priority, among those with an event due by `latest`.
-std::size_t Schedule::choose(VirtualTime latest) const {
+// The index of the next event in the heap. Events of push_immediate() that are due go first; then
+// the first event of the lane with the highest priority, among those with an event due by `latest`.
+std::size_t Schedule::next_index_by_priority(VirtualTime latest) const {
   std::optional<std::size_t> chosen;
   std::pair<bool, u64> best;
   for (std::size_t at = 0; at < heap_.size(); ++at) {
     const Pending& pending = heap_[at];
     if (pending.at > latest) continue;
-    const std::pair rank{is_first(pending), priorities_->of(priorities_->lane_of(pending))};
+    const std::pair rank{is_immediate(pending),
+                         priorities_->priority_of(priorities_->lane_of(pending))};
     if (chosen && rank < best) continue;
-    if (chosen && rank == best && Later{}(pending, heap_[*chosen])) continue;
+    if (chosen && rank == best && RunsLater{}(pending, heap_[*chosen])) continue;
     chosen = at;
     best = rank;
   }
   SNOWFLK_ASSERT(chosen);
-  // Events of push_first() keep their order, whatever their lanes.
+  // Events of push_immediate() keep their order, whatever their lanes.
   if (!best.first) return *chosen;
   for (std::size_t at = 0; at < heap_.size(); ++at) {
-    if (is_first(heap_[at]) && Later{}(heap_[*chosen], heap_[at])) chosen = at;
+    if (is_immediate(heap_[at]) && RunsLater{}(heap_[*chosen], heap_[at])) chosen = at;
   }
   return *chosen;
 }
 
 Pending Schedule::pop_by_priority(VirtualTime limit) {
   const VirtualTime latest = std::min(limit, heap_.front().at + priorities_->window());
-  std::size_t chosen = choose(latest);
-  while (priorities_->changes(priorities_->lane_of(heap_[chosen]))) chosen = choose(latest);
+  std::size_t chosen = next_index_by_priority(latest);
+  while (priorities_->apply_change_point(priorities_->lane_of(heap_[chosen]))) {
+    chosen = next_index_by_priority(latest);
+  }
   const Pending pending = heap_[chosen];
   heap_[chosen] = heap_.back();
   heap_.pop_back();
-  std::make_heap(heap_.begin(), heap_.end(), Later{});
+  std::make_heap(heap_.begin(), heap_.end(), RunsLater{});
   now_ = std::max(now_, pending.at);
   priorities_->count_step();
-  if (priorities_->is_over()) priorities_.reset();
+  if (priorities_->is_exhausted()) priorities_.reset();
   return pending;
 }
 

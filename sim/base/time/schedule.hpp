@@ -78,7 +78,7 @@ class Schedule {
   }
   /// Schedules an event ahead of all `push()` events at the same instant, in FIFO order. Used for
   /// deferred and scripted events. REQUIRES: pending.at >= now().
-  void push_first(Pending pending) {
+  void push_immediate(Pending pending) {
     pending.tie = 0;
     insert(pending);
   }
@@ -88,14 +88,14 @@ class Schedule {
     wake_delay_max_ = wake_delay_max.value;
   }
   /// Disables the delays, and undoes the rounding of queued events so that none is overtaken.
-  void end_delays();
+  void disable_delays();
   /// Switches to PCT scheduling (sim/base/time/priorities.hpp).
   void set_priorities(const Priorities& priorities) {
     flush_front_to_heap();
     priorities_ = priorities;
   }
   /// Returns to time order. Overdue events run immediately.
-  void end_priorities() { priorities_.reset(); }
+  void disable_priorities() { priorities_.reset(); }
   [[nodiscard]] bool has_priorities() const { return priorities_.has_value(); }
 
   /// Removes the next event and advances `now()` to its time. REQUIRES: next().at <= limit.
@@ -109,10 +109,10 @@ class Schedule {
     return pending;
   }
   [[nodiscard]] bool empty() const { return front_.empty() && heap_.empty(); }
-  /// Whether an event that push_first() scheduled for this instant is still to come.
-  [[nodiscard]] bool first_is_due() const {
+  /// Whether an event that push_immediate() scheduled for this instant is still to come.
+  [[nodiscard]] bool has_immediate_event() const {
     if (priorities_) {
-      return std::ranges::any_of(heap_, [this](const Pending& p) { return is_first(p); });
+      return std::ranges::any_of(heap_, [this](const Pending& p) { return is_immediate(p); });
     }
     return !empty() && next().at == now_ && next().tie == 0;
   }
@@ -126,37 +126,38 @@ class Schedule {
   [[nodiscard]] std::vector<Pending> in_order() const {
     std::vector<Pending> pending = heap_;
     pending.insert(pending.end(), front_.begin(), front_.end());
-    std::ranges::sort(pending, [](const Pending& a, const Pending& b) { return Later{}(b, a); });
+    std::ranges::sort(pending,
+                      [](const Pending& a, const Pending& b) { return RunsLater{}(b, a); });
     return pending;
   }
   /// Reseeds the tie-breaker (`Prng::fork`).
   void fork(u64 number) { ties_.fork(number); }
   /// Whether the kind of any queued event satisfies the predicate.
   template <class Predicate>
-  [[nodiscard]] bool any(Predicate of_kind) const {
-    return std::ranges::any_of(front_, of_kind, &Pending::kind) ||
-           std::ranges::any_of(heap_, of_kind, &Pending::kind);
+  [[nodiscard]] bool any(Predicate matches_kind) const {
+    return std::ranges::any_of(front_, matches_kind, &Pending::kind) ||
+           std::ranges::any_of(heap_, matches_kind, &Pending::kind);
   }
-  /// Adds `by`, which may be negative, to the time of every event that matches `which`.
+  /// Adds `delta`, which may be negative, to the time of every event that matches `predicate`.
   /// REQUIRES: no event moves before now().
   template <class Predicate>
-  void shift(Duration by, Predicate which) {
+  void shift(Duration delta, Predicate predicate) {
     flush_front_to_heap();
     for (Pending& pending : heap_) {
-      if (!which(pending)) continue;
-      pending.at = pending.at + by;
+      if (!predicate(pending)) continue;
+      pending.at = pending.at + delta;
       SNOWFLK_ASSERT(pending.at >= now_);
     }
-    std::ranges::make_heap(heap_, Later{});
+    std::ranges::make_heap(heap_, RunsLater{});
   }
-  /// Reschedules every event that matches `which` to the current time.
+  /// Reschedules every event that matches `predicate` to the current time.
   template <class Predicate>
-  void bring_forward(Predicate which) {
+  void make_due_now(Predicate predicate) {
     flush_front_to_heap();
     for (Pending& pending : heap_) {
-      if (which(pending)) pending.at = now_;
+      if (predicate(pending)) pending.at = now_;
     }
-    std::ranges::make_heap(heap_, Later{});
+    std::ranges::make_heap(heap_, RunsLater{});
   }
   /// Removes all events of this kind.
   void cancel(EventKind kind);
@@ -168,12 +169,12 @@ class Schedule {
   }
 
  private:
-  /// Returns true if the event was scheduled by push_first() and is due.
-  [[nodiscard]] bool is_first(const Pending& pending) const {
+  /// Returns true if the event was scheduled by push_immediate() and is due.
+  [[nodiscard]] bool is_immediate(const Pending& pending) const {
     return pending.tie == 0 && pending.at <= now_;
   }
   Pending pop_by_priority(VirtualTime limit);
-  [[nodiscard]] std::size_t choose(VirtualTime latest) const;
+  [[nodiscard]] std::size_t next_index_by_priority(VirtualTime latest) const;
 
   static constexpr std::size_t kFrontMin = 12;
   static constexpr std::size_t kFrontMax = 48;
@@ -182,7 +183,7 @@ class Schedule {
   void push_to_heap(const Pending& pending);
   void flush_front_to_heap();
   /// A functor, so that the heap algorithms can inline the comparison.
-  struct Later {
+  struct RunsLater {
     bool operator()(const Pending& a, const Pending& b) const {
       if (a.at != b.at) return a.at > b.at;
       if (a.tie != b.tie) return a.tie > b.tie;

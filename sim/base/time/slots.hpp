@@ -24,7 +24,7 @@ class Slots {
     return slot;
   }
   /// Returns `slot` to the pool. REQUIRES: the slot is in use.
-  void give_back(u64 slot) {
+  void free_slot(u64 slot) {
     SNOWFLK_ASSERT(slot < values_.size());
     SNOWFLK_ASSERT(free_.size() < values_.size());
     free_.push_back(slot);

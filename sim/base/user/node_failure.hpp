@@ -25,14 +25,14 @@ inline Violation fatal(const std::string& what) {
 }
 
 /// `Violation::rule` for a hung node. Reproducing such a run takes seconds each time.
-inline constexpr std::string_view kHangs = "hangs";
+inline constexpr std::string_view kHangRule = "hangs";
 
 /// Wraps a call into user code. Returns a violation if it catches a crash in the call.
 using CallGuard = std::optional<Violation> (*)(const std::function<void()>& call);
 /// The process-wide guard. If it is null, a crash in user code kills the process.
 inline CallGuard& call_guard() {
-  static CallGuard only = nullptr;
-  return only;
+  static CallGuard guard = nullptr;
+  return guard;
 }
 
 /// Thrown when a node that runs in a separate process fails.

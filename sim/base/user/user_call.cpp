@@ -31,7 +31,7 @@ std::string input_line(const UserCall& call) {
                      printable(call.bytes, kCallBytesShown));
 }
 
-std::string answer_line(const UserCall& call) {
+std::string output_line(const UserCall& call) {
   constexpr std::array kRoles{"follower", "pre_candidate", "candidate", "leader"};
   const std::string timer =
       call.deadline == kNever ? "no timer" : "timer at " + in_microseconds(call.deadline);
@@ -46,19 +46,21 @@ std::string answer_line(const UserCall& call) {
 }  // namespace
 
 bool UserCall::has_same_output(const UserCall& other) const {
-  const auto parts = [](const protocol::Status& of) {
-    return std::tuple{of.role, of.term, of.vote, of.last_index, of.commit_index, of.leader};
+  const auto parts = [](const protocol::Status& node_status) {
+    return std::tuple{node_status.role,       node_status.term,         node_status.vote,
+                      node_status.last_index, node_status.commit_index, node_status.leader};
   };
   return answer == other.answer && deadline == other.deadline &&
          status.transform(parts) == other.status.transform(parts);
 }
 
 Violation nondeterministic_output(const UserCall& first, const UserCall& second) {
-  const std::string one = answer_line(first);
-  const std::string other = answer_line(second);
-  const auto equal = static_cast<std::size_t>(std::ranges::mismatch(one, other).in1 - one.begin());
-  const std::size_t from = equal - std::min(equal, kCallBytesShown / 8);
-  const auto shown = [&](std::string_view line) {
+  const std::string one = output_line(first);
+  const std::string other = output_line(second);
+  const auto common_prefix =
+      static_cast<std::size_t>(std::ranges::mismatch(one, other).in1 - one.begin());
+  const std::size_t from = common_prefix - std::min(common_prefix, kCallBytesShown / 8);
+  const auto excerpt = [&](std::string_view line) {
     return (from == 0 ? "" : "...") + printable(line.substr(from), kCallBytesShown);
   };
   return {.property = "determinism",
@@ -66,7 +68,7 @@ Violation nondeterministic_output(const UserCall& first, const UserCall& second)
           .sentence = std::string{"gives two answers to one input. "} + kNondeterminismCauses,
           .details =
               fmt::format("  input:  {} (now {})\n  first:  {}\n  second: {}\n", input_line(first),
-                          in_microseconds(first.now), shown(one), shown(other))};
+                          in_microseconds(first.now), excerpt(one), excerpt(other))};
 }
 
 void UserCalls::add(const UserCall& call) {

@@ -34,7 +34,7 @@ void append_user_frame(wire::Sender sender, const UserMessage& message,
   trace::store(frame.data() + wire::kFrameCrcOffset, expected_checksum(frame));
 }
 
-std::optional<UserMessage> user_message_in(Bytes frame) {
+std::optional<UserMessage> parse_user_message(Bytes frame) {
   if (frame.size() <= wire::kFrameHeaderBytes || trace::loaded<u32>(frame.data()) != kUserMagic ||
       trace::loaded<u32>(frame.data() + wire::kFrameCrcOffset) != expected_checksum(frame)) {
     return std::nullopt;
@@ -49,7 +49,7 @@ std::optional<UserMessage> user_message_in(Bytes frame) {
 
 std::string_view frame_name(Bytes frame) {
   if (const auto kind = wire::frame_kind(frame)) return name_of(*kind);
-  const auto message = user_message_in(frame);
+  const auto message = parse_user_message(frame);
   return message ? message->name : kUnknownKind;
 }
 

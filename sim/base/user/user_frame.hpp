@@ -25,7 +25,7 @@ struct UserMessage {
 void append_user_frame(wire::Sender sender, const UserMessage& message,
                        std::vector<std::byte>& out);
 /// Returns nullopt if `frame` is corrupt or is not a user message.
-std::optional<UserMessage> user_message_in(Bytes frame);
+std::optional<UserMessage> parse_user_message(Bytes frame);
 
 /// The name reported for malformed frames and unknown frame types.
 inline constexpr std::string_view kUnknownKind = "unknown";

@@ -16,8 +16,8 @@ class UserHook {
     volatile u64 begun = 0;                // number of callbacks started
   };
   static Running& running() {
-    static Running only;
-    return only;
+    static Running instance;
+    return instance;
   }
 
   /// The argument describes the call, as in "check(), after the command: add 5".

@@ -54,12 +54,12 @@ std::string short_text(const Json& value) {
 }
 
 /// "[0] append_entries" if the element names its kind, else "[0]".
-std::string element_name(const Json& element, std::size_t place) {
+std::string element_name(const Json& element, std::size_t index) {
   for (const char* key : {"k", "m"}) {
     if (!element.contains(key) || !element[key].is_string()) continue;
-    return fmt::format("[{}] {}", place, element[key].get<std::string>());
+    return fmt::format("[{}] {}", index, element[key].get<std::string>());
   }
-  return fmt::format("[{}]", place);
+  return fmt::format("[{}]", index);
 }
 
 /// A member or array element whose value differs between two JSON documents.
@@ -95,22 +95,22 @@ std::optional<JsonMismatch> first_unequal_element(const Json& a, const Json& b) 
 /// Descends to the first field in which the two lines differ.
 Difference first_differing_field(const Json& a, const Json& b) {
   Difference difference;
-  JsonMismatch here{.name = {}, .a = &a, .b = &b};
-  while (here.a != nullptr && here.b != nullptr) {
+  JsonMismatch current{.name = {}, .a = &a, .b = &b};
+  while (current.a != nullptr && current.b != nullptr) {
     std::optional<JsonMismatch> next;
-    if (here.a->is_object() && here.b->is_object()) {
-      next = first_unequal_member(*here.a, *here.b);
-      if (next && here.a != &a) difference.field += '.';
+    if (current.a->is_object() && current.b->is_object()) {
+      next = first_unequal_member(*current.a, *current.b);
+      if (next && current.a != &a) difference.field += '.';
       if (next) difference.field += long_key_name(next->name);
-    } else if (here.a->is_array() && here.b->is_array()) {
-      next = first_unequal_element(*here.a, *here.b);
+    } else if (current.a->is_array() && current.b->is_array()) {
+      next = first_unequal_element(*current.a, *current.b);
       if (next) difference.field += next->name;
     }
     if (!next) break;
-    here = *next;
+    current = *next;
   }
-  difference.a = here.a == nullptr ? "nothing" : short_text(*here.a);
-  difference.b = here.b == nullptr ? "nothing" : short_text(*here.b);
+  difference.a = current.a == nullptr ? "nothing" : short_text(*current.a);
+  difference.b = current.b == nullptr ? "nothing" : short_text(*current.b);
   return difference;
 }
 
@@ -145,9 +145,9 @@ std::optional<u64> event_of(std::string_view line) {
 }
 
 /// The lines that hold full events: all lines of a trace, or the window of a chain file.
-std::vector<std::string_view> events_of(const RunFile& recording) {
-  std::vector<std::string_view> events = recording.lines;
-  if (recording.is_chain) {
+std::vector<std::string_view> events_of(const RunFile& run_file) {
+  std::vector<std::string_view> events = run_file.lines;
+  if (run_file.is_chain) {
     std::erase_if(events, [](std::string_view line) {
       const auto parsed = parse_line(line);
       return !parsed || !parsed->whole;
@@ -169,36 +169,35 @@ Difference length_mismatch(std::string_view line, bool a_is_longer) {
 }  // namespace
 
 std::expected<RunFile, std::string> parse_run_file(std::string_view text) {
-  RunFile recording;
-  recording.lines = lines_of(text);
-  if (recording.lines.empty()) return std::unexpected("the file is empty");
-  recording.header = recording.lines.front();
-  auto identity = trace_file::parse_header(recording.header, kSchema);
-  recording.is_chain = identity.has_value();
-  if (!identity) identity = trace_file::parse_header(recording.header);
+  RunFile run_file;
+  run_file.lines = lines_of(text);
+  if (run_file.lines.empty()) return std::unexpected("the file is empty");
+  run_file.header = run_file.lines.front();
+  auto identity = trace_file::parse_header(run_file.header, kSchema);
+  run_file.is_chain = identity.has_value();
+  if (!identity) identity = trace_file::parse_header(run_file.header);
   if (!identity) {
     return std::unexpected(fmt::format("neither a chain file nor a trace: {}", identity.error()));
   }
-  recording.identity = *std::move(identity);
-  recording.lines.erase(recording.lines.begin());
-  if (!recording.lines.empty()) {
-    recording.ending = trace_file::parse_footer(recording.lines.back());
-    if (recording.ending) recording.lines.pop_back();
+  run_file.identity = *std::move(identity);
+  run_file.lines.erase(run_file.lines.begin());
+  if (!run_file.lines.empty()) {
+    run_file.ending = trace_file::parse_footer(run_file.lines.back());
+    if (run_file.ending) run_file.lines.pop_back();
   }
   // An interrupted run may have left a partial last line.
-  const bool may_be_truncated =
-      !recording.is_chain && !recording.ending && !recording.lines.empty();
-  if (may_be_truncated && !event_of(recording.lines.back())) recording.lines.pop_back();
-  for (std::size_t at = 0; recording.is_chain && at < recording.lines.size(); ++at) {
-    const bool is_last = at + 1 == recording.lines.size() && !recording.ending;
-    if (parse_line(recording.lines[at])) continue;
+  const bool may_be_truncated = !run_file.is_chain && !run_file.ending && !run_file.lines.empty();
+  if (may_be_truncated && !event_of(run_file.lines.back())) run_file.lines.pop_back();
+  for (std::size_t at = 0; run_file.is_chain && at < run_file.lines.size(); ++at) {
+    const bool is_last = at + 1 == run_file.lines.size() && !run_file.ending;
+    if (parse_line(run_file.lines[at])) continue;
     if (!is_last) return std::unexpected(fmt::format("line {} is not a checkpoint", at + 2));
-    recording.lines.pop_back();
+    run_file.lines.pop_back();
   }
-  return recording;
+  return run_file;
 }
 
-std::optional<std::string> not_comparable(const RunFile& a, const RunFile& b) {
+std::optional<std::string> incomparable_reason(const RunFile& a, const RunFile& b) {
   if (a.is_chain != b.is_chain) return "one is a chain file, the other a trace";
   if (a.identity.scenario_hash != b.identity.scenario_hash) {
     return fmt::format("the runs have different scenarios: {} (hash {:016x}) and {} (hash {:016x})",
@@ -227,10 +226,10 @@ std::optional<std::string> not_comparable(const RunFile& a, const RunFile& b) {
 }
 
 std::optional<Divergence> find_divergence(const RunFile& a, const RunFile& b,
-                                          CompareMode compared) {
+                                          CompareMode compare_mode) {
   const auto are_equal = [&](const Line& in_a, const Line& in_b) {
     return in_a.event == in_b.event && in_a.digest == in_b.digest &&
-           (compared == CompareMode::effects || in_a.state == in_b.state);
+           (compare_mode == CompareMode::effects || in_a.state == in_b.state);
   };
   u64 equal_up_to = 0;
   for (std::size_t at = 0; at < std::max(a.lines.size(), b.lines.size()); ++at) {
@@ -253,9 +252,10 @@ std::optional<Divergence> find_divergence(const RunFile& a, const RunFile& b,
   return std::nullopt;
 }
 
-u64 count_events(const RunFile& recording) { return events_of(recording).size(); }
+u64 count_events(const RunFile& run_file) { return events_of(run_file).size(); }
 
-std::optional<Difference> difference_of(const RunFile& a, const RunFile& b, CompareMode compared) {
+std::optional<Difference> difference_of(const RunFile& a, const RunFile& b,
+                                        CompareMode compare_mode) {
   const std::vector<std::string_view> in_a = events_of(a);
   const std::vector<std::string_view> in_b = events_of(b);
   for (std::size_t at = 0; at < std::max(in_a.size(), in_b.size()); ++at) {
@@ -264,7 +264,7 @@ std::optional<Difference> difference_of(const RunFile& a, const RunFile& b, Comp
     if (in_a[at] == in_b[at]) continue;
     Json line_a = Json::parse(in_a[at], nullptr, false);
     Json line_b = Json::parse(in_b[at], nullptr, false);
-    if (compared == CompareMode::effects && line_a.is_object() && line_b.is_object()) {
+    if (compare_mode == CompareMode::effects && line_a.is_object() && line_b.is_object()) {
       line_a.erase("state");
       line_b.erase("state");
       if (line_a == line_b) continue;

@@ -27,7 +27,7 @@ std::expected<RunFile, std::string> parse_run_file(std::string_view text);
 
 /// Returns the reason why the runs cannot be compared, such as different scenarios or seeds, or
 /// nullopt if they should be identical.
-std::optional<std::string> not_comparable(const RunFile& a, const RunFile& b);
+std::optional<std::string> incomparable_reason(const RunFile& a, const RunFile& b);
 
 /// The window of events in which two chain files first diverge.
 struct Divergence {
@@ -38,8 +38,8 @@ struct Divergence {
 /// different members.
 enum class CompareMode : u8 { effects, effects_and_state };
 /// Returns nullopt if all checkpoints match. A missing or corrupt line counts as a difference.
-std::optional<Divergence> find_divergence(const RunFile& a, const RunFile& b,
-                                          CompareMode compared = CompareMode::effects_and_state);
+std::optional<Divergence> find_divergence(
+    const RunFile& a, const RunFile& b, CompareMode compare_mode = CompareMode::effects_and_state);
 
 /// The first event that differs.
 struct Difference {
@@ -51,9 +51,9 @@ struct Difference {
   bool state_only = false;  // inputs and effects are equal, the state after the event is not
 };
 std::optional<Difference> difference_of(const RunFile& a, const RunFile& b,
-                                        CompareMode compared = CompareMode::effects_and_state);
+                                        CompareMode compare_mode = CompareMode::effects_and_state);
 /// The number of events that are recorded in full, rather than only covered by a checkpoint.
-u64 count_events(const RunFile& recording);
+u64 count_events(const RunFile& run_file);
 
 /// Formats the difference as one line.
 std::string print(const Difference& difference);

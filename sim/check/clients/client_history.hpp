@@ -14,7 +14,7 @@
 namespace snowflk::sim {
 
 /// Rule name for a violation that the search found but the log-based checker missed.
-inline constexpr std::string_view kOnlyBySearch = "only-by-search";
+inline constexpr std::string_view kFoundOnlyBySearchRule = "only-by-search";
 
 struct HistoryVerdict {
   /// The log-based checker's violation, or else the search's. The message lists the operations that

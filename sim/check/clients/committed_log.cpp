@@ -5,7 +5,7 @@
 
 namespace snowflk::sim {
 
-void CommittedLog::first_applied(const StepView& view, const node::Applied& applied) {
+void CommittedLog::record_if_first_apply(const StepView& view, const node::Applied& applied) {
   if (applied.index.value != entries_.size() + 1) return;  // another node applied it before
   CommittedEntry& entry = entries_.emplace_back();
   entry.term = applied.term;

@@ -23,7 +23,8 @@ struct CommittedEntry {
 class CommittedLog {
  public:
   void observe(const StepView& view) {
-    for_each_event(view, [&](const node::Applied& applied) { first_applied(view, applied); });
+    for_each_event(view,
+                   [&](const node::Applied& applied) { record_if_first_apply(view, applied); });
   }
   /// Entry i has index i + 1.
   [[nodiscard]] const std::vector<CommittedEntry>& entries() const { return entries_; }
@@ -33,7 +34,7 @@ class CommittedLog {
   [[nodiscard]] const NodeBounds& bounds() const { return bounds_; }
 
  private:
-  void first_applied(const StepView& view, const node::Applied& applied);
+  void record_if_first_apply(const StepView& view, const node::Applied& applied);
   std::vector<CommittedEntry> entries_;
   NodeBounds bounds_;
 };

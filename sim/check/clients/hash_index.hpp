@@ -25,8 +25,8 @@ class HashIndex {
     Slot& slot = slots_[slot_index(hash)];
     if (slot.number != kNone) return slot.number;
     slot = Slot{.hash = hash, .number = number};
-    used_ += 1;
-    if (2 * used_ > slots_.size()) grow();
+    used_slots_ += 1;
+    if (2 * used_slots_ > slots_.size()) grow();
     return number;
   }
 
@@ -39,19 +39,21 @@ class HashIndex {
   /// The slot that holds `hash`, or the free slot where it belongs.
   [[nodiscard]] std::size_t slot_index(u64 hash) const {
     const std::size_t mask = slots_.size() - 1;
-    std::size_t at = mix64(hash) & mask;
-    while (slots_[at].number != kNone && slots_[at].hash != hash) at = (at + 1) & mask;
-    return at;
+    std::size_t position = mix64(hash) & mask;
+    while (slots_[position].number != kNone && slots_[position].hash != hash) {
+      position = (position + 1) & mask;
+    }
+    return position;
   }
   void grow() {
-    const std::vector<Slot> old = std::exchange(slots_, std::vector<Slot>(4 * slots_.size()));
-    for (const Slot& slot : old) {
+    const std::vector<Slot> old_slots = std::exchange(slots_, std::vector<Slot>(4 * slots_.size()));
+    for (const Slot& slot : old_slots) {
       if (slot.number != kNone) slots_[slot_index(slot.hash)] = slot;
     }
   }
 
   std::vector<Slot> slots_ = std::vector<Slot>(64);
-  std::size_t used_ = 0;
+  std::size_t used_slots_ = 0;
 };
 
 }  // namespace snowflk::sim

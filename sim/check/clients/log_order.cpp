@@ -10,7 +10,7 @@
 namespace snowflk::sim {
 namespace {
 
-std::string joined(std::span<const std::string_view> words) {
+std::string join_words(std::span<const std::string_view> words) {
   std::string text;
   for (const std::string_view word : words) {
     if (!text.empty()) text += ' ';
@@ -29,12 +29,12 @@ class LogOrder {
       : history_(history),
         log_(log),
         replay_(history, arguments...),
-        positions_(history.operations().size(), kUnmatched) {}
+        linearization_indexes_(history.operations().size(), kUnmatched) {}
 
   Finding run(const Waiver& waive = {}) {
     waive_ = waive;
     if (!replay_.advance_to(log_, log_.entries().size())) {
-      return unless_waived(unknown_entry());
+      return unless_waived(unknown_entry_violation());
     }
     std::vector<std::vector<u64>> entries(replay_.classes().size());
     for (u64 entry = 0; entry < replay_.size(); ++entry) {
@@ -43,9 +43,11 @@ class LogOrder {
       }
     }
     for (u32 at = 0; at < entries.size(); ++at) {
-      if (Finding finding = match(replay_.classes()[at], entries[at])) return finding;
+      if (Finding finding = match_writes_to_entries(replay_.classes()[at], entries[at])) {
+        return finding;
+      }
     }
-    if (Finding finding = unless_waived(check_order())) return finding;
+    if (Finding finding = unless_waived(check_pipeline_order())) return finding;
     return unless_waived(linearize_reads());
   }
 
@@ -56,7 +58,7 @@ class LogOrder {
     return finding && waive_ && waive_(*finding) ? std::nullopt : finding;
   }
 
-  Finding unknown_entry() const {
+  Finding unknown_entry_violation() const {
     const u64 entry = replay_.size();
     return violation_of("acknowledged_survives",
                         "entry " + std::to_string(entry + 1) + " of term " +
@@ -69,45 +71,49 @@ class LogOrder {
 
   [[nodiscard]] const Operation& operation(OperationId id) const { return history_.operation(id); }
   /// The length of the clients' history when the entry was applied.
-  [[nodiscard]] u64 applied_event(u64 entry) const { return log_.entries()[entry].client_events; }
+  [[nodiscard]] u64 history_length_at_apply(u64 entry) const {
+    return log_.entries()[entry].client_events;
+  }
 
   /// Matches each acknowledged operation to an entry with the same payload. Greedily assigns each
   /// entry, in log order, to the eligible operation that returned first. This finds a complete
   /// matching whenever one exists.
-  Finding match(const typename Replay::PayloadClass& payload_class, std::span<const u64> entries) {
-    std::vector<OperationId> waiting;
+  Finding match_writes_to_entries(const typename Replay::PayloadClass& payload_class,
+                                  std::span<const u64> entries) {
+    std::vector<OperationId> unmatched_ops;
     std::size_t next = 0;
-    u64 indeterminate = 0;     // operations of unknown outcome that may have led to this entry
-    std::optional<u64> start;  // entry that a script preloaded into the log
+    u64 indeterminate = 0;  // operations of unknown outcome that may have led to this entry
+    std::optional<u64> preloaded_entry;  // entry that a script preloaded into the log
     for (const u64 entry : entries) {
       for (; next < payload_class.operations.size(); ++next) {
         const OperationId id = payload_class.operations[next];
-        if (operation(id).invoked_event >= applied_event(entry)) break;
-        if (operation(id).outcome == Outcome::ok) waiting.push_back(id);
+        if (operation(id).invoked_event >= history_length_at_apply(entry)) break;
+        if (operation(id).outcome == Outcome::ok) unmatched_ops.push_back(id);
         if (may_have_executed(operation(id).outcome)) indeterminate += 1;
       }
       if (payload_class.preloaded_index == entry + 1) {
-        start = entry;
+        preloaded_entry = entry;
         continue;
       }
-      if (match_earliest_return(waiting, entry)) continue;
+      if (match_earliest_return(unmatched_ops, entry)) continue;
       if (indeterminate != 0) {
         indeterminate -= 1;
-      } else if (Finding finding = unless_waived(unrequested_entry(payload_class, entry))) {
+      } else if (Finding finding =
+                     unless_waived(unrequested_entry_violation(payload_class, entry))) {
         return finding;
       }
     }
     // If the preloaded entry was lost, an identical client command may have taken its index.
-    if (start) match_earliest_return(waiting, *start);
+    if (preloaded_entry) match_earliest_return(unmatched_ops, *preloaded_entry);
     return find_unmatched(payload_class, entries);
   }
 
   Finding find_unmatched(const typename Replay::PayloadClass& payload_class,
                          std::span<const u64> entries) const {
     for (const OperationId id : payload_class.operations) {
-      const bool answered = operation(id).outcome == Outcome::ok;
-      if (!answered || positions_[id.value] != kUnmatched) continue;
-      if (Finding finding = unless_waived(unmatched_write(id, entries))) return finding;
+      const bool is_acknowledged = operation(id).outcome == Outcome::ok;
+      if (!is_acknowledged || linearization_indexes_[id.value] != kUnmatched) continue;
+      if (Finding finding = unless_waived(unmatched_write_violation(id, entries))) return finding;
     }
     return std::nullopt;
   }
@@ -116,47 +122,50 @@ class LogOrder {
     return outcome == Outcome::pending || outcome == Outcome::unknown;
   }
 
-  /// Assigns `entry` to the earliest-returning operation in `waiting` that got the entry's reply
-  /// and did not return before the entry was applied. Returns false if there is none.
-  bool match_earliest_return(std::vector<OperationId>& waiting, u64 entry) {
-    auto soonest = waiting.end();
-    for (auto at = waiting.begin(); at != waiting.end(); ++at) {
+  /// Assigns `entry` to the earliest-returning operation in `unmatched_ops` that got the entry's
+  /// reply and did not return before the entry was applied. Returns false if there is none.
+  bool match_earliest_return(std::vector<OperationId>& unmatched_ops, u64 entry) {
+    auto earliest_return = unmatched_ops.end();
+    for (auto at = unmatched_ops.begin(); at != unmatched_ops.end(); ++at) {
       const std::string_view reply = history_.reply(operation(*at));
       if (!reply.empty() && reply != replay_.reply(entry)) continue;
-      if (operation(*at).returned_event < applied_event(entry)) continue;
-      const bool sooner = soonest == waiting.end() ||
-                          operation(*at).returned_event < operation(*soonest).returned_event;
-      if (sooner) soonest = at;
+      if (operation(*at).returned_event < history_length_at_apply(entry)) continue;
+      const bool returns_earlier =
+          earliest_return == unmatched_ops.end() ||
+          operation(*at).returned_event < operation(*earliest_return).returned_event;
+      if (returns_earlier) earliest_return = at;
     }
-    if (soonest == waiting.end()) return false;
-    positions_[soonest->value] = entry + 1;
-    waiting.erase(soonest);
+    if (earliest_return == unmatched_ops.end()) return false;
+    linearization_indexes_[earliest_return->value] = entry + 1;
+    unmatched_ops.erase(earliest_return);
     return true;
   }
 
-  Finding unrequested_entry(const typename Replay::PayloadClass& payload_class, u64 entry) const {
+  Finding unrequested_entry_violation(const typename Replay::PayloadClass& payload_class,
+                                      u64 entry) const {
     return violation_of("linearizability",
                         "entry " + std::to_string(entry + 1) + " of term " +
                             std::to_string(log_.entries()[entry].term.value) + " (" +
-                            joined(payload_class.words) +
+                            join_words(payload_class.words) +
                             ") matches no request of a client: a command was executed twice or "
                             "despite a refusal, or its reply differs");
   }
 
-  Finding unmatched_write(OperationId id, std::span<const u64> entries) const {
-    const std::string what = describe(history_, id);
+  Finding unmatched_write_violation(OperationId id, std::span<const u64> entries) const {
+    const std::string description = describe(history_, id);
     for (const u64 entry : entries) {
-      const bool taken = std::ranges::find(positions_, entry + 1) != positions_.end();
-      if (taken) continue;
+      const bool is_matched =
+          std::ranges::find(linearization_indexes_, entry + 1) != linearization_indexes_.end();
+      if (is_matched) continue;
       return violation_of("linearizability",
-                          what + " contradicts entry " + std::to_string(entry + 1) +
+                          description + " contradicts entry " + std::to_string(entry + 1) +
                               " of the log, whose reply is " + reply_text(replay_.reply(entry)));
     }
-    return violation_of("acknowledged_survives", what + " is in no committed entry");
+    return violation_of("acknowledged_survives", description + " is in no committed entry");
   }
 
   /// Checks that each client's pipelined writes took effect in the order they were sent.
-  Finding check_order() const {
+  Finding check_pipeline_order() const {
     std::map<u64, OperationId> newest;  // last write visited, per client
     std::vector<OperationId> writes;
     for (const typename Replay::PayloadClass& payload_class : replay_.classes()) {
@@ -165,15 +174,19 @@ class LogOrder {
     }
     std::ranges::sort(writes);
     for (const OperationId id : writes) {
-      if (operation(id).outcome != Outcome::ok || positions_[id.value] == kUnmatched) continue;
-      const auto [before, first] = newest.try_emplace(operation(id).process % kProcessIdStride, id);
-      if (!first && positions_[before->second.value] > positions_[id.value]) {
+      if (operation(id).outcome != Outcome::ok || linearization_indexes_[id.value] == kUnmatched) {
+        continue;
+      }
+      const auto [previous_write, is_first_write] =
+          newest.try_emplace(operation(id).process % kProcessIdStride, id);
+      if (!is_first_write &&
+          linearization_indexes_[previous_write->second.value] > linearization_indexes_[id.value]) {
         return violation_of("client_order", describe(history_, id) +
                                                 " took effect before an earlier command of the "
                                                 "same client: " +
-                                                describe(history_, before->second));
+                                                describe(history_, previous_write->second));
       }
-      before->second = id;
+      previous_write->second = id;
     }
     return std::nullopt;
   }
@@ -183,27 +196,35 @@ class LogOrder {
   /// Visits the reads in return order and assigns each the earliest state that yields its reply,
   /// which constrains later reads the least.
   Finding linearize_reads() {
-    std::vector<OperationId> returned;
+    std::vector<OperationId> completed_ops;
     for (u32 at = 0; at < history_.operations().size(); ++at) {
-      if (history_.operations()[at].outcome == Outcome::ok) returned.push_back(OperationId{at});
+      if (history_.operations()[at].outcome == Outcome::ok) {
+        completed_ops.push_back(OperationId{at});
+      }
     }
-    std::ranges::sort(returned, {}, [&](OperationId id) { return operation(id).returned_event; });
-    std::vector<u64> seen(history_.events() + 1, 0);  // newest log index observed before each event
+    std::ranges::sort(completed_ops, {},
+                      [&](OperationId id) { return operation(id).returned_event; });
+    std::vector<u64> newest_seen_before_event(history_.events() + 1,
+                                              0);  // newest log index observed before each event
     u64 newest = 0;
     u64 event = 0;
     std::vector<std::string_view> words;
-    for (const OperationId id : returned) {
-      for (; event <= operation(id).returned_event; ++event) seen[event] = newest;
+    for (const OperationId id : completed_ops) {
+      for (; event <= operation(id).returned_event; ++event) {
+        newest_seen_before_event[event] = newest;
+      }
       history_.words(operation(id), words);
       auto read = replay_.as_read(words);
       if constexpr (requires { read->recorded; }) {
         if (read) read->recorded = history_.reply(operation(id));
       }
       if (read && !history_.reply(operation(id)).empty()) {
-        const u64 oldest = seen[operation(id).invoked_event];
+        const u64 oldest = newest_seen_before_event[operation(id).invoked_event];
         if (Finding finding = linearize_read(id, *read, oldest)) return finding;
       }
-      if (positions_[id.value] != kUnmatched) newest = std::max(newest, positions_[id.value]);
+      if (linearization_indexes_[id.value] != kUnmatched) {
+        newest = std::max(newest, linearization_indexes_[id.value]);
+      }
     }
     return std::nullopt;
   }
@@ -217,12 +238,12 @@ class LogOrder {
   Finding linearize_read(OperationId id, const typename Replay::Read& read, u64 oldest) {
     u64 newest = oldest;
     while (newest < log_.entries().size() &&
-           applied_event(newest) <= operation(id).returned_event) {
+           history_length_at_apply(newest) <= operation(id).returned_event) {
       newest += 1;
     }
     for (u64 entries = oldest; entries <= newest; ++entries) {
       if (!read_matches_state(id, read, entries)) continue;
-      positions_[id.value] = entries;
+      linearization_indexes_[id.value] = entries;
       return std::nullopt;
     }
     return violation_of("linearizability",
@@ -235,7 +256,7 @@ class LogOrder {
   const CommittedLog& log_;
   Replay replay_;
   Waiver waive_;
-  std::vector<u64> positions_;  // log index at which each operation took effect
+  std::vector<u64> linearization_indexes_;  // log index at which each operation took effect
   std::string reply_;
 };
 
@@ -255,14 +276,14 @@ Finding check_against_user_type(const History& history, const CommittedLog& log,
   TypedReplay kept{history, service, States::kept};
   TypedReplay rebuilt{history, service, States::rebuilt};
   const u64 size = log.entries().size();
-  const bool known = kept.advance_to(log, size) && rebuilt.advance_to(log, size);
-  SNOWFLK_ASSERT(known);
+  const bool replayed_all = kept.advance_to(log, size) && rebuilt.advance_to(log, size);
+  SNOWFLK_ASSERT(replayed_all);
   for (u64 entry = 0; entry < size; ++entry) {
     if (kept.reply(entry) == rebuilt.reply(entry)) continue;
     return violation_of(
         "rebuilt_state",
         "entry " + std::to_string(entry + 1) + " (" +
-            joined(kept.classes()[kept.class_of(entry)].words) + ") is answered with " +
+            join_words(kept.classes()[kept.class_of(entry)].words) + ") is answered with " +
             reply_text(kept.reply(entry)) +
             " by replicas, and "
             "with " +

@@ -40,15 +40,16 @@ void LogReplay::add_operation(const History& history, OperationId id) {
   history.words(history.operation(id), words_);
   const auto command = parse_command(words_);
   if (!command || (command->reads_only() && !command->has(Command::kWatches))) return;
-  const u64 known = history.operation(id).payload_hash;
-  const std::optional<u64> hash = known != 0 ? known : payload_hash(words_, scratch_);
+  const u64 recorded_hash = history.operation(id).payload_hash;
+  const std::optional<u64> hash =
+      recorded_hash != 0 ? recorded_hash : payload_hash(words_, scratch_);
   if (!hash) return;
-  u64 plain_hash = *hash;
+  u64 hash_without_keep_ttl = *hash;
   if (command->keeps_ttl && payload_hash(words_, scratch_)) {
-    plain_hash = hash64(kv::key_value_type().make()->downgrade_command(scratch_, 0), 0);
+    hash_without_keep_ttl = hash64(kv::key_value_type().make()->downgrade_command(scratch_, 0), 0);
   }
-  const u32 found = find_or_add_class(plain_hash, *command);
-  if (plain_hash != *hash) keep_ttl_hashes_.find_or_add(*hash, found);
+  const u32 found = find_or_add_class(hash_without_keep_ttl, *command);
+  if (hash_without_keep_ttl != *hash) keep_ttl_hashes_.find_or_add(*hash, found);
   if (!command->reads_only()) classes_[found].operations.push_back(id);
 }
 
@@ -56,10 +57,10 @@ void LogReplay::add_operation(const History& history, OperationId id) {
 u32 LogReplay::find_or_add_class(u64 hash, const Command& command) {
   const u32 found = class_by_hash_.find_or_add(hash, static_cast<u32>(classes_.size()));
   if (found < classes_.size()) return found;
-  PayloadClass& added = classes_.emplace_back();
-  added.words.assign(command.words.begin(), command.words.end());
-  added.command = command;
-  added.command.words = added.words;
+  PayloadClass& new_class = classes_.emplace_back();
+  new_class.words.assign(command.words.begin(), command.words.end());
+  new_class.command = command;
+  new_class.command.words = new_class.words;
   return found;
 }
 
@@ -71,17 +72,18 @@ bool LogReplay::advance_to(const CommittedLog& log, u64 size) {
     const u32 keep_ttl_class = keep_ttl_hashes_.find(entry.payload_hash);
     const u32 found = keep_ttl_class != HashIndex::kNone ? keep_ttl_class
                                                          : class_by_hash_.find(entry.payload_hash);
-    const bool changes = found != HashIndex::kNone;
-    if (!changes && entry.payload_hash != kNoOp) return false;
-    if (changes) classes_[found].command.keeps_ttl = found == keep_ttl_class;
+    const bool is_client_command = found != HashIndex::kNone;
+    if (!is_client_command && entry.payload_hash != kNoOp) return false;
+    if (is_client_command) classes_[found].command.keeps_ttl = found == keep_ttl_class;
     // A WATCH is checked as a read, even if it went through the log.
-    classes_of_.push_back(changes && !classes_[found].command.reads_only() ? found : kNoClass);
-    times_.push_back(entry.time.value);
+    class_by_entry_.push_back(
+        is_client_command && !classes_[found].command.reads_only() ? found : kNoClass);
+    entry_timestamps_.push_back(entry.time.value);
     if (entry.version >= kv::WatchTable::kExactTrackingMinVersion) {
       model_.set_exact_watch_limit(log.bounds().changed_keys_max);
     }
     model_.begin_entry(entry.time.value);
-    replies_.emplace_back(changes ? model_.apply(classes_[found].command) : "");
+    replies_.emplace_back(is_client_command ? model_.apply(classes_[found].command) : "");
     record_versions();
     key_counts_.push_back(model_.map().size());
   }
@@ -109,13 +111,15 @@ class LogReplay::StateAt final : public ModelKeyspace {
   }
   [[nodiscard]] std::size_t size() const override { return replay_.keys_after(entries_); }
   [[nodiscard]] std::vector<std::string> keys() const override {
-    std::vector<std::string> all;
+    std::vector<std::string> live_keys;
     for (const auto& [key, versions] : replay_.versions_) {
-      if (find(key)) all.push_back(key);
+      if (find(key)) live_keys.push_back(key);
     }
-    return all;
+    return live_keys;
   }
-  [[nodiscard]] std::optional<i64> time() const override { return replay_.times_[entries_]; }
+  [[nodiscard]] std::optional<i64> time() const override {
+    return replay_.entry_timestamps_[entries_];
+  }
   [[nodiscard]] std::optional<u64> index() const override { return entries_; }
   void put(std::string_view, std::string_view, i64) override { SNOWFLK_ASSERT(false); }
   void erase(std::string_view) override { SNOWFLK_ASSERT(false); }
@@ -124,8 +128,8 @@ class LogReplay::StateAt final : public ModelKeyspace {
   [[nodiscard]] const Version& version_of(std::string_view key) const {
     static const Version kNone;
     const auto versions = replay_.versions(key);
-    const auto later = std::ranges::upper_bound(versions, entries_, {}, &Version::after);
-    return later == versions.begin() ? kNone : *std::prev(later);
+    const auto next_version = std::ranges::upper_bound(versions, entries_, {}, &Version::after);
+    return next_version == versions.begin() ? kNone : *std::prev(next_version);
   }
 
   const LogReplay& replay_;

@@ -43,7 +43,7 @@ class LogReplay {
   /// Entries replayed so far.
   [[nodiscard]] u64 size() const { return replies_.size(); }
   /// The index into classes() for the zero-based `entry`, or kNoClass for a no-op.
-  [[nodiscard]] u32 class_of(u64 entry) const { return classes_of_[entry]; }
+  [[nodiscard]] u32 class_of(u64 entry) const { return class_by_entry_[entry]; }
   [[nodiscard]] const std::string& reply(u64 entry) const { return replies_[entry]; }
   [[nodiscard]] const std::vector<PayloadClass>& classes() const { return classes_; }
   /// The state after size() entries.
@@ -78,12 +78,12 @@ class LogReplay {
   /// Hashes of the SET payloads that have KEEPTTL. Before protocol version 5 the flag is not
   /// logged, so a SET with and without it share one entry in `classes_`.
   HashIndex keep_ttl_hashes_;
-  std::vector<i64> times_{0};
+  std::vector<i64> entry_timestamps_{0};
   std::vector<std::string> starting_values_;
   std::vector<std::string_view> words_;  // scratch: the arguments of one operation
   std::vector<std::byte> scratch_;       // scratch: `words_` encoded as a payload
   Model model_;
-  std::vector<u32> classes_of_;
+  std::vector<u32> class_by_entry_;
   std::vector<std::string> replies_;
   std::vector<u64> key_counts_{0};
   std::map<std::string, std::vector<Version>, std::less<>> versions_;

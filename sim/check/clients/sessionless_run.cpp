@@ -30,20 +30,20 @@ class SessionModel {
   /// Applies the entry at `index`. Returns true if it is a session call that must be executed.
   bool apply(const SessionEntry& session_entry, u64 index, WallTime time) {
     const auto has_expired = [&](const auto& it) {
-      return static_cast<u64>(time.value - it.second.used_at.value) > bounds_.session_ms_max;
+      return static_cast<u64>(time.value - it.second.last_used_time.value) > bounds_.session_ms_max;
     };
     if (session_entry.kind == SessionEntry::Kind::open) {
       // Expired sessions count toward the limits until they are removed here.
-      std::erase_if(open_, has_expired);
+      std::erase_if(open_sessions_, has_expired);
       // A session id is the entry's index followed by the low 16 bits of its timestamp.
-      open_[index << 16 | (static_cast<u64>(time.value) & 0xffff)] = {0, index, time};
+      open_sessions_[index << 16 | (static_cast<u64>(time.value) & 0xffff)] = {0, index, time};
       evict_over_limit();
       return false;
     }
-    const auto session = open_.find(session_entry.tag.session);
-    if (session == open_.end()) return false;
+    const auto session = open_sessions_.find(session_entry.tag.session);
+    if (session == open_sessions_.end()) return false;
     if (session_entry.kind == SessionEntry::Kind::close) {
-      open_.erase(session);
+      open_sessions_.erase(session);
       return false;
     }
     if (has_expired(*session) || session_entry.tag.sequence <= session->second.sequence) {
@@ -55,45 +55,48 @@ class SessionModel {
 
   /// Records the size of the cached reply to a call that was just executed.
   void store_reply(const SessionEntry& call, u64 bytes) {
-    open_.at(call.tag.session).bytes = bytes;
+    open_sessions_.at(call.tag.session).bytes = bytes;
     evict_over_limit();
   }
-  [[nodiscard]] SessionlessRun::SessionCount count() const { return {open_.size(), bytes()}; }
+  [[nodiscard]] SessionlessRun::SessionCount count() const {
+    return {open_sessions_.size(), bytes()};
+  }
 
  private:
   struct Session {
     u64 sequence = 0;
     u64 last_used_index = 0;
-    WallTime used_at;
+    WallTime last_used_time;
     u64 bytes = 0;
   };
 
   [[nodiscard]] u64 bytes() const {
     u64 sum = 0;
-    for (const auto& [id, session] : open_) sum += session.bytes;
+    for (const auto& [id, session] : open_sessions_) sum += session.bytes;
     return sum;
   }
 
   /// When a limit is exceeded, evicts least recently used sessions down to 7/8 of that limit.
   void evict_over_limit() {
-    const auto eviction_target = [](u64 has, u64 bound) {
-      return has > bound ? bound - bound / 8 : bound;
+    const auto eviction_target = [](u64 current, u64 bound) {
+      return current > bound ? bound - bound / 8 : bound;
     };
-    const u64 sessions_max = eviction_target(open_.size(), bounds_.sessions_max);
+    const u64 sessions_max = eviction_target(open_sessions_.size(), bounds_.sessions_max);
     const u64 bytes_max = eviction_target(bytes(), bounds_.session_bytes_max);
-    while (open_.size() > 1 && (open_.size() > sessions_max || bytes() > bytes_max)) {
-      open_.erase(std::ranges::min_element(
-          open_, {}, [](const auto& it) { return it.second.last_used_index; }));
+    while (open_sessions_.size() > 1 &&
+           (open_sessions_.size() > sessions_max || bytes() > bytes_max)) {
+      open_sessions_.erase(std::ranges::min_element(
+          open_sessions_, {}, [](const auto& it) { return it.second.last_used_index; }));
     }
   }
 
   const NodeBounds& bounds_;
-  std::map<u64, Session> open_;
+  std::map<u64, Session> open_sessions_;
 };
 
 /// The size of the RESP2 reply `resp` in the node's internal encoding (core/machine/reply.hpp): a
 /// 1-byte tag per value, plus 4 bytes for a length or 8 for an integer.
-u64 stored_bytes(std::string_view resp) {
+u64 cached_reply_bytes(std::string_view resp) {
   u64 bytes = 0;
   while (!resp.empty()) {
     const std::string_view line = resp.substr(0, resp.find("\r\n"));
@@ -124,18 +127,18 @@ std::vector<SessionlessRun::SessionCount> unwrap_session_entries(
     counts.push_back(sessions.count());
     const auto session_entry = session_entries.find(log.entries()[at].payload_hash);
     if (session_entry == session_entries.end()) continue;
-    const bool runs = sessions.apply(session_entry->second, at + 1, log.entries()[at].time);
-    log.set_payload_hash(at, runs ? session_entry->second.command_hash : hash64(Bytes{}, 0));
+    const bool is_executed = sessions.apply(session_entry->second, at + 1, log.entries()[at].time);
+    log.set_payload_hash(at, is_executed ? session_entry->second.command_hash : hash64(Bytes{}, 0));
     // If the replay fails, the history checker reports the reason later.
-    if (runs && replay.advance_to(log, at + 1)) {
-      sessions.store_reply(session_entry->second, stored_bytes(replay.reply(at)));
+    if (is_executed && replay.advance_to(log, at + 1)) {
+      sessions.store_reply(session_entry->second, cached_reply_bytes(replay.reply(at)));
     }
   }
   counts.push_back(sessions.count());
   return counts;
 }
 
-u64 hash_of_open(const NodeBounds& bounds) {
+u64 open_session_payload_hash(const NodeBounds& bounds) {
   std::vector<std::byte> payload;
   trace::encode(machine::NodeCommand{.op = machine::NodeOp::open_session,
                                      .bounds = {bounds.sessions_max, bounds.session_bytes_max,
@@ -155,7 +158,7 @@ std::map<u64, SessionEntry> session_entries_of(const History& history,
                                                std::span<const OperationId> operations,
                                                const WorldOptions& options) {
   const kv::Service& service = kv::service_of(options.type);
-  std::map<u64, SessionEntry> session_entries{{hash_of_open(options.node), {}}};
+  std::map<u64, SessionEntry> session_entries{{open_session_payload_hash(options.node), {}}};
   std::vector<std::string_view> words;
   for (const OperationId id : operations) {
     history.words(history.operation(id), words);
@@ -176,7 +179,7 @@ std::map<u64, SessionEntry> session_entries_of(const History& history,
 
 SessionlessRun::SessionlessRun(const History& history, const CommittedLog& log,
                                const WorldOptions& options, u64 starting_entries)
-    : recorded_(history), committed_(log) {
+    : original_history_(history), original_log_(log) {
   const kv::Service& service = kv::service_of(options.type);
   std::vector<OperationId> admin_operations;
   for (u32 at = 0; at < history.operations().size(); ++at) {
@@ -188,8 +191,9 @@ SessionlessRun::SessionlessRun(const History& history, const CommittedLog& log,
   if (admin_operations.empty()) return;
   const auto merged = merge_calls(
       history, [&](std::string_view name) { return has_flag(service, name, kv::kReadOnly); });
-  if (merged && merged->differing) {
-    finding_ = violation_of("exactly_once", repeated_call_text(history, *merged->differing));
+  if (merged && merged->conflicting_attempts) {
+    finding_ = violation_of("exactly_once",
+                            retry_mismatch_message(history, *merged->conflicting_attempts));
   }
   history_ = merged ? merged->history : history;
   for (const OperationId id : admin_operations) {

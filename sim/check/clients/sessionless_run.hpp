@@ -20,8 +20,8 @@ class SessionlessRun {
   SessionlessRun(const History& history, const CommittedLog& log, const WorldOptions& options,
                  u64 starting_entries);
 
-  [[nodiscard]] const History& history() const { return history_ ? *history_ : recorded_; }
-  [[nodiscard]] const CommittedLog& log() const { return log_ ? *log_ : committed_; }
+  [[nodiscard]] const History& history() const { return history_ ? *history_ : original_history_; }
+  [[nodiscard]] const CommittedLog& log() const { return log_ ? *log_ : original_log_; }
   /// An `exactly_once` violation, if retries of the same session call got different replies.
   [[nodiscard]] const Finding& finding() const { return finding_; }
   /// The number of open sessions and the total size in bytes of their cached replies.
@@ -29,14 +29,15 @@ class SessionlessRun {
   [[nodiscard]] SessionCount sessions_after(u64 entries) const {
     return sessions_.empty() ? SessionCount{} : sessions_[entries];
   }
-  [[nodiscard]] bool has_calls() const {
-    return std::ranges::any_of(sessions_, [](const SessionCount& one) { return one.second != 0; });
+  [[nodiscard]] bool has_session_calls() const {
+    return std::ranges::any_of(
+        sessions_, [](const SessionCount& session_count) { return session_count.second != 0; });
   }
 
  private:
   std::vector<SessionCount> sessions_;
-  const History& recorded_;
-  const CommittedLog& committed_;
+  const History& original_history_;
+  const CommittedLog& original_log_;
   std::optional<History> history_;
   std::optional<CommittedLog> log_;
   Finding finding_;

@@ -11,15 +11,15 @@ namespace {
 constexpr u64 kCheckpointInterval = 32;
 constexpr u64 kReloadInterval = 8;
 
-bool reads(const kv::Service& service, std::string_view name) {
+bool is_read_only_command(const kv::Service& service, std::string_view name) {
   const kv::CommandSpec* const spec = service.commands().find(as_bytes(name));
   return spec != nullptr && (spec->flags & kv::kReadOnly) != 0;
 }
 
 std::string as_resp(Bytes reply) {
   std::vector<std::byte> resp;
-  const bool written = machine::write_resp(reply, wire::Protocol::resp2, resp);
-  SNOWFLK_ASSERT(written);
+  const bool is_encoded = machine::write_resp(reply, wire::Protocol::resp2, resp);
+  SNOWFLK_ASSERT(is_encoded);
   return std::string{as_text(resp)};
 }
 
@@ -37,31 +37,32 @@ std::vector<std::byte> payload_of(const kv::Service& service,
 TypedReplay::TypedReplay(const History& history, const kv::Service& service, States states)
     : service_(service),
       type_(*service.type()),
-      states_(states),
-      newest_{.machine = std::make_unique<typed::VersionedState>(typed::SupportedVersions{type_})} {
-  const typed::SupportedVersions& program = newest_.machine->program();
+      reload_mode_(states),
+      latest_state_{.machine =
+                        std::make_unique<typed::VersionedState>(typed::SupportedVersions{type_})} {
+  const typed::SupportedVersions& program = latest_state_.machine->program();
   for (u32 version = program.oldest(); program.has(version); ++version) {
     for (const bool from_scratch : {false, true}) {
-      const machine::TypeSwitch one{.version = version, .from_scratch = from_scratch};
-      switches_[hash64(one.encoded(), 0)] = one;
+      const machine::TypeSwitch type_switch{.version = version, .from_scratch = from_scratch};
+      switches_[hash64(type_switch.encoded(), 0)] = type_switch;
     }
   }
   std::vector<std::string_view> words;
   for (u32 at = 0; at < history.operations().size(); ++at) {
     history.words(history.operation(OperationId{at}), words);
-    if (reads(service_, words[0])) continue;
+    if (is_read_only_command(service_, words[0])) continue;
     std::vector<std::byte> payload = payload_of(service_, words);
     if (payload.empty()) continue;
     const u32 next = static_cast<u32>(classes_.size());
     const u32 found = class_by_hash_.find_or_add(hash64(payload, 0), next);
     if (found == next) {
-      PayloadClass& added = classes_.emplace_back();
-      added.words = words;
-      added.payload = std::move(payload);
+      PayloadClass& new_class = classes_.emplace_back();
+      new_class.words = words;
+      new_class.payload = std::move(payload);
     }
     classes_[found].operations.push_back(OperationId{at});
   }
-  checkpoints_.push_back(newest_.copy());
+  checkpoints_.push_back(latest_state_.copy());
 }
 
 bool TypedReplay::advance_to(const CommittedLog& log, u64 size) {
@@ -71,20 +72,23 @@ bool TypedReplay::advance_to(const CommittedLog& log, u64 size) {
   while (replies_.size() < size) {
     const CommittedEntry& entry = log.entries()[replies_.size()];
     const u32 found = class_by_hash_.find(entry.payload_hash);
-    const bool changes = found != HashIndex::kNone;
-    if (!changes && entry.payload_hash != kNoOp && !switches_.contains(entry.payload_hash)) {
+    const bool is_client_command = found != HashIndex::kNone;
+    if (!is_client_command && entry.payload_hash != kNoOp &&
+        !switches_.contains(entry.payload_hash)) {
       return false;
     }
-    classes_of_.push_back(changes ? found : kNoClass);
+    class_by_entry_.push_back(is_client_command ? found : kNoClass);
     entries_.push_back(entry);
-    replies_.push_back(apply_next(newest_));
-    if (states_ == States::rebuilt && newest_.entries % kReloadInterval == 0) {
+    replies_.push_back(apply_next(latest_state_));
+    if (reload_mode_ == States::rebuilt && latest_state_.entries % kReloadInterval == 0) {
       std::string saved;
-      newest_.machine->save(saved);
-      const bool loaded = newest_.machine->load(saved).has_value();
+      latest_state_.machine->save(saved);
+      const bool loaded = latest_state_.machine->load(saved).has_value();
       SNOWFLK_ASSERT(loaded);  // A state machine must be able to load what it saved.
     }
-    if (newest_.entries % kCheckpointInterval == 0) checkpoints_.push_back(newest_.copy());
+    if (latest_state_.entries % kCheckpointInterval == 0) {
+      checkpoints_.push_back(latest_state_.copy());
+    }
   }
   return true;
 }
@@ -96,34 +100,34 @@ std::string TypedReplay::apply_next(State& state) const {
   state.machine->set_bound(state_bytes_max_);
   state.machine->begin_version(entries_[entry].version);
   const Context context = Context::at(entry + 1, entries_[entry].time.value);
-  if (const machine::TypeSwitch* const wanted = switch_at(entry)) {
+  if (const machine::TypeSwitch* const requested_switch = switch_at(entry)) {
     // If the switch fails here, this state will differ from that of the node that applied it.
-    if (!state.machine->switch_to(*wanted, context)) return {};
+    if (!state.machine->switch_to(*requested_switch, context)) return {};
   }
-  if (classes_of_[entry] == kNoClass) return {};
-  const auto call = typed::read_call(type_, classes_[classes_of_[entry]].payload);
+  if (class_by_entry_[entry] == kNoClass) return {};
+  const auto call = typed::decode_call(type_, classes_[class_by_entry_[entry]].payload);
   if (!call) return as_resp(std::vector{std::byte{1}});  // admin command; the reply is OK
   std::vector<std::byte> reply;
-  const bool done = typed::apply(*state.machine, *call, context, reply, service_.running());
-  SNOWFLK_ASSERT(done);  // The same type encoded this command, so it must decode.
+  const bool succeeded = typed::apply(*state.machine, *call, context, reply, service_.running());
+  SNOWFLK_ASSERT(succeeded);  // The same type encoded this command, so it must decode.
   return as_resp(reply);
 }
 
 std::optional<TypedReplay::Read> TypedReplay::as_read(
     std::span<const std::string_view> words) const {
-  if (!reads(service_, words[0])) return std::nullopt;
+  if (!is_read_only_command(service_, words[0])) return std::nullopt;
   std::vector<std::byte> payload = payload_of(service_, words);
   if (payload.empty()) return std::nullopt;
   return payload;
 }
 
 void TypedReplay::answer(const Read& read, u64 entries, std::string& reply) {
-  const auto call = typed::read_call(type_, read);
+  const auto call = typed::decode_call(type_, read);
   SNOWFLK_ASSERT(call.has_value());
   std::vector<std::byte> bytes;
   state_after(entries);
-  const bool done = typed::read(*cursor_.machine, *call, bytes, service_.running());
-  SNOWFLK_ASSERT(done);
+  const bool succeeded = typed::read(*cursor_.machine, *call, bytes, service_.running());
+  SNOWFLK_ASSERT(succeeded);
   reply += as_resp(bytes);
 }
 

@@ -53,7 +53,7 @@ class TypedReplay {
   bool advance_to(const CommittedLog& log, u64 size);
 
   [[nodiscard]] u64 size() const { return replies_.size(); }
-  [[nodiscard]] u32 class_of(u64 entry) const { return classes_of_[entry]; }
+  [[nodiscard]] u32 class_of(u64 entry) const { return class_by_entry_[entry]; }
   /// The state machine version switch that `entry` encodes, or null if it is not one.
   [[nodiscard]] const machine::TypeSwitch* switch_at(u64 entry) const {
     const auto found = switches_.find(entries_[entry].payload_hash);
@@ -80,15 +80,15 @@ class TypedReplay {
 
   const kv::Service& service_;
   const AnyType& type_;
-  States states_;
+  States reload_mode_;
   std::vector<PayloadClass> classes_;
   HashIndex class_by_hash_;
   std::map<u64, machine::TypeSwitch> switches_;  // keyed by payload hash
-  std::vector<u32> classes_of_;
+  std::vector<u32> class_by_entry_;
   std::vector<CommittedEntry> entries_;
   u64 state_bytes_max_ = 0;
   std::vector<std::string> replies_;
-  State newest_;
+  State latest_state_;
   std::vector<State> checkpoints_;  // periodic checkpoints for state_after()
   State cursor_;                    // the state last returned by state_after()
 };

@@ -8,7 +8,7 @@
 namespace snowflk::sim {
 
 /// Far longer than any reply takes, so a client that waits this long cannot miss one.
-inline constexpr Duration kAnswerTimeout = seconds(3);
+inline constexpr Duration kFinalReplyTimeout = seconds(3);
 
 /// Returns a final read that should have been answered but was not. A read is exempt if:
 /// - its client's timeout is so short that the reply may still have been in flight;

@@ -24,16 +24,16 @@ std::string format_damage(const DiskDamage& damage) {
 }
 
 /// Returns true if the node is participating and its log contains the entry.
-bool holds(const World& world, NodeId node, LogIndex entry, Term term) {
+bool participant_has_entry(const World& world, NodeId node, LogIndex entry, Term term) {
   if (!world.is_up(node) || !can_participate(world, node)) return false;
   const auto raft = world.raft(node);
   return raft && raft->log->contains(entry, term);
 }
 
 /// Whether any participating node can supply the entry.
-bool is_held(const World& world, LogIndex entry, Term term) {
+bool any_participant_has_entry(const World& world, LogIndex entry, Term term) {
   for (u32 id = 1; id <= world.size(); ++id) {
-    if (holds(world, NodeId{id}, entry, term)) return true;
+    if (participant_has_entry(world, NodeId{id}, entry, term)) return true;
   }
   return false;
 }
@@ -61,10 +61,10 @@ std::optional<std::string> why_invalid(const Certificate::Refusal& refusal, cons
 /// Verifies the certificate's `entry`, `term` and `missing` against the committed log.
 std::optional<std::string> why_entries_invalid(const Certificate& certificate, const World& world,
                                                const std::vector<CommittedEntry>& committed) {
-  const Term newest = committed.empty() ? Term{} : committed.back().term;
-  if (certificate.entry.value != committed.size() || certificate.term != newest) {
+  const Term last_term = committed.empty() ? Term{} : committed.back().term;
+  if (certificate.entry.value != committed.size() || certificate.term != last_term) {
     return fmt::format("the newest committed entry is {} of term {}, not {} of term {}",
-                       committed.size(), newest.value, certificate.entry.value,
+                       committed.size(), last_term.value, certificate.entry.value,
                        certificate.term.value);
   }
   if (certificate.missing > certificate.entry) {
@@ -73,9 +73,13 @@ std::optional<std::string> why_entries_invalid(const Certificate& certificate, c
   const bool none_missing = certificate.missing == LogIndex{};
   const LogIndex end = none_missing ? certificate.entry : certificate.missing;
   for (LogIndex entry{1}; entry <= end; entry = entry.next()) {
-    const bool claimed = entry != certificate.missing;
-    if (is_held(world, entry, committed[entry.value - 1].term) == claimed) continue;
-    return fmt::format("entry {} is held by {}", entry.value, claimed ? "nobody" : "somebody");
+    const bool is_claimed_held = entry != certificate.missing;
+    if (any_participant_has_entry(world, entry, committed[entry.value - 1].term) ==
+        is_claimed_held) {
+      continue;
+    }
+    return fmt::format("entry {} is held by {}", entry.value,
+                       is_claimed_held ? "nobody" : "somebody");
   }
   return std::nullopt;
 }
@@ -90,17 +94,17 @@ std::string print_nodes(const std::vector<NodeId>& nodes) {
 }  // namespace
 
 std::string format_damages(std::span<const DiskDamage> damages) {
-  constexpr std::size_t kShown = 3;
+  constexpr std::size_t kDamagesShownMax = 3;
   std::vector<std::string> phrases;
-  for (const DiskDamage& damage : damages.first(std::min(damages.size(), kShown))) {
+  for (const DiskDamage& damage : damages.first(std::min(damages.size(), kDamagesShownMax))) {
     phrases.push_back(format_damage(damage));
   }
-  const std::size_t more = damages.size() - phrases.size();
+  const std::size_t omitted_count = damages.size() - phrases.size();
   return fmt::format("{}{}", fmt::join(phrases, "; "),
-                     more == 0 ? "" : fmt::format("; and {} more", more));
+                     omitted_count == 0 ? "" : fmt::format("; and {} more", omitted_count));
 }
 
-Certificate certify(const World& world, const CommittedLog& committed) {
+Certificate certify_quorum_loss(const World& world, const CommittedLog& committed) {
   Certificate certificate;
   certificate.nodes = world.size();
   if (!committed.entries().empty()) {
@@ -115,12 +119,12 @@ Certificate certify(const World& world, const CommittedLog& committed) {
           {.node = node, .reason = cause.reason, .damages = cause.damages});
     } else if (world.has_permanent_fault(node)) {
       certificate.left_out.push_back({.node = node, .fault = world.host(node).lasting});
-    } else if (holds(world, node, certificate.entry, certificate.term)) {
+    } else if (participant_has_entry(world, node, certificate.entry, certificate.term)) {
       certificate.holders.push_back(node);
     }
   }
   for (std::size_t at = 0; at < committed.entries().size(); ++at) {
-    if (is_held(world, LogIndex{at + 1}, committed.entries()[at].term)) continue;
+    if (any_participant_has_entry(world, LogIndex{at + 1}, committed.entries()[at].term)) continue;
     certificate.missing = LogIndex{at + 1};
     break;
   }
@@ -132,17 +136,19 @@ std::optional<std::string> why_invalid(const Certificate& certificate, const Wor
   if (certificate.nodes != world.size()) {
     return "the certificate is for a cluster of a different size";
   }
-  NodeId before;
+  NodeId previous_refusing_node;
   for (const Certificate::Refusal& refusal : certificate.refusals) {
-    if (refusal.node <= before) return fmt::format("n{} is counted twice", refusal.node.value);
-    before = refusal.node;
+    if (refusal.node <= previous_refusing_node) {
+      return fmt::format("n{} is counted twice", refusal.node.value);
+    }
+    previous_refusing_node = refusal.node;
     if (auto why = why_invalid(refusal, world)) return why;
   }
-  NodeId left_out_before;
+  NodeId previous_faulty_node;
   for (const FaultyNode& left_out : certificate.left_out) {
     const NodeId node = left_out.node;
-    if (node <= left_out_before) return fmt::format("n{} is counted twice", node.value);
-    left_out_before = node;
+    if (node <= previous_faulty_node) return fmt::format("n{} is counted twice", node.value);
+    previous_faulty_node = node;
     if (rules_of(world).refuses(world, node)) {
       return fmt::format("n{} refuses, so it does not count as left out", node.value);
     }
@@ -151,19 +157,24 @@ std::optional<std::string> why_invalid(const Certificate& certificate, const Wor
     }
   }
   // The remaining nodes must not form a majority.
-  u32 others = (1U << certificate.nodes) - 1;
-  for (const auto& refusal : certificate.refusals) others &= ~(1U << (refusal.node.value - 1));
-  for (const auto& left_out : certificate.left_out) others &= ~(1U << (left_out.node.value - 1));
-  if (world.is_majority(others)) {
-    return fmt::format("the other {} of {} nodes are a majority", std::popcount(others),
+  u32 remaining_nodes = (1U << certificate.nodes) - 1;
+  for (const auto& refusal : certificate.refusals) {
+    remaining_nodes &= ~(1U << (refusal.node.value - 1));
+  }
+  for (const auto& left_out : certificate.left_out) {
+    remaining_nodes &= ~(1U << (left_out.node.value - 1));
+  }
+  if (world.is_majority(remaining_nodes)) {
+    return fmt::format("the other {} of {} nodes are a majority", std::popcount(remaining_nodes),
                        certificate.nodes);
   }
   if (auto why = why_entries_invalid(certificate, world, committed.entries())) return why;
   for (u32 id = 1; id <= world.size(); ++id) {
-    const bool named =
+    const bool is_listed_holder =
         std::ranges::find(certificate.holders, NodeId{id}) != certificate.holders.end();
-    if (named != holds(world, NodeId{id}, certificate.entry, certificate.term)) {
-      return fmt::format("n{} {} entry {}", id, named ? "does not hold" : "holds",
+    if (is_listed_holder !=
+        participant_has_entry(world, NodeId{id}, certificate.entry, certificate.term)) {
+      return fmt::format("n{} {} entry {}", id, is_listed_holder ? "does not hold" : "holds",
                          certificate.entry.value);
     }
   }
@@ -183,15 +194,15 @@ std::string print(const Certificate& certificate) {
   if (certificate.missing != LogIndex{} && certificate.missing < certificate.entry) {
     missing = fmt::format(", and entry {} by nobody", certificate.missing.value);
   }
-  const std::string held =
+  const std::string holders_text =
       certificate.entry == LogIndex{}
           ? "nothing was committed"
           : fmt::format("entry {} of term {} is held by {}", certificate.entry.value,
                         certificate.term.value, print_nodes(certificate.holders));
   return fmt::format("no majority is possible: {} of {} nodes {}; {}{}. {}", refusals.size(),
                      certificate.nodes,
-                     certificate.left_out.empty() ? "refuse" : "refuse or are left out", held,
-                     missing, fmt::join(refusals, ". "));
+                     certificate.left_out.empty() ? "refuse" : "refuse or are left out",
+                     holders_text, missing, fmt::join(refusals, ". "));
 }
 
 }  // namespace snowflk::sim

@@ -1,8 +1,8 @@
 // Evidence that a cluster has lost its quorum, which exempts the run from having to converge.
 //
 // A wrong exemption would hide liveness bugs, so the evidence is built and verified separately.
-// certify() collects it, and why_invalid() independently checks it against the world and the
-// committed log. A certificate asserts that:
+// certify_quorum_loss() collects it, and why_invalid() independently checks it against the world
+// and the committed log. A certificate asserts that:
 // - no majority remains, because too many nodes either refuse to run after detecting injected
 //   corruption or have a permanent fault;
 // - the nodes in `holders` have the newest committed entry;
@@ -33,7 +33,7 @@ struct Certificate {
   std::vector<FaultyNode> left_out;  // other nodes with a permanent fault, ascending
 };
 
-Certificate certify(const World& world, const CommittedLog& committed);
+Certificate certify_quorum_loss(const World& world, const CommittedLog& committed);
 
 /// Describes the first false assertion in `certificate`. Returns nullopt if it is valid, i.e. no
 /// majority is possible.

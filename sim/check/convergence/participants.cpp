@@ -14,17 +14,17 @@ bool is_participant(const World& world, NodeId node) {
 }
 
 u32 participant_count(const World& world) {
-  u32 core = 0;
-  for (const NodeId node : world.nodes()) core += is_participant(world, node) ? 1U : 0U;
-  return core;
+  u32 participants = 0;
+  for (const NodeId node : world.nodes()) participants += is_participant(world, node) ? 1U : 0U;
+  return participants;
 }
 
 bool majority_is_possible(const World& world) {
-  u32 able = 0;
+  u32 participant_mask = 0;
   for (const NodeId node : world.nodes()) {
-    able |= can_participate(world, node) ? 1U << (node.value - 1) : 0;
+    participant_mask |= can_participate(world, node) ? 1U << (node.value - 1) : 0;
   }
-  return world.is_majority(able);
+  return world.is_majority(participant_mask);
 }
 
 bool all_have_started(const World& world) {
@@ -38,7 +38,7 @@ bool any_permanent_fault(const World& world) {
                              [&](NodeId id) { return world.has_permanent_fault(id); });
 }
 
-Term leading_term(const World& world) {
+Term current_leader_term(const World& world) {
   const NodeId leader = world.leader();
   return leader.nobody() ? Term{} : world.raft(leader)->term;
 }

@@ -18,6 +18,6 @@ bool majority_is_possible(const World& world);
 bool all_have_started(const World& world);
 bool any_permanent_fault(const World& world);
 /// The leader's term, or 0 if there is no leader.
-Term leading_term(const World& world);
+Term current_leader_term(const World& world);
 
 }  // namespace snowflk::sim

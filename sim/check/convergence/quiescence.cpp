@@ -69,11 +69,11 @@ std::string why_nodes_not_quiescent(const World& world) {
     if (!raft->transferee().nobody()) return "a leadership transfer is in progress";
   }
   const ConvergenceRules& rules = rules_of(world);
-  const RaftView leading = *world.raft(leader);
+  const RaftView leader_view = *world.raft(leader);
   for (u32 id = 1; id <= world.size(); ++id) {
     if (auto why = rules.pending_work(world, NodeId{id}, leader); !why.empty()) return why;
     if (!is_participant(world, NodeId{id})) continue;
-    if (auto why = why_lagging(world, NodeId{id}, leading); !why.empty()) return why;
+    if (auto why = why_lagging(world, NodeId{id}, leader_view); !why.empty()) return why;
     if (auto why = rules.state_difference(world, NodeId{id}, leader); !why.empty()) return why;
     if (has_backlog(world, NodeId{id}, leader)) return fmt::format("the link of n{} is full", id);
   }

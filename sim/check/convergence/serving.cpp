@@ -13,7 +13,7 @@
 namespace snowflk::sim {
 namespace {
 
-bool all_follow(const World& world, NodeId leader) {
+bool all_participants_follow(const World& world, NodeId leader) {
   return std::ranges::all_of(world.nodes(), [&](NodeId node) {
     if (!is_participant(world, node)) return true;
     const auto raft = world.raft(node);
@@ -27,8 +27,8 @@ bool all_follow(const World& world, NodeId leader) {
 ReadRound::ReadRound(const World& world)
     : participants_(participant_count(world)),
       leader_participates_(!world.leader().nobody() && is_participant(world, world.leader())),
-      all_followed_leader_(all_follow(world, world.leader())),
-      term_(leading_term(world)),
+      all_followed_leader_(all_participants_follow(world, world.leader())),
+      term_(current_leader_term(world)),
       repair_count_(rules_of(world).repair_count(world)) {}
 
 Finding ReadRound::check(const World& world) const {
@@ -44,7 +44,7 @@ Finding ReadRound::check(const World& world) const {
 }
 
 bool ReadRound::was_disturbed(const World& world) const {
-  return !all_followed_leader_ || leading_term(world) != term_ ||
+  return !all_followed_leader_ || current_leader_term(world) != term_ ||
          rules_of(world).repair_count(world) != repair_count_;
 }
 

@@ -16,17 +16,17 @@ std::string text_of_fault(std::optional<wire::FrameFault> fault) {
 std::optional<Violation> check_frame_verdict(NodeId node, const FrameDelivered& frame,
                                              std::optional<wire::FrameFault> fault) {
   if (!frame.damaged && !frame.foreign && !fault) return std::nullopt;
-  const std::string reader = "node " + std::to_string(node.value);
+  const std::string receiver = "node " + std::to_string(node.value);
   const std::string sender = "node " + std::to_string(frame.from.value);
   if (frame.damaged) {
     if (fault) return std::nullopt;
-    return violation_of("damaged_frame", reader + " accepted a frame from " + sender +
+    return violation_of("damaged_frame", receiver + " accepted a frame from " + sender +
                                              " in which a bit was flipped on the way");
   }
   const auto make_violation = [&](ViolatedProperty property, const std::string& what,
-                                  const char* then = "") {
-    return violation_of(property, sender + " sent " + reader + " a frame " + what + ", and " +
-                                      reader + " " + text_of_fault(fault) + then);
+                                  const char* suffix = "") {
+    return violation_of(property, sender + " sent " + receiver + " a frame " + what + ", and " +
+                                      receiver + " " + text_of_fault(fault) + suffix);
   };
   if (!versions_compatible(frame.ahead, 0)) {
     if (fault == wire::FrameFault::version) return std::nullopt;
@@ -56,8 +56,8 @@ Finding check_frame_validation(const StepRecord& record, CheckedProperties& chec
   if (frame == nullptr || !frame->is_read) return std::nullopt;
   if (frame->damaged) checked.note("damaged_frame");
   if (frame->ahead != 0) checked.note("foreign_frame");
-  const bool is_plain = !frame->damaged && !frame->foreign && frame->ahead == 0;
-  if (is_plain && frame->channel != node::Channel::stream) return std::nullopt;
+  const bool is_unaltered = !frame->damaged && !frame->foreign && frame->ahead == 0;
+  if (is_unaltered && frame->channel != node::Channel::stream) return std::nullopt;
   return check_frame_verdict(record.node, *frame, frame_rejection(record.effects->events));
 }
 

@@ -5,8 +5,8 @@
 namespace snowflk::sim {
 namespace {
 
-Violation spinning_violation(const StepView& view, const std::string& how) {
-  return violation_of("spinning_node", "node " + text_of(view.node) + " " + how + " (seen at " +
+Violation spinning_violation(const StepView& view, const std::string& symptom) {
+  return violation_of("spinning_node", "node " + text_of(view.node) + " " + symptom + " (seen at " +
                                            text_of(view.at) + ")");
 }
 

@@ -8,10 +8,10 @@ Finding ElectionSafety::observe(const StepView& view) {
   Finding finding;
   for_each_event(view, [&](const raft::BecameLeader& elected) {
     view.note_checked("election_safety");
-    const auto [earlier_election, first] =
-        leaders_.try_emplace(elected.term, Elected{.node = view.node, .at = view.at});
-    if (first || finding) return;
-    if (may_lead_again_ && earlier_election->second.node == view.node) return;
+    const auto [earlier_election, is_first_leader] =
+        leaders_.try_emplace(elected.term, ElectionRecord{.node = view.node, .at = view.at});
+    if (is_first_leader || finding) return;
+    if (allows_reelection_in_term_ && earlier_election->second.node == view.node) return;
     finding = violation_of("election_safety",
                            "node " + text_of(view.node) + " became leader of term " +
                                std::to_string(elected.term.value) + " at " + text_of(view.at) +

@@ -11,19 +11,20 @@ namespace snowflk::sim {
 class ElectionSafety {
  public:
   ElectionSafety() = default;
-  /// If `may_lead_again` is set, the same node may be elected twice in one term. Figure 3 allows
-  /// that, although core/raft never does it.
-  explicit ElectionSafety(bool may_lead_again) : may_lead_again_(may_lead_again) {}
+  /// If `allows_reelection_in_term` is set, the same node may be elected twice in one term. Figure
+  /// 3 allows that, although core/raft never does it.
+  explicit ElectionSafety(bool allows_reelection_in_term)
+      : allows_reelection_in_term_(allows_reelection_in_term) {}
 
   Finding observe(const StepView& view);
 
  private:
-  struct Elected {
+  struct ElectionRecord {
     NodeId node;
     Instant at;
   };
-  bool may_lead_again_ = false;
-  FlatMap<Term, Elected> leaders_;
+  bool allows_reelection_in_term_ = false;
+  FlatMap<Term, ElectionRecord> leaders_;
 };
 
 }  // namespace snowflk::sim

@@ -5,10 +5,10 @@
 namespace snowflk::sim {
 namespace {
 
-Violation violation(const StepView& view, Term term, const std::string& what) {
+Violation violation(const StepView& view, Term term, const std::string& description) {
   return violation_of("leader_append_only", "node " + text_of(view.node) + ", the leader of term " +
-                                                std::to_string(term.value) + ", " + what + " at " +
-                                                text_of(view.at));
+                                                std::to_string(term.value) + ", " + description +
+                                                " at " + text_of(view.at));
 }
 
 }  // namespace
@@ -18,37 +18,38 @@ Finding LeaderAppendOnly::observe(const StepView& view) {
   for_each_event(
       view,
       [&](const raft::BecameLeader& elected) {
-        leading_[view.node] = LeaderLogEnd{
+        leader_log_ends_[view.node] = LeaderLogEnd{
             .term = elected.term, .last_index = elected.last_log_index, .last_term = {}};
       },
       [&](const raft::LogTruncated& truncated) {
-        const auto leads = leading_.find(view.node);
-        if (leads == leading_.end() || finding) return;
+        const auto leader_entry = leader_log_ends_.find(view.node);
+        if (leader_entry == leader_log_ends_.end() || finding) return;
         finding = violation(
-            view, leads->second.term,
+            view, leader_entry->second.term,
             "dropped its entries from index " + std::to_string(truncated.from.value) + " on");
       },
-      [&](const raft::SteppedDown&) { leading_.erase(view.node); },
-      [&](const node::Started&) { leading_.erase(view.node); });
-  const auto leads = leading_.find(view.node);
-  if (leads == leading_.end() || view.log == nullptr) return finding;
+      [&](const raft::SteppedDown&) { leader_log_ends_.erase(view.node); },
+      [&](const node::Started&) { leader_log_ends_.erase(view.node); });
+  const auto leader_entry = leader_log_ends_.find(view.node);
+  if (leader_entry == leader_log_ends_.end() || view.log == nullptr) return finding;
   view.note_checked("leader_append_only");
-  if (!finding) finding = check_log(view, leads->second);
-  leads->second.last_index = view.log->last_index();
-  leads->second.last_term = view.log->last_term();
+  if (!finding) finding = check_log(view, leader_entry->second);
+  leader_entry->second.last_index = view.log->last_index();
+  leader_entry->second.last_term = view.log->last_term();
   return finding;
 }
 
-Finding LeaderAppendOnly::check_log(const StepView& view, const LeaderLogEnd& before) const {
-  if (view.log->last_index() < before.last_index) {
-    return violation(view, before.term,
-                     "lost entry " + std::to_string(before.last_index.value) + " of its log");
+Finding LeaderAppendOnly::check_log(const StepView& view, const LeaderLogEnd& previous_end) const {
+  if (view.log->last_index() < previous_end.last_index) {
+    return violation(view, previous_end.term,
+                     "lost entry " + std::to_string(previous_end.last_index.value) + " of its log");
   }
-  const bool known = before.last_term != Term{};  // not yet recorded in the election step
-  if (known && view.log->term_at(before.last_index) != before.last_term) {
-    return violation(view, before.term,
-                     "overwrote entry " + std::to_string(before.last_index.value) + " of term " +
-                         std::to_string(before.last_term.value));
+  const bool has_last_term =
+      previous_end.last_term != Term{};  // not yet recorded in the election step
+  if (has_last_term && view.log->term_at(previous_end.last_index) != previous_end.last_term) {
+    return violation(view, previous_end.term,
+                     "overwrote entry " + std::to_string(previous_end.last_index.value) +
+                         " of term " + std::to_string(previous_end.last_term.value));
   }
   return std::nullopt;
 }

@@ -20,9 +20,9 @@ class LeaderAppendOnly {
     LogIndex last_index;
     Term last_term;
   };
-  Finding check_log(const StepView& view, const LeaderLogEnd& before) const;
+  Finding check_log(const StepView& view, const LeaderLogEnd& previous_end) const;
 
-  FlatMap<NodeId, LeaderLogEnd> leading_;
+  FlatMap<NodeId, LeaderLogEnd> leader_log_ends_;
 };
 
 }  // namespace snowflk::sim

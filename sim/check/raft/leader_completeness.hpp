@@ -16,16 +16,16 @@ class LeaderCompleteness {
   Finding observe(const StepView& view);
 
  private:
-  struct Committed {
+  struct LastCommit {
     LogIndex index;
     Term term;  // the entry's own term
     NodeId leader;
   };
-  void committed(const StepView& view, LogIndex commit_index);
-  [[nodiscard]] Finding elected(const StepView& view, Term term) const;
+  void on_commit_advanced(const StepView& view, LogIndex commit_index);
+  [[nodiscard]] Finding check_new_leader(const StepView& view, Term term) const;
 
-  FlatMap<NodeId, Term> leading_;
-  FlatMap<Term, Committed> last_committed_;  // keyed by the committing leader's term
+  FlatMap<NodeId, Term> leader_terms_;
+  FlatMap<Term, LastCommit> last_committed_;  // keyed by the committing leader's term
 };
 
 }  // namespace snowflk::sim

@@ -28,13 +28,13 @@ class LogMatching {
     bool applied = false;
     u32 next = 0;  // next row with the same index and another term, or 0
   };
-  Finding appended(const StepView& view, LogIndex first, LogIndex last);
+  Finding check_appended_range(const StepView& view, LogIndex first, LogIndex last);
   Finding check_entry(const StepView& view, LogIndex index);
   Finding check_applied(const StepView& view, const node::Applied& applied);
   /// Returns the row for (index, term), adding one with `node` unset if there is none.
-  Row& row(LogIndex index, Term term);
+  Row& find_or_add_row(LogIndex index, Term term);
 
-  std::vector<u32> heads_;  // first row for each log index, or 0
+  std::vector<u32> first_row_by_index_;  // first row for each log index, or 0
   std::vector<Row> rows_{Row{}};
 };
 

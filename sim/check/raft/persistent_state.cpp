@@ -9,9 +9,9 @@ namespace snowflk::sim {
 
 // ---- Votes -----------------------------------------------------------------------------------
 
-std::optional<std::pair<Term, NodeId>> vote_in(const node::Send& send, NodeId sender) {
+std::optional<std::pair<Term, NodeId>> vote_in_message(const node::Send& send, NodeId sender) {
   // "On conversion to candidate: vote for self"
-  if (const auto request = vote_request_in(send.frame)) return std::pair{request->term, sender};
+  if (const auto request = peek_vote_request(send.frame)) return std::pair{request->term, sender};
   if (peek_kind(send.frame) != wire::kKindOf<raft::RequestVoteReply>) return std::nullopt;
   const auto reply = message_in<raft::RequestVoteReply>(send.frame);
   if (!reply || !reply->vote_granted) return std::nullopt;
@@ -19,12 +19,13 @@ std::optional<std::pair<Term, NodeId>> vote_in(const node::Send& send, NodeId se
 }
 
 Finding VoteOnce::observe(const StepView& view) {
-  Finding forgotten;
-  for_each_event(view, [&](const node::Started&) { forgotten = started(view); });
-  if (forgotten) return forgotten;
+  Finding lost_vote_finding;
+  for_each_event(view,
+                 [&](const node::Started&) { lost_vote_finding = check_after_restart(view); });
+  if (lost_vote_finding) return lost_vote_finding;
   for (const node::Send& send : view.sends) {
-    const auto vote = vote_in(send, view.node);
-    if (Finding finding = vote ? voted(view, vote->first, vote->second) : std::nullopt) {
+    const auto vote = vote_in_message(send, view.node);
+    if (Finding finding = vote ? check_vote(view, vote->first, vote->second) : std::nullopt) {
       return finding;
     }
   }
@@ -36,10 +37,10 @@ Finding VoteOnce::observe_user_raft(const StepView& view) {
   const bool reveals_vote = std::ranges::any_of(view.sends, [&](const node::Send& send) {
     return send.to == view.voted_for || view.voted_for == view.node;
   });
-  return reveals_vote ? voted(view, view.term, view.voted_for) : std::nullopt;
+  return reveals_vote ? check_vote(view, view.term, view.voted_for) : std::nullopt;
 }
 
-Finding VoteOnce::voted(const StepView& view, Term term, NodeId candidate) {
+Finding VoteOnce::check_vote(const StepView& view, Term term, NodeId candidate) {
   view.note_checked("vote_once");
   const auto [vote, first] =
       candidates_.try_emplace(Vote{.node = view.node, .term = term}, candidate);
@@ -50,12 +51,13 @@ Finding VoteOnce::voted(const StepView& view, Term term, NodeId candidate) {
                                        ", but had already voted for node " + text_of(vote->second));
 }
 
-Finding VoteOnce::started(const StepView& view) const {
-  // The node has a new disk. voted() still catches a second vote in the same term.
+Finding VoteOnce::check_after_restart(const StepView& view) const {
+  // The node has a new disk. check_vote() still catches a second vote in the same term.
   if (view.began_anew) return std::nullopt;
-  const auto later = candidates_.upper_bound(Vote{.node = view.node, .term = Term{UINT64_MAX}});
-  if (later == candidates_.begin()) return std::nullopt;
-  const auto& [vote, candidate] = *std::prev(later);
+  const auto next_node_vote =
+      candidates_.upper_bound(Vote{.node = view.node, .term = Term{UINT64_MAX}});
+  if (next_node_vote == candidates_.begin()) return std::nullopt;
+  const auto& [vote, candidate] = *std::prev(next_node_vote);
   if (vote.node != view.node || view.term > vote.term) return std::nullopt;
   // A node that cannot recover its vote records a vote for itself. That is safe because it only
   // campaigns in later terms.
@@ -69,11 +71,11 @@ Finding VoteOnce::started(const StepView& view) const {
 
 // ---- ReadIndex round replies ------------------------------------------------------------------
 
-Finding echoes_own_term(const StepView& view) {
+Finding check_read_round_reply_term(const StepView& view) {
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<raft::ReadRoundReply>) continue;
     view.note_checked("echoes_own_term");
-    const auto reply = fields_in<raft::ReadRoundReply>(send.frame);
+    const auto reply = peek_fields<raft::ReadRoundReply>(send.frame);
     if (!reply || reply->term >= view.term) continue;
     return violation_of("echoes_own_term",
                         "node " + text_of(view.node) + ", in term " +
@@ -90,13 +92,13 @@ Finding AcknowledgedEntries::observe(const StepView& view) {
   Finding finding;
   if (!view.events.empty()) {
     for_each_event(
-        view, [&](const raft::LogTruncated& event) { truncated(view.node, event.from); },
-        [&](const node::SnapshotReceived& event) { received(view.node, event); },
-        [&](const node::Started&) { finding = started(view); });
+        view, [&](const raft::LogTruncated& event) { on_log_truncated(view.node, event.from); },
+        [&](const node::SnapshotReceived& event) { on_snapshot_received(view.node, event); },
+        [&](const node::Started&) { finding = check_after_restart(view); });
   }
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<raft::AppendEntriesReply>) continue;
-    const auto reply = fields_in<raft::AppendEntriesReply>(send.frame);
+    const auto reply = peek_fields<raft::AppendEntriesReply>(send.frame);
     // Ignore delayed replies to an earlier leader: a later leader may have overwritten those
     // entries since. Within one term, acknowledged entries stay in the log.
     if (!reply || !reply->success || reply->term != view.term) continue;
@@ -107,14 +109,14 @@ Finding AcknowledgedEntries::observe(const StepView& view) {
 
 void AcknowledgedEntries::record_acknowledged(const StepView& view, LogIndex match_index) {
   if (view.log == nullptr) return;
-  std::vector<Term>& terms = terms_[view.node];
+  std::vector<Term>& terms = acknowledged_terms_[view.node];
   while (terms.size() < match_index.value && terms.size() < view.log->last_index().value) {
     terms.push_back(view.log->term_at(LogIndex{terms.size() + 1}));
   }
 }
 
-void AcknowledgedEntries::truncated(NodeId node, LogIndex from) {
-  std::vector<Term>& terms = terms_[node];
+void AcknowledgedEntries::on_log_truncated(NodeId node, LogIndex from) {
+  std::vector<Term>& terms = acknowledged_terms_[node];
   SNOWFLK_ASSERT(from.value > 0);
   if (terms.size() >= from.value) terms.resize(from.value - 1);
 }
@@ -122,20 +124,23 @@ void AcknowledgedEntries::truncated(NodeId node, LogIndex from) {
 /// Installing a snapshot may discard acknowledged entries. The node lacks the snapshot's last
 /// entry, so its entries from that index on are uncommitted, and the committed entries before it
 /// are in the snapshot.
-void AcknowledgedEntries::received(NodeId node, const node::SnapshotReceived& event) {
+void AcknowledgedEntries::on_snapshot_received(NodeId node, const node::SnapshotReceived& event) {
   snapshot_index_.try_emplace(node, event.index);
 }
 
-Finding AcknowledgedEntries::started(const StepView& view) {
+Finding AcknowledgedEntries::check_after_restart(const StepView& view) {
   if (view.log == nullptr) return std::nullopt;
-  if (view.began_anew) terms_[view.node].clear();
-  std::vector<Term>& terms = terms_[view.node];
+  if (view.began_anew) acknowledged_terms_[view.node].clear();
+  std::vector<Term>& terms = acknowledged_terms_[view.node];
   const auto snapshot = snapshot_index_.find(view.node);
   if (snapshot != snapshot_index_.end() && view.log->last_index() >= snapshot->second) {
-    u64 equal = 0;
-    while (equal < terms.size() && view.log->contains(LogIndex{equal + 1}, terms[equal])) ++equal;
+    u64 matching_count = 0;
+    while (matching_count < terms.size() &&
+           view.log->contains(LogIndex{matching_count + 1}, terms[matching_count])) {
+      ++matching_count;
+    }
     // Forget acknowledged entries only if the log conflicts with them: they were never committed.
-    if (equal < view.log->last_index().value) terms.resize(equal);
+    if (matching_count < view.log->last_index().value) terms.resize(matching_count);
   }
   if (!terms.empty()) view.note_checked("acknowledged_entries");
   snapshot_index_.erase(view.node);

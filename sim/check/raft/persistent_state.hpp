@@ -16,7 +16,7 @@
 namespace snowflk::sim {
 
 /// The term and the candidate, if the message carries a vote.
-std::optional<std::pair<Term, NodeId>> vote_in(const node::Send& send, NodeId sender);
+std::optional<std::pair<Term, NodeId>> vote_in_message(const node::Send& send, NodeId sender);
 
 /// Checks that a node votes for at most one candidate per term, even across restarts, and that it
 /// recovers the last vote it sent.
@@ -29,8 +29,8 @@ class VoteOnce {
   Finding observe_user_raft(const StepView& view);
 
  private:
-  Finding voted(const StepView& view, Term term, NodeId candidate);
-  [[nodiscard]] Finding started(const StepView& view) const;
+  Finding check_vote(const StepView& view, Term term, NodeId candidate);
+  [[nodiscard]] Finding check_after_restart(const StepView& view) const;
 
   struct Vote {
     NodeId node;
@@ -42,7 +42,7 @@ class VoteOnce {
 
 /// Checks that a node never acknowledges a ReadIndex round from an older term (Raft thesis §6.4).
 /// Otherwise a deposed leader could serve stale reads.
-Finding echoes_own_term(const StepView& view);
+Finding check_read_round_reply_term(const StepView& view);
 
 /// Checks that a restarted node still has every entry that it acknowledged to a leader.
 class AcknowledgedEntries {
@@ -51,11 +51,12 @@ class AcknowledgedEntries {
 
  private:
   void record_acknowledged(const StepView& view, LogIndex match_index);
-  void truncated(NodeId node, LogIndex from);
-  void received(NodeId node, const node::SnapshotReceived& event);
-  Finding started(const StepView& view);
+  void on_log_truncated(NodeId node, LogIndex from);
+  void on_snapshot_received(NodeId node, const node::SnapshotReceived& event);
+  Finding check_after_restart(const StepView& view);
 
-  FlatMap<NodeId, std::vector<Term>> terms_;  // terms of the acknowledged entries, from index 1
+  FlatMap<NodeId, std::vector<Term>>
+      acknowledged_terms_;                    // terms of the acknowledged entries, from index 1
   FlatMap<NodeId, LogIndex> snapshot_index_;  // last index of a snapshot received from the leader
 };
 

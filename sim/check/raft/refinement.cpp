@@ -32,7 +32,7 @@ spec::Role role_of(const StepView& view) {
 struct TrustedEvents {
   bool started = false;
   // the received frame was rejected: corrupt, invalid or from an unknown node
-  bool refused = false;
+  bool frame_rejected = false;
   LogIndex restored;  // last index of the snapshot the node started from, or 0
   LogIndex received;  // last index of a snapshot received from the leader, or 0
 };
@@ -43,14 +43,14 @@ TrustedEvents trusted_events_of(const StepView& view) {
       view, [&](const node::Started&) { events.started = true; },
       [&](const node::Restored& e) { events.restored = e.index; },
       [&](const node::SnapshotReceived& e) { events.received = e.index; },
-      [&](const node::FrameRejected&) { events.refused = true; },
-      [&](const raft::MessageRefused&) { events.refused = true; });
+      [&](const node::FrameRejected&) { events.frame_rejected = true; },
+      [&](const raft::MessageRefused&) { events.frame_rejected = true; });
   return events;
 }
 
 /// Returns true if `log` contains the run. Comparing both ends is enough, because terms never
 /// decrease along a log.
-inline bool has_run(const raft::Log& log, const TermRuns::Run& run) {
+inline bool log_has_term_run(const raft::Log& log, const TermRuns::Run& run) {
   return log.contains(run.first, run.term) && log.contains(run.last, run.term);
 }
 
@@ -72,11 +72,11 @@ class StepMapper {
              ActionListener* listener)
       : view_(view), server_(server), configs_(configs), terms_(terms), listener_(listener) {}
 
-  /// `installed` is true if the node starts from a leader's snapshot rather than its own log.
-  void start(bool first, bool installed);
+  /// `from_snapshot` is true if the node starts from a leader's snapshot rather than its own log.
+  void start(bool first, bool from_snapshot);
   void map_received_message();
   void map_spontaneous_actions();
-  void compare(bool log_changed);
+  void compare_with_spec(bool log_changed);
   void check_sent_messages();
 
   [[nodiscard]] const GuardFailure& guard_failure() const { return guard_failure_; }
@@ -87,8 +87,8 @@ class StepMapper {
     check(std::move(why));
     if (!guard_failure_ && listener_ != nullptr) listener_->taken(view_, action, peer, server_);
   }
-  [[gnu::cold]] void reject(std::string what) {
-    if (!guard_failure_) guard_failure_ = std::move(what);
+  [[gnu::cold]] void reject(std::string reason) {
+    if (!guard_failure_) guard_failure_ = std::move(reason);
   }
   void check(GuardFailure&& why) {
     if (why && !guard_failure_) guard_failure_ = std::move(why);
@@ -105,7 +105,7 @@ class StepMapper {
   [[nodiscard]] u32 entries_accepted(const raft::AppendEntries& message) const;
   void read_terms(Bytes frame, u32 count);
   [[nodiscard]] bool was_elected() const;
-  [[nodiscard]] spec::Append append_of(NodeId from, const raft::AppendEntries& message) const {
+  [[nodiscard]] spec::Append to_spec_append(NodeId from, const raft::AppendEntries& message) const {
     return {.from = from,
             .prev_index = message.prev_log_index,
             .prev_term = message.prev_log_term,
@@ -124,7 +124,7 @@ class StepMapper {
 
 // ---- Start ------------------------------------------------------------------------------------
 
-void StepMapper::start(bool first, bool installed) {
+void StepMapper::start(bool first, bool from_snapshot) {
   std::vector<Term> log;
   log.reserve(view_.log->last_index().value);
   for (LogIndex i = LogIndex{1}; i <= view_.log->last_index(); i = i.next()) {
@@ -134,7 +134,7 @@ void StepMapper::start(bool first, bool installed) {
                             .voted_for = view_.voted_for,
                             .log = log,
                             .commit_index = view_.commit};
-  if (installed) return record_action(Action::restart, NodeId{}, server_.install(stable));
+  if (from_snapshot) return record_action(Action::restart, NodeId{}, server_.install(stable));
   if (!first) return record_action(Action::restart, NodeId{}, server_.restart(stable));
   server_.init(stable);
   for (const raft::Configured& entry : view_.log->configurations()) {  // preloaded by a script
@@ -150,14 +150,14 @@ void StepMapper::start(bool first, bool installed) {
 /// ignores vote requests for newer terms (thesis §4.2.3).
 template <class T>
 std::optional<T> StepMapper::decode_received() {
-  auto message = fields_in<T>(view_.heard);
+  auto message = peek_fields<T>(view_.heard);
   if (!message) return std::nullopt;
   if constexpr (std::is_same_v<T, raft::PreVoteReply>) {
     if (message->vote_granted) return std::nullopt;  // a granted pre-vote carries a future term
   }
-  const bool newer = message->term > server_.current_term();
-  if (newer && view_.term < message->term) return std::nullopt;
-  if (newer) {
+  const bool has_newer_term = message->term > server_.current_term();
+  if (has_newer_term && view_.term < message->term) return std::nullopt;
+  if (has_newer_term) {
     record_action(Action::update_term, view_.received_from, server_.update_term(message->term));
   }
   return message;
@@ -189,15 +189,15 @@ void StepMapper::on_request_vote(const std::optional<raft::RequestVote>& request
   if (!request) return;
   const NodeId candidate = view_.received_from;
   const LogEnd end{.term = request->last_log_term, .index = request->last_log_index};
-  const bool of_this_term = request->term == server_.current_term();
-  const bool votes = of_this_term && view_.term == request->term && view_.voted_for == candidate;
+  const bool is_current_term = request->term == server_.current_term();
+  const bool votes = is_current_term && view_.term == request->term && view_.voted_for == candidate;
   if (votes && server_.voted_for() != candidate) {
     return record_action(Action::handle_request_vote_request, candidate,
                          server_.grant_vote(candidate, end));
   }
   const bool free_to_vote = server_.voted_for().nobody() || server_.voted_for() == candidate;
   // Neither a denied vote nor a duplicate request changes any state.
-  if (votes || !of_this_term || !free_to_vote || end < server_.log_end()) {
+  if (votes || !is_current_term || !free_to_vote || end < server_.log_end()) {
     record_action(Action::handle_request_vote_request, candidate, std::nullopt);
   }
 }
@@ -215,7 +215,7 @@ void StepMapper::on_append_entries() {
   read_terms(view_.heard, message->entry_count);
   terms_.resize(entries_accepted(*message));
   record_action(Action::handle_append_entries_request, view_.received_from,
-                server_.append(append_of(view_.received_from, *message), view_.commit));
+                server_.append(to_spec_append(view_.received_from, *message), view_.commit));
 }
 
 /// Counts the message's entries that are now in the node's log. A node that is out of space may
@@ -307,7 +307,7 @@ void StepMapper::map_spontaneous_actions() {
   }
 }
 
-void StepMapper::compare(bool log_changed) {
+void StepMapper::compare_with_spec(bool log_changed) {
   if (guard_failure_) return;
   if (view_.term != server_.current_term()) {
     return reject("went back to term " + number(view_.term) + " from term " +
@@ -335,7 +335,7 @@ void StepMapper::compare(bool log_changed) {
   const auto runs = server_.runs();
   for (const TermRuns::Run& run :
        runs.last(log_changed ? std::min(kRunsCompared, runs.size()) : 0)) {
-    if (!has_run(*view_.log, run)) {
+    if (!log_has_term_run(*view_.log, run)) {
       const LogIndex index = view_.log->contains(run.first, run.term) ? run.last : run.first;
       return reject("has entry " + number(index) + " with a wrong term, which should be " +
                     number(run.term));
@@ -361,34 +361,34 @@ void StepMapper::check_sent_messages() {
 void StepMapper::check_sent_message(const node::Send& send) {
   const auto kind = peek_kind(send.frame);
   if (kind == wire::kKindOf<raft::AppendEntries>) {
-    const auto message = fields_in<raft::AppendEntries>(send.frame);
+    const auto message = peek_fields<raft::AppendEntries>(send.frame);
     if (!message) return;
     read_terms(send.frame, message->entry_count);
-    check(server_.sends_entries(message->term, append_of(view_.node, *message)));
+    check(server_.sends_entries(message->term, to_spec_append(view_.node, *message)));
   } else if (kind == wire::kKindOf<raft::AppendEntriesReply>) {
-    const auto reply = fields_in<raft::AppendEntriesReply>(send.frame);
+    const auto reply = peek_fields<raft::AppendEntriesReply>(send.frame);
     if (!reply) return;
-    check(reply->success ? server_.sends_match(reply->term, reply->match_index)
-                         : server_.sends_term(reply->term));
-  } else if (const auto request = vote_request_in(send.frame)) {
-    check(server_.sends_vote_request(
+    check(reply->success ? server_.check_sent_match_index(reply->term, reply->match_index)
+                         : server_.check_sent_term(reply->term));
+  } else if (const auto request = peek_vote_request(send.frame)) {
+    check(server_.check_sent_vote_request(
         request->term, LogEnd{.term = request->last_log_term, .index = request->last_log_index}));
   } else if (kind == wire::kKindOf<raft::RequestVoteReply>) {
-    const auto reply = fields_in<raft::RequestVoteReply>(send.frame);
+    const auto reply = peek_fields<raft::RequestVoteReply>(send.frame);
     if (!reply) return;
-    check(reply->vote_granted ? server_.sends_vote(reply->term, send.to)
-                              : server_.sends_term(reply->term));
+    check(reply->vote_granted ? server_.check_sent_vote(reply->term, send.to)
+                              : server_.check_sent_term(reply->term));
   }
 }
 
 /// Compares the next few runs of equal terms with the log, round-robin, until all have been
 /// compared since the log last changed. Returns false on a mismatch.
 bool term_runs_match(const raft::Log& log, std::span<const TermRuns::Run> runs, std::size_t& next,
-                     std::size_t& compared) {
+                     std::size_t& compared_count) {
   constexpr std::size_t kRunsPerStep = 4;
-  for (std::size_t i = 0; i < kRunsPerStep && compared < runs.size(); ++i, ++compared) {
+  for (std::size_t i = 0; i < kRunsPerStep && compared_count < runs.size(); ++i, ++compared_count) {
     if (next >= runs.size()) next = 0;
-    if (!has_run(log, runs[next])) return false;
+    if (!log_has_term_run(log, runs[next])) return false;
     next += 1;
   }
   return true;
@@ -396,7 +396,7 @@ bool term_runs_match(const raft::Log& log, std::span<const TermRuns::Run> runs, 
 
 /// Returns true if the step involved no message and changed no Raft state. This is the common case,
 /// since most steps handle disk or client I/O.
-bool is_quiet(const StepView& view, const Server& server) {
+bool is_stuttering_step(const StepView& view, const Server& server) {
   return view.heard.empty() && view.sends.empty() && view.term == server.current_term() &&
          view.voted_for == server.voted_for() && view.commit == server.commit_index() &&
          role_of(view) == server.role() && view.log->last_index() == server.last_index() &&
@@ -405,9 +405,10 @@ bool is_quiet(const StepView& view, const Server& server) {
 
 }  // namespace
 
-Refinement::Refinement(u32 servers, u32 founders) : founders_(founders) {
+Refinement::Refinement(u32 servers, u32 initial_voter_count)
+    : initial_voter_count_(initial_voter_count) {
   for (u32 id = 1; id <= servers; ++id) {
-    nodes_.push_back(NodeState{.server = Server{NodeId{id}, servers, founders}});
+    nodes_.push_back(NodeState{.server = Server{NodeId{id}, servers, initial_voter_count}});
   }
 }
 
@@ -425,7 +426,7 @@ Finding Refinement::observe(const StepView& view, ActionListener* listener) {
   bool log_changed = std::exchange(node.log_changes, view.log->changes()) != view.log->changes() ||
                      events.started || view.raft == nullptr;
   if (log_changed) node.runs_compared = 0;
-  if (!events.started && is_quiet(view, node.server)) {
+  if (!events.started && is_stuttering_step(view, node.server)) {
     if (term_runs_match(*view.log, node.server.runs(), node.next_run, node.runs_compared)) {
       return std::nullopt;
     }
@@ -433,20 +434,20 @@ Finding Refinement::observe(const StepView& view, ActionListener* listener) {
   }
 
   if (events.started && view.began_anew) {
-    node.server = Server{view.node, static_cast<u32>(nodes_.size()), founders_};
+    node.server = Server{view.node, static_cast<u32>(nodes_.size()), initial_voter_count_};
     node.has_started = false;
   }
   StepMapper mapper{view, node.server, configs_, terms_, listener};
   if (events.started) {
-    const bool installed = node.received != LogIndex{} && events.restored >= node.received;
-    mapper.start(!node.has_started, installed && node.has_started);
+    const bool from_snapshot = node.received != LogIndex{} && events.restored >= node.received;
+    mapper.start(!node.has_started, from_snapshot && node.has_started);
     node.has_started = true;
     node.received = LogIndex{};
-  } else if (!view.heard.empty() && !events.refused) {
+  } else if (!view.heard.empty() && !events.frame_rejected) {
     mapper.map_received_message();
   }
   mapper.map_spontaneous_actions();
-  mapper.compare(log_changed);
+  mapper.compare_with_spec(log_changed);
   mapper.check_sent_messages();
   if (!mapper.guard_failure()) return std::nullopt;
   return violation_of("refinement", "node " + text_of(view.node) + " " + *mapper.guard_failure() +

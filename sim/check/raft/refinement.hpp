@@ -32,9 +32,9 @@ class ActionListener {
 
 class Refinement {
  public:
-  /// Tracks `servers` nodes, of which the first `founders` are initial voters (0 means all).
-  /// REQUIRES: 1 <= servers <= spec::kServersMax.
-  explicit Refinement(u32 servers = 3, u32 founders = 0);
+  /// Tracks `servers` nodes, of which the first `initial_voter_count` are initial voters (0 means
+  /// all). REQUIRES: 1 <= servers <= spec::kServersMax.
+  explicit Refinement(u32 servers = 3, u32 initial_voter_count = 0);
 
   /// `listener` may be null.
   Finding observe(const StepView& view, ActionListener* listener = nullptr);
@@ -51,7 +51,7 @@ class Refinement {
     std::size_t runs_compared = 0;
     u64 log_changes = 0;
   };
-  u32 founders_;
+  u32 initial_voter_count_;
   std::vector<NodeState> nodes_;
   spec::Configs configs_;
   std::vector<Term> terms_;  // scratch: the terms of a message's entries

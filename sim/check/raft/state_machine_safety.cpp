@@ -5,9 +5,9 @@
 namespace snowflk::sim {
 namespace {
 
-Violation violation(const StepView& view, const std::string& what) {
-  return violation_of("state_machine_safety",
-                      "node " + text_of(view.node) + " " + what + " (at " + text_of(view.at) + ")");
+Violation violation(const StepView& view, const std::string& description) {
+  return violation_of("state_machine_safety", "node " + text_of(view.node) + " " + description +
+                                                  " (at " + text_of(view.at) + ")");
 }
 
 }  // namespace
@@ -19,14 +19,14 @@ Finding StateMachineSafety::observe(const StepView& view) {
   };
   for_each_event(
       view, [&](const node::Started& event) { keep_first(on_started(view, event)); },
-      [&](const node::Restored& event) { keep_first(restored(view, event.index)); },
+      [&](const node::Restored& event) { keep_first(on_restored(view, event.index)); },
       [&](const raft::CommitAdvanced& event) {
-        keep_first(committed(view, event.commit_index));
+        keep_first(on_committed(view, event.commit_index));
         // The node stopped in this step, so its log is unavailable, but the commit still happened.
         if (view.log == nullptr) progress_[view.node].commit_index = event.commit_index;
       },
       [&](const node::Applied& event) { keep_first(on_applied(view, event)); },
-      [&](const raft::LogTruncated& event) { keep_first(truncated(view, event.from)); });
+      [&](const raft::LogTruncated& event) { keep_first(on_truncated(view, event.from)); });
   return finding;
 }
 
@@ -37,11 +37,11 @@ Finding StateMachineSafety::on_started(const StepView& view, const node::Started
                                std::to_string(started.commit_index.value) + " and a log of " +
                                std::to_string(started.last_index.value) + " entries");
   }
-  return committed(view, started.commit_index);
+  return on_committed(view, started.commit_index);
 }
 
 /// Checks that a restored snapshot covers only committed entries.
-Finding StateMachineSafety::restored(const StepView& view, LogIndex index) {
+Finding StateMachineSafety::on_restored(const StepView& view, LogIndex index) {
   Progress& progress = progress_[view.node];
   progress.applied_index = index;
   if (index <= progress.commit_index) return std::nullopt;
@@ -50,7 +50,7 @@ Finding StateMachineSafety::restored(const StepView& view, LogIndex index) {
                              std::to_string(progress.commit_index.value));
 }
 
-Finding StateMachineSafety::committed(const StepView& view, LogIndex commit_index) {
+Finding StateMachineSafety::on_committed(const StepView& view, LogIndex commit_index) {
   Progress& progress = progress_[view.node];
   if (commit_index < progress.commit_index) {
     return violation(view, "lowered its commit index from " +
@@ -64,14 +64,14 @@ Finding StateMachineSafety::committed(const StepView& view, LogIndex commit_inde
   }
   for (LogIndex index = progress.commit_index.next(); index <= commit_index; index = index.next()) {
     const Term term = view.log->term_at(index);
-    Entry& known = entry_at(index);
-    if (known.term != Term{} && known.term != term) {
+    Entry& recorded = entry_at(index);
+    if (recorded.term != Term{} && recorded.term != term) {
       return violation(view, "committed " + entry_text(index, term) + ", where node " +
-                                 text_of(known.committed_by) + " committed " +
-                                 entry_text(index, known.term));
+                                 text_of(recorded.committed_by) + " committed " +
+                                 entry_text(index, recorded.term));
     }
-    if (known.term == Term{}) known.committed_by = view.node;
-    known.term = term;
+    if (recorded.term == Term{}) recorded.committed_by = view.node;
+    recorded.term = term;
   }
   progress.commit_index = commit_index;
   return std::nullopt;
@@ -89,27 +89,28 @@ Finding StateMachineSafety::on_applied(const StepView& view, const node::Applied
                                ", but its commit index is only " +
                                std::to_string(progress.commit_index.value));
   }
-  Entry& known = entry_at(applied.index);
-  if (known.term == Term{} && view.log == nullptr) {  // committed() did not see the entry's term
-    known.term = applied.term;
-    known.committed_by = view.node;
+  Entry& recorded = entry_at(applied.index);
+  if (recorded.term == Term{} &&
+      view.log == nullptr) {  // on_committed() did not see the entry's term
+    recorded.term = applied.term;
+    recorded.committed_by = view.node;
   }
-  if (known.term != applied.term) {
+  if (recorded.term != applied.term) {
     return violation(view, "applied " + entry_text(applied.index, applied.term) + ", where " +
-                               entry_text(applied.index, known.term) + " is committed");
+                               entry_text(applied.index, recorded.term) + " is committed");
   }
-  if (known.applied_by.nobody()) {
-    known.applied_by = view.node;
-    known.payload_hash = applied.payload_hash;
+  if (recorded.applied_by.nobody()) {
+    recorded.applied_by = view.node;
+    recorded.payload_hash = applied.payload_hash;
     return std::nullopt;
   }
-  if (known.payload_hash == applied.payload_hash) return std::nullopt;
+  if (recorded.payload_hash == applied.payload_hash) return std::nullopt;
   return violation(view, "applied " + entry_text(applied.index, applied.term) +
                              " with a payload that differs from that on node " +
-                             text_of(known.applied_by));
+                             text_of(recorded.applied_by));
 }
 
-Finding StateMachineSafety::truncated(const StepView& view, LogIndex from) const {
+Finding StateMachineSafety::on_truncated(const StepView& view, LogIndex from) const {
   const auto progress = progress_.find(view.node);
   if (progress == progress_.end() || from > progress->second.commit_index) return std::nullopt;
   return violation(view, "dropped its entries from index " + std::to_string(from.value) +

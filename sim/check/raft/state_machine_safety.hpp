@@ -31,10 +31,10 @@ class StateMachineSafety {
     LogIndex applied_index;
   };
   Finding on_started(const StepView& view, const node::Started& started);
-  Finding restored(const StepView& view, LogIndex index);
-  Finding committed(const StepView& view, LogIndex commit_index);
+  Finding on_restored(const StepView& view, LogIndex index);
+  Finding on_committed(const StepView& view, LogIndex commit_index);
   Finding on_applied(const StepView& view, const node::Applied& applied);
-  Finding truncated(const StepView& view, LogIndex from) const;
+  Finding on_truncated(const StepView& view, LogIndex from) const;
   Entry& entry_at(LogIndex index);
 
   std::vector<Entry> entries_;  // indexed by log index

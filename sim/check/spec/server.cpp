@@ -10,7 +10,7 @@ namespace {
 
 [[gnu::cold]] std::string number(auto quantity) { return std::to_string(quantity.value); }
 
-[[gnu::cold]] std::string end_text(const LogEnd& end) {
+[[gnu::cold]] std::string log_end_text(const LogEnd& end) {
   if (end.index == LogIndex{}) return "was empty";
   return "ended with entry " + number(end.index) + " of term " + number(end.term);
 }
@@ -42,11 +42,12 @@ bool Config::is_quorum(u32 servers) const {
   return is_majority_of(voters) && (outgoing == 0 || is_majority_of(outgoing));
 }
 
-Server::Server(NodeId self, u32 servers, u32 founders)
+Server::Server(NodeId self, u32 servers, u32 initial_voter_count)
     : self_(self),
       servers_(servers),
-      first_config_{.voters = (1U << (founders == 0 ? servers : founders)) - 1},
-      config_(first_config_) {
+      initial_config_{.voters =
+                          (1U << (initial_voter_count == 0 ? servers : initial_voter_count)) - 1},
+      config_(initial_config_) {
   SNOWFLK_ASSERT(self.value >= 1);
   SNOWFLK_ASSERT(self.value <= servers);
   SNOWFLK_ASSERT(servers <= kServersMax);
@@ -65,7 +66,7 @@ void Server::use_latest_config(const Configs& configs) {
   const auto latest = std::find_if(configs.rbegin(), configs.rend(), [&](const auto& entry) {
     return has_entry(entry.first.index, entry.first.term);
   });
-  config_ = latest == configs.rend() ? first_config_ : latest->second;
+  config_ = latest == configs.rend() ? initial_config_ : latest->second;
   config_index_ = latest == configs.rend() ? LogIndex{} : latest->first.index;
 }
 
@@ -93,9 +94,11 @@ GuardFailure Server::check_config_transition(const Config& next, bool single_ser
   if ((next.voters & ~(config_.voters | config_.learners)) != 0) {
     return "promoted a server that was not a learner";
   }
-  const bool is_direct =
+  const bool may_skip_joint =
       std::popcount(next.voters ^ config_.voters) <= (single_server_change ? 1 : 0);
-  if (next.outgoing == config_.voters || (next.outgoing == 0 && is_direct)) return std::nullopt;
+  if (next.outgoing == config_.voters || (next.outgoing == 0 && may_skip_joint)) {
+    return std::nullopt;
+  }
   return "changed the voters without a joint configuration";
 }
 
@@ -114,8 +117,8 @@ void Server::init(const Stable& stable) {
 // "Server i restarts from stable storage. It loses everything but its currentTerm, votedFor, and
 // log."
 GuardFailure Server::restart(const Stable& stable) {
-  if (auto why = restart_hard_state(stable)) return why;
-  if (auto why = restart_log(stable)) return why;
+  if (auto why = check_recovered_hard_state(stable)) return why;
+  if (auto why = check_recovered_log(stable)) return why;
   // A faulty disk may hide the newest commitIndex at one restart and return it at a later one.
   newest_commit_index_ = std::max(newest_commit_index_, commit_index_);
   if (stable.commit_index > newest_commit_index_) {
@@ -131,7 +134,7 @@ GuardFailure Server::install(const Stable& stable) {
   if (!stable.log.empty() && stable.log.back() > current_term_) {
     static_cast<void>(update_term(stable.log.back()));
   }
-  if (auto why = restart_hard_state(stable)) return why;
+  if (auto why = check_recovered_hard_state(stable)) return why;
   newest_commit_index_ = std::max({newest_commit_index_, commit_index_, stable.commit_index});
   start_as_follower(stable);
   return std::nullopt;
@@ -143,11 +146,11 @@ void Server::start_as_follower(const Stable& stable) {
   role_ = Role::follower;
   votes_granted_ = 0;
   reported_match_ = std::min(reported_match_, last_index());
-  matches_.clear();
+  match_index_by_term_.clear();
   truncations_.clear();
 }
 
-GuardFailure Server::restart_hard_state(const Stable& stable) const {
+GuardFailure Server::check_recovered_hard_state(const Stable& stable) const {
   if (stable.current_term > current_term_) {
     return "restarted in term " + number(stable.current_term) + ", which it had never seen";
   }
@@ -156,31 +159,33 @@ GuardFailure Server::restart_hard_state(const Stable& stable) const {
            ", but had already sent messages of term " + number(reported_term_);
   }
   const auto vote = votes_.find(stable.current_term);
-  const NodeId voted = vote == votes_.end() ? NodeId{} : vote->second;
-  const bool reported = reported_vote_ == stable.current_term && !voted.nobody();
-  if (reported && stable.voted_for.nobody()) {
-    return "restarted without its vote for node " + number(voted) + " in term " +
+  const NodeId recorded_vote = vote == votes_.end() ? NodeId{} : vote->second;
+  const bool vote_was_sent = reported_vote_term_ == stable.current_term && !recorded_vote.nobody();
+  if (vote_was_sent && stable.voted_for.nobody()) {
+    return "restarted without its vote for node " + number(recorded_vote) + " in term " +
            number(stable.current_term) + ", which it had already sent";
   }
   // A server that cannot recover its vote records a vote for itself. That is safe because it only
   // campaigns in later terms.
-  if (stable.voted_for.nobody() || stable.voted_for == self_ || stable.voted_for == voted) {
+  if (stable.voted_for.nobody() || stable.voted_for == self_ || stable.voted_for == recorded_vote) {
     return std::nullopt;
   }
   return "restarted with a vote for node " + number(stable.voted_for) + " in term " +
          number(stable.current_term) + " that it had never given";
 }
 
-GuardFailure Server::restart_log(const Stable& stable) const {
+GuardFailure Server::check_recovered_log(const Stable& stable) const {
   if (stable.log.size() < reported_match_.value) {
     return "restarted without entry " + number(reported_match_) + ", which it had acknowledged";
   }
   if (is_prefix(stable.log, log_)) return std::nullopt;
-  std::vector<Term> earlier = log_;
-  for (auto undone = truncations_.rbegin(); undone != truncations_.rend(); ++undone) {
-    earlier.resize(undone->from.value - 1);
-    earlier.insert(earlier.end(), undone->removed_terms.begin(), undone->removed_terms.end());
-    if (is_prefix(stable.log, earlier)) return std::nullopt;
+  std::vector<Term> earlier_log = log_;
+  for (auto reverted_truncation = truncations_.rbegin(); reverted_truncation != truncations_.rend();
+       ++reverted_truncation) {
+    earlier_log.resize(reverted_truncation->from.value - 1);
+    earlier_log.insert(earlier_log.end(), reverted_truncation->removed_terms.begin(),
+                       reverted_truncation->removed_terms.end());
+    if (is_prefix(stable.log, earlier_log)) return std::nullopt;
   }
   return "restarted with a log of " + std::to_string(stable.log.size()) +
          " entries that it had never had";
@@ -220,7 +225,7 @@ GuardFailure Server::grant_vote(NodeId candidate, const LogEnd& end) {
   }
   if (end < log_end()) {
     return "voted for node " + number(candidate) + " in term " + number(current_term_) +
-           ", whose log " + end_text(end) + ", while its own " + end_text(log_end());
+           ", whose log " + log_end_text(end) + ", while its own " + log_end_text(log_end());
   }
   voted_for_ = candidate;
   votes_.insert_or_assign(current_term_, candidate);
@@ -299,23 +304,26 @@ GuardFailure Server::append(const Append& append, LogIndex commit) {
   }
   store(append.prev_index, append.entries);
   commit_index_ = std::max(commit_index_, commit);
-  LogIndex& known = matches_[current_term_];
-  known = std::max(known, match);
+  LogIndex& known_index = match_index_by_term_[current_term_];
+  known_index = std::max(known_index, match);
   return std::nullopt;
 }
 
 void Server::store(LogIndex prev, std::span<const Term> entries) {
-  std::size_t held = 0;
-  while (held < entries.size() && has_entry(prev + held + 1, entries[held])) held += 1;
-  if (held == entries.size()) return;
-  if (prev + held < last_index()) truncate(prev + held + 1);
-  for (const Term term : entries.subspan(held)) push_entry(term);
+  std::size_t existing_count = 0;
+  while (existing_count < entries.size() &&
+         has_entry(prev + existing_count + 1, entries[existing_count])) {
+    existing_count += 1;
+  }
+  if (existing_count == entries.size()) return;
+  if (prev + existing_count < last_index()) truncate(prev + existing_count + 1);
+  for (const Term term : entries.subspan(existing_count)) push_entry(term);
 }
 
 void Server::truncate(LogIndex from) {
   const auto first = log_.begin() + static_cast<std::ptrdiff_t>(from.value - 1);
-  truncations_.push_back(
-      Truncation{.during = current_term_, .from = from, .removed_terms = {first, log_.end()}});
+  truncations_.push_back(Truncation{
+      .truncated_in_term = current_term_, .from = from, .removed_terms = {first, log_.end()}});
   log_.erase(first, log_.end());
   runs_.truncate(from);
   reported_match_ = std::min(reported_match_, from.previous());
@@ -323,12 +331,12 @@ void Server::truncate(LogIndex from) {
 
 GuardFailure Server::advance_match(NodeId follower, LogIndex match) {
   if (role_ != Role::leader) return std::nullopt;
-  LogIndex& known = match_index_[follower.value - 1];
-  known = std::max(known, match);
+  LogIndex& known_index = match_index_[follower.value - 1];
+  known_index = std::max(known_index, match);
   return std::nullopt;
 }
 
-u32 Server::holders_of(LogIndex index) const {
+u32 Server::servers_with_entry(LogIndex index) const {
   u32 holders = bit(self_);
   for (std::size_t i = 0; i < servers_; ++i) {
     if (match_index_[i] >= index) holders |= 1U << i;
@@ -338,7 +346,9 @@ u32 Server::holders_of(LogIndex index) const {
 
 LogIndex Server::quorum_index() const {
   LogIndex index = last_index();
-  while (index > commit_index_ && !config_.is_quorum(holders_of(index))) index = index.previous();
+  while (index > commit_index_ && !config_.is_quorum(servers_with_entry(index))) {
+    index = index.previous();
+  }
   return index;
 }
 
@@ -350,9 +360,9 @@ GuardFailure Server::advance_commit_index(LogIndex index) {
   if (index > last_index()) {
     return "set commitIndex to " + number(index) + ", but its log ends at " + number(last_index());
   }
-  if (!config_.is_quorum(holders_of(index))) {
+  if (!config_.is_quorum(servers_with_entry(index))) {
     return "set commitIndex to " + number(index) + ", but knew that entry on only " +
-           quorum_count_text(holders_of(index), config_) + " servers";
+           quorum_count_text(servers_with_entry(index), config_) + " servers";
   }
   if (term_at(index) != current_term_) {
     return "set commitIndex to " + number(index) + " by counting replicas as leader of term " +
@@ -364,72 +374,73 @@ GuardFailure Server::advance_commit_index(LogIndex index) {
 
 // ---- Sent messages ----------------------------------------------------------------------------
 
-GuardFailure Server::sends_term(Term term) {
+GuardFailure Server::check_sent_term(Term term) {
   if (term > current_term_) {
     return "sent a message of term " + number(term) + " while in term " + number(current_term_);
   }
   reported_term_ = std::max(reported_term_, term);
   std::erase_if(truncations_,
-                [&](const Truncation& truncation) { return truncation.during < term; });
+                [&](const Truncation& truncation) { return truncation.truncated_in_term < term; });
   return std::nullopt;
 }
 
-GuardFailure Server::sends_vote_request(Term term, const LogEnd& end) {
+GuardFailure Server::check_sent_vote_request(Term term, const LogEnd& end) {
   const auto candidacy = candidacies_.find(term);
   if (candidacy == candidacies_.end()) {
     return "asked for votes in term " + number(term) + " without being a candidate";
   }
   if (candidacy->second != end) {
-    return "asked for votes in term " + number(term) + " as if its log " + end_text(end) +
-           ", but it " + end_text(candidacy->second);
+    return "asked for votes in term " + number(term) + " as if its log " + log_end_text(end) +
+           ", but it " + log_end_text(candidacy->second);
   }
-  reported_vote_ = std::max(reported_vote_, term);
-  return sends_term(term);
+  reported_vote_term_ = std::max(reported_vote_term_, term);
+  return check_sent_term(term);
 }
 
-GuardFailure Server::sends_vote(Term term, NodeId candidate) {
+GuardFailure Server::check_sent_vote(Term term, NodeId candidate) {
   const auto vote = votes_.find(term);
   if (vote == votes_.end() || vote->second != candidate) {
     return "sent node " + number(candidate) + " a vote in term " + number(term) +
            " that it had not given";
   }
-  reported_vote_ = std::max(reported_vote_, term);
-  return sends_term(term);
+  reported_vote_term_ = std::max(reported_vote_term_, term);
+  return check_sent_term(term);
 }
 
 // A message of an earlier leadership may have waited for its entries to be read from disk. The
 // current log may differ by now, so the message is compared with the log of that time.
 GuardFailure Server::sends_entries(Term term, const Append& append) {
-  const auto led = leaderships_.find(term);
-  if (led == leaderships_.end()) {
+  const auto leadership = leaderships_.find(term);
+  if (leadership == leaderships_.end()) {
     return "sent entries as leader of term " + number(term) + ", but never led that term";
   }
-  const bool is_over = led->second.is_over;
-  const LogIndex known = is_over ? led->second.commit_index : commit_index_;
-  if (append.leader_commit > known) {
+  const bool is_over = leadership->second.is_over;
+  const LogIndex known_index = is_over ? leadership->second.commit_index : commit_index_;
+  if (append.leader_commit > known_index) {
     return "sent leaderCommit " + number(append.leader_commit) + ", but its commitIndex was " +
-           number(known) + (is_over ? " as leader of term " + number(term) : "");
+           number(known_index) + (is_over ? " as leader of term " + number(term) : "");
   }
-  const auto had = [&](LogIndex index, Term entry_term) {
-    return is_over ? led->second.log.has_entry(index, entry_term) : has_entry(index, entry_term);
+  const auto leader_had_entry = [&](LogIndex index, Term entry_term) {
+    return is_over ? leadership->second.log.has_entry(index, entry_term)
+                   : has_entry(index, entry_term);
   };
-  bool own = had(append.prev_index, append.prev_term);
-  for (std::size_t i = 0; own && i < append.entries.size(); ++i) {
-    own = had(append.prev_index + i + 1, append.entries[i]);
+  bool matches_leader_log = leader_had_entry(append.prev_index, append.prev_term);
+  for (std::size_t i = 0; matches_leader_log && i < append.entries.size(); ++i) {
+    matches_leader_log = leader_had_entry(append.prev_index + i + 1, append.entries[i]);
   }
-  if (own) return std::nullopt;
+  if (matches_leader_log) return std::nullopt;
   return "sent entries " + number(append.prev_index.next()) + " to " +
          number(append.prev_index + append.entries.size()) + " that were not in its log" +
          (is_over ? " as leader of term " + number(term) : "");
 }
 
-GuardFailure Server::sends_match(Term term, LogIndex match) {
-  const auto known = matches_.find(term);
-  if (known == matches_.end() || known->second < match) {
+GuardFailure Server::check_sent_match_index(Term term, LogIndex match) {
+  const auto known_index = match_index_by_term_.find(term);
+  if (known_index == match_index_by_term_.end() || known_index->second < match) {
     return "acknowledged entry " + number(match) + " to the leader of term " + number(term) +
            " without having verified it";
   }
-  if (auto why = sends_term(term)) return why;
+  if (auto why = check_sent_term(term)) return why;
   if (term == current_term_) note_durable(match);
   return std::nullopt;
 }

@@ -119,9 +119,9 @@ struct Stable {
 
 class Server {
  public:
-  /// Starts in the Init state, with the first `founders` servers as voters (0 means all).
-  /// REQUIRES: 1 <= self <= servers <= kServersMax.
-  Server(NodeId self, u32 servers, u32 founders = 0);
+  /// Starts in the Init state, with the first `initial_voter_count` servers as voters (0 means
+  /// all). REQUIRES: 1 <= self <= servers <= kServersMax.
+  Server(NodeId self, u32 servers, u32 initial_voter_count = 0);
 
   // ---- Variables -----------------------------------------------------------------------------
 
@@ -178,17 +178,17 @@ class Server {
   // ---- Sent messages ----------------------------------------------------------------------------
   // A message may be sent late, but must match the server's state when it was created.
 
-  GuardFailure sends_vote_request(Term term, const LogEnd& end);
-  GuardFailure sends_vote(Term term, NodeId candidate);
+  GuardFailure check_sent_vote_request(Term term, const LogEnd& end);
+  GuardFailure check_sent_vote(Term term, NodeId candidate);
   GuardFailure sends_entries(Term term, const Append& append);
-  GuardFailure sends_match(Term term, LogIndex match);
+  GuardFailure check_sent_match_index(Term term, LogIndex match);
   /// Sending any message in `term` implies that the server has persisted that term.
-  GuardFailure sends_term(Term term);
+  GuardFailure check_sent_term(Term term);
 
  private:
   /// Truncated entries. They come back after a crash if the truncation was not durable.
   struct Truncation {
-    Term during;
+    Term truncated_in_term;
     LogIndex from;
     std::vector<Term> removed_terms;
   };
@@ -201,11 +201,11 @@ class Server {
     LogIndex commit_index;  // the commit index when leadership ended
   };
 
-  [[nodiscard]] u32 holders_of(LogIndex index) const;
+  [[nodiscard]] u32 servers_with_entry(LogIndex index) const;
   [[nodiscard]] GuardFailure check_config_transition(const Config& next,
                                                      bool single_server_change) const;
-  [[nodiscard]] GuardFailure restart_hard_state(const Stable& stable) const;
-  [[nodiscard]] GuardFailure restart_log(const Stable& stable) const;
+  [[nodiscard]] GuardFailure check_recovered_hard_state(const Stable& stable) const;
+  [[nodiscard]] GuardFailure check_recovered_log(const Stable& stable) const;
   void start_as_follower(const Stable& stable);
   void end_leadership();
   void push_entry(Term term);
@@ -215,7 +215,7 @@ class Server {
 
   NodeId self_;
   std::size_t servers_;
-  Config first_config_;
+  Config initial_config_;
   Config config_;
   LogIndex config_index_;
 
@@ -232,12 +232,12 @@ class Server {
   // Per-term history for validating sent messages. Elections are rare, so maps are fast enough.
   std::map<Term, LogEnd> candidacies_;
   std::map<Term, NodeId> votes_;
-  std::map<Term, LogIndex> matches_;  // highest index known to match that term's leader
+  std::map<Term, LogIndex> match_index_by_term_;  // highest index known to match that term's leader
   std::map<Term, Leadership> leaderships_;
 
   // State that the server has revealed in messages, which must therefore survive a crash.
   Term reported_term_;
-  Term reported_vote_;       // the latest term in which it has reported its vote
+  Term reported_vote_term_;  // the latest term in which it has reported its vote
   LogIndex reported_match_;  // highest acknowledged index in the current log
   std::vector<Truncation> truncations_;
 };

@@ -10,8 +10,8 @@ namespace snowflk::sim {
 namespace {
 
 constexpr std::size_t kEscapeSize = 6;  // length of an escape such as \u00e9
-constexpr std::string_view kBlank = " \t\r\n,";
-constexpr std::string_view kEndsAtom = " \t\r\n,()[]{}\";";
+constexpr std::string_view kEdnWhitespace = " \t\r\n,";
+constexpr std::string_view kAtomDelimiters = " \t\r\n,()[]{}\";";
 
 /// The UTF-16 code unit of the \uXXXX at the start of `text`.
 std::optional<u32> code_unit(std::string_view text) {
@@ -28,14 +28,15 @@ std::size_t append_unicode_escape(std::string_view text, std::string& out) {
   const std::optional<u32> first = code_unit(text);
   if (!first) return 0;
   const u32 second = code_unit(text.substr(kEscapeSize)).value_or(0);
-  const bool paired = (*first & 0xfc00U) == 0xd800 && (second & 0xfc00U) == 0xdc00;
-  const u32 code = paired ? 0x10000 + ((*first & 0x3ffU) << 10U) + (second & 0x3ffU) : *first;
+  const bool is_surrogate_pair = (*first & 0xfc00U) == 0xd800 && (second & 0xfc00U) == 0xdc00;
+  const u32 code =
+      is_surrogate_pair ? 0x10000 + ((*first & 0x3ffU) << 10U) + (second & 0x3ffU) : *first;
   const auto put = [&out](u32 byte) { out += static_cast<char>(byte); };
-  if (paired) put(0xf0U | (code >> 18U));
-  if (code >= 0x800) put((paired ? 0x80U : 0xe0U) | ((code >> 12U) & 0x3fU));
+  if (is_surrogate_pair) put(0xf0U | (code >> 18U));
+  if (code >= 0x800) put((is_surrogate_pair ? 0x80U : 0xe0U) | ((code >> 12U) & 0x3fU));
   if (code >= 0x80) put((code >= 0x800 ? 0x80U : 0xc0U) | ((code >> 6U) & 0x3fU));
   put(code >= 0x80 ? 0x80U | (code & 0x3fU) : code);
-  return paired ? 2 * kEscapeSize : kEscapeSize;
+  return is_surrogate_pair ? 2 * kEscapeSize : kEscapeSize;
 }
 
 /// The character that a backslash and `letter` stand for in a string.
@@ -74,9 +75,9 @@ void EdnReader::advance(std::size_t count) {
   rest_.remove_prefix(count);
 }
 
-bool EdnReader::more() {
+bool EdnReader::has_more() {
   for (;;) {
-    advance(std::min(rest_.find_first_not_of(kBlank), rest_.size()));
+    advance(std::min(rest_.find_first_not_of(kEdnWhitespace), rest_.size()));
     if (!rest_.starts_with(';')) return !rest_.empty();
     advance(std::min(rest_.find('\n'), rest_.size()));
   }
@@ -89,34 +90,34 @@ EdnReader::Result EdnReader::next() {
 
 // The recursion is bounded: value() refuses to go deeper than kDepthMax.
 EdnReader::Result EdnReader::value(u32 depth) {
-  if (!more()) return parse_error("expected a value before the end of the file");
+  if (!has_more()) return parse_error("expected a value before the end of the file");
   if (depth > kDepthMax) {
     return parse_error("expected at most " + std::to_string(kDepthMax) + " nested brackets");
   }
   switch (rest_.front()) {
-    case '{': return list('}', Edn::Kind::map, depth);
-    case '[': return list(']', Edn::Kind::sequence, depth);
-    case '(': return list(')', Edn::Kind::sequence, depth);
+    case '{': return parse_collection('}', Edn::Kind::map, depth);
+    case '[': return parse_collection(']', Edn::Kind::sequence, depth);
+    case '(': return parse_collection(')', Edn::Kind::sequence, depth);
     case '"': return string();
-    case '#': return dispatch(depth);
+    case '#': return parse_hash_prefix(depth);
     case '}':
     case ']':
     case ')': return parse_error(std::string{"expected a value, found '"} + rest_.front() + "'");
-    default: return atom();
+    default: return parse_atom();
   }
 }
 
-EdnReader::Result EdnReader::list(char close, Edn::Kind kind, u32 depth) {
+EdnReader::Result EdnReader::parse_collection(char close, Edn::Kind kind, u32 depth) {
   Edn out{.kind = kind, .line = line_};
   advance(1);
   for (;;) {
-    if (!more()) {
+    if (!has_more()) {
       return parse_error(std::string{"expected '"} + close + "' before the end of the file");
     }
     if (rest_.front() == close) break;
     if (rest_.starts_with("#_")) {  // a comment: the next value is ignored
       advance(2);
-      if (auto left_out = value(depth + 1); !left_out) return left_out;
+      if (auto discarded = value(depth + 1); !discarded) return discarded;
       continue;
     }
     auto item = value(depth + 1);
@@ -140,8 +141,8 @@ EdnReader::Result EdnReader::string() {
     }
     at += 1;
     if (at == rest_.size()) break;
-    if (const std::optional<char> meant = unescaped(rest_[at])) {
-      out.text += *meant;
+    if (const std::optional<char> decoded = unescaped(rest_[at])) {
+      out.text += *decoded;
     } else if (const auto size = append_unicode_escape(rest_.substr(at - 1), out.text); size != 0) {
       at += size - 2;
     } else {
@@ -155,31 +156,31 @@ EdnReader::Result EdnReader::string() {
 
 /// Parses what follows '#': #{set}, #tag value or #_ignored value. Clojure also prints ##Inf,
 /// #'variable, #"regex" and #<object>, mostly in errors; each is read as one symbol.
-EdnReader::Result EdnReader::dispatch(u32 depth) {
+EdnReader::Result EdnReader::parse_hash_prefix(u32 depth) {
   advance(1);
-  if (rest_.starts_with('{')) return list('}', Edn::Kind::set, depth);
-  if (rest_.starts_with('#') || rest_.starts_with('\'')) return atom();
-  if (rest_.starts_with('"')) return word(quoted_size(rest_));
-  if (rest_.starts_with('<')) return word(std::min(rest_.find('>'), rest_.size() - 1) + 1);
+  if (rest_.starts_with('{')) return parse_collection('}', Edn::Kind::set, depth);
+  if (rest_.starts_with('#') || rest_.starts_with('\'')) return parse_atom();
+  if (rest_.starts_with('"')) return take_symbol(quoted_size(rest_));
+  if (rest_.starts_with('<')) return take_symbol(std::min(rest_.find('>'), rest_.size() - 1) + 1);
   if (rest_.starts_with('_')) {
     advance(1);
-    if (auto left_out = value(depth + 1); !left_out) return left_out;
+    if (auto discarded = value(depth + 1); !discarded) return discarded;
     return value(depth + 1);
   }
-  advance(std::min(rest_.find_first_of(kEndsAtom), rest_.size()));
+  advance(std::min(rest_.find_first_of(kAtomDelimiters), rest_.size()));
   return value(depth + 1);
 }
 
 /// The next `size` characters, as a symbol.
-Edn EdnReader::word(std::size_t size) {
+Edn EdnReader::take_symbol(std::size_t size) {
   Edn out{.kind = Edn::Kind::symbol, .text = std::string{rest_.substr(0, size)}, .line = line_};
   advance(size);
   return out;
 }
 
-Edn EdnReader::atom() {
-  const std::size_t least = rest_.starts_with('\\') ? 2 : 1;  // \( is a character
-  Edn out = word(std::min(rest_.find_first_of(kEndsAtom, least), rest_.size()));
+Edn EdnReader::parse_atom() {
+  const std::size_t size_min = rest_.starts_with('\\') ? 2 : 1;  // \( is a character
+  Edn out = take_symbol(std::min(rest_.find_first_of(kAtomDelimiters, size_min), rest_.size()));
   std::string& text = out.text;
   const std::size_t digit = text.starts_with('-') || text.starts_with('+') ? 1 : 0;
   if (text == "nil") out.kind = Edn::Kind::nil;

@@ -33,8 +33,8 @@ class EdnReader {
   /// `text` must outlive the reader.
   explicit EdnReader(std::string_view text) : rest_(text) {}
   /// Skips whitespace and comments, and returns whether any text remains.
-  bool more();
-  /// The next value. REQUIRES: more().
+  bool has_more();
+  /// The next value. REQUIRES: has_more().
   std::expected<Edn, InputError> next();
   /// The text after the last value.
   [[nodiscard]] std::string_view rest() const { return rest_; }
@@ -42,11 +42,11 @@ class EdnReader {
  private:
   using Result = std::expected<Edn, InputError>;
   Result value(u32 depth);
-  Result list(char close, Edn::Kind kind, u32 depth);
+  Result parse_collection(char close, Edn::Kind kind, u32 depth);
   Result string();
-  Result dispatch(u32 depth);
-  Edn atom();
-  Edn word(std::size_t size);
+  Result parse_hash_prefix(u32 depth);
+  Edn parse_atom();
+  Edn take_symbol(std::size_t size);
   void advance(std::size_t count);
   [[nodiscard]] std::unexpected<InputError> parse_error(std::string what) const;
 

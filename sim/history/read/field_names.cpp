@@ -8,19 +8,19 @@
 
 namespace snowflk::sim {
 
-void UnreadFields::add(std::string_view name) {
+void IgnoredFields::add(std::string_view name) {
   static constexpr std::string_view kMetadata[] = {"process", "type", "f",      "time",  "index",
                                                    "key",     "node", "client", "thread"};
   constexpr std::size_t kNamesBytesMax = 100;
   if (std::ranges::find(kMetadata, name) != std::end(kMetadata)) return;
-  for (const std::string_view near : {"k", "key", "keys", "register"}) {
-    if (kv::is_word(as_bytes(name), near)) key_like = name;
+  for (const std::string_view key_synonym : {"k", "key", "keys", "register"}) {
+    if (kv::equals_ignore_case(as_bytes(name), key_synonym)) key_like_name = name;
   }
   if (names.size() > kNamesBytesMax) return;
   names += fmt::format("{}\"{}\"", names.empty() ? "" : ", ", name.substr(0, 40));
 }
 
-std::string UnreadFields::hint() const {
+std::string IgnoredFields::hint() const {
   return names.empty() ? "" : fmt::format(" (ignored fields: {})", names);
 }
 

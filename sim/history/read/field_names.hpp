@@ -9,9 +9,9 @@
 
 namespace snowflk::sim {
 
-struct UnreadFields {
-  std::string names;     // quoted and separated by commas; without the usual metadata
-  std::string key_like;  // an ignored field whose name resembles "key"
+struct IgnoredFields {
+  std::string names;          // quoted and separated by commas; without the usual metadata
+  std::string key_like_name;  // an ignored field whose name resembles "key"
 
   /// Records a field other than the event's payload.
   void add(std::string_view name);

@@ -34,12 +34,12 @@ bool is_cas_pair(const Edn& value, const ParsedEvent& event) {
 }
 
 /// Whether the value is [key value], as jepsen.independent writes it.
-bool names_key(const Edn& value, const ParsedEvent& event) {
+bool is_key_value_pair(const Edn& value, const ParsedEvent& event) {
   return !event.has_key && is_pair(value) && is_scalar(value.items[0]);
 }
 
 /// Parses a transaction's micro-operations, such as [[:w x 1] [:r y nil]].
-ParseStatus set_steps(const Edn& steps, ParsedEvent& event) {
+ParseStatus parse_txn_steps(const Edn& steps, ParsedEvent& event) {
   const auto parse_error = [] {
     return std::unexpected("expected [[:r key value] [:w key value] ...] as :value of txn");
   };
@@ -57,14 +57,14 @@ ParseStatus set_steps(const Edn& steps, ParsedEvent& event) {
 }
 
 /// Sets `value` and `old_value` of `event`, and its key if the value is [key value].
-ParseStatus set_value(const Edn& whole, ParsedEvent& event) {
-  const bool keyed = !is_cas_pair(whole, event) && names_key(whole, event);
+ParseStatus set_value(const Edn& raw_value, ParsedEvent& event) {
+  const bool keyed = !is_cas_pair(raw_value, event) && is_key_value_pair(raw_value, event);
   if (keyed) {
-    event.key = whole.items[0].text;
+    event.key = raw_value.items[0].text;
     event.has_key = true;
   }
-  const Edn& value = keyed ? whole.items[1] : whole;
-  if (event.f == "txn") return set_steps(value, event);
+  const Edn& value = keyed ? raw_value.items[1] : raw_value;
+  if (event.f == "txn") return parse_txn_steps(value, event);
   if (is_cas_pair(value, event)) {
     const auto old_value = scalar_of(value.items[0]);
     const auto new_value = scalar_of(value.items[1]);
@@ -85,12 +85,14 @@ ParseStatus set_value(const Edn& whole, ParsedEvent& event) {
 }
 
 /// Collects unknown fields, and rejects duplicates of known ones.
-ParseStatus scan_fields(const Edn& map, UnreadFields& unread) {
-  static constexpr std::string_view kRead[] = {"process", "type", "f", "time", "key", "value"};
+ParseStatus scan_fields(const Edn& map, IgnoredFields& ignored_fields) {
+  static constexpr std::string_view kKnownFields[] = {"process", "type", "f",
+                                                      "time",    "key",  "value"};
   for (std::size_t at = 0; at + 1 < map.items.size(); at += 2) {
     const Edn& name = map.items[at];
-    if (name.kind != Edn::Kind::keyword || std::ranges::find(kRead, name.text) == std::end(kRead)) {
-      unread.add(name.text);
+    if (name.kind != Edn::Kind::keyword ||
+        std::ranges::find(kKnownFields, name.text) == std::end(kKnownFields)) {
+      ignored_fields.add(name.text);
     } else if (map.find(name.text) != &map.items[at + 1]) {
       return std::unexpected("expected one :" + name.text + " in an event, found two");
     }
@@ -121,7 +123,7 @@ ParseStatus set_event_value(const Edn& value, ParsedEvent& event) {
 ParseStatus add_edn_event(const Edn& edn, HistoryEvents& events) {
   if (edn.kind != Edn::Kind::map) return std::unexpected("expected a map {:process ...}");
   ParsedEvent event;
-  if (const ParseStatus valid = scan_fields(edn, event.unread); !valid) return valid;
+  if (const ParseStatus valid = scan_fields(edn, event.ignored_fields); !valid) return valid;
   const Edn* type = edn.find("type");
   const Edn* process = edn.find("process");
   if (process != nullptr && process->kind == Edn::Kind::keyword) {
@@ -149,19 +151,20 @@ ParseStatus add_edn_event(const Edn& edn, HistoryEvents& events) {
   if (const Edn* value = edn.find("value"); value != nullptr) {
     if (const ParseStatus valid = set_event_value(*value, event); !valid) return valid;
   }
-  return add_plain_event(event, events);
+  return add_jepsen_event(event, events);
 }
 
 std::expected<History, InputError> read_edn(std::string_view text, ReadDiagnostics& diagnostics) {
   EdnReader reader{text};
   HistoryEvents events{diagnostics};
-  while (reader.more()) {
-    const auto form = reader.next();
-    if (!form) return std::unexpected(form.error());
+  while (reader.has_more()) {
+    const auto top_level = reader.next();
+    if (!top_level) return std::unexpected(top_level.error());
     // Either one map per event, or one vector with all events.
-    const bool all = form->kind == Edn::Kind::sequence;
-    const std::span<const Edn> some = all ? std::span{form->items} : std::span{&*form, 1};
-    for (const Edn& edn : some) {
+    const bool is_event_list = top_level->kind == Edn::Kind::sequence;
+    const std::span<const Edn> edn_events =
+        is_event_list ? std::span{top_level->items} : std::span{&*top_level, 1};
+    for (const Edn& edn : edn_events) {
       const ParseStatus valid = add_edn_event(edn, events);
       if (!valid) return std::unexpected(InputError{.line = edn.line, .what = valid.error()});
     }

@@ -50,21 +50,21 @@ std::optional<EventType> parse_event_type(std::string_view word) {
   return std::nullopt;
 }
 
-std::optional<OperationId> HistoryEvents::running(u64 process) const {
-  const auto found = running_.find(process);
-  if (found == running_.end()) return std::nullopt;
+std::optional<OperationId> HistoryEvents::pending_operation(u64 process) const {
+  const auto found = pending_.find(process);
+  if (found == pending_.end()) return std::nullopt;
   return found->second.id;
 }
 
 const ParsedEvent* HistoryEvents::invocation(u64 process) const {
-  const auto found = running_.find(process);
-  return found == running_.end() ? nullptr : &found->second.invocation;
+  const auto found = pending_.find(process);
+  return found == pending_.end() ? nullptr : &found->second.invocation;
 }
 
-void HistoryEvents::skip_named_process(std::string_view name, bool invokes, u64 line) {
+void HistoryEvents::skip_named_process(std::string_view name, bool is_invoke, u64 line) {
   if (name == "nemesis") return;
   diagnostics_.skipped.add(line);
-  if (!invokes) return;
+  if (!is_invoke) return;
   diagnostics_.warn(
       InputWarning::Kind::ignored_process, line,
       fmt::format("the operation of :{} is not checked; a client's process must be a number",
@@ -79,10 +79,10 @@ void HistoryEvents::record_time(const ParsedEvent& event) {
 
 void HistoryEvents::check_key(const ParsedEvent& event) {
   const bool keyless = !event.has_key && event.key == kRegisterKey;
-  if (keyless && event.f != "txn" && !event.unread.key_like.empty()) {
+  if (keyless && event.f != "txn" && !event.ignored_fields.key_like_name.empty()) {
     return diagnostics_.warn(InputWarning::Kind::missing_key, event.line,
                              fmt::format(R"(the field "{}" is ignored; a key must be named "key")",
-                                         event.unread.key_like));
+                                         event.ignored_fields.key_like_name));
   }
   if (!is_plain_read(event) && !is_plain_write(event)) return;
   const bool was_mixed = keyed_line_ != 0 && keyless_line_ != 0;
@@ -102,36 +102,37 @@ ParseStatus HistoryEvents::invoke(const ParsedEvent& event, const std::vector<st
   if (!command && !touches_no_key(views.front())) {
     return std::unexpected("expected a supported command, found " + command.error());
   }
-  if (running(process)) {
+  if (pending_operation(process)) {
     return std::unexpected("expected process " + std::to_string(process) +
                            " to end its operation before it begins another");
   }
   check_key(event);
   record_time(event);
-  running_[process] = {history_.invoke(process, event.at, views), event, latest_};
+  pending_[process] = {history_.invoke(process, event.at, views), event, latest_};
   return {};
 }
 
 ParseStatus HistoryEvents::check_matches_invocation(u64 process, std::string_view f,
                                                     std::string_view key) const {
-  const ParsedEvent* begun = invocation(process);
-  if (begun == nullptr) return {};
-  const auto expected = [&](std::string_view what, std::string_view began, std::string_view found) {
+  const ParsedEvent* pending = invocation(process);
+  if (pending == nullptr) return {};
+  const auto expected = [&](std::string_view what, std::string_view invoked_text,
+                            std::string_view found) {
     return std::unexpected("expected the end of " + std::string{what} + " " +
-                           std::string{began.substr(0, 40)} + ", which process " +
+                           std::string{invoked_text.substr(0, 40)} + ", which process " +
                            std::to_string(process) + " began, found " +
                            std::string{found.substr(0, 40)});
   };
-  if (upper(begun->f) != upper(f)) return expected("the command", upper(begun->f), f);
-  if (!key.empty() && begun->key != key) {
-    return expected("an operation on key", begun->key, key);
+  if (upper(pending->f) != upper(f)) return expected("the command", upper(pending->f), f);
+  if (!key.empty() && pending->key != key) {
+    return expected("an operation on key", pending->key, key);
   }
   return {};
 }
 
 ParseStatus HistoryEvents::finish(const ParsedEvent& event, std::string_view reply) {
-  const auto begun = running_.find(event.process);
-  if (begun == running_.end()) {
+  const auto pending = pending_.find(event.process);
+  if (pending == pending_.end()) {
     return std::unexpected("expected an invoke of process " + std::to_string(event.process) +
                            " before this event");
   }
@@ -141,7 +142,7 @@ ParseStatus HistoryEvents::finish(const ParsedEvent& event, std::string_view rep
   if (event.type == EventType::fail) outcome = Outcome::failed;
   // Threads read the clock before they log, so neighbouring times may be out of order. But no
   // operation ends before an event that was logged before it began.
-  const Timestamp& latest = begun->second.latest;
+  const Timestamp& latest = pending->second.latest;
   if (outcome == Outcome::ok && event.has_time && latest.line != 0 &&
       event.at.value < latest.time) {
     diagnostics_.warn(InputWarning::Kind::time_order, event.line,
@@ -150,18 +151,18 @@ ParseStatus HistoryEvents::finish(const ParsedEvent& event, std::string_view rep
                                   latest.line));
   }
   record_time(event);
-  history_.complete(begun->second.id, event.at, outcome,
+  history_.complete(pending->second.id, event.at, outcome,
                     outcome == Outcome::ok ? reply : std::string_view{});
-  running_.erase(begun);
+  pending_.erase(pending);
   return {};
 }
 
 namespace {
 
-using MaybeWords = std::expected<std::vector<std::string>, std::string>;
+using CommandOrError = std::expected<std::vector<std::string>, std::string>;
 
 /// MGET if all steps read, MSET if all write, else TXN.
-MaybeWords words_of_txn(const ParsedEvent& event) {
+CommandOrError txn_command(const ParsedEvent& event) {
   const auto writes = std::ranges::count(event.steps, true, &TxnStep::writes);
   const bool only_reads = writes == 0;
   const bool only_writes = writes == std::ssize(event.steps);
@@ -175,7 +176,7 @@ MaybeWords words_of_txn(const ParsedEvent& event) {
   return words;
 }
 
-std::string reply_of_txn(const ParsedEvent& event) {
+std::string txn_reply(const ParsedEvent& event) {
   std::string out;
   if (std::ranges::all_of(event.steps, &TxnStep::writes)) return std::string{reply::kOk};
   reply::array(event.steps.size(), out);
@@ -186,16 +187,16 @@ std::string reply_of_txn(const ParsedEvent& event) {
 }
 
 /// The key that models a mutex: the event's key, or "mutex" if it has none.
-std::string mutex_of(const ParsedEvent& event) {
+std::string mutex_key(const ParsedEvent& event) {
   return event.key == kRegisterKey ? "mutex" : event.key;
 }
 
 /// Translates the operation to a Redis command. A nil value corresponds to a missing key.
-MaybeWords words_of(const ParsedEvent& event) {
+CommandOrError to_redis_command(const ParsedEvent& event) {
   using Words = std::vector<std::string>;
-  if (event.f == "txn") return words_of_txn(event);
-  if (event.f == "acquire") return Words{"SET", mutex_of(event), "held", "NX"};
-  if (event.f == "release") return Words{"DEL", mutex_of(event)};
+  if (event.f == "txn") return txn_command(event);
+  if (event.f == "acquire") return Words{"SET", mutex_key(event), "held", "NX"};
+  if (event.f == "release") return Words{"DEL", mutex_key(event)};
   if (is_plain_read(event)) return Words{"GET", event.key};
   if (event.f == "append") {
     if (!event.value) return std::unexpected("expected a value to append");
@@ -205,8 +206,8 @@ MaybeWords words_of(const ParsedEvent& event) {
     return Words{"APPEND", event.key, *event.value};
   }
   if (event.f == "write" || event.f == "put") {
-    const bool clears = !event.value || (event.f == "put" && event.value->empty());
-    if (clears) return Words{"DEL", event.key};
+    const bool deletes_key = !event.value || (event.f == "put" && event.value->empty());
+    if (deletes_key) return Words{"DEL", event.key};
     return Words{"SET", event.key, *event.value};
   }
   if (event.f == "cas") {
@@ -220,9 +221,9 @@ MaybeWords words_of(const ParsedEvent& event) {
       event.f.substr(0, 40) + "'");
 }
 
-std::string reply_of(const ParsedEvent& event) {
+std::string to_redis_reply(const ParsedEvent& event) {
   std::string out;
-  if (event.f == "txn") return reply_of_txn(event);
+  if (event.f == "txn") return txn_reply(event);
   if (event.f == "release") return ":1\r\n";
   if (event.f == "cas" || event.f == "acquire") return std::string{reply::kOk};
   if (!is_plain_read(event)) return out;
@@ -263,14 +264,14 @@ ParseStatus check_completion(const ParsedEvent& call, const ParsedEvent& end,
 
 }  // namespace
 
-ParseStatus add_plain_event(const ParsedEvent& event, HistoryEvents& events) {
+ParseStatus add_jepsen_event(const ParsedEvent& event, HistoryEvents& events) {
   const bool is_ok = event.type == EventType::ok;
   const bool needs_value =
       event.type == EventType::invoke ? is_plain_write(event) : is_ok && is_plain_read(event);
   if (needs_value && !event.has_value) {
-    events.diagnostics().warn(
-        InputWarning::Kind::missing_value, event.line,
-        fmt::format("this {} has no value, so nil is assumed{}", event.f, event.unread.hint()));
+    events.diagnostics().warn(InputWarning::Kind::missing_value, event.line,
+                              fmt::format("this {} has no value, so nil is assumed{}", event.f,
+                                          event.ignored_fields.hint()));
   }
   // A completion need not repeat the key.
   const std::string_view key = event.has_key ? event.key : std::string_view{};
@@ -280,9 +281,9 @@ ParseStatus add_plain_event(const ParsedEvent& event, HistoryEvents& events) {
     if (valid && is_ok && call != nullptr) {
       valid = check_completion(*call, event, events.diagnostics());
     }
-    return valid ? events.finish(event, reply_of(event)) : valid;
+    return valid ? events.finish(event, to_redis_reply(event)) : valid;
   }
-  const MaybeWords words = words_of(event);
+  const CommandOrError words = to_redis_command(event);
   if (!words) return std::unexpected(words.error());
   return events.invoke(event, *words);
 }
@@ -296,15 +297,16 @@ std::expected<History, InputError> read_any_format(std::string_view text,
   if (rest.empty()) return History{};
   const std::size_t inner = rest.find_first_not_of(" \t\n,{[(");
   const char first = inner == std::string_view::npos ? '\0' : rest[inner];
-  const bool opened = rest[0] == '{' || rest[0] == '[';
-  if (rest[0] == '#' || rest[0] == '(' || (opened && std::string_view{":#;"}.contains(first))) {
+  const bool starts_with_bracket = rest[0] == '{' || rest[0] == '[';
+  if (rest[0] == '#' || rest[0] == '(' ||
+      (starts_with_bracket && std::string_view{":#;"}.contains(first))) {
     return read_edn(text, diagnostics);
   }
   // The lines of a log may begin with a bracket too.
-  if ((!opened || first != '"') && has_jepsen_lines(text)) {
+  if ((!starts_with_bracket || first != '"') && has_jepsen_lines(text)) {
     return read_jepsen_lines(text, diagnostics);
   }
-  if (opened) return read_json(text, diagnostics);
+  if (starts_with_bracket) return read_json(text, diagnostics);
   const auto before = std::ranges::count(text.substr(0, text.size() - rest.size()), '\n');
   return std::unexpected(
       InputError{.line = static_cast<u64>(before) + 1,
@@ -313,7 +315,7 @@ std::expected<History, InputError> read_any_format(std::string_view text,
 }
 
 /// Normalizes "\r\n" and "\r" to "\n".
-std::string with_plain_line_ends(std::string_view text) {
+std::string normalize_line_endings(std::string_view text) {
   std::string plain;
   plain.reserve(text.size());
   char before = '\0';
@@ -330,7 +332,7 @@ std::expected<History, InputError> read_history(std::string_view text,
                                                 ReadDiagnostics& diagnostics) {
   if (is_utf16(text)) return std::unexpected(InputError{.line = 1, .what = kUtf16Error});
   if (text.starts_with(kUtf8Bom)) text.remove_prefix(kUtf8Bom.size());
-  auto history = text.contains('\r') ? read_any_format(with_plain_line_ends(text), diagnostics)
+  auto history = text.contains('\r') ? read_any_format(normalize_line_endings(text), diagnostics)
                                      : read_any_format(text, diagnostics);
   // An empty history would pass and so hide that nothing was recorded.
   if (history && history->operations().empty()) {

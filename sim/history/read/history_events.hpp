@@ -43,7 +43,7 @@ struct ParsedEvent {
   bool has_time = false;   // `at` is a recorded time, not a line number
   bool has_key = false;    // the file names the key
   bool has_value = false;  // the file gives a value, which may be nil
-  UnreadFields unread;
+  IgnoredFields ignored_fields;
 };
 
 class HistoryEvents {
@@ -58,11 +58,11 @@ class HistoryEvents {
   /// Records a completion. `reply` is RESP2, or empty if it was not recorded.
   ParseStatus finish(const ParsedEvent& event, std::string_view reply);
   /// The process's pending operation, if any.
-  [[nodiscard]] std::optional<OperationId> running(u64 process) const;
+  [[nodiscard]] std::optional<OperationId> pending_operation(u64 process) const;
   /// The invocation event of the process's pending operation, or null.
   [[nodiscard]] const ParsedEvent* invocation(u64 process) const;
   /// Skips an event whose process is the keyword `name`.
-  void skip_named_process(std::string_view name, bool invokes, u64 line);
+  void skip_named_process(std::string_view name, bool is_invoke, u64 line);
   ReadDiagnostics& diagnostics() { return diagnostics_; }
   [[nodiscard]] const History& history() const { return history_; }
   History take() { return std::move(history_); }
@@ -72,7 +72,7 @@ class HistoryEvents {
     i64 time = 0;
     u64 line = 0;  // 0 if no timestamp was seen
   };
-  struct Running {
+  struct PendingOperation {
     OperationId id;
     ParsedEvent invocation;
     Timestamp latest;  // the latest timestamp seen up to the invocation
@@ -82,14 +82,14 @@ class HistoryEvents {
 
   ReadDiagnostics& diagnostics_;
   History history_;
-  std::map<u64, Running> running_;  // by process
+  std::map<u64, PendingOperation> pending_;  // by process
   Timestamp latest_;
   u64 keyed_line_ = 0;    // line of the last register operation with a key
   u64 keyless_line_ = 0;  // line of the last register operation without a key
 };
 
 /// Adds the event, or returns an error message.
-ParseStatus add_plain_event(const ParsedEvent& event, HistoryEvents& events);
+ParseStatus add_jepsen_event(const ParsedEvent& event, HistoryEvents& events);
 
 /// The key of a register without a name.
 inline constexpr std::string_view kRegisterKey = "register";

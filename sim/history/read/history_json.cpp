@@ -20,16 +20,19 @@ bool is_i64(const Json& json) {
   return json.is_number_unsigned() ? json.get<u64>() <= u64{INT64_MAX} : json.is_number_integer();
 }
 
-UnreadFields fields_except(const Json& object, std::initializer_list<std::string_view> read) {
-  UnreadFields unread;
+IgnoredFields fields_except(const Json& object,
+                            std::initializer_list<std::string_view> known_fields) {
+  IgnoredFields ignored_fields;
   for (auto field = object.begin(); field != object.end(); ++field) {
-    if (std::ranges::find(read, field.key()) == read.end()) unread.add(field.key());
+    if (std::ranges::find(known_fields, field.key()) == known_fields.end()) {
+      ignored_fields.add(field.key());
+    }
   }
-  return unread;
+  return ignored_fields;
 }
 
 /// Parses an argument or value: a string, a number, or {"hex": "00ff"} for non-UTF-8 bytes.
-std::optional<std::string> string_in(const Json& json) {
+std::optional<std::string> json_to_string(const Json& json) {
   if (json.is_string()) return json.get<std::string>();
   if (json.is_number_unsigned()) return std::to_string(json.get<u64>());
   if (json.is_number_integer()) return std::to_string(json.get<i64>());
@@ -38,11 +41,13 @@ std::optional<std::string> string_in(const Json& json) {
   return wide_number(json);
 }
 
-bool is_line(const std::string& text) { return text.find_first_of("\r\n") == std::string::npos; }
+bool is_single_line(const std::string& text) {
+  return text.find_first_of("\r\n") == std::string::npos;
+}
 
 /// Appends a non-array reply as RESP2: {"status": "OK"}, {"error": "ERR ..."}, an integer, null or
 /// a string.
-bool write_single(const Json& json, std::string& out) {
+bool append_scalar_resp(const Json& json, std::string& out) {
   if (json.is_null()) {
     out += reply::kNil;
     return true;
@@ -52,22 +57,22 @@ bool write_single(const Json& json, std::string& out) {
     return true;
   }
   if (json.is_object() && json.size() == 1) {
-    for (const auto& [name, sign] : {std::pair{"status", '+'}, std::pair{"error", '-'}}) {
+    for (const auto& [name, type_byte] : {std::pair{"status", '+'}, std::pair{"error", '-'}}) {
       if (!json.contains(name) || !json[name].is_string()) continue;
       const std::string line = json[name].get<std::string>();
-      out += sign + line + "\r\n";
-      return is_line(line);
+      out += type_byte + line + "\r\n";
+      return is_single_line(line);
     }
   }
   if (json.is_number() || wide_number(json)) return false;
-  const std::optional<std::string> text = string_in(json);
+  const std::optional<std::string> text = json_to_string(json);
   if (text) reply::bulk(*text, out);
   return text.has_value();
 }
 
 /// Appends a reply, which may be an array, as RESP2. Returns false if it is malformed.
 bool write_reply(const Json& json, std::string& out) {
-  if (!json.is_array()) return write_single(json, out);
+  if (!json.is_array()) return append_scalar_resp(json, out);
   reply::array(json.size(), out);
   return std::ranges::all_of(json, [&](const Json& item) { return write_reply(item, out); });
 }
@@ -75,7 +80,7 @@ bool write_reply(const Json& json, std::string& out) {
 /// Converts JSON to EDN. kJsonDepthMax bounds the recursion.
 Edn edn_of(const Json& json) {
   if (json.is_null()) return {};
-  if (const auto text = string_in(json)) return {.kind = Edn::Kind::string, .text = *text};
+  if (const auto text = json_to_string(json)) return {.kind = Edn::Kind::string, .text = *text};
   if (json.is_object()) return {.kind = Edn::Kind::map};
   if (!json.is_array()) return {.kind = Edn::Kind::symbol, .text = json.dump()};
   Edn list{.kind = Edn::Kind::sequence};
@@ -85,37 +90,39 @@ Edn edn_of(const Json& json) {
 
 /// Returns true for a Jepsen-style event with "value" and optionally "key", rather than a Redis
 /// command.
-bool is_plain_event(const Json& json, std::string_view f) {
-  static constexpr std::string_view kPlain[] = {"read", "write",   "cas",
-                                                "put",  "acquire", "release"};
-  if (std::ranges::find(kPlain, f) != std::end(kPlain)) return true;
+bool is_jepsen_event(const Json& json, std::string_view f) {
+  static constexpr std::string_view kJepsenFunctions[] = {"read", "write",   "cas",
+                                                          "put",  "acquire", "release"};
+  if (std::ranges::find(kJepsenFunctions, f) != std::end(kJepsenFunctions)) return true;
   if (json.contains("args") || json.contains("reply")) return false;
   if (f == "txn") return json.contains("value");
   return (f == "get" || f == "append") && (json.contains("key") || json.contains("value"));
 }
 
-ParseStatus add_plain(const Json& json, ParsedEvent event, HistoryEvents& events) {
+ParseStatus add_jepsen_json_event(const Json& json, ParsedEvent event, HistoryEvents& events) {
   for (const char* name : {"args", "reply"}) {
     if (!json.contains(name) || json[name].empty()) continue;
     events.diagnostics().warn(
         InputWarning::Kind::ignored_field, event.line,
         fmt::format(R"("{}" is ignored; {} takes "key" and "value")", name, event.f));
   }
-  event.unread = fields_except(json, {"value"});
+  event.ignored_fields = fields_except(json, {"value"});
   event.has_key = json.contains("key");
-  event.key = event.has_key ? string_in(json["key"]).value_or("") : std::string{kRegisterKey};
+  event.key = event.has_key ? json_to_string(json["key"]).value_or("") : std::string{kRegisterKey};
   if (event.key.empty()) return std::unexpected("expected a string or a number as \"key\"");
   if (json.contains("value")) {
     if (const ParseStatus valid = set_event_value(edn_of(json["value"]), event); !valid) {
       return valid;
     }
   }
-  return add_plain_event(event, events);
+  return add_jepsen_event(event, events);
 }
 
 /// Returns true if the command can be checked without its reply, which register histories omit.
 bool is_blind_write(const Command& command) {
-  if (command.verb == Verb::set) return command.when == SetWhen::always && !command.returns_old;
+  if (command.verb == Verb::set) {
+    return command.when == SetCondition::always && !command.returns_old;
+  }
   return command.verb == Verb::mset || command.verb == Verb::del || command.verb == Verb::append;
 }
 
@@ -130,11 +137,11 @@ void check_reply_field(const Json& json, const ParsedEvent& event, Words words,
   }
   if (reply != json.end()) return;
   const auto command = parse_command(without_session_prefix(words));
-  const UnreadFields unread = fields_except(json, {"args"});
-  if (!command || (is_blind_write(*command) && unread.names.empty())) return;
+  const IgnoredFields ignored_fields = fields_except(json, {"args"});
+  if (!command || (is_blind_write(*command) && ignored_fields.names.empty())) return;
   diagnostics.warn(InputWarning::Kind::missing_reply, event.line,
                    fmt::format(R"(this {} has no "reply", so any result is accepted{})", event.f,
-                               unread.hint()));
+                               ignored_fields.hint()));
 }
 
 /// Returns true if a completion omits "args" or repeats those of its invocation.
@@ -142,7 +149,7 @@ bool has_same_args(const Json& json, Words words) {
   const auto args = json.find("args");
   if (args == json.end() || args->empty()) return true;
   return std::ranges::equal(*args, words.subspan(1), [](const Json& arg, std::string_view word) {
-    return string_in(arg) == word;
+    return json_to_string(arg) == word;
   });
 }
 
@@ -152,7 +159,7 @@ ParseStatus add_command(const Json& json, const ParsedEvent& event, HistoryEvent
     const Json args = json.value("args", Json::array());
     if (!args.is_array()) return std::unexpected("expected an array of strings as \"args\"");
     for (const Json& arg : args) {
-      const std::optional<std::string> word = string_in(arg);
+      const std::optional<std::string> word = json_to_string(arg);
       if (!word) return std::unexpected("expected strings or numbers in \"args\"");
       words.push_back(*word);
     }
@@ -170,16 +177,16 @@ ParseStatus add_command(const Json& json, const ParsedEvent& event, HistoryEvent
         "...}, "
         "{\"hex\": ...} or an array of these");
   }
-  if (const auto begun = events.running(event.process)) {
+  if (const auto pending_id = events.pending_operation(event.process)) {
     std::vector<std::string_view> words;
-    events.history().words(events.history().operation(*begun), words);
+    events.history().words(events.history().operation(*pending_id), words);
     if (!has_same_args(json, words)) {
       return std::unexpected(fmt::format(R"(expected the same "args" as in line {})",
                                          events.invocation(event.process)->line));
     }
     check_reply_field(json, event, words, events.diagnostics());
     const bool is_exec =
-        kv::is_word(as_bytes(without_session_prefix(words).front()), "snowflk.exec");
+        kv::equals_ignore_case(as_bytes(without_session_prefix(words).front()), "snowflk.exec");
     if (is_exec && reply == reply::kNil) reply = reply::kAborted;
   }
   return events.finish(event, reply);
@@ -209,8 +216,8 @@ ParseStatus add_event(const Json& json, u64 line, u64 ordinal, HistoryEvents& ev
   const Json f = json.value("f", Json{});
   if (!f.is_string()) return std::unexpected("expected the name of a command as \"f\"");
   event.f = f.get<std::string>();
-  return is_plain_event(json, event.f) ? add_plain(json, event, events)
-                                       : add_command(json, event, events);
+  return is_jepsen_event(json, event.f) ? add_jepsen_json_event(json, event, events)
+                                        : add_command(json, event, events);
 }
 
 // ---- Porcupine's operations -----------------------------------------------------------------
@@ -240,7 +247,7 @@ ParseStatus parse_operation(const Json& json, ParsedEvent& call, ParsedEvent& en
   const std::optional<std::string> name =
       input.is_object() ? operation_name(input.value("Op", Json{})) : std::nullopt;
   if (!name) return std::unexpected("expected 0, 1, 2, get, put or append as \"Input.Op\"");
-  const std::optional<std::string> key = string_in(input.value("Key", Json{}));
+  const std::optional<std::string> key = json_to_string(input.value("Key", Json{}));
   if (!key || key->empty()) return std::unexpected("expected a string as \"Input.Key\"");
   for (const char* time : {"Call", "Return"}) {
     if (!is_i64(json.value(time, Json{}))) {
@@ -256,23 +263,24 @@ ParseStatus parse_operation(const Json& json, ParsedEvent& call, ParsedEvent& en
   call.key = *key;
   call.has_key = true;
   const Json value = input.value("Value", Json(""));
-  call.value = string_in(value);
+  call.value = json_to_string(value);
   if (!call.value && !value.is_null() && *name != "get") {
     return std::unexpected("expected a string or an integer as \"Input.Value\"");
   }
   call.has_value = input.contains("Value");
-  call.unread = fields_except(input, {"Op", "Key", "Value"});
+  call.ignored_fields = fields_except(input, {"Op", "Key", "Value"});
   call.at = Instant{json["Call"].get<i64>()};
   end = call;
   end.type = EventType::ok;
   end.at = Instant{json["Return"].get<i64>()};
   const Json output = json.value("Output", Json{});
   if (*name == "get") {
-    end.value = output.is_object() ? string_in(output.value("Value", Json(""))) : string_in(output);
+    end.value = output.is_object() ? json_to_string(output.value("Value", Json("")))
+                                   : json_to_string(output);
     if (!end.value) return std::unexpected("expected {\"Value\": \"...\"} as \"Output\"");
     // Go's omitempty writes {} for an empty value.
-    end.unread = output.is_object() ? fields_except(output, {"Value"}) : UnreadFields{};
-    end.has_value = output.contains("Value") || end.unread.names.empty();
+    end.ignored_fields = output.is_object() ? fields_except(output, {"Value"}) : IgnoredFields{};
+    end.has_value = output.contains("Value") || end.ignored_fields.names.empty();
   }
   if (end.at < call.at) return std::unexpected("expected a \"Return\" that is not before \"Call\"");
   return {};
@@ -283,8 +291,10 @@ void check_output_status(const Json& operation, u64 line, ReadDiagnostics& diagn
   const auto output = operation.find("Output");
   if (output == operation.end() || !output->is_object()) return;
   for (auto field = output->begin(); field != output->end(); ++field) {
-    const auto is = [&](std::string_view name) { return kv::is_word(as_bytes(field.key()), name); };
-    if (!is("err") && !is("error") && !is("unknown")) continue;
+    const auto has_name = [&](std::string_view name) {
+      return kv::equals_ignore_case(as_bytes(field.key()), name);
+    };
+    if (!has_name("err") && !has_name("error") && !has_name("unknown")) continue;
     static constexpr std::string_view kSuccess[] = {"null",  "false",   "0",
                                                     R"("")", R"("OK")", R"("ErrNoKey")"};
     const std::string status = dump_exact_json(*field);
@@ -319,12 +329,13 @@ std::expected<History, InputError> read_operations(const Json& array, std::span<
   // In such logs one client often stands for many goroutines. An operation that overlaps another of
   // the same client gets a process of its own.
   for (const OperationEvent& event : order) {
-    ParsedEvent& plain = (event.is_return ? ends : calls)[event.operation];
-    if (!event.is_return && events.running(plain.process)) {
+    ParsedEvent& parsed_event = (event.is_return ? ends : calls)[event.operation];
+    if (!event.is_return && events.pending_operation(parsed_event.process)) {
       constexpr u64 kSyntheticProcessBase = 1'000'000'000;
-      plain.process = ends[event.operation].process = kSyntheticProcessBase + event.operation;
+      parsed_event.process = ends[event.operation].process =
+          kSyntheticProcessBase + event.operation;
     }
-    if (const ParseStatus valid = add_plain_event(plain, events); !valid) {
+    if (const ParseStatus valid = add_jepsen_event(parsed_event, events); !valid) {
       return parse_error(event.operation, valid.error());
     }
   }

@@ -10,12 +10,12 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr std::string_view kBetweenWords = " \t,";
+constexpr std::string_view kColumnSeparators = " \t,";
 
 /// Removes the first word from `text`, and returns it.
 std::string_view take_word(std::string_view& text) {
-  text.remove_prefix(std::min(text.find_first_not_of(kBetweenWords), text.size()));
-  const std::string_view word = text.substr(0, text.find_first_of(kBetweenWords));
+  text.remove_prefix(std::min(text.find_first_not_of(kColumnSeparators), text.size()));
+  const std::string_view word = text.substr(0, text.find_first_of(kColumnSeparators));
   text.remove_prefix(word.size());
   return word;
 }
@@ -45,7 +45,7 @@ bool begins_like_event(std::string_view text) {
 }
 
 /// Returns the event in `line` without any prefix, or "" if there is none.
-std::string_view event_within(std::string_view line) {
+std::string_view find_event_in_line(std::string_view line) {
   while (true) {
     std::string_view rest = line;
     const std::string_view process = take_word(rest);
@@ -72,8 +72,8 @@ std::string_view message_of_event_logger(std::string_view line) {
 
 /// Extracts the event from a log line. A malformed event is also returned if it appears where only
 /// events do, so that it gets reported.
-std::string_view event_among_text(std::string_view line) {
-  if (const std::string_view event = event_within(line); !event.empty()) return event;
+std::string_view extract_logged_event(std::string_view line) {
+  if (const std::string_view event = find_event_in_line(line); !event.empty()) return event;
   if (const std::string_view message = message_of_event_logger(line); begins_like_event(message)) {
     return message;
   }
@@ -92,14 +92,14 @@ class LineReader {
   LineReader(bool is_log, ReadDiagnostics& diagnostics) : is_log_(is_log), events_(diagnostics) {}
 
   ParseStatus add(std::string_view line, u64 number) {
-    if (line.find_first_not_of(kBetweenWords) == std::string_view::npos) return {};
+    if (line.find_first_not_of(kColumnSeparators) == std::string_view::npos) return {};
     const bool is_comment = skip_leading_comments(line).empty();
-    if (!is_comment && !is_log_ && !in_error_ && begins_like_event(line)) {
+    if (!is_comment && !is_log_ && !in_error_text_ && begins_like_event(line)) {
       return add_columns(line, number);
     }
-    const std::string_view event = is_comment ? std::string_view{} : event_among_text(line);
+    const std::string_view event = is_comment ? std::string_view{} : extract_logged_event(line);
     if (!event.empty()) return add_columns(event, number);
-    if (!is_comment && !is_log_ && !in_error_) {
+    if (!is_comment && !is_log_ && !in_error_text_) {
       return std::unexpected("expected an event, such as 0 :invoke :write 1");
     }
     events_.diagnostics().skipped.add(number);
@@ -114,7 +114,7 @@ class LineReader {
     const std::string_view type = take_word(text);
     if (process.starts_with(':')) {
       events_.skip_named_process(process.substr(1), type == ":invoke", number);
-      in_error_ = std::ranges::count(text, '\t') > 2;  // f, value, and an error
+      in_error_text_ = std::ranges::count(text, '\t') > 2;  // f, value, and an error
       return {};
     }
     if (parse_event_type(type)) {
@@ -132,12 +132,12 @@ class LineReader {
     };
     for (const auto& [name, word] : {std::pair{"process", process}, {"type", type}, {"f", f}}) {
       EdnReader reader{word};
-      auto column = reader.more() ? reader.next() : Edn{};
+      auto column = reader.has_more() ? reader.next() : Edn{};
       if (!column) return std::unexpected(column.error().what);
       put(name, std::move(*column));
     }
     const bool needs_value = type == ":invoke" || type == ":ok";
-    if (EdnReader reader{text}; reader.more()) {
+    if (EdnReader reader{text}; reader.has_more()) {
       auto value = reader.next();
       if (!value && needs_value) return std::unexpected(value.error().what);
       if (value) put("value", std::move(*value));
@@ -145,19 +145,19 @@ class LineReader {
     }
     // Detect a second event on the line. Jepsen separates columns with tabs; without them, a match
     // may just be error text.
-    const std::string_view second = event_within(text);
-    if (!second.empty() && (needs_value || second.contains("\t:"))) {
+    const std::string_view second_event = find_event_in_line(text);
+    if (!second_event.empty() && (needs_value || second_event.contains("\t:"))) {
       return std::unexpected("expected one event in a line, found two");
     }
     check_trailing_text(type, text, number);
-    in_error_ = !text.empty();
+    in_error_text_ = !text.empty();
     return add_edn_event(event, events_);
   }
 
   /// Text after a value is the error column, or else the rest of a value that lacks its quotes.
   void check_trailing_text(std::string_view type, std::string_view text, u64 number) {
     EdnReader reader{text};
-    if ((type != ":invoke" && type != ":ok") || !reader.more()) return;
+    if ((type != ":invoke" && type != ":ok") || !reader.has_more()) return;
     const bool is_error = text.contains('\t') || text.starts_with("  ") ||
                           std::string_view{":[{"}.contains(reader.rest().front());
     if (type == ":ok" && is_error) return;
@@ -167,7 +167,8 @@ class LineReader {
   }
 
   bool is_log_;
-  bool in_error_ = false;  // the last event has error text, which may continue on the next line
+  bool in_error_text_ =
+      false;  // the last event has error text, which may continue on the next line
   HistoryEvents events_;
 };
 
@@ -184,7 +185,7 @@ std::string_view skip_leading_comments(std::string_view text) {
 bool has_jepsen_lines(std::string_view text) {
   if (begins_like_event(first_line_of(text))) return true;
   while (!text.empty()) {
-    if (!event_among_text(take_text_line(text)).empty()) return true;
+    if (!extract_logged_event(take_text_line(text)).empty()) return true;
   }
   return false;
 }

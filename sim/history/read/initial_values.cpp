@@ -15,16 +15,16 @@ namespace {
 struct Event {
   u64 number = 0;
   u32 operation = 0;
-  bool returns = false;
+  bool is_return = false;
 };
 
 std::vector<Event> events_of(const History& history) {
   std::vector<Event> events;
   for (u32 at = 0; at < history.operations().size(); ++at) {
     const Operation& operation = history.operations()[at];
-    events.push_back({.number = operation.invoked_event, .operation = at, .returns = false});
+    events.push_back({.number = operation.invoked_event, .operation = at, .is_return = false});
     if (operation.outcome == Outcome::pending) continue;
-    events.push_back({.number = operation.returned_event, .operation = at, .returns = true});
+    events.push_back({.number = operation.returned_event, .operation = at, .is_return = true});
   }
   std::ranges::sort(events, {}, &Event::number);
   return events;
@@ -44,23 +44,23 @@ History with_initial_values(const History& history, std::string_view value) {
       keys.emplace(command->key(at));
     }
   }
-  History whole;
+  History extended;
   for (const std::string& key : keys) {
     const std::array<std::string_view, 3> set{"SET", key, value};
-    whole.complete(whole.invoke(process, {}, set), {}, Outcome::ok, reply::kOk);
+    extended.complete(extended.invoke(process, {}, set), {}, Outcome::ok, reply::kOk);
   }
   std::vector<OperationId> ids(history.operations().size());
   for (const Event& event : events_of(history)) {
     const Operation& operation = history.operations()[event.operation];
-    if (event.returns) {
-      whole.complete(ids[event.operation], operation.returned_at, operation.outcome,
-                     history.reply(operation));
+    if (event.is_return) {
+      extended.complete(ids[event.operation], operation.returned_at, operation.outcome,
+                        history.reply(operation));
     } else {
       history.words(operation, words);
-      ids[event.operation] = whole.invoke(operation.process, operation.invoked_at, words);
+      ids[event.operation] = extended.invoke(operation.process, operation.invoked_at, words);
     }
   }
-  return whole;
+  return extended;
 }
 
 }  // namespace snowflk::sim

@@ -15,7 +15,7 @@ class AbortableCall {
  public:
   /// Returns false if `call` was abandoned.
   bool run(const std::function<void()>& call) {
-    if (sigsetjmp(place_, 0) != 0) return false;
+    if (sigsetjmp(jump_buffer_, 0) != 0) return false;
     is_running_ = true;
     call();
     is_running_ = false;
@@ -27,12 +27,12 @@ class AbortableCall {
   /// For a signal or assertion handler. REQUIRES: this thread is inside run().
   [[noreturn]] void abandon() {
     is_running_ = false;
-    siglongjmp(place_, 1);
+    siglongjmp(jump_buffer_, 1);
   }
 
  private:
   volatile bool is_running_ = false;
-  sigjmp_buf place_{};
+  sigjmp_buf jump_buffer_{};
 };
 // NOLINTEND(cert-err52-cpp, modernize-avoid-setjmp-longjmp)
 

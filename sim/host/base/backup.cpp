@@ -46,7 +46,7 @@ bool is_reproducible(const std::string& path) {
   });
 }
 
-std::set<std::filesystem::path>& own_files() {
+std::set<std::filesystem::path>& files_without_backup() {
   thread_local std::set<std::filesystem::path> paths;
   return paths;
 }
@@ -57,7 +57,7 @@ bool needs_backup(const std::string& path, Backup backup, std::optional<std::str
   std::error_code error;
   const auto size = std::filesystem::file_size(path, error);
   if (backup == Backup::never || error || size == 0) return false;
-  if (own_files().contains(std::filesystem::absolute(path, error))) return false;
+  if (files_without_backup().contains(std::filesystem::absolute(path, error))) return false;
   if (backup == Backup::unless_reproducible && is_reproducible(path)) return false;
   return !text || text->size() != size || first_bytes_of(path, size) != *text;
 }
@@ -77,7 +77,7 @@ int make_backup(const std::string& path) {
 void skip_future_backups(const std::string& path) {
   std::error_code error;
   auto absolute = std::filesystem::absolute(path, error);
-  if (!error) own_files().insert(std::move(absolute));
+  if (!error) files_without_backup().insert(std::move(absolute));
 }
 
 }  // namespace snowflk::host

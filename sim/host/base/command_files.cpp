@@ -27,7 +27,7 @@ constexpr std::string_view kImplicitModules = "__init__ __main__ index";
 /// Programs here are not hashed: system interpreters may differ between the machines of a campaign.
 constexpr std::string_view kSystemDirectories = "/bin /sbin /usr/bin /usr/sbin";
 constexpr std::uintmax_t kScriptBytesMax = 1 << 20;
-constexpr int kListingsMax = 5000;
+constexpr int kDirectoryListingsMax = 5000;
 
 bool is_listed_in(std::string_view list, const std::string& word) {
   return (' ' + std::string{list} + ' ').contains(' ' + word + ' ');
@@ -71,8 +71,10 @@ class CodeFinder {
   std::set<fs::path> find(std::string_view command) {
     add_root(".");
     add_command(command, true);
-    add_mentioned(command, roots_);
-    while (!unread_.empty()) read_script(unread_.extract(unread_.begin()).value());
+    add_files_mentioned_in(command, roots_);
+    while (!unscanned_files_.empty()) {
+      scan_script(unscanned_files_.extract(unscanned_files_.begin()).value());
+    }
     return files_;
   }
 
@@ -88,34 +90,34 @@ class CodeFinder {
   void add_file(const fs::path& path) {
     if (!fs::is_regular_file(path, error_)) return;
     const auto [file, is_new] = files_.insert(fs::canonical(path, error_));
-    if (is_new) unread_.insert(*file);
+    if (is_new) unscanned_files_.insert(*file);
   }
 
   /// Adds the executable `name` from PATH. Only programs in the command itself are scanned for
   /// further files, because scripts mention many programs that they never run.
-  void add_program(const std::string& name, bool follows) {
+  void add_program(const std::string& name, bool scans_contents) {
     for (const std::string& directory : search_path_) {
       const fs::path path = fs::path{directory} / name;
       if (::access(path.c_str(), X_OK) != 0) continue;
       if (is_listed_in(kSystemDirectories, directory)) return;
-      if (follows) return add_file(path);
+      if (scans_contents) return add_file(path);
       if (fs::is_regular_file(path, error_)) files_.insert(fs::canonical(path, error_));
       return;
     }
   }
 
   void add_command(std::string_view command, bool includes_data) {
-    bool builds = false;
+    bool uses_build_tool = false;
     for (const std::string& word : path_candidates(command)) {
       for (const fs::path& root : std::vector<fs::path>{roots_.begin(), roots_.end()}) {
-        if (!tried_.insert(root / word).second) continue;
+        if (!visited_paths_.insert(root / word).second) continue;
         if (includes_data || is_code_file(root / word)) add_file(root / word);
         add_root(root / word);
       }
       if (!word.contains('/')) add_program(word, includes_data);
-      builds = builds || is_listed_in(kBuildTools, fs::path{word}.filename());
+      uses_build_tool = uses_build_tool || is_listed_in(kBuildTools, fs::path{word}.filename());
     }
-    if (!builds) return;
+    if (!uses_build_tool) return;
     for (const fs::path& root : roots_) add_tree(root);
   }
 
@@ -132,27 +134,27 @@ class CodeFinder {
     }
   }
 
-  void add_mentioned(std::string_view text, const std::set<fs::path>& directories) {
+  void add_files_mentioned_in(std::string_view text, const std::set<fs::path>& directories) {
     const auto words = split_where(
         text, [](unsigned char c) { return std::isalnum(c) == 0 && c != '_' && c != '-'; });
     const Names names{words.begin(), words.end()};
-    for (const fs::path& directory : directories) add_named(names, directory);
+    for (const fs::path& directory : directories) add_files_matching(names, directory);
   }
 
-  void add_named(const Names& names, const fs::path& directory) {
+  void add_files_matching(const Names& names, const fs::path& directory) {
     for (const fs::directory_entry& entry : list(directory)) {
       const std::string name = entry.path().filename();
       const std::string stem = name.substr(0, name.find('.'));
       if (!names.contains(stem) && !is_listed_in(kImplicitModules, stem)) continue;
       if (entry.is_directory(error_)) {
-        add_named(names, entry);
+        add_files_matching(names, entry);
       } else if (is_code_file(entry)) {
         add_file(entry);
       }
     }
   }
 
-  void read_script(const fs::path& path) {
+  void scan_script(const fs::path& path) {
     if (!is_code_file(path) || fs::file_size(path, error_) > kScriptBytesMax) return;
     const std::string text = read_file(path).value_or("");
     if (text.contains('\0')) return;
@@ -165,14 +167,14 @@ class CodeFinder {
     if (text.contains("../") || text.contains("from ..")) {
       directories.insert(path.parent_path().parent_path());
     }
-    add_mentioned(text, directories);
+    add_files_mentioned_in(text, directories);
   }
 
-  /// Lists the non-hidden entries, sorted so that `kListingsMax` cuts the search off at the same
-  /// point on every machine.
+  /// Lists the non-hidden entries, sorted so that `kDirectoryListingsMax` cuts the search off at
+  /// the same point on every machine.
   std::set<fs::directory_entry> list(const fs::path& directory) {
     std::set<fs::directory_entry> entries;
-    if (++listings_ > kListingsMax) return entries;
+    if (++directories_listed_ > kDirectoryListingsMax) return entries;
     for (fs::directory_iterator at{directory, error_}; !error_ && at != fs::directory_iterator{};
          at.increment(error_)) {
       if (!at->path().filename().string().starts_with('.')) entries.insert(*at);
@@ -183,9 +185,9 @@ class CodeFinder {
   std::vector<std::string> search_path_ = path_candidates("$PATH");
   std::set<fs::path> roots_;  // the current directory, and those that a command names
   std::set<fs::path> files_;
-  std::set<fs::path> unread_;
-  std::set<fs::path> tried_;
-  int listings_ = 0;
+  std::set<fs::path> unscanned_files_;
+  std::set<fs::path> visited_paths_;
+  int directories_listed_ = 0;
   std::error_code error_;  // A path that cannot be examined is skipped.
 };
 

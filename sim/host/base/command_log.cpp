@@ -27,7 +27,8 @@ std::string escape_xml(std::string_view text) {
   return escaped;
 }
 
-std::string junit_problem(std::string_view tag, std::string_view type, std::string_view text) {
+std::string junit_failure_element(std::string_view tag, std::string_view type,
+                                  std::string_view text) {
   return fmt::format(R"(<{0} type="{1}" message="{2}">{3}</{0}>)", tag, escape_xml(type),
                      escape_xml(text.substr(0, text.find('\n'))), escape_xml(text));
 }
@@ -62,14 +63,15 @@ std::string junit_report(const CommandLog& log, std::string_view command, Exit e
                          escape_xml(command), escape_xml(name), problem);
   };
   for (const auto& [name, property, text] : log.failures) {
-    add_case(name, junit_problem("failure", property, text));
+    add_case(name, junit_failure_element("failure", property, text));
   }
   const bool is_error = log.failures.empty() && exit != Exit::pass;
   if (is_error && !log.inconclusive.empty()) {
-    add_case("verdict", junit_problem("error", "inconclusive", log.inconclusive));
+    add_case("verdict", junit_failure_element("error", "inconclusive", log.inconclusive));
   } else if (is_error) {
-    add_case("verdict", junit_problem("error", fmt::format("exit {}", static_cast<int>(exit)),
-                                      meaning_of(exit)));
+    add_case("verdict",
+             junit_failure_element("error", fmt::format("exit {}", static_cast<int>(exit)),
+                                   meaning_of(exit)));
   } else if (log.failures.empty()) {
     add_case("verdict", "");
   }

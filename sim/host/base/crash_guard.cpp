@@ -10,7 +10,7 @@ namespace snowflk::host {
 namespace {
 
 struct GuardedCall {
-  AbortableCall escape;
+  AbortableCall abortable;
   volatile int signal = 0;
 };
 
@@ -25,12 +25,12 @@ sim::Violation violation_for_signal(int signal) {
     return sim::fatal(std::string{"crashes with SIG"} + ::sigabbrev_np(signal));
   }
   sim::Violation hang = sim::fatal("hangs");
-  hang.rule = sim::kHangs;
+  hang.rule = sim::kHangRule;
   return hang;
 }
 
 std::optional<sim::Violation> run_with_crash_recovery(const std::function<void()>& call) {
-  if (guarded_call().escape.run(call)) return std::nullopt;
+  if (guarded_call().abortable.run(call)) return std::nullopt;
   return violation_for_signal(guarded_call().signal);
 }
 
@@ -40,13 +40,13 @@ CrashGuard::CrashGuard() { sim::call_guard() = run_with_crash_recovery; }
 CrashGuard::~CrashGuard() { sim::call_guard() = nullptr; }
 
 void CrashGuard::abandon(int signal) {
-  if (!guarded_call().escape.is_running()) return;
+  if (!guarded_call().abortable.is_running()) return;
   guarded_call().signal = signal;
   sigset_t blocked;
   ::sigemptyset(&blocked);
   ::sigaddset(&blocked, signal);
   ::pthread_sigmask(SIG_UNBLOCK, &blocked, nullptr);
-  guarded_call().escape.abandon();
+  guarded_call().abortable.abandon();
 }
 
 }  // namespace snowflk::host

@@ -12,9 +12,10 @@ constexpr std::string_view kSecondRunPlaceholder = "<!--second-->";
 std::string deflated(const std::string& bytes) {
   uLongf size = ::compressBound(bytes.size());
   std::string out(size, '\0');
-  const int done = ::compress2(reinterpret_cast<Bytef*>(out.data()), &size,
-                               reinterpret_cast<const Bytef*>(bytes.data()), bytes.size(), 6);
-  SNOWFLK_ASSERT(done == Z_OK);  // The buffer suffices, and memory errors abort the program anyway.
+  const int status = ::compress2(reinterpret_cast<Bytef*>(out.data()), &size,
+                                 reinterpret_cast<const Bytef*>(bytes.data()), bytes.size(), 6);
+  SNOWFLK_ASSERT(status ==
+                 Z_OK);  // The buffer suffices, and memory errors abort the program anyway.
   out.resize(size);
   return out;
 }
@@ -25,13 +26,13 @@ std::string as_base64(std::string_view bytes) {
   std::string out;
   out.reserve((bytes.size() + 2) / 3 * 4);
   for (std::size_t at = 0; at < bytes.size(); at += 3) {
-    const std::string_view three = bytes.substr(at, 3);
+    const std::string_view triplet = bytes.substr(at, 3);
     u32 bits = 0;
     for (std::size_t i = 0; i < 3; ++i) {
-      bits = bits << 8 | (i < three.size() ? static_cast<unsigned char>(three[i]) : 0U);
+      bits = bits << 8 | (i < triplet.size() ? static_cast<unsigned char>(triplet[i]) : 0U);
     }
     for (std::size_t i = 0; i < 4; ++i) {
-      out += i <= three.size() ? kDigits[bits >> (18 - 6 * i) & 63] : '=';
+      out += i <= triplet.size() ? kDigits[bits >> (18 - 6 * i) & 63] : '=';
     }
   }
   return out;
@@ -40,20 +41,20 @@ std::string as_base64(std::string_view bytes) {
 }  // namespace
 
 std::string embed_run_in_html(const std::string& run, std::string_view page) {
-  const std::size_t place = page.find(kRunPlaceholder);
-  SNOWFLK_ASSERT(place != page.npos);
-  std::string whole{page.substr(0, place)};
-  whole += as_base64(deflated(run));
-  return whole += page.substr(place + kRunPlaceholder.size());
+  const std::size_t offset = page.find(kRunPlaceholder);
+  SNOWFLK_ASSERT(offset != page.npos);
+  std::string html{page.substr(0, offset)};
+  html += as_base64(deflated(run));
+  return html += page.substr(offset + kRunPlaceholder.size());
 }
 
 std::string with_second_run(std::string page, std::string_view other) {
   // The payload of `other` starts at the offset of the placeholder in the template.
   const std::size_t begin = viewer_page().find(kRunPlaceholder);
   const std::size_t end = other.find('<', begin);
-  const std::size_t place = page.find(kSecondRunPlaceholder);
-  SNOWFLK_ASSERT(end != other.npos && place != page.npos);
-  return page.replace(place, kSecondRunPlaceholder.size(), other.substr(begin, end - begin));
+  const std::size_t offset = page.find(kSecondRunPlaceholder);
+  SNOWFLK_ASSERT(end != other.npos && offset != page.npos);
+  return page.replace(offset, kSecondRunPlaceholder.size(), other.substr(begin, end - begin));
 }
 
 }  // namespace snowflk::host

@@ -103,8 +103,10 @@ int replace_file(const std::string& path, std::string_view text, Backup backup) 
   if (!file) return write_and_sync(path, text);
   const std::string temporary = temporary_name(*file);
   int error = write_and_sync(temporary, text);
-  struct stat old{};
-  if (::stat(file->c_str(), &old) == 0) ::chmod(temporary.c_str(), old.st_mode & ACCESSPERMS);
+  struct stat old_status{};
+  if (::stat(file->c_str(), &old_status) == 0) {
+    ::chmod(temporary.c_str(), old_status.st_mode & ACCESSPERMS);
+  }
   if (error == 0 && needs_backup(*file, backup, text)) error = make_backup(*file);
   if (error == 0 && std::rename(temporary.c_str(), file->c_str()) != 0) error = errno;
   if (error == 0) {
@@ -130,9 +132,9 @@ bool save_file(const std::string& path, std::string_view text, Backup backup) {
 int check_writable(const std::string& path) {
   if (std::error_code error; std::filesystem::is_directory(path, error)) return EISDIR;
   const auto file = replaceable_file(path);
-  const std::string changed =
+  const std::string path_to_check =
       file ? (std::filesystem::path{*file}.parent_path() / ".").string() : path;
-  return ::access(changed.c_str(), W_OK) == 0 ? 0 : errno;
+  return ::access(path_to_check.c_str(), W_OK) == 0 ? 0 : errno;
 }
 
 int move_to_backup(const std::string& path) {
@@ -156,7 +158,7 @@ int write_all(int descriptor, std::string_view text) {
   return 0;
 }
 
-bool can_write_in(const std::string& directory) {
+bool ensure_writable_directory(const std::string& directory) {
   std::error_code error;
   std::filesystem::create_directories(directory, error);
   if (!error && ::access(directory.c_str(), W_OK) != 0) error = {errno, std::generic_category()};

@@ -53,6 +53,6 @@ inline constexpr std::string_view kTemporaryInfix = ".tmp-";
 int write_all(int descriptor, std::string_view text);
 
 /// Creates `directory` if needed. Prints an error and returns false if it is not writable.
-bool can_write_in(const std::string& directory);
+bool ensure_writable_directory(const std::string& directory);
 
 }  // namespace snowflk::host

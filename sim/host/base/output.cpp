@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t kBufferBytes = 64UL << 10;
 
-std::string& the_program_name() {
+std::string& stored_program_name() {
   static std::string name = "snowflk";
   return name;
 }
@@ -29,9 +29,9 @@ bool& status_is_shown() {
 
 }  // namespace
 
-std::string_view program_name() { return the_program_name(); }
+std::string_view program_name() { return stored_program_name(); }
 void set_program_name(std::string_view path) {
-  the_program_name() = path.substr(path.rfind('/') + 1);  // npos + 1 is 0.
+  stored_program_name() = path.substr(path.rfind('/') + 1);  // npos + 1 is 0.
 }
 
 void Output::write(std::string_view text) {
@@ -105,10 +105,10 @@ Exit print_result(std::string_view text, Exit verdict) {
 bool stdout_is_terminal() { return ::isatty(STDOUT_FILENO) == 1; }
 bool stderr_is_terminal() { return ::isatty(STDERR_FILENO) == 1; }
 
-bool colour_wanted() {
+bool should_use_colour() {
   // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing here sets the environment.
-  const char* unwanted = std::getenv("NO_COLOR");
-  if (unwanted != nullptr && *unwanted != '\0') return false;
+  const char* no_color = std::getenv("NO_COLOR");
+  if (no_color != nullptr && *no_color != '\0') return false;
   return stdout_is_terminal();
 }
 

@@ -83,6 +83,6 @@ void clear_status();
 bool stdout_is_terminal();
 bool stderr_is_terminal();
 /// Standard output is a terminal, and NO_COLOR is not set (https://no-color.org).
-bool colour_wanted();
+bool should_use_colour();
 
 }  // namespace snowflk::host

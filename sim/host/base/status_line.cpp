@@ -13,17 +13,17 @@ constexpr std::chrono::milliseconds kMinRedrawInterval{100};
 
 StatusLine::StatusLine() : enabled_(stderr_is_terminal()) {}
 
-void StatusLine::show(const std::function<std::string()>& text, bool last) {
+void StatusLine::show(const std::function<std::string()>& text, bool is_final) {
   if (!enabled_) return;
   const Clock::time_point now = Clock::now();
-  if (!last && now - last_ < kMinRedrawInterval) return;
-  last_ = now;
+  if (!is_final && now - last_redraw_ < kMinRedrawInterval) return;
+  last_redraw_ = now;
   show_status(text());
 }
 
 void StatusLine::clear() {
   clear_status();
-  last_ = {};
+  last_redraw_ = {};
 }
 
 std::chrono::milliseconds StatusLine::elapsed() const {

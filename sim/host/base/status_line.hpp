@@ -14,8 +14,8 @@ class StatusLine {
   StatusLine& operator=(const StatusLine&) = delete;
   ~StatusLine() { clear(); }
 
-  /// Displays the result of `text`. Updates are limited to ten per second unless `last` is set.
-  void show(const std::function<std::string()>& text, bool last = false);
+  /// Displays the result of `text`. Updates are limited to ten per second unless `is_final` is set.
+  void show(const std::function<std::string()>& text, bool is_final = false);
   /// Erases the line before other output, and resets the rate limit.
   void clear();
   /// The time since construction.
@@ -25,7 +25,7 @@ class StatusLine {
   using Clock = std::chrono::steady_clock;
   bool enabled_;
   Clock::time_point started_at_ = Clock::now();
-  Clock::time_point last_;
+  Clock::time_point last_redraw_;
 };
 
 /// Formats a duration: "45s", "12m 5s", "3h 20m".

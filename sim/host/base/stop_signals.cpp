@@ -51,14 +51,14 @@ void on_stop_signal(int signal) {
   std::raise(signal);
 }
 
-void exit_at_once(int /*signal*/) {
+void exit_immediately(int /*signal*/) {
   constexpr std::string_view kLine = "snowflk: stopped: by a signal\n";
   const ssize_t written = ::write(STDERR_FILENO, kLine.data(), kLine.size());
   static_cast<void>(written);  // Nothing can be done if it fails.
   ::_exit(static_cast<int>(Exit::unfinished));
 }
 
-void handle_with(void (*handler)(int)) {
+void install_stop_handler(void (*handler)(int)) {
   struct sigaction action = {};
   action.sa_handler = handler;
   for (const int signal : kSignals) ::sigaction(signal, &action, nullptr);
@@ -66,7 +66,7 @@ void handle_with(void (*handler)(int)) {
     struct sigaction old = {};
     ::sigaction(signal, nullptr, &old);
     if (old.sa_handler == SIG_DFL || old.sa_handler == on_stop_signal ||
-        old.sa_handler == exit_at_once) {
+        old.sa_handler == exit_immediately) {
       ::sigaction(signal, &action, nullptr);
     }
   }
@@ -77,25 +77,25 @@ void handle_with(void (*handler)(int)) {
 StopSignals::StopSignals() {
   static_cast<void>(now_ms());
   stop_state().instances += 1;
-  handle_with(on_stop_signal);
+  install_stop_handler(on_stop_signal);
 }
 
 StopSignals::~StopSignals() {
   stop_state().instances -= 1;
-  if (stop_state().instances > 0 || asked()) return;
-  handle_with(stop_state().exits_when_idle ? exit_at_once : SIG_DFL);
+  if (stop_state().instances > 0 || was_requested()) return;
+  install_stop_handler(stop_state().exits_when_idle ? exit_immediately : SIG_DFL);
 }
 
-bool StopSignals::asked() { return stop_state().requested_at_ms != 0; }
+bool StopSignals::was_requested() { return stop_state().requested_at_ms != 0; }
 bool StopSignals::grace_period_expired() {
-  return stop_state().has_time_limit && asked() &&
+  return stop_state().has_time_limit && was_requested() &&
          now_ms() - stop_state().requested_at_ms > kGracePeriodMs;
 }
 void StopSignals::disable_grace_period_limit() { stop_state().has_time_limit = false; }
 
 void exit_on_signals() {
   stop_state().exits_when_idle = true;
-  handle_with(exit_at_once);
+  install_stop_handler(exit_immediately);
 }
 
 }  // namespace snowflk::host

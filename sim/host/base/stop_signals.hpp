@@ -14,7 +14,7 @@ class StopSignals {
   StopSignals(const StopSignals&) = delete;
   StopSignals& operator=(const StopSignals&) = delete;
   ~StopSignals();
-  [[nodiscard]] static bool asked();
+  [[nodiscard]] static bool was_requested();
   /// Whether the grace period after a stop request has expired. Callers then abandon their
   /// remaining runs, so that the command exits within two seconds.
   [[nodiscard]] static bool grace_period_expired();

@@ -34,30 +34,32 @@ struct WatchedCode {
   bool for_library = false;
 };
 
-WatchedCode& watched() {
+WatchedCode& watched_code() {
   static WatchedCode state;
   return state;
 }
 
-std::string_view user_name() {
-  return (watched().target != nullptr ? *watched().target : Target{}).name();
+std::string_view target_name() {
+  return (watched_code().target != nullptr ? *watched_code().target : Target{}).name();
 }
 
 /// Formats a state machine command: "add 5".
 std::string phrase(const typed::Call& call) {
-  return typed::phrase(*watched().target->user_type(), call);
+  return typed::phrase(*watched_code().target->user_type(), call);
 }
 
 void report_user_code(const std::string& message) {
-  if (watched().for_library) return static_cast<void>(write_all(STDERR_FILENO, message + "\n"));
+  if (watched_code().for_library) {
+    return static_cast<void>(write_all(STDERR_FILENO, message + "\n"));
+  }
   print_error(message);
   const std::string& command = CurrentReproCommand::value();
   if (!command.empty()) print_error(fmt::format("to repeat it: {}", command));
 }
 
 /// A run inside a search has no reproduction command, so the message becomes the run's result.
-void report_or_end_search(const std::string& message) {
-  if (!watched().for_library && CurrentReproCommand::value().empty()) {
+void report_or_fail_run(const std::string& message) {
+  if (!watched_code().for_library && CurrentReproCommand::value().empty()) {
     sim::abort_worker_run(message);
   }
   report_user_code(message);
@@ -65,7 +67,7 @@ void report_or_end_search(const std::string& message) {
 
 /// The running user callback other than a command, such as "check(), after entry 5"; or empty.
 std::string running_hook_name() {
-  if (const u32 version = watched().running.upgrades_to; version != 0) {
+  if (const u32 version = watched_code().running.upgrades_to; version != 0) {
     return fmt::format("upgrade() to version {}", version);
   }
   const char* const place = sim::UserHook::running().place;
@@ -75,30 +77,30 @@ std::string running_hook_name() {
 /// Reports the command or callback that crashed, then re-raises the signal.
 void on_crash(int signal) {
   CrashGuard::abandon(signal);
-  if (const typed::Call* const call = watched().running.call) {
-    report_user_code(fmt::format("{} crashed in the command: {}", user_name(), phrase(*call)));
-    const u64 index = watched().running.index;
-    if (index != 0 && !watched().for_library && CurrentReproCommand::value().empty()) {
+  if (const typed::Call* const call = watched_code().running.call) {
+    report_user_code(fmt::format("{} crashed in the command: {}", target_name(), phrase(*call)));
+    const u64 index = watched_code().running.index;
+    if (index != 0 && !watched_code().for_library && CurrentReproCommand::value().empty()) {
       print_error(
           fmt::format("it is entry {} of the log, so each start applies it again. Make apply() "
                       "throw for it, and start that program on all nodes",
                       index));
     }
   } else if (const std::string place = running_hook_name(); !place.empty()) {
-    watched().report_callback_crash(fmt::format("{} crashed in {}", user_name(), place));
+    watched_code().report_callback_crash(fmt::format("{} crashed in {}", target_name(), place));
   }
   std::signal(signal, SIG_DFL);
   std::raise(signal);
 }
 
 /// Installs the crash handler on an alternate stack, so that it also works after a stack overflow.
-void report_crashes(void (*report_callback_crash)(const std::string&)) {
-  watched().report_callback_crash = report_callback_crash;
-  static char memory[256 << 10];
+void install_crash_handler(void (*report_callback_crash)(const std::string&)) {
+  watched_code().report_callback_crash = report_callback_crash;
+  static char alternate_stack[256 << 10];
   stack_t stack{};
   ::sigaltstack(nullptr, &stack);
   if ((stack.ss_flags & SS_DISABLE) != 0) {
-    stack = {.ss_sp = memory, .ss_flags = 0, .ss_size = sizeof memory};
+    stack = {.ss_sp = alternate_stack, .ss_flags = 0, .ss_size = sizeof alternate_stack};
     ::sigaltstack(&stack, nullptr);
   }
   struct sigaction action = {};
@@ -111,40 +113,40 @@ void report_crashes(void (*report_callback_crash)(const std::string&)) {
 
 /// The watchdog's timer handler. It fires `kWatchdogTicksMax` times per `time_max` of CPU time.
 void on_user_watchdog_tick(int) {
-  static u64 number = 0;
+  static u64 previous_call_count = 0;
   static int ticks = 0;
-  const typed::Call* const call = watched().running.call;
-  const bool runs = call != nullptr || watched().running.upgrades_to != 0 ||
-                    sim::UserHook::running().place != nullptr;
-  const u64 begun = watched().running.begun + sim::UserHook::running().begun;
-  const bool same = std::exchange(number, begun) == begun && runs;
-  ticks = same ? ticks + 1 : 0;
+  const typed::Call* const call = watched_code().running.call;
+  const bool is_in_user_code = call != nullptr || watched_code().running.upgrades_to != 0 ||
+                               sim::UserHook::running().place != nullptr;
+  const u64 begun = watched_code().running.begun + sim::UserHook::running().begun;
+  const bool is_same_call = std::exchange(previous_call_count, begun) == begun && is_in_user_code;
+  ticks = is_same_call ? ticks + 1 : 0;
   if (ticks != kWatchdogTicksMax) return;
   CrashGuard::abandon(SIGVTALRM);
-  const auto ms = watched().time_max.count();
+  const auto ms = watched_code().time_max.count();
   const std::string time =
       ms % 1000 == 0 && ms > 1000 ? fmt::format("{} seconds", ms / 1000) : fmt::format("{} ms", ms);
-  report_or_end_search(call != nullptr
-                           ? fmt::format("{} has spent {} of processor time in the command: {}",
-                                         user_name(), time, phrase(*call))
-                           : fmt::format("{} has spent {} of processor time in {}", user_name(),
-                                         time, running_hook_name()));
-  if (watched().for_library) ::_exit(kHangExitStatus);
+  report_or_fail_run(call != nullptr
+                         ? fmt::format("{} has spent {} of processor time in the command: {}",
+                                       target_name(), time, phrase(*call))
+                         : fmt::format("{} has spent {} of processor time in {}", target_name(),
+                                       time, running_hook_name()));
+  if (watched_code().for_library) ::_exit(kHangExitStatus);
   if (!CurrentReproCommand::value().empty()) ::_exit(static_cast<int>(Exit::assertion));
 }
 
 }  // namespace
 
 UserCode::UserCode(const AnyType& type)
-    : service_(typed::make_service(type, &watched().running)),
+    : service_(typed::make_service(type, &watched_code().running)),
       target_{.kind = &kUserType, .service = service_.get()} {
   // Only print the message. It contains log indexes, so as a run's result it would defeat the
   // grouping of equal failures.
-  report_crashes(report_user_code);
+  install_crash_handler(report_user_code);
 }
 
 UserCode::UserCode(const AnyProtocol& code) : target_{.kind = &kUserClass, .user_code = &code} {
-  report_crashes(report_or_end_search);
+  install_crash_handler(report_or_fail_run);
 }
 
 UserCode::UserCode(const AnyProtocol& code, std::vector<std::string> node_arguments)
@@ -152,26 +154,26 @@ UserCode::UserCode(const AnyProtocol& code, std::vector<std::string> node_argume
           .kind = &kUserProgram, .user_code = &code, .node_arguments = std::move(node_arguments)} {}
 
 const Target* UserCode::watch(const Target* target) {
-  return std::exchange(watched().target, target);
+  return std::exchange(watched_code().target, target);
 }
 
 std::string running_callback() {
-  const typed::Call* const call = watched().running.call;
+  const typed::Call* const call = watched_code().running.call;
   return call != nullptr ? "the command: " + phrase(*call) : running_hook_name();
 }
 
 void start_user_code_watchdog() {
-  if (watched().target == nullptr && !watched().for_library) return;
+  if (watched_code().target == nullptr && !watched_code().for_library) return;
   std::signal(SIGVTALRM, on_user_watchdog_tick);
-  const auto tick = std::chrono::microseconds{watched().time_max}.count() / kWatchdogTicksMax;
+  const auto tick = std::chrono::microseconds{watched_code().time_max}.count() / kWatchdogTicksMax;
   const timeval time{.tv_sec = tick / 1'000'000, .tv_usec = tick % 1'000'000};
-  const itimerval every{.it_interval = time, .it_value = time};
-  ::setitimer(ITIMER_VIRTUAL, &every, nullptr);
+  const itimerval timer{.it_interval = time, .it_value = time};
+  ::setitimer(ITIMER_VIRTUAL, &timer, nullptr);
 }
 
 void watch_user_code_for_library(std::chrono::milliseconds time_max) {
-  watched().time_max = time_max;
-  watched().for_library = true;
+  watched_code().time_max = time_max;
+  watched_code().for_library = true;
   start_user_code_watchdog();
   ::pthread_atfork(nullptr, nullptr, start_user_code_watchdog);
 }

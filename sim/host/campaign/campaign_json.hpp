@@ -26,7 +26,7 @@ class JsonMembers {
 
   JsonMembers& read(std::string_view name, auto& to) {
     const auto member = object_->find(name);
-    ok_ = ok_ && member != object_->end() && take(*member, to);
+    ok_ = ok_ && member != object_->end() && read_value(*member, to);
     return *this;
   }
   JsonMembers& read_fields(Described auto& to) {
@@ -37,31 +37,33 @@ class JsonMembers {
 
  private:
   template <std::unsigned_integral N>
-  static bool take(const nlohmann::json& from, N& number) {
+  static bool read_value(const nlohmann::json& from, N& number) {
     if (!from.is_number_unsigned()) return false;
     const u64 value = from.get<u64>();
     if (value > std::numeric_limits<N>::max()) return false;
     number = static_cast<N>(value);
     return true;
   }
-  static bool take(const nlohmann::json& from, std::string& text) {
+  static bool read_value(const nlohmann::json& from, std::string& text) {
     if (!from.is_string()) return false;
     text = sim::trace_file::bytes_of(from.get_ref<const std::string&>());
     return true;
   }
   template <class T>
-  static bool take(const nlohmann::json& from, std::vector<T>& list) {
-    const auto append = [&](const nlohmann::json& each) { return take(each, list.emplace_back()); };
+  static bool read_value(const nlohmann::json& from, std::vector<T>& list) {
+    const auto append = [&](const nlohmann::json& each) {
+      return read_value(each, list.emplace_back());
+    };
     return from.is_array() && std::ranges::all_of(from, append);
   }
 
-  static bool take(const nlohmann::json& from, sim::scenario::OperationCounts& counts) {
+  static bool read_value(const nlohmann::json& from, sim::scenario::OperationCounts& counts) {
     return JsonMembers{from}.read_fields(counts).ok();
   }
   template <class T>
-  static bool take(const nlohmann::json& from, std::map<std::string, T>& map) {
+  static bool read_value(const nlohmann::json& from, std::map<std::string, T>& map) {
     bool ok = from.is_object();
-    for (auto at = from.begin(); ok && at != from.end(); ++at) ok = take(*at, map[at.key()]);
+    for (auto at = from.begin(); ok && at != from.end(); ++at) ok = read_value(*at, map[at.key()]);
     return ok;
   }
 
@@ -74,8 +76,9 @@ std::string totals_json(const ShardTotals& cumulative, u32 format);
 std::string partly_checked_json(const PartlyCheckedSeeds& partly_checked);
 // These functions return nullopt if `object` is not a valid record of their kind.
 std::optional<ShardHeader> shard_header_from_json(const nlohmann::json& object);
-std::optional<CampaignFailure> failure_of(const nlohmann::json& object);
-std::optional<ShardTotals> totals_of(const nlohmann::json& object, const ShardIdentity& identity);
+std::optional<CampaignFailure> failure_from_json(const nlohmann::json& object);
+std::optional<ShardTotals> totals_from_json(const nlohmann::json& object,
+                                            const ShardIdentity& identity);
 std::optional<PartlyCheckedSeeds> partly_checked_from_json(const nlohmann::json& object);
 
 /// Returns false unless write_evidence() could have written `object`.

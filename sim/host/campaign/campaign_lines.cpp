@@ -49,7 +49,8 @@ bool read_evidence(const nlohmann::json& object, Evidence& evidence) {
   return members.read("faults", evidence.faults).read("warnings", evidence.warnings).ok();
 }
 
-std::optional<ShardTotals> totals_of(const nlohmann::json& object, const ShardIdentity& identity) {
+std::optional<ShardTotals> totals_from_json(const nlohmann::json& object,
+                                            const ShardIdentity& identity) {
   ShardTotals cumulative;
   std::string digests;
   JsonMembers members{object};
@@ -89,7 +90,7 @@ void PartlyCheckedSeeds::append(const PartlyCheckedSeeds& more) {
   undecided.insert(undecided.end(), more.undecided.begin(), more.undecided.end());
 }
 
-void PartlyCheckedSeeds::cut(std::size_t count) {
+void PartlyCheckedSeeds::truncate_to(std::size_t count) {
   excused.resize(std::min(excused.size(), count));
   undecided.resize(std::min(undecided.size(), count));
 }
@@ -110,7 +111,7 @@ std::optional<PartlyCheckedSeeds> partly_checked_from_json(const nlohmann::json&
   return partly_checked;
 }
 
-std::optional<CampaignFailure> failure_of(const nlohmann::json& object) {
+std::optional<CampaignFailure> failure_from_json(const nlohmann::json& object) {
   CampaignFailure failure;
   if (!JsonMembers{object}.read_fields(failure).ok()) return std::nullopt;
   return failure;
@@ -206,11 +207,13 @@ std::optional<ShardHeader> shard_header_from_json(const nlohmann::json& object) 
   if (!members.ok() || schema != campaign_schema(begin.identity.format)) return std::nullopt;
   const auto scenario_hash = parse_hex(hash);
   const auto range = parse_seeds(seeds);
-  const auto part = parse_shard(shard);
-  if (!scenario_hash || !range || !part || !seeds_of(*range, *part)) return std::nullopt;
+  const auto parsed_shard = parse_shard(shard);
+  if (!scenario_hash || !range || !parsed_shard || !seeds_of(*range, *parsed_shard)) {
+    return std::nullopt;
+  }
   begin.identity.scenario_hash = *scenario_hash;
   begin.identity.seeds = *range;
-  begin.identity.shard = *part;
+  begin.identity.shard = *parsed_shard;
   return begin;
 }
 
@@ -224,7 +227,7 @@ std::optional<std::vector<std::string>> parse_counters(std::string_view line) {
 std::optional<ProgressLine> parse_progress(std::string_view line, const ShardIdentity& identity) {
   const nlohmann::json object = parse_json_line(line);
   if (!object.is_object() || !object.contains("so_far")) return std::nullopt;
-  const auto cumulative = totals_of(object["so_far"], identity);
+  const auto cumulative = totals_from_json(object["so_far"], identity);
   if (!cumulative) return std::nullopt;
   ProgressLine parsed{.cumulative = *cumulative};
   if (object.contains("weak")) {
@@ -233,7 +236,7 @@ std::optional<ProgressLine> parse_progress(std::string_view line, const ShardIde
     parsed.partly_checked = *partly_checked;
   }
   if (object.contains("failure")) {
-    parsed.failure = failure_of(object["failure"]);
+    parsed.failure = failure_from_json(object["failure"]);
     if (!parsed.failure) return std::nullopt;
   }
   return parsed;

@@ -89,7 +89,7 @@ struct PartlyCheckedSeeds {
   std::vector<u64> undecided = {};
   void append(const PartlyCheckedSeeds& more);
   /// Truncates both lists to `count` seeds.
-  void cut(std::size_t count);
+  void truncate_to(std::size_t count);
   friend bool operator==(const PartlyCheckedSeeds&, const PartlyCheckedSeeds&) = default;
 };
 

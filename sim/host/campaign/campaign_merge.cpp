@@ -15,19 +15,19 @@ constexpr std::size_t kShardsShown = 16;
 bool fails_sooner(const SampleFailure& a, const SampleFailure& b) {
   const auto rank = [](const SampleFailure& each) {
     return std::tuple{each.failure.events, each.failure.seed,
-                      shard_header_line(each.of.identity, 0), each.failure.file.empty(),
+                      shard_header_line(each.header.identity, 0), each.failure.file.empty(),
                       each.failure.file};
   };
   return rank(a) < rank(b);
 }
 
 bool same_run(const SampleFailure& a, const SampleFailure& b) {
-  return a.failure.seed == b.failure.seed && a.of.identity == b.of.identity;
+  return a.failure.seed == b.failure.seed && a.header.identity == b.header.identity;
 }
 
 /// If there are too many builds, those with the lowest rank are dropped.
 struct BuildRank {
-  bool fails = false;
+  bool has_failures = false;
   u64 started_unix_s = 0;
   std::string build;
   friend auto operator<=>(const BuildRank&, const BuildRank&) = default;
@@ -44,41 +44,42 @@ FailureKind kind_of(const ShardIdentity& identity, const std::string& signature)
 }
 
 void MergedResults::add(const ShardSummary& shard) {
-  ShardSummary& known =
+  ShardSummary& existing =
       shards_.try_emplace(shard_header_line(shard.begin.identity, 0), shard).first->second;
   const auto rank = [](const ShardSummary& each) {
     return std::pair{each.cumulative.ran, each.begin.started_unix_s};
   };
-  if (rank(known) < rank(shard)) known = shard;
+  if (rank(existing) < rank(shard)) existing = shard;
 }
 
-bool MergedResults::add_counters(const ShardHeader& of, const std::vector<std::string>& counters) {
-  const auto [at, is_new] =
-      counters_.try_emplace(campaign_key(of.identity), Counters{.of = of, .names = counters});
-  Counters& known = at->second;
+bool MergedResults::add_counters(const ShardHeader& header,
+                                 const std::vector<std::string>& counters) {
+  const auto [at, is_new] = counters_.try_emplace(campaign_key(header.identity),
+                                                  Counters{.header = header, .names = counters});
+  Counters& existing = at->second;
   const auto rank = [](const ShardHeader& begin) {
     return std::pair{shard_header_line(begin.identity, 0), begin.started_unix_s};
   };
-  if (rank(of) < rank(known.of)) known.of = of;  // independent of merge order
-  return known.names == counters;
+  if (rank(header) < rank(existing.header)) existing.header = header;  // independent of merge order
+  return existing.names == counters;
 }
 
-bool MergedResults::knows_counters(const ShardIdentity& identity) const {
+bool MergedResults::has_counter_names(const ShardIdentity& identity) const {
   return counters_.contains(campaign_key(identity));
 }
 
 void MergedResults::add(const SampleFailure& failure) {
-  auto& kept = kept_[kind_of(failure.of.identity, failure.failure.signature)];
-  const auto place = std::ranges::lower_bound(kept, failure, fails_sooner);
-  const auto before = place == kept.begin() ? place : std::prev(place);
+  auto& samples = samples_[kind_of(failure.header.identity, failure.failure.signature)];
+  const auto position = std::ranges::lower_bound(samples, failure, fails_sooner);
+  const auto previous = position == samples.begin() ? position : std::prev(position);
   const auto is_same_run = [&](const SampleFailure& each) { return same_run(each, failure); };
-  if (place != kept.end() && is_same_run(*place)) {
-    *place = failure;  // A duplicate run: keep the copy whose trace path sorts first.
+  if (position != samples.end() && is_same_run(*position)) {
+    *position = failure;  // A duplicate run: keep the copy whose trace path sorts first.
     return;
   }
-  if (before != kept.end() && is_same_run(*before)) return;
-  kept.insert(place, failure);
-  if (kept.size() > kSeedsPerKind) kept.pop_back();
+  if (previous != samples.end() && is_same_run(*previous)) return;
+  samples.insert(position, failure);
+  if (samples.size() > kSeedsPerKind) samples.pop_back();
 }
 
 u64 MergedResults::drop_old_builds() {
@@ -86,7 +87,7 @@ u64 MergedResults::drop_old_builds() {
   for (const auto& [key, shard] : shards_) {
     BuildRank& rank = builds[shard.begin.identity.build];
     rank.build = shard.begin.identity.build;
-    rank.fails = rank.fails || shard.cumulative.failed > 0;
+    rank.has_failures = rank.has_failures || shard.cumulative.failed > 0;
     rank.started_unix_s = std::max(rank.started_unix_s, shard.begin.started_unix_s);
   }
   std::set<BuildRank> ranks;
@@ -97,9 +98,9 @@ u64 MergedResults::drop_old_builds() {
     ranks.erase(ranks.begin());
     std::erase_if(shards_,
                   [&](const auto& each) { return each.second.begin.identity.build == build; });
-    std::erase_if(kept_, [&](const auto& each) { return each.first.build == build; });
+    std::erase_if(samples_, [&](const auto& each) { return each.first.build == build; });
     std::erase_if(counters_,
-                  [&](const auto& each) { return each.second.of.identity.build == build; });
+                  [&](const auto& each) { return each.second.header.identity.build == build; });
   }
   return dropped;
 }
@@ -127,7 +128,7 @@ FailureKindCount MergedResults::count(const FailureKind& kind) const {
 
 namespace {
 
-void add_to(ShardTotals& totals, const ShardTotals& more) {
+void accumulate_totals(ShardTotals& totals, const ShardTotals& more) {
   with_fields<ShardTotals>(
       [&](const auto&... field) { ((totals.*field.member += more.*field.member), ...); });
   totals.excused += more.excused;
@@ -136,7 +137,7 @@ void add_to(ShardTotals& totals, const ShardTotals& more) {
   add_coverage_counts(totals.ledger, more.ledger);
 }
 
-void add_to(CampaignTotals& sum, const ShardSummary& shard) {
+void accumulate_totals(CampaignTotals& sum, const ShardSummary& shard) {
   sum.identity = shard.begin.identity;
   sum.identity.shard.index = 0;
   sum.shards += 1;
@@ -146,7 +147,7 @@ void add_to(CampaignTotals& sum, const ShardSummary& shard) {
     sum.incomplete.push_back(
         {.index = shard.begin.identity.shard.index, .ran = shard.cumulative.ran, .seeds = seeds});
   }
-  add_to(sum.totals, shard.cumulative);
+  accumulate_totals(sum.totals, shard.cumulative);
   sum.partly_checked.append(shard.partly_checked);
 }
 
@@ -155,7 +156,7 @@ void add_to(CampaignTotals& sum, const ShardSummary& shard) {
 CampaignTotals total_of(const std::vector<CampaignTotals>& campaigns) {
   CampaignTotals all;
   for (const CampaignTotals& campaign : campaigns) {
-    add_to(all.totals, campaign.totals);
+    accumulate_totals(all.totals, campaign.totals);
     all.shards += campaign.identity.shard.count;
     all.shards_done += campaign.shards_done;
     all.not_run += campaign.not_run;
@@ -165,21 +166,26 @@ CampaignTotals total_of(const std::vector<CampaignTotals>& campaigns) {
 
 std::vector<CampaignTotals> MergedResults::campaigns() const {
   std::map<std::string, CampaignTotals> sums;
-  for (const auto& [key, shard] : shards_) add_to(sums[campaign_key(shard.begin.identity)], shard);
+  for (const auto& [key, shard] : shards_) {
+    accumulate_totals(sums[campaign_key(shard.begin.identity)], shard);
+  }
   std::vector<CampaignTotals> list;
   for (auto& [campaign, sum] : sums) {
     const u64 seeds = size_of(sum.identity.seeds);
     sum.not_run = seeds - std::min(seeds, sum.totals.ran);
-    for (ShardIdentity one = sum.identity; one.shard.index < one.shard.count; ++one.shard.index) {
+    for (ShardIdentity candidate = sum.identity; candidate.shard.index < candidate.shard.count;
+         ++candidate.shard.index) {
       if (sum.missing.size() == kShardsShown) break;
-      if (!shards_.contains(shard_header_line(one, 0))) sum.missing.push_back(one.shard.index);
+      if (!shards_.contains(shard_header_line(candidate, 0))) {
+        sum.missing.push_back(candidate.shard.index);
+      }
     }
     std::ranges::sort(sum.partly_checked.excused);  // shards come in the order of their names
     std::ranges::sort(sum.partly_checked.undecided);
-    sum.partly_checked.cut(kPartlyCheckedPerShard);
+    sum.partly_checked.truncate_to(kPartlyCheckedPerShard);
     for (std::size_t counter = 0; counter < sum.totals.ledger.size(); ++counter) {
       if (sum.totals.ledger[counter] == 0) {
-        sum.never.push_back(counters_.at(campaign).names[counter]);
+        sum.unhit_counters.push_back(counters_.at(campaign).names[counter]);
       }
     }
     list.push_back(std::move(sum));

@@ -50,7 +50,7 @@ struct FailureKind {
 FailureKind kind_of(const ShardIdentity& identity, const std::string& signature);
 
 struct SampleFailure {
-  ShardHeader of;           // the shard that found it
+  ShardHeader header;       // the shard that found it
   CampaignFailure failure;  // its `file` is relative to the working directory of the merge
 };
 
@@ -71,7 +71,7 @@ struct CampaignTotals {
   u64 not_run = 0;                          // seeds, including those of missing shards
   ShardTotals totals;                       // `digests` is unused
   PartlyCheckedSeeds partly_checked;        // truncated to `kPartlyCheckedPerShard`
-  std::vector<std::string> never;           // names of the coverage counters that are zero
+  std::vector<std::string> unhit_counters;  // names of the coverage counters that are zero
 };
 
 /// The totals, the shard counts and `not_run` of all `campaigns` together.
@@ -83,23 +83,24 @@ class MergedResults {
   void add(const SampleFailure& failure);
   /// Adds the counter names of this shard's campaign. Returns false if another shard of the
   /// campaign says that it counts something else.
-  [[nodiscard]] bool add_counters(const ShardHeader& of, const std::vector<std::string>& counters);
+  [[nodiscard]] bool add_counters(const ShardHeader& header,
+                                  const std::vector<std::string>& counters);
   /// Keeps kBuildsMax builds: drops those without failures first, then the oldest. Returns how many
   /// builds were dropped.
   u64 drop_old_builds();
 
   [[nodiscard]] const std::map<std::string, ShardSummary>& shards() const { return shards_; }
   /// For each kind of failure, the seeds that fail after the fewest events come first.
-  [[nodiscard]] const std::map<FailureKind, std::vector<SampleFailure>>& kept() const {
-    return kept_;
+  [[nodiscard]] const std::map<FailureKind, std::vector<SampleFailure>>& samples() const {
+    return samples_;
   }
   /// A campaign's fault coverage counters, with the first line of one of its shards.
   struct Counters {
-    ShardHeader of;
+    ShardHeader header;
     std::vector<std::string> names;
   };
   [[nodiscard]] const std::map<std::string, Counters>& counters() const { return counters_; }
-  [[nodiscard]] bool knows_counters(const ShardIdentity& identity) const;
+  [[nodiscard]] bool has_counter_names(const ShardIdentity& identity) const;
   /// Whether this has each shard of `other`, in the same or a later state.
   [[nodiscard]] bool includes(const MergedResults& other) const;
   [[nodiscard]] FailureKindCount count(const FailureKind& kind) const;
@@ -107,7 +108,7 @@ class MergedResults {
 
  private:
   std::map<std::string, ShardSummary> shards_;  // by header line without timestamp
-  std::map<FailureKind, std::vector<SampleFailure>> kept_;
+  std::map<FailureKind, std::vector<SampleFailure>> samples_;
   std::map<std::string, Counters> counters_;  // by campaign_key()
 };
 

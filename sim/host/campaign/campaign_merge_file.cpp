@@ -40,9 +40,9 @@ std::string shard_line(const ShardSummary& shard) {
 }
 
 /// A record with the shard that it belongs to.
-std::string record_line(std::string_view key, const std::string& json, const ShardHeader& of) {
+std::string record_line(std::string_view key, const std::string& json, const ShardHeader& header) {
   return fmt::format(R"({{"{}":{},"of":{}}})", key, json,
-                     shard_header_line(of.identity, of.started_unix_s)) +
+                     shard_header_line(header.identity, header.started_unix_s)) +
          '\n';
 }
 
@@ -50,13 +50,14 @@ bool contains(const sim::SeedRange& seeds, u64 seed) {
   return seeds.first <= seed && seed <= seeds.last;
 }
 
-/// Whether `named` is a valid list of the first few of `count` seeds: it has the right length,
+/// Whether `sample` is a valid list of the first few of `count` seeds: it has the right length,
 /// ascends, and lies within the first `ran` seeds of the shard.
-bool is_valid_seed_sample(const std::vector<u64>& named, u64 count, u64 ran,
+bool is_valid_seed_sample(const std::vector<u64>& sample, u64 count, u64 ran,
                           const sim::SeedRange& seeds) {
-  if (named.size() != std::min<u64>(count, kPartlyCheckedPerShard)) return false;
-  const bool ascend = std::ranges::adjacent_find(named, std::greater_equal<>{}) == named.end();
-  return ascend && std::ranges::all_of(named, [&](u64 seed) {
+  if (sample.size() != std::min<u64>(count, kPartlyCheckedPerShard)) return false;
+  const bool is_ascending =
+      std::ranges::adjacent_find(sample, std::greater_equal<>{}) == sample.end();
+  return is_ascending && std::ranges::all_of(sample, [&](u64 seed) {
            return contains(seeds, seed) && seed - seeds.first < ran;
          });
 }
@@ -81,7 +82,7 @@ bool has_consistent_counts(const ShardSummary& shard) {
 std::optional<ShardSummary> parse_shard_line(const nlohmann::json& object) {
   const auto begin = shard_header_from_json(object["shard"]);
   if (!begin || !object.contains("so_far")) return std::nullopt;
-  const auto cumulative = totals_of(object["so_far"], begin->identity);
+  const auto cumulative = totals_from_json(object["so_far"], begin->identity);
   const auto partly_checked =
       object.contains("weak") ? partly_checked_from_json(object["weak"]) : PartlyCheckedSeeds{};
   const auto kinds = object.find("kinds");
@@ -101,11 +102,11 @@ std::optional<ShardSummary> parse_shard_line(const nlohmann::json& object) {
 }
 
 bool read_counters_line(const nlohmann::json& object, MergedResults& merged) {
-  const auto of = shard_header_from_json(object["of"]);
+  const auto header = shard_header_from_json(object["of"]);
   std::vector<std::string> counters;
-  if (!of || !JsonMembers{object["ledger"]}.read("ways", counters).ok()) return false;
-  return !counters.empty() && counters.size() == of->identity.ledger &&
-         merged.add_counters(*of, counters);
+  if (!header || !JsonMembers{object["ledger"]}.read("ways", counters).ok()) return false;
+  return !counters.empty() && counters.size() == header->identity.ledger &&
+         merged.add_counters(*header, counters);
 }
 
 /// Adds one line of a merged file. Returns false if it is malformed.
@@ -114,7 +115,7 @@ bool read_merged_line(const nlohmann::json& object, MergedResults& merged) {
   if (object.contains("shard")) {
     const auto shard = parse_shard_line(object);
     if (!shard) return false;
-    if (!shard->cumulative.ledger.empty() && !merged.knows_counters(shard->begin.identity)) {
+    if (!shard->cumulative.ledger.empty() && !merged.has_counter_names(shard->begin.identity)) {
       return false;
     }
     merged.add(*shard);
@@ -123,10 +124,10 @@ bool read_merged_line(const nlohmann::json& object, MergedResults& merged) {
   if (!object.contains("of")) return false;
   if (object.contains("ledger")) return read_counters_line(object, merged);
   if (!object.contains("kept")) return false;
-  const auto failure = failure_of(object["kept"]);
-  const auto of = shard_header_from_json(object["of"]);
-  if (!failure || !of || !contains(seeds_of(of->identity), failure->seed)) return false;
-  merged.add(SampleFailure{.of = *of, .failure = *failure});
+  const auto failure = failure_from_json(object["kept"]);
+  const auto header = shard_header_from_json(object["of"]);
+  if (!failure || !header || !contains(seeds_of(header->identity), failure->seed)) return false;
+  merged.add(SampleFailure{.header = *header, .failure = *failure});
   return true;
 }
 
@@ -134,9 +135,9 @@ std::optional<FileError> read_merged(const std::string& path, std::string_view t
                                      MergedResults& merged) {
   take_line(text);  // the schema, which the caller has read
   if (text.empty()) return make_line_error(path, 1, "a merged file without a shard");
-  for (u64 number = 2; !text.empty(); ++number) {
+  for (u64 line_number = 2; !text.empty(); ++line_number) {
     if (read_merged_line(parse_json_line(take_line(text)), merged)) continue;
-    return make_line_error(path, number, "invalid line in merged results");
+    return make_line_error(path, line_number, "invalid line in merged results");
   }
   return std::nullopt;
 }
@@ -155,7 +156,7 @@ std::optional<FileError> read_shard(const std::string& path, std::string_view te
                      .cumulative = (*file)->cumulative,
                      .partly_checked = (*file)->partly_checked,
                      .kinds = {}};
-  shard.partly_checked.cut(kPartlyCheckedPerShard);
+  shard.partly_checked.truncate_to(kPartlyCheckedPerShard);
   if (!(*file)->counters.empty() && !merged.add_counters(shard.begin, (*file)->counters)) {
     return make_line_error(
         path, 2, "its fault coverage counters differ from those of another shard of this campaign");
@@ -165,15 +166,15 @@ std::optional<FileError> read_shard(const std::string& path, std::string_view te
     if (kind.count == 0) kind.first = failure.seed;
     kind.count += 1;
     kind.last = failure.seed;
-    SampleFailure kept{.of = shard.begin, .failure = failure};
-    if (!failure.file.empty()) kept.failure.file = (directory / failure.file).string();
-    merged.add(kept);
+    SampleFailure samples{.header = shard.begin, .failure = failure};
+    if (!failure.file.empty()) samples.failure.file = (directory / failure.file).string();
+    merged.add(samples);
   }
   merged.add(shard);
   return std::nullopt;
 }
 
-std::optional<FileError> read_one(const std::string& path, MergedResults& merged) {
+std::optional<FileError> merge_results_file(const std::string& path, MergedResults& merged) {
   const auto text = read_file(path);
   if (!text) return text.error();
   const std::string_view first = std::string_view{*text}.substr(0, text->find('\n'));
@@ -188,7 +189,7 @@ std::optional<FileError> read_one(const std::string& path, MergedResults& merged
 
 std::optional<FileError> read_into(const std::string& path, MergedResults& merged) {
   std::error_code error;
-  if (!fs::is_directory(path, error)) return read_one(path, merged);
+  if (!fs::is_directory(path, error)) return merge_results_file(path, merged);
   std::vector<std::string> files;
   for (fs::recursive_directory_iterator at{path, error}, end; !error && at != end;
        at.increment(error)) {
@@ -200,7 +201,7 @@ std::optional<FileError> read_into(const std::string& path, MergedResults& merge
   }
   std::ranges::sort(files);
   for (const std::string& file : files) {
-    if (auto failed = read_one(file, merged)) return failed;
+    if (auto failed = merge_results_file(file, merged)) return failed;
   }
   return std::nullopt;
 }
@@ -217,11 +218,13 @@ std::optional<FileError> write_merged(const std::string& path, const MergedResul
 std::string to_text(const MergedResults& merged) {
   std::string text = fmt::format(R"x({{"schema":"{}"}})x", kMergedSchema) + "\n";
   for (const auto& [key, counters] : merged.counters()) {
-    text += record_line("ledger", counters_line(counters.names), counters.of);
+    text += record_line("ledger", counters_line(counters.names), counters.header);
   }
   for (const auto& [key, shard] : merged.shards()) text += shard_line(shard) + "\n";
-  for (const auto& [kind, kept] : merged.kept()) {
-    for (const auto& [of, failure] : kept) text += record_line("kept", failure_json(failure), of);
+  for (const auto& [kind, samples] : merged.samples()) {
+    for (const auto& [header, failure] : samples) {
+      text += record_line("kept", failure_json(failure), header);
+    }
   }
   return text;
 }

@@ -11,7 +11,7 @@ namespace snowflk::host {
 namespace {
 
 // The policy forbids the page to load anything.
-constexpr std::string_view kHead = R"(<!DOCTYPE html>
+constexpr std::string_view kReportHeaderHtml = R"(<!DOCTYPE html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
@@ -44,7 +44,7 @@ dt { opacity: .7; } dd { margin: 0; }
 )";
 
 // Some browsers deny local files access to the clipboard. The button then only selects the text.
-constexpr std::string_view kTail = R"(<script>
+constexpr std::string_view kReportFooterHtml = R"(<script>
 document.addEventListener("click", async (event) => {
   const button = event.target.closest("button[data-copy]");
   if (!button) return;
@@ -69,7 +69,7 @@ document.addEventListener("click", async (event) => {
 </html>
 )";
 
-std::string command(std::string_view text) {
+std::string copyable_command_html(std::string_view text) {
   return fmt::format(
       "<div class=\"command\"><code>{}</code><button type=\"button\" "
       "data-copy>copy</button></div>\n",
@@ -86,7 +86,7 @@ std::string scenario_text(const ShardIdentity& identity) {
   return escape_html(identity.scenario + mode);
 }
 
-std::string heading(const CampaignTotals& all) {
+std::string report_heading_html(const CampaignTotals& all) {
   const ShardTotals& total = all.totals;
   std::string html = "<h1>snowflk campaign: ";
   if (total.failed > 0) {
@@ -114,31 +114,33 @@ std::string heading(const CampaignTotals& all) {
   return html + "</dl>\n";
 }
 
-std::string example(const SampleFailure& kept) {
-  const CampaignFailure& failure = kept.failure;
+std::string sample_failure_html(const SampleFailure& samples) {
+  const CampaignFailure& failure = samples.failure;
   std::string html =
       fmt::format("<p>seed {} of shard {}, after {} events and {} of virtual time: {}</p>\n",
-                  failure.seed, print(kept.of.identity.shard), failure.events,
+                  failure.seed, print(samples.header.identity.shard), failure.events,
                   seconds_text(failure.virtual_ns), escape_html(failure.sentence));
-  html += command(failure.repro);
-  if (!failure.file.empty()) html += command("snowflk sim replay " + shell_quote(failure.file));
+  html += copyable_command_html(failure.repro);
+  if (!failure.file.empty()) {
+    html += copyable_command_html("snowflk sim replay " + shell_quote(failure.file));
+  }
   return html;
 }
 
-std::string failures(const MergedResults& merged) {
-  if (merged.kept().empty()) return {};
+std::string failure_kinds_html(const MergedResults& merged) {
+  if (merged.samples().empty()) return {};
   std::string html = "<h2>Failures, by kind</h2>\n";
-  for (const auto& [kind, kept] : merged.kept()) {
+  for (const auto& [kind, samples] : merged.samples()) {
     const FailureKindCount count = merged.count(kind);
-    const ShardIdentity& of = kept.front().of.identity;
+    const ShardIdentity& header = samples.front().header.identity;
     html += fmt::format("<section class=\"kind\">\n<h3 class=\"bad\">{}</h3>\n<dl>",
                         escape_html(kind.signature));
     html += fmt::format("<dt>seeds</dt><dd>{}: first {}, last {}</dd>\n", count.count, count.first,
                         count.last);
-    html += fmt::format("<dt>scenario</dt><dd>{} ({:016x})</dd>\n", scenario_text(of),
+    html += fmt::format("<dt>scenario</dt><dd>{} ({:016x})</dd>\n", scenario_text(header),
                         kind.scenario_hash);
     html += fmt::format("<dt>build</dt><dd>{}</dd></dl>\n", escape_html(kind.build));
-    for (const SampleFailure& each : kept) html += example(each);
+    for (const SampleFailure& each : samples) html += sample_failure_html(each);
     html += "</section>\n";
   }
   return html;
@@ -153,17 +155,17 @@ std::string seed_list_cell(const CampaignTotals& sum, u64 count, const std::vect
 }
 
 /// The counters that are zero, for each campaign with fault coverage.
-std::string never_hit(const std::vector<CampaignTotals>& campaigns) {
+std::string unhit_counters_html(const std::vector<CampaignTotals>& campaigns) {
   std::string html;
   for (const CampaignTotals& sum : campaigns) {
     if (sum.totals.ledger.empty()) continue;
-    html +=
-        fmt::format("<h3>{}, build {}: {} of {} were hit, {} never</h3>\n",
-                    escape_html(sum.identity.campaign), escape_html(sum.identity.build),
-                    sum.identity.ledger - sum.never.size(), sum.identity.ledger, sum.never.size());
-    if (sum.never.empty()) continue;
+    html += fmt::format("<h3>{}, build {}: {} of {} were hit, {} never</h3>\n",
+                        escape_html(sum.identity.campaign), escape_html(sum.identity.build),
+                        sum.identity.ledger - sum.unhit_counters.size(), sum.identity.ledger,
+                        sum.unhit_counters.size());
+    if (sum.unhit_counters.empty()) continue;
     html += "<ul>\n";
-    for (const std::string& counter : sum.never) {
+    for (const std::string& counter : sum.unhit_counters) {
       html += fmt::format("<li><code>{}</code></li>\n", escape_html(counter));
     }
     html += "</ul>\n";
@@ -221,13 +223,13 @@ std::string shard_table(const MergedResults& merged) {
 
 std::string html_report(const MergedResults& merged) {
   const std::vector<CampaignTotals> campaigns = merged.campaigns();
-  std::string html{kHead};
-  html += heading(total_of(campaigns));
-  html += failures(merged);
+  std::string html{kReportHeaderHtml};
+  html += report_heading_html(total_of(campaigns));
+  html += failure_kinds_html(merged);
   html += campaign_table(campaigns);
-  html += never_hit(campaigns);
+  html += unhit_counters_html(campaigns);
   html += shard_table(merged);
-  html += kTail;
+  html += kReportFooterHtml;
   return html;
 }
 

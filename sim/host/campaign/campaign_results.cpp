@@ -33,26 +33,26 @@ bool is_header_prefix(std::string_view torn) {
 }
 
 /// Whether `seeds` ascend strictly and lie in [first + before, first + now).
-bool are_new_seeds(const std::vector<u64>& seeds, u64 first, u64 before, u64 now) {
-  u64 least = before;  // the next seed's minimum offset from `first`
+bool are_new_seeds(const std::vector<u64>& seeds, u64 first, u64 previous, u64 current) {
+  u64 min_offset = previous;  // the next seed's minimum offset from `first`
   for (const u64 seed : seeds) {
-    if (seed < first || seed - first < least || seed - first >= now) return false;
-    least = seed - first + 1;
+    if (seed < first || seed - first < min_offset || seed - first >= current) return false;
+    min_offset = seed - first + 1;
   }
   return true;
 }
 
 /// Checks the line's seed lists against its totals. Returns an error message, or empty.
-std::string_view validate_seed_lists(const ShardTotals& before, const ProgressLine& line,
+std::string_view validate_seed_lists(const ShardTotals& previous, const ProgressLine& line,
                                      u64 first) {
-  const ShardTotals& now = line.cumulative;
-  if (now.excused - before.excused != line.partly_checked.excused.size() ||
-      now.undecided - before.undecided != line.partly_checked.undecided.size()) {
+  const ShardTotals& current = line.cumulative;
+  if (current.excused - previous.excused != line.partly_checked.excused.size() ||
+      current.undecided - previous.undecided != line.partly_checked.undecided.size()) {
     return "the excused or undecided count does not match its seed list";
   }
   for (const std::vector<u64>* seeds :
        {&line.partly_checked.excused, &line.partly_checked.undecided}) {
-    if (!are_new_seeds(*seeds, first, before.ran, now.ran)) {
+    if (!are_new_seeds(*seeds, first, previous.ran, current.ran)) {
       return "excused or undecided seeds that were not run here";
     }
     if (line.failure && std::ranges::find(*seeds, line.failure->seed) != seeds->end()) {
@@ -62,31 +62,34 @@ std::string_view validate_seed_lists(const ShardTotals& before, const ProgressLi
   return {};
 }
 
-bool has_decreasing_count(const ShardTotals& now, const ShardTotals& before) {
-  if (now.ran < before.ran || now.failed < before.failed || now.events < before.events) return true;
-  if (now.excused < before.excused || now.undecided < before.undecided) return true;
-  for (std::size_t counter = 0; counter < before.ledger.size(); ++counter) {
-    if (now.ledger[counter] < before.ledger[counter]) return true;
+bool has_decreasing_count(const ShardTotals& current, const ShardTotals& previous) {
+  if (current.ran < previous.ran || current.failed < previous.failed ||
+      current.events < previous.events) {
+    return true;
+  }
+  if (current.excused < previous.excused || current.undecided < previous.undecided) return true;
+  for (std::size_t counter = 0; counter < previous.ledger.size(); ++counter) {
+    if (current.ledger[counter] < previous.ledger[counter]) return true;
   }
   return false;
 }
 
-/// Why `line` cannot come after the totals `before`; empty if it can.
-std::string_view validate_progress(const ShardTotals& before, const ProgressLine& line,
+/// Why `line` cannot come after the totals `previous`; empty if it can.
+std::string_view validate_progress(const ShardTotals& previous, const ProgressLine& line,
                                    const sim::SeedRange& seeds) {
-  const ShardTotals& now = line.cumulative;
-  if (now.ran > size_of(seeds)) return "more seeds than the shard has";
-  if (has_decreasing_count(now, before)) {
+  const ShardTotals& current = line.cumulative;
+  if (current.ran > size_of(seeds)) return "more seeds than the shard has";
+  if (has_decreasing_count(current, previous)) {
     return "its counts are lower than those of the line before it";
   }
-  const u64 failed = now.failed - before.failed;
+  const u64 failed = current.failed - previous.failed;
   if (failed != (line.failure ? 1 : 0)) {
     return "the failure count does not match the failure records";
   }
-  if (line.failure && line.failure->seed - seeds.first != now.ran - 1) {
+  if (line.failure && line.failure->seed - seeds.first != current.ran - 1) {
     return "the failure's seed is not the last seed run";
   }
-  return validate_seed_lists(before, line, seeds.first);
+  return validate_seed_lists(previous, line, seeds.first);
 }
 
 /// Adds a non-header line to `file`. Returns an error message, or empty.
@@ -99,35 +102,43 @@ std::string_view add_results_line(ShardFile& file, std::string_view line) {
   }
   auto progress = parse_progress(line, identity);
   if (!progress) return "invalid line in campaign results";
-  const auto why = validate_progress(file.cumulative, *progress, seeds_of(identity));
-  if (!why.empty()) return why;
+  const auto error_message = validate_progress(file.cumulative, *progress, seeds_of(identity));
+  if (!error_message.empty()) return error_message;
   if (progress->failure) file.failures.push_back(*std::move(progress->failure));
   file.partly_checked.append(progress->partly_checked);
   file.cumulative = std::move(progress->cumulative);
   return {};
 }
 
-/// Says how the campaign in the directory, `has`, differs from the one that is wanted.
-std::string difference(const ShardIdentity& has, const ShardIdentity& wanted) {
-  const auto differ = [](std::string_view what, const auto& was, const auto& is) {
-    return fmt::format("holds results of {} {}, not {}", what, was, is);
+/// Says how the campaign in the directory, `existing`, differs from the one that is wanted.
+std::string describe_identity_mismatch(const ShardIdentity& existing, const ShardIdentity& wanted) {
+  const auto mismatch_message = [](std::string_view what, const auto& found,
+                                   const auto& requested) {
+    return fmt::format("holds results of {} {}, not {}", what, found, requested);
   };
-  if (has.build != wanted.build) return differ("build", has.build, wanted.build);
-  if (has.scenario_hash != wanted.scenario_hash || has.scenario != wanted.scenario) {
-    return differ("scenario", has.scenario, wanted.scenario + " as it is now");
+  if (existing.build != wanted.build) {
+    return mismatch_message("build", existing.build, wanted.build);
   }
-  if (has.mode != wanted.mode) return differ("mode", has.mode, wanted.mode);
-  if (has.generator != wanted.generator) {
-    return differ("generator", has.generator, wanted.generator);
+  if (existing.scenario_hash != wanted.scenario_hash || existing.scenario != wanted.scenario) {
+    return mismatch_message("scenario", existing.scenario, wanted.scenario + " as it is now");
   }
-  if (has.seeds != wanted.seeds) {
-    return differ("seeds", fmt::format("{}..{}", has.seeds.first, has.seeds.last),
-                  fmt::format("{}..{}", wanted.seeds.first, wanted.seeds.last));
+  if (existing.mode != wanted.mode) return mismatch_message("mode", existing.mode, wanted.mode);
+  if (existing.generator != wanted.generator) {
+    return mismatch_message("generator", existing.generator, wanted.generator);
   }
-  if (has.shard != wanted.shard) return differ("shard", print(has.shard), print(wanted.shard));
-  if (has.format != wanted.format) return differ("format", has.format, wanted.format);
-  if (has.ledger != wanted.ledger) {
-    return has.ledger == 0      ? "holds results recorded without --ledger"
+  if (existing.seeds != wanted.seeds) {
+    return mismatch_message("seeds",
+                            fmt::format("{}..{}", existing.seeds.first, existing.seeds.last),
+                            fmt::format("{}..{}", wanted.seeds.first, wanted.seeds.last));
+  }
+  if (existing.shard != wanted.shard) {
+    return mismatch_message("shard", print(existing.shard), print(wanted.shard));
+  }
+  if (existing.format != wanted.format) {
+    return mismatch_message("format", existing.format, wanted.format);
+  }
+  if (existing.ledger != wanted.ledger) {
+    return existing.ledger == 0 ? "holds results recorded without --ledger"
            : wanted.ledger == 0 ? "holds results with fault coverage: add --ledger to resume them"
                                 : "holds fault coverage counters that differ from this build's";
   }
@@ -145,8 +156,10 @@ std::expected<std::optional<ShardFile>, FileError> parse_results(const std::stri
   if (!begin) return std::unexpected(make_line_error(path, 1, kNotResultsFile));
   ShardFile file{.begin = *begin, .valid_bytes = valid_bytes};
   for (u64 number = 2; !rest.empty(); ++number) {
-    const auto why = add_results_line(file, take_line(rest));
-    if (!why.empty()) return std::unexpected(make_line_error(path, number, why));
+    const auto error_message = add_results_line(file, take_line(rest));
+    if (!error_message.empty()) {
+      return std::unexpected(make_line_error(path, number, error_message));
+    }
   }
   return file;
 }
@@ -166,15 +179,15 @@ std::optional<ProgressLine> read_state(const std::string& directory, const Shard
 }
 
 ShardResults::~ShardResults() {
-  if (results_ >= 0) ::close(results_);
-  if (lock_ >= 0) ::close(lock_);
+  if (results_fd_ >= 0) ::close(results_fd_);
+  if (lock_fd_ >= 0) ::close(lock_fd_);
 }
 
 std::optional<FileError> ShardResults::prepare_directory() {
   std::error_code error;
   fs::create_directories(directory_, error);
   if (error) return make_io_error(directory_, error.value());
-  if (auto failed = take_lock()) return failed;
+  if (auto failed = acquire_lock()) return failed;
   for (const auto& entry : fs::directory_iterator{directory_, error}) {
     if (entry.path().filename().string().find(kTemporaryInfix) == std::string::npos) continue;
     std::error_code ignored;  // A file that cannot be removed does no harm.
@@ -185,14 +198,14 @@ std::optional<FileError> ShardResults::prepare_directory() {
 
 /// Uses an fcntl lock, which workers do not inherit, so it is always released when this process
 /// exits.
-std::optional<FileError> ShardResults::take_lock() {
+std::optional<FileError> ShardResults::acquire_lock() {
   const std::string path = directory_ + "/lock";
-  lock_ = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
-  if (lock_ < 0) return make_io_error(path, errno);
-  struct flock whole = {};
-  whole.l_type = F_WRLCK;
-  whole.l_whence = SEEK_SET;
-  if (::fcntl(lock_, F_SETLK, &whole) == 0) return std::nullopt;
+  lock_fd_ = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
+  if (lock_fd_ < 0) return make_io_error(path, errno);
+  struct flock file_lock = {};
+  file_lock.l_type = F_WRLCK;
+  file_lock.l_whence = SEEK_SET;
+  if (::fcntl(lock_fd_, F_SETLK, &file_lock) == 0) return std::nullopt;
   if (errno == EACCES || errno == EAGAIN) {
     return FileError{Exit::environment, directory_ + ": another process works on this shard"};
   }
@@ -206,51 +219,52 @@ std::optional<FileError> ShardResults::open(const ShardIdentity& identity,
   if (auto failed = prepare_directory()) return failed;
   const std::string path = this->path();
   seeds_ = seeds_of(identity);
-  std::optional<ShardFile> before;
+  std::optional<ShardFile> previous;
   if (fs::exists(path)) {
     const auto text = read_file(path);
     if (!text) return text.error();
     auto parsed = parse_results(path, *text);
     if (!parsed) return parsed.error();
-    before = *std::move(parsed);
+    previous = *std::move(parsed);
   }
-  if (before && before->begin.identity != identity) {
+  if (previous && previous->begin.identity != identity) {
     return FileError{Exit::usage,
-                     fmt::format("{}: {}", path, difference(before->begin.identity, identity))};
+                     fmt::format("{}: {}", path,
+                                 describe_identity_mismatch(previous->begin.identity, identity))};
   }
-  if (before && !before->counters.empty() && before->counters != counters) {
+  if (previous && !previous->counters.empty() && previous->counters != counters) {
     return FileError{Exit::usage, path + ": its fault coverage counters differ from this build's"};
   }
-  results_ = ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
-  if (results_ < 0) return make_io_error(path, errno);
-  const u64 valid_bytes = before ? before->valid_bytes : 0;
-  if (::ftruncate(results_, static_cast<off_t>(valid_bytes)) != 0) {
+  results_fd_ = ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
+  if (results_fd_ < 0) return make_io_error(path, errno);
+  const u64 valid_bytes = previous ? previous->valid_bytes : 0;
+  if (::ftruncate(results_fd_, static_cast<off_t>(valid_bytes)) != 0) {
     return make_io_error(path, errno);
   }
   header_line_ =
-      shard_header_line(identity, before ? before->begin.started_unix_s : started_unix_s);
-  if (!before) {
+      shard_header_line(identity, previous ? previous->begin.started_unix_s : started_unix_s);
+  if (!previous) {
     if (auto failed = append(header_line_)) return failed;
   }
-  if (!counters.empty() && (!before || before->counters.empty())) {
+  if (!counters.empty() && (!previous || previous->counters.empty())) {
     return append(counters_line(counters));
   }
-  if (!before) return std::nullopt;
-  if (auto state = read_state(directory_, *before)) {
-    before->cumulative = std::move(state->cumulative);
+  if (!previous) return std::nullopt;
+  if (auto state = read_state(directory_, *previous)) {
+    previous->cumulative = std::move(state->cumulative);
     partly_checked_ = std::move(state->partly_checked);
   }
-  cumulative_ = std::move(before->cumulative);
-  for (const CampaignFailure& failure : before->failures) {
+  cumulative_ = std::move(previous->cumulative);
+  for (const CampaignFailure& failure : previous->failures) {
     if (!failure.file.empty()) traces_[failure.signature] += 1;
   }
   return std::nullopt;
 }
 
 std::optional<FileError> ShardResults::append(const std::string& line) const {
-  const int error = write_all(results_, line + "\n");
+  const int error = write_all(results_fd_, line + "\n");
   if (error != 0) return make_io_error(path(), error);
-  if (::fdatasync(results_) != 0) return make_io_error(path(), errno);
+  if (::fdatasync(results_fd_) != 0) return make_io_error(path(), errno);
   return std::nullopt;
 }
 

@@ -72,13 +72,13 @@ class ShardResults {
   [[nodiscard]] std::optional<FileError> save_state();
 
  private:
-  std::optional<FileError> take_lock();
+  std::optional<FileError> acquire_lock();
   std::optional<FileError> prepare_directory();
   std::optional<FileError> append(const std::string& line) const;
 
   std::string directory_;
-  int lock_ = -1;
-  int results_ = -1;
+  int lock_fd_ = -1;
+  int results_fd_ = -1;
   std::string header_line_;
   sim::SeedRange seeds_;
   ShardTotals cumulative_;

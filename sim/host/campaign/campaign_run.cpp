@@ -23,7 +23,9 @@ void add_run(ShardTotals& totals, const CompletedRun& run, const ShardIdentity& 
   totals.excused += is_convergence_exempt(run) ? 1U : 0U;
   totals.undecided += is_undecided(run) ? 1U : 0U;
   totals.ledger.resize(identity.ledger);  // A run that crashed has counted nothing.
-  if (run.ledger) add_coverage_counts(totals.ledger, sim::scenario::ledger_row(*run.ledger));
+  if (run.ledger) {
+    add_coverage_counts(totals.ledger, sim::scenario::coverage_case_counts(*run.ledger));
+  }
 }
 
 /// Saves the trace of a failed run, prints the failure, and returns its record.
@@ -35,7 +37,7 @@ CampaignFailure report_failure(const LoadedScenario& loaded, CompletedRun& run, 
                           .signature = signature_of(run),
                           .verdict = std::string{verdict_of(run)},
                           .property = property_of(run),
-                          .sentence = sentence_of(run),
+                          .sentence = failure_message_of(run),
                           .events = run.result.events,
                           .virtual_ns = static_cast<u64>(run.result.end.value),
                           .digest = sim::trace_file::print(run.result.digest),
@@ -73,9 +75,9 @@ Exit finish_shard(const ShardIdentity& identity, const ShardResults& results,
 }  // namespace
 
 std::string campaign_name(const ShardIdentity& identity) {
-  ShardIdentity whole = identity;
-  whole.campaign.clear();
-  const u64 hash = hash64(as_bytes(campaign_key(whole)), 0);
+  ShardIdentity unnamed = identity;
+  unnamed.campaign.clear();
+  const u64 hash = hash64(as_bytes(campaign_key(unnamed)), 0);
   std::string stem = std::filesystem::path{identity.scenario}.stem().string();
   if (identity.scenario == "swarm" && identity.mode != name_of(sim::Mode::swarm)) {
     stem += "-" + identity.mode;
@@ -114,7 +116,7 @@ Exit run_shard(const LoadedScenario& loaded, const ShardIdentity& identity, cons
                  .failed = totals.failed,
                  .evidence = totals.evidence,
                  .traces = results.traces()});
-  const auto take = [&, earlier_ns = totals.wall_ns](CompletedRun& run) {
+  const auto on_run = [&, earlier_ns = totals.wall_ns](CompletedRun& run) {
     add_run(totals, run, identity);
     totals.wall_ns = earlier_ns + static_cast<u64>(driver.elapsed().count());
     std::optional<CampaignFailure> failure;
@@ -123,7 +125,7 @@ Exit run_shard(const LoadedScenario& loaded, const ShardIdentity& identity, cons
     return !problem;
   };
   driver.run_seeds(identity.seeds, identity.rerun_ppm, seed_runner(loaded, !counters.empty()),
-                   take);
+                   on_run);
   if (driver.failed_to_start()) return Exit::environment;
   if (!problem && driver.summary().not_run > 0) problem = results.save_state();
   return problem ? fail_with(*problem) : finish_shard(identity, results, driver);

@@ -9,17 +9,17 @@
 namespace snowflk::host {
 namespace {
 
-using Sums = std::vector<CampaignTotals>;
+using CampaignTotalsList = std::vector<CampaignTotals>;
 
 std::string format_failure_kinds(const MergedResults& merged) {
   std::string lines;
-  for (const auto& [kind, kept] : merged.kept()) {
+  for (const auto& [kind, samples] : merged.samples()) {
     const FailureKindCount count = merged.count(kind);
-    const CampaignFailure& first = kept.front().failure;
+    const CampaignFailure& first = samples.front().failure;
     log_failure({kind.signature, first.property, first.sentence + '\n' + first.repro});
     lines += fmt::format("failures={} first={} last={} kind={} build={} scenario={}: {}\n",
                          count.count, count.first, count.last, kind.signature, kind.build,
-                         kind.scenario, kept.front().failure.repro);
+                         kind.scenario, samples.front().failure.repro);
   }
   return lines;
 }
@@ -40,11 +40,11 @@ std::string format_missing_shards(const MergedResults& merged, const CampaignTot
   for (const u64 index : sum.missing) {
     list += fmt::format("{}{}", list.empty() ? "" : ", ", index);
     for (const auto& [key, shard] : merged.shards()) {
-      ShardIdentity whole = shard.begin.identity;
-      if (whole.shard.index != index) continue;
-      whole.shard.index = 0;
-      if (differs_only_in_build(sum.identity, whole)) {
-        list += fmt::format(" (found for build {})", whole.build);
+      ShardIdentity candidate = shard.begin.identity;
+      if (candidate.shard.index != index) continue;
+      candidate.shard.index = 0;
+      if (differs_only_in_build(sum.identity, candidate)) {
+        list += fmt::format(" (found for build {})", candidate.build);
       }
     }
   }
@@ -64,9 +64,9 @@ std::string format_partly_checked(const ShardTotals& totals) {
 std::string format_campaign_notes(const CampaignTotals& sum) {
   std::string lines;
   if (!sum.totals.ledger.empty()) {
-    lines +=
-        fmt::format("ledger: campaign={} ways={} hit={} never={}\n", sum.identity.campaign,
-                    sum.identity.ledger, sum.identity.ledger - sum.never.size(), sum.never.size());
+    lines += fmt::format("ledger: campaign={} ways={} hit={} never={}\n", sum.identity.campaign,
+                         sum.identity.ledger, sum.identity.ledger - sum.unhit_counters.size(),
+                         sum.unhit_counters.size());
   }
   if (sum.identity.format < kCampaignFormat) {
     lines += fmt::format(
@@ -78,15 +78,15 @@ std::string format_campaign_notes(const CampaignTotals& sum) {
 }
 
 std::string format_campaign(const MergedResults& merged, const CampaignTotals& sum) {
-  const ShardIdentity& of = sum.identity;
+  const ShardIdentity& header = sum.identity;
   std::string lines = fmt::format(
       "campaign={} build={} scenario={} mode={} seeds={}..{} shards={} done={} passed={} failed={} "
       "not_run={}{}\n",
-      of.campaign, of.build, of.scenario, of.mode, of.seeds.first, of.seeds.last, of.shard.count,
-      sum.shards_done, sum.totals.passed, sum.totals.failed, sum.not_run,
-      format_partly_checked(sum.totals));
-  if (const u64 missing = of.shard.count - sum.shards; missing > 0) {
-    lines += fmt::format("  no results of {} of {} shards: {}\n", missing, of.shard.count,
+      header.campaign, header.build, header.scenario, header.mode, header.seeds.first,
+      header.seeds.last, header.shard.count, sum.shards_done, sum.totals.passed, sum.totals.failed,
+      sum.not_run, format_partly_checked(sum.totals));
+  if (const u64 missing = header.shard.count - sum.shards; missing > 0) {
+    lines += fmt::format("  no results of {} of {} shards: {}\n", missing, header.shard.count,
                          format_missing_shards(merged, sum));
   }
   for (const IncompleteShard& shard : sum.incomplete) {
@@ -102,26 +102,26 @@ bool have_overlapping_runs(const ShardIdentity& a, const ShardIdentity& b) {
 }
 
 /// A warning if the last line adds up several campaigns.
-std::string warnings_of(const Sums& sums) {
+std::string multiple_campaigns_warning(const CampaignTotalsList& sums) {
   if (sums.size() < 2) return {};
   std::set<std::string> builds;
-  bool twice = false;
+  bool has_overlap = false;
   for (std::size_t at = 0; at < sums.size(); ++at) {
     builds.insert(sums[at].identity.build);
     for (std::size_t other = 0; other < at; ++other) {
-      twice = twice || have_overlapping_runs(sums[at].identity, sums[other].identity);
+      has_overlap = has_overlap || have_overlapping_runs(sums[at].identity, sums[other].identity);
     }
   }
   std::string line = fmt::format("these are {} campaigns", sums.size());
   if (builds.size() > 1) line += fmt::format(" of {} builds", builds.size());
-  if (twice) line += "; a seed that several of them ran is counted several times";
+  if (has_overlap) line += "; a seed that several of them ran is counted several times";
   return line + "; the last line is their sum\n";
 }
 
 }  // namespace
 
 std::string summary_of(const MergedResults& merged) {
-  const Sums sums = merged.campaigns();
+  const CampaignTotalsList sums = merged.campaigns();
   std::string text = format_failure_kinds(merged);
   const CampaignTotals all = total_of(sums);
   for (const CampaignTotals& sum : sums) {
@@ -131,15 +131,15 @@ std::string summary_of(const MergedResults& merged) {
   Summary line;
   line.words(fmt::format(" shards={} done={} seeds={} passed={} failed={} kinds={} not_run={}{}",
                          all.shards, all.shards_done, all.totals.ran, all.totals.passed,
-                         all.totals.failed, merged.kept().size(), all.not_run,
+                         all.totals.failed, merged.samples().size(), all.not_run,
                          format_partly_checked(all.totals)));
   add_evidence(all.totals.evidence, line);
   log_summary(line.line(false));
-  return text + warnings_of(sums) + line.line(false) + '\n';
+  return text + multiple_campaigns_warning(sums) + line.line(false) + '\n';
 }
 
 Exit exit_of(const MergedResults& merged) {
-  const Sums sums = merged.campaigns();
+  const CampaignTotalsList sums = merged.campaigns();
   const auto fails = [](const CampaignTotals& sum) {
     return sum.totals.failed > 0 || !assess(sum.totals.evidence).inconclusive.empty();
   };

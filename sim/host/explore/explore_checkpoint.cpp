@@ -14,23 +14,23 @@ namespace snowflk::host {
 
 using Json = nlohmann::ordered_json;
 
-const Json& CheckpointFields::exchange(std::string_view key, Json value) {
-  if (to_ != nullptr) return (*to_)[std::string{key}] = std::move(value);
+const Json& CheckpointFields::read_or_write(std::string_view key, Json value) {
+  if (output_ != nullptr) return (*output_)[std::string{key}] = std::move(value);
   static const Json kMissing;
-  return from_->contains(key) ? from_->at(std::string{key}) : kMissing;
+  return input_->contains(key) ? input_->at(std::string{key}) : kMissing;
 }
 
-u64 CheckpointFields::number_at(std::string_view key, u64 value, u64 low, u64 high) {
-  const Json& member = exchange(key, value);
-  const bool whole = member.is_number_unsigned();
-  const u64 number = whole ? member.get<u64>() : low;
-  const bool good = whole && low <= number && number <= high;
-  expect(good, key, fmt::format("a whole number from {} to {}", low, high));
-  return good ? number : value;
+u64 CheckpointFields::read_or_write_number(std::string_view key, u64 value, u64 low, u64 high) {
+  const Json& member = read_or_write(key, value);
+  const bool is_unsigned = member.is_number_unsigned();
+  const u64 number = is_unsigned ? member.get<u64>() : low;
+  const bool is_valid = is_unsigned && low <= number && number <= high;
+  expect(is_valid, key, fmt::format("a whole number from {} to {}", low, high));
+  return is_valid ? number : value;
 }
 
 void CheckpointFields::text(std::string_view key, std::string& value) {
-  const Json& member = exchange(key, value);
+  const Json& member = read_or_write(key, value);
   expect(member.is_string(), key, "a text");
   if (member.is_string()) value = member.get<std::string>();
 }
@@ -38,16 +38,16 @@ void CheckpointFields::text(std::string_view key, std::string& value) {
 void CheckpointFields::pairs(std::string_view key, std::map<u64, u64>& value) {
   std::vector<u64> flat;
   for (const auto& [first, second] : value) flat.insert(flat.end(), {first, second});
-  const Json& list = exchange(key, flat);
-  const bool good = list.is_array() && std::ranges::all_of(list, &Json::is_number_unsigned);
-  expect(good, key, "a list of whole numbers");
-  for (std::size_t at = 0; good && at + 1 < list.size(); at += 2) {
+  const Json& list = read_or_write(key, flat);
+  const bool is_valid = list.is_array() && std::ranges::all_of(list, &Json::is_number_unsigned);
+  expect(is_valid, key, "a list of whole numbers");
+  for (std::size_t at = 0; is_valid && at + 1 < list.size(); at += 2) {
     value[list[at].get<u64>()] = list[at + 1].get<u64>();
   }
 }
 
-void CheckpointFields::expect(bool holds, std::string_view key, std::string_view what) {
-  if (!holds && first_error_.empty()) {
+void CheckpointFields::expect(bool condition, std::string_view key, std::string_view what) {
+  if (!condition && first_error_.empty()) {
     first_error_ = fmt::format("{}: $.{}: expected {}", path_, key, what);
   }
 }
@@ -59,7 +59,7 @@ Json identity_of_search(std::string_view strategy, const LoadedScenario& loaded)
               {"scenario_text", loaded.text}};
 }
 
-void report_occupied(const std::string& path, bool by_this_search) {
+void report_checkpoint_exists(const std::string& path, bool by_this_search) {
   const char* const content =
       by_this_search
           ? "this search already: continue it with --resume, or remove the file to begin again"
@@ -68,17 +68,18 @@ void report_occupied(const std::string& path, bool by_this_search) {
   print_error(fmt::format("{}: the file holds {}", path, content));
 }
 
-bool may_save_at(const std::string& path, const Json& identity) {
+bool is_checkpoint_path_free(const std::string& path, const Json& identity) {
   std::error_code error;
   if (path == "none" || !std::filesystem::exists(path, error)) return true;
   const auto text = read_file(path);
-  const Json kept = text ? Json::parse(*text, nullptr, false) : Json{};
-  const auto members = identity.items();
-  const bool same = kept.is_object() && std::ranges::all_of(members, [&](const auto& member) {
-                      const auto at = kept.find(member.key());
-                      return at != kept.end() && *at == member.value();
-                    });
-  report_occupied(path, same);
+  const Json saved = text ? Json::parse(*text, nullptr, false) : Json{};
+  const auto fields = identity.items();
+  const bool is_same_search =
+      saved.is_object() && std::ranges::all_of(fields, [&](const auto& member) {
+        const auto at = saved.find(member.key());
+        return at != saved.end() && *at == member.value();
+      });
+  report_checkpoint_exists(path, is_same_search);
   return false;
 }
 
@@ -103,9 +104,9 @@ OrExit<Json> load_saved_search(const Target& target, const std::string& path,
   Json state = Json::parse(*text, nullptr, false);
   std::string saved_strategy;
   std::string build;
-  CheckpointFields members{path, state};
-  members.text("strategy", saved_strategy);
-  members.text("build", build);
+  CheckpointFields fields{path, state};
+  fields.text("strategy", saved_strategy);
+  fields.text("build", build);
   if (saved_strategy != strategy) {
     return usage_error("{}: this file does not hold a search by --{}", path, strategy);
   }

@@ -29,15 +29,15 @@ struct SearchArguments {
 class CheckpointFields {
  public:
   /// Each member is written into `object`.
-  explicit CheckpointFields(nlohmann::ordered_json& object) : to_(&object) {}
+  explicit CheckpointFields(nlohmann::ordered_json& object) : output_(&object) {}
   /// Each member is read from `object`, which was read from `path`.
   CheckpointFields(std::string path, const nlohmann::ordered_json& object)
-      : path_(std::move(path)), from_(&object) {}
+      : path_(std::move(path)), input_(&object) {}
 
   /// Reads or writes an integer in the range [low, high].
   template <std::unsigned_integral N>
   void number(std::string_view key, N& value, u64 low, u64 high) {
-    value = static_cast<N>(number_at(key, value, low, high));
+    value = static_cast<N>(read_or_write_number(key, value, low, high));
   }
   /// Reads or writes a counter.
   void count(std::string_view key, u64& value) { number(key, value, 0, kCountMax); }
@@ -50,14 +50,14 @@ class CheckpointFields {
  private:
   static constexpr u64 kCountMax = 1ULL << 62;
 
-  u64 number_at(std::string_view key, u64 value, u64 low, u64 high);
+  u64 read_or_write_number(std::string_view key, u64 value, u64 low, u64 high);
   /// Writes `value` and returns it, or reads the member. A missing member is null.
-  const nlohmann::ordered_json& exchange(std::string_view key, nlohmann::ordered_json value);
-  void expect(bool holds, std::string_view key, std::string_view what);
+  const nlohmann::ordered_json& read_or_write(std::string_view key, nlohmann::ordered_json value);
+  void expect(bool condition, std::string_view key, std::string_view what);
 
   std::string path_;
-  nlohmann::ordered_json* to_ = nullptr;
-  const nlohmann::ordered_json* from_ = nullptr;
+  nlohmann::ordered_json* output_ = nullptr;
+  const nlohmann::ordered_json* input_ = nullptr;
   std::string first_error_;
 };
 
@@ -66,7 +66,7 @@ nlohmann::ordered_json identity_of_search(std::string_view strategy, const Loade
 
 /// Returns true if `path` is free. Otherwise prints an error that says whether it holds this
 /// search.
-bool may_save_at(const std::string& path, const nlohmann::ordered_json& identity);
+bool is_checkpoint_path_free(const std::string& path, const nlohmann::ordered_json& identity);
 /// Compact JSON. Unlike trace::JsonWriter, it leaves UTF-8 unescaped.
 std::string dump_json(const nlohmann::ordered_json& value);
 /// Loads a checkpoint. Prints an error unless this build wrote it for `strategy`.
@@ -78,6 +78,6 @@ std::string resume_line(const Target& target, std::string_view strategy, const s
 void remove_saved_search(const std::string& path);
 
 /// Prints why the file at `path` must not be replaced.
-void report_occupied(const std::string& path, bool by_this_search);
+void report_checkpoint_exists(const std::string& path, bool by_this_search);
 
 }  // namespace snowflk::host

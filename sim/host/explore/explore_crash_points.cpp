@@ -36,30 +36,30 @@ class CrashPointStrategy final : public Strategy {
       : Strategy({.name = "crash-points", .file_suffix = "crash", .endless = false}),
         limits_(limits) {}
 
-  void identity(CheckpointFields& members) override {
-    members.number("choices_max", limits_.choices_max, 0, kCrashChoicesMax);
-    members.number("samples", limits_.samples, 2, kCrashSamplesMax);
+  void identity(CheckpointFields& fields) override {
+    fields.number("choices_max", limits_.choices_max, 0, kCrashChoicesMax);
+    fields.number("samples", limits_.samples, 2, kCrashSamplesMax);
   }
-  void progress(CheckpointFields& members) override {
-    for (const auto& [name, value] : kCrashCounts) members.count(name, counts_.*value);
+  void progress(CheckpointFields& fields) override {
+    for (const auto& [name, value] : kCrashCounts) fields.count(name, counts_.*value);
   }
 
-  std::optional<Exit> prepare(const ExploreState& explored) override {
-    const sim::scenario::Scenario& scenario = explored.loaded.scenario;
-    InteractiveSearchContext effort{explored.loaded.target, 1};
+  std::optional<Exit> prepare(const ExploreState& search_state) override {
+    const sim::scenario::Scenario& scenario = search_state.loaded.scenario;
+    InteractiveSearchContext context{search_state.loaded.target, 1};
     const auto baseline_failure =
-        sim::search::run_candidate(scenario, explored.seed, effort).failure;
+        sim::search::run_candidate(scenario, search_state.seed, context).failure;
     if (baseline_failure.none()) {
       points_ = sim::search::crash_points_of(
-          scenario, sim::scenario::run_options(scenario, explored.seed), effort);
+          scenario, sim::scenario::run_options(scenario, search_state.seed), context);
     }
-    effort.clear();
-    if (effort.stopped()) {
+    context.clear();
+    if (context.stopped()) {
       print_error("stopped: by a signal, before the first crash");
       return Exit::unfinished;
     }
     if (!baseline_failure.none()) {
-      print_error(fmt::format("{} fails without any crash: {}", explored.loaded.name,
+      print_error(fmt::format("{} fails without any crash: {}", search_state.loaded.name,
                               baseline_failure.sentence));
       return exit_of(baseline_failure);
     }
@@ -70,20 +70,22 @@ class CrashPointStrategy final : public Strategy {
   }
   [[nodiscard]] u64 runs_per_item() const override { return kPointsPerItem; }
 
-  [[nodiscard]] ItemResult try_item(const ExploreState& explored, u64 item,
+  [[nodiscard]] ItemResult run_item(const ExploreState& search_state, u64 item,
                                     const BeforeRunCallback& before_run) const override {
-    const sim::scenario::Scenario& scenario = explored.loaded.scenario;
+    const sim::scenario::Scenario& scenario = search_state.loaded.scenario;
     const u64 first = item * kPointsPerItem;
     const auto points =
         std::span{points_}.subspan(first, std::min(kPointsPerItem, points_.size() - first));
     const auto notify = [&](const CrashPoint& point) {
       if (before_run) before_run(write(point));
     };
-    const auto trial = try_crash_points(
-        scenario, sim::scenario::run_options(scenario, explored.seed), points, limits_, notify);
-    ItemResult result{.found = trial.finding ? write(trial.finding->point) : ""};
-    for (const auto& [name, value] : kCrashCounts) result.counts.push_back(trial.counts.*value);
-    if (item == 0) result.evidence = sim::scenario::run(scenario, explored.seed, nullptr).evidence;
+    const auto attempt = try_crash_points(
+        scenario, sim::scenario::run_options(scenario, search_state.seed), points, limits_, notify);
+    ItemResult result{.found = attempt.finding ? write(attempt.finding->point) : ""};
+    for (const auto& [name, value] : kCrashCounts) result.counts.push_back(attempt.counts.*value);
+    if (item == 0) {
+      result.evidence = sim::scenario::run(scenario, search_state.seed, nullptr).evidence;
+    }
     return result;
   }
 
@@ -92,11 +94,11 @@ class CrashPointStrategy final : public Strategy {
     for (const auto& [name, value] : kCrashCounts) counts_.*value += *next++;
   }
 
-  [[nodiscard]] std::string headline(const ExploreState& explored) const override {
+  [[nodiscard]] std::string headline(const ExploreState& search_state) const override {
     return fmt::format(
         "explored {}, seed {}: a crash of the process and of the machine at each effect, with all "
         "subsets of up to {} unsynced sectors, or {} subsets of more",
-        explored.loaded.name, explored.seed, limits_.choices_max, limits_.samples);
+        search_state.loaded.name, search_state.seed, limits_.choices_max, limits_.samples);
   }
   void summarize(const ExploreState&, const ExploreOutcome& end, Summary& line) const override {
     for (const auto& [name, value] : kCrashCounts) {

@@ -34,9 +34,9 @@ using sim::exhaustive::ReplayStep;
 using sim::exhaustive::Search;
 using Clock = std::chrono::steady_clock;
 
-/// Checkpoints are at least `kSaveEvery` apart, and take at most 1/`kSearchToCheckpointRatio` of
-/// the time.
-constexpr std::chrono::seconds kSaveEvery{1};
+/// Checkpoints are at least `kMinCheckpointInterval` apart, and take at most
+/// 1/`kSearchToCheckpointRatio` of the time.
+constexpr std::chrono::seconds kMinCheckpointInterval{1};
 constexpr int kSearchToCheckpointRatio = 25;
 
 std::optional<u64> parse_bytes(std::string_view text) {
@@ -107,7 +107,7 @@ std::vector<std::byte> identity_of(const Bounds& bounds) {
 
 /// Returns true unless a checkpoint would overwrite an existing file, which is reported as an
 /// error.
-bool may_save(const Bounds& bounds, const std::string& path) {
+bool can_checkpoint_to(const Bounds& bounds, const std::string& path) {
   std::error_code error;
   if (path == "none" || !std::filesystem::exists(path, error)) return true;
   const std::vector<std::byte> identity = identity_of(bounds);
@@ -115,7 +115,7 @@ bool may_save(const Bounds& bounds, const std::string& path) {
   std::ifstream file{path, std::ios::binary};
   file.read(reinterpret_cast<char*>(existing.data()),
             static_cast<std::streamsize>(existing.size()));
-  report_occupied(path, file && existing == identity);
+  report_checkpoint_exists(path, file && existing == identity);
   return false;
 }
 
@@ -124,14 +124,15 @@ bool may_save(const Bounds& bounds, const std::string& path) {
 class ExhaustiveMonitor {
  public:
   bool operator()(const SearchProgress& progress) {
-    if (shows_progress_ && Clock::now() - shown_ > std::chrono::milliseconds(200)) {
-      shown_ = Clock::now();
+    if (shows_progress_ && Clock::now() - last_shown_at_ > std::chrono::milliseconds(200)) {
+      last_shown_at_ = Clock::now();
       show_status(fmt::format("depth {}: {} states, {} left to explore, {} a second ",
                               progress.depth, progress.states(),
-                              progress.layer.count() + progress.next.count(), rate(progress)));
+                              progress.layer.count() + progress.next.count(),
+                              states_per_second(progress)));
     }
     save_if_due(progress);
-    return !StopSignals::asked() && !is_budget_spent();
+    return !StopSignals::was_requested() && !is_budget_spent();
   }
   /// Whether the CPU time budget is exhausted. Always false without a budget.
   [[nodiscard]] bool is_budget_spent() const {
@@ -140,47 +141,48 @@ class ExhaustiveMonitor {
   /// Prints the cost on standard error, because standard output is the same on every machine.
   void print_cost(const SearchProgress& progress) const {
     clear_status();
-    const std::string cost =
-        fmt::format("{} states a second, {} bytes a state, {} MiB, {} s\n", rate(progress),
-                    progress.bytes() / std::max<u64>(progress.states(), 1), progress.bytes() >> 20U,
-                    nanoseconds_spent() / 1'000'000'000);
+    const std::string cost = fmt::format("{} states a second, {} bytes a state, {} MiB, {} s\n",
+                                         states_per_second(progress),
+                                         progress.bytes() / std::max<u64>(progress.states(), 1),
+                                         progress.bytes() >> 20U, elapsed_ns() / 1'000'000'000);
     static_cast<void>(std::fputs(cost.c_str(), stderr));  // The terminal may have hung up.
   }
-  [[nodiscard]] u64 nanoseconds_spent() const {
+  [[nodiscard]] u64 elapsed_ns() const {
     return static_cast<u64>(
-        std::chrono::duration_cast<std::chrono::nanoseconds>(Clock::now() - begun_).count());
+        std::chrono::duration_cast<std::chrono::nanoseconds>(Clock::now() - started_at_).count());
   }
-  [[nodiscard]] u64 rate(const SearchProgress& progress) const {
-    const u64 spent = nanoseconds_spent() / 1000;
-    return spent == 0 ? 0 : (progress.states() - resumed_) * 1'000'000 / spent;
+  [[nodiscard]] u64 states_per_second(const SearchProgress& progress) const {
+    const u64 elapsed_us = elapsed_ns() / 1000;
+    return elapsed_us == 0 ? 0 : (progress.states() - resumed_states_) * 1'000'000 / elapsed_us;
   }
-  /// `resumed` is the number of states loaded from a checkpoint.
-  ExhaustiveMonitor(u64 resumed, Budget budget, const std::string& save)
-      : resumed_(resumed), budget_(budget), save_(save) {}
+  /// `resumed_states` is the number of states loaded from a checkpoint.
+  ExhaustiveMonitor(u64 resumed_states, Budget budget, const std::string& save)
+      : resumed_states_(resumed_states), budget_(budget), checkpoint_path_(save) {}
 
  private:
   /// Saves the search periodically, so that it can be resumed after a kill. It gives up after an
   /// error.
   void save_if_due(const SearchProgress& progress) {
-    const Clock::time_point begun = Clock::now();
-    if (save_ == "none" || begun < next_save_) return;
-    if (!checkpoint(progress, save_)) save_ = "none";
-    const Clock::time_point ended = Clock::now();
+    const Clock::time_point started_at = Clock::now();
+    if (checkpoint_path_ == "none" || started_at < next_save_) return;
+    if (!checkpoint(progress, checkpoint_path_)) checkpoint_path_ = "none";
+    const Clock::time_point ended_at = Clock::now();
     next_save_ =
-        ended + std::max<Clock::duration>(kSaveEvery, kSearchToCheckpointRatio * (ended - begun));
+        ended_at + std::max<Clock::duration>(kMinCheckpointInterval,
+                                             kSearchToCheckpointRatio * (ended_at - started_at));
   }
 
-  u64 resumed_;
+  u64 resumed_states_;
   Budget budget_;
-  std::string save_;
+  std::string checkpoint_path_;
   bool shows_progress_ = stderr_is_terminal();
-  Clock::time_point begun_ = Clock::now();
-  Clock::time_point shown_ = begun_;
-  Clock::time_point next_save_ = begun_ + kSaveEvery;
+  Clock::time_point started_at_ = Clock::now();
+  Clock::time_point last_shown_at_ = started_at_;
+  Clock::time_point next_save_ = started_at_ + kMinCheckpointInterval;
 };
 
-std::string why_stopped(Outcome outcome, const ExhaustiveArguments& arguments,
-                        const SearchArguments& common) {
+std::string stop_reason_text(Outcome outcome, const ExhaustiveArguments& arguments,
+                             const SearchArguments& common) {
   switch (outcome) {
     case Outcome::state_limit_reached:
       return fmt::format("stopped: the budget of {} states is spent", arguments.states_max);
@@ -188,7 +190,7 @@ std::string why_stopped(Outcome outcome, const ExhaustiveArguments& arguments,
       return fmt::format("stopped: the search has used the {} that --memory allows",
                          arguments.memory);
     case Outcome::stopped:
-      if (StopSignals::asked()) return "stopped: by a signal";
+      if (StopSignals::was_requested()) return "stopped: by a signal";
       return fmt::format("stopped: the budget of {} is spent", common.budget);
     case Outcome::incomplete:
       return fmt::format(
@@ -226,7 +228,7 @@ void write_scenario(const Target& target, const Bounds& bounds,
   }
   if (!save_file(arguments.scenario, *text)) return;
   report.scenario = arguments.scenario;
-  const auto loaded = load_text(target, arguments.scenario, *text);
+  const auto loaded = load_scenario_text(target, arguments.scenario, *text);
   if (!loaded) return;
   if (const auto run = run_in_worker(*loaded, 1)) {
     report.verdict = fmt::format("{} {}", verdict_of(*run), property_of(*run));
@@ -247,7 +249,7 @@ void print_text(const Search& search, const ExhaustiveResult& report,
     out.line(fmt::format("written as a scenario, which ends in: {}", report.verdict));
     out.line(fmt::format("to repeat it: {} sim run {} --seed 1", program_name(), report.scenario));
   }
-  if (const std::string why = why_stopped(report.outcome, arguments, common); !why.empty()) {
+  if (const std::string why = stop_reason_text(report.outcome, arguments, common); !why.empty()) {
     out.line(why);
   }
   if (!report.checkpoint_path.empty()) {
@@ -256,7 +258,7 @@ void print_text(const Search& search, const ExhaustiveResult& report,
 }
 
 std::string summary_line(const SearchProgress& progress, const ExhaustiveResult& report,
-                         const ExhaustiveMonitor& watch, bool as_json) {
+                         const ExhaustiveMonitor& monitor, bool as_json) {
   std::vector<std::string> steps;
   for (const ReplayStep& step : report.replay.steps) steps.push_back(describe_step(step));
   Summary line;
@@ -269,13 +271,13 @@ std::string summary_line(const SearchProgress& progress, const ExhaustiveResult&
   json.key("scenario").raw(dump_json(report.scenario)).member("scenario_verdict", report.verdict);
   json.key("resume")
       .raw(dump_json(report.checkpoint_path))
-      .member("states_per_s", watch.rate(progress));
-  json.member("bytes", progress.bytes()).member("wall_ns", watch.nanoseconds_spent());
+      .member("states_per_s", monitor.states_per_second(progress));
+  json.member("bytes", progress.bytes()).member("wall_ns", monitor.elapsed_ns());
   return line.line(as_json);
 }
 
-Exit without_symmetry(const Target& target, ExhaustiveArguments arguments, SearchArguments common,
-                      const Bounds& bounds) {
+Exit retry_without_symmetry(const Target& target, ExhaustiveArguments arguments,
+                            SearchArguments common, const Bounds& bounds) {
   SNOWFLK_ASSERT(bounds.symmetry);  // Without symmetry reduction, every path can be replayed.
   print_error(
       "a violation appears only after renaming nodes, so this core does not treat all nodes alike; "
@@ -301,19 +303,20 @@ Exit explore_exhaustive(const Target& target, const ExhaustiveArguments& argumen
   if (!budget) return budget.error();
   auto search = begin(arguments, common);
   if (!search) return search.error();
-  if (!common.saves_to_resume_file() && !may_save(search->progress().bounds, common.save)) {
+  if (!common.saves_to_resume_file() &&
+      !can_checkpoint_to(search->progress().bounds, common.save)) {
     return Exit::usage;
   }
 
   Limits limits{.memory_bytes = *memory};
   if (arguments.states_max > 0) limits.states = arguments.states_max;
-  ExhaustiveMonitor watch{common.resume.empty() ? 0 : search->progress().states(), *budget,
-                          common.save};
+  ExhaustiveMonitor monitor{common.resume.empty() ? 0 : search->progress().states(), *budget,
+                            common.save};
   ExhaustiveResult report;
-  report.outcome = search->run(limits, worker_threads(common.jobs), std::ref(watch));
+  report.outcome = search->run(limits, worker_threads(common.jobs), std::ref(monitor));
   if (report.outcome == Outcome::broken) {
     auto path = replay(search->progress().bounds, search->finding());
-    if (!path) return without_symmetry(target, arguments, common, search->progress().bounds);
+    if (!path) return retry_without_symmetry(target, arguments, common, search->progress().bounds);
     report.replay = std::move(*path);
     write_scenario(target, search->progress().bounds, arguments, report);
   }
@@ -324,14 +327,14 @@ Exit explore_exhaustive(const Target& target, const ExhaustiveArguments& argumen
   if (stopped && common.save != "none" && checkpoint(search->progress(), common.save)) {
     report.checkpoint_path = common.save;
   }
-  watch.print_cost(search->progress());
+  monitor.print_cost(search->progress());
   Output out;
   if (!common.json) print_text(*search, report, arguments, common, out);
-  log_summary(summary_line(search->progress(), report, watch, false));
+  log_summary(summary_line(search->progress(), report, monitor, false));
   if (report.outcome == Outcome::broken) {
     log_failure({"counterexample", report.replay.property, report.replay.sentence});
   }
-  out.line(summary_line(search->progress(), report, watch, common.json));
+  out.line(summary_line(search->progress(), report, monitor, common.json));
   return out.finish(exit_of_search(report.outcome, report.replay));
 }
 

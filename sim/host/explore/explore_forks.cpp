@@ -22,38 +22,40 @@ class ForkStrategy final : public Strategy {
   explicit ForkStrategy(const ForkLimits& limits)
       : Strategy({.name = "forks", .file_suffix = "forks", .endless = true}), limits_(limits) {}
 
-  void identity(CheckpointFields& members) override {
-    members.number("forks_of_family", limits_.forks, 1, kForksPerSeedMax);
-    members.number("kept", limits_.kept, 1, kForksPerSeedMax);
+  void identity(CheckpointFields& fields) override {
+    fields.number("forks_of_family", limits_.forks, 1, kForksPerSeedMax);
+    fields.number("kept", limits_.kept, 1, kForksPerSeedMax);
   }
-  void progress(CheckpointFields& members) override {
-    members.count("states", states_);
-    members.count("forks", forks_);
-    members.count("events", events_);
-    members.pairs("known", known_);
-    members.pairs("seen", seen_);
+  void progress(CheckpointFields& fields) override {
+    fields.count("states", states_);
+    fields.count("forks", forks_);
+    fields.count("events", events_);
+    fields.pairs("known", features_before_batch_);
+    fields.pairs("seen", features_seen_);
   }
 
-  std::optional<Exit> prepare(const ExploreState& explored) override {
-    if (explored.loaded.scenario.script.empty()) return std::nullopt;
+  std::optional<Exit> prepare(const ExploreState& search_state) override {
+    if (search_state.loaded.scenario.script.empty()) return std::nullopt;
     return fail_with(fmt::format("--forks: {} has a script, so there are no random choices to fork",
-                                 explored.loaded.name));
+                                 search_state.loaded.name));
   }
   [[nodiscard]] u64 runs_per_item() const override { return u64{limits_.forks} + 1; }
-  u64 begin_batch(const ExploreState& explored) override {
-    const u64 in_batch = (explored.next - explored.seed) % kForkSeedsPerBatch;
-    if (in_batch == 0) known_ = seen_;  // else a resumed search is in the middle of a batch
-    return explored.next - in_batch + kForkSeedsPerBatch;
+  u64 begin_batch(const ExploreState& search_state) override {
+    const u64 offset_in_batch = (search_state.next - search_state.seed) % kForkSeedsPerBatch;
+    if (offset_in_batch == 0) {
+      features_before_batch_ = features_seen_;  // else a resumed search is in the middle of a batch
+    }
+    return search_state.next - offset_in_batch + kForkSeedsPerBatch;
   }
 
-  [[nodiscard]] ItemResult try_item(const ExploreState& explored, u64 seed,
+  [[nodiscard]] ItemResult run_item(const ExploreState& search_state, u64 seed,
                                     const BeforeRunCallback& before_run) const override {
-    const sim::scenario::Scenario& scenario = explored.loaded.scenario;
+    const sim::scenario::Scenario& scenario = search_state.loaded.scenario;
     const auto notify = [&](const std::vector<ForkPoint>& forks) {
       if (before_run) before_run(write(forks));
     };
-    const auto family = explore_family(scenario, sim::scenario::run_options(scenario, seed), known_,
-                                       limits_, notify);
+    const auto family = explore_seed_forks(scenario, sim::scenario::run_options(scenario, seed),
+                                           features_before_batch_, limits_, notify);
     return {.found = family.finding ? write(family.finding->forks) : "",
             .counts = {family.states, family.forks, family.events},
             .features = family.seen,
@@ -64,18 +66,18 @@ class ForkStrategy final : public Strategy {
     states_ += result.counts[0];
     forks_ += result.counts[1];
     events_ += result.counts[2];
-    for (const auto& [feature, times] : result.features) seen_[feature] += times;
+    for (const auto& [feature, times] : result.features) features_seen_[feature] += times;
   }
 
-  [[nodiscard]] std::string headline(const ExploreState& explored) const override {
+  [[nodiscard]] std::string headline(const ExploreState& search_state) const override {
     return fmt::format(
         "explored {} from seed {} on, each seed with {} forks from states with rare features",
-        explored.loaded.name, explored.seed, limits_.forks);
+        search_state.loaded.name, search_state.seed, limits_.forks);
   }
-  void summarize(const ExploreState& explored, const ExploreOutcome& end,
+  void summarize(const ExploreState& search_state, const ExploreOutcome& end,
                  Summary& line) const override {
-    line.add("families", explored.next - explored.seed).add("forks", forks_);
-    line.add("states", states_).add("features", seen_.size()).add("events", events_);
+    line.add("families", search_state.next - search_state.seed).add("forks", forks_);
+    line.add("states", states_).add("features", features_seen_.size()).add("events", events_);
     line.text("forks_per_cpu_s", per_second(forks_, end.cpu_ns));
     end.add_cpu_time(line);
     line.add("violations", end.found ? 1 : 0);
@@ -86,8 +88,8 @@ class ForkStrategy final : public Strategy {
   u64 states_ = 0;
   u64 forks_ = 0;
   u64 events_ = 0;
-  FeatureCounts known_;  // seen before the present batch
-  FeatureCounts seen_;
+  FeatureCounts features_before_batch_;  // seen before the present batch
+  FeatureCounts features_seen_;
 };
 
 }  // namespace

@@ -20,14 +20,14 @@ class PriorityStrategy final : public Strategy {
       : Strategy({.name = "priorities", .file_suffix = "priorities", .endless = true}),
         arguments_(arguments) {}
 
-  void identity(CheckpointFields& members) override {
-    members.number("depth", arguments_.depth, 1, sim::kPriorityDepthMax);
-    members.number("steps", arguments_.steps, 1, kPriorityStepsMax);
-    members.text("window", arguments_.window);
+  void identity(CheckpointFields& fields) override {
+    fields.number("depth", arguments_.depth, 1, sim::kPriorityDepthMax);
+    fields.number("steps", arguments_.steps, 1, kPriorityStepsMax);
+    fields.text("window", arguments_.window);
   }
-  void progress(CheckpointFields& members) override {
-    members.count("events", events_);
-    members.number("nodes", nodes_, 0, sim::kNodesMax);
+  void progress(CheckpointFields& fields) override {
+    fields.count("events", events_);
+    fields.number("nodes", nodes_, 0, sim::kNodesMax);
   }
 
   std::optional<Exit> prepare(const ExploreState&) override {
@@ -38,13 +38,13 @@ class PriorityStrategy final : public Strategy {
                                  arguments_.window));
   }
 
-  [[nodiscard]] ItemResult try_item(const ExploreState& explored, u64 seed,
+  [[nodiscard]] ItemResult run_item(const ExploreState& search_state, u64 seed,
                                     const BeforeRunCallback& before_run) const override {
-    sim::scenario::Scenario scenario = explored.loaded.scenario;
+    sim::scenario::Scenario scenario = search_state.loaded.scenario;
     scenario.deviations.priorities = options_of(seed);
     if (before_run) before_run(sim::scenario::write(options_of(seed)));
     const auto options = sim::scenario::run_options(scenario, seed);
-    const auto result = sim::scenario::run_in(scenario, options, nullptr);
+    const auto result = sim::scenario::run_with_options(scenario, options, nullptr);
     return {.found = result.violation ? sim::scenario::write(options_of(seed)) : "",
             .counts = {result.events, options.nodes},
             .evidence = result.evidence};
@@ -55,19 +55,19 @@ class PriorityStrategy final : public Strategy {
     nodes_ = std::max(nodes_, static_cast<u32>(result.counts[1]));
   }
 
-  [[nodiscard]] std::string headline(const ExploreState& explored) const override {
+  [[nodiscard]] std::string headline(const ExploreState& search_state) const override {
     return fmt::format(
         "explored {} from seed {} on, with random priorities of up to {} lanes, which change at {} "
         "of the first {} steps\n"
         "window: {}. If an order of {} events within it causes a failure, each run meets it with a "
         "probability of at least 1/({} * {}^{}) = {:.2g}",
-        explored.loaded.name, explored.seed, lanes(), arguments_.depth - 1, arguments_.steps,
-        arguments_.window.empty() ? "drawn for each seed" : arguments_.window, arguments_.depth,
-        lanes(), arguments_.steps, arguments_.depth - 1, probability());
+        search_state.loaded.name, search_state.seed, lanes(), arguments_.depth - 1,
+        arguments_.steps, arguments_.window.empty() ? "drawn for each seed" : arguments_.window,
+        arguments_.depth, lanes(), arguments_.steps, arguments_.depth - 1, probability());
   }
-  void summarize(const ExploreState& explored, const ExploreOutcome& end,
+  void summarize(const ExploreState& search_state, const ExploreOutcome& end,
                  Summary& line) const override {
-    line.add("runs", explored.next - explored.seed).add("failed", end.found ? 1 : 0);
+    line.add("runs", search_state.next - search_state.seed).add("failed", end.found ? 1 : 0);
     line.add("events", events_).text("d", arguments_.depth).text("k", arguments_.steps);
     line.text("n", lanes()).text("p", fmt::format("{:.2g}", probability()));
     line.json().member("depth", arguments_.depth).member("steps", arguments_.steps);

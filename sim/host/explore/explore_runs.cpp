@@ -37,16 +37,17 @@ constexpr u64 kFirstSeedMax = INT64_MAX / 2;
 constexpr u64 kItemsMax = INT64_MAX;
 
 /// A search that is killed loses at most this much CPU time.
-constexpr u64 kSaveEveryNs = 1'000'000'000;
+constexpr u64 kCheckpointIntervalNs = 1'000'000'000;
 
-OrExit<LoadedScenario> load_explored(const Target& target, const SamplingArguments& runs) {
+OrExit<LoadedScenario> load_scenario_to_explore(const Target& target,
+                                                const SamplingArguments& runs) {
   const std::string& scenario = runs.scenario;
   if (!scenario.empty() && scenario != "swarm") {
     return with_scope(load_scenario(target, scenario), runs.scope);
   }
   const sim::Scope scope = with_time_scale(target, runs.scope, {});
   if (scenario.empty() && !scope.is_scaled()) {
-    return load_text(target, "short", std::string{kShortWorlds});
+    return load_scenario_text(target, "short", std::string{kShortWorlds});
   }
   return with_scope(swarm_scenario(target, sim::Mode::swarm, sim::kGeneratorVersion), scope);
 }
@@ -56,7 +57,7 @@ OrExit<LoadedScenario> load_explored(const Target& target, const SamplingArgumen
 struct FoundFailure {
   std::string file;  // empty: none was wanted, or an error has been printed
   sim::search::Failure failure;
-  std::string how;  // "seed 7 of short, with "forks": [...]"
+  std::string origin;  // "seed 7 of short, with "forks": [...]"
   std::string page;
 };
 
@@ -67,40 +68,42 @@ std::optional<FoundFailure> save_failing_scenario(const LoadedScenario& loaded, 
                                                   std::string_view file_suffix,
                                                   const SearchDriver& driver) {
   Json file = Json::parse(sim::scenario::plain_json(loaded.text).value(), nullptr, false);
-  const Json more = Json::parse("{" + members + "}", nullptr, false);
+  const Json extra_members = Json::parse("{" + members + "}", nullptr, false);
   SNOWFLK_ASSERT(file.is_object());
-  SNOWFLK_ASSERT(more.is_object());
+  SNOWFLK_ASSERT(extra_members.is_object());
   file.erase("$schema");
   file["seed"] = seed;
   if (loaded.scenario.swarm) file["generator"] = loaded.scenario.generator;
-  file.update(more);
+  file.update(extra_members);
   const std::string text = file.dump(2) + "\n";
   const std::string name = fmt::format("{}.{}.json", file_name_of(loaded, seed), file_suffix);
   const std::string path = driver.saves_failures() ? driver.failure_path(name) : name;
-  const auto again = with_scope(load_text(loaded.target, path, text), {});
-  if (!again) return std::nullopt;
+  const auto reloaded = with_scope(load_scenario_text(loaded.target, path, text), {});
+  if (!reloaded) return std::nullopt;
   const auto saved =
-      driver.saves_failures() ? driver.save_failure(name, again->text) : std::string{};
+      driver.saves_failures() ? driver.save_failure(name, reloaded->text) : std::string{};
   if (!saved) print_error(saved.error().message);
   FoundFailure found{.file = saved.value_or(""),
-                     .failure = sim::search::run_candidate(again->scenario, seed).failure,
-                     .how = fmt::format("seed {} of {}, with {}", seed, loaded.name, members),
+                     .failure = sim::search::run_candidate(reloaded->scenario, seed).failure,
+                     .origin = fmt::format("seed {} of {}, with {}", seed, loaded.name, members),
                      .page = {}};
   if (!found.failure.none()) {
     const std::string page = std::filesystem::path{path}.replace_extension(".html").string();
     CompletedRun run;
     run.result.seed = seed;
     run.result.violation = {found.failure.property, found.failure.kind, found.failure.sentence};
-    if (!found.file.empty() && write_html_report(*again, seed, page, run)) found.page = page;
+    if (!found.file.empty() && write_html_report(*reloaded, seed, page, run)) found.page = page;
     return found;
   }
   // A user's node is copied by replaying its calls. If it is nondeterministic, that alone may have
   // caused the failure.
-  const auto copied =
-      sim::scenario::run(again->scenario, seed, nullptr, {.copies_to_deviate = true}).violation;
-  if (copied && copied->kind == sim::ViolationKind::nondeterminism) {
+  const auto copy_violation =
+      sim::scenario::run(reloaded->scenario, seed, nullptr, {.copies_world_at_forks = true})
+          .violation;
+  if (copy_violation && copy_violation->kind == sim::ViolationKind::nondeterminism) {
     std::remove(std::exchange(found.file, "").c_str());
-    found.failure = {copied->property, copied->kind, copied->sentence + '\n' + copied->details};
+    found.failure = {copy_violation->property, copy_violation->kind,
+                     copy_violation->sentence + '\n' + copy_violation->details};
     return found;
   }
   print_error(fmt::format("{}: the run failed, but the scenario made from it passes", path));
@@ -111,9 +114,9 @@ std::string describe_found_failure(const Target& target, const FoundFailure& fou
                                    bool wants_file) {
   const std::string what =
       fmt::format("{} does not hold: {}\n", found.failure.property, found.failure.sentence);
-  if (!wants_file) return what + fmt::format("found in {}\n", found.how);
+  if (!wants_file) return what + fmt::format("found in {}\n", found.origin);
   if (found.file.empty()) {
-    return what + fmt::format("it could not be written as a scenario: {}\n", found.how);
+    return what + fmt::format("it could not be written as a scenario: {}\n", found.origin);
   }
   return what +
          fmt::format("written as a scenario: {}\nto repeat it: {}\n", found.file,
@@ -130,35 +133,35 @@ class Exploration {
               const SearchArguments& search, Budget budget)
       : target_(&target),
         strategy_(&strategy),
-        runs_(&runs),
+        sampling_(&runs),
         search_(&search),
         driver_(
             explore_policy(strategy.traits().endless),
             {.jobs = search.jobs, .budget = budget, .failures = runs.found, .json = search.json}) {}
 
   Exit run() {
-    const auto begun = search_->resume.empty() ? begin() : resume();
-    if (!begun) return begun.error();
-    if (!search_->saves_to_resume_file() && !may_save_at(search_->save, identity())) {
+    const auto started = search_->resume.empty() ? begin() : resume();
+    if (!started) return started.error();
+    if (!search_->saves_to_resume_file() && !is_checkpoint_path_free(search_->save, identity())) {
       return Exit::usage;
     }
-    if (const auto refused = strategy_->prepare(explored_)) return *refused;
-    if (explored_.next > items()) {  // The checkpoint is corrupt.
+    if (const auto error_exit = strategy_->prepare(state_)) return *error_exit;
+    if (state_.next > items()) {  // The checkpoint is corrupt.
       return fail_with(fmt::format("{}: $.next: expected a whole number from 0 to {}",
                                    search_->resume, items()));
     }
     driver_.resume({.passed = items_tried(), .evidence = earlier_evidence_});
-    try_items(run_budget_end());
+    run_items(run_budget_end());
     if (driver_.failed_to_start()) return Exit::environment;
     std::optional<FoundFailure> found;
     if (!failing_run_json_.empty()) {
-      const u64 seed = is_endless() ? explored_.next - 1 : explored_.seed;
-      found = save_failing_scenario(explored_.loaded, seed, failing_run_json_,
+      const u64 seed = is_endless() ? state_.next - 1 : state_.seed;
+      found = save_failing_scenario(state_.loaded, seed, failing_run_json_,
                                     strategy_->traits().file_suffix, driver_);
       if (!found) return Exit::nondeterminism;
       driver_.record(exit_of(found->failure));
       log_failure(
-          {found->how, found->failure.property, found->failure.sentence + '\n' + found->file});
+          {found->origin, found->failure.property, found->failure.sentence + '\n' + found->file});
     }
     return report(found);
   }
@@ -166,23 +169,21 @@ class Exploration {
  private:
   [[nodiscard]] bool is_endless() const { return strategy_->traits().endless; }
   [[nodiscard]] u64 items() const { return is_endless() ? kItemsMax : strategy_->items(); }
-  [[nodiscard]] u64 items_tried() const {
-    return explored_.next - (is_endless() ? explored_.seed : 0);
-  }
+  [[nodiscard]] u64 items_tried() const { return state_.next - (is_endless() ? state_.seed : 0); }
 
   // ---- Beginning and resuming ----
 
   OrExit<void> begin() {
-    auto loaded = load_explored(*target_, *runs_);
+    auto loaded = load_scenario_to_explore(*target_, *sampling_);
     if (!loaded) return std::unexpected(loaded.error());
-    explored_.loaded = *std::move(loaded);
-    const auto seed = seed_option(runs_->seed, is_endless() ? 1 : explored_.loaded.scenario.seed);
+    state_.loaded = *std::move(loaded);
+    const auto seed = seed_option(sampling_->seed, is_endless() ? 1 : state_.loaded.scenario.seed);
     if (!seed) return std::unexpected(seed.error());
-    explored_.seed = *seed;
-    if (is_endless() && explored_.seed > kFirstSeedMax) {
+    state_.seed = *seed;
+    if (is_endless() && state_.seed > kFirstSeedMax) {
       return usage_error("--seed: expected at most {}", kFirstSeedMax);
     }
-    explored_.next = is_endless() ? explored_.seed : 0;
+    state_.next = is_endless() ? state_.seed : 0;
     return {};
   }
 
@@ -190,8 +191,8 @@ class Exploration {
     const auto state = load_saved_search(*target_, search_->resume, strategy_->traits().name);
     if (!state) return std::unexpected(state.error());
     CheckpointFields members{search_->resume, *state};
-    list_identity(members);
-    list_progress(members);
+    serialize_identity(members);
+    serialize_progress(members);
     std::string name;
     std::string text;
     members.text("scenario", name);
@@ -201,31 +202,31 @@ class Exploration {
                        earlier_evidence_)) {
       return usage_error("{}: $.evidence: expected the counts of a search", search_->resume);
     }
-    auto loaded = load_text(*target_, name, text);
+    auto loaded = load_scenario_text(*target_, name, text);
     if (!loaded) return std::unexpected(loaded.error());
-    explored_.loaded = *std::move(loaded);
+    state_.loaded = *std::move(loaded);
     return {};
   }
 
-  void list_identity(CheckpointFields& members) {
+  void serialize_identity(CheckpointFields& members) {
     strategy_->identity(members);
-    members.number("seed", explored_.seed, 0, is_endless() ? kFirstSeedMax : UINT64_MAX);
+    members.number("seed", state_.seed, 0, is_endless() ? kFirstSeedMax : UINT64_MAX);
   }
-  void list_progress(CheckpointFields& members) {
-    members.number("next", explored_.next, is_endless() ? explored_.seed : 0, kItemsMax);
+  void serialize_progress(CheckpointFields& members) {
+    members.number("next", state_.next, is_endless() ? state_.seed : 0, kItemsMax);
     members.count("cpu_ns", cpu_ns_);
     strategy_->progress(members);
   }
   Json identity() {
-    Json identity = identity_of_search(strategy_->traits().name, explored_.loaded);
+    Json identity = identity_of_search(strategy_->traits().name, state_.loaded);
     CheckpointFields members{identity};
-    list_identity(members);
+    serialize_identity(members);
     return identity;
   }
   bool checkpoint() {
     Json state = identity();
     CheckpointFields members{state};
-    list_progress(members);
+    serialize_progress(members);
     Summary evidence;
     write_evidence(driver_.summary().evidence, evidence.json());
     state.update(Json::parse(evidence.line(true)));
@@ -236,21 +237,22 @@ class Exploration {
 
   /// The item after the last that --budget-runs allows.
   [[nodiscard]] u64 run_budget_end() const {
-    const u64 left = items() - explored_.next;
-    if (runs_->runs_max == 0) return items();
-    const u64 each = strategy_->runs_per_item();
-    const u64 wanted = runs_->runs_max / each + (runs_->runs_max % each == 0 ? 0 : 1);
-    return explored_.next + std::min(left, wanted);
+    const u64 left = items() - state_.next;
+    if (sampling_->runs_max == 0) return items();
+    const u64 item_runs = strategy_->runs_per_item();
+    const u64 wanted =
+        sampling_->runs_max / item_runs + (sampling_->runs_max % item_runs == 0 ? 0 : 1);
+    return state_.next + std::min(left, wanted);
   }
-  void try_items(u64 end) {
-    const auto work = [&](u64 item) { return pack(strategy_->try_item(explored_, item, {})); };
+  void run_items(u64 end) {
+    const auto work = [&](u64 item) { return pack(strategy_->run_item(state_, item, {})); };
     const auto emit = [&, earlier_ns = cpu_ns_](const sim::SeedResult& result) {
       cpu_ns_ = earlier_ns + driver_.summary().cpu_ns;
-      return take(result);
+      return handle_result(result);
     };
-    while (explored_.next < end) {
-      const u64 last = std::min(end, strategy_->begin_batch(explored_)) - 1;
-      if (!driver_.run_batch({explored_.next, last}, work, emit, [&] { return status_text(); })) {
+    while (state_.next < end) {
+      const u64 last = std::min(end, strategy_->begin_batch(state_)) - 1;
+      if (!driver_.run_batch({state_.next, last}, work, emit, [&] { return status_text(); })) {
         break;
       }
     }
@@ -258,13 +260,13 @@ class Exploration {
   }
 
   [[nodiscard]] std::string status_text() const {
-    const std::string of = is_endless() ? "" : fmt::format(" of {}", items());
-    return fmt::format("{}: {}{} tried, {}", strategy_->traits().name, items_tried(), of,
+    const std::string total_suffix = is_endless() ? "" : fmt::format(" of {}", items());
+    return fmt::format("{}: {}{} tried, {}", strategy_->traits().name, items_tried(), total_suffix,
                        time_text(driver_.elapsed()));
   }
 
   /// Returns false if a run of the item failed.
-  bool take(const sim::SeedResult& result) {
+  bool handle_result(const sim::SeedResult& result) {
     if (result.status == sim::RunStatus::finished) {
       const auto item = unpack<ItemResult>(result.text);
       strategy_->count(item);
@@ -273,11 +275,12 @@ class Exploration {
     } else {
       failing_run_json_ = find_crashing_run_json(result.seed);
     }
-    explored_.next = result.seed + 1;
+    state_.next = result.seed + 1;
     if (!failing_run_json_.empty()) return false;
     driver_.record(Exit::pass);
-    if (search_->save != "none" && driver_.summary().cpu_ns - saved_at_ >= kSaveEveryNs) {
-      saved_at_ = driver_.summary().cpu_ns;
+    if (search_->save != "none" &&
+        driver_.summary().cpu_ns - last_checkpoint_cpu_ns_ >= kCheckpointIntervalNs) {
+      last_checkpoint_cpu_ns_ = driver_.summary().cpu_ns;
       checkpoint();
     }
     return true;
@@ -291,7 +294,7 @@ class Exploration {
     const auto before_run = [&](const std::string& members) {
       text[members.copy(text.data(), text.size() - 1)] = '\0';
     };
-    sim::run_isolated([&] { return strategy_->try_item(explored_, item, before_run).found; });
+    sim::run_isolated([&] { return strategy_->run_item(state_, item, before_run).found; });
     return text.data();
   }
 
@@ -299,36 +302,44 @@ class Exploration {
 
   Exit report(const std::optional<FoundFailure>& found) {
     const ExploreOutcome end{.cpu_ns = cpu_ns_,
-                             .complete = !found && explored_.next == items(),
+                             .complete = !found && state_.next == items(),
                              .found = found.has_value()};
-    std::string kept;
+    std::string checkpoint_path;
     const bool is_reported = found && (!found->file.empty() || !driver_.saves_failures());
     if (end.complete || is_reported) remove_saved_search(search_->save);
-    if (!end.complete && !found && search_->save != "none" && checkpoint()) kept = search_->save;
-    std::string text = strategy_->headline(explored_) + '\n';
+    if (!end.complete && !found && search_->save != "none" && checkpoint()) {
+      checkpoint_path = search_->save;
+    }
+    std::string text = strategy_->headline(state_) + '\n';
     if (found) text += describe_found_failure(*target_, *found, driver_.saves_failures());
     if (driver_.interrupted() && !end.complete) text += "stopped: by a signal\n";
-    if (!kept.empty()) text += resume_line(*target_, strategy_->traits().name, kept);
+    if (!checkpoint_path.empty()) {
+      text += resume_line(*target_, strategy_->traits().name, checkpoint_path);
+    }
     driver_.print_text(text);
 
     Summary line;
-    strategy_->summarize(explored_, end, line);
+    strategy_->summarize(state_, end, line);
     const FoundFailure run = found.value_or(FoundFailure{});
     line.json().key("property").raw(dump_json(run.failure.property));
     line.json().key("sentence").raw(dump_json(run.failure.sentence));
-    line.json().key("scenario").raw(dump_json(run.file)).key("resume").raw(dump_json(kept));
+    line.json()
+        .key("scenario")
+        .raw(dump_json(run.file))
+        .key("resume")
+        .raw(dump_json(checkpoint_path));
     return driver_.finish(line, end.complete);
   }
 
   const Target* target_;
   Strategy* strategy_;
-  const SamplingArguments* runs_;
+  const SamplingArguments* sampling_;
   const SearchArguments* search_;
-  ExploreState explored_;
+  ExploreState state_;
   Evidence earlier_evidence_;  // loaded from the checkpoint
   std::string failing_run_json_;
-  u64 cpu_ns_ = 0;    // including earlier processes
-  u64 saved_at_ = 0;  // the driver's CPU time when the search was last saved
+  u64 cpu_ns_ = 0;                  // including earlier processes
+  u64 last_checkpoint_cpu_ns_ = 0;  // the driver's CPU time when the search was last saved
   SearchDriver driver_;
 };
 

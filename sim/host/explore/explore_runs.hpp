@@ -84,24 +84,24 @@ class Strategy {
 
   /// Called before the first item. Prints an error and returns an exit code if the strategy cannot
   /// explore this scenario.
-  virtual std::optional<Exit> prepare(const ExploreState& explored) = 0;
+  virtual std::optional<Exit> prepare(const ExploreState& search_state) = 0;
   /// How many items there are. Not called for an endless strategy.
   [[nodiscard]] virtual u64 items() const { return 0; }
   /// How many runs an item counts as in --budget-runs.
   [[nodiscard]] virtual u64 runs_per_item() const { return 1; }
   /// Starts a batch at item `next`, and returns its exclusive end. count() has seen all earlier
   /// items.
-  virtual u64 begin_batch(const ExploreState& /*explored*/) { return UINT64_MAX; }
+  virtual u64 begin_batch(const ExploreState& /*search_state*/) { return UINT64_MAX; }
 
   /// Tries an item, in a worker process. What it returns goes to count().
-  [[nodiscard]] virtual ItemResult try_item(const ExploreState& explored, u64 item,
+  [[nodiscard]] virtual ItemResult run_item(const ExploreState& search_state, u64 item,
                                             const BeforeRunCallback& before_run) const = 0;
   /// Adds up what an item returned, in the order of items.
   virtual void count(const ItemResult& result) = 0;
 
   // These format the final report.
-  [[nodiscard]] virtual std::string headline(const ExploreState& explored) const = 0;
-  virtual void summarize(const ExploreState& explored, const ExploreOutcome& end,
+  [[nodiscard]] virtual std::string headline(const ExploreState& search_state) const = 0;
+  virtual void summarize(const ExploreState& search_state, const ExploreOutcome& end,
                          Summary& line) const = 0;
 
  private:

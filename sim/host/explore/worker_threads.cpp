@@ -14,19 +14,19 @@ namespace snowflk::host {
 namespace {
 
 struct RunningPiece {
-  AbortableCall escape;
+  AbortableCall abortable;
   std::string assertion;
 };
 
 RunningPiece& running_piece() {
-  thread_local RunningPiece only;
-  return only;
+  thread_local RunningPiece instance;
+  return instance;
 }
 
 void abandon_piece(const AssertInfo& info) {
-  if (!running_piece().escape.is_running()) return;
+  if (!running_piece().abortable.is_running()) return;
   running_piece().assertion = fmt::format("{} ({}:{})", info.expression, info.file, info.line);
-  running_piece().escape.abandon();
+  running_piece().abortable.abandon();
 }
 
 }  // namespace
@@ -39,17 +39,17 @@ sim::exhaustive::Workers worker_threads(u32 jobs) {
     const auto work_until_done = [&] {
       for (u64 claimed = next++; claimed < pieces; claimed = next++) {
         const auto piece = static_cast<u32>(claimed);
-        if (running_piece().escape.run([&] { work(piece); })) continue;
+        if (running_piece().abortable.run([&] { work(piece); })) continue;
         next = pieces;  // All earlier pieces have started, and no further one will.
         const std::lock_guard lock{mutex};
         failed.push_back({.piece = piece, .assertion = running_piece().assertion});
       }
     };
-    const AssertHandler before = set_assert_handler(abandon_piece);
+    const AssertHandler previous_handler = set_assert_handler(abandon_piece);
     std::vector<std::jthread> threads;
     for (u32 job = 0; job < jobs; ++job) threads.emplace_back(work_until_done);
     for (std::jthread& thread : threads) thread.join();
-    set_assert_handler(before);
+    set_assert_handler(previous_handler);
     return failed;
   };
 }

@@ -67,16 +67,16 @@ std::optional<FileError> read_corpora(const std::string& directory, Corpus& corp
 
 CorpusWriter::CorpusWriter(std::string directory, const Corpus& known)
     : directory_(std::move(directory)) {
-  for (const sim::hunt::Recipe& recipe : known) known_.insert(print(recipe));
+  for (const sim::hunt::Recipe& recipe : known) known_entries_.insert(print(recipe));
 }
 
 bool CorpusWriter::save(const Corpus& worlds) {
   if (directory_.empty()) return true;
   for (const sim::hunt::Recipe& recipe : worlds) {
-    if (known_.insert(print(recipe)).second) added_.push_back(recipe);
+    if (known_entries_.insert(print(recipe)).second) new_entries_.push_back(recipe);
   }
-  if (added_.empty()) return true;
-  const std::string text = corpus_text(added_);
+  if (new_entries_.empty()) return true;
+  const std::string text = corpus_text(new_entries_);
   const std::string path = fmt::format("{}/{:016x}.corpus", directory_, hash64(as_bytes(text), 0));
   std::error_code ignored;  // A leftover checkpoint is harmless: it only has duplicates.
   if (path == path_ && std::filesystem::exists(path, ignored)) return true;

@@ -39,8 +39,8 @@ class CorpusWriter {
 
  private:
   std::string directory_;
-  std::set<std::string> known_;
-  Corpus added_;
+  std::set<std::string> known_entries_;
+  Corpus new_entries_;
   std::string path_;  // empty: nothing has been written
 };
 

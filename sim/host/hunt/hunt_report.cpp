@@ -27,50 +27,51 @@ struct FailureFiles {
 void shrink_failure(const Target& target, const std::string& stem, u32 jobs, FailureFiles& files) {
   constexpr u64 kShrinkRuns = 20'000;
   const auto failed = load_run(target, files.scenario, "");
-  if (!failed || StopSignals::asked()) return;
-  InteractiveSearchContext effort{target, jobs};
-  const auto failure = sim::search::first_failure(failed->loaded.scenario, failed->seed, effort);
-  if (effort.stopped()) return;
+  if (!failed || StopSignals::was_requested()) return;
+  InteractiveSearchContext context{target, jobs};
+  const auto failure = sim::search::first_failure(failed->loaded.scenario, failed->seed, context);
+  if (context.stopped()) return;
   if (failure.none()) {
     return print_error(files.scenario + " passes when rerun, so it is not deterministic");
   }
   ShrunkFile file{stem + ".min.json", failure, *failed};
-  const auto minimal = shrink_into(file, *failed, failure, kShrinkRuns, effort);
-  effort.clear();
+  const auto minimal = shrink_to_file(file, *failed, failure, kShrinkRuns, context);
+  context.clear();
   if (!minimal) return print_error(minimal.error().message);
   if (file.last()) files.shrunk = file.path();
-  if (StopSignals::asked()) return;  // Writing the report has no time limit.
-  if (write_shrunk_report(stem + ".html", *failed, file, failure, *minimal, effort)) {
+  if (StopSignals::was_requested()) return;  // Writing the report has no time limit.
+  if (write_shrunk_report(stem + ".html", *failed, file, failure, *minimal, context)) {
     files.page = stem + ".html";
   }
 }
 
 /// The scenario is printed before it is shrunk, because that may take minutes.
-FailureFiles save_failure_group(const Target& target, const sim::hunt::HuntTarget& subject,
-                                const FailureGroup& group, bool shrinks, SearchDriver& driver) {
+FailureFiles save_failure_group(const Target& target, const sim::hunt::HuntTarget& hunt_target,
+                                const FailureGroup& group, bool should_shrink,
+                                SearchDriver& driver) {
   const auto print_line = [&](const std::string& line) { driver.print_text(line + '\n'); };
   print_line(fmt::format("run {}{}: {} does not hold: {}", group.run,
                          group.count == 1 ? "" : fmt::format(" and {} more", group.count - 1),
                          group.violation.property, group.violation.sentence));
-  driver.print_text(target.system().notes_on(group.violation));
+  driver.print_text(target.system().violation_notes(group.violation));
   FailureFiles files;
   if (!driver.saves_failures()) return files;
-  const std::string stem = stem_of(group);
-  const auto saved = driver.save_failure(stem + ".json", scenario_text(subject, group.first));
+  const std::string stem = failure_file_stem(group);
+  const auto saved = driver.save_failure(stem + ".json", scenario_text(hunt_target, group.first));
   if (!saved) {
     print_error(saved.error().message);
     return files;
   }
   files.scenario = *saved;
-  const std::string twice = fmt::format(" --seeds {0}..{0} --twice 100%", group.first.seed);
-  print_line(fmt::format("to repeat it: {}{}",
-                         sim_command_line(target, "run " + shell_quote(files.scenario)),
-                         exit_of_violation(group.violation) == Exit::nondeterminism ? twice : ""));
+  const std::string rerun_flags = fmt::format(" --seeds {0}..{0} --twice 100%", group.first.seed);
+  print_line(fmt::format(
+      "to repeat it: {}{}", sim_command_line(target, "run " + shell_quote(files.scenario)),
+      exit_of_violation(group.violation) == Exit::nondeterminism ? rerun_flags : ""));
   // Do not shrink hangs (every attempt would time out) or nondeterminism (attempts are unreliable).
-  const bool is_unshrinkable = group.violation.rule == sim::kHangs ||
+  const bool is_unshrinkable = group.violation.rule == sim::kHangRule ||
                                group.violation.rule.contains("of processor time") ||
                                group.violation.kind == sim::ViolationKind::nondeterminism;
-  if (shrinks && !is_unshrinkable) {
+  if (should_shrink && !is_unshrinkable) {
     shrink_failure(target, driver.failure_path(stem), driver.options().jobs, files);
   }
   if (!files.shrunk.empty()) {
@@ -89,7 +90,7 @@ void write_hunt_counts(const Target& target, const sim::hunt::Tally& tally,
   for (const sim::hunt::Signal signal : sim::hunt::kSignals) {
     json.member(name_of(signal), tally.states[static_cast<std::size_t>(signal)]);
   }
-  write_reached(target, tally.named, json.end_object());
+  write_coverage_hits(target, tally.named, json.end_object());
   json.key("methods").begin_array();
   for (const auto& method : tally.methods) {
     json.begin_object().member("name", method.name).member("protocol", method.nodes->json_protocol);
@@ -103,8 +104,8 @@ void write_hunt_counts(const Target& target, const sim::hunt::Tally& tally,
 
 }  // namespace
 
-Exit report_hunt(const Target& target, const sim::hunt::HuntTarget& subject, SearchDriver& driver,
-                 const sim::hunt::Tally& tally, bool shrinks) {
+Exit report_hunt(const Target& target, const sim::hunt::HuntTarget& hunt_target,
+                 SearchDriver& driver, const sim::hunt::Tally& tally, bool should_shrink) {
   Summary line;
   trace::JsonWriter& json = line.json();
   write_hunt_counts(target, tally, json);
@@ -112,14 +113,15 @@ Exit report_hunt(const Target& target, const sim::hunt::HuntTarget& subject, Sea
   json.key("failures").begin_array();
   const u64 failed = driver.summary().failed;
   for (const FailureGroup& group : tally.failures) {
-    const FailureFiles files = save_failure_group(target, subject, group, shrinks, driver);
+    const FailureFiles files =
+        save_failure_group(target, hunt_target, group, should_shrink, driver);
     log_failure(
         {print(group.first), group.violation.property,
          fmt::format("{}\n{}\n{}", group.violation.sentence, files.scenario, files.shrunk)});
     json.begin_object()
         .member("property", group.violation.property)
         .member("sentence", group.violation.sentence)
-        .member("notes", target.system().notes_on(group.violation));
+        .member("notes", target.system().violation_notes(group.violation));
     json.member("run", group.run).member("count", group.count).member("world", print(group.first));
     json.member("file", files.scenario)
         .member("shrunk", files.shrunk)
@@ -127,10 +129,10 @@ Exit report_hunt(const Target& target, const sim::hunt::HuntTarget& subject, Sea
         .end_object();
   }
   json.end_array();
-  driver.print_text(reached_lines(target, tally.named));
+  driver.print_text(coverage_hit_lines(target, tally.named));
   line.text("runs", tally.runs).text("failed", failed).text("causes", tally.failures.size());
   line.text("states", tally.all_states()).text("kept", tally.kept.size());
-  const Exit exit = driver.finish(line.words(scope_summary(subject.scope)), false);
+  const Exit exit = driver.finish(line.words(scope_summary(hunt_target.scope)), false);
   if (driver.interrupted()) {
     print_error(failed == 0
                     ? "a signal has stopped the hunt"

@@ -8,7 +8,7 @@
 namespace snowflk::host {
 
 /// Returns the exit code of the hunt.
-Exit report_hunt(const Target& target, const sim::hunt::HuntTarget& subject, SearchDriver& driver,
-                 const sim::hunt::Tally& tally, bool shrinks);
+Exit report_hunt(const Target& target, const sim::hunt::HuntTarget& hunt_target,
+                 SearchDriver& driver, const sim::hunt::Tally& tally, bool should_shrink);
 
 }  // namespace snowflk::host

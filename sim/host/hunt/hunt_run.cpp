@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::chrono::seconds kCorpusSaveInterval{3};
 
-sim::hunt::CoverageReport report_of(const sim::SeedResult& result) {
+sim::hunt::CoverageReport coverage_report_of(const sim::SeedResult& result) {
   if (result.status == sim::RunStatus::finished) {
     return unpack<sim::hunt::CoverageReport>(result.text);
   }
@@ -23,19 +23,19 @@ sim::hunt::CoverageReport report_of(const sim::SeedResult& result) {
   return report;
 }
 
-sim::hunt::Executor executor_of(SearchDriver& driver, const sim::hunt::HuntTarget& subject,
-                                bool with_digests, const SearchDriver::Status& status) {
+sim::hunt::Executor make_executor(SearchDriver& driver, const sim::hunt::HuntTarget& subject,
+                                  bool with_digests, const SearchDriver::Status& status) {
   const auto run = [=, &driver](std::span<const sim::hunt::Recipe> recipes,
                                 sim::hunt::CoverageMap& reached,
-                                const sim::hunt::Executor::Take& take) {
+                                const sim::hunt::Executor::Take& on_report) {
     const auto work = [&](u64 at) {
       return pack(run_with_coverage(subject, recipes[at], reached, with_digests));
     };
     const auto emit = [&](const sim::SeedResult& result) {
-      sim::hunt::CoverageReport report = report_of(result);
+      sim::hunt::CoverageReport report = coverage_report_of(result);
       driver.record(report.violation ? exit_of_violation(*report.violation) : Exit::pass);
       driver.record(report.evidence);
-      return take(result.seed, report);
+      return on_report(result.seed, report);
     };
     return recipes.empty() || driver.run_batch({0, recipes.size() - 1}, work, emit, status);
   };
@@ -46,8 +46,8 @@ void announce_failure(const sim::hunt::HuntTarget& subject, const sim::hunt::Fai
                       SearchDriver& driver) {
   driver.clear_status();
   if (driver.saves_failures()) {
-    const auto saved =
-        driver.save_failure(stem_of(group) + ".json", scenario_text(subject, group.first));
+    const auto saved = driver.save_failure(failure_file_stem(group) + ".json",
+                                           scenario_text(subject, group.first));
     if (!saved) print_error(saved.error().message);
   }
   print_error(fmt::format("run {} breaks {}; its corpus entry is: {}", group.run,
@@ -56,7 +56,7 @@ void announce_failure(const sim::hunt::HuntTarget& subject, const sim::hunt::Fai
 
 }  // namespace
 
-std::string stem_of(const sim::hunt::FailureGroup& group) {
+std::string failure_file_stem(const sim::hunt::FailureGroup& group) {
   const u64 hash = hash64(as_bytes(print(group.first) + group.violation.sentence), 0);
   return fmt::format("snowflk-hunt-{:08x}", static_cast<u32>(hash));
 }
@@ -66,11 +66,11 @@ sim::hunt::Tally run_hunt(SearchDriver& driver, const sim::hunt::HuntTarget& sub
   options.seed = driver.shard_seed(options.seed);
   const Budget budget = driver.options().budget;
   sim::hunt::Tally tally;
-  std::size_t announced = 0;
+  std::size_t reported_failures = 0;
   std::chrono::nanoseconds next_save = kCorpusSaveInterval;
   const auto checkpoint = [&] {
-    for (; options.keeps_going && announced < tally.failures.size(); ++announced) {
-      announce_failure(subject, tally.failures[announced], driver);
+    for (; options.keeps_going && reported_failures < tally.failures.size(); ++reported_failures) {
+      announce_failure(subject, tally.failures[reported_failures], driver);
     }
     if (driver.elapsed() < next_save) return;
     // After an error the interval grows, so that the messages do not flood the output.
@@ -85,7 +85,7 @@ sim::hunt::Tally run_hunt(SearchDriver& driver, const sim::hunt::HuntTarget& sub
                        tally.failures.size(), left);
   };
   // Only a hunt without a time limit is repeatable, and needs digests.
-  hunt(executor_of(driver, subject, !budget, status), options, tally);
+  hunt(make_executor(driver, subject, !budget, status), options, tally);
   driver.clear_status();
   return tally;
 }
@@ -95,35 +95,37 @@ Exit write_minimized_corpus(const std::string& file, const sim::hunt::HuntTarget
   if (worlds.empty()) {
     return fail_with("--distil: there is no world for these nodes; run a hunt with --corpus first");
   }
-  if (!can_write_in(std::filesystem::absolute(file).parent_path())) return Exit::environment;
+  if (!ensure_writable_directory(std::filesystem::absolute(file).parent_path())) {
+    return Exit::environment;
+  }
   Corpus replaced;
   if (std::error_code error; std::filesystem::is_regular_file(file, error) &&
                              parse_corpus(file, read_file(file).value_or("unreadable"), replaced)) {
     return fail_with(fmt::format("--distil: {} is not a corpus, so it is not overwritten", file));
   }
-  SearchDriver driver{kDistilPolicy, {.jobs = jobs}};
+  SearchDriver driver{kCorpusMinimizationPolicy, {.jobs = jobs}};
   const auto status = [&] {
     return fmt::format("running {} worlds, {}s", worlds.size(),
                        driver.elapsed() / std::chrono::seconds{1});
   };
-  const auto made = distil(executor_of(driver, subject, false, status), worlds);
+  const auto minimized = distil(make_executor(driver, subject, false, status), worlds);
   driver.clear_status();
-  if (!made) {
+  if (!minimized) {
     print_error("not all worlds were run, so no corpus was written");
     return driver.interrupted() ? Exit::unfinished : Exit::environment;
   }
   Summary line;
-  line.add("worlds", fmt::format("{}/{}", made->corpus.size(), worlds.size()));
-  for (std::size_t at = 0; at < made->of.size(); ++at) {
+  line.add("worlds", fmt::format("{}/{}", minimized->corpus.size(), worlds.size()));
+  for (std::size_t at = 0; at < minimized->of.size(); ++at) {
     line.add(name_of(sim::hunt::kSignals[at]),
-             fmt::format("{}/{}", made->states[at], made->of[at]));
+             fmt::format("{}/{}", minimized->states[at], minimized->of[at]));
   }
-  const std::string text = corpus_text(made->corpus) + "# " + line.line(false) + '\n';
+  const std::string text = corpus_text(minimized->corpus) + "# " + line.line(false) + '\n';
   if (!save_file(file, text)) return Exit::environment;
-  if (!made->failures.empty()) {
+  if (!minimized->failures.empty()) {
     print_error(
         fmt::format("{} of the worlds failed and were kept; a hunt with this --corpus shows how",
-                    made->failures.size()));
+                    minimized->failures.size()));
   }
   return driver.finish(line, true);
 }

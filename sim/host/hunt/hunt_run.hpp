@@ -13,7 +13,7 @@ sim::hunt::Tally run_hunt(SearchDriver& driver, const sim::hunt::HuntTarget& sub
                           sim::hunt::HuntOptions options, CorpusWriter& corpus);
 
 /// The base name of a failure's files, from a hash of its world and its message.
-std::string stem_of(const sim::hunt::FailureGroup& group);
+std::string failure_file_stem(const sim::hunt::FailureGroup& group);
 
 /// Minimizes the corpus `worlds` by coverage, writes the result to `file`, and prints a summary.
 Exit write_minimized_corpus(const std::string& file, const sim::hunt::HuntTarget& subject,

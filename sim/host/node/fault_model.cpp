@@ -16,25 +16,26 @@ u32 parse_node_count(const Json& value, std::string_view name) {
 
 stores::Survives parse_fault_model(const Json& fault_model) {
   if (!fault_model.is_object()) throw_invalid_value(fault_model, "\"survives\"", "an object");
-  allow_keys(fault_model, {"down", "down_for_good", "restarts", "loss", "reordering", "duplicates",
-                           "pauses", "clock_jumps", "drift_ppm", "delay", "served_within"});
-  const auto take = [&](const char* key, auto& member, auto read) {
+  reject_unknown_keys(fault_model,
+                      {"down", "down_for_good", "restarts", "loss", "reordering", "duplicates",
+                       "pauses", "clock_jumps", "drift_ppm", "delay", "served_within"});
+  const auto read_field = [&](const char* key, auto& member, auto read) {
     if (fault_model.contains(key)) member = read(fault_model[key], fmt::format("\"{}\"", key));
   };
   stores::Survives survives;
-  take("down", survives.down, parse_node_count);
-  take("down_for_good", survives.down_for_good, parse_node_count);
-  take("restarts", survives.restarts, expect_bool);
-  take("loss", survives.loss, expect_bool);
-  take("reordering", survives.reordering, expect_bool);
-  take("duplicates", survives.duplicates, expect_bool);
-  take("pauses", survives.pauses, expect_bool);
-  take("clock_jumps", survives.clock_jumps, expect_bool);
-  take("drift_ppm", survives.drift_ppm, [](const Json& value, std::string_view name) {
+  read_field("down", survives.down, parse_node_count);
+  read_field("down_for_good", survives.down_for_good, parse_node_count);
+  read_field("restarts", survives.restarts, expect_bool);
+  read_field("loss", survives.loss, expect_bool);
+  read_field("reordering", survives.reordering, expect_bool);
+  read_field("duplicates", survives.duplicates, expect_bool);
+  read_field("pauses", survives.pauses, expect_bool);
+  read_field("clock_jumps", survives.clock_jumps, expect_bool);
+  read_field("drift_ppm", survives.drift_ppm, [](const Json& value, std::string_view name) {
     return static_cast<u32>(expect_number(value, name, stores::Survives{}.drift_ppm));
   });
-  take("delay", survives.delay, expect_duration);
-  take("served_within", survives.served_within, expect_duration);
+  read_field("delay", survives.delay, expect_duration);
+  read_field("served_within", survives.served_within, expect_duration);
   return survives;
 }
 

@@ -13,12 +13,12 @@
 namespace snowflk::host::program {
 namespace {
 
-constexpr std::size_t kShownBytes = 100;
+constexpr std::size_t kExcerptBytes = 100;
 
 [[noreturn]] void throw_invalid_json(std::string_view line, const sim::ExactJsonError& error) {
   using Kind = sim::ExactJsonError::Kind;
-  const std::string shown = sim::printable(line, kShownBytes);
-  const std::string token = sim::printable(error.token, kShownBytes);
+  const std::string excerpt = sim::printable(line, kExcerptBytes);
+  const std::string token = sim::printable(error.token, kExcerptBytes);
   switch (error.kind) {
     case Kind::syntax: break;
     case Kind::too_deep:
@@ -29,17 +29,17 @@ constexpr std::size_t kShownBytes = 100;
           fmt::format("writes the number {}, which is too large (use a string)", token)};
     case Kind::conflicting_key:
       throw NodeProtocolError{
-          fmt::format(R"(writes two different values for the key "{}" in `{}`)", token, shown)};
+          fmt::format(R"(writes two different values for the key "{}" in `{}`)", token, excerpt)};
   }
   throw NodeProtocolError{fmt::format(
-      "prints `{}`, which is not a JSON object (other text belongs on standard error)", shown)};
+      "prints `{}`, which is not a JSON object (other text belongs on standard error)", excerpt)};
 }
 
 }  // namespace
 
 void throw_invalid_value(const Json& value, std::string_view name, std::string_view wanted) {
   throw NodeProtocolError{fmt::format("writes {} as {}, which must be {}",
-                                      sim::printable(sim::dump_exact_json(value), kShownBytes),
+                                      sim::printable(sim::dump_exact_json(value), kExcerptBytes),
                                       name, wanted)};
 }
 
@@ -50,13 +50,13 @@ Json parse_json_object(std::string_view line) {
   if (!object->is_object()) throw_invalid_json(line.substr(0, end), {});
   if (end != std::string_view::npos) {
     throw NodeProtocolError{fmt::format("prints `{}` as a second line{}",
-                                        sim::printable(line.substr(end + 1), kShownBytes),
+                                        sim::printable(line.substr(end + 1), kExcerptBytes),
                                         kOneLinePerInputHint)};
   }
   return std::move(*object);
 }
 
-void allow_keys(const Json& object, std::initializer_list<std::string_view> keys) {
+void reject_unknown_keys(const Json& object, std::initializer_list<std::string_view> keys) {
   for (auto member = object.begin(); member != object.end(); ++member) {
     if (std::ranges::count(keys, member.key()) != 0) continue;
     throw_invalid_value(member.key(), "a key", fmt::format("one of {}", fmt::join(keys, ", ")));
@@ -66,13 +66,14 @@ void allow_keys(const Json& object, std::initializer_list<std::string_view> keys
 const Json& expect_member(const Json& object, std::string_view key) {
   const auto found = object.find(key);
   if (found != object.end()) return *found;
-  throw NodeProtocolError{fmt::format(
-      "writes {} without \"{}\"", sim::printable(sim::dump_exact_json(object), kShownBytes), key)};
+  throw NodeProtocolError{fmt::format("writes {} without \"{}\"",
+                                      sim::printable(sim::dump_exact_json(object), kExcerptBytes),
+                                      key)};
 }
 
-u64 expect_number(const Json& value, std::string_view name, u64 most) {
-  if (value.is_number_unsigned() && value.get<u64>() <= most) return value.get<u64>();
-  throw_invalid_value(value, name, fmt::format("an integer from 0 to {}", most));
+u64 expect_number(const Json& value, std::string_view name, u64 max_value) {
+  if (value.is_number_unsigned() && value.get<u64>() <= max_value) return value.get<u64>();
+  throw_invalid_value(value, name, fmt::format("an integer from 0 to {}", max_value));
 }
 
 u32 expect_node_id(const Json& value, std::string_view name) {

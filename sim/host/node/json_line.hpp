@@ -30,9 +30,9 @@ inline constexpr const char* kOneLinePerInputHint =
 
 /// Parses one JSON object. Use sim::dump_exact_json() to print its values without loss.
 Json parse_json_object(std::string_view line);
-void allow_keys(const Json& object, std::initializer_list<std::string_view> keys);
+void reject_unknown_keys(const Json& object, std::initializer_list<std::string_view> keys);
 const Json& expect_member(const Json& object, std::string_view key);
-u64 expect_number(const Json& value, std::string_view name, u64 most = (u64{1} << 53) - 1);
+u64 expect_number(const Json& value, std::string_view name, u64 max_value = (u64{1} << 53) - 1);
 u32 expect_node_id(const Json& value, std::string_view name);
 bool expect_bool(const Json& value, std::string_view name);
 /// Reads a number of microseconds.

@@ -23,18 +23,18 @@
 namespace snowflk::host::program {
 namespace {
 
-constexpr int kSignalled = 128;
+constexpr int kSignalExitBase = 128;
 constexpr int kNotExecutable = 126;
 constexpr int kNotFound = 127;
 /// One poll uses up at most this much of the timeout, so that suspending this process does not make
 /// the child look hung.
-constexpr int kSliceMs = 100;
+constexpr int kPollSliceMs = 100;
 
-int code_of(int status) {
-  return WIFSIGNALED(status) ? kSignalled + WTERMSIG(status) : WEXITSTATUS(status);
+int exit_code_of_status(int status) {
+  return WIFSIGNALED(status) ? kSignalExitBase + WTERMSIG(status) : WEXITSTATUS(status);
 }
 
-[[noreturn]] void become_shell(const char* command, pid_t supervisor) {
+[[noreturn]] void exec_shell(const char* command, pid_t supervisor) {
   ::setpgid(0, 0);
   sim::exit_with_parent(supervisor);
   std::signal(SIGPIPE, SIG_DFL);
@@ -46,7 +46,7 @@ int code_of(int status) {
 }
 
 /// REQUIRES: all signals are blocked.
-[[noreturn]] void become_supervisor(const char* command, pid_t parent, std::array<int, 3> files) {
+[[noreturn]] void run_supervisor(const char* command, pid_t parent, std::array<int, 3> files) {
   ::setsid();  // A signal for the parent's group must not hit the supervisor.
   ::prctl(PR_SET_PDEATHSIG, SIGHUP);
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
@@ -57,7 +57,7 @@ int code_of(int status) {
   const pid_t supervisor = ::getpid();
   const pid_t shell = ::fork();
   if (shell < 0) ::_exit(kNotExecutable);
-  if (shell == 0) become_shell(command, supervisor);
+  if (shell == 0) exec_shell(command, supervisor);
   ::setpgid(shell, shell);
   ::closefrom(0);
   sigset_t all;
@@ -69,18 +69,18 @@ int code_of(int status) {
   ::kill(-shell, SIGKILL);
   while (::waitpid(-shell, nullptr, 0) > 0) {
   }
-  ::_exit(code_of(status));
+  ::_exit(exit_code_of_status(status));
 }
 
 /// Appends to `text`, and returns the result of read(2).
 ssize_t read_into(int file, std::string& text) {
   std::array<char, 64 << 10> buffer;  // NOLINT(cppcoreguidelines-pro-type-member-init)
-  const ssize_t got = ::read(file, buffer.data(), buffer.size());
-  if (got > 0) text.append(buffer.data(), static_cast<std::size_t>(got));
-  return got;
+  const ssize_t bytes_read = ::read(file, buffer.data(), buffer.size());
+  if (bytes_read > 0) text.append(buffer.data(), static_cast<std::size_t>(bytes_read));
+  return bytes_read;
 }
 
-void close_once(int& file) {
+void close_if_open(int& file) {
   if (file >= 0) ::close(std::exchange(file, -1));
 }
 
@@ -98,10 +98,10 @@ LineProcess::LineProcess(const std::string& command) : parent_(::getpid()) {
       ::pipe2(errors, O_CLOEXEC) == 0) {
     supervisor_ = ::fork();
   }
-  if (supervisor_ == 0) become_supervisor(command.c_str(), parent_, {in[0], out[1], errors[1]});
+  if (supervisor_ == 0) run_supervisor(command.c_str(), parent_, {in[0], out[1], errors[1]});
   const int error = errno;
   ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  for (int file : {in[0], out[1], errors[1]}) close_once(file);
+  for (int file : {in[0], out[1], errors[1]}) close_if_open(file);
   stdin_fd_ = in[1];
   stdout_fd_ = out[0];
   stderr_fd_ = errors[0];
@@ -122,25 +122,26 @@ int LineProcess::end() {
     }
   }
   supervisor_ = -1;
-  for (int* file : {&stdin_fd_, &stdout_fd_, &stderr_fd_}) close_once(*file);
-  return code_of(status);
+  for (int* file : {&stdin_fd_, &stdout_fd_, &stderr_fd_}) close_if_open(*file);
+  return exit_code_of_status(status);
 }
 
 void LineProcess::send_input() {
   if (input_.empty()) return;
-  const ssize_t written = ::write(stdin_fd_, input_.data() + sent_, input_.size() - sent_);
-  if (written > 0) sent_ += static_cast<std::size_t>(written);
-  if (sent_ < input_.size() && (written >= 0 || errno != EPIPE)) return;
+  const ssize_t written =
+      ::write(stdin_fd_, input_.data() + bytes_sent_, input_.size() - bytes_sent_);
+  if (written > 0) bytes_sent_ += static_cast<std::size_t>(written);
+  if (bytes_sent_ < input_.size() && (written >= 0 || errno != EPIPE)) return;
   input_.clear();
-  sent_ = 0;
+  bytes_sent_ = 0;
 }
 
 void LineProcess::drain_stderr() {
   while (stderr_fd_ >= 0 && stderr_bytes_ <= kLineBytesMax) {
-    const ssize_t got = read_into(stderr_fd_, stderr_tail_);
-    if (got == 0) close_once(stderr_fd_);
-    if (got <= 0) return;
-    stderr_bytes_ += static_cast<std::size_t>(got);
+    const ssize_t bytes_read = read_into(stderr_fd_, stderr_tail_);
+    if (bytes_read == 0) close_if_open(stderr_fd_);
+    if (bytes_read <= 0) return;
+    stderr_bytes_ += static_cast<std::size_t>(bytes_read);
     if (stderr_bytes_ > kStderrBytesMax) {
       stderr_tail_.replace(0, stderr_tail_.size() - kStderrBytesMax, "...");
     }
@@ -155,17 +156,18 @@ void LineProcess::fail(sim::Violation violation) {
 /// A process closes its files a moment before its exit code is known.
 std::string LineProcess::describe_exit() {
   constexpr int kExitWaitMs = 2000;
-  siginfo_t ended{};
-  for (int ms = 0; ms < kExitWaitMs && ended.si_pid == 0; ++ms) {
+  siginfo_t exit_info{};
+  for (int ms = 0; ms < kExitWaitMs && exit_info.si_pid == 0; ++ms) {
     ::poll(nullptr, 0, 1);
-    ::waitid(P_PID, static_cast<id_t>(supervisor_), &ended, WEXITED | WNOHANG | WNOWAIT);
+    ::waitid(P_PID, static_cast<id_t>(supervisor_), &exit_info, WEXITED | WNOHANG | WNOWAIT);
     drain_stderr();
   }
-  if (ended.si_pid == 0) return "has closed its standard output";
+  if (exit_info.si_pid == 0) return "has closed its standard output";
   const int code = end();
   if (code == kNotFound) return "was not found (exit code 127)";
   if (code == kNotExecutable) return "cannot be executed (exit code 126)";
-  const char* const signal = code > kSignalled ? ::sigabbrev_np(code - kSignalled) : nullptr;
+  const char* const signal =
+      code > kSignalExitBase ? ::sigabbrev_np(code - kSignalExitBase) : nullptr;
   if (signal != nullptr) return fmt::format("was killed by SIG{}", signal);
   return fmt::format("exited with code {}", code);
 }
@@ -180,9 +182,9 @@ std::string_view LineProcess::exchange(Duration timeout) {
     send_input();
     // poll(2) checks in array order, so it sees all stderr output that preceded the reply.
     pollfd files[]{{stdout_fd_, POLLIN, 0}, {stderr_fd_, POLLIN, 0}, {stdin_fd_, POLLOUT, 0}};
-    ::poll(files, input_.empty() ? 2 : 3, kSliceMs);
+    ::poll(files, input_.empty() ? 2 : 3, kPollSliceMs);
     if (files[1].revents != 0) drain_stderr();
-    const std::size_t known = output_.size();
+    const std::size_t previous_size = output_.size();
     if (files[0].revents != 0 && read_into(stdout_fd_, output_) == 0) {
       fail(sim::fatal(describe_exit()));
     }
@@ -191,19 +193,19 @@ std::string_view LineProcess::exchange(Duration timeout) {
           fmt::format("writes more than {} MiB to standard {}", kLineBytesMax >> 20,
                       stderr_bytes_ > kLineBytesMax ? "error" : "output")));
     }
-    if (output_.find('\n', known) != std::string::npos) {
+    if (output_.find('\n', previous_size) != std::string::npos) {
       if (output_.ends_with('\n')) output_.pop_back();
       return output_;
     }
     const Clock::time_point before = std::exchange(last_poll, Clock::now());
     left = left - std::min(Duration{(last_poll - before) / std::chrono::nanoseconds{1}},
-                           milliseconds(kSliceMs));
+                           milliseconds(kPollSliceMs));
   }
   sim::Violation hang =
       sim::fatal(fmt::format("writes no complete line for {} (it hangs, or does not flush its "
                              "output, or needs a longer --node-timeout)",
                              print(timeout)));
-  hang.rule = sim::kHangs;
+  hang.rule = sim::kHangRule;
   fail(std::move(hang));
 }
 

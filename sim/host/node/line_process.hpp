@@ -48,7 +48,7 @@ class LineProcess {
   int stdout_fd_ = -1;
   int stderr_fd_ = -1;
   std::string input_;
-  std::size_t sent_ = 0;
+  std::size_t bytes_sent_ = 0;
   std::string output_;
   std::string stderr_tail_;
   std::size_t stderr_bytes_ = 0;

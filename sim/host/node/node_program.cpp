@@ -28,19 +28,21 @@ std::string canonical_greeting(Json greeting) {
 }  // namespace
 
 std::optional<NodeProgram>& node_program_instance() {
-  static std::optional<NodeProgram> only;
-  return only;
+  static std::optional<NodeProgram> instance;
+  return instance;
 }
 
 std::shared_ptr<NodeProcess> NodeProgram::process() {
-  const bool shares = !options_.process_per_start && isolated_starts_ == 0;
+  const bool shares_process = !options_.process_per_start && isolated_starts_ == 0;
   if (isolated_starts_ != 0) isolated_starts_ -= 1;
-  if (shares && shared_ && shared_->lines.is_usable()) return shared_;
+  if (shares_process && shared_process_ && shared_process_->lines.is_usable()) {
+    return shared_process_;
+  }
   const std::string move =
       options_.directory.empty() ? "" : "cd " + shell_quote(options_.directory) + " && ";
   auto started = std::make_shared<NodeProcess>(move + options_.command);
   exchange(started->lines, [&](const Json& greeting) { parse_greeting(greeting); });
-  if (shares) shared_ = started;
+  if (shares_process) shared_process_ = started;
   return started;
 }
 
@@ -57,7 +59,7 @@ void NodeProgram::parse_greeting(const Json& greeting) {
   if (const Json kind = greeting.value("kind", Json("raft")); kind == "store") {
     store_ = parse_store_greeting(greeting);
   } else if (kind == "raft") {
-    allow_keys(greeting, {"protocol", "kind", "messages", "survives"});
+    reject_unknown_keys(greeting, {"protocol", "kind", "messages", "survives"});
     const Json fault_model = greeting.value("survives", Json{});
     if (!fault_model.is_null() && fault_model != Json::object()) {
       survives_ = parse_fault_model(fault_model);
@@ -75,18 +77,18 @@ void NodeProgram::parse_greeting(const Json& greeting) {
 }
 
 void NodeProgram::exchange(LineProcess& process,
-                           const std::function<void(const Json&)>& take) const {
+                           const std::function<void(const Json&)>& on_reply) const {
   constexpr std::size_t kErrorBytesMax = 300;
   const auto line = process.exchange(options_.timeout);
   try {
     const Json answer = parse_json_object(line);
     const auto error = answer.find("error");
-    if (error == answer.end()) return take(answer);
+    if (error == answer.end()) return on_reply(answer);
     const std::string text = sim::printable(expect_string(*error, "\"error\""), kErrorBytesMax);
     throw sim::NodeFailure{sim::fatal("fails with `" + text + '`'), process.printed()};
-  } catch (const NodeProtocolError& wrong) {
+  } catch (const NodeProtocolError& protocol_error) {
     process.end();  // Requests and replies may be out of step now.
-    throw sim::NodeFailure{sim::interface_violation(wrong.what()), process.printed()};
+    throw sim::NodeFailure{sim::interface_violation(protocol_error.what()), process.printed()};
   }
 }
 
@@ -100,13 +102,13 @@ ProgramNode::~ProgramNode() {
 }
 
 void ProgramNode::send_request(std::string_view members,
-                               const std::function<void(const Json&)>& take) {
+                               const std::function<void(const Json&)>& on_reply) {
   const u64 step = ++process_->steps;
   process_->lines.input() +=
       fmt::format("{{\"step\":{},\"node\":{},{}}}\n", step, number_, members);
   program_.exchange(process_->lines, [&](const Json& answer) {
     if (const auto echo = answer.find("step"); echo != answer.end() && *echo == step) {
-      return take(answer);
+      return on_reply(answer);
     }
     throw NodeProtocolError{std::string{"writes a line without the \"step\" of its input"} +
                             kOneLinePerInputHint};

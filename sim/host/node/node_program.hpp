@@ -28,12 +28,12 @@ class NodeProgram {
   /// Returns the process for a starting node. Spawns it and reads its greeting if necessary.
   std::shared_ptr<NodeProcess> process();
   /// Nodes that start from now on get a new process.
-  void renew() { shared_.reset(); }
+  void renew() { shared_process_.reset(); }
   /// The next `count` starts each get their own process.
   void isolate_starts(u32 count) { isolated_starts_ = count; }
-  /// Sends the input of `process`, and gives the answer to `take`, which may throw
+  /// Sends the input of `process`, and gives the answer to `on_reply`, which may throw
   /// NodeProtocolError.
-  void exchange(LineProcess& process, const std::function<void(const Json&)>& take) const;
+  void exchange(LineProcess& process, const std::function<void(const Json&)>& on_reply) const;
   /// The message types declared in the greeting. REQUIRES: process() has returned.
   [[nodiscard]] const std::vector<std::string>& messages() const { return messages_; }
   /// The store declared in the greeting; null if the program is a Raft implementation.
@@ -51,7 +51,7 @@ class NodeProgram {
   std::vector<std::string> messages_;
   std::optional<AnyStore> store_;
   std::optional<stores::Survives> survives_;
-  std::shared_ptr<NodeProcess> shared_;
+  std::shared_ptr<NodeProcess> shared_process_;
   u32 isolated_starts_ = 0;
 };
 
@@ -69,9 +69,9 @@ class ProgramNode {
   /// Whether the process is unusable: it died while serving another node, or was inherited by
   /// fork().
   [[nodiscard]] bool is_lost() const { return !process_->lines.is_usable(); }
-  /// Sends one input and passes the reply to `take`. `members` are its JSON fields other than
+  /// Sends one input and passes the reply to `on_reply`. `members` are its JSON fields other than
   /// "step" and "node". REQUIRES: !is_lost().
-  void send_request(std::string_view members, const std::function<void(const Json&)>& take);
+  void send_request(std::string_view members, const std::function<void(const Json&)>& on_reply);
   /// The program's standard error during the last call.
   [[nodiscard]] const std::string& printed() const { return process_->lines.printed(); }
 

@@ -19,7 +19,7 @@ using protocol::Host;
 using Microseconds = std::chrono::microseconds;
 
 // Commands are sent as "key=value", percent-encoded except for letters, digits, dots and dashes.
-std::string escaped(std::string_view bytes) {
+std::string percent_encode(std::string_view bytes) {
   std::string text;
   for (const char c : bytes) {
     const auto byte = static_cast<unsigned char>(c);
@@ -29,7 +29,7 @@ std::string escaped(std::string_view bytes) {
   return text;
 }
 
-std::string unescaped(std::string_view text) {
+std::string percent_decode(std::string_view text) {
   std::string bytes;
   for (std::size_t at = 0; at < text.size(); ++at) {
     auto byte = static_cast<unsigned char>(text[at]);
@@ -43,16 +43,16 @@ std::string unescaped(std::string_view text) {
 }
 
 std::string text_of_command(std::string_view command) {
-  const auto call = sim::register_call_in(as_bytes(command));
-  return call ? escaped(call->key) + '=' + escaped(call->value.value_or("")) : "";
+  const auto call = sim::parse_register_call(as_bytes(command));
+  return call ? percent_encode(call->key) + '=' + percent_encode(call->value.value_or("")) : "";
 }
 
 std::string parse_log_command(const Json& value) {
   const std::string_view text = expect_string(value, "a command");
   if (text.empty()) return {};
-  const std::size_t sign = text.find('=');
-  const std::string key = unescaped(text.substr(0, sign));
-  const std::string written = unescaped(text.substr(sign + 1));
+  const std::size_t equals_position = text.find('=');
+  const std::string key = percent_decode(text.substr(0, equals_position));
+  const std::string written = percent_decode(text.substr(equals_position + 1));
   std::vector<std::byte> command;
   if (!kv::encode_command(std::array<std::string_view, 3>{"SET", key, written}, command) ||
       text_of_command(as_text(command)) != text) {
@@ -84,7 +84,7 @@ protocol::Role parse_raft_role(const Json& value) {
   throw_invalid_value(value, "\"role\"", "follower, pre_candidate, candidate or leader");
 }
 
-void perform(const Json& call, Host& host) {
+void execute_raft_call(const Json& call, Host& host) {
   if (is_call(call, "send", "TO, NAME, BODY")) {
     const u32 to = expect_node_id(call[1], "the receiver");
     host.send(to, expect_string(call[2], "the name of a message"), sim::dump_exact_json(call[3]));
@@ -154,14 +154,14 @@ class ProgramServer final : public AnyServer {
     node_.send_request(
         fmt::format(R"("type":"{}","now":{},"random":{}{})", type, host.now() / Microseconds{1},
                     host.random(u64{1} << 53), members),
-        [&](const Json& answer) { take(answer, host); });
+        [&](const Json& answer) { handle_reply(answer, host); });
   }
 
-  void take(const Json& answer, Host& host) {
-    allow_keys(answer,
-               {"step", "do", "role", "term", "vote", "commit", "leader", "log", "progress"});
+  void handle_reply(const Json& answer, Host& host) {
+    reject_unknown_keys(
+        answer, {"step", "do", "role", "term", "vote", "commit", "leader", "log", "progress"});
     read_progress(answer.value("progress", Json{}), host.settings().nodes);
-    if (const auto change = answer.find("log"); change != answer.end()) change_log(*change);
+    if (const auto change = answer.find("log"); change != answer.end()) apply_log_change(*change);
     status_ = {
         .role = parse_raft_role(expect_member(answer, "role")),
         .term = expect_number(expect_member(answer, "term"), "\"term\""),
@@ -169,7 +169,9 @@ class ProgramServer final : public AnyServer {
         .last_index = log_.size(),
         .commit_index = expect_number(expect_member(answer, "commit"), "\"commit\""),
         .leader = answer.contains("leader") ? expect_node_id(answer["leader"], "\"leader\"") : 0};
-    for (const Json& call : expect_list(expect_member(answer, "do"), "\"do\"")) perform(call, host);
+    for (const Json& call : expect_list(expect_member(answer, "do"), "\"do\"")) {
+      execute_raft_call(call, host);
+    }
   }
 
   void read_progress(const Json& rows, u32 nodes) {
@@ -188,7 +190,7 @@ class ProgramServer final : public AnyServer {
     }
   }
 
-  void change_log(const Json& change) {
+  void apply_log_change(const Json& change) {
     if (change.is_null()) return;
     if (!change.is_array() || change.size() != 2 || change[0] == 0) {
       throw_invalid_value(change, "\"log\"", "[FIRST, ENTRIES], with indexes that begin at 1");

@@ -35,34 +35,34 @@ stores::Fields parse_display_fields(const Json& object) {
   return fields;
 }
 
-void perform_for_store(const Json& call, stores::Host& host) {
-  const auto is = std::bind_front(is_call, std::cref(call));
+void execute_store_call(const Json& call, stores::Host& host) {
+  const auto matches = std::bind_front(is_call, std::cref(call));
   const auto name = [&] {
     return expect_string(call[1], "the first argument of " + call[0].get<std::string>());
   };
   const auto request = [&] { return expect_number(call[1], "the id of a request"); };
-  if (is("send", "TO, NAME, BODY")) {
+  if (matches("send", "TO, NAME, BODY")) {
     return host.send(expect_node_id(call[1], "the receiver"),
                      expect_string(call[2], "the name of a message"),
                      sim::dump_exact_json(call[3]));
   }
-  if (is("set_timer", "NAME, AFTER")) {
+  if (matches("set_timer", "NAME, AFTER")) {
     return host.set_timer(name(), expect_duration(call[2], "a time"));
   }
-  if (is("cancel_timer", "NAME")) return host.cancel_timer(name());
-  if (is("write", "NAME, VALUE")) {
+  if (matches("cancel_timer", "NAME")) return host.cancel_timer(name());
+  if (matches("write", "NAME, VALUE")) {
     return static_cast<void>(host.write(name(), sim::dump_exact_json(call[2])));
   }
-  if (is("remove", "NAME")) return static_cast<void>(host.remove(name()));
-  if (is("reply", "ID, RESULT")) return host.reply(request(), parse_store_result(call[2]));
-  if (is("not_done", "ID, NODE")) {
+  if (matches("remove", "NAME")) return static_cast<void>(host.remove(name()));
+  if (matches("reply", "ID, RESULT")) return host.reply(request(), parse_store_result(call[2]));
+  if (matches("not_done", "ID, NODE")) {
     return host.not_done(request(), expect_node_id(call[2], "a node"));
   }
-  if (is("agree", "NAME, VALUE")) return host.agree(name(), sim::dump_exact_json(call[2]));
-  if (is("fail", "TEXT")) return host.fail(name());
-  if (is("reached", "NAME")) return host.reached(name());
-  if (is("show", "LABEL, FIELDS")) return host.show(name(), parse_display_fields(call[2]));
-  if (is("recovering", "BOOLEAN")) return host.recovering(expect_bool(call[1], "recovering"));
+  if (matches("agree", "NAME, VALUE")) return host.agree(name(), sim::dump_exact_json(call[2]));
+  if (matches("fail", "TEXT")) return host.fail(name());
+  if (matches("reached", "NAME")) return host.reached(name());
+  if (matches("show", "LABEL, FIELDS")) return host.show(name(), parse_display_fields(call[2]));
+  if (matches("recovering", "BOOLEAN")) return host.recovering(expect_bool(call[1], "recovering"));
   throw_invalid_value(call[0], "the name of a call",
                       "send, set_timer, cancel_timer, write, remove, reply, not_done, agree, fail, "
                       "reached, show or recovering");
@@ -118,9 +118,9 @@ class ProgramStoreNode final : public AnyStoreNode {
         fmt::format(R"("type":"{}","now":{},"random":{},{})", type, host.now() / kTimeUnit,
                     host.random(u64{1} << 53), members),
         [&](const Json& answer) {
-          allow_keys(answer, {"step", "do"});
+          reject_unknown_keys(answer, {"step", "do"});
           for (const Json& call : expect_list(expect_member(answer, "do"), "\"do\"")) {
-            perform_for_store(call, host);
+            execute_store_call(call, host);
           }
         });
   }
@@ -135,7 +135,8 @@ std::unique_ptr<AnyStoreNode> start_store_node(stores::Host& host, const stores:
 }  // namespace
 
 AnyStore parse_store_greeting(const Json& greeting) {
-  allow_keys(greeting, {"protocol", "kind", "messages", "operations", "survives", "states"});
+  reject_unknown_keys(greeting,
+                      {"protocol", "kind", "messages", "operations", "survives", "states"});
   AnyStore store{.start = start_store_node};
   const Json& operations = expect_member(greeting, "operations");
   std::set<std::string> names;

@@ -33,7 +33,7 @@ std::string describe_message_body(std::string_view /*name*/, std::string_view by
   return text;
 }
 
-void renew_process() { node_program_instance()->renew(); }
+void discard_shared_process() { node_program_instance()->renew(); }
 
 /// Gives only the first few node starts their own process. That is enough to expose global state,
 /// and spawning a process can cost as much as a whole run.
@@ -44,13 +44,13 @@ void isolate_nodes(bool enabled) {
 
 OrExit<AnyProtocol> open_program(const ProgramOptions& options) {
   NodeProgram& program = node_program_instance().emplace(options);
-  std::at_quick_exit(renew_process);  // Reaps the program when a worker exits.
+  std::at_quick_exit(discard_shared_process);  // Reaps the program when a worker exits.
   try {
     program.process();
   } catch (const sim::NodeFailure& failure) {
     print_error(fmt::format("--node: `{}` gives no valid greeting: it {}",
                             sim::printable(options.command), failure.violation.sentence));
-    fmt::print(stderr, "{}", sim::last_errors(failure.printed));
+    fmt::print(stderr, "{}", sim::format_stderr_tail(failure.printed));
     return std::unexpected(Exit::usage);
   }
   return AnyProtocol{.name = "the program",
@@ -58,7 +58,7 @@ OrExit<AnyProtocol> open_program(const ProgramOptions& options) {
                      .start = start_raft,
                      .describe = describe_message_body,
                      .command = options.command,
-                     .renew = renew_process,
+                     .renew = discard_shared_process,
                      .store = program.store(),
                      .survives = program.survives(),
                      .isolate = options.process_per_start ? nullptr : isolate_nodes};
@@ -84,7 +84,7 @@ Exit run_with_program(const Target& target, ProgramOptions& arguments, const Act
   }
   const auto raft = program::open_program(arguments);
   if (!raft) return raft.error();
-  if (const auto wrong = sim::invalid(*raft)) return fail_with("--node: " + *wrong);
+  if (const auto problem = sim::invalid(*raft)) return fail_with("--node: " + *problem);
   const UserCode code{*raft, std::move(words)};
   return action(code.target());
 }

@@ -14,16 +14,16 @@ namespace snowflk::host {
 namespace {
 
 /// Whether the scenario needs the key-value store although it parses for any state machine.
-bool needs_keys(const sim::scenario::Scenario& scenario) {
+bool needs_key_value_store(const sim::scenario::Scenario& scenario) {
   using sim::scenario::Subject;
-  const auto of_values = [](const sim::scenario::ScenarioExpectation& expectation) {
+  const auto checks_value = [](const sim::scenario::ScenarioExpectation& expectation) {
     return expectation.subject == Subject::value || expectation.subject == Subject::value_at;
   };
   const auto* workload = scenario.file.find("workload");
   if (workload != nullptr && workload->find("value_bytes") != nullptr) return true;
-  return !scenario.start.empty() || std::ranges::any_of(scenario.expect, of_values) ||
+  return !scenario.start.empty() || std::ranges::any_of(scenario.expect, checks_value) ||
          std::ranges::any_of(scenario.script, [&](const sim::scenario::Step& step) {
-           return std::ranges::any_of(step.claims(), of_values);
+           return std::ranges::any_of(step.claims(), checks_value);
          });
 }
 
@@ -32,7 +32,7 @@ bool needs_keys(const sim::scenario::Scenario& scenario) {
 bool can_run(const Target& target, const EmbeddedFile& bundled) {
   if (target.user_type() == nullptr) return true;
   const auto scenario = sim::scenario::parse(bundled.text, *target.service);
-  return scenario && !needs_keys(*scenario);
+  return scenario && !needs_key_value_store(*scenario);
 }
 
 std::expected<std::string, FileError> read_file_or_bundled(const Target& target,

@@ -34,14 +34,14 @@ class ChromeFile final : public RunFile {
   void event(const sim::World& world, const sim::StepRecord& record) override {
     if (failed()) return;
     const u64 at = static_cast<u64>(record.at.value) / 1000;
-    const bool arrives = std::holds_alternative<sim::FrameDelivered>(record.what);
+    const bool is_delivery = std::holds_alternative<sim::FrameDelivered>(record.what);
     const u64 cause = record.cause.value;
-    if (arrives && cause != 0 && cause < places_.size()) {
-      flow("s", places_[cause], record.event.value);
-      flow("f", {.at = at, .node = record.node}, record.event.value);
+    if (is_delivery && cause != 0 && cause < event_positions_.size()) {
+      write_flow_event("s", event_positions_[cause], record.event.value);
+      write_flow_event("f", {.at = at, .node = record.node}, record.event.value);
     }
-    places_.resize(record.event.value + 1);
-    places_[record.event.value] = {.at = at, .node = record.node};
+    event_positions_.resize(record.event.value + 1);
+    event_positions_[record.event.value] = {.at = at, .node = record.node};
     trace::JsonWriter json{buffer()};
     json.begin_object()
         .member("name", sim::page::event_title(record))
@@ -53,7 +53,7 @@ class ChromeFile final : public RunFile {
     json.key("args").begin_object().member("text", sim::page::event_text(world, record));
     json.member("event", record.event.value).end_object().end_object();
     buffer() += ",\n";
-    drain();
+    flush_if_full();
   }
   void finish(const CompletedRun& run) override {
     trace::JsonWriter json{buffer()};
@@ -63,20 +63,20 @@ class ChromeFile final : public RunFile {
   }
 
  private:
-  struct Place {
+  struct EventPosition {
     u64 at = 0;
     NodeId node;
   };
-  void flow(std::string_view phase, const Place& place, u64 id) {
+  void write_flow_event(std::string_view phase, const EventPosition& position, u64 id) {
     trace::JsonWriter json{buffer()};
     json.begin_object().member("name", "message").member("cat", "message").member("ph", phase);
     if (phase == "f") json.member("bp", "e");
-    json.member("id", id).member("ts", place.at).member("pid", place.node.value);
+    json.member("id", id).member("ts", position.at).member("pid", position.node.value);
     json.member("tid", 1).end_object();
     buffer() += ",\n";
   }
 
-  std::vector<Place> places_;  // by event
+  std::vector<EventPosition> event_positions_;  // by event
 };
 
 /// Two lines per event, with vector clocks. ShiViz reads the file's first line as the event regex
@@ -91,30 +91,31 @@ class ShivizFile final : public RunFile {
     if (failed()) return;
     Clock& clock = clocks_[record.node.value];
     const u64 cause = record.cause.value;
-    if (std::holds_alternative<sim::FrameDelivered>(record.what) && cause < at_event_.size()) {
+    if (std::holds_alternative<sim::FrameDelivered>(record.what) &&
+        cause < clock_by_event_.size()) {
       for (std::size_t at = 0; at < clock.size(); ++at) {
-        clock[at] = std::max(clock[at], at_event_[cause][at]);
+        clock[at] = std::max(clock[at], clock_by_event_[cause][at]);
       }
     }
     clock[record.node.value] += 1;
-    at_event_.resize(record.event.value + 1);
-    at_event_[record.event.value] = clock;
-    std::string known;
+    clock_by_event_.resize(record.event.value + 1);
+    clock_by_event_[record.event.value] = clock;
+    std::string clock_json;
     for (u32 id = 0; id < clock.size(); ++id) {
       if (clock[id] == 0) continue;
-      known +=
-          fmt::format("{}\"{}\":{}", known.empty() ? "" : ", ", actor_name(NodeId{id}), clock[id]);
+      clock_json += fmt::format("{}\"{}\":{}", clock_json.empty() ? "" : ", ",
+                                actor_name(NodeId{id}), clock[id]);
     }
     const std::string text = sim::page::event_text(world, record);
     buffer() += fmt::format("{}{}{}\n{} {{{}}}\n", sim::page::event_title(record),
-                            text.empty() ? "" : ": ", text, actor_name(record.node), known);
-    drain();
+                            text.empty() ? "" : ": ", text, actor_name(record.node), clock_json);
+    flush_if_full();
   }
 
  private:
   using Clock = std::array<u32, sim::kNodesMax + 1>;
   std::array<Clock, sim::kNodesMax + 1> clocks_{};
-  std::vector<Clock> at_event_;
+  std::vector<Clock> clock_by_event_;
 };
 
 /// A sequence diagram with arrows for messages and notes for other events. GitHub can render it.
@@ -128,7 +129,7 @@ class MermaidFile final : public RunFile {
     }
   }
   void event(const sim::World& world, const sim::StepRecord& record) override {
-    const std::string text = plain(sim::page::event_text(world, record));
+    const std::string text = sanitize(sim::page::event_text(world, record));
     if (failed() || record.node.nobody()) return;
     if (const auto* frame = std::get_if<sim::FrameDelivered>(&record.what)) {
       std::string title = sim::page::event_title(record);
@@ -138,12 +139,12 @@ class MermaidFile final : public RunFile {
     } else if (!text.empty()) {
       buffer() += fmt::format("  Note over n{}: {}\n", record.node.value, text);
     }
-    drain();
+    flush_if_full();
   }
 
  private:
   /// Mermaid ends a line at ';' and '#', and reads HTML.
-  static std::string plain(std::string text) {
+  static std::string sanitize(std::string text) {
     std::ranges::replace_if(
         text, [](char c) { return c == ';' || c == '#' || c == '<' || c == '>' || c == '&'; }, ',');
     return text;

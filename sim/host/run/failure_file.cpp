@@ -22,12 +22,12 @@ namespace snowflk::host {
 
 std::string file_name_of(const LoadedScenario& loaded, u64 seed) {
   std::string stem = std::filesystem::path{loaded.name}.stem().string();
-  const std::string of_seed = fmt::format("-seed{}", seed);
-  if (!stem.starts_with("snowflk-")) return fmt::format("snowflk-{}{}", stem, of_seed);
-  const std::size_t at = stem.rfind(of_seed);
+  const std::string seed_suffix = fmt::format("-seed{}", seed);
+  if (!stem.starts_with("snowflk-")) return fmt::format("snowflk-{}{}", stem, seed_suffix);
+  const std::size_t at = stem.rfind(seed_suffix);
   const std::string_view after =
-      at == std::string::npos ? "-" : std::string_view{stem}.substr(at + of_seed.size());
-  return after.empty() || after.starts_with('.') ? stem : stem + of_seed;
+      at == std::string::npos ? "-" : std::string_view{stem}.substr(at + seed_suffix.size());
+  return after.empty() || after.starts_with('.') ? stem : stem + seed_suffix;
 }
 
 namespace {
@@ -35,12 +35,14 @@ namespace {
 /// Stops a run after a given number of events.
 class EventLimit final : public sim::scenario::Watcher {
  public:
-  explicit EventLimit(u64 events) : left_(events) {}
-  void event(const sim::World&, const sim::StepRecord&) override { left_ -= left_ > 0 ? 1 : 0; }
-  [[nodiscard]] bool goes_on() const override { return left_ > 0; }
+  explicit EventLimit(u64 events) : events_left_(events) {}
+  void event(const sim::World&, const sim::StepRecord&) override {
+    events_left_ -= events_left_ > 0 ? 1 : 0;
+  }
+  [[nodiscard]] bool goes_on() const override { return events_left_ > 0; }
 
  private:
-  u64 left_;
+  u64 events_left_;
 };
 
 /// How many events a trace has.
@@ -52,25 +54,26 @@ u64 count_trace_events(const std::string& trace) {
 
 /// Runs `seed` in a worker, into the file that `open` creates there. The text of a finished result
 /// is the packed run, or empty if the file could not be written.
-std::optional<sim::SeedResult> rerun_into(const LoadedScenario& loaded, u64 seed,
-                                          const std::function<std::unique_ptr<RunFile>()>& open,
-                                          sim::scenario::Watcher* extra_watcher = nullptr) {
+std::optional<sim::SeedResult> rerun_to_file(const LoadedScenario& loaded, u64 seed,
+                                             const std::function<std::unique_ptr<RunFile>()>& open,
+                                             sim::scenario::Watcher* extra_watcher = nullptr) {
   const auto work = [&] {
     RunFiles files;
     files.push_back(open());
-    CompletedRun again;
-    return run_into_files(loaded, seed, files, extra_watcher, again) ? pack(again) : std::string{};
+    CompletedRun rerun;
+    return run_and_write_files(loaded, seed, files, extra_watcher, rerun) ? pack(rerun)
+                                                                          : std::string{};
   };
   return sim::run_isolated(work, [] { return !StopSignals::grace_period_expired(); });
 }
 
 /// Renames a complete temporary file to `path`, or removes an incomplete one. Returns true if
 /// renamed.
-bool publish(const std::string& temporary, const std::string& path, bool whole) {
-  std::error_code error{whole ? move_to_backup(path) : 0, std::generic_category()};
-  if (whole && !error) std::filesystem::rename(temporary, path, error);
+bool rename_or_discard(const std::string& temporary, const std::string& path, bool is_complete) {
+  std::error_code error{is_complete ? move_to_backup(path) : 0, std::generic_category()};
+  if (is_complete && !error) std::filesystem::rename(temporary, path, error);
   if (error) print_error(fmt::format("{}: cannot be written: {}", path, error.message()));
-  if (whole && !error) return true;
+  if (is_complete && !error) return true;
   std::remove(temporary.c_str());
   return false;
 }
@@ -85,8 +88,9 @@ bool write_html_report(const LoadedScenario& loaded, u64 seed, const std::string
   // The rerun lacks the user's property, so stop at the event where it failed.
   if (!end && !loaded.scenario.checked) end.emplace(run.result.events);
   const auto open = [&] { return page_file(path, &run); };
-  const auto done = rerun_into(loaded, seed, open, end ? &*end : nullptr);
-  return done && done->status == sim::RunStatus::finished && !done->text.empty();
+  const auto worker_result = rerun_to_file(loaded, seed, open, end ? &*end : nullptr);
+  return worker_result && worker_result->status == sim::RunStatus::finished &&
+         !worker_result->text.empty();
 }
 
 bool write_failure_trace(const LoadedScenario& loaded, const std::string& path, CompletedRun& run) {
@@ -94,24 +98,24 @@ bool write_failure_trace(const LoadedScenario& loaded, const std::string& path, 
   const bool crashed = !run.crash.empty();
   const std::string temporary = temporary_name(path);
   const auto open = [&] { return trace_file(temporary, crashed ? Flush::each : Flush::when_full); };
-  const auto done = rerun_into(loaded, seed, open);
-  const bool finished = done && done->status == sim::RunStatus::finished;
-  const auto again = finished && !done->text.empty()
-                         ? std::optional{unpack<CompletedRun>(done->text)}
+  const auto worker_result = rerun_to_file(loaded, seed, open);
+  const bool finished = worker_result && worker_result->status == sim::RunStatus::finished;
+  const auto rerun = finished && !worker_result->text.empty()
+                         ? std::optional{unpack<CompletedRun>(worker_result->text)}
                          : std::nullopt;
   // The rerun recovered from the crash in user code, so its result has more detail.
-  if (crashed && again && exit_of(*again) == Exit::assertion) {
-    run.result = again->result;
+  if (crashed && rerun && exit_of(*rerun) == Exit::assertion) {
+    run.result = rerun->result;
     run.crash.clear();
   }
-  const bool whole = run.crash.empty() ? again.has_value() : done && !finished;
-  if (!publish(temporary, path, whole)) return false;
+  const bool is_complete = run.crash.empty() ? rerun.has_value() : worker_result && !finished;
+  if (!rename_or_discard(temporary, path, is_complete)) return false;
   run.failure_file = path;
   const std::string page = std::filesystem::path{path}.replace_extension(".html").string();
   if (write_html_report(loaded, seed, page, run)) run.page = page;
-  if (again && again->result.digest != run.result.digest &&
-      property_of(run) != sim::scenario::kDigestsDiffer) {
-    run.difference = sim::scenario::digest_mismatch(run.result, again->result.digest);
+  if (rerun && rerun->result.digest != run.result.digest &&
+      property_of(run) != sim::scenario::kDigestMismatchProperty) {
+    run.difference = sim::scenario::digest_mismatch(run.result, rerun->result.digest);
   }
   return true;
 }

@@ -15,37 +15,39 @@ class HtmlReportFile final : public RunFile {
       : RunFile(path, Writing::atomic), outcome_(outcome), lesson_(std::move(lesson)) {}
   void begin(const LoadedScenario& loaded, u64 seed) override {
     loaded_ = &loaded;
-    columns_.emplace(loaded.scenario, sim::scenario::run_options(loaded.scenario, seed).nodes);
+    collector_.emplace(loaded.scenario, sim::scenario::run_options(loaded.scenario, seed).nodes);
   }
   void event(const sim::World& world, const sim::StepRecord& record) override {
-    columns_->event(world, record);
+    collector_->event(world, record);
   }
-  void say(const sim::World& world, std::string_view text) override { columns_->say(world, text); }
-  void touched(const sim::World& world) override { columns_->touched(world); }
-  void ended(const sim::World& world) override { columns_->ended(world); }
-  void failed_in_probe(const sim::World* copy) override { columns_->failed_in_probe(copy); }
+  void say(const sim::World& world, std::string_view text) override {
+    collector_->say(world, text);
+  }
+  void touched(const sim::World& world) override { collector_->touched(world); }
+  void ended(const sim::World& world) override { collector_->ended(world); }
+  void failed_in_probe(const sim::World* copy) override { collector_->failed_in_probe(copy); }
   void finish(const CompletedRun& run) override {
     // Equal runs have equal reports, wherever and however fast they ran.
     CompletedRun shown = outcome_ == nullptr ? run : *outcome_;
     shown.wall_ns = 0;
     shown.failure_file.clear();
-    std::string about;
-    trace::JsonWriter json{about};
+    std::string metadata;
+    trace::JsonWriter json{metadata};
     json.begin_object()
         .member("story", loaded_->scenario.story)
         .key("run")
         .raw(json_object(*loaded_, shown));
     if (!lesson_.empty()) json.key("lesson").raw(lesson_);
     json.end_object();
-    const auto members = std::string_view{about}.substr(1, about.size() - 2);
-    buffer() += embed_run_in_html(columns_->finish(members));
+    const auto members = std::string_view{metadata}.substr(1, metadata.size() - 2);
+    buffer() += embed_run_in_html(collector_->finish(members));
   }
 
  private:
   const CompletedRun* outcome_;
   std::string lesson_;
   const LoadedScenario* loaded_ = nullptr;
-  std::optional<sim::page::ReportCollector> columns_;
+  std::optional<sim::page::ReportCollector> collector_;
 };
 
 }  // namespace

@@ -49,11 +49,12 @@ OrExit<u64> seed_option(const std::string& text, u64 fallback) {
   return *seed;
 }
 
-OrExit<LoadedScenario> load_text(const Target& target, const std::string& name, std::string text) {
+OrExit<LoadedScenario> load_scenario_text(const Target& target, const std::string& name,
+                                          std::string text) {
   auto scenario = sim::scenario::parse(text, *target.service, target.user_code);
   if (!scenario) return std::unexpected(fail_with(sim::scenario::describe(name, scenario.error())));
   if (std::string pinned = with_pinned_release(text, *scenario); pinned != text) {
-    return load_text(target, name, std::move(pinned));
+    return load_scenario_text(target, name, std::move(pinned));
   }
   return LoadedScenario{
       .name = name, .text = std::move(text), .scenario = *std::move(scenario), .target = target};
@@ -63,14 +64,14 @@ OrExit<LoadedScenario> load_scenario(const Target& target, const std::string& fi
   auto text = read_file_or_bundled(target, file);
   if (!text) return std::unexpected(fail_with(text.error()));
   const std::string_view first = std::string_view{*text}.substr(0, text->find('\n'));
-  std::string_view what;
-  if (sim::trace_file::parse_header(first)) what = "a trace";
-  if (text->starts_with(sim::journal::kJournalMagic)) what = "the journal of a server";
-  if (!what.empty()) {
-    return usage_error("{}: {}, not a scenario: {} sim replay {} runs it again", file, what,
+  std::string_view file_kind;
+  if (sim::trace_file::parse_header(first)) file_kind = "a trace";
+  if (text->starts_with(sim::journal::kJournalMagic)) file_kind = "the journal of a server";
+  if (!file_kind.empty()) {
+    return usage_error("{}: {}, not a scenario: {} sim replay {} runs it again", file, file_kind,
                        program_name(), shell_quote(file));
   }
-  return load_text(target, file, *std::move(text));
+  return load_scenario_text(target, file, *std::move(text));
 }
 
 // Defaults are left out of the text, because the hash of the text is part of a run's identity.
@@ -79,7 +80,7 @@ LoadedScenario swarm_scenario(const Target& target, sim::Mode mode, u32 generato
   mode = target.swarm_mode(mode);
   if (mode != sim::Mode::swarm) text += fmt::format(R"(, "mode": "{}")", name_of(mode));
   if (generator != sim::kGeneratorVersion) text += fmt::format(R"(, "generator": {})", generator);
-  auto loaded = load_text(target, "swarm", text + "}");
+  auto loaded = load_scenario_text(target, "swarm", text + "}");
   return *std::move(loaded);
 }
 

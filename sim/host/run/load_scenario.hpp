@@ -32,8 +32,9 @@ struct LoadedScenario {
 
 OrExit<LoadedScenario> load_scenario(const Target& target, const std::string& file);
 /// Loads `text` as if it were the file `name`.
-OrExit<LoadedScenario> load_text(const Target& target, const std::string& name, std::string text);
-/// The built-in scenario of `sim swarm`. REQUIRES: sim::draws(generator, mode).
+OrExit<LoadedScenario> load_scenario_text(const Target& target, const std::string& name,
+                                          std::string text);
+/// The built-in scenario of `sim swarm`. REQUIRES: sim::generator_supports(generator, mode).
 LoadedScenario swarm_scenario(const Target& target, sim::Mode mode, u32 generator);
 
 /// Sets or adds an integer member of a scenario file.

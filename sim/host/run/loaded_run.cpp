@@ -19,17 +19,18 @@ std::optional<sim::trace_file::TraceFooter> parse_trace_footer(std::string_view 
 
 }  // namespace
 
-OrExit<LoadedScenario> load_recorded(const Target& target, const std::string& file,
-                                     const sim::trace_file::Identity& identity) {
+OrExit<LoadedScenario> load_recorded_scenario(const Target& target, const std::string& file,
+                                              const sim::trace_file::Identity& identity) {
   if (identity.generator < 1 || identity.generator > sim::kGeneratorVersion) {
     return usage_error("{}: recorded by generator {}, this build has 1 to {}", file,
                        identity.generator, sim::kGeneratorVersion);
   }
-  auto loaded = load_text(target, identity.scenario, identity.scenario_text);
+  auto loaded = load_scenario_text(target, identity.scenario, identity.scenario_text);
   if (!loaded) return loaded;
   // A scenario without a generator version used the newest version of the recording build.
   loaded->scenario.generator = identity.generator;
-  if (loaded->scenario.swarm && !sim::draws(identity.generator, loaded->scenario.mode)) {
+  if (loaded->scenario.swarm &&
+      !sim::generator_supports(identity.generator, loaded->scenario.mode)) {
     return usage_error("{}: generator {} has no mode \"{}\"", file, identity.generator,
                        name_of(loaded->scenario.mode));
   }
@@ -45,7 +46,8 @@ OrExit<LoadedRun> load_run(const Target& target, const std::string& file, const 
   const std::string_view first = std::string_view{*text}.substr(0, text->find('\n'));
   auto identity = sim::trace_file::parse_header(first);
   if (!identity) identity = sim::trace_file::parse_header(first, sim::chain::kSchema);
-  const auto plain = sim::scenario::plain_json(*text);  // If that fails, load_text() says why.
+  const auto plain =
+      sim::scenario::plain_json(*text);  // If that fails, load_scenario_text() says why.
   const std::size_t begin = plain ? plain->find_first_not_of(" \t\r\n") : 0;
   if (!identity && plain && (begin == std::string::npos || (*plain)[begin] != '{')) {
     return std::unexpected(fail_with(file + ": neither a scenario, nor a trace, nor a chain file"));
@@ -54,13 +56,13 @@ OrExit<LoadedRun> load_run(const Target& target, const std::string& file, const 
     return usage_error("{}: it was recorded with seed {}; --seed is for scenarios only", file,
                        identity->seed);
   }
-  const auto ending = identity ? parse_trace_footer(*text) : std::nullopt;
-  auto loaded =
-      identity ? load_recorded(target, file, *identity) : load_text(target, file, *std::move(text));
+  const auto footer = identity ? parse_trace_footer(*text) : std::nullopt;
+  auto loaded = identity ? load_recorded_scenario(target, file, *identity)
+                         : load_scenario_text(target, file, *std::move(text));
   if (!loaded) return std::unexpected(loaded.error());
   const auto number = seed_option(seed, identity ? identity->seed : loaded->scenario.seed);
   if (!number) return std::unexpected(number.error());
-  return LoadedRun{.loaded = *std::move(loaded), .seed = *number, .recorded = ending};
+  return LoadedRun{.loaded = *std::move(loaded), .seed = *number, .recorded = footer};
 }
 
 }  // namespace snowflk::host

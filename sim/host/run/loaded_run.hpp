@@ -26,7 +26,7 @@ struct LoadedRun {
 OrExit<LoadedRun> load_run(const Target& target, const std::string& file, const std::string& seed);
 /// Loads the scenario in the first line of a trace or a chain file, or prints why this build cannot
 /// run it.
-OrExit<LoadedScenario> load_recorded(const Target& target, const std::string& file,
-                                     const sim::trace_file::Identity& identity);
+OrExit<LoadedScenario> load_recorded_scenario(const Target& target, const std::string& file,
+                                              const sim::trace_file::Identity& identity);
 
 }  // namespace snowflk::host

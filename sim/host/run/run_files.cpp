@@ -16,7 +16,7 @@
 namespace snowflk::host {
 namespace {
 
-constexpr std::size_t kDrainBytes = 256UL << 10;
+constexpr std::size_t kFlushThresholdBytes = 256UL << 10;
 
 /// A file with a header line that identifies the run and a footer line with its verdict.
 class FramedFile : public RunFile {
@@ -27,7 +27,7 @@ class FramedFile : public RunFile {
                                    sim::scenario::run_options(loaded.scenario, seed), schema_);
   }
   void finish(const CompletedRun& run) override {
-    sim::trace_file::append_footer(buffer(), ending_of(run));
+    sim::trace_file::append_footer(buffer(), trace_footer_of(run));
   }
 
  private:
@@ -42,7 +42,7 @@ class TraceFile final : public FramedFile {
     if (failed()) return;
     sim::trace_file::append_event(buffer(), record, world.digest());
     if (flush_ == Flush::each) flush();
-    drain();
+    flush_if_full();
   }
 
  private:
@@ -75,7 +75,7 @@ class TlaFile final : public RunFile {
   void event(const sim::World& world, const sim::StepRecord& record) override {
     if (failed() || !record.stepped) return;
     writer_->observe(world.view(record), record.cause.value);
-    drain();
+    flush_if_full();
   }
 
  private:
@@ -94,28 +94,28 @@ class HistoryFile final : public RunFile {
 /// Passes every call on to each watcher of a list.
 class Watchers final : public sim::scenario::Watcher {
  public:
-  void add(Watcher* watcher) { all_.push_back(watcher); }
+  void add(Watcher* watcher) { watchers_.push_back(watcher); }
   void event(const sim::World& world, const sim::StepRecord& record) override {
-    for (Watcher* each : all_) each->event(world, record);
+    for (Watcher* each : watchers_) each->event(world, record);
   }
   void say(const sim::World& world, std::string_view text) override {
-    for (Watcher* each : all_) each->say(world, text);
+    for (Watcher* each : watchers_) each->say(world, text);
   }
   void failed_in_probe(const sim::World* copy) override {
-    for (Watcher* each : all_) each->failed_in_probe(copy);
+    for (Watcher* each : watchers_) each->failed_in_probe(copy);
   }
   void touched(const sim::World& world) override {
-    for (Watcher* each : all_) each->touched(world);
+    for (Watcher* each : watchers_) each->touched(world);
   }
   void ended(const sim::World& world) override {
-    for (Watcher* each : all_) each->ended(world);
+    for (Watcher* each : watchers_) each->ended(world);
   }
   [[nodiscard]] bool goes_on() const override {
-    return std::ranges::all_of(all_, [](const Watcher* each) { return each->goes_on(); });
+    return std::ranges::all_of(watchers_, [](const Watcher* each) { return each->goes_on(); });
   }
 
  private:
-  std::vector<Watcher*> all_;
+  std::vector<Watcher*> watchers_;
 };
 
 }  // namespace
@@ -132,8 +132,8 @@ RunFile::~RunFile() {
   if (descriptor_ >= 0) ::close(descriptor_);
 }
 
-void RunFile::drain() {
-  if (buffer_.size() >= kDrainBytes) flush();
+void RunFile::flush_if_full() {
+  if (buffer_.size() >= kFlushThresholdBytes) flush();
 }
 
 void RunFile::flush() {
@@ -168,8 +168,8 @@ std::unique_ptr<RunFile> history_file(const std::string& path) {
   return std::make_unique<HistoryFile>(path);
 }
 
-bool run_into_files(const LoadedScenario& loaded, u64 seed, const RunFiles& files,
-                    sim::scenario::Watcher* extra_watcher, CompletedRun& run) {
+bool run_and_write_files(const LoadedScenario& loaded, u64 seed, const RunFiles& files,
+                         sim::scenario::Watcher* extra_watcher, CompletedRun& run) {
   Watchers watchers;
   if (extra_watcher != nullptr) watchers.add(extra_watcher);
   for (const auto& file : files) {

@@ -17,7 +17,7 @@ namespace snowflk::host {
 class RunFile : public sim::scenario::Watcher {
  public:
   /// A streamed file grows with the run, so a crash leaves the events before it. An atomic one
-  /// appears in close(), and must not call drain() or flush().
+  /// appears in close(), and must not call flush_if_full() or flush().
   enum class Writing : u8 { streamed, atomic };
 
   explicit RunFile(const std::string& path, Writing writing = Writing::streamed);
@@ -37,7 +37,7 @@ class RunFile : public sim::scenario::Watcher {
  protected:
   std::string& buffer() { return buffer_; }
   /// Writes the buffer out if it is large.
-  void drain();
+  void flush_if_full();
   void flush();
 
  private:
@@ -75,7 +75,7 @@ using RunFiles = std::vector<std::unique_ptr<RunFile>>;
 
 /// Runs `seed` with `files` and the optional `extra_watcher` as observers. Prints an error and
 /// returns false if a file could not be written. If one could not be created, nothing is run.
-bool run_into_files(const LoadedScenario& loaded, u64 seed, const RunFiles& files,
-                    sim::scenario::Watcher* extra_watcher, CompletedRun& run);
+bool run_and_write_files(const LoadedScenario& loaded, u64 seed, const RunFiles& files,
+                         sim::scenario::Watcher* extra_watcher, CompletedRun& run);
 
 }  // namespace snowflk::host

@@ -37,7 +37,7 @@ void write_faults(const LoadedScenario& loaded, const CompletedRun& run, trace::
   json.key("node").begin_object().members(options.node).end_object();
   json.key("came").begin_object();
   for (std::size_t at = 0; at < run.result.faults.size(); ++at) {
-    json.member(sim::scenario::fired_name(at), run.result.faults[at]);
+    json.member(sim::scenario::fault_counter_name(at), run.result.faults[at]);
   }
   json.end_object();
   json.end_object();
@@ -45,7 +45,7 @@ void write_faults(const LoadedScenario& loaded, const CompletedRun& run, trace::
 
 std::string notes_of(const LoadedScenario& loaded, const CompletedRun& run) {
   const auto& violation = run.difference ? run.difference : run.result.violation;
-  return violation ? loaded.target.system().notes_on(*violation) : "";
+  return violation ? loaded.target.system().violation_notes(*violation) : "";
 }
 
 /// The options with which a later build draws the same world from a seed.
@@ -66,11 +66,11 @@ sim::StateCounts with_unreached_states(const Target& target, sim::StateCounts re
 }  // namespace
 
 std::string shell_quote(std::string_view word) {
-  const auto plain = [](char c) {
+  const auto is_shell_safe = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
            std::string_view{"/._-+=:,@"}.find(c) != std::string_view::npos;
   };
-  if (!word.empty() && std::ranges::all_of(word, plain)) return std::string{word};
+  if (!word.empty() && std::ranges::all_of(word, is_shell_safe)) return std::string{word};
   std::string quoted = "'";
   for (const char c : word) quoted += c == '\'' ? std::string{"'\\''"} : std::string{c};
   return quoted + "'";
@@ -82,7 +82,8 @@ std::string sim_command_line(const Target& target, std::string_view words) {
   return line;
 }
 
-void write_reached(const Target& target, const sim::StateCounts& reached, trace::JsonWriter& json) {
+void write_coverage_hits(const Target& target, const sim::StateCounts& reached,
+                         trace::JsonWriter& json) {
   if (target.system().declared_states(target.user_code) == nullptr) return;
   json.key("reached").begin_array();
   for (const auto& [name, count] : with_unreached_states(target, reached)) {
@@ -91,17 +92,20 @@ void write_reached(const Target& target, const sim::StateCounts& reached, trace:
   json.end_array();
 }
 
-std::string reached_lines(const Target& target, const sim::StateCounts& reached) {
+std::string coverage_hit_lines(const Target& target, const sim::StateCounts& reached) {
   std::string reached_text;
-  std::string never;
+  std::string unreached_text;
   for (const auto& [name, count] : with_unreached_states(target, reached)) {
-    if (count == 0) never += (never.empty() ? "never reached: " : ", ") + sim::printable(name);
+    if (count == 0) {
+      unreached_text += (unreached_text.empty() ? "never reached: " : ", ") + sim::printable(name);
+    }
     if (count != 0) {
       reached_text += fmt::format("{}{} ({})", reached_text.empty() ? "reached: " : ", ",
                                   sim::printable(name), count);
     }
   }
-  return reached_text + (reached_text.empty() ? "" : "\n") + never + (never.empty() ? "" : "\n");
+  return reached_text + (reached_text.empty() ? "" : "\n") + unreached_text +
+         (unreached_text.empty() ? "" : "\n");
 }
 
 std::string_view verdict_of(const CompletedRun& run) {
@@ -130,7 +134,7 @@ std::string signature_of(const CompletedRun& run) {
 }
 
 bool hangs(const CompletedRun& run) {
-  return run.result.violation && run.result.violation->rule == sim::kHangs;
+  return run.result.violation && run.result.violation->rule == sim::kHangRule;
 }
 
 sim::Outcomes outcomes_of(const LoadedScenario& loaded, const CompletedRun& run) {
@@ -139,11 +143,11 @@ sim::Outcomes outcomes_of(const LoadedScenario& loaded, const CompletedRun& run)
                           property_of(run));
 }
 
-std::string sentence_of(const CompletedRun& run) {
+std::string failure_message_of(const CompletedRun& run) {
   if (!run.crash.empty()) return run.crash;
   if (run.difference) {
-    const bool lacks_causes =
-        run.difference->details.empty() && property_of(run) == sim::scenario::kDigestsDiffer;
+    const bool lacks_causes = run.difference->details.empty() &&
+                              property_of(run) == sim::scenario::kDigestMismatchProperty;
     return run.difference->sentence + (lacks_causes ? run.usual_causes : "");
   }
   return run.result.violation ? run.result.violation->sentence : std::string{};
@@ -221,10 +225,10 @@ std::string bisect_command(const LoadedScenario& loaded, const CompletedRun& run
 std::string failure_lines(const LoadedScenario& loaded, const CompletedRun& run) {
   if (exit_of(run) == Exit::pass) return {};
   if (exit_of(run) == Exit::usage) {
-    return fmt::format("{}: {} (seed {})\n", loaded.name, sentence_of(run), run.result.seed);
+    return fmt::format("{}: {} (seed {})\n", loaded.name, failure_message_of(run), run.result.seed);
   }
-  std::string lines = fmt::format("{} does not hold: {}\n{}", property_of(run), sentence_of(run),
-                                  notes_of(loaded, run));
+  std::string lines = fmt::format("{} does not hold: {}\n{}", property_of(run),
+                                  failure_message_of(run), notes_of(loaded, run));
   if (!run.failure_file.empty()) {
     const std::string file = shell_quote(run.failure_file);
     lines += fmt::format("its trace: {} ({})\n", run.failure_file,
@@ -233,7 +237,7 @@ std::string failure_lines(const LoadedScenario& loaded, const CompletedRun& run)
   }
   if (!run.page.empty()) lines += fmt::format("to look at it: open {}\n", shell_quote(run.page));
   if (const std::string command = bisect_command(loaded, run);
-      property_of(run) == sim::scenario::kDigestsDiffer && !command.empty()) {
+      property_of(run) == sim::scenario::kDigestMismatchProperty && !command.empty()) {
     lines += fmt::format("the first event and field that differ: {}\n", command);
   }
   return lines + fmt::format("to repeat it: {}\n", repro_command(loaded, run));
@@ -250,7 +254,7 @@ std::string json_object(const LoadedScenario& loaded, const CompletedRun& run) {
       .member("seed", run.result.seed)
       .member("verdict", verdict_of(run))
       .member("property", property_of(run))
-      .member("sentence", sentence_of(run))
+      .member("sentence", failure_message_of(run))
       .member("excuse", run.result.excuse)
       .member("missed", run.result.missed)
       .member("undecided", run.result.search_was_cut)
@@ -270,7 +274,7 @@ std::string json_object(const LoadedScenario& loaded, const CompletedRun& run) {
   if (!loaded.target.provides(RequiredTarget::our_raft)) {
     json.member("notes", notes_of(loaded, run)).member("waived", run.result.waived);
   }
-  write_reached(loaded.target, run.result.reached, json);
+  write_coverage_hits(loaded.target, run.result.reached, json);
   write_faults(loaded, run, json);
   write_evidence(run.result.evidence, json);
   json.key("properties").begin_object();
@@ -292,10 +296,10 @@ sim::trace_file::Identity identity_of(const LoadedScenario& loaded, u64 seed) {
                                    .seed = seed};
 }
 
-sim::trace_file::TraceFooter ending_of(const CompletedRun& run) {
+sim::trace_file::TraceFooter trace_footer_of(const CompletedRun& run) {
   return sim::trace_file::TraceFooter{.verdict = std::string{verdict_of(run)},
                                       .property = property_of(run),
-                                      .sentence = sentence_of(run),
+                                      .sentence = failure_message_of(run),
                                       .events = run.result.events,
                                       .digest = sim::trace_file::print(run.result.digest)};
 }
@@ -312,10 +316,10 @@ Exit report_single_run(const LoadedScenario& loaded, const CompletedRun& run, bo
   log_if_failed(loaded, run);
   const Exit exit =
       exit_of(run) == Exit::pass ? report_assessment(assess(run.result.evidence)) : exit_of(run);
-  Summary tested;
-  add_evidence(run.result.evidence, tested.words(" tested:"));
-  log_summary(tested.line(false) + '\n' + verdict_line(run));
-  if (!json && run.crash.empty()) out.line(tested.line(false));
+  Summary evidence_line;
+  add_evidence(run.result.evidence, evidence_line.words(" tested:"));
+  log_summary(evidence_line.line(false) + '\n' + verdict_line(run));
+  if (!json && run.crash.empty()) out.line(evidence_line.line(false));
   if (!json && !run.result.missed.empty()) {
     out.line("the run did not reach the situation under test: " + run.result.missed);
   }

@@ -36,7 +36,7 @@ std::string_view verdict_of(const CompletedRun& run);
 Exit exit_of(const CompletedRun& run);
 /// The name of the property that does not hold; empty on a pass.
 std::string property_of(const CompletedRun& run);
-std::string sentence_of(const CompletedRun& run);
+std::string failure_message_of(const CompletedRun& run);
 /// Equal for failures of one kind: the same property and rule, or the same assertion.
 std::string signature_of(const CompletedRun& run);
 /// Whether a call of the user's code did not return.
@@ -65,11 +65,12 @@ std::string result_lines(const LoadedScenario& loaded, const CompletedRun& run, 
 std::string json_object(const LoadedScenario& loaded, const CompletedRun& run);
 
 sim::trace_file::Identity identity_of(const LoadedScenario& loaded, u64 seed);
-sim::trace_file::TraceFooter ending_of(const CompletedRun& run);
+sim::trace_file::TraceFooter trace_footer_of(const CompletedRun& run);
 
 /// Reports how often a user's store hit each of its coverage points, including those never hit.
-void write_reached(const Target& target, const sim::StateCounts& reached, trace::JsonWriter& json);
-std::string reached_lines(const Target& target, const sim::StateCounts& reached);
+void write_coverage_hits(const Target& target, const sim::StateCounts& reached,
+                         trace::JsonWriter& json);
+std::string coverage_hit_lines(const Target& target, const sim::StateCounts& reached);
 
 /// Adds the run to the command's log if it has failed.
 void log_if_failed(const LoadedScenario& loaded, const CompletedRun& run);

@@ -10,12 +10,12 @@
 namespace snowflk::host {
 
 CompletedRun run_timed(const LoadedScenario& loaded, u64 seed, sim::scenario::Watcher* watcher,
-                       const sim::scenario::RunSettings& manner) {
+                       const sim::scenario::RunSettings& settings) {
   const CurrentReproCommand current{repro_command(loaded, seed)};
   start_user_code_watchdog();
   const auto begin = std::chrono::steady_clock::now();
   CompletedRun finished;
-  finished.result = sim::scenario::run(loaded.scenario, seed, watcher, manner);
+  finished.result = sim::scenario::run(loaded.scenario, seed, watcher, settings);
   finished.wall_ns =
       static_cast<u64>((std::chrono::steady_clock::now() - begin) / std::chrono::nanoseconds{1});
   finished.usual_causes = loaded.target.system().nondeterminism_hint();
@@ -29,10 +29,10 @@ CompletedRun run_with_crash_guard(const LoadedScenario& loaded, u64 seed,
 }
 
 RunSeed seed_runner(const LoadedScenario& loaded, bool with_fault_coverage) {
-  return [&loaded, with_fault_coverage](u64 seed, const sim::scenario::RunSettings& manner) {
-    if (!with_fault_coverage) return run_timed(loaded, seed, nullptr, manner);
-    sim::scenario::Ledger ledger;
-    CompletedRun run = run_timed(loaded, seed, &ledger, manner);
+  return [&loaded, with_fault_coverage](u64 seed, const sim::scenario::RunSettings& settings) {
+    if (!with_fault_coverage) return run_timed(loaded, seed, nullptr, settings);
+    sim::scenario::FaultCoverageCollector ledger;
+    CompletedRun run = run_timed(loaded, seed, &ledger, settings);
     run.ledger = ledger.counts();
     return run;
   };

@@ -8,7 +8,7 @@
 namespace snowflk::host {
 
 /// Runs one seed. Two calls for the same seed must have the same result, or the seed fails.
-using RunSeed = std::function<CompletedRun(u64 seed, const sim::scenario::RunSettings& manner)>;
+using RunSeed = std::function<CompletedRun(u64 seed, const sim::scenario::RunSettings& settings)>;
 
 /// Whether the run passed with an exemption from the convergence check, because the injected faults
 /// provably made recovery impossible.
@@ -19,7 +19,7 @@ bool is_undecided(const CompletedRun& run);
 
 /// Runs one seed in this process and measures the time.
 CompletedRun run_timed(const LoadedScenario& loaded, u64 seed, sim::scenario::Watcher* watcher,
-                       const sim::scenario::RunSettings& manner = {});
+                       const sim::scenario::RunSettings& settings = {});
 /// Like run_timed(), but recovers from a crash in user code. Only for single-run commands.
 CompletedRun run_with_crash_guard(const LoadedScenario& loaded, u64 seed,
                                   sim::scenario::Watcher* watcher);

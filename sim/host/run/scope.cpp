@@ -17,7 +17,7 @@ std::string scope_text(const sim::Scope& scope, const char* nodes, const char* s
   std::string text;
   if (scope.limits_size()) text += fmt::format("{}{}..{}", nodes, scope.nodes_min, scope.nodes_max);
   if (scope.stage != sim::Stage::everything) {
-    text.append(stage) += sim::kStageWords[static_cast<std::size_t>(scope.stage)];
+    text.append(stage) += sim::kStageNames[static_cast<std::size_t>(scope.stage)];
   }
   if (!scope.waived.empty()) text += fmt::format("{}{}", waived, fmt::join(scope.waived, ","));
   if (scope.time_scale != Duration{0}) text.append(time_scale) += snowflk::print(scope.time_scale);
@@ -27,7 +27,7 @@ std::string scope_text(const sim::Scope& scope, const char* nodes, const char* s
 /// Appends JSON `members`, each with a leading comma, to the scenario and reloads it.
 OrExit<LoadedScenario> with_members(const LoadedScenario& loaded, const std::string& members) {
   std::string text = sim::scenario::plain_json(loaded.text).value();  // Preserves line numbers.
-  return load_text(loaded.target, loaded.name, text.insert(text.rfind('}'), members));
+  return load_scenario_text(loaded.target, loaded.name, text.insert(text.rfind('}'), members));
 }
 
 }  // namespace
@@ -35,19 +35,22 @@ OrExit<LoadedScenario> with_members(const LoadedScenario& loaded, const std::str
 OrExit<LoadedScenario> with_scope(OrExit<LoadedScenario> loaded, const sim::Scope& scope) {
   if (!loaded) return loaded;
   const sim::scenario::Scenario& scenario = loaded->scenario;
-  const std::string why = scenario.system().unsupported_scope(scope);
-  if (!why.empty()) return std::unexpected(fail_with(why));
+  const std::string problem = scenario.system().unsupported_scope(scope);
+  if (!problem.empty()) return std::unexpected(fail_with(problem));
   if ((!scenario.swarm || scenario.file.find("nodes") != nullptr) &&
       !scope.has_size(scenario.nodes)) {
     return usage_error("--nodes: {} has {} nodes", loaded->name, scenario.nodes);
   }
   std::string added;
   for (const auto& [key, value] : sim::scenario::scope_members(scope, scenario.user_code)) {
-    const sim::scenario::Value* own = scenario.file.find(key);
-    if (value.empty() || (own != nullptr && (key == "program" || json_of(*own) == value))) continue;
-    if (own != nullptr) {
+    const sim::scenario::Value* existing = scenario.file.find(key);
+    if (value.empty() ||
+        (existing != nullptr && (key == "program" || json_of(*existing) == value))) {
+      continue;
+    }
+    if (existing != nullptr) {
       return usage_error(R"({} has "{}": {}, so change it there)", loaded->name, key,
-                         json_of(*own));
+                         json_of(*existing));
     }
     added += fmt::format(R"(, "{}": {})", key, value);
   }

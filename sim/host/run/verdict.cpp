@@ -10,14 +10,14 @@ namespace {
 
 // Minimum sample sizes for warnings. Smaller samples are often skewed by chance.
 constexpr u64 kMinRunsForRatios = 20;
-constexpr u64 kRandomRunsForNone = 5;
+constexpr u64 kMinRandomRunsForReplyWarning = 5;
 constexpr u64 kMinOperationsForRatios = 100;
 constexpr u64 kMinOperationsForNoReplyWarning = 10;
 
 /// Below 10 %. Correct systems are far above that in every ratio checked here.
 bool is_small_share(u64 part, u64 whole) { return part * 10 < whole; }
 
-void assess_answers(const Evidence& evidence, std::vector<std::string>& warnings) {
+void assess_reply_rates(const Evidence& evidence, std::vector<std::string>& warnings) {
   const auto add = [&](std::string_view kind, const sim::scenario::OperationCounts& counts) {
     warnings.push_back(
         fmt::format("only {} of {} {} were answered before the faults stopped, so they were hardly "
@@ -94,8 +94,11 @@ Assessment assess(const Evidence& evidence) {
   } else if (evidence.unchecked_runs == evidence.runs) {
     result.inconclusive = "the linearizability checker reached its limit in every run";
   } else {
-    const bool is_small_sample = evidence.random_runs != 0 && evidence.runs < kRandomRunsForNone;
-    if (evidence.client_runs != 0 && !is_small_sample) assess_answers(evidence, result.warnings);
+    const bool is_small_sample =
+        evidence.random_runs != 0 && evidence.runs < kMinRandomRunsForReplyWarning;
+    if (evidence.client_runs != 0 && !is_small_sample) {
+      assess_reply_rates(evidence, result.warnings);
+    }
     assess_faults(evidence, result.warnings);
     assess_checks(evidence, result.warnings);
   }
@@ -152,9 +155,10 @@ void add_evidence(const Evidence& evidence, Summary& line) {
     }
     line.text("faults", evidence.all_faults()).text("crashes", crashes);
   }
-  line.text_once("waived_runs", evidence.waived_runs).text_once("excused", evidence.excused_runs);
-  line.text_once("undecided", evidence.undecided_runs);
-  line.text_once("skipped_steps", evidence.skipped_steps);
+  line.text_if_new("waived_runs", evidence.waived_runs)
+      .text_if_new("excused", evidence.excused_runs);
+  line.text_if_new("undecided", evidence.undecided_runs);
+  line.text_if_new("skipped_steps", evidence.skipped_steps);
   add_caveats(line);
 }
 
@@ -164,7 +168,7 @@ void add_caveats(Summary& line) {
   line.json().member("inconclusive", log->inconclusive).key("warnings").begin_array();
   for (const std::string& warning : log->warnings) line.json().value(warning);
   line.json().end_array();
-  line.text_once("warnings", log->warnings.size());
+  line.text_if_new("warnings", log->warnings.size());
   if (!log->inconclusive.empty()) line.text("inconclusive", true);
 }
 

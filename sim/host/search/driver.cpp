@@ -23,12 +23,12 @@ constexpr u64 kMillion = 1'000'000;
 
 /// Whether a seed that runs twice is also checked for global state. That starts many processes, so
 /// by default only the first seeds and a fifth of the later ones are.
-bool is_isolated(u64 seed, u32 rerun_ppm) {
+bool should_check_global_state(u64 seed, u32 rerun_ppm) {
   constexpr u64 kFirstSeeds = 100;
   return rerun_ppm != kDefaultRerunPpm || seed < kFirstSeeds || is_run_twice(seed, rerun_ppm / 5);
 }
 
-CompletedRun finished_of(const sim::SeedResult& result) {
+CompletedRun to_completed_run(const sim::SeedResult& result) {
   if (result.status == sim::RunStatus::finished) return unpack<CompletedRun>(result.text);
   CompletedRun run;
   run.result.seed = result.seed;
@@ -62,39 +62,39 @@ SearchDriver::SearchDriver(const SearchPolicy& policy, const SearchOptions& opti
 }
 
 bool SearchDriver::run_batch(sim::SeedRange items, const std::function<std::string(u64)>& work,
-                             const std::function<bool(const sim::SeedResult&)>& take,
+                             const std::function<bool(const sim::SeedResult&)>& on_result,
                              const Status& status) {
-  if (!begun_) begun_ = std::chrono::steady_clock::now();
+  if (!started_at_) started_at_ = std::chrono::steady_clock::now();
   const auto timed_work = [&](u64 item) {
-    if (policy_.times_user_code) start_user_code_watchdog();
+    if (policy_.uses_watchdog) start_user_code_watchdog();
     if (!policy_.cpu_budget) return work(item);
     const u64 before = cpu_time_ns();
     const std::string result = work(item);
     return pack(cpu_time_ns() - before) + result;
   };
-  bool more = true;
+  bool should_continue = true;
   const auto emit = [&](sim::SeedResult result) {
     if (policy_.cpu_budget && result.status == sim::RunStatus::finished) {
       summary_.cpu_ns += unpack<u64>(result.text.substr(0, sizeof(u64)));
       result.text.erase(0, sizeof(u64));
     }
-    more = take(result);
+    should_continue = on_result(result);
     if (policy_.interactive) status_.show(status, !policy_.endless && result.seed == items.last);
-    return more = more && !(policy_.cpu_budget && is_budget_spent());
+    return should_continue = should_continue && !(policy_.cpu_budget && is_budget_spent());
   };
   const auto poll = [&] {
     if (policy_.interactive) status_.show([text = status()] { return text; });
-    return more = !interrupted() && (policy_.cpu_budget || !is_budget_spent());
+    return should_continue = !interrupted() && (policy_.cpu_budget || !is_budget_spent());
   };
   const u64 jobs = std::clamp<u64>(options_.jobs, 1, size_of(items));
-  if (sim::run_seeds(items, static_cast<u32>(jobs), timed_work, emit, poll)) return more;
+  if (sim::run_seeds(items, static_cast<u32>(jobs), timed_work, emit, poll)) return should_continue;
   failed_to_start_ = true;
   if (policy_.interactive) print_error("no worker process could be started");
   return false;
 }
 
 void SearchDriver::run_seeds(sim::SeedRange seeds, u32 rerun_ppm, const RunSeed& run_seed,
-                             const std::function<bool(CompletedRun&)>& take) {
+                             const std::function<bool(CompletedRun&)>& on_result) {
   seeds = seeds_of(seeds, options_.shard).value();
   summary_.not_run = size_of(seeds) - summary_.runs();
   seeds.first += summary_.runs();
@@ -105,23 +105,23 @@ void SearchDriver::run_seeds(sim::SeedRange seeds, u32 rerun_ppm, const RunSeed&
 
   const auto work = [&](u64 seed) {
     if (!is_run_twice(seed, rerun_ppm)) return pack(run_seed(seed, {}));
-    CompletedRun run = run_seed(seed, sim::scenario::kFirstOfTwo);
-    const CompletedRun again = run_seed(seed, sim::scenario::kSecondOfTwo);
-    run.difference = sim::scenario::difference_of(run.result, again.result);
+    CompletedRun run = run_seed(seed, sim::scenario::kFirstRunSettings);
+    const CompletedRun second_run = run_seed(seed, sim::scenario::kSecondRunSettings);
+    run.difference = sim::scenario::compare_repeated_runs(run.result, second_run.result);
     if (exit_of(run) == Exit::pass && run.result.isolation != sim::Isolation::none &&
-        is_isolated(seed, rerun_ppm)) {
-      run.difference =
-          check_global_state(run.result, run_seed(seed, sim::scenario::kIsolated).result);
+        should_check_global_state(seed, rerun_ppm)) {
+      run.difference = check_global_state(
+          run.result, run_seed(seed, sim::scenario::kIsolatedRunSettings).result);
     }
     return pack(run);
   };
   const auto emit = [&](const sim::SeedResult& result) {
-    CompletedRun run = finished_of(result);
+    CompletedRun run = to_completed_run(result);
     run.twice = is_run_twice(run.result.seed, rerun_ppm);
-    const bool more = take(run);
+    const bool should_continue = on_result(run);
     record(run);
     // Stop after a hang, because every further seed might also run until the timeout.
-    return more && !has_enough_failures() && !hangs(run);
+    return should_continue && !has_enough_failures() && !hangs(run);
   };
   const auto status = [&, resumed = summary_.runs()] {
     return progress_bar(summary_.runs(), resumed + size_of(seeds)) +
@@ -144,7 +144,7 @@ void SearchDriver::record(const CompletedRun& run) {
   record(exit_of(run));
   summary_.not_run -= 1;
   summary_.events += run.result.events;
-  if (exit_of(run) == Exit::pass) sim::add_answers(run.result.answers, summary_.answers);
+  if (exit_of(run) == Exit::pass) sim::merge_reply_counts(run.result.answers, summary_.answers);
   record(run.result.evidence);
   if (run.twice) summary_.twice += 1;
 }
@@ -196,7 +196,7 @@ Exit SearchDriver::finish(Summary& line, bool complete, std::string_view suffix)
 
 std::chrono::nanoseconds SearchDriver::elapsed() const {
   const auto now = std::chrono::steady_clock::now();
-  return now - begun_.value_or(now);
+  return now - started_at_.value_or(now);
 }
 
 bool SearchDriver::is_budget_spent() const {
@@ -216,7 +216,7 @@ Exit SearchDriver::exit_code(bool complete, bool inconclusive) const {
 std::optional<CompletedRun> run_in_worker(const LoadedScenario& loaded, u64 seed) {
   const auto result = sim::run_isolated([&] { return pack(run_timed(loaded, seed, nullptr)); });
   if (!result) return std::nullopt;
-  return finished_of({seed, result->status, result->text});
+  return to_completed_run({seed, result->status, result->text});
 }
 
 }  // namespace snowflk::host

@@ -50,9 +50,9 @@ struct SearchSummary {
   // Only run_seeds() updates the fields below.
   u64 twice = 0;  // runs that were repeated and compared
   u64 events = 0;
-  u64 not_run = 0;                          // this shard's remaining seeds
-  std::map<std::string, u64> traces{};      // trace files written, by signature_of()
-  std::vector<sim::AnswerCount> answers{};  // reply counts of the passing runs
+  u64 not_run = 0;                                // this shard's remaining seeds
+  std::map<std::string, u64> traces{};            // trace files written, by signature_of()
+  std::vector<sim::CommandReplyCount> answers{};  // reply counts of the passing runs
 
   [[nodiscard]] u64 runs() const { return passed + failed; }
 };
@@ -74,10 +74,11 @@ class SearchDriver {
   /// Continues the totals of an earlier process.
   void resume(const SearchSummary& earlier) { summary_ = earlier; }
 
-  /// Calls `work` for each item in a worker, and `take` here with the results in order, until it
-  /// returns false. Returns whether the search may continue with another batch.
+  /// Calls `work` for each item in a worker, and `on_result` here with the results in order, until
+  /// it returns false. Returns whether the search may continue with another batch.
   bool run_batch(sim::SeedRange items, const std::function<std::string(u64)>& work,
-                 const std::function<bool(const sim::SeedResult&)>& take, const Status& status);
+                 const std::function<bool(const sim::SeedResult&)>& on_result,
+                 const Status& status);
   /// Counts the verdict of an item of a batch.
   void record(Exit verdict);
   void record(const Evidence& evidence) { summary_.evidence.add(evidence); }
@@ -88,12 +89,12 @@ class SearchDriver {
   }
 
   /// Runs this shard's part of `seeds`, except those that an earlier process has run. A result is
-  /// recorded after `take` has seen it. REQUIRES: there are no fewer seeds than shards.
+  /// recorded after `on_result` has seen it. REQUIRES: there are no fewer seeds than shards.
   ///
   /// Some seeds run twice. The second run periodically continues from a copy of its world, and must
   /// end with the same digest and state as the first.
   void run_seeds(sim::SeedRange seeds, u32 rerun_ppm, const RunSeed& run_seed,
-                 const std::function<bool(CompletedRun&)>& take);
+                 const std::function<bool(CompletedRun&)>& on_result);
 
   [[nodiscard]] bool saves_failures() const { return options_.failures != "none"; }
   /// Creates the directory for failure files, and returns the path of `name` in it.
@@ -118,7 +119,7 @@ class SearchDriver {
   [[nodiscard]] const SearchOptions& options() const { return options_; }
   /// The time since the first batch began.
   [[nodiscard]] std::chrono::nanoseconds elapsed() const;
-  [[nodiscard]] bool interrupted() const { return signals_ && StopSignals::asked(); }
+  [[nodiscard]] bool interrupted() const { return signals_ && StopSignals::was_requested(); }
   [[nodiscard]] bool failed_to_start() const { return failed_to_start_; }
 
  private:
@@ -131,7 +132,7 @@ class SearchDriver {
   std::optional<StopSignals> signals_;
   StatusLine status_;
   Output out_;
-  std::optional<std::chrono::steady_clock::time_point> begun_;
+  std::optional<std::chrono::steady_clock::time_point> started_at_;
   SearchSummary summary_;
   bool failed_to_start_ = false;
 };

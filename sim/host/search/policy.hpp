@@ -15,7 +15,7 @@ struct SearchPolicy {
   /// A failed or inconclusive search exits with Exit::found, unless it was interrupted.
   bool scheduler_exit_codes = false;
   /// Reports a call of the user's code that does not return.
-  bool times_user_code = true;
+  bool uses_watchdog = true;
   /// With --json, the summary is printed too.
   bool json_summary = true;
   /// The printed paths of failure files are normalized: "x.json" instead of "./x.json".
@@ -35,13 +35,13 @@ inline constexpr SearchPolicy kCampaignPolicy{
     .interactive = true, .scheduler_exit_codes = true, .traces_max = 4, .traces_by_kind = true};
 inline constexpr SearchPolicy kHuntPolicy{
     .interactive = true, .endless = true, .normalizes_paths = true};
-inline constexpr SearchPolicy kDistilPolicy{.interactive = true};
+inline constexpr SearchPolicy kCorpusMinimizationPolicy{.interactive = true};
 
 constexpr SearchPolicy explore_policy(bool endless) {
   return {.interactive = true,
           .cpu_budget = true,
           .endless = endless,
-          .times_user_code = false,
+          .uses_watchdog = false,
           .normalizes_paths = true};
 }
 

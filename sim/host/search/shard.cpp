@@ -21,7 +21,7 @@ struct ShardError : std::runtime_error {
 };
 
 /// The value of a variable that must be a number; nothing if the variable is not set.
-std::optional<u64> number_of(const Environment& environment, const char* name) {
+std::optional<u64> number_from_environment(const Environment& environment, const char* name) {
   const char* const text = environment(name);
   if (text == nullptr || *text == '\0') return std::nullopt;
   const auto number = parse_number(text);
@@ -30,47 +30,47 @@ std::optional<u64> number_of(const Environment& environment, const char* name) {
 }
 
 /// Throws ShardError, naming `source`, if `index` is out of range.
-Shard checked(std::string_view source, u64 index, u64 count) {
+Shard validated_shard(std::string_view source, u64 index, u64 count) {
   if (index < count) return Shard{.index = index, .count = count};
   throw ShardError("{}: shard {} is not among {} shards, which count from 0", source, index, count);
 }
 
 /// Without --shards, the shard is the position of the task in its array. With --shards it is the
 /// task's number, so that one task can be run again alone (--array=7).
-std::optional<Shard> slurm(const ShardRequest& request, const Environment& environment) {
-  const auto id = number_of(environment, "SLURM_ARRAY_TASK_ID");
+std::optional<Shard> slurm_shard(const ShardRequest& request, const Environment& environment) {
+  const auto id = number_from_environment(environment, "SLURM_ARRAY_TASK_ID");
   if (!id) return std::nullopt;
-  if (request.shards) return checked("SLURM_ARRAY_TASK_ID", *id, *request.shards);
-  const auto least = number_of(environment, "SLURM_ARRAY_TASK_MIN");
-  const auto count = number_of(environment, "SLURM_ARRAY_TASK_COUNT");
-  const auto step = number_of(environment, "SLURM_ARRAY_TASK_STEP");
-  if (!least || !count) {
+  if (request.shards) return validated_shard("SLURM_ARRAY_TASK_ID", *id, *request.shards);
+  const auto min_id = number_from_environment(environment, "SLURM_ARRAY_TASK_MIN");
+  const auto count = number_from_environment(environment, "SLURM_ARRAY_TASK_COUNT");
+  const auto step = number_from_environment(environment, "SLURM_ARRAY_TASK_STEP");
+  if (!min_id || !count) {
     throw ShardError("SLURM_ARRAY_TASK_ID without SLURM_ARRAY_TASK_MIN and _COUNT: say --shards N");
   }
   const u64 stride = std::max<u64>(1, step.value_or(1));
-  if (*id < *least || (*id - *least) % stride != 0 || (*id - *least) / stride >= *count) {
+  if (*id < *min_id || (*id - *min_id) % stride != 0 || (*id - *min_id) / stride >= *count) {
     throw ShardError(
         "the Slurm array is not a plain range: task {} of {} from {} by {}; use --shards N and "
         "number the tasks from 0",
-        *id, *count, *least, stride);
+        *id, *count, *min_id, stride);
   }
-  return Shard{.index = (*id - *least) / stride, .count = *count};
+  return Shard{.index = (*id - *min_id) / stride, .count = *count};
 }
 
-std::optional<Shard> kubernetes(const ShardRequest& request, const Environment& environment) {
-  const auto index = number_of(environment, "JOB_COMPLETION_INDEX");
+std::optional<Shard> kubernetes_shard(const ShardRequest& request, const Environment& environment) {
+  const auto index = number_from_environment(environment, "JOB_COMPLETION_INDEX");
   if (!index) return std::nullopt;
   if (!request.shards) {
     throw ShardError(
         "JOB_COMPLETION_INDEX is set, but Kubernetes does not say how many shards there are: add "
         "--shards N, with the N of spec.completions");
   }
-  return checked("JOB_COMPLETION_INDEX", *index, *request.shards);
+  return validated_shard("JOB_COMPLETION_INDEX", *index, *request.shards);
 }
 
-std::optional<Shard> bazel(const ShardRequest& request, const Environment& environment) {
-  const auto index = number_of(environment, "TEST_SHARD_INDEX");
-  const auto count = number_of(environment, "TEST_TOTAL_SHARDS");
+std::optional<Shard> bazel_shard(const ShardRequest& request, const Environment& environment) {
+  const auto index = number_from_environment(environment, "TEST_SHARD_INDEX");
+  const auto count = number_from_environment(environment, "TEST_TOTAL_SHARDS");
   if (!index) return std::nullopt;
   if (count && request.shards && *request.shards != *count) {
     throw ShardError("--shards {}, but TEST_TOTAL_SHARDS={}", *request.shards, *count);
@@ -79,13 +79,14 @@ std::optional<Shard> bazel(const ShardRequest& request, const Environment& envir
   if (!shards) {
     throw ShardError("TEST_SHARD_INDEX is set, but not TEST_TOTAL_SHARDS: add --shards N");
   }
-  return checked("TEST_SHARD_INDEX", *index, *shards);
+  return validated_shard("TEST_SHARD_INDEX", *index, *shards);
 }
 
 /// GNU parallel counts jobs from 1 and does not export their total. Without --shards, a job with
 /// its own --seeds is not sharded.
-std::optional<Shard> parallel(const ShardRequest& request, const Environment& environment) {
-  const auto job = number_of(environment, "PARALLEL_SEQ");
+std::optional<Shard> gnu_parallel_shard(const ShardRequest& request,
+                                        const Environment& environment) {
+  const auto job = number_from_environment(environment, "PARALLEL_SEQ");
   if (!job) return std::nullopt;
   if (!request.shards) {
     if (request.has_seeds) return std::nullopt;
@@ -94,15 +95,17 @@ std::optional<Shard> parallel(const ShardRequest& request, const Environment& en
         "N, or give each job its own --seeds");
   }
   if (*job == 0) throw ShardError("PARALLEL_SEQ=0, but jobs count from 1");
-  return checked("PARALLEL_SEQ - 1", *job - 1, *request.shards);
+  return validated_shard("PARALLEL_SEQ - 1", *job - 1, *request.shards);
 }
 
 struct Scheduler {
   std::string_view name;
   std::optional<Shard> (*find)(const ShardRequest&, const Environment&);
 };
-constexpr Scheduler kSchedulers[] = {
-    {"Slurm", slurm}, {"Kubernetes", kubernetes}, {"Bazel", bazel}, {"GNU parallel", parallel}};
+constexpr Scheduler kSchedulers[] = {{"Slurm", slurm_shard},
+                                     {"Kubernetes", kubernetes_shard},
+                                     {"Bazel", bazel_shard},
+                                     {"GNU parallel", gnu_parallel_shard}};
 
 Shard explicit_shard(std::string_view source, std::string_view text, const ShardRequest& request) {
   const auto shard = parse_shard(text);
@@ -124,16 +127,16 @@ Shard choose_shard(const ShardRequest& request, const Environment& environment) 
   }
 
   std::optional<Shard> found;
-  std::string_view by;
+  std::string_view scheduler_name;
   for (const Scheduler& scheduler : kSchedulers) {
     const auto shard = scheduler.find(request, environment);
     if (!shard) continue;
     if (found) {
-      throw ShardError("both {} and {} name a shard: choose one with --shard or SNOWFLK_SHARD", by,
-                       scheduler.name);
+      throw ShardError("both {} and {} name a shard: choose one with --shard or SNOWFLK_SHARD",
+                       scheduler_name, scheduler.name);
     }
     found = shard;
-    by = scheduler.name;
+    scheduler_name = scheduler.name;
   }
   if (found) return *found;
   if (request.shards && *request.shards > 1) {
@@ -191,7 +194,7 @@ OrExit<Shard> resolve_shard(const std::string& shard, const std::string& shards,
   return *found;
 }
 
-std::optional<u64> unsharded_job(const std::string& shard, const std::string& shards) {
+std::optional<u64> gnu_parallel_job_number(const std::string& shard, const std::string& shards) {
   const char* const variable = environment("SNOWFLK_SHARD");
   if (!shard.empty() || !shards.empty() || (variable != nullptr && *variable != '\0')) {
     return std::nullopt;
@@ -200,15 +203,17 @@ std::optional<u64> unsharded_job(const std::string& shard, const std::string& sh
   return job == nullptr ? std::nullopt : parse_number(job);
 }
 
-std::optional<sim::SeedRange> seeds_of(const sim::SeedRange& whole, const Shard& shard) {
+std::optional<sim::SeedRange> seeds_of(const sim::SeedRange& all_seeds, const Shard& shard) {
   SNOWFLK_ASSERT(shard.index < shard.count);
-  const u64 seeds = size_of(whole);
+  const u64 seeds = size_of(all_seeds);
   if (seeds < shard.count) return std::nullopt;
-  const u64 each = seeds / shard.count;
-  const u64 longer = seeds % shard.count;  // this many shards, the first ones, have one seed more
-  const u64 before = shard.index * each + std::min(shard.index, longer);
-  const u64 size = each + (shard.index < longer ? 1 : 0);
-  return sim::SeedRange{.first = whole.first + before, .last = whole.first + before + size - 1};
+  const u64 base_size = seeds / shard.count;
+  const u64 remainder =
+      seeds % shard.count;  // this many shards, the first ones, have one seed more
+  const u64 offset = shard.index * base_size + std::min(shard.index, remainder);
+  const u64 size = base_size + (shard.index < remainder ? 1 : 0);
+  return sim::SeedRange{.first = all_seeds.first + offset,
+                        .last = all_seeds.first + offset + size - 1};
 }
 
 }  // namespace snowflk::host

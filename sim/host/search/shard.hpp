@@ -45,10 +45,10 @@ OrExit<Shard> resolve_shard(const std::string& shard, const std::string& shards,
 
 /// The GNU parallel job number, from 1. Returns nullopt outside GNU parallel, or if --shard,
 /// --shards or SNOWFLK_SHARD is given.
-std::optional<u64> unsharded_job(const std::string& shard, const std::string& shards);
+std::optional<u64> gnu_parallel_job_number(const std::string& shard, const std::string& shards);
 
 /// The seeds of `shard`. The ranges of the shards follow each other, and their lengths differ by at
 /// most one. Returns nothing if there are fewer seeds than shards.
-std::optional<sim::SeedRange> seeds_of(const sim::SeedRange& whole, const Shard& shard);
+std::optional<sim::SeedRange> seeds_of(const sim::SeedRange& all_seeds, const Shard& shard);
 
 }  // namespace snowflk::host

@@ -27,11 +27,11 @@ std::string step_annotation(const LoadedScenario& loaded, const Failure& failure
   } else if (without.failure.is_same_failure(failure)) {
     label = "not needed";
   }
-  const bool decides = without.step == explanation.decided_at;
-  const std::string& own = loaded.scenario.script[without.step].note;
-  return fmt::format("{}{}: {}{}{}", label, decides ? ", decides the run" : "",
-                     truncate_step_text(step_text(loaded, without.step)), own.empty() ? "" : "  ",
-                     own);
+  const bool is_decisive = without.step == explanation.decided_at;
+  const std::string& existing_note = loaded.scenario.script[without.step].note;
+  return fmt::format("{}{}: {}{}{}", label, is_decisive ? ", decides the run" : "",
+                     truncate_step_text(step_text(loaded, without.step)),
+                     existing_note.empty() ? "" : "  ", existing_note);
 }
 
 /// Executes `run` in a child process, since it may crash, and returns its HTML report. Temporary

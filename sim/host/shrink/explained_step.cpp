@@ -15,10 +15,10 @@ bool is_script_error(const Failure& failure) {
   return failure.kind == sim::ViolationKind::mistake && !failure.none();
 }
 
-std::string_view outcome_without(const Failure& without, const Failure& failure) {
-  if (without.none()) return "passes";
-  if (is_script_error(without)) return "cannot go on";
-  return without.is_same_failure(failure) ? "fails alike" : "fails otherwise";
+std::string_view outcome_without(const Failure& ablated, const Failure& failure) {
+  if (ablated.none()) return "passes";
+  if (is_script_error(ablated)) return "cannot go on";
+  return ablated.is_same_failure(failure) ? "fails alike" : "fails otherwise";
 }
 
 std::string step_text(const LoadedScenario& loaded, std::size_t at) {
@@ -27,15 +27,15 @@ std::string step_text(const LoadedScenario& loaded, std::size_t at) {
   if (step.claims().empty()) return sim::scenario::write_step(step);
   const auto plain = sim::scenario::plain_json(loaded.text);
   SNOWFLK_ASSERT(plain.has_value());  // It has been parsed before.
-  auto own = nlohmann::ordered_json::parse(*plain)["script"][at];
-  own.erase("note");
-  return own.dump();
+  auto step_json = nlohmann::ordered_json::parse(*plain)["script"][at];
+  step_json.erase("note");
+  return step_json.dump();
 }
 
 std::string truncate_step_text(const std::string& text) {
-  constexpr std::size_t kShown = 160;
-  if (text.size() <= kShown) return text;
-  std::size_t end = kShown;
+  constexpr std::size_t kShownBytesMax = 160;
+  if (text.size() <= kShownBytesMax) return text;
+  std::size_t end = kShownBytesMax;
   while (end > 0 && (static_cast<u8>(text[end]) & 0xC0U) == 0x80U) end -= 1;  // UTF-8 boundary
   return fmt::format("{}... ({} bytes)", text.substr(0, end), text.size());
 }

@@ -6,8 +6,8 @@
 
 namespace snowflk::host {
 
-InteractiveSearchContext::InteractiveSearchContext(const Target& target, u32 most_jobs) {
-  jobs = std::max(1U, most_jobs);
+InteractiveSearchContext::InteractiveSearchContext(const Target& target, u32 max_jobs) {
+  jobs = std::max(1U, max_jobs);
   // Depends on the kind of node: an external program cannot crash this process, and a user's nodes
   // may print in each of thousands of runs.
   uses_external_program = !target.node_arguments.empty();
@@ -19,7 +19,7 @@ InteractiveSearchContext::InteractiveSearchContext(const Target& target, u32 mos
       return fmt::format("{}: {}{} runs, {}", now.pass, left, now.runs,
                          time_text(status_.elapsed()));
     });
-    return !StopSignals::asked();
+    return !StopSignals::was_requested();
   };
 }
 

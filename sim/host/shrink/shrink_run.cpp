@@ -25,25 +25,26 @@ using sim::search::ShrinkResult;
 /// with the fewest fault classes that still fail; a long one has its world reduced first. If no
 /// recording fails, returns the reduced world with `scenario.recorded` false.
 RecordedRun recorded(const LoadedRun& failed, const Failure& failure, u64 runs_max,
-                     SearchContext& effort) {
+                     SearchContext& context) {
   const auto& scenario = failed.loaded.scenario;
-  const std::size_t long_schedule = scenario.system().tuning().long_schedule;
-  const sim::WorldOptions drawn = sim::scenario::run_options(scenario, failed.seed);
-  if (auto before = sim::search::recording_from_shrunk_file(scenario, drawn, failure, effort)) {
+  const std::size_t long_schedule_steps = scenario.system().tuning().long_schedule_steps;
+  const sim::WorldOptions generated = sim::scenario::run_options(scenario, failed.seed);
+  if (auto before =
+          sim::search::recording_from_shrunk_file(scenario, generated, failure, context)) {
     return *std::move(before);
   }
   const auto record = [&](const sim::WorldOptions& options) {
-    return sim::search::record_failure(scenario, options, failure, effort);
+    return sim::search::record_failure(scenario, options, failure, context);
   };
-  sim::WorldOptions smaller = drawn;
-  if (sim::search::run_candidate(scenario, failed.seed, effort).events < 4 * long_schedule) {
-    smaller = sim::search::simpler_options(scenario, drawn, failure, effort);
+  sim::WorldOptions smaller = generated;
+  if (sim::search::run_candidate(scenario, failed.seed, context).events < 4 * long_schedule_steps) {
+    smaller = sim::search::simpler_options(scenario, generated, failure, context);
     auto first = record(smaller);
-    if (first && first->scenario.script.size() < long_schedule) return *std::move(first);
+    if (first && first->scenario.script.size() < long_schedule_steps) return *std::move(first);
   }
-  smaller = sim::search::smaller_world(scenario, smaller, failure, runs_max, effort);
+  smaller = sim::search::smaller_world(scenario, smaller, failure, runs_max, context);
   if (auto second = record(smaller)) return *std::move(second);
-  if (auto whole = record(drawn)) return *std::move(whole);
+  if (auto original_run = record(generated)) return *std::move(original_run);
   RecordedRun world{.scenario = scenario, .options = smaller};
   world.scenario.nodes = smaller.nodes;
   world.scenario.recorded = false;
@@ -54,16 +55,16 @@ RecordedRun recorded(const LoadedRun& failed, const Failure& failure, u64 runs_m
 /// delays and identifies messages by queue position, which can make further steps removable.
 ShrinkResult shrink_recorded_and_exported(const RecordedRun& recording, const Failure& failure,
                                           sim::search::ShrinkOptions& options,
-                                          SearchContext& effort) {
-  ShrinkResult shrunk = sim::search::shrink(recording, failure, options, effort);
+                                          SearchContext& context) {
+  ShrinkResult shrunk = sim::search::shrink(recording, failure, options, context);
   std::size_t before = SIZE_MAX;
   while (shrunk.recording.scenario.script.size() < before) {
     before = shrunk.recording.scenario.script.size();
     options.runs_max -= std::min(options.runs_max, shrunk.runs);
-    const RecordedRun written = sim::search::with_round_waits(
-        sim::search::to_file_form(shrunk.recording, effort), failure, effort);
-    if (effort.stopped()) return shrunk;
-    shrunk = sim::search::shrink(written, failure, options, effort);
+    const RecordedRun exported = sim::search::with_rounded_waits(
+        sim::search::to_scenario_file_steps(shrunk.recording, context), failure, context);
+    if (context.stopped()) return shrunk;
+    shrunk = sim::search::shrink(exported, failure, options, context);
   }
   options.runs_max -= std::min(options.runs_max, shrunk.runs);
   return shrunk;
@@ -71,19 +72,19 @@ ShrinkResult shrink_recorded_and_exported(const RecordedRun& recording, const Fa
 
 /// Re-records and re-shrinks the result until it stops getting smaller.
 ShrinkResult shrink_to_fixed_point(const RecordedRun& recording, const Failure& failure,
-                                   sim::search::ShrinkOptions options, SearchContext& effort) {
-  ShrinkResult shrunk = shrink_recorded_and_exported(recording, failure, options, effort);
-  while (shrunk.minimal && !effort.stopped()) {
+                                   sim::search::ShrinkOptions options, SearchContext& context) {
+  ShrinkResult shrunk = shrink_recorded_and_exported(recording, failure, options, context);
+  while (shrunk.minimal && !context.stopped()) {
     const RecordedRun& last = shrunk.recording;
-    const auto again =
-        sim::search::recording_from_shrunk_file(last.scenario, last.options, failure, effort);
-    if (!again) break;
-    ShrinkResult next = shrink_recorded_and_exported(*again, failure, options, effort);
+    const auto rerecorded =
+        sim::search::recording_from_shrunk_file(last.scenario, last.options, failure, context);
+    if (!rerecorded) break;
+    ShrinkResult next = shrink_recorded_and_exported(*rerecorded, failure, options, context);
     if (next.recording.scenario.script.size() >= last.scenario.script.size()) break;
     shrunk = std::move(next);
   }
-  if (effort.stopped()) return shrunk;
-  shrunk.recording = sim::search::with_election_notes(shrunk.recording, effort);
+  if (context.stopped()) return shrunk;
+  shrunk.recording = sim::search::with_election_notes(shrunk.recording, context);
   return shrunk;
 }
 
@@ -94,7 +95,7 @@ std::optional<FileError> write_final_result(ShrunkFile& file, const ShrinkResult
   SearchContext last;
   if (!stopped) return file.write(shrunk.recording, last);
   last.should_continue = [](const SearchContext&) { return !StopSignals::grace_period_expired(); };
-  return file.write(sim::search::to_file_form(shrunk.recording, last), last);
+  return file.write(sim::search::to_scenario_file_steps(shrunk.recording, last), last);
 }
 
 }  // namespace
@@ -103,35 +104,35 @@ std::string shrunk_file_name(const LoadedRun& run) {
   return file_name_of(run.loaded, run.seed) + ".min.json";
 }
 
-std::expected<bool, FileError> shrink_into(ShrunkFile& file, const LoadedRun& failed,
-                                           const Failure& failure, u64 runs_max,
-                                           SearchContext& effort) {
+std::expected<bool, FileError> shrink_to_file(ShrunkFile& file, const LoadedRun& failed,
+                                              const Failure& failure, u64 runs_max,
+                                              SearchContext& context) {
   const sim::search::ShrinkOptions options{
       .runs_max = runs_max,
-      .smaller = [&](const RecordedRun& less) { file.checkpoint(less, effort); }};
+      .smaller = [&](const RecordedRun& candidate) { file.checkpoint(candidate, context); }};
   const auto& scenario = failed.loaded.scenario;
   ShrinkResult shrunk;
   if (sim::search::is_expectation_failure(failure)) {
-    const RecordedRun whole{.scenario = scenario,
-                            .options = sim::scenario::run_options(scenario, failed.seed)};
-    shrunk = sim::search::shrink_script(whole, failure, options, effort);
+    const RecordedRun original_run{.scenario = scenario,
+                                   .options = sim::scenario::run_options(scenario, failed.seed)};
+    shrunk = sim::search::shrink_script(original_run, failure, options, context);
   } else {
-    shrunk.recording = recorded(failed, failure, runs_max, effort);
-    if (effort.stopped()) return false;
+    shrunk.recording = recorded(failed, failure, runs_max, context);
+    if (context.stopped()) return false;
     if (shrunk.recording.scenario.recorded) {
-      shrunk = shrink_to_fixed_point(shrunk.recording, failure, options, effort);
+      shrunk = shrink_to_fixed_point(shrunk.recording, failure, options, context);
     } else if (!scenario.script.empty()) {
-      shrunk = sim::search::shrink_script(shrunk.recording, failure, options, effort);
+      shrunk = sim::search::shrink_script(shrunk.recording, failure, options, context);
     }
   }
-  if (auto problem = write_final_result(file, shrunk, effort.stopped())) {
+  if (auto problem = write_final_result(file, shrunk, context.stopped())) {
     return std::unexpected(*std::move(problem));
   }
   return shrunk.minimal;
 }
 
 bool write_shrunk_report(const std::string& path, const LoadedRun& original, const ShrunkFile& file,
-                         const Failure& failure, bool minimal, SearchContext& effort) {
+                         const Failure& failure, bool minimal, SearchContext& context) {
   /// Annotating costs two runs per step, so it is skipped for a long script that is not minimal.
   constexpr std::size_t kAnnotatedStepsMax = 200;
   StopSignals::disable_grace_period_limit();
@@ -141,12 +142,12 @@ bool write_shrunk_report(const std::string& path, const LoadedRun& original, con
   const u64 seed = loaded->scenario.seed;
   const RecordedRun schedule{.scenario = loaded->scenario,
                              .options = sim::scenario::run_options(loaded->scenario, seed)};
-  const bool labels =
-      effort.goes_on() && (minimal || loaded->scenario.script.size() <= kAnnotatedStepsMax);
-  const auto explanation =
-      labels ? sim::search::explain(schedule, failure, effort) : sim::search::Explanation{};
+  const bool should_annotate =
+      context.goes_on() && (minimal || loaded->scenario.script.size() <= kAnnotatedStepsMax);
+  const auto explanation = should_annotate ? sim::search::explain(schedule, failure, context)
+                                           : sim::search::Explanation{};
   return write_explained_report(path, {.loaded = *loaded, .seed = seed}, failure, explanation,
-                                effort.stopped() ? nullptr : &original);
+                                context.stopped() ? nullptr : &original);
 }
 
 }  // namespace snowflk::host

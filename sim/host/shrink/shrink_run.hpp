@@ -15,14 +15,14 @@ std::string shrunk_file_name(const LoadedRun& run);
 
 /// Shrinks the run as far as it can, and writes the result to `file`. Returns whether it is
 /// minimal.
-std::expected<bool, FileError> shrink_into(ShrunkFile& file, const LoadedRun& failed,
-                                           const sim::search::Failure& failure, u64 runs_max,
-                                           sim::search::SearchContext& effort);
+std::expected<bool, FileError> shrink_to_file(ShrunkFile& file, const LoadedRun& failed,
+                                              const sim::search::Failure& failure, u64 runs_max,
+                                              sim::search::SearchContext& context);
 
 /// Writes an HTML report of the scenario, with its needed steps marked, and of the run it was made
 /// from. After a signal the report has one run: the smallest so far.
 bool write_shrunk_report(const std::string& path, const LoadedRun& original, const ShrunkFile& file,
                          const sim::search::Failure& failure, bool minimal,
-                         sim::search::SearchContext& effort);
+                         sim::search::SearchContext& context);
 
 }  // namespace snowflk::host

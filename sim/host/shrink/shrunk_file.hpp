@@ -20,10 +20,10 @@ class ShrunkFile {
         origin_(original.origin()),
         target_(original.loaded.target) {}
 
-  /// Serializes `recording`, which comes from `to_file_form`, verifies that the text still fails in
-  /// the same way, and writes it. Leaves the file unchanged if `effort` is stopped.
+  /// Serializes `recording`, which comes from `to_scenario_file_steps`, verifies that the text
+  /// still fails in the same way, and writes it. Leaves the file unchanged if `context` is stopped.
   std::optional<FileError> write(const sim::search::RecordedRun& recording,
-                                 sim::search::SearchContext& effort);
+                                 sim::search::SearchContext& context);
   /// Converts and writes an intermediate result, at a limited rate. Does not affect the search.
   void checkpoint(const sim::search::RecordedRun& recording,
                   const sim::search::SearchContext& search);
@@ -33,7 +33,7 @@ class ShrunkFile {
     sim::search::AttemptResult trial;  // the result of running the file
   };
   /// The last contents written, if any.
-  [[nodiscard]] const std::optional<Content>& last() const { return last_; }
+  [[nodiscard]] const std::optional<Content>& last() const { return last_written_; }
   [[nodiscard]] const std::string& path() const { return path_; }
 
  private:
@@ -42,10 +42,10 @@ class ShrunkFile {
   sim::search::Failure failure_;
   std::string origin_;
   Target target_;
-  std::optional<Content> last_;
-  Clock::time_point next_ = Clock::now();
+  std::optional<Content> last_written_;
+  Clock::time_point next_checkpoint_ = Clock::now();
 
-  static constexpr std::chrono::seconds kSaveEvery{5};
+  static constexpr std::chrono::seconds kCheckpointInterval{5};
 };
 
 }  // namespace snowflk::host

@@ -30,9 +30,9 @@ void detach_from_caller() {
   ::on_exit([](int status, void*) { ::_exit(status); }, nullptr);
   const rlimit no_core_files{.rlim_cur = 0, .rlim_max = 0};
   ::setrlimit(RLIMIT_CORE, &no_core_files);
-  const int nowhere = ::open("/dev/null", O_WRONLY);
-  ::dup2(nowhere, STDOUT_FILENO);
-  ::dup2(nowhere, STDERR_FILENO);
+  const int dev_null = ::open("/dev/null", O_WRONLY);
+  ::dup2(dev_null, STDOUT_FILENO);
+  ::dup2(dev_null, STDERR_FILENO);
 }
 
 }  // namespace
@@ -45,7 +45,7 @@ SimResult result_of(std::string verdict, std::string sentence) {
 }
 
 SimResult run_in_child(const TestCall& call, const std::function<SimResult(const Target&)>& work) {
-  const auto done = sim::run_isolated([&] {
+  const auto child_result = sim::run_isolated([&] {
     detach_from_caller();
     intercept_assertions();
     std::optional<UserCode> code;
@@ -54,13 +54,13 @@ SimResult run_in_child(const TestCall& call, const std::function<SimResult(const
     watch_user_code_for_library(call.options.endless_after);
     return encode(work(code ? code->target() : Target{}));
   });
-  if (!done) return result_of("environment", "no process could be started");
-  if (done->status != sim::RunStatus::finished) {
-    return result_of("environment", "the simulator process died: " + done->text);
+  if (!child_result) return result_of("environment", "no process could be started");
+  if (child_result->status != sim::RunStatus::finished) {
+    return result_of("environment", "the simulator process died: " + child_result->text);
   }
   SimResult result;
-  const bool whole = decode(done->text, result);
-  SNOWFLK_ASSERT(whole);
+  const bool decoded = decode(child_result->text, result);
+  SNOWFLK_ASSERT(decoded);
   return result;
 }
 
@@ -81,8 +81,8 @@ std::string StderrCapture::last_lines() const {
   constexpr int kLinesMax = 4;
   std::string text(kBytesMax, '\0');
   const off_t from = std::max<off_t>(::lseek(file_, 0, SEEK_END) - kBytesMax, 0);
-  const ssize_t got = ::pread(file_, text.data(), text.size(), from);
-  text.resize(static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
+  const ssize_t bytes_read = ::pread(file_, text.data(), text.size(), from);
+  text.resize(static_cast<std::size_t>(std::max<ssize_t>(bytes_read, 0)));
   while (text.ends_with('\n')) text.pop_back();
   while (std::ranges::count(text, '\n') >= kLinesMax) text.erase(0, text.find('\n') + 1);
   const std::string name = std::string{program_name()} + ": ";

@@ -17,7 +17,7 @@ constexpr std::string_view kPropertyAtEvent = "your property, after event ";
 class HostLog final : public RunView::Log {
  public:
   /// Selects the node whose log is exposed. `host` is null if the node is down.
-  void show(const sim::World& world, const sim::Host* host) {
+  void attach(const sim::World& world, const sim::Host* host) {
     world_ = &world;
     host_ = host;
   }
@@ -29,7 +29,8 @@ class HostLog final : public RunView::Log {
   }
   [[nodiscard]] std::string text_at(u64 index) const override {
     if (term_at(index) == 0 || index < log().first_index().value) return {};
-    return sim::story::phrase_entry(sim::story::actor_of(*world_, host_->id), LogIndex{index});
+    return sim::story::describe_log_entry(sim::story::actor_of(*world_, host_->id),
+                                          LogIndex{index});
   }
 
  private:
@@ -50,7 +51,7 @@ RunView::Role role_in_view(raft::Role role) {
 
 RunView::Node node_in_view(const sim::World& world, const sim::Host& host, HostLog& log) {
   const auto raft = host.running ? host.node->view() : std::nullopt;
-  log.show(world, !raft ? nullptr : &host);
+  log.attach(world, !raft ? nullptr : &host);
   if (!raft) return {.id = host.id.value, .log = &log};
   return {.id = host.id.value,
           .role = role_in_view(raft->role),
@@ -60,7 +61,7 @@ RunView::Node node_in_view(const sim::World& world, const sim::Host& host, HostL
           .applied_index = host.node->applied_index().value,
           .state_digest = host.node->state_digest(),
           .log = &log,
-          .machine = host.node->typed_state()};
+          .machine = host.node->user_state_machine()};
 }
 
 class PropertyWatcher final : public sim::scenario::Watcher {
@@ -71,21 +72,21 @@ class PropertyWatcher final : public sim::scenario::Watcher {
     for (u32 at = 0; at < world.size(); ++at) {
       nodes_[at] = node_in_view(world, world.host(NodeId{at + 1}), logs_[at]);
     }
-    const auto why = thrown_at({.time = std::chrono::nanoseconds{record.at.value},
-                                .event = record.event.value,
-                                .nodes = std::span{nodes_}.first(world.size())});
-    if (!why) return;
-    violation_ =
-        sim::Violation{.property = "your_property",
-                       .kind = sim::ViolationKind::safety,
-                       .sentence = fmt::format("after event {}, at {}: {}", record.event.value,
-                                               sim::text_of(Instant{record.at.value}), *why)};
+    const auto failure_message = check_property({.time = std::chrono::nanoseconds{record.at.value},
+                                                 .event = record.event.value,
+                                                 .nodes = std::span{nodes_}.first(world.size())});
+    if (!failure_message) return;
+    violation_ = sim::Violation{
+        .property = "your_property",
+        .kind = sim::ViolationKind::safety,
+        .sentence = fmt::format("after event {}, at {}: {}", record.event.value,
+                                sim::text_of(Instant{record.at.value}), *failure_message)};
   }
   [[nodiscard]] bool goes_on() const override { return !violation_; }
   [[nodiscard]] const sim::Finding& violation() const { return violation_; }
 
  private:
-  [[nodiscard]] std::optional<std::string> thrown_at(const RunView& view) const {
+  [[nodiscard]] std::optional<std::string> check_property(const RunView& view) const {
     const sim::UserHook hook{fmt::format("{}{}", kPropertyAtEvent, view.event)};
     return detail::text_thrown_by([&] { (*property_)(view); });
   }

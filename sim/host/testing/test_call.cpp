@@ -36,8 +36,8 @@ std::optional<CompletedRun> run_until_failure(const TestCall& call, const Loaded
                                               sim::SeedRange seeds, u32 rerun_ppm,
                                               SearchDriver& driver) {
   const SimProperty* property = call.property;
-  const auto run_seed = [&](u64 seed, const sim::scenario::RunSettings& manner) {
-    return property == nullptr ? run_timed(loaded, seed, nullptr, manner)
+  const auto run_seed = [&](u64 seed, const sim::scenario::RunSettings& settings) {
+    return property == nullptr ? run_timed(loaded, seed, nullptr, settings)
                                : run_with_property(loaded, seed, *property);
   };
   std::optional<CompletedRun> failed;
@@ -58,7 +58,7 @@ std::optional<CompletedRun> run_until_failure(const TestCall& call, const Loaded
 void copy_verdict(const CompletedRun& run, SimResult& result) {
   result.verdict = verdict_of(run);
   result.property = property_of(run);
-  result.sentence = sentence_of(run);
+  result.sentence = failure_message_of(run);
 }
 
 /// Reruns a failed world, and appends its standard error to a crash message. Returns nullopt if the
@@ -71,8 +71,10 @@ std::optional<CompletedRun> rerun_failure(const TestCall& call, const LoadedRun&
   auto run = run_until_failure(call, failed.loaded, {failed.seed, failed.seed}, rerun_ppm, driver);
   if (!run) return run;
   copy_verdict(*run, result);
-  const std::string words = run->crash.empty() ? "" : errors.last_lines();
-  if (!words.empty()) result.sentence = is_hang(result) ? words : result.sentence + ": " + words;
+  const std::string stderr_tail = run->crash.empty() ? "" : errors.last_lines();
+  if (!stderr_tail.empty()) {
+    result.sentence = is_hang(result) ? stderr_tail : result.sentence + ": " + stderr_tail;
+  }
   return run;
 }
 
@@ -89,20 +91,20 @@ std::string text_with_seed(const LoadedRun& run) {
 /// Shrinks the failed run. On failure, returns the reason why it could not be shrunk.
 std::expected<SimResult, std::string> shrunk_result(const TestCall& call, const LoadedRun& failed,
                                                     SimResult result) {
-  sim::search::SearchContext effort;
-  effort.jobs = call.options.jobs;
+  sim::search::SearchContext context;
+  context.jobs = call.options.jobs;
   const auto failure =
-      sim::search::run_candidate(failed.loaded.scenario, failed.seed, effort).failure;
+      sim::search::run_candidate(failed.loaded.scenario, failed.seed, context).failure;
   if (failure.none()) return std::unexpected{"a single run of this seed passes"};
   ShrunkFile file{shrunk_file_name(failed), failure, failed};
-  const auto minimal = shrink_into(file, failed, failure, call.options.shrink_runs, effort);
+  const auto minimal = shrink_to_file(file, failed, failure, call.options.shrink_runs, context);
   if (!minimal) return std::unexpected{minimal.error().message};
-  const auto small = load_run(failed.loaded.target, file.path(), "");
-  if (!small) return std::unexpected{"its file cannot be read"};
-  static_cast<void>(rerun_failure(call, *small, result));
-  result.scenario = small->loaded.text;
+  const auto shrunk = load_run(failed.loaded.target, file.path(), "");
+  if (!shrunk) return std::unexpected{"its file cannot be read"};
+  static_cast<void>(rerun_failure(call, *shrunk, result));
+  result.scenario = shrunk->loaded.text;
   result.scenario_file = file.path();
-  if (write_shrunk_report("page.html", failed, file, failure, *minimal, effort)) {
+  if (write_shrunk_report("page.html", failed, file, failure, *minimal, context)) {
     result.page = read_file("page.html").value_or("");
   }
   return result;
@@ -151,17 +153,17 @@ SimResult first_failure(const Target& target, const TestCall& call) {
 }
 
 SimResult add_counterexample(const Target& target, const TestCall& call, SimResult found,
-                             bool shrinks) {
+                             bool should_shrink) {
   auto failed = load_test_scenario(target, call);
   if (!failed) return result_of("environment", failed.error());
   failed->seed = found.seed;
   // Reports and scenarios embed file names. Relative paths keep them reproducible.
   ScratchDirectory scratch;
   const bool has_directory = scratch.make() && ::chdir(scratch.file(".").c_str()) == 0;
-  if (has_directory && shrinks) {
-    auto small = shrunk_result(call, *failed, found);
-    if (small) return *std::move(small);
-    found.remark = "it is not shrunk: " + small.error();
+  if (has_directory && should_shrink) {
+    auto shrunk = shrunk_result(call, *failed, found);
+    if (shrunk) return *std::move(shrunk);
+    found.remark = "it is not shrunk: " + shrunk.error();
   }
   found.scenario = text_with_seed(*failed);
   found.scenario_file = file_name_of(failed->loaded, found.seed) + ".json";
@@ -175,7 +177,7 @@ SimResult add_counterexample(const Target& target, const TestCall& call, SimResu
   return found;
 }
 
-bool repeat_in_caller(const TestCall& call, const SimResult& found) {
+bool rerun_in_caller(const TestCall& call, const SimResult& found) {
   const SimResult source = run_in_child(call, [&](const Target& target) {
     SimResult result;
     if (const auto run = load_test_scenario(target, call)) result.scenario = text_with_seed(*run);

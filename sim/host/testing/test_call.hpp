@@ -22,15 +22,15 @@ struct TestCall {
 
 SimResult first_failure(const Target& target, const TestCall& call);
 
-/// Adds a scenario, shrunk if `shrinks` is set, and an HTML report to `found`. REQUIRES: `found` is
-/// a failure returned by first_failure().
+/// Adds a scenario, shrunk if `should_shrink` is set, and an HTML report to `found`. REQUIRES:
+/// `found` is a failure returned by first_failure().
 SimResult add_counterexample(const Target& target, const TestCall& call, SimResult found,
-                             bool shrinks);
+                             bool should_shrink);
 
 /// Runs the worlds of `found` again in this process, so that a test framework sees their
 /// assertions. It skips one that crashed or hung. Returns false if the scenario cannot be loaded
 /// again. REQUIRES: first_failure() has returned `found`.
-[[nodiscard]] bool repeat_in_caller(const TestCall& call, const SimResult& found);
+[[nodiscard]] bool rerun_in_caller(const TestCall& call, const SimResult& found);
 
 /// Whether user code hung. Each rerun would then take seconds.
 bool is_hang(const SimResult& found);

@@ -51,7 +51,7 @@ std::optional<std::string> validate_test_call(const TestCall& call) {
 OrExit<LoadedRun> load_for_target(const Target& target, const std::string& text) {
   std::string name{target.kind->scenario_name.empty() ? target.name() : target.kind->scenario_name};
   for (char& c : name) c = std::isalnum(static_cast<unsigned char>(c)) != 0 ? c : '_';
-  const auto loaded = load_text(
+  const auto loaded = load_scenario_text(
       target, name,
       text.empty() ? swarm_scenario(target, sim::Mode::swarm, sim::kGeneratorVersion).text : text);
   if (!loaded) return std::unexpected{loaded.error()};
@@ -61,11 +61,11 @@ OrExit<LoadedRun> load_for_target(const Target& target, const std::string& text)
 /// Generated worlds assume full nodes. This strips the options that a user's Raft does not support.
 std::string adapt_world_to_target(const Target& target, const std::string& text) {
   if (sim::scenario::parse(text, *target.service, target.user_code)) return text;
-  const auto whole = sim::scenario::parse(text);
-  if (!whole || whole->swarm) return text;
-  sim::WorldOptions options = sim::scenario::run_options(*whole, whole->seed);
+  const auto full_scenario = sim::scenario::parse(text);
+  if (!full_scenario || full_scenario->swarm) return text;
+  sim::WorldOptions options = sim::scenario::run_options(*full_scenario, full_scenario->seed);
   target.system().adopt(options, target.user_code);
-  return sim::scenario::write_world(*whole, options);
+  return sim::scenario::write_with_options(*full_scenario, options);
 }
 
 /// Writes the scenario and the report, and replaces the name in `scenario_file` by their paths.
@@ -90,15 +90,15 @@ bool has_verdict(const SimResult& result) {
 /// Shrinks a failure, and writes its files.
 SimResult with_counterexample(const TestCall& call, SimResult found) {
   const SimOptions& options = call.options;
-  const auto explain = [&](bool shrinks) {
+  const auto explain = [&](bool should_shrink) {
     return run_in_child(call, [&](const Target& target) {
-      return add_counterexample(target, call, found, shrinks);
+      return add_counterexample(target, call, found, should_shrink);
     });
   };
   // If shrinking or reporting fails, the original verdict is still returned.
-  const bool shrinks = call.property == nullptr && options.shrink_runs > 0 && !is_hang(found);
-  SimResult result = explain(shrinks);
-  if (!has_verdict(result) && shrinks) {
+  const bool should_shrink = call.property == nullptr && options.shrink_runs > 0 && !is_hang(found);
+  SimResult result = explain(should_shrink);
+  if (!has_verdict(result) && should_shrink) {
     found.remark = "it is not shrunk: " + result.sentence;
     result = explain(false);
   }
@@ -119,7 +119,7 @@ SimResult execute(const TestCall& call) {
   for (const std::string& warning : found.warnings) warn(warning);
   report_assertion(result);
   // The in-process rerun comes last, because it mutates state captured by the user's callbacks.
-  if (has_verdict(found) && has_framework_without_adapter() && !repeat_in_caller(call, found) &&
+  if (has_verdict(found) && has_framework_without_adapter() && !rerun_in_caller(call, found) &&
       found) {
     return result_of("environment", "the scenario cannot be loaded again, to check its assertions");
   }
@@ -186,15 +186,15 @@ SimResult watch(const AnyProtocol& raft, const SimWorld& world, const SimPropert
 SimWorld choose_world(u64 seed, const std::function<u64(u64, u64)>& choose) {
   sim::scenario::Scenario scenario;
   scenario.story = "A world that a property drew.";
-  return {.scenario = sim::scenario::write_world(scenario, sim::chosen_world(seed, choose))};
+  return {.scenario = sim::scenario::write_with_options(scenario, sim::chosen_world(seed, choose))};
 }
 
 SimWorld choose_current_world(u64 seed, const std::function<u64(u64, u64)>& choose) {
   const auto scenario =
       sim::scenario::parse(R"({"release": "current", "story": "A world that a property drew."})");
   sim::WorldOptions options = sim::chosen_world(seed, choose);
-  use_features_of(sim::kCurrentRelease, options.node);
-  return {.scenario = sim::scenario::write_world(scenario.value(), options)};
+  enable_release_features(sim::kCurrentRelease, options.node);
+  return {.scenario = sim::scenario::write_with_options(scenario.value(), options)};
 }
 
 std::ostream& operator<<(std::ostream& out, const SimWorld& world) { return out << world.scenario; }

@@ -67,8 +67,8 @@ struct Assignment {
   u64 seed = 0;
 };
 Assignment& assignment() {
-  static Assignment only;
-  return only;
+  static Assignment instance;
+  return instance;
 }
 
 void send_result(RunStatus status, std::string_view text) {
@@ -91,9 +91,9 @@ void on_assertion(const AssertInfo& info) {
 
 /// Watchdog handler: fails the run if the same node step was already running at the previous tick.
 void on_step_watchdog_tick(int) {
-  static u64 before = 0;
-  const u64 marks = step_progress_counter();
-  if (marks % 2 == 0 || std::exchange(before, marks) != marks) return;
+  static u64 previous_progress = 0;
+  const u64 progress = step_progress_counter();
+  if (progress % 2 == 0 || std::exchange(previous_progress, progress) != progress) return;
   exit_with_assertion("a node's step must terminate (sim/host/workers/runner.cpp)");
 }
 
@@ -103,8 +103,8 @@ void start_step_watchdog() {
   // Longer than the 10-second watchdog for user code, which gives a better message.
   constexpr timeval kStepSecondsMax{.tv_sec = 15, .tv_usec = 0};
   std::signal(SIGPROF, on_step_watchdog_tick);
-  const itimerval every{.it_interval = kStepSecondsMax, .it_value = kStepSecondsMax};
-  ::setitimer(ITIMER_PROF, &every, nullptr);
+  const itimerval timer{.it_interval = kStepSecondsMax, .it_value = kStepSecondsMax};
+  ::setitimer(ITIMER_PROF, &timer, nullptr);
 }
 
 /// Keeps freed memory in the allocator, to spare the next run the page faults.
@@ -116,7 +116,7 @@ void keep_freed_memory() {
 }
 
 /// An exception must not leave a worker: it would continue as a second copy of its parent.
-void do_work(const std::function<std::string(u64)>& work, u64 seed) {
+void run_and_send_result(const std::function<std::string(u64)>& work, u64 seed) {
   try {
     send_result(RunStatus::finished, work(seed));
   } catch (const std::exception& error) {
@@ -134,7 +134,7 @@ void do_work(const std::function<std::string(u64)>& work, u64 seed) {
   set_assert_handler(on_assertion);
   start_step_watchdog();
   keep_freed_memory();
-  while (read_all(seeds, &seed, sizeof seed)) do_work(work, seed);
+  while (read_all(seeds, &seed, sizeof seed)) run_and_send_result(work, seed);
   std::quick_exit(0);
 }
 
@@ -147,7 +147,7 @@ struct Worker {
   std::optional<u64> seed;
 };
 
-std::string describe_end(int status) {
+std::string describe_wait_status(int status) {
   if (WIFSIGNALED(status)) {
     const char* const name = ::sigdescr_np(WTERMSIG(status));  // strsignal() is not thread-safe
     return std::string("signal ") + (name != nullptr ? name : "unknown");
@@ -163,7 +163,7 @@ constexpr u32 kRetriesAfterKill = 2;
 class Pool {
  public:
   Pool(SeedRange range, const std::function<std::string(u64)>& work)
-      : range_(range), work_(work), next_(range.first) {}
+      : range_(range), work_(work), next_seed_(range.first) {}
   ~Pool() {
     for (Worker& worker : workers_) stop(worker);
   }
@@ -183,9 +183,9 @@ class Pool {
     u64 emitted = range_.first;
     while (emitted <= range_.last) {
       if (keep_waiting && !keep_waiting()) return true;
-      for (Worker& worker : workers_) give_seed(worker, emitted);
+      for (Worker& worker : workers_) assign_next_seed(worker, emitted);
       if (!wait_for_results(keep_waiting ? kStopPollIntervalMs : -1)) return false;
-      while (const auto done = done_.extract(emitted)) {
+      while (const auto done = pending_results_.extract(emitted)) {
         if (!emit(done.mapped()) || emitted == range_.last) return true;
         emitted += 1;
       }
@@ -195,11 +195,11 @@ class Pool {
 
  private:
   bool spawn(Worker& worker) {
-    int down[2];
-    int up[2];
+    int seed_socket[2];
+    int result_pipe[2];
     // Unlike a pipe, a socket can be written without SIGPIPE, whatever the caller does on signals.
-    if (::socketpair(AF_UNIX, SOCK_STREAM, 0, down) != 0) return false;
-    if (::pipe(up) != 0) return false;
+    if (::socketpair(AF_UNIX, SOCK_STREAM, 0, seed_socket) != 0) return false;
+    if (::pipe(result_pipe) != 0) return false;
     const pid_t parent = ::getpid();
     const pid_t process = ::fork();
     if (process < 0) return false;
@@ -211,13 +211,14 @@ class Pool {
           ::close(other.results);
         }
       }
-      ::close(down[1]);
-      ::close(up[0]);
-      work_until_closed(down[0], up[1], work_);
+      ::close(seed_socket[1]);
+      ::close(result_pipe[0]);
+      work_until_closed(seed_socket[0], result_pipe[1], work_);
     }
-    ::close(down[0]);
-    ::close(up[1]);
-    worker = Worker{.process = process, .seeds = down[1], .results = up[0], .seed = {}};
+    ::close(seed_socket[0]);
+    ::close(result_pipe[1]);
+    worker =
+        Worker{.process = process, .seeds = seed_socket[1], .results = result_pipe[0], .seed = {}};
     return true;
   }
 
@@ -234,17 +235,17 @@ class Pool {
     return status;
   }
 
-  void give_seed(Worker& worker, u64 emitted) {
+  void assign_next_seed(Worker& worker, u64 emitted) {
     const u64 window = 64 * workers_.size();  // bounds the results that wait for an earlier one
-    if (worker.seed || exhausted_ || next_ - emitted > window) return;
-    assign(worker, next_);
-    if (next_ == range_.last) exhausted_ = true;
-    next_ += 1;
+    if (worker.seed || exhausted_ || next_seed_ - emitted > window) return;
+    assign(worker, next_seed_);
+    if (next_seed_ == range_.last) exhausted_ = true;
+    next_seed_ += 1;
   }
 
   static void assign(Worker& worker, u64 seed) {
     worker.seed = seed;
-    // If the worker has died, take_result() sees that.
+    // If the worker has died, receive_result() sees that.
     while (::send(worker.seeds, &seed, sizeof seed, MSG_NOSIGNAL) < 0 && errno == EINTR) {
     }
   }
@@ -258,12 +259,12 @@ class Pool {
     if (::poll(files.data(), files.size(), wait_max_ms) < 0) return errno == EINTR;
     for (std::size_t i = 0; i < files.size(); ++i) {
       if (files[i].revents == 0) continue;
-      if (!take_result(workers_[i])) return false;
+      if (!receive_result(workers_[i])) return false;
     }
     return true;
   }
 
-  bool take_result(Worker& worker) {
+  bool receive_result(Worker& worker) {
     SeedResult result{.seed = *worker.seed, .status = RunStatus::crashed, .text = {}};
     Header header;
     if (read_all(worker.results, &header, sizeof header)) {
@@ -278,24 +279,24 @@ class Pool {
     bool is_alive = true;
     if (result.status != RunStatus::finished) {
       const int status = stop(worker);
-      if (result.status == RunStatus::crashed) result.text = describe_end(status);
+      if (result.status == RunStatus::crashed) result.text = describe_wait_status(status);
       is_alive = spawn(worker);
-      if (is_alive && was_killed(status) && kills_[result.seed]++ < kRetriesAfterKill) {
+      if (is_alive && was_killed(status) && kills_by_seed_[result.seed]++ < kRetriesAfterKill) {
         assign(worker, result.seed);
         return true;
       }
     }
-    done_.emplace(result.seed, std::move(result));
+    pending_results_.emplace(result.seed, std::move(result));
     return is_alive;
   }
 
   SeedRange range_;
   const std::function<std::string(u64)>& work_;
-  u64 next_;
+  u64 next_seed_;
   bool exhausted_ = false;
   std::vector<Worker> workers_;
-  std::map<u64, SeedResult> done_;
-  std::map<u64, u32> kills_;
+  std::map<u64, SeedResult> pending_results_;
+  std::map<u64, u32> kills_by_seed_;
 };
 
 }  // namespace

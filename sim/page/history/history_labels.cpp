@@ -16,36 +16,36 @@ constexpr std::size_t kLabelItems = 13;  // maximum words per command, or values
 
 /// Joins the first kLabelItems items and counts the rest. `item(at)` formats one item.
 template <class Item>
-std::string join_limited(std::size_t count, std::string_view between, Item item) {
+std::string join_limited(std::size_t count, std::string_view separator, Item item) {
   std::string text;
   for (std::size_t at = 0; at < std::min(count, kLabelItems); ++at) {
-    if (at > 0) text += between;
+    if (at > 0) text += separator;
     text += item(at);
   }
   return count > kLabelItems ? fmt::format("{} and {} more", text, count - kLabelItems) : text;
 }
 
 /// What follows the first line of a reply.
-std::string_view after_line(std::string_view reply) {
+std::string_view skip_first_line(std::string_view reply) {
   const std::size_t end = reply.find("\r\n");
   return end == std::string_view::npos ? std::string_view{} : reply.substr(end + 2);
 }
 
 /// Returns the contents of the RESP bulk string at the start of `reply`, if there is one.
-std::optional<std::string_view> value_in(std::string_view reply) {
+std::optional<std::string_view> parse_bulk_string(std::string_view reply) {
   if (!reply.starts_with('$')) return std::nullopt;
   const auto size = parse_integer(reply.substr(1, reply.find("\r\n") - 1));
   if (!size || *size < 0) return std::nullopt;
-  return after_line(reply).substr(0, static_cast<std::size_t>(*size));
+  return skip_first_line(reply).substr(0, static_cast<std::size_t>(*size));
 }
 
 /// Splits a RESP array into its elements.
-std::vector<std::string_view> items_in(std::string_view array) {
+std::vector<std::string_view> split_resp_array(std::string_view array) {
   std::vector<std::string_view> items;
-  for (std::string_view rest = after_line(array); !rest.empty();) {
-    const auto value = value_in(rest);
+  for (std::string_view rest = skip_first_line(array); !rest.empty();) {
+    const auto value = parse_bulk_string(rest);
     const std::size_t size =
-        rest.size() - after_line(rest).size() + (value ? value->size() + 2 : 0);
+        rest.size() - skip_first_line(rest).size() + (value ? value->size() + 2 : 0);
     items.push_back(rest.substr(0, size));
     rest.remove_prefix(items.back().size());
   }
@@ -54,7 +54,7 @@ std::vector<std::string_view> items_in(std::string_view array) {
 
 std::string item_label(std::string_view reply) {
   constexpr std::size_t kErrorBytes = 80;
-  if (const auto value = value_in(reply)) return word_label(*value);
+  if (const auto value = parse_bulk_string(reply)) return word_label(*value);
   if (reply == reply::kNil) return "nil";
   const std::string text = sim::quoted(reply.substr(1, reply.find("\r\n") - 1), kErrorBytes);
   return text.substr(1, text.size() - 2);
@@ -62,15 +62,15 @@ std::string item_label(std::string_view reply) {
 
 /// Formats `reply` in enough detail to distinguish it from `other`, which has the same label.
 std::string distinguishing_label(std::string_view reply, std::string_view other) {
-  constexpr std::size_t kBefore = 8;
-  const auto value = value_in(reply);
+  constexpr std::size_t kContextBytes = 8;
+  const auto value = parse_bulk_string(reply);
   if (!value) {
     return fmt::format("the {} {}", reply.starts_with(':') ? "integer" : "reply",
                        reply_label(reply));
   }
-  const auto differs = std::ranges::mismatch(*value, value_in(other).value_or("")).in1;
-  const auto same = static_cast<std::size_t>(differs - value->begin());
-  const std::size_t from = same - std::min(same, kBefore);
+  const auto differs = std::ranges::mismatch(*value, parse_bulk_string(other).value_or("")).in1;
+  const auto common_prefix = static_cast<std::size_t>(differs - value->begin());
+  const std::size_t from = common_prefix - std::min(common_prefix, kContextBytes);
   const std::string text = sim::quoted(value->substr(from), kLabelBytes);
   return from == 0 ? text : fmt::format("{} from byte {} on", text, from);
 }
@@ -96,7 +96,7 @@ std::string command_label(Words words) {
 std::string reply_label(std::string_view reply) {
   if (reply.empty()) return {};
   if (!reply.starts_with('*')) return item_label(reply);
-  const auto items = items_in(reply);
+  const auto items = split_resp_array(reply);
   return "[" +
          join_limited(items.size(), ", ", [&](std::size_t at) { return item_label(items[at]); }) +
          "]";
@@ -119,11 +119,11 @@ std::string mismatch_label(const Command& command, std::string_view expected,
                            std::string_view got) {
   std::string key;
   if (expected.starts_with('*') && got.starts_with('*')) {
-    const auto wanted = items_in(expected);
-    const auto found = items_in(got);
-    const auto [one, other] = std::ranges::mismatch(wanted, found);
-    if (wanted.size() == found.size() && one != wanted.end()) {
-      key = word_label(command.key(static_cast<std::size_t>(one - wanted.begin()))) + "=";
+    const auto expected_items = split_resp_array(expected);
+    const auto found = split_resp_array(got);
+    const auto [one, other] = std::ranges::mismatch(expected_items, found);
+    if (expected_items.size() == found.size() && one != expected_items.end()) {
+      key = word_label(command.key(static_cast<std::size_t>(one - expected_items.begin()))) + "=";
       expected = *one;
       got = *other;
     }

@@ -12,10 +12,10 @@
 namespace snowflk::sim::page {
 namespace {
 
-constexpr std::size_t kKeysOnPage = 1000;
-constexpr std::size_t kRowsOfFirstKey = 10'000;
-constexpr std::size_t kRowsOfOtherKeys = 40'000;  // total for all other keys
-constexpr std::size_t kKeyNames = 4;
+constexpr std::size_t kReportKeysMax = 1000;
+constexpr std::size_t kFirstKeyRowsMax = 10'000;
+constexpr std::size_t kOtherKeysRowsMax = 40'000;  // total for all other keys
+constexpr std::size_t kKeyNamesShownMax = 4;
 
 /// Parses the commands of a history. A command is valid until the next one is parsed.
 class CommandReader {
@@ -35,31 +35,34 @@ class CommandReader {
 };
 
 struct ShownKey {
-  const KeyOrder* key = nullptr;
+  const KeyLinearization* key = nullptr;
   std::set<std::string_view> names = {};
   std::vector<OperationId> ignored = {};  // failed operations and unanswered reads
 };
 
 /// Sorts the keys: the one that the checker reported, other non-linearizable keys, undecided keys,
 /// then the rest.
-std::vector<ShownKey> keys_to_show(std::span<const KeyOrder> keys,
-                                   std::span<const OperationId> named) {
+std::vector<ShownKey> keys_to_show(std::span<const KeyLinearization> keys,
+                                   std::span<const OperationId> counterexample) {
   std::vector<ShownKey> shown;
-  for (const KeyOrder& key : keys) shown.push_back({.key = &key});
+  for (const KeyLinearization& key : keys) shown.push_back({.key = &key});
   const auto rank = [&](const ShownKey& each) {
     if (each.key->judgement == Linearizability::linearizable) return 3;
     if (each.key->judgement == Linearizability::undecided) return 2;
-    return !named.empty() && std::ranges::binary_search(each.key->operations, named[0]) ? 0 : 1;
+    return !counterexample.empty() &&
+                   std::ranges::binary_search(each.key->operations, counterexample[0])
+               ? 0
+               : 1;
   };
   std::ranges::sort(shown, {}, [&](const ShownKey& each) {
     return std::pair{rank(each), each.key - keys.data()};
   });
-  shown.resize(std::min(shown.size(), kKeysOnPage));
+  shown.resize(std::min(shown.size(), kReportKeysMax));
   return shown;
 }
 
 /// Fills in each key's names, and the operations on it that the checker ignored.
-void complete_keys(const History& history, std::vector<ShownKey>& shown) {
+void collect_key_details(const History& history, std::vector<ShownKey>& shown) {
   CommandReader command_of{history};
   std::map<std::string_view, ShownKey*> by_name;
   std::vector<bool> is_checked(history.operations().size());
@@ -92,7 +95,7 @@ struct OrderRow {
 /// Lists the linearized operations, then the first one that cannot be linearized, then the rest.
 /// Operations that had no effect are placed by invocation time.
 std::vector<OrderRow> order_rows(const History& history, const ShownKey& shown) {
-  const KeyOrder& key = *shown.key;
+  const KeyLinearization& key = *shown.key;
   std::vector<OperationId> placed = key.order;
   if (key.stuck) placed.push_back(*key.stuck);
   std::ranges::sort(placed);
@@ -119,21 +122,21 @@ std::vector<OrderRow> order_rows(const History& history, const ShownKey& shown) 
 /// Writes one key's rows as JSON, replaying its linearization on the model to get the values.
 class KeyWriter {
  public:
-  KeyWriter(const History& history, const ShownKey& shown, std::span<const OperationId> named,
-            trace::JsonWriter& json)
+  KeyWriter(const History& history, const ShownKey& shown,
+            std::span<const OperationId> counterexample, trace::JsonWriter& json)
       : history_(history),
         shown_(shown),
-        counterexample_(named),
+        counterexample_(counterexample),
         json_(json),
         command_of_(history) {}
 
   void write(std::size_t rows_max) {
-    const KeyOrder& key = *shown_.key;
+    const KeyLinearization& key = *shown_.key;
     const std::vector<OrderRow> rows = order_rows(history_, shown_);
     json_.begin_object().key("names").begin_array();
     std::size_t names = 0;
     for (const std::string_view name : shown_.names) {
-      if (++names <= kKeyNames) json_.value(word_label(name));
+      if (++names <= kKeyNamesShownMax) json_.value(word_label(name));
     }
     json_.end_array().member("joined", names).member("verdict", name_of(key.judgement));
     json_.member("proven", key.is_proven).member("operations", rows.size());
@@ -156,11 +159,11 @@ class KeyWriter {
   // limit on reported operations that are shown outside the row window
   static constexpr std::size_t kOutsideWindowMax = 100;
 
-  void write_row(const OrderRow& row, std::size_t place, bool in_counterexample) {
+  void write_row(const OrderRow& row, std::size_t row_index, bool in_counterexample) {
     const Operation& operation = history_.operation(row.id);
     const Command command = command_of_(row.id);
     const std::string_view reply = history_.reply(operation);
-    json_.begin_object().member("place", place);
+    json_.begin_object().member("place", row_index);
     json_.member("process", std::to_string(operation.process));
     json_.member("command", command_label(command.words)).member("reply", reply_label(reply));
     json_.member("invoked", operation.invoked_event);
@@ -197,21 +200,23 @@ class KeyWriter {
 
 }  // namespace
 
-std::string history_page(const History& history, std::span<const KeyOrder> keys,
-                         std::span<const OperationId> named, std::string_view about) {
-  std::vector<ShownKey> shown = keys_to_show(keys, named);
-  complete_keys(history, shown);
+std::string history_page(const History& history, std::span<const KeyLinearization> keys,
+                         std::span<const OperationId> counterexample,
+                         std::string_view header_fields) {
+  std::vector<ShownKey> shown = keys_to_show(keys, counterexample);
+  collect_key_details(history, shown);
   std::string text;
   trace::JsonWriter json{text};
   json.begin_object().member("operations", history.operations().size());
   json.member("partitions", keys.size()).key("keys").begin_array();
   for (std::size_t at = 0; at < shown.size(); ++at) {
-    const std::size_t share = std::min(kRowsOfFirstKey, kRowsOfOtherKeys / shown.size());
-    KeyWriter{history, shown[at], named, json}.write(at == 0 ? kRowsOfFirstKey : share);
+    const std::size_t rows_per_key = std::min(kFirstKeyRowsMax, kOtherKeysRowsMax / shown.size());
+    KeyWriter{history, shown[at], counterexample, json}.write(at == 0 ? kFirstKeyRowsMax
+                                                                      : rows_per_key);
   }
   json.end_array().end_object();
   constexpr std::array<std::string_view, 1> kNone{""};
-  return PageData{0}.pack(std::string{about} + ",\"history\":" + text,
+  return PageData{0}.pack(std::string{header_fields} + ",\"history\":" + text,
                           {.kinds = kNone, .messages = kNone});
 }
 

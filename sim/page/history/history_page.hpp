@@ -11,12 +11,13 @@
 namespace snowflk::sim::page {
 
 /// Returns data in the format of PageData::pack(), with no events. Its JSON header has the members
-/// of `about` plus "history" (see tools/viewer/src/history/data.ts). `named` lists the operations
-/// that the checker reported.
+/// of `header_fields` plus "history" (see tools/viewer/src/history/data.ts). `counterexample` lists
+/// the operations that the checker reported.
 ///
 /// The size is bounded. Keys that were not shown to be linearizable take priority, and a key with
 /// many operations keeps only the rows around the point where linearization fails.
-std::string history_page(const History& history, std::span<const KeyOrder> keys,
-                         std::span<const OperationId> named, std::string_view about);
+std::string history_page(const History& history, std::span<const KeyLinearization> keys,
+                         std::span<const OperationId> counterexample,
+                         std::string_view header_fields);
 
 }  // namespace snowflk::sim::page

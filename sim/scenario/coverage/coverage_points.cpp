@@ -20,45 +20,48 @@ namespace {
 
 // Where outcomes are recorded, or null. A global suffices: the simulator is single-threaded.
 // NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables)
-PointOutcomes* noted = nullptr;
+PointOutcomes* active_outcomes = nullptr;
 
-void note(const Mark& mark, bool holds) {
-  if (noted == nullptr) return;
-  u8& ways = (*noted)[static_cast<std::size_t>(&mark - all_marks().data())];
-  ways = static_cast<u8>(ways | (holds ? kWentTrue : kWentFalse));
+void record_point_outcome(const Mark& point, bool condition_value) {
+  if (active_outcomes == nullptr) return;
+  u8& outcomes =
+      (*active_outcomes)[static_cast<std::size_t>(&point - all_coverage_points().data())];
+  outcomes = static_cast<u8>(outcomes | (condition_value ? kSeenTrue : kSeenFalse));
 }
 
 /// Strips the build's path prefix: "../../core/raft/raft.cpp" becomes "core/raft/raft.cpp".
-std::string_view in_tree(std::string_view file) {
+std::string_view repo_relative_path(std::string_view file) {
   return file.substr(std::min(file.rfind("core/"), file.size()));
 }
 
 }  // namespace
 
-std::span<const Mark> all_marks() { return {__start_snowflk_marks, __stop_snowflk_marks}; }
+std::span<const Mark> all_coverage_points() {
+  return {__start_snowflk_marks, __stop_snowflk_marks};
+}
 
-CoveragePointRecorder::CoveragePointRecorder() : ways_(all_marks().size()) {
-  SNOWFLK_ASSERT(noted == nullptr);
-  noted = &ways_;
-  set_coverage_handler(note);
+CoveragePointRecorder::CoveragePointRecorder() : outcomes_(all_coverage_points().size()) {
+  SNOWFLK_ASSERT(active_outcomes == nullptr);
+  active_outcomes = &outcomes_;
+  set_coverage_handler(record_point_outcome);
 }
 
 // The handler stays installed, but stops recording.
-CoveragePointRecorder::~CoveragePointRecorder() { noted = nullptr; }
+CoveragePointRecorder::~CoveragePointRecorder() { active_outcomes = nullptr; }
 
-std::vector<std::string> missing_outcomes(const PointOutcomes& ways) {
-  SNOWFLK_ASSERT(ways.size() == all_marks().size());
-  std::vector<std::string> never;
-  for (std::size_t at = 0; at < ways.size(); ++at) {
-    const Mark& mark = all_marks()[at];
-    for (const u8 way : kOutcomeBits) {
-      if ((ways[at] & way) != 0) continue;
-      never.push_back(fmt::format("{}:{} {}: {}", in_tree(mark.file), mark.line,
-                                  way == kWentTrue ? "never holds" : "always holds",
-                                  mark.condition));
+std::vector<std::string> missing_outcomes(const PointOutcomes& outcomes) {
+  SNOWFLK_ASSERT(outcomes.size() == all_coverage_points().size());
+  std::vector<std::string> gaps;
+  for (std::size_t at = 0; at < outcomes.size(); ++at) {
+    const Mark& point = all_coverage_points()[at];
+    for (const u8 outcome_bit : kOutcomeBits) {
+      if ((outcomes[at] & outcome_bit) != 0) continue;
+      gaps.push_back(fmt::format("{}:{} {}: {}", repo_relative_path(point.file), point.line,
+                                 outcome_bit == kSeenTrue ? "never holds" : "always holds",
+                                 point.condition));
     }
   }
-  return never;
+  return gaps;
 }
 
 }  // namespace snowflk::sim::scenario

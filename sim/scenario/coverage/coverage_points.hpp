@@ -12,15 +12,15 @@
 namespace snowflk::sim::scenario {
 
 /// All coverage points in this binary. The index in this span identifies each.
-std::span<const Mark> all_marks();
+std::span<const Mark> all_coverage_points();
 
 /// Outcome bits: a coverage point's condition has been seen false, or seen true.
-inline constexpr u8 kWentFalse = 1;
-inline constexpr u8 kWentTrue = 2;
+inline constexpr u8 kSeenFalse = 1;
+inline constexpr u8 kSeenTrue = 2;
 /// The order of the outcomes in reports.
-inline constexpr std::array kOutcomeBits{kWentTrue, kWentFalse};
+inline constexpr std::array kOutcomeBits{kSeenTrue, kSeenFalse};
 
-/// The outcome bits of each coverage point, in the order of `all_marks`.
+/// The outcome bits of each coverage point, in the order of `all_coverage_points`.
 using PointOutcomes = std::vector<u8>;
 
 /// Records coverage points during its lifetime. At most one instance may exist.
@@ -30,14 +30,14 @@ class CoveragePointRecorder {
   CoveragePointRecorder(const CoveragePointRecorder&) = delete;
   CoveragePointRecorder& operator=(const CoveragePointRecorder&) = delete;
   ~CoveragePointRecorder();
-  [[nodiscard]] const PointOutcomes& ways() const { return ways_; }
+  [[nodiscard]] const PointOutcomes& outcomes() const { return outcomes_; }
 
  private:
-  PointOutcomes ways_;
+  PointOutcomes outcomes_;
 };
 
 /// Returns a line for each outcome that was never observed, such as
 /// "core/raft/raft.cpp:80 never holds: now >= heartbeat_deadline_".
-std::vector<std::string> missing_outcomes(const PointOutcomes& ways);
+std::vector<std::string> missing_outcomes(const PointOutcomes& outcomes);
 
 }  // namespace snowflk::sim::scenario

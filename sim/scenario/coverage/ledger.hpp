@@ -32,44 +32,49 @@ enum class ProtocolPhase : u8 {
   repair,       // repairing corruption
   rest,         // idle
 };
-inline constexpr std::size_t kLedgerPhases = static_cast<std::size_t>(ProtocolPhase::rest) + 1;
+inline constexpr std::size_t kProtocolPhaseCount =
+    static_cast<std::size_t>(ProtocolPhase::rest) + 1;
 SNOWFLK_NAMES(ProtocolPhase, election, replication, commit, apply, durability, rotation, recovery,
               reads, snapshot, merge, install, repair, rest);
 
 /// Hit counts by fault class (in FiredFaults order) and phase, and coverage point outcomes.
 struct FaultCoverageCounts {
-  std::array<std::array<u64, kLedgerPhases>, kFiredCount> pairs{};
-  PointOutcomes marks = PointOutcomes(all_marks().size());
+  std::array<std::array<u64, kProtocolPhaseCount>, kFaultCounterCount> pairs{};
+  PointOutcomes marks = PointOutcomes(all_coverage_points().size());
   void add(const FaultCoverageCounts& other);
   SNOWFLK_STATE(pairs, marks);
 };
 
-class Ledger final : public Watcher {
+class FaultCoverageCollector final : public Watcher {
  public:
   void event(const World& world, const StepRecord& record) override;
-  [[nodiscard]] FaultCoverageCounts counts() const { return {counts_.pairs, marks_.ways()}; }
+  [[nodiscard]] FaultCoverageCounts counts() const {
+    return {counts_.pairs, point_recorder_.outcomes()};
+  }
 
  private:
-  void add(const FiredFaults& new_faults, NodeId hit);
-  void note_reads(const World& world, const StepRecord& record);
+  void add(const FiredFaults& new_faults, NodeId target);
+  void track_pending_reads(const World& world, const StepRecord& record);
 
   FaultCoverageCounts counts_;
-  CoveragePointRecorder marks_;
-  FiredFaults counted_{};                           // fault counters as of the previous event
-  std::vector<std::bitset<kLedgerPhases>> before_;  // by node: its phases after its last event
-  std::vector<bool> reading_;                       // per client: whether a read is pending
+  CoveragePointRecorder point_recorder_;
+  FiredFaults previous_counters_{};  // fault counters as of the previous event
+  std::vector<std::bitset<kProtocolPhaseCount>>
+      phases_by_node_;              // by node: its phases after its last event
+  std::vector<bool> read_pending_;  // per client: whether a read is pending
 };
 
 /// The coverage gaps: reachable fault and phase pairs that never occurred ("wipe x reads"), and
 /// coverage points that were never true or never false.
-std::vector<std::string> never_hit(const FaultCoverageCounts& counts);
-/// The number of fault and phase pairs that never_hit() expects.
-std::size_t expected_pairs();
-/// `coverage_case_names` lists every case that never_hit() can return, and `ledger_row` their hit
-/// counts in the same order. A coverage point outcome counts at most once.
+std::vector<std::string> coverage_gaps(const FaultCoverageCounts& counts);
+/// The number of fault and phase pairs that coverage_gaps() expects.
+std::size_t expected_pair_count();
+/// `coverage_case_names` lists every case that coverage_gaps() can return, and
+/// `coverage_case_counts` their hit counts in the same order. A coverage point outcome counts at
+/// most once.
 std::vector<std::string> coverage_case_names();
-std::vector<u64> ledger_row(const FaultCoverageCounts& counts);
+std::vector<u64> coverage_case_counts(const FaultCoverageCounts& counts);
 /// Formats the counts as a JSON line with the keys "seeds", "pairs", "marks" and "never".
-std::string ledger_json(const FaultCoverageCounts& counts, u64 seeds);
+std::string fault_coverage_json(const FaultCoverageCounts& counts, u64 seeds);
 
 }  // namespace snowflk::sim::scenario

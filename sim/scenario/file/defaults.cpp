@@ -21,12 +21,12 @@ bool needs_newer_release(const Step& step, const machine::Type& type) {
   std::vector<std::byte> command;
   if (!kv::service_of(&type).encode(words, command)) return false;
   const machine::Replica replica{type, {.cache_bytes = 0}};
-  return replica.classify(command, wire::kFrameMinor).since > kOldestProtocolVersion &&
+  return replica.classify(command, wire::kProtocolVersion).since > kOldestProtocolVersion &&
          replica.machine().downgrade_command(command, kOldestProtocolVersion).empty();
 }
 
 /// Returns the group and key of an option that needs a newer release, or empty strings.
-std::pair<std::string, std::string> newer_option(const WorldOptions& options) {
+std::pair<std::string, std::string> option_needing_newer_release(const WorldOptions& options) {
   if (options.workload.keyspace_ppm != 0) return {"workload", "keyspace"};
   if (options.workload.session_ppm != 0) return {"workload", "session"};
   if (options.faults.change_every != Duration{0}) return {"faults", "change_every"};
@@ -38,15 +38,15 @@ std::pair<std::string, std::string> newer_option(const WorldOptions& options) {
 
 }  // namespace
 
-NodeSettings node_defaults(u32 form) {
-  SNOWFLK_ASSERT(form >= 1 && form <= kNewestScenarioFormat);
+NodeSettings node_defaults(u32 format_version) {
+  SNOWFLK_ASSERT(format_version >= 1 && format_version <= kNewestScenarioFormat);
   NodeSettings node;
   pin_bounds(node);
-  if (form == 1) return node;
+  if (format_version == 1) return node;
   // The server defaults of snowflk 0.2, frozen here so that existing scenarios keep their meaning.
   // Segments, batches and the cache stay small: with a server's 64 MiB, no short run would take a
   // snapshot, and a run with crashes would take seven times as long.
-  use_features_of("0.2", node);
+  enable_release_features("0.2", node);
   node.election_timeout_min = milliseconds(500);
   node.election_timeout_max = seconds(1);
   node.heartbeat_interval = milliseconds(100);
@@ -63,9 +63,9 @@ std::string_view named_release(const Scenario& scenario) {
 }
 
 NodeSettings node_defaults(const Scenario& scenario) {
-  if (named_release(scenario).empty()) return node_defaults(form_of(scenario));
+  if (named_release(scenario).empty()) return node_defaults(format_version_of(scenario));
   NodeSettings node = node_defaults(kNewestScenarioFormat);
-  use_features_of(named_release(scenario), node);
+  enable_release_features(named_release(scenario), node);
   if (named_release(scenario) != "0.2") node.lease_drift_ppm = 110'000;
   return node;
 }
@@ -85,33 +85,34 @@ std::string with_pinned_release(std::string_view text, const Scenario& scenario)
   return plain;
 }
 
-ClockOptions clock_defaults(u32 form) {
+ClockOptions clock_defaults(u32 format_version) {
   ClockOptions clock;
-  clock.synchronized = form > 1;
+  clock.synchronized = format_version > 1;
   return clock;
 }
 
-bool is_old_by_default(const Scenario& scenario) {
+bool defaults_to_old_release(const Scenario& scenario) {
   const Value& file = scenario.file;
   return file.find("form") == nullptr && file.find("node", "minor") == nullptr &&
          file.find("node", "release") == nullptr &&
-         quiet_options(scenario).node.minor == kOldestProtocolVersion;
+         fault_free_options(scenario).node.minor == kOldestProtocolVersion;
 }
 
 std::string release_key_hint() {
   return R"(without "release": "current", the nodes run )" + release_text(kOldestProtocolVersion);
 }
 
-std::optional<ParseError> needs_newer_form(const Scenario& scenario) {
+std::optional<ParseError> find_feature_needing_newer_release(const Scenario& scenario) {
   if (scenario.swarm || scenario.recorded || !scenario.versions.empty()) return std::nullopt;
-  if (!is_old_by_default(scenario)) return std::nullopt;
+  if (!defaults_to_old_release(scenario)) return std::nullopt;
   const std::string text = "this needs a newer release: " + release_key_hint();
   for (const Step& step : scenario.script) {
     if (step.verb == Verb::upgrade) return std::nullopt;
     if (!needs_newer_release(step, *scenario.type)) continue;
     return ParseError{.line = step.line, .path = step.path, .text = text};
   }
-  const auto [group, key] = newer_option(options_of(scenario, quiet_options(scenario)));
+  const auto [group, key] =
+      option_needing_newer_release(options_of(scenario, fault_free_options(scenario)));
   if (group.empty()) return std::nullopt;
   return ParseError{scenario.file.find(group, key)->line, "$." + group + "." + key, text};
 }

@@ -12,8 +12,8 @@ namespace snowflk::sim::scenario {
 inline constexpr u32 kNewestScenarioFormat = 2;
 
 /// REQUIRES: 1 <= form <= kNewestScenarioFormat.
-NodeSettings node_defaults(u32 form);
-ClockOptions clock_defaults(u32 form);
+NodeSettings node_defaults(u32 format_version);
+ClockOptions clock_defaults(u32 format_version);
 
 /// The top-level "release", with "current" resolved; empty if the file has none.
 std::string_view named_release(const Scenario& scenario);
@@ -24,12 +24,12 @@ NodeSettings node_defaults(const Scenario& scenario);
 std::string with_pinned_release(std::string_view text, const Scenario& scenario);
 
 /// Whether the nodes default to an old release because the file sets neither "form" nor "release".
-bool is_old_by_default(const Scenario& scenario);
-/// The hint to print when `is_old_by_default` holds.
+bool defaults_to_old_release(const Scenario& scenario);
+/// The hint to print when `defaults_to_old_release` holds.
 std::string release_key_hint();
 
 /// Finds the first feature that a file uses but its default, old release lacks. The file is still
 /// valid: the nodes reject or ignore the feature.
-std::optional<ParseError> needs_newer_form(const Scenario& scenario);
+std::optional<ParseError> find_feature_needing_newer_release(const Scenario& scenario);
 
 }  // namespace snowflk::sim::scenario

@@ -42,7 +42,7 @@ constexpr ValueShape shape_of(std::string_view field) {
 }
 
 template <class Member>
-std::string print_default(std::string_view field, const Member& member) {
+std::string format_default(std::string_view field, const Member& member) {
   if constexpr (std::is_same_v<Member, Duration>) {
     return snowflk::print(member);
   } else if constexpr (std::is_same_v<Member, bool>) {
@@ -55,47 +55,49 @@ std::string print_default(std::string_view field, const Member& member) {
 }
 
 template <class Options>
-ObjectSchema options_form(const Options& defaults) {
+ObjectSchema options_schema(const Options& defaults) {
   ObjectSchema form{.name = Options::kName, .keys = {}};
   const auto add = [&]<class Member>(const Field<Options, Member>& field) {
     form.keys.push_back(Key{.name = key_of_field(field.name),
                             .shape = shape_of<Member>(field.name),
-                            .means = field.help,
-                            .otherwise = print_default(field.name, defaults.*field.member)});
+                            .help_text = field.help,
+                            .default_value = format_default(field.name, defaults.*field.member)});
   };
   with_fields<Options>([&](const auto&... field) { (add(field), ...); });
   return form;
 }
 
-ObjectSchema options_form(const NodeSettings& defaults) {
-  ObjectSchema form = options_form<NodeSettings>(defaults);
+ObjectSchema options_schema(const NodeSettings& defaults) {
+  ObjectSchema form = options_schema<NodeSettings>(defaults);
   form.keys.insert(
       form.keys.begin(),
       Key{.name = "release",
           .shape = word_shape(kReleases),
-          .means = "The release of snowflk that the nodes run",
-          .otherwise = std::string{kReleases[defaults.minor - kOldestProtocolVersion]}});
+          .help_text = "The release of snowflk that the nodes run",
+          .default_value = std::string{kReleases[defaults.minor - kOldestProtocolVersion]}});
   return form;
 }
 
 /// The schema of an option group. Each key also lists its format version 1 default, if different.
 /// REQUIRES: all calls for one group pass the same defaults.
 template <class Options>
-ValueShape options_shape(const Options& defaults = {}, const Options& in_form_1 = {}) {
-  static const ObjectSchema kForm = [&] {
-    ObjectSchema form = options_form(defaults);
-    const ObjectSchema first = options_form(in_form_1);
+ValueShape options_shape(const Options& defaults = {}, const Options& v1_defaults = {}) {
+  static const ObjectSchema kSchema = [&] {
+    ObjectSchema form = options_schema(defaults);
+    const ObjectSchema v1_schema = options_schema(v1_defaults);
     for (Key& key : form.keys) {
-      const std::string& older = first.find(key.name)->otherwise;
-      if (older != key.otherwise) key.otherwise += fmt::format(" (form 1: {})", older);
+      const std::string& v1_default = v1_schema.find(key.name)->default_value;
+      if (v1_default != key.default_value) {
+        key.default_value += fmt::format(" (form 1: {})", v1_default);
+      }
     }
     return form;
   }();
-  return form_shape(kForm);
+  return object_shape(kSchema);
 }
 
-const ObjectSchema& start_form() {
-  static const ObjectSchema kForm{
+const ObjectSchema& start_schema() {
+  static const ObjectSchema kSchema{
       .name = "a starting state",
       .keys = {
           {"term", kNumber, "The current term; the term of the last entry by default"},
@@ -112,37 +114,37 @@ const ObjectSchema& start_form() {
           {"snapshot", kTerm,
            "The log is compacted up to this index, and a snapshot covers all committed entries. "
            "This needs node.compacts_on_request"}}};
-  return kForm;
+  return kSchema;
 }
 
-const ObjectSchema& crash_point_form() {
-  static const ObjectSchema kForm{
+const ObjectSchema& crash_point_schema() {
+  static const ObjectSchema kSchema{
       .name = "a crash point",
       .keys = {
           {"event", kTerm, "The number of the event that has the effect", true},
           {"node", integer_shape(1, 9), "The node that has the effect", true},
-          {"at", word_shape(crash_trigger_words()),
+          {"at", word_shape(crash_trigger_names()),
            "The node crashes right before or after this effect", true},
           {"nth", kTerm, "Which effect of this kind in the event: 1 is the first; 1 by default"},
           {"keep", kDigits,
            "Cuts the power and selects the unsynced data that survives, as in a \"power_cut\" "
            "step; by default only the process crashes"}}};
-  return kForm;
+  return kSchema;
 }
 
-const ObjectSchema& fork_form() {
+const ObjectSchema& fork_schema() {
   constexpr ValueShape kNumber{.kind = Kind::integer, .low = 0, .high = UINT32_MAX};
-  static const ObjectSchema kForm{
+  static const ObjectSchema kSchema{
       .name = "a fork",
       .keys = {{"event", kNumber, "The fork comes after this many events", true},
                {"seed", kNumber, "The new random seed", true},
                {"fault_at", integer_shape(1, 9),
                 "A random fault then targets this node, if it exists"}}};
-  return kForm;
+  return kSchema;
 }
 
-const ObjectSchema& priorities_form() {
-  static const ObjectSchema kForm{
+const ObjectSchema& priorities_schema() {
+  static const ObjectSchema kSchema{
       .name = "priorities",
       .keys = {
           {"depth", integer_shape(1, kPriorityDepthMax),
@@ -151,7 +153,7 @@ const ObjectSchema& priorities_form() {
           {"window", kDuration,
            "An event may overtake the earliest pending event if it is due at most this much later",
            true}}};
-  return kForm;
+  return kSchema;
 }
 
 std::vector<Key> with_scope_keys(std::vector<Key> keys) {
@@ -161,7 +163,7 @@ std::vector<Key> with_scope_keys(std::vector<Key> keys) {
        "The smallest cluster that a swarm or shrinking may produce in protocol mode"},
       {"nodes_max", integer_shape(1, 9),
        "The largest cluster that a swarm generates in protocol mode"},
-      {"stage", word_shape(kStageWords),
+      {"stage", word_shape(kStageNames),
        "Which implementation stage of a user's Raft to test; everything by default"},
       {"waive", ValueShape{.kind = Kind::list, .element = &kText},
        "Ignore violations of these properties in a user's Raft"},
@@ -184,11 +186,11 @@ std::vector<Key> with_scope_keys(std::vector<Key> keys) {
 
 }  // namespace
 
-const ObjectSchema& scenario_form() {
-  static const ValueShape kStartShape = form_shape(start_form());
-  static const ValueShape kStepShape = form_shape(step_form());
-  static const ValueShape kForkShape = form_shape(fork_form());
-  static const ObjectSchema kForm{
+const ObjectSchema& scenario_schema() {
+  static const ValueShape kStartShape = object_shape(start_schema());
+  static const ValueShape kStepShape = object_shape(step_schema());
+  static const ValueShape kForkShape = object_shape(fork_schema());
+  static const ObjectSchema kSchema{
       .name = "a scenario",
       .keys = with_scope_keys({
           {"$schema", kText, "The path of docs/scenario.schema.json, for editors"},
@@ -206,7 +208,7 @@ const ObjectSchema& scenario_form() {
            "(beyond). With protocol, the nodes run only Raft, even without a swarm"},
           {"generator", integer_shape(1, i64{kGeneratorVersion}),
            "The version of the generator that draws a swarm; the newest by default"},
-          {"by_hand", kByHand, "The event kinds that the script schedules manually"},
+          {"by_hand", kManualKindsShape, "The event kinds that the script schedules manually"},
           {"recorded", kBoolean,
            "The script is a recorded schedule. After each step, all unscripted events run at once. "
            "A step that finds nothing to act on is skipped"},
@@ -235,43 +237,43 @@ const ObjectSchema& scenario_form() {
            "The options of the nodes"},
           {"start", ValueShape{.kind = Kind::by_node, .element = &kStartShape},
            "The terms, votes and logs with which these nodes start; the others start empty"},
-          {"versions", kVersionOfNode,
+          {"versions", kVersionByNode,
            "How many releases these nodes are ahead of node.release; negative: behind"},
           {"script", ValueShape{.kind = Kind::list, .element = &kStepShape},
            "The steps to execute, in order"},
-          {"crash_point", form_shape(crash_point_form()),
+          {"crash_point", object_shape(crash_point_schema()),
            "A node crashes there. Then the script ends, and the cluster must converge. Written by "
            "sim explore"},
           {"forks", ValueShape{.kind = Kind::list, .element = &kForkShape},
            "Where the run is reseeded, in the order of events. Written by sim explore"},
-          {"priorities", form_shape(priorities_form()),
+          {"priorities", object_shape(priorities_schema()),
            "Events are ordered by random priorities, not by their times. Written by sim explore"},
-          {"expect", form_shape(expectation_form()), "Expectations checked at the end of the run"},
+          {"expect", object_shape(expect_schema()), "Expectations checked at the end of the run"},
           {"verdict", word_shape(kVerdictWords),
            "How every run must end; pass by default. Any other verdict makes a negative test: a "
            "run that ends otherwise fails"},
           {"property", kText,
            "The property that every run must violate, if the verdict is not pass"},
       })};
-  return kForm;
+  return kSchema;
 }
 
-const ObjectSchema& step_form() {
-  static const ObjectSchema kForm = [] {
+const ObjectSchema& step_schema() {
+  static const ObjectSchema kSchema = [] {
     ObjectSchema form{.name = "a step", .keys = {}};
     const auto add = [&](const StepKey& key) {
       if (form.find(key.name) != nullptr) return;
-      form.keys.push_back(Key{.name = key.name, .shape = key.shape, .means = key.means});
+      form.keys.push_back(Key{.name = key.name, .shape = key.shape, .help_text = key.help_text});
     };
-    for (const StepKey& key : keys_of_every_step()) add(key);
+    for (const StepKey& key : common_step_keys()) add(key);
     for (const VerbRow& row : verb_rows()) {
       add(row.key);
       for (const std::string_view name : row.needs) add(argument_key(name));
-      for (const std::string_view name : row.may_have) add(argument_key(name));
+      for (const std::string_view name : row.optional_keys) add(argument_key(name));
     }
     return form;
   }();
-  return kForm;
+  return kSchema;
 }
 
 }  // namespace snowflk::sim::scenario

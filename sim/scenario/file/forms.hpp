@@ -7,9 +7,9 @@
 
 namespace snowflk::sim::scenario {
 
-const ObjectSchema& scenario_form();
+const ObjectSchema& scenario_schema();
 /// The schema of a script step, derived from verb_rows().
-const ObjectSchema& step_form();
+const ObjectSchema& step_schema();
 
 /// The key of an option's field in a scenario: "loss" for "loss_ppm", "delay_min" for
 /// "delay_min_ns".

@@ -23,9 +23,9 @@ void assign(const Value& value, std::string_view field, Member& member) {
   } else if constexpr (std::is_same_v<Member, bool>) {
     member = value.boolean;
   } else if (field.ends_with("_ppm")) {
-    const Ratio share = *parse_ratio(value.text);
-    SNOWFLK_ASSERT(kMillionths % share.denominator == 0);
-    member = static_cast<Member>(share.numerator * (kMillionths / share.denominator));
+    const Ratio fraction = *parse_ratio(value.text);
+    SNOWFLK_ASSERT(kMillionths % fraction.denominator == 0);
+    member = static_cast<Member>(fraction.numerator * (kMillionths / fraction.denominator));
   } else {
     member = static_cast<Member>(value.integer);
   }
@@ -58,23 +58,23 @@ void apply_release(const Value& file, NodeSettings& node) {
 
 /// Whether the scenario may name nodes. The parser checked these names against scenario.nodes, so
 /// the cluster must have at least so many.
-bool names_nodes(const Scenario& scenario) {
+bool refers_to_nodes(const Scenario& scenario) {
   return !scenario.script.empty() || !scenario.start.empty() || !scenario.versions.empty() ||
-         std::ranges::any_of(scenario.expect, [](const ScenarioExpectation& claim) {
-           return claim.node.number != 0 || claim.other.number != 0;
+         std::ranges::any_of(scenario.expect, [](const ScenarioExpectation& expectation) {
+           return expectation.node.number != 0 || expectation.other.number != 0;
          });
 }
 
-void fit_minorities(const Value& file, WorldOptions& options) {
+void limit_faulty_nodes(const Value& file, WorldOptions& options) {
   const u32 minority = options.nodes - (options.nodes / 2 + 1);  // a majority stays undamaged
-  u32& most = options.faults.rot_nodes_max;
+  u32& maximum = options.faults.rot_nodes_max;
   // Only one kind of generated single-node world enables corruption, and does so deliberately.
-  const bool drawn_alone =
+  const bool is_generated_single_node =
       options.nodes == 1 && file.find("nodes") == nullptr && options.node.minor >= 5;
-  if (!file_sets(file, "faults", "rot_nodes_max") && !drawn_alone) {
-    most = std::min(most, options.safety_only ? options.nodes : minority);
+  if (!file_sets(file, "faults", "rot_nodes_max") && !is_generated_single_node) {
+    maximum = std::min(maximum, options.safety_only ? options.nodes : minority);
   }
-  if (file.find("nodes") == nullptr) most = std::min(most, options.nodes);
+  if (file.find("nodes") == nullptr) maximum = std::min(maximum, options.nodes);
   if (!file_sets(file, "disk", "weak_nodes")) {
     options.disk.weak_nodes = std::min(options.disk.weak_nodes, options.nodes);
   }
@@ -83,40 +83,43 @@ void fit_minorities(const Value& file, WorldOptions& options) {
   }
 }
 
-void fit_times(const Value& file, NodeSettings& node) {
+void reconcile_timeouts(const Value& file, NodeSettings& node) {
   const bool min = file_sets(file, "node", "election_timeout_min");
   const bool max = file_sets(file, "node", "election_timeout_max");
-  const bool heartbeat = file_sets(file, "node", "heartbeat_interval");
-  Duration& least = node.election_timeout_min;
-  Duration& most = node.election_timeout_max;
-  if (!min && max) least = std::min(least, most);
-  if (!min && heartbeat && least <= node.heartbeat_interval) {
-    least = node.heartbeat_interval * 3;
-    if (max) least = std::min(least, most);
+  const bool sets_heartbeat = file_sets(file, "node", "heartbeat_interval");
+  Duration& minimum = node.election_timeout_min;
+  Duration& maximum = node.election_timeout_max;
+  if (!min && max) minimum = std::min(minimum, maximum);
+  if (!min && sets_heartbeat && minimum <= node.heartbeat_interval) {
+    minimum = node.heartbeat_interval * 3;
+    if (max) minimum = std::min(minimum, maximum);
   }
-  if (!max && most < least) most = least * 2;
-  if (!heartbeat && node.heartbeat_interval >= least) node.heartbeat_interval = least / 3;
+  if (!max && maximum < minimum) maximum = minimum * 2;
+  if (!sets_heartbeat && node.heartbeat_interval >= minimum) node.heartbeat_interval = minimum / 3;
 }
 
-void fit_sizes(const Value& file, NodeSettings& node) {
-  const bool segment = file_sets(file, "node", "segment_bytes");
-  const bool batch = file_sets(file, "node", "batch_bytes_max");
-  if (!batch) node.batch_bytes_max = std::min(node.batch_bytes_max, node.segment_bytes / 4);
-  constexpr u64 kBlocks = 4096;
-  const u64 room = (node.batch_bytes_max * 4 + kBlocks - 1) / kBlocks * kBlocks;
-  if (!segment && batch) node.segment_bytes = std::max(node.segment_bytes, room);
+void reconcile_sizes(const Value& file, NodeSettings& node) {
+  const bool sets_segment = file_sets(file, "node", "segment_bytes");
+  const bool sets_batch = file_sets(file, "node", "batch_bytes_max");
+  if (!sets_batch) node.batch_bytes_max = std::min(node.batch_bytes_max, node.segment_bytes / 4);
+  constexpr u64 kSegmentAlignment = 4096;
+  const u64 segment_bytes_min =
+      (node.batch_bytes_max * 4 + kSegmentAlignment - 1) / kSegmentAlignment * kSegmentAlignment;
+  if (!sets_segment && sets_batch) {
+    node.segment_bytes = std::max(node.segment_bytes, segment_bytes_min);
+  }
 }
 
-bool has_any(const Value& file, std::initializer_list<std::string_view> keys) {
+bool has_any_key(const Value& file, std::initializer_list<std::string_view> keys) {
   return std::ranges::any_of(keys, [&](std::string_view key) { return file.find(key) != nullptr; });
 }
 
 /// A file that sets the node count or refers to nodes expects all of them to be members.
-void fit_members(const Scenario& scenario, WorldOptions& options) {
+void reconcile_membership(const Scenario& scenario, WorldOptions& options) {
   const Value& file = scenario.file;
-  const bool is_fixed = file.find("nodes") != nullptr || names_nodes(scenario) ||
-                        options.node.minor < raft::kWholeRaftSince;
-  if (!is_fixed || file_sets(file, "node", "founders")) return;
+  const bool has_fixed_members = file.find("nodes") != nullptr || refers_to_nodes(scenario) ||
+                                 options.node.minor < raft::kWholeRaftSince;
+  if (!has_fixed_members || file_sets(file, "node", "founders")) return;
   options.node.founders = 0;
   if (!file_sets(file, "faults", "change_every")) options.faults.change_every = Duration{0};
 }
@@ -124,8 +127,8 @@ void fit_members(const Scenario& scenario, WorldOptions& options) {
 /// Adjusts generated options that conflict with those set in the file.
 void reconcile_generated_options(const Scenario& scenario, WorldOptions& options) {
   // If the file adds its own faults, the cluster may be unable to detect a disk rollback.
-  const bool disturbs = has_any(scenario.file, {"network", "disk", "faults", "script"});
-  if (disturbs && !file_sets(scenario.file, "faults", "roll_back_every")) {
+  const bool file_adds_faults = has_any_key(scenario.file, {"network", "disk", "faults", "script"});
+  if (file_adds_faults && !file_sets(scenario.file, "faults", "roll_back_every")) {
     options.faults.roll_back_every = Duration{0};
   }
   // Resolving a divergence needs a majority of correct replicas, which permanent faults may
@@ -133,28 +136,29 @@ void reconcile_generated_options(const Scenario& scenario, WorldOptions& options
   if (options.faults.left_out_max != 0 && !file_sets(scenario.file, "faults", "diverge_every")) {
     options.faults.diverge_every = Duration{0};
   }
-  fit_members(scenario, options);
-  fit_minorities(scenario.file, options);
-  fit_times(scenario.file, options.node);
-  fit_sizes(scenario.file, options.node);
+  reconcile_membership(scenario, options);
+  limit_faulty_nodes(scenario.file, options);
+  reconcile_timeouts(scenario.file, options.node);
+  reconcile_sizes(scenario.file, options.node);
 }
 
 /// How long faults and clients last if there is no script and no "duration".
-constexpr Duration kChaosDefault = seconds(10);
+constexpr Duration kDefaultFaultPhase = seconds(10);
 
-bool has_chaos(const Value& file) {
-  return has_any(file, {"network", "disk", "clock", "faults", "workload"});
+bool has_fault_or_workload_keys(const Value& file) {
+  return has_any_key(file, {"network", "disk", "clock", "faults", "workload"});
 }
 
 }  // namespace
 
-WorldOptions quiet_options(const Scenario& scenario) {
+WorldOptions fault_free_options(const Scenario& scenario) {
   WorldOptions options;
   options.node = node_defaults(scenario);
-  options.clock =
-      clock_defaults(named_release(scenario).empty() ? form_of(scenario) : kNewestScenarioFormat);
-  const bool lasts = scenario.script.empty() && has_chaos(scenario.file);
-  options.chaos = lasts ? kChaosDefault : Duration{0};
+  options.clock = clock_defaults(named_release(scenario).empty() ? format_version_of(scenario)
+                                                                 : kNewestScenarioFormat);
+  const bool uses_default_duration =
+      scenario.script.empty() && has_fault_or_workload_keys(scenario.file);
+  options.chaos = uses_default_duration ? kDefaultFaultPhase : Duration{0};
   if (scenario.file.find("workload") == nullptr) {
     options.workload.clients = 0;
     options.workload.operations = 0;
@@ -170,27 +174,27 @@ WorldOptions quiet_options(const Scenario& scenario) {
   return options;
 }
 
-WorldOptions drawn_options(const Scenario& scenario, u64 seed) {
+WorldOptions generated_options(const Scenario& scenario, u64 seed) {
   WorldOptions options = swarm_options(seed, scenario.generator, scenario.mode, *scenario.type);
   scenario.system().adapt_generated(options, scenario.user_code);
-  swarm::limit_to(scenario.scope, options);
+  swarm::limit_to_scope(scenario.scope, options);
   if (!named_release(scenario).empty()) {  // The seed still chooses the features and settings.
-    const NodeSettings released = node_defaults(scenario);
-    options.node.minor = released.minor;
-    options.node.records_log_end = released.records_log_end;
+    const NodeSettings release_defaults = node_defaults(scenario);
+    options.node.minor = release_defaults.minor;
+    options.node.records_log_end = release_defaults.records_log_end;
     options.versions.clear();
-  } else if (const u32 form = form_of(scenario); form > 1) {
-    const u32 least = node_defaults(form).minor;
-    options.node.minor = std::max(options.node.minor, least);
-    if (options.node.minor == least) options.versions.clear();
+  } else if (const u32 form = format_version_of(scenario); form > 1) {
+    const u32 minimum = node_defaults(form).minor;
+    options.node.minor = std::max(options.node.minor, minimum);
+    if (options.node.minor == minimum) options.versions.clear();
   }
   return options;
 }
 
 WorldOptions options_of(const Scenario& scenario, WorldOptions base) {
   const Value& file = scenario.file;
-  if (!scenario.swarm || has_any(file, {"nodes", "start"})) base.nodes = scenario.nodes;
-  if (names_nodes(scenario)) base.nodes = std::max(base.nodes, scenario.nodes);
+  if (!scenario.swarm || has_any_key(file, {"nodes", "start"})) base.nodes = scenario.nodes;
+  if (refers_to_nodes(scenario)) base.nodes = std::max(base.nodes, scenario.nodes);
   base.scope = scenario.scope;
   scenario.system().adopt(base, scenario.user_code);
   base.type = scenario.type;

@@ -24,8 +24,8 @@ constexpr u64 kHashKey = 0x7363656e6172696fULL;
 
 /// Checks all members except "script" and "expect". Those two use names that the script defines, so
 /// they are checked later.
-std::optional<ParseError> check_head(const Value& file, Names& names) {
-  if (file.kind != ValueKind::object) return check(file, scenario_form(), "$", names);
+std::optional<ParseError> validate_top_level(const Value& file, Names& names) {
+  if (file.kind != ValueKind::object) return check(file, scenario_schema(), "$", names);
   // Check the format version first: a newer one may have keys that this build does not know.
   if (const Value* form = file.find("form");
       form != nullptr && form->integer > kNewestScenarioFormat) {
@@ -34,20 +34,20 @@ std::optional<ParseError> check_head(const Value& file, Names& names) {
                                     form->integer, kNewestScenarioFormat));
   }
   const Value* nodes = file.find("nodes");
-  const bool counted = nodes != nullptr && nodes->kind == ValueKind::integer &&
-                       nodes->integer >= 1 && nodes->integer <= 9;
-  names.nodes = counted ? static_cast<u32>(nodes->integer) : 3;
-  Value head = file;
-  for (std::size_t at = 0; at < head.items.size(); ++at) {
-    if (head.keys[at] != "script" && head.keys[at] != "expect") continue;
-    head.items.erase(head.items.begin() + static_cast<std::ptrdiff_t>(at));
-    head.keys.erase(head.keys.begin() + static_cast<std::ptrdiff_t>(at));
+  const bool has_node_count = nodes != nullptr && nodes->kind == ValueKind::integer &&
+                              nodes->integer >= 1 && nodes->integer <= 9;
+  names.nodes = has_node_count ? static_cast<u32>(nodes->integer) : 3;
+  Value top_level = file;
+  for (std::size_t at = 0; at < top_level.items.size(); ++at) {
+    if (top_level.keys[at] != "script" && top_level.keys[at] != "expect") continue;
+    top_level.items.erase(top_level.items.begin() + static_cast<std::ptrdiff_t>(at));
+    top_level.keys.erase(top_level.keys.begin() + static_cast<std::ptrdiff_t>(at));
     at -= 1;
   }
-  return check(head, scenario_form(), "$", names);
+  return check(top_level, scenario_schema(), "$", names);
 }
 
-void add_versions(const Value& file, Scenario& scenario) {
+void read_versions(const Value& file, Scenario& scenario) {
   const Value* versions = file.find("versions");
   if (versions == nullptr) return;
   scenario.versions.resize(scenario.nodes);
@@ -57,57 +57,59 @@ void add_versions(const Value& file, Scenario& scenario) {
   }
 }
 
-void add_head(const Value& file, Scenario& scenario) {
+void read_top_level(const Value& file, Scenario& scenario) {
   scenario.story = text_member(file, "story");
   scenario.nodes = number_member(file, "nodes", scenario.nodes);
   scenario.seed = number_member(file, "seed", scenario.seed);
-  scenario.swarm = flag_of(file, "swarm", false);
+  scenario.swarm = bool_member(file, "swarm", false);
   scenario.generator = number_member(file, "generator", scenario.generator);
   scenario.property = text_member(file, "property");
   scenario.verdict = enum_named<ViolationKind>(text_member(file, "verdict"));
   scenario.mode = enum_named<Mode>(text_member(file, "mode")).value_or(scenario.mode);
-  scenario.heal = flag_of(file, "heal", true);
-  scenario.recorded = flag_of(file, "recorded", false);
-  scenario.rest_after_steps = flag_of(file, "rest_after_steps", false);
-  scenario.under_way = flag_of(file, "under_way", false);
+  scenario.heal = bool_member(file, "heal", true);
+  scenario.recorded = bool_member(file, "recorded", false);
+  scenario.rest_after_steps = bool_member(file, "rest_after_steps", false);
+  scenario.under_way = bool_member(file, "under_way", false);
   for (const Value* word : items_of(file.find("by_hand"))) scenario.by_hand.push_back(word->text);
-  add_versions(file, scenario);
+  read_versions(file, scenario);
 }
 
 /// The first step or expectation that the system under test does not support.
-std::optional<ParseError> unsupported_part(const Scenario& scenario) {
+std::optional<ParseError> find_unsupported_feature(const Scenario& scenario) {
   const System& system = scenario.system();
-  std::optional<ParseError> first;
-  const auto keep = [&](const auto& part, const std::string& why) {
-    if (first || why.empty()) return;
-    first = ParseError{.line = part.line, .path = part.path, .text = why};
+  std::optional<ParseError> first_error;
+  const auto record_error = [&](const auto& part, const std::string& reason) {
+    if (first_error || reason.empty()) return;
+    first_error = ParseError{.line = part.line, .path = part.path, .text = reason};
   };
-  for (const Step& step : scenario.compacted) keep(step, system.unsupported_key("snapshot"));
+  for (const Step& step : scenario.compacted) {
+    record_error(step, system.unsupported_key("snapshot"));
+  }
   for (const Step& step : scenario.script) {
-    keep(step, system.unsupported_step(step, scenario.user_code));
-    for (const ScenarioExpectation& claim : step.claims()) {
-      keep(claim, system.unsupported_expectation(claim));
+    record_error(step, system.unsupported_step(step, scenario.user_code));
+    for (const ScenarioExpectation& expectation : step.claims()) {
+      record_error(expectation, system.unsupported_expectation(expectation));
     }
   }
-  for (const ScenarioExpectation& claim : scenario.expect) {
-    keep(claim, system.unsupported_expectation(claim));
+  for (const ScenarioExpectation& expectation : scenario.expect) {
+    record_error(expectation, system.unsupported_expectation(expectation));
   }
-  return first;
+  return first_error;
 }
 
 /// Checks that "swarm", "mode" and "generator" fit together.
 std::optional<ParseError> validate_generator(const Value& file, const Scenario& scenario) {
-  const std::optional<Mode> fixed = scenario.system().fixed_mode();
-  if (fixed && scenario.mode != *fixed) {
+  const std::optional<Mode> required_mode = scenario.system().fixed_mode();
+  if (required_mode && scenario.mode != *required_mode) {
     return error_at_key(file, "mode",
                         scenario.user_code->name + " runs only in the mode \"protocol\"");
   }
   for (const std::string_view key : {"mode", "generator"}) {
     if (file.find(key) == nullptr || scenario.swarm) continue;
-    if (key == "mode" && fixed) continue;
+    if (key == "mode" && required_mode) continue;
     return error_at_key(file, key, fmt::format("\"{}\" needs \"swarm\": true", key));
   }
-  if (draws(scenario.generator, scenario.mode)) return std::nullopt;
+  if (generator_supports(scenario.generator, scenario.mode)) return std::nullopt;
   return error_at_key(file, "generator",
                       fmt::format("generator version {} has no mode \"{}\"", scenario.generator,
                                   name_of(scenario.mode)));
@@ -122,7 +124,7 @@ std::optional<ParseError> validate_release(const Value& file) {
       .text = "\"minor\" cannot be combined with \"release\": both set the same option"};
 }
 
-std::optional<ParseError> add_script(const Value& file, Names& names, Scenario& scenario) {
+std::optional<ParseError> read_script(const Value& file, Names& names, Scenario& scenario) {
   const Value* script = file.find("script");
   if (script == nullptr) return std::nullopt;
   if (script->kind != ValueKind::list) {
@@ -137,49 +139,52 @@ std::optional<ParseError> add_script(const Value& file, Names& names, Scenario& 
   return std::nullopt;
 }
 
-std::optional<ParseError> add_expect(const Value& file, const Names& names, Scenario& scenario) {
+std::optional<ParseError> read_expectations(const Value& file, const Names& names,
+                                            Scenario& scenario) {
   const Value* expect = file.find("expect");
   if (expect == nullptr) return std::nullopt;
-  if (auto wrong = check(*expect, expectation_form(), "$.expect", names)) return wrong;
-  scenario.expect = claims_of(*expect, "$.expect");
+  if (auto failure = check(*expect, expect_schema(), "$.expect", names)) return failure;
+  scenario.expect = parse_expectations(*expect, "$.expect");
   return std::nullopt;
 }
 
-// Finds the line that caused the validation error `why`, by validating each initial log and each
+// Finds the line that caused the validation error `reason`, by validating each initial log and each
 // option group on its own.
 ParseError locate_option_error(const Scenario& scenario, const WorldOptions& options,
-                               std::string why) {
+                               std::string reason) {
   WorldOptions newer = options;
   newer.node.minor = node_defaults(kNewestScenarioFormat).minor;
-  if (is_old_by_default(scenario) && !invalid(newer)) why += ": " + release_key_hint();
+  if (defaults_to_old_release(scenario) && !invalid(newer)) reason += ": " + release_key_hint();
   const Value& file = scenario.file;
   const Value* start = file.find("start");
   for (std::size_t at = 0; start != nullptr && at < start->items.size(); ++at) {
     const u32 node = *parse_node_number(start->keys[at]);
-    if (!invalid_start(scenario.start[node - 1], scenario.nodes)) continue;
+    if (!validate_starting_log(scenario.start[node - 1], scenario.nodes)) continue;
     return ParseError{.line = start->items[at].line,
                       .path = fmt::format("$.start.{}", start->keys[at]),
-                      .text = std::move(why)};
+                      .text = std::move(reason)};
   }
-  if (start != nullptr && contradiction_at_start(options)) return error_at_key(file, "start", why);
+  if (start != nullptr && starting_log_conflict(options)) {
+    return error_at_key(file, "start", reason);
+  }
   const auto is_group_invalid = [&](auto group) {
-    WorldOptions alone;
-    alone.nodes = options.nodes;
-    alone.system = options.system;
-    alone.user_code = options.user_code;
-    alone.*group = options.*group;
-    return invalid(alone).has_value();
+    WorldOptions single_group;
+    single_group.nodes = options.nodes;
+    single_group.system = options.system;
+    single_group.user_code = options.user_code;
+    single_group.*group = options.*group;
+    return invalid(single_group).has_value();
   };
-  for (const auto& [name, wrong] :
+  for (const auto& [name, failure] :
        {std::pair{"network", is_group_invalid(&WorldOptions::network)},
         std::pair{"disk", is_group_invalid(&WorldOptions::disk)},
         std::pair{"clock", is_group_invalid(&WorldOptions::clock)},
         std::pair{"faults", is_group_invalid(&WorldOptions::faults)},
         std::pair{"workload", is_group_invalid(&WorldOptions::workload)},
         std::pair{"node", is_group_invalid(&WorldOptions::node)}}) {
-    if (wrong && file.find(name) != nullptr) return error_at_key(file, name, std::move(why));
+    if (failure && file.find(name) != nullptr) return error_at_key(file, name, std::move(reason));
   }
-  return ParseError{.line = file.line, .path = "$", .text = std::move(why)};
+  return ParseError{.line = file.line, .path = "$", .text = std::move(reason)};
 }
 
 std::optional<ParseError> validate_compaction(const Scenario& scenario,
@@ -204,19 +209,19 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
                                           const AnyProtocol* user_code) {
   auto file = parse_json(bytes);
   if (!file) return std::unexpected(file.error());
-  if (auto wrong = expand_padded(*file)) return std::unexpected(*wrong);
+  if (auto failure = expand_padded(*file)) return std::unexpected(*failure);
   Names names;
   Scenario scenario;
   scenario.type = names.type = &type;
   scenario.user_code = user_code;
   scenario.mode = scenario.system().fixed_mode().value_or(scenario.mode);
-  names.own_messages = scenario.system().own_messages(user_code);
-  if (auto wrong = check_head(*file, names)) return std::unexpected(*wrong);
-  add_head(*file, scenario);
-  if (auto wrong = add_scope(*file, scenario)) return std::unexpected(*wrong);
-  if (auto wrong = add_start(*file, scenario)) return std::unexpected(*wrong);
-  if (auto wrong = validate_generator(*file, scenario)) return std::unexpected(*wrong);
-  if (auto wrong = validate_release(*file)) return std::unexpected(*wrong);
+  names.custom_message_names = scenario.system().custom_message_names(user_code);
+  if (auto failure = validate_top_level(*file, names)) return std::unexpected(*failure);
+  read_top_level(*file, scenario);
+  if (auto failure = read_scope_keys(*file, scenario)) return std::unexpected(*failure);
+  if (auto failure = read_initial_logs(*file, scenario)) return std::unexpected(*failure);
+  if (auto failure = validate_generator(*file, scenario)) return std::unexpected(*failure);
+  if (auto failure = validate_release(*file)) return std::unexpected(*failure);
   if (!scenario.property.empty() && !scenario.verdict) {
     return std::unexpected(error_at_key(
         *file, "property", "\"property\" needs \"verdict\": a run that passes breaks no property"));
@@ -224,18 +229,18 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   auto deviations = parse_deviations(*file);
   if (!deviations) return std::unexpected(deviations.error());
   scenario.deviations = *std::move(deviations);
-  if (auto wrong = add_script(*file, names, scenario)) return std::unexpected(*wrong);
-  if (auto wrong = add_expect(*file, names, scenario)) return std::unexpected(*wrong);
-  if (auto wrong = unsupported_part(scenario)) return std::unexpected(*wrong);
+  if (auto failure = read_script(*file, names, scenario)) return std::unexpected(*failure);
+  if (auto failure = read_expectations(*file, names, scenario)) return std::unexpected(*failure);
+  if (auto failure = find_unsupported_feature(scenario)) return std::unexpected(*failure);
   scenario.file = *std::move(file);
   scenario.hash = hash64(as_bytes(bytes), kHashKey);
-  const WorldOptions options = options_of(scenario, quiet_options(scenario));
-  if (auto why = invalid(options)) {
-    return std::unexpected(locate_option_error(scenario, options, *std::move(why)));
+  const WorldOptions options = options_of(scenario, fault_free_options(scenario));
+  if (auto reason = invalid(options)) {
+    return std::unexpected(locate_option_error(scenario, options, *std::move(reason)));
   }
-  if (auto wrong = validate_compaction(scenario, options)) return std::unexpected(*wrong);
-  if (auto wrong = loses_committed_entry(scenario, initial_member_count(options))) {
-    return std::unexpected(*wrong);
+  if (auto failure = validate_compaction(scenario, options)) return std::unexpected(*failure);
+  if (auto failure = validate_initial_commits(scenario, initial_member_count(options))) {
+    return std::unexpected(*failure);
   }
   return scenario;
 }

@@ -25,39 +25,42 @@ StartingLog starting_log(const Value& state) {
       log.members[static_cast<u64>(index)] = members->items[i].text;
     }
   }
-  const u64 least =
+  const u64 default_commit =
       number_member<u64>(state, "snapshot", state.find("learners") != nullptr ? 1 : 0);
-  log.commit_index = {number_member<u64>(state, "commit", least)};
+  log.commit_index = {number_member<u64>(state, "commit", default_commit)};
   return log;
 }
 
 /// Makes entry 1 a configuration with these learners. Returns an error message, or "".
-std::string_view add_learners(const Value& learners, u64 founders, StartingLog& log) {
+std::string_view add_learners(const Value& learners, u64 initial_members, StartingLog& log) {
   if (log.entry_terms.empty()) return "entry 1 names the learners, so \"log\" needs an entry";
   if (log.members.contains(1)) return "\"members\" has another configuration for entry 1";
   const auto number = [](const Value& item) { return u64{node_ref(item).number}; };
-  if (std::ranges::any_of(learners.items, [&](u64 id) { return id > founders; }, number)) {
+  if (std::ranges::any_of(learners.items, [&](u64 id) { return id > initial_members; }, number)) {
     return "only an initial member can be a learner at the start";
   }
-  std::string voting;
-  std::string learning;
-  for (u64 id = 1; id <= founders; ++id) {
-    (std::ranges::count(learners.items, id, number) != 0 ? learning : voting) +=
+  std::string voter_names;
+  std::string learner_names;
+  for (u64 id = 1; id <= initial_members; ++id) {
+    (std::ranges::count(learners.items, id, number) != 0 ? learner_names : voter_names) +=
         fmt::format(" n{}", id);
   }
-  if (voting.empty()) return "a cluster needs a voter";
-  log.members[1] = "voters" + voting + (learning.empty() ? "" : ", learners" + learning);
+  if (voter_names.empty()) return "a cluster needs a voter";
+  log.members[1] =
+      "voters" + voter_names + (learner_names.empty() ? "" : ", learners" + learner_names);
   return {};
 }
 
 }  // namespace
 
-std::optional<ParseError> add_start(const Value& file, Scenario& scenario) {
+std::optional<ParseError> read_initial_logs(const Value& file, Scenario& scenario) {
   const Value* start = file.find("start");
   if (start == nullptr) return std::nullopt;
-  const Value* given = file.find("node", "founders");
-  const u64 said = given == nullptr ? 0 : static_cast<u64>(given->integer);
-  const u64 founders = said == 0 ? scenario.nodes : std::min<u64>(said, scenario.nodes);
+  const Value* members_option = file.find("node", "founders");
+  const u64 configured_count =
+      members_option == nullptr ? 0 : static_cast<u64>(members_option->integer);
+  const u64 initial_members =
+      configured_count == 0 ? scenario.nodes : std::min<u64>(configured_count, scenario.nodes);
   scenario.start.resize(scenario.nodes);
   for (std::size_t at = 0; at < start->items.size(); ++at) {
     const u32 node = *parse_node_number(start->keys[at]);
@@ -65,8 +68,8 @@ std::optional<ParseError> add_start(const Value& file, Scenario& scenario) {
     const std::string path = "$.start." + start->keys[at];
     StartingLog& log = scenario.start[node - 1] = starting_log(state);
     if (const Value* learners = state.find("learners")) {
-      const std::string why{add_learners(*learners, founders, log)};
-      if (!why.empty()) return ParseError{learners->line, path + ".learners", why};
+      const std::string reason{add_learners(*learners, initial_members, log)};
+      if (!reason.empty()) return ParseError{learners->line, path + ".learners", reason};
     }
     const Value* snapshot = state.find("snapshot");
     if (snapshot == nullptr) continue;
@@ -83,19 +86,21 @@ std::optional<ParseError> add_start(const Value& file, Scenario& scenario) {
   return std::nullopt;
 }
 
-std::optional<ParseError> loses_committed_entry(const Scenario& scenario, u32 founders) {
-  if (form_of(scenario) == 1 || std::ranges::count(scenario.by_hand, "timers") != 0) return {};
+std::optional<ParseError> validate_initial_commits(const Scenario& scenario, u32 initial_members) {
+  if (format_version_of(scenario) == 1 || std::ranges::count(scenario.by_hand, "timers") != 0) {
+    return {};
+  }
   for (std::size_t at = 0; at < scenario.start.size(); ++at) {
     const StartingLog& log = scenario.start[at];
     const u64 index = log.commit_index.value;
     if (index == 0) continue;
     // A node without a configuration entry treats the initial members as the voters.
-    const auto lacks = [&](const StartingLog& other) {
+    const auto lacks_entry = [&](const StartingLog& other) {
       return other.members.empty() && (other.entry_terms.size() < index ||
                                        other.entry_terms[index - 1] != log.entry_terms[index - 1]);
     };
-    if (std::ranges::count_if(std::span{scenario.start}.first(founders), lacks) >
-        i64{founders / 2}) {
+    if (std::ranges::count_if(std::span{scenario.start}.first(initial_members), lacks_entry) >
+        i64{initial_members / 2}) {
       return ParseError{scenario.file.find("start")->line, fmt::format("$.start.{}", at + 1),
                         fmt::format("entry {} is committed here, but most nodes lack it: give "
                                     "them this entry too",

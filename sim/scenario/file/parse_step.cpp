@@ -17,27 +17,31 @@ namespace {
 /// Finds the verb of a step. Returns an error for a second verb, and for keys that the verb does
 /// not take.
 std::optional<ParseError> find_verb(const Value& value, Step& step) {
-  const auto at = [&](std::string key, std::string why) {
+  const auto make_error = [&](std::string key, std::string reason) {
     return ParseError{
-        .line = value.line, .path = step.path + std::move(key), .text = std::move(why)};
+        .line = value.line, .path = step.path + std::move(key), .text = std::move(reason)};
   };
   const VerbRow* row = nullptr;
   for (const VerbRow& candidate : verb_rows()) {
     if (value.find(candidate.key.name) == nullptr) continue;
     if (row != nullptr) {
-      return at("", fmt::format("a step has one verb, but this one has two: \"{}\" and \"{}\"",
-                                row->key.name, candidate.key.name));
+      return make_error("",
+                        fmt::format("a step has one verb, but this one has two: \"{}\" and \"{}\"",
+                                    row->key.name, candidate.key.name));
     }
     row = &candidate;
   }
   if (row != nullptr) step.set_verb(row->verb);
   for (const std::string& key : value.keys) {
-    if (std::ranges::count(keys_of_every_step(), key, &StepKey::name) != 0) continue;
-    if (row == nullptr) return at("", fmt::format("\"{}\" needs a verb", key));
-    if (key == row->key.name || row->needs.has(key) || row->may_have.has(key)) continue;
-    return at("." + key, fmt::format("\"{}\" cannot be combined with \"{}\"", key, row->key.name));
+    if (std::ranges::count(common_step_keys(), key, &StepKey::name) != 0) continue;
+    if (row == nullptr) return make_error("", fmt::format("\"{}\" needs a verb", key));
+    if (key == row->key.name || row->needs.has(key) || row->optional_keys.has(key)) continue;
+    return make_error("." + key,
+                      fmt::format("\"{}\" cannot be combined with \"{}\"", key, row->key.name));
   }
-  if (value.keys.empty()) return at("", "a step needs a verb, such as \"run\" or \"expect\"");
+  if (value.keys.empty()) {
+    return make_error("", "a step needs a verb, such as \"run\" or \"expect\"");
+  }
   return std::nullopt;
 }
 
@@ -48,42 +52,42 @@ void read_values(const Value& value, std::span<const StepKey> keys, Step& step) 
 }
 
 /// Checks the constraints that the step schema cannot express.
-std::optional<ParseError> validate_use(const StepText& text) {
-  const std::string as = text_member(text.value, "as");
-  if (parse_node_number(as) || as == kAllNodes || as == kAnyNode) {
-    return text.error("as", fmt::format("\"{}\" cannot be a name", as));
+std::optional<ParseError> validate_step_arguments(const StepParseContext& text) {
+  const std::string alias = text_member(text.value, "as");
+  if (parse_node_number(alias) || alias == kAllNodes || alias == kAnyNode) {
+    return text.error("as", fmt::format("\"{}\" cannot be a name", alias));
   }
   if (text.step.verb == Verb::none) return std::nullopt;
   const VerbRow& row = row_of(text.step.verb);
   for (const std::string_view key : row.needs) {
-    if (!text.has(key)) return text.lacks(key);
+    if (!text.has(key)) return text.missing_key_error(key);
   }
-  return row.wrong == nullptr ? std::nullopt : row.wrong(text);
+  return row.validate == nullptr ? std::nullopt : row.validate(text);
 }
 
 }  // namespace
 
 std::expected<Step, ParseError> parse_step(const Value& value, const std::string& path,
                                            Names& names) {
-  if (auto wrong = check(value, step_form(), path, names)) return std::unexpected(*wrong);
+  if (auto validate = check(value, step_schema(), path, names)) return std::unexpected(*validate);
   Step step;
   step.path = path;
   step.line = value.line;
-  if (auto wrong = find_verb(value, step)) return std::unexpected(*wrong);
+  if (auto validate = find_verb(value, step)) return std::unexpected(*validate);
   if (step.verb != Verb::none) read_values(value, {&row_of(step.verb).key, 1}, step);
-  read_values(value, keys_of_every_step(), step);
+  read_values(value, common_step_keys(), step);
   read_values(value, argument_keys(), step);
-  if (auto wrong = validate_use({.value = value, .step = step, .names = names})) {
-    return std::unexpected(*wrong);
+  if (auto validate = validate_step_arguments({.value = value, .step = step, .names = names})) {
+    return std::unexpected(*validate);
   }
   const std::string name = text_member(value, "as");
   if (name.empty()) return step;
   const bool names_node = step.verb == Verb::until;
   if (!names_node && is_proposal(names, name)) {
-    return std::unexpected(StepText{value, step, names}.error(
+    return std::unexpected(StepParseContext{value, step, names}.error(
         "as", fmt::format("an earlier proposal is named \"{}\" already", name)));
   }
-  (names_node ? names.of_nodes : names.of_replies).push_back(name);
+  (names_node ? names.node_names : names.proposal_names).push_back(name);
   return step;
 }
 

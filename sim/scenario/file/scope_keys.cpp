@@ -12,7 +12,7 @@
 
 namespace snowflk::sim::scenario {
 
-std::optional<ParseError> add_scope(const Value& file, Scenario& scenario) {
+std::optional<ParseError> read_scope_keys(const Value& file, Scenario& scenario) {
   if (file.find("program") != nullptr && !scenario.system().program(scenario.user_code)) {
     constexpr std::size_t kShownBytes = 300;
     return error_at_key(file, "program",
@@ -21,8 +21,8 @@ std::optional<ParseError> add_scope(const Value& file, Scenario& scenario) {
                                     printable(text_member(file, "program"), kShownBytes)));
   }
   for (const std::string_view key : {"nodes_min", "nodes_max", "stage", "waive"}) {
-    const std::string why = scenario.system().unsupported_key(key);
-    if (file.find(key) != nullptr && !why.empty()) return error_at_key(file, key, why);
+    const std::string reason = scenario.system().unsupported_key(key);
+    if (file.find(key) != nullptr && !reason.empty()) return error_at_key(file, key, reason);
   }
   Scope& scope = scenario.scope;
   scope.nodes_min = number_member(file, "nodes_min", scope.nodes_min);
@@ -32,7 +32,7 @@ std::optional<ParseError> add_scope(const Value& file, Scenario& scenario) {
   }
   if (const Value* stage = file.find("stage")) {
     scope.stage =
-        static_cast<Stage>(std::ranges::find(kStageWords, stage->text) - kStageWords.begin());
+        static_cast<Stage>(std::ranges::find(kStageNames, stage->text) - kStageNames.begin());
   }
   if (const Value* scale = file.find("time_scale")) {
     scope.time_scale = *parse_duration(scale->text);
@@ -52,16 +52,17 @@ std::optional<ParseError> add_scope(const Value& file, Scenario& scenario) {
 
 std::vector<std::pair<std::string_view, std::string>> scope_members(const Scope& scope,
                                                                     const AnyProtocol* user_code) {
-  const Scope all;
-  const std::string_view stage = kStageWords[static_cast<std::size_t>(scope.stage)];
+  const Scope defaults;
+  const std::string_view stage = kStageNames[static_cast<std::size_t>(scope.stage)];
   const std::string program = system_of(user_code).program(user_code).value_or("");
-  return {{"program", program.empty() ? "" : json_text(program)},
-          {"nodes_min", scope.nodes_min == all.nodes_min ? "" : std::to_string(scope.nodes_min)},
-          {"nodes_max", scope.nodes_max == all.nodes_max ? "" : std::to_string(scope.nodes_max)},
-          {"stage", scope.stage == all.stage ? "" : json_text(stage)},
-          {"waive", scope.waived.empty() ? "" : json_texts(scope.waived)},
-          {"time_scale",
-           scope.time_scale == all.time_scale ? "" : json_text(snowflk::print(scope.time_scale))}};
+  return {
+      {"program", program.empty() ? "" : json_text(program)},
+      {"nodes_min", scope.nodes_min == defaults.nodes_min ? "" : std::to_string(scope.nodes_min)},
+      {"nodes_max", scope.nodes_max == defaults.nodes_max ? "" : std::to_string(scope.nodes_max)},
+      {"stage", scope.stage == defaults.stage ? "" : json_text(stage)},
+      {"waive", scope.waived.empty() ? "" : json_string_array(scope.waived)},
+      {"time_scale",
+       scope.time_scale == defaults.time_scale ? "" : json_text(snowflk::print(scope.time_scale))}};
 }
 
 }  // namespace snowflk::sim::scenario

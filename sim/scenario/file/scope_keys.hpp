@@ -10,7 +10,7 @@ namespace snowflk::sim::scenario {
 
 /// Parses the scope keys into `scenario.scope`. REQUIRES: `file` matches the schema, and
 /// `scenario.mode` is set.
-std::optional<ParseError> add_scope(const Value& file, Scenario& scenario);
+std::optional<ParseError> read_scope_keys(const Value& file, Scenario& scenario);
 
 /// Returns each scope key with its JSON value, or with "" if it has the default value. `user_code`
 /// may be null.

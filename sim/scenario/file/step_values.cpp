@@ -34,13 +34,13 @@ void add_node(const Value& value, std::vector<NodeRef>* nodes, Step& step) {
   }
 }
 
-bool takes_links_too(const StepKey& key) {
-  return key.shape.element != nullptr && key.shape.element->kind == Kind::place;
+bool accepts_links(const StepKey& key) {
+  return key.shape.element != nullptr && key.shape.element->kind == Kind::node_or_link;
 }
 
 // ---- Serialization ----
 
-std::string list_or_one(const std::vector<std::string>& items) {
+std::string format_item_or_list(const std::vector<std::string>& items) {
   if (items.size() == 1) return items[0];
   return fmt::format("[{}]", fmt::join(items, ", "));
 }
@@ -51,7 +51,7 @@ std::string nodes_text(const Step& step, const std::vector<NodeRef>& nodes) {
   for (const NodeRef& node : nodes) {
     items.push_back(node.number != 0 ? fmt::format("{}", node.number) : json_text(node.name));
   }
-  return list_or_one(items);
+  return format_item_or_list(items);
 }
 
 std::string links_text(const Step& step) {
@@ -59,7 +59,7 @@ std::string links_text(const Step& step) {
   for (const LinkRef& link : step.links) {
     items.push_back(json_text(fmt::format("{}->{}", print(link.from), print(link.to))));
   }
-  return list_or_one(items);
+  return format_item_or_list(items);
 }
 
 }  // namespace
@@ -70,7 +70,7 @@ void read_value(const StepKey& key, const Value& value, Step& step) {
                  [&](u64* number) { *number = static_cast<u64>(value.integer); },
                  [&](i64* number) { *number = value.integer; },
                  [&](bool* flag) { *flag = value.boolean; },
-                 [&](Duration* span) { *span = *parse_duration(value.text); },
+                 [&](Duration* duration) { *duration = *parse_duration(value.text); },
                  [&](std::optional<u64>* number) { *number = static_cast<u64>(value.integer); },
                  [&](std::optional<bool>* flag) { *flag = value.boolean; },
                  [&](std::vector<std::string>* words) {
@@ -80,8 +80,8 @@ void read_value(const StepKey& key, const Value& value, Step& step) {
                  },
                  [&](std::vector<NodeRef>* nodes) {
                    for (const Value* item : items_of(&value)) {
-                     takes_links_too(key) && is_link(*item) ? add_link(*item, step)
-                                                            : add_node(*item, nodes, step);
+                     accepts_links(key) && is_link(*item) ? add_link(*item, step)
+                                                          : add_node(*item, nodes, step);
                    }
                  },
                  [&](std::vector<LinkRef>*) {
@@ -91,7 +91,7 @@ void read_value(const StepKey& key, const Value& value, Step& step) {
                    if (value.kind == ValueKind::text) {
                      step.args<ConditionArgs>().keyword = value.text;
                    } else {
-                     *claims = claims_of(value, fmt::format("{}.{}", step.path, key.name));
+                     *claims = parse_expectations(value, fmt::format("{}.{}", step.path, key.name));
                    }
                  }},
       key.member(step));
@@ -101,14 +101,14 @@ std::string write_value(const StepKey& key, Step& step) {
   return std::visit(
       Overloaded{[&](std::string* text) { return json_text(*text); },
                  [&](std::integral auto* number) { return fmt::format("{}", *number); },
-                 [&](Duration* span) { return json_text(snowflk::print(*span)); },
+                 [&](Duration* duration) { return json_text(snowflk::print(*duration)); },
                  [&]<class T>(std::optional<T>* value) {
                    return *value ? fmt::format("{}", **value) : std::string{};
                  },
-                 [&](std::vector<std::string>* words) { return json_texts(*words); },
+                 [&](std::vector<std::string>* words) { return json_string_array(*words); },
                  [&](std::vector<NodeRef>* nodes) {
-                   return takes_links_too(key) && !step.links.empty() ? links_text(step)
-                                                                      : nodes_text(step, *nodes);
+                   return accepts_links(key) && !step.links.empty() ? links_text(step)
+                                                                    : nodes_text(step, *nodes);
                  },
                  [&](std::vector<LinkRef>*) { return links_text(step); },
                  [&](std::vector<ScenarioExpectation>*) {

@@ -19,7 +19,7 @@ namespace snowflk::sim::scenario {
 namespace {
 
 /// Builds a JSON object, keeping its members in insertion order.
-class Members {
+class JsonObjectBuilder {
  public:
   /// `value` is JSON; if it is empty, the member is omitted.
   void add(std::string_view key, std::string_view value) {
@@ -51,31 +51,31 @@ std::string value_text(std::string_view field, const Member& member) {
   }
 }
 
-/// Serializes the options that differ from the defaults in `quiet`; empty if none does.
+/// Serializes the options that differ from the defaults in `baseline`; empty if none does.
 template <class Options>
-std::string group_text(const Options& options, const Options& quiet) {
-  Members members;
-  const auto add = [&](std::string_view field, const auto& member, const auto& otherwise) {
-    if (member == otherwise) return;
+std::string group_text(const Options& options, const Options& baseline) {
+  JsonObjectBuilder members;
+  const auto add = [&](std::string_view field, const auto& member, const auto& default_value) {
+    if (member == default_value) return;
     members.add(field == "minor" ? "release" : key_of_field(field), value_text(field, member));
   };
   with_fields<Options>([&](const auto&... field) {
-    (add(field.name, options.*field.member, quiet.*field.member), ...);
+    (add(field.name, options.*field.member, baseline.*field.member), ...);
   });
   return members.object("");
 }
 
 std::string start_text(const std::vector<StartingLog>& start) {
-  Members nodes;
+  JsonObjectBuilder nodes;
   for (std::size_t at = 0; at < start.size(); ++at) {
     const StartingLog& log = start[at];
     std::vector<u64> terms;
     for (const Term term : log.entry_terms) terms.push_back(term.value);
-    Members members;
+    JsonObjectBuilder members;
     members.add("term", fmt::format("{}", log.term.value));
     members.add("vote", fmt::format("{}", log.voted_for.value));
     members.add("log", fmt::format("[{}]", fmt::join(terms, ", ")));
-    Members configurations;
+    JsonObjectBuilder configurations;
     for (const auto& [index, text] : log.members) {
       configurations.add(fmt::format("{}", index), fmt::format("\"{}\"", text));
     }
@@ -87,7 +87,7 @@ std::string start_text(const std::vector<StartingLog>& start) {
 }
 
 std::string versions_text(const std::vector<i64>& versions) {
-  Members nodes;
+  JsonObjectBuilder nodes;
   for (std::size_t at = 0; at < versions.size(); ++at) {
     if (versions[at] == 0) continue;
     nodes.add(fmt::format("{}", at + 1), fmt::format("{}", versions[at]));
@@ -111,15 +111,16 @@ std::string member_text_of(std::string_view key, const Value& value) {
 
 }  // namespace
 
-std::string write_world(const Scenario& scenario, const WorldOptions& options) {
+std::string write_with_options(const Scenario& scenario, const WorldOptions& options) {
   // Only a swarm can exceed the fault model. Other files need no generator.
-  const bool draws = options.safety_only;
-  WorldOptions base = draws ? drawn_options(scenario, options.seed) : quiet_options(scenario);
+  const bool uses_generator = options.safety_only;
+  WorldOptions base =
+      uses_generator ? generated_options(scenario, options.seed) : fault_free_options(scenario);
   // A file that sets "nodes" keeps generated membership changes only if it also sets "founders".
   base.node.founders = 0;
   if (options.node.founders == 0) base.faults.change_every = Duration{0};
   std::vector<std::string> keys;
-  Members file;
+  JsonObjectBuilder file;
   const auto add = [&](std::string_view key, const std::string& value) {
     keys.emplace_back(key);
     file.add(key, value);
@@ -127,10 +128,12 @@ std::string write_world(const Scenario& scenario, const WorldOptions& options) {
   if (const Value* form = scenario.file.find("form")) add("form", json_of(*form));
   if (!named_release(scenario).empty()) add("release", json_text(named_release(scenario)));
   add("story", json_text(scenario.story));
-  add("swarm", draws ? "true" : "");
-  add("generator", draws ? fmt::format("{}", scenario.generator) : "");
-  const std::optional<Mode> fixed = options.system->fixed_mode();
-  add("mode", draws || fixed ? json_text(name_of(fixed.value_or(scenario.mode))) : "");
+  add("swarm", uses_generator ? "true" : "");
+  add("generator", uses_generator ? fmt::format("{}", scenario.generator) : "");
+  const std::optional<Mode> required_mode = options.system->fixed_mode();
+  add("mode", uses_generator || required_mode
+                  ? json_text(name_of(required_mode.value_or(scenario.mode)))
+                  : "");
   for (const auto& [key, value] : scope_members(options.scope, options.user_code)) add(key, value);
   add("nodes", fmt::format("{}", options.nodes));
   add("seed", fmt::format("{}", options.seed));
@@ -141,7 +144,7 @@ std::string write_world(const Scenario& scenario, const WorldOptions& options) {
   add("clock", group_text(options.clock, base.clock));
   add("faults", group_text(options.faults, base.faults));
   const std::string workload =
-      group_text(options.workload, draws ? base.workload : WorkloadOptions{});
+      group_text(options.workload, uses_generator ? base.workload : WorkloadOptions{});
   add("workload", workload.empty() ? "{}" : workload);
   add("node", group_text(options.node, base.node));
   add("versions", options.versions.empty() ? "" : versions_text(options.versions));
@@ -154,30 +157,30 @@ std::string write_world(const Scenario& scenario, const WorldOptions& options) {
 }
 
 std::string write_step(Step step) {
-  Members members;
+  JsonObjectBuilder members;
   Step defaults{step.verb};
   const auto add_if_set = [&](const StepKey& key) {
     const std::string value = write_value(key, step);
     if (value != write_value(key, defaults)) members.add(key.name, value);
   };
-  for (const StepKey& key : keys_of_every_step()) add_if_set(key);
+  for (const StepKey& key : common_step_keys()) add_if_set(key);
   if (step.verb == Verb::none) return members.object();
   const VerbRow& row = row_of(step.verb);
   members.add(row.key.name, write_value(row.key, step));
   for (const std::string_view name : row.needs) {
     members.add(name, write_value(argument_key(name), step));
   }
-  for (const std::string_view name : row.may_have) add_if_set(argument_key(name));
+  for (const std::string_view name : row.optional_keys) add_if_set(argument_key(name));
   return members.object();
 }
 
 std::string write(const Scenario& scenario, const WorldOptions& options, std::string_view expect) {
-  Scenario plain;
-  plain.recorded = scenario.recorded;
-  plain.rest_after_steps = scenario.rest_after_steps;
-  plain.under_way = scenario.under_way;
-  const WorldOptions quiet = quiet_options(plain);
-  Members file;
+  Scenario minimal;
+  minimal.recorded = scenario.recorded;
+  minimal.rest_after_steps = scenario.rest_after_steps;
+  minimal.under_way = scenario.under_way;
+  const WorldOptions baseline = fault_free_options(minimal);
+  JsonObjectBuilder file;
   file.add("story", json_text(scenario.story));
   if (const auto mode = options.system->fixed_mode()) file.add("mode", json_text(name_of(*mode)));
   for (const auto& [key, value] : scope_members(options.scope, options.user_code)) {
@@ -188,18 +191,18 @@ std::string write(const Scenario& scenario, const WorldOptions& options, std::st
   if (scenario.recorded) file.add("recorded", "true");
   if (scenario.rest_after_steps) file.add("rest_after_steps", "true");
   if (scenario.under_way) file.add("under_way", "true");
-  if (!scenario.by_hand.empty()) file.add("by_hand", json_texts(scenario.by_hand));
+  if (!scenario.by_hand.empty()) file.add("by_hand", json_string_array(scenario.by_hand));
   if (!scenario.heal) file.add("heal", "false");
   // Without a script, the default duration depends on which groups of options a file has.
   if (scenario.script.empty()) file.add("duration", value_text("duration", options.chaos));
-  if (options.converge_within != quiet.converge_within) {
+  if (options.converge_within != baseline.converge_within) {
     file.add("converge_within", value_text("converge_within", options.converge_within));
   }
-  file.add("network", group_text(options.network, quiet.network));
-  file.add("disk", group_text(options.disk, quiet.disk));
-  file.add("clock", group_text(options.clock, quiet.clock));
+  file.add("network", group_text(options.network, baseline.network));
+  file.add("disk", group_text(options.disk, baseline.disk));
+  file.add("clock", group_text(options.clock, baseline.clock));
   if (options.workload.clients > 0) file.add("workload", group_text(options.workload, {}));
-  file.add("node", group_text(options.node, quiet.node));
+  file.add("node", group_text(options.node, baseline.node));
   if (!scenario.start.empty()) file.add("start", start_text(scenario.start));
   if (std::ranges::any_of(scenario.versions, [](i64 version) { return version != 0; })) {
     file.add("versions", versions_text(scenario.versions));

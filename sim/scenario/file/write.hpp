@@ -14,7 +14,7 @@ namespace snowflk::sim::scenario {
 std::string write(const Scenario& scenario, const WorldOptions& options, std::string_view expect);
 
 /// Rewrites the source file of `scenario` with its current description and explicit `options`.
-std::string write_world(const Scenario& scenario, const WorldOptions& options);
+std::string write_with_options(const Scenario& scenario, const WorldOptions& options);
 
 /// Serializes one step, without its expectations.
 std::string write_step(Step step);

@@ -28,9 +28,9 @@ void release_holds(RunState& run) {
   }
 }
 
-bool leave_out_drawn(RunState& run) {
-  for (const FaultyNode& left_out : run.world.system().choose_permanent_faults(run.change())) {
-    run.controls().leave_out(left_out.node, left_out.fault);
+bool inject_permanent_faults(RunState& run) {
+  for (const FaultyNode& faulty : run.world.system().choose_permanent_faults(run.change())) {
+    run.controls().leave_out(faulty.node, faulty.fault);
   }
   return run.settle();
 }
@@ -41,9 +41,9 @@ bool converge(RunState& run) {
   if (run.world.options().safety_only) {
     run.checks->checked().skip("convergence", SkipReason::beyond_bounds);
   }
-  if (!leave_out_drawn(run) || !run.world.system().prepare_healing(run)) return false;
+  if (!inject_permanent_faults(run) || !run.world.system().prepare_healing(run)) return false;
   run.say("faults stop: partitions heal, and nodes that are down start");
-  run.history_at_healing = run.world.history().events();
+  run.history_events_at_heal = run.world.history().events();
   release_holds(run);
   run.change().heal();
   run.change().limit_operations(kOperationsAfterHealing * run.world.options().workload.clients);
@@ -55,10 +55,10 @@ bool converge(RunState& run) {
   return run.world.system().converges(run, limit);
 }
 
-bool fails_to_converge(RunState& run, const std::string& why) {
+bool report_convergence_failure(RunState& run, const std::string& reason) {
   run.fail(
       ViolationKind::liveness, "convergence",
-      fmt::format("{} after the healing, {}", print(run.world.options().converge_within), why));
+      fmt::format("{} after the healing, {}", print(run.world.options().converge_within), reason));
   return false;
 }
 

@@ -10,9 +10,9 @@ namespace snowflk::sim::scenario {
 namespace {
 
 template <class Counts>
-void add_fields(const Counts& more, Counts& sum) {
+void add_fields(const Counts& addend, Counts& sum) {
   with_fields<Counts>(
-      [&](const auto&... field) { ((sum.*field.member += more.*field.member), ...); });
+      [&](const auto&... field) { ((sum.*field.member += addend.*field.member), ...); });
 }
 
 /// Returns the command's name for statistics. The name is safe to print in `key=value` output.
@@ -21,10 +21,10 @@ std::string operation_kind(std::span<const Bytes> words) {
   std::string name{words.empty() ? "" : as_text(words[0])};
   for (char& c : name) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
   if (name == "SET" && words.size() == 5 && as_text(words[3]) == "IFEQ") return "CAS";
-  const auto is_plain = [](unsigned char c) {
+  const auto is_name_char = [](unsigned char c) {
     return std::isalnum(c) != 0 || c == '_' || c == '.';
   };
-  return !name.empty() && name.size() <= kNameBytesMax && std::ranges::all_of(name, is_plain)
+  return !name.empty() && name.size() <= kNameBytesMax && std::ranges::all_of(name, is_name_char)
              ? name
              : "other";
 }
@@ -88,7 +88,7 @@ std::map<std::string, OperationCounts> count_operations(const History& history, 
 Evidence evidence_of(RunState& run, const std::string& missed) {
   const Scenario& scenario = *run.scenario;
   const WorldOptions& options = run.world.options();
-  const auto count = [](bool holds) -> u64 { return holds ? 1 : 0; };
+  const auto count = [](bool condition) -> u64 { return condition ? 1 : 0; };
   const bool plans_crashes =
       options.faults.process_crash_every + options.faults.machine_crash_every != Duration{0};
   const u64 crashes = run.fired[fault_counter_index(FaultClass::process_crash)] +
@@ -98,7 +98,7 @@ Evidence evidence_of(RunState& run, const std::string& missed) {
   Evidence evidence{.runs = 1,
                     .random_runs = count(scenario.swarm && scenario.script.empty()),
                     .client_runs = count(has_clients && !scenario.verdict &&
-                                         !flag_of(scenario.file, "few_answers", false)),
+                                         !bool_member(scenario.file, "few_answers", false)),
                     .crash_planned_runs = count(plans_crashes),
                     .crash_runs = count(plans_crashes && crashes != 0),
                     .waived_runs = count(!run.checks->waived().empty()),
@@ -107,10 +107,10 @@ Evidence evidence_of(RunState& run, const std::string& missed) {
                     .unchecked_runs = count(skip_reason == SkipReason::search_limit),
                     .elections_won = run.tally.count(raft::BecameLeader::kName),
                     .skipped_steps = run.steps_passed_over.size(),
-                    .operations = count_operations(run.world.history(), run.history_at_healing),
+                    .operations = count_operations(run.world.history(), run.history_events_at_heal),
                     .warnings = run.checks->warnings()};
-  for (std::size_t at = 0; at < kFiredCount; ++at) {
-    if (run.fired[at] != 0) evidence.faults.emplace(fired_name(at), run.fired[at]);
+  for (std::size_t at = 0; at < kFaultCounterCount; ++at) {
+    if (run.fired[at] != 0) evidence.faults.emplace(fault_counter_name(at), run.fired[at]);
   }
   if (run.scripted_faults != 0) evidence.faults["scripted"] = run.scripted_faults;
   for (auto& [kind, message] : evidence.warnings) {

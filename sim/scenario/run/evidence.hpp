@@ -38,7 +38,7 @@ struct Evidence {
   u64 elections_won = 0;
   u64 skipped_steps = 0;
   std::map<std::string, OperationCounts> operations{};  // by command name
-  std::map<std::string, u64> faults{};                  // by fired_name()
+  std::map<std::string, u64> faults{};                  // by fault_counter_name()
   Warnings warnings{};                                  // warnings from individual runs
 
   void add(const Evidence& other);

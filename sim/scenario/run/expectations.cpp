@@ -22,19 +22,19 @@ using Mismatch = std::optional<std::string>;
 
 std::string print(const Scalar& value) { return value ? json_text(*value) : "nil"; }
 
-Mismatch less(std::string_view what, u64 least, u64 found) {
-  if (found >= least) return std::nullopt;
-  return fmt::format("{} is {}, expected {} or more", what, found, least);
+Mismatch expect_at_least(std::string_view label, u64 minimum, u64 found) {
+  if (found >= minimum) return std::nullopt;
+  return fmt::format("{} is {}, expected {} or more", label, found, minimum);
 }
 
-Mismatch more(std::string_view what, u64 most, u64 found) {
-  if (found <= most) return std::nullopt;
-  return fmt::format("{} is {}, expected {} or less", what, found, most);
+Mismatch expect_at_most(std::string_view label, u64 maximum, u64 found) {
+  if (found <= maximum) return std::nullopt;
+  return fmt::format("{} is {}, expected {} or less", label, found, maximum);
 }
 
-Mismatch unequal(std::string_view what, u64 expected, u64 found) {
+Mismatch expect_equal_number(std::string_view label, u64 expected, u64 found) {
   if (expected == found) return std::nullopt;
-  return fmt::format("{} is {}, expected {}", what, found, expected);
+  return fmt::format("{} is {}, expected {}", label, found, expected);
 }
 
 std::vector<u64> terms_of(const raft::Log& log) {
@@ -46,211 +46,223 @@ std::vector<u64> terms_of(const raft::Log& log) {
 }
 
 /// Resolves the expectation's `other` node; 0 means no node.
-NodeId other_of(const ScenarioExpectation& claim, const Bindings& bindings) {
-  const bool nobody = claim.other.number == 0 && claim.other.name.empty();
-  return nobody ? NodeId{} : bindings.node(claim.other);
+NodeId expected_node(const ScenarioExpectation& expectation, const Bindings& bindings) {
+  const bool nobody = expectation.other.number == 0 && expectation.other.name.empty();
+  return nobody ? NodeId{} : bindings.node(expectation.other);
 }
 
-bool names_a_node(const ScenarioExpectation& claim) {
-  return claim.node.number != 0 || !claim.node.name.empty();
+bool targets_one_node(const ScenarioExpectation& expectation) {
+  return expectation.node.number != 0 || !expectation.node.name.empty();
 }
 
 /// Checks an expectation about one node's Raft state.
-Mismatch raft_state_mismatch(const ScenarioExpectation& claim, const RaftView& raft,
-                             const std::string& who, const Bindings& bindings) {
-  if (claim.subject == Subject::log) {
+Mismatch raft_state_mismatch(const ScenarioExpectation& expectation, const RaftView& raft,
+                             const std::string& node_name, const Bindings& bindings) {
+  if (expectation.subject == Subject::log) {
     const std::vector<u64> found = terms_of(*raft.log);
-    if (found == claim.terms) return std::nullopt;
-    return fmt::format("the log of {} has the terms [{}], expected [{}]", who,
-                       fmt::join(found, " "), fmt::join(claim.terms, " "));
+    if (found == expectation.terms) return std::nullopt;
+    return fmt::format("the log of {} has the terms [{}], expected [{}]", node_name,
+                       fmt::join(found, " "), fmt::join(expectation.terms, " "));
   }
-  const NodeId expected = other_of(claim, bindings);
-  if (claim.subject == Subject::follows) {
+  const NodeId expected = expected_node(expectation, bindings);
+  if (expectation.subject == Subject::follows) {
     const NodeId found = raft.role == raft::Role::leader ? NodeId{} : raft.leader;
     if (expected == found) return std::nullopt;
-    return fmt::format("{} follows {}, expected {}", who, node_or_nobody(found),
+    return fmt::format("{} follows {}, expected {}", node_name, node_or_nobody(found),
                        node_or_nobody(expected));
   }
-  if (claim.subject == Subject::vote) {
+  if (expectation.subject == Subject::vote) {
     if (expected == raft.vote) return std::nullopt;
-    return fmt::format("the vote of {} in term {} went to {}, expected {}", who, raft.term.value,
-                       node_or_nobody(raft.vote), node_or_nobody(expected));
+    return fmt::format("the vote of {} in term {} went to {}, expected {}", node_name,
+                       raft.term.value, node_or_nobody(raft.vote), node_or_nobody(expected));
   }
   const struct Comparison {
     Subject subject;
     std::string_view name;
     u64 found;
-    Mismatch (*compare)(std::string_view what, u64 expected, u64 found);
-  } comparisons[] = {{Subject::term, "term", raft.term.value, unequal},
-                     {Subject::term_min, "term", raft.term.value, less},
-                     {Subject::term_max, "term", raft.term.value, more},
-                     {Subject::first_index, "first index", raft.log->first_index().value, unequal},
-                     {Subject::last_index, "last index", raft.log->last_index().value, unequal},
-                     {Subject::commit, "commit index", raft.commit.value, unequal},
-                     {Subject::commit_min, "commit index", raft.commit.value, less},
-                     {Subject::commit_max, "commit index", raft.commit.value, more}};
-  const auto* row = std::ranges::find(comparisons, claim.subject, &Comparison::subject);
+    Mismatch (*compare)(std::string_view label, u64 expected, u64 found);
+  } comparisons[] = {
+      {Subject::term, "term", raft.term.value, expect_equal_number},
+      {Subject::term_min, "term", raft.term.value, expect_at_least},
+      {Subject::term_max, "term", raft.term.value, expect_at_most},
+      {Subject::first_index, "first index", raft.log->first_index().value, expect_equal_number},
+      {Subject::last_index, "last index", raft.log->last_index().value, expect_equal_number},
+      {Subject::commit, "commit index", raft.commit.value, expect_equal_number},
+      {Subject::commit_min, "commit index", raft.commit.value, expect_at_least},
+      {Subject::commit_max, "commit index", raft.commit.value, expect_at_most}};
+  const auto* row = std::ranges::find(comparisons, expectation.subject, &Comparison::subject);
   SNOWFLK_ASSERT(row != std::end(comparisons));
-  return row->compare(fmt::format("the {} of {}", row->name, who), claim.number, row->found);
+  return row->compare(fmt::format("the {} of {}", row->name, node_name), expectation.number,
+                      row->found);
 }
 
-Mismatch field_mismatch(const ScenarioExpectation& claim, const SimNode& node,
-                        const std::string& who) {
+Mismatch field_mismatch(const ScenarioExpectation& expectation, const SimNode& node,
+                        const std::string& node_name) {
   constexpr std::size_t kShownBytes = 200;
-  if (node.raft() == nullptr) return fmt::format("{} has not recovered its directory", who);
-  std::vector<std::string> shown;  // alternating field names and values
-  node.typed_state()->show(shown);
-  for (std::size_t at = 0; at + 1 < shown.size(); at += 2) {
-    if (shown[at] != claim.word) continue;
-    if (encoded_field_matches(claim.expected, shown[at + 1])) return std::nullopt;
-    return fmt::format("{} has {} in the field {}, expected {}", who,
-                       shown[at + 1].substr(0, kShownBytes), claim.word, json_of(claim.expected));
+  if (node.raft() == nullptr) return fmt::format("{} has not recovered its directory", node_name);
+  std::vector<std::string> field_texts;  // alternating field names and values
+  node.user_state_machine()->show(field_texts);
+  for (std::size_t at = 0; at + 1 < field_texts.size(); at += 2) {
+    if (field_texts[at] != expectation.word) continue;
+    if (encoded_field_matches(expectation.expected, field_texts[at + 1])) return std::nullopt;
+    return fmt::format("{} has {} in the field {}, expected {}", node_name,
+                       field_texts[at + 1].substr(0, kShownBytes), expectation.word,
+                       json_of(expectation.expected));
   }
-  return fmt::format("the state of {} has no field {}", who, claim.word);
+  return fmt::format("the state of {} has no field {}", node_name, expectation.word);
 }
 
 /// Checks the expected value of a key or of a state field.
-Mismatch value_mismatch(const ScenarioExpectation& claim, const World& world, NodeId node,
+Mismatch value_mismatch(const ScenarioExpectation& expectation, const World& world, NodeId node,
                         const Bindings& bindings) {
-  if (claim.subject == Subject::state || claim.subject == Subject::state_at) {
-    return field_mismatch(claim, *world.host(node).node, bindings.print(node));
+  if (expectation.subject == Subject::state || expectation.subject == Subject::state_at) {
+    return field_mismatch(expectation, *world.host(node).node, bindings.print(node));
   }
-  const auto found = stored_value(world, node, claim.word);
+  const auto found = stored_value(world, node, expectation.word);
   if (!found) {
-    return fmt::format("the value of {} on {} is not readable", claim.word, bindings.print(node));
+    return fmt::format("the value of {} on {} is not readable", expectation.word,
+                       bindings.print(node));
   }
-  if (*found == claim.value) return std::nullopt;
+  if (*found == expectation.value) return std::nullopt;
   return fmt::format("{} has {} for key {}, expected {}", bindings.print(node), print(*found),
-                     claim.word, print(claim.value));
+                     expectation.word, print(expectation.value));
 }
 
-Mismatch node_mismatch(const ScenarioExpectation& claim, const World& world,
+Mismatch node_mismatch(const ScenarioExpectation& expectation, const World& world,
                        const Bindings& bindings) {
-  const NodeId node = bindings.node(claim.node);
-  const std::string who = bindings.print(node);
-  if (claim.subject == Subject::role || claim.subject == Subject::role_not) {
+  const NodeId node = bindings.node(expectation.node);
+  const std::string node_name = bindings.print(node);
+  if (expectation.subject == Subject::role || expectation.subject == Subject::role_not) {
     const std::string_view found = role_of(world, node);
-    const bool wanted = claim.subject == Subject::role;
-    const bool listed = std::ranges::find(claim.words, found) != claim.words.end();
-    if (listed == wanted) return std::nullopt;
-    if (!wanted) {
-      return fmt::format("{} is {}, expected none of: {}", who, found,
-                         fmt::join(claim.words, ", "));
+    const bool must_match = expectation.subject == Subject::role;
+    const bool listed = std::ranges::find(expectation.words, found) != expectation.words.end();
+    if (listed == must_match) return std::nullopt;
+    if (!must_match) {
+      return fmt::format("{} is {}, expected none of: {}", node_name, found,
+                         fmt::join(expectation.words, ", "));
     }
-    return fmt::format("{} is {}, expected {}", who, found, fmt::join(claim.words, " or "));
+    return fmt::format("{} is {}, expected {}", node_name, found,
+                       fmt::join(expectation.words, " or "));
   }
-  if (claim.subject == Subject::value_at || claim.subject == Subject::state_at) {
-    return value_mismatch(claim, world, node, bindings);
+  if (expectation.subject == Subject::value_at || expectation.subject == Subject::state_at) {
+    return value_mismatch(expectation, world, node, bindings);
   }
-  if (claim.subject == Subject::applied) {
-    return unequal(fmt::format("the applied index of {}", who), claim.number,
-                   world.host(node).node->applied_index().value);
+  if (expectation.subject == Subject::applied) {
+    return expect_equal_number(fmt::format("the applied index of {}", node_name),
+                               expectation.number, world.host(node).node->applied_index().value);
   }
   const auto raft = world.raft(node);
-  if (!raft) return fmt::format("{} has not recovered its directory", who);
-  return raft_state_mismatch(claim, *raft, who, bindings);
+  if (!raft) return fmt::format("{} has not recovered its directory", node_name);
+  return raft_state_mismatch(expectation, *raft, node_name, bindings);
 }
 
 template <class Visit>
-void for_each_up(const World& world, Visit visit) {
+void for_each_running_node(const World& world, Visit visit) {
   for (const NodeId node : world.nodes()) {
     if (world.is_up(node)) visit(node);
   }
 }
 
-Mismatch values_mismatch(const ScenarioExpectation& claim, const World& world,
+Mismatch values_mismatch(const ScenarioExpectation& expectation, const World& world,
                          const Bindings& bindings) {
-  Mismatch wrong;
-  for_each_up(world, [&](NodeId node) {
-    if (!wrong && world.members().has(node)) wrong = value_mismatch(claim, world, node, bindings);
+  Mismatch first_mismatch;
+  for_each_running_node(world, [&](NodeId node) {
+    if (!first_mismatch && world.members().has(node)) {
+      first_mismatch = value_mismatch(expectation, world, node, bindings);
+    }
   });
-  return wrong;
+  return first_mismatch;
 }
 
-Mismatch members_mismatch(const ScenarioExpectation& claim, const World& world,
+Mismatch members_mismatch(const ScenarioExpectation& expectation, const World& world,
                           const Bindings& bindings) {
-  const NodeId id = bindings.node(claim.node);
+  const NodeId id = bindings.node(expectation.node);
   const SimNode& node = *world.host(id).node;
   if (!world.is_up(id) || node.raft() == nullptr) {
     return fmt::format("{} does not run", bindings.print(id));
   }
   const std::string found =
       node.status().is_removed ? "removed" : sim::text_of(node.raft()->configuration());
-  const auto unless = [&](bool holds, const std::string& expected) -> Mismatch {
+  const auto mismatch_unless = [&](bool holds, const std::string& expected) -> Mismatch {
     if (holds) return std::nullopt;
     return fmt::format("{} has \"{}\", expected {}", bindings.print(id), found, expected);
   };
-  if (claim.subject == Subject::members) return unless(found == claim.text, '"' + claim.text + '"');
-  if (claim.subject == Subject::joint) {
-    return unless(node.raft()->configuration().is_joint() == (claim.number == 1),
-                  claim.number == 1 ? "a joint configuration" : "no joint configuration");
+  if (expectation.subject == Subject::members) {
+    return mismatch_unless(found == expectation.text, '"' + expectation.text + '"');
+  }
+  if (expectation.subject == Subject::joint) {
+    return mismatch_unless(
+        node.raft()->configuration().is_joint() == (expectation.number == 1),
+        expectation.number == 1 ? "a joint configuration" : "no joint configuration");
   }
   std::set<u32> expected;
   std::set<u32> voters;
-  for (const NodeRef& voter : claim.nodes) expected.insert(bindings.node(voter).value);
+  for (const NodeRef& voter : expectation.nodes) expected.insert(bindings.node(voter).value);
   for (const raft::Member& member : node.raft()->configuration().members()) {
     if (member.is_voter) voters.insert(member.id.value);
   }
-  return unless(voters == expected, fmt::format("the voters [{}]", fmt::join(expected, ", ")));
+  return mismatch_unless(voters == expected,
+                         fmt::format("the voters [{}]", fmt::join(expected, ", ")));
 }
 
-Mismatch leases_mismatch(const ScenarioExpectation& claim, const World& world) {
+Mismatch leases_mismatch(const ScenarioExpectation& expectation, const World& world) {
   u64 leases = 0;
-  for_each_up(world, [&](NodeId node) {
+  for_each_running_node(world, [&](NodeId node) {
     const raft::Raft* raft = world.host(node).node->raft();
     if (raft != nullptr && raft->has_lease(world.host(node).clock.monotonic(world.now()))) {
       leases += 1;
     }
   });
-  if (leases == claim.number) return std::nullopt;
-  return fmt::format("{} nodes have a lease, expected {}", leases, claim.number);
+  if (leases == expectation.number) return std::nullopt;
+  return fmt::format("{} nodes have a lease, expected {}", leases, expectation.number);
 }
 
-Mismatch broken_reply(const ScenarioExpectation& claim, const World& world,
-                      const Bindings& bindings) {
-  const Operation& operation = world.history().operation(bindings.reply(claim.word));
-  if (claim.subject == Subject::outcome) {
-    if (name_of(operation.outcome) == claim.text) return std::nullopt;
-    return fmt::format("the outcome of \"{}\" is {}, expected {}", claim.word,
-                       name_of(operation.outcome), claim.text);
+Mismatch proposal_mismatch(const ScenarioExpectation& expectation, const World& world,
+                           const Bindings& bindings) {
+  const Operation& operation = world.history().operation(bindings.reply(expectation.word));
+  if (expectation.subject == Subject::outcome) {
+    if (name_of(operation.outcome) == expectation.text) return std::nullopt;
+    return fmt::format("the outcome of \"{}\" is {}, expected {}", expectation.word,
+                       name_of(operation.outcome), expectation.text);
   }
   if (operation.outcome != Outcome::ok) {
-    return fmt::format("\"{}\" is {}, expected the reply {}", claim.word,
-                       name_of(operation.outcome), print(claim.expected));
+    return fmt::format("\"{}\" is {}, expected the reply {}", expectation.word,
+                       name_of(operation.outcome), print(expectation.expected));
   }
-  const bool of_type = kv::service_of(world.options().type).type() != nullptr;
-  const auto found = reply_mismatch(claim.expected, world.history().reply(operation), of_type);
+  const bool is_user_type = kv::service_of(world.options().type).type() != nullptr;
+  const auto found =
+      reply_mismatch(expectation.expected, world.history().reply(operation), is_user_type);
   if (!found) return std::nullopt;
-  return fmt::format("\"{}\" was answered {}, expected {}", claim.word, *found,
-                     print(claim.expected));
+  return fmt::format("\"{}\" was answered {}, expected {}", expectation.word, *found,
+                     print(expectation.expected));
 }
 
-Mismatch leader_mismatch(const ScenarioExpectation& claim, const World& world,
+Mismatch leader_mismatch(const ScenarioExpectation& expectation, const World& world,
                          const Bindings& bindings) {
-  const NodeId expected = other_of(claim, bindings);
+  const NodeId expected = expected_node(expectation, bindings);
   const NodeId found = world.leader();
   if (found == expected) return std::nullopt;
   return fmt::format("{} leads, expected {}", found.nobody() ? "nobody" : bindings.print(found),
                      expected.nobody() ? "nobody" : bindings.print(expected));
 }
 
-Mismatch leaders_mismatch(const ScenarioExpectation& claim, const World& world,
+Mismatch leaders_mismatch(const ScenarioExpectation& expectation, const World& world,
                           const Bindings& bindings) {
   std::vector<std::string> found;
   for (const NodeId node : world.nodes()) {
     if (role_of(world, node) == "leader") found.push_back(bindings.print(node));
   }
-  if (found.size() == claim.number) return std::nullopt;
+  if (found.size() == expectation.number) return std::nullopt;
   return fmt::format("{} {}{}{}, expected {}", found.size(),
                      found.size() == 1 ? "node leads" : "nodes lead", found.empty() ? "" : ": ",
-                     fmt::join(found, ", "), claim.number);
+                     fmt::join(found, ", "), expectation.number);
 }
 
-Mismatch logs_equal_mismatch(const ScenarioExpectation& claim, const World& world,
+Mismatch logs_equal_mismatch(const ScenarioExpectation& expectation, const World& world,
                              const Bindings& bindings) {
   NodeId first;
   Mismatch difference;
-  for_each_up(world, [&](NodeId node) {
+  for_each_running_node(world, [&](NodeId node) {
     const auto raft = world.raft(node);
     if (!world.members().has(node)) return;
     if (!raft) {
@@ -262,43 +274,43 @@ Mismatch logs_equal_mismatch(const ScenarioExpectation& claim, const World& worl
           fmt::format("the logs of {} and {} differ", bindings.print(first), bindings.print(node));
     }
   });
-  if (claim.number == 1) return difference;
+  if (expectation.number == 1) return difference;
   return difference ? Mismatch{}
                     : Mismatch{"the logs of all nodes are equal, expected a difference"};
 }
 
-Mismatch term_max_mismatch(const ScenarioExpectation& claim, const World& world,
+Mismatch term_max_mismatch(const ScenarioExpectation& expectation, const World& world,
                            const Bindings& bindings) {
-  Mismatch wrong;
-  for_each_up(world, [&](NodeId node) {
+  Mismatch first_mismatch;
+  for_each_running_node(world, [&](NodeId node) {
     const auto raft = world.raft(node);
-    if (!raft || raft->term.value <= claim.number) return;
-    wrong = fmt::format("{} is in term {}, expected {} at most", bindings.print(node),
-                        raft->term.value, claim.number);
+    if (!raft || raft->term.value <= expectation.number) return;
+    first_mismatch = fmt::format("{} is in term {}, expected {} at most", bindings.print(node),
+                                 raft->term.value, expectation.number);
   });
-  return wrong;
+  return first_mismatch;
 }
 
-Mismatch above(std::string_view what, u64 found, u64 most) {
-  if (found <= most) return std::nullopt;
-  return fmt::format("{} {} times, expected {} at most", what, found, most);
+Mismatch expect_count_at_most(std::string_view label, u64 found, u64 maximum) {
+  if (found <= maximum) return std::nullopt;
+  return fmt::format("{} {} times, expected {} at most", label, found, maximum);
 }
 
-Mismatch count_mismatch(const ScenarioExpectation& claim, const Tally& tally,
+Mismatch count_mismatch(const ScenarioExpectation& expectation, const Tally& tally,
                         const Bindings& bindings) {
-  const NodeId node = names_a_node(claim) ? bindings.node(claim.node) : NodeId{};
-  const u64 found = tally.count(claim.word, node);
-  const std::string what = claim.word + (node.nobody() ? "" : " at " + bindings.print(node));
-  if (claim.subject == Subject::events_max || claim.subject == Subject::events_max_at) {
-    return above(what, found, claim.number);
+  const NodeId node = targets_one_node(expectation) ? bindings.node(expectation.node) : NodeId{};
+  const u64 found = tally.count(expectation.word, node);
+  const std::string label = expectation.word + (node.nobody() ? "" : " at " + bindings.print(node));
+  if (expectation.subject == Subject::events_max || expectation.subject == Subject::events_max_at) {
+    return expect_count_at_most(label, found, expectation.number);
   }
-  if (found >= claim.number) return std::nullopt;
-  return fmt::format("{} {} times, expected {} at least", what, found, claim.number);
+  if (found >= expectation.number) return std::nullopt;
+  return fmt::format("{} {} times, expected {} at least", label, found, expectation.number);
 }
 
 }  // namespace
 
-void Bindings::name_node(std::string_view name, NodeId node) {
+void Bindings::bind_node(std::string_view name, NodeId node) {
   std::erase_if(nodes_, [&](const auto& named) { return named.first == name; });
   nodes_.emplace_back(name, node);  // print() relies on the newest name being last.
 }
@@ -338,9 +350,10 @@ std::optional<Scalar> stored_value(const World& world, NodeId node, std::string_
   return world.host(node).node->value_of(world.host(node).disk, key);
 }
 
-std::optional<std::string> broken(const ScenarioExpectation& claim, const World& world,
-                                  const Tally& tally, const Bindings& bindings) {
-  switch (claim.subject) {
+std::optional<std::string> expectation_failure(const ScenarioExpectation& expectation,
+                                               const World& world, const Tally& tally,
+                                               const Bindings& bindings) {
+  switch (expectation.subject) {
     case Subject::role:
     case Subject::role_not:
     case Subject::term:
@@ -355,35 +368,37 @@ std::optional<std::string> broken(const ScenarioExpectation& claim, const World&
     case Subject::commit_max:
     case Subject::applied:
     case Subject::state_at:
-    case Subject::value_at: return node_mismatch(claim, world, bindings);
+    case Subject::value_at: return node_mismatch(expectation, world, bindings);
     case Subject::state:
-    case Subject::value: return values_mismatch(claim, world, bindings);
+    case Subject::value: return values_mismatch(expectation, world, bindings);
     case Subject::voters:
     case Subject::joint:
-    case Subject::members: return members_mismatch(claim, world, bindings);
-    case Subject::leases: return leases_mismatch(claim, world);
+    case Subject::members: return members_mismatch(expectation, world, bindings);
+    case Subject::leases: return leases_mismatch(expectation, world);
     case Subject::reply:
-    case Subject::outcome: return broken_reply(claim, world, bindings);
-    case Subject::leader: return leader_mismatch(claim, world, bindings);
-    case Subject::leaders: return leaders_mismatch(claim, world, bindings);
-    case Subject::logs_equal: return logs_equal_mismatch(claim, world, bindings);
+    case Subject::outcome: return proposal_mismatch(expectation, world, bindings);
+    case Subject::leader: return leader_mismatch(expectation, world, bindings);
+    case Subject::leaders: return leaders_mismatch(expectation, world, bindings);
+    case Subject::logs_equal: return logs_equal_mismatch(expectation, world, bindings);
     case Subject::term_max:
-      return names_a_node(claim) ? node_mismatch(claim, world, bindings)
-                                 : term_max_mismatch(claim, world, bindings);
+      return targets_one_node(expectation) ? node_mismatch(expectation, world, bindings)
+                                           : term_max_mismatch(expectation, world, bindings);
     case Subject::leaders_per_term_max: {
-      const Tally::TermLeaders crowd = tally.term_with_most_leaders();
-      if (crowd.leaders <= claim.number) return std::nullopt;
-      return fmt::format("term {} had {} leaders, expected {} at most", crowd.term.value,
-                         crowd.leaders, claim.number);
+      const Tally::TermLeaders worst_term = tally.term_with_most_leaders();
+      if (worst_term.leaders <= expectation.number) return std::nullopt;
+      return fmt::format("term {} had {} leaders, expected {} at most", worst_term.term.value,
+                         worst_term.leaders, expectation.number);
     }
     case Subject::elections_max:
-      return above("nodes stood for election", tally.count("election_started"), claim.number);
+      return expect_count_at_most("nodes stood for election", tally.count("election_started"),
+                                  expectation.number);
     case Subject::leaderships_max:
-      return above("nodes became leader", tally.count("became_leader"), claim.number);
+      return expect_count_at_most("nodes became leader", tally.count("became_leader"),
+                                  expectation.number);
     case Subject::events_min_at:
     case Subject::events_max_at:
     case Subject::events_min:
-    case Subject::events_max: return count_mismatch(claim, tally, bindings);
+    case Subject::events_max: return count_mismatch(expectation, tally, bindings);
   }
   SNOWFLK_ASSERT(false);
   return std::nullopt;

@@ -17,8 +17,8 @@ namespace snowflk::sim::scenario {
 /// The nodes and proposals that a script has named.
 class Bindings {
  public:
-  void name_node(std::string_view name, NodeId node);
-  void name_reply(std::string_view name, OperationId id) { replies_.emplace(name, id); }
+  void bind_node(std::string_view name, NodeId node);
+  void bind_proposal(std::string_view name, OperationId id) { replies_.emplace(name, id); }
   /// Resolves a node reference. REQUIRES: it is a valid node id or a bound name.
   [[nodiscard]] NodeId node(const NodeRef& reference) const;
   /// Returns the proposal with this name. REQUIRES: the name is bound.
@@ -39,7 +39,8 @@ std::string_view role_of(const World& world, NodeId node);
 std::optional<Scalar> stored_value(const World& world, NodeId node, std::string_view key);
 
 /// Returns a failure message, or nullopt if the expectation holds.
-std::optional<std::string> broken(const ScenarioExpectation& claim, const World& world,
-                                  const Tally& tally, const Bindings& bindings);
+std::optional<std::string> expectation_failure(const ScenarioExpectation& expectation,
+                                               const World& world, const Tally& tally,
+                                               const Bindings& bindings);
 
 }  // namespace snowflk::sim::scenario

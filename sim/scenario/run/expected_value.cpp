@@ -8,34 +8,34 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-bool has_items(const Value& value) {
+bool is_container(const Value& value) {
   return value.kind == ValueKind::list || value.kind == ValueKind::object;
 }
 
-/// Converts a scalar JSON value to a string, or null to nullopt. REQUIRES: !has_items(value).
-Scalar plain_text(const Value& value) {
+/// Converts a scalar JSON value to a string, or null to nullopt. REQUIRES: !is_container(value).
+Scalar scalar_text(const Value& value) {
   return value.kind == ValueKind::boolean ? json_of(value) : scalar(value);
 }
 
-/// Returns true if two lists or objects have the same size and keys, and `fits` accepts each pair
-/// of values.
-template <class Fits>
-bool items_fit(const Value& expected, const Value& found, const Fits& fits) {
-  if (expected.kind != found.kind || expected.items.size() != found.items.size()) return false;
+/// Returns true if two lists or objects have the same size and keys, and `matches` accepts each
+/// pair of values.
+template <class Matcher>
+bool items_match(const Value& expected, const Value& actual, const Matcher& matches) {
+  if (expected.kind != actual.kind || expected.items.size() != actual.items.size()) return false;
   for (std::size_t at = 0; at < expected.items.size(); ++at) {
-    const Value* other = expected.keys.empty() ? &found.items[at] : found.find(expected.keys[at]);
-    if (other == nullptr || !fits(expected.items[at], *other)) return false;
+    const Value* other = expected.keys.empty() ? &actual.items[at] : actual.find(expected.keys[at]);
+    if (other == nullptr || !matches(expected.items[at], *other)) return false;
   }
   return true;
 }
 
 // The recursion is at most as deep as the file is nested: kDepthMax.
-bool is_equal(const Value& expected, const Value& found) {
-  if (found.kind == ValueKind::text && expected.keys == std::vector<std::string>{"hex"}) {
-    return expected.items.front().kind == ValueKind::text && scalar(expected) == found.text;
+bool is_equal(const Value& expected, const Value& actual) {
+  if (actual.kind == ValueKind::text && expected.keys == std::vector<std::string>{"hex"}) {
+    return expected.items.front().kind == ValueKind::text && scalar(expected) == actual.text;
   }
-  if (has_items(expected)) return items_fit(expected, found, is_equal);
-  return !has_items(found) && plain_text(expected) == plain_text(found);
+  if (is_container(expected)) return items_match(expected, actual, is_equal);
+  return !is_container(actual) && scalar_text(expected) == scalar_text(actual);
 }
 
 Value value_of_reply(const wire::RespValue& reply) {
@@ -52,7 +52,7 @@ Value value_of_reply(const wire::RespValue& reply) {
 }
 
 /// Converts a reply of alternating field names and values to an object. Returns others unchanged.
-Value as_struct(const Value& list) {
+Value pairs_to_object(const Value& list) {
   if (list.kind != ValueKind::list || list.items.size() % 2 != 0) return list;
   Value object;
   object.kind = ValueKind::object;
@@ -65,46 +65,46 @@ Value as_struct(const Value& list) {
 }
 
 /// Recursively compares a reply from a user-defined state machine with `expected`.
-bool typed_reply_matches(const Value& expected, const Value& found) {
-  if (found.kind == ValueKind::text) return encoded_field_matches(expected, found.text);
-  if (has_items(found)) return items_fit(expected, found, typed_reply_matches);
-  if (expected.kind == ValueKind::boolean && found.kind == ValueKind::integer) {
-    return found.integer == (expected.boolean ? 1 : 0);
+bool typed_reply_matches(const Value& expected, const Value& actual) {
+  if (actual.kind == ValueKind::text) return encoded_field_matches(expected, actual.text);
+  if (is_container(actual)) return items_match(expected, actual, typed_reply_matches);
+  if (expected.kind == ValueKind::boolean && actual.kind == ValueKind::integer) {
+    return actual.integer == (expected.boolean ? 1 : 0);
   }
-  return is_equal(expected, found);
+  return is_equal(expected, actual);
 }
 
 }  // namespace
 
 bool encoded_field_matches(const Value& expected, std::string_view word) {
-  if (!has_items(expected)) return plain_text(expected).value_or("null") == word;
-  const auto found = parse_json(word);
-  return found && is_equal(expected, *found);
+  if (!is_container(expected)) return scalar_text(expected).value_or("null") == word;
+  const auto actual = parse_json(word);
+  return actual && is_equal(expected, *actual);
 }
 
 std::optional<std::string> reply_mismatch(const Value& expected, std::string_view resp,
-                                          bool of_type) {
+                                          bool is_user_type) {
   wire::ReplyParser parser;
   if (parser.parse(as_bytes(resp)) != wire::ReplyParser::Status::reply) {
     return "with a list that is too long to be compared";
   }
-  Value found = value_of_reply(parser.reply());
-  if (expected.kind == ValueKind::object) found = as_struct(found);
-  if (found.kind == ValueKind::list && !has_items(expected)) {
+  Value actual = value_of_reply(parser.reply());
+  if (expected.kind == ValueKind::object) actual = pairs_to_object(actual);
+  if (actual.kind == ValueKind::list && !is_container(expected)) {
     // An expected number matches a list reply of that length.
-    if (plain_text(expected) == fmt::format("{}", found.items.size())) return std::nullopt;
+    if (scalar_text(expected) == fmt::format("{}", actual.items.size())) return std::nullopt;
   }
   // At the top level, null matches only a nil reply, not the string "null".
-  const bool has_words = of_type && expected.kind != ValueKind::null;
-  if (has_words ? typed_reply_matches(expected, found) : is_equal(expected, found)) {
+  const bool has_encoded_fields = is_user_type && expected.kind != ValueKind::null;
+  if (has_encoded_fields ? typed_reply_matches(expected, actual) : is_equal(expected, actual)) {
     return std::nullopt;
   }
-  return print(found);
+  return print(actual);
 }
 
 std::string print(const Value& value) {
-  if (has_items(value)) return json_of(value);
-  const Scalar text = plain_text(value);
+  if (is_container(value)) return json_of(value);
+  const Scalar text = scalar_text(value);
   return text ? json_text(*text) : "nil";
 }
 

@@ -13,9 +13,9 @@
 namespace snowflk::sim::scenario {
 
 /// Returns nullopt if the RESP2 reply `resp` matches, or else the reply in scenario syntax.
-/// `of_type` is true for a user-defined state machine, whose strings may hold JSON.
+/// `is_user_type` is true for a user-defined state machine, whose strings may hold JSON.
 std::optional<std::string> reply_mismatch(const Value& expected, std::string_view resp,
-                                          bool of_type);
+                                          bool is_user_type);
 
 /// Whether a field's text encoding (snowflk/text.hpp) matches `expected`.
 bool encoded_field_matches(const Value& expected, std::string_view word);

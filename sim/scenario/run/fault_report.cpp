@@ -11,13 +11,13 @@ namespace snowflk::sim::scenario {
 namespace {
 
 /// Formats a duration with at most about three significant digits, such as "8.2s".
-std::string rounded(Duration span) {
+std::string short_duration(Duration duration) {
   constexpr i64 kMicro = 1'000;
   constexpr i64 kMilli = 1'000'000;
   constexpr i64 kSecond = 1'000'000'000;
-  if (span.value < kMilli) return fmt::format("{}us", span.value / kMicro);
-  if (span.value < kSecond) return fmt::format("{}ms", span.value / kMilli);
-  return fmt::format("{}.{}s", span.value / kSecond, span.value % kSecond * 10 / kSecond);
+  if (duration.value < kMilli) return fmt::format("{}us", duration.value / kMicro);
+  if (duration.value < kSecond) return fmt::format("{}ms", duration.value / kMilli);
+  return fmt::format("{}.{}s", duration.value / kSecond, duration.value % kSecond * 10 / kSecond);
 }
 
 std::string percent(u64 ppm) { return fmt::format("{}.{:02}%", ppm / 10'000, ppm % 10'000 / 100); }
@@ -25,20 +25,20 @@ std::string percent(u64 ppm) { return fmt::format("{}.{:02}%", ppm / 10'000, ppm
 std::string strength(std::string_view field, u64 number) {
   return field.ends_with("_ppm") ? percent(number) : fmt::format("{}", number);
 }
-std::string strength(std::string_view, Duration span) { return rounded(span); }
+std::string strength(std::string_view, Duration duration) { return short_duration(duration); }
 
 /// Appends each fault-enabling option that differs from its default to `faults`.
 template <class Options>
-void add(const Options& options, std::vector<DrawnFault>& faults) {
+void add(const Options& options, std::vector<EnabledFault>& faults) {
   const Options defaults;
-  const auto look_at = [&]<class Member>(const Field<Options, Member>& field) {
+  const auto add_if_enabled = [&]<class Member>(const Field<Options, Member>& field) {
     if constexpr (!std::is_same_v<Member, bool>) {
       const Member& member = options.*field.member;
       if (!enables_faults<Member>(field.name) || member == defaults.*field.member) return;
       faults.push_back({std::string{fault_name(field.name)}, strength(field.name, member)});
     }
   };
-  with_fields<Options>([&](const auto&... field) { (look_at(field), ...); });
+  with_fields<Options>([&](const auto&... field) { (add_if_enabled(field), ...); });
 }
 
 /// These faults are counted by event, because other classes and scripts cause them too. For
@@ -98,8 +98,8 @@ void add_counters(const World& world, FiredFaults& fired) {
   }
 }
 
-std::vector<DrawnFault> drawn_faults(const WorldOptions& options) {
-  std::vector<DrawnFault> faults;
+std::vector<EnabledFault> enabled_faults(const WorldOptions& options) {
+  std::vector<EnabledFault> faults;
   add(options.network, faults);
   add(options.disk, faults);
   add(options.faults, faults);
@@ -115,7 +115,7 @@ std::vector<DrawnFault> drawn_faults(const WorldOptions& options) {
   }
   add_probability("drift", options.clock.drift_ppm_max);
   if (options.clock.wall_offset_max != Duration{0}) {
-    faults.push_back({"wall_offset", rounded(options.clock.wall_offset_max)});
+    faults.push_back({"wall_offset", short_duration(options.clock.wall_offset_max)});
   }
   return faults;
 }
@@ -126,26 +126,27 @@ std::string format_generated_options(const WorldOptions& options) {
   const auto& faults = options.faults;
   using std::to_string;
   const std::pair<std::string_view, std::string> values[] = {
-      {"chaos", rounded(options.chaos)},
-      {"delay", rounded(network.delay_min) + '+' + rounded(network.delay_mean)},
-      {"write", rounded(disk.write_mean)},
-      {"sync", rounded(disk.sync_mean)},
-      {"read", rounded(disk.read_mean)},
-      {"down", rounded(faults.down_mean)},
-      {"pause", rounded(faults.pause_mean)},
-      {"cut", rounded(faults.cut_mean)},
-      {"stall", rounded(faults.stall_mean)},
-      {"full", rounded(faults.disk_full_mean)},
+      {"chaos", short_duration(options.chaos)},
+      {"delay", short_duration(network.delay_min) + '+' + short_duration(network.delay_mean)},
+      {"write", short_duration(disk.write_mean)},
+      {"sync", short_duration(disk.sync_mean)},
+      {"read", short_duration(disk.read_mean)},
+      {"down", short_duration(faults.down_mean)},
+      {"pause", short_duration(faults.pause_mean)},
+      {"cut", short_duration(faults.cut_mean)},
+      {"stall", short_duration(faults.stall_mean)},
+      {"full", short_duration(faults.disk_full_mean)},
       {"clients", to_string(workload.clients)},
       {"operations", to_string(workload.operations)},
       {"keys", to_string(workload.keys)},
       {"value_bytes", to_string(workload.value_bytes)},
-      {"think", rounded(workload.think_mean)},
-      {"patience", rounded(workload.timeout)},
-      {"election", rounded(node.election_timeout_min) + ".." + rounded(node.election_timeout_max)},
-      {"heartbeat", rounded(node.heartbeat_interval)},
-      {"park", rounded(node.park_timeout)},
-      {"request", rounded(node.request_timeout)},
+      {"think", short_duration(workload.think_mean)},
+      {"patience", short_duration(workload.timeout)},
+      {"election", short_duration(node.election_timeout_min) + ".." +
+                       short_duration(node.election_timeout_max)},
+      {"heartbeat", short_duration(node.heartbeat_interval)},
+      {"park", short_duration(node.park_timeout)},
+      {"request", short_duration(node.request_timeout)},
       {"segment", to_string(node.segment_bytes)},
       {"batch", to_string(node.batch_bytes_max)},
       {"cache", to_string(node.value_cache_bytes)},
@@ -155,20 +156,20 @@ std::string format_generated_options(const WorldOptions& options) {
     if (!options.system->ignores_option(name)) text += fmt::format(" {}={}", name, value);
   }
   text += " with";
-  for (const DrawnFault& fault : drawn_faults(options)) {
+  for (const EnabledFault& fault : enabled_faults(options)) {
     text += fmt::format(" {}={}", fault.name, fault.strength);
   }
   return text;
 }
 
-void add_fired(const FiredFaults& run, FiredFaults& sum) {
-  for (std::size_t at = 0; at < kFiredCount; ++at) sum[at] += run[at];
+void add_fault_counts(const FiredFaults& run, FiredFaults& sum) {
+  for (std::size_t at = 0; at < kFaultCounterCount; ++at) sum[at] += run[at];
 }
 
 std::string format_fault_counts(const FiredFaults& fired) {
   std::string text;
-  for (std::size_t at = 0; at < kFiredCount; ++at) {
-    if (fired[at] != 0) text += fmt::format(" {}={}", fired_name(at), fired[at]);
+  for (std::size_t at = 0; at < kFaultCounterCount; ++at) {
+    if (fired[at] != 0) text += fmt::format(" {}={}", fault_counter_name(at), fired[at]);
   }
   return text.empty() ? "nothing" : text.substr(1);
 }

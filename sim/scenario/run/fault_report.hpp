@@ -18,20 +18,21 @@ inline constexpr std::array<std::string_view, 17> kOtherFaults{
     "loss",        "duplicate",  "flip",       "queue",       "straggler",  "late_answer",
     "write_error", "sync_error", "read_error", "short_write", "short_read", "writeback",
     "no_space",    "garbage",    "lying_sync", "left_out",    "impossible"};
-inline constexpr std::size_t kFiredCount = kOtherFaults.size() + kFaultClassCount;
-consteval std::size_t fault_counter_index(std::string_view other) {
-  return static_cast<std::size_t>(std::ranges::find(kOtherFaults, other) - kOtherFaults.begin());
+inline constexpr std::size_t kFaultCounterCount = kOtherFaults.size() + kFaultClassCount;
+consteval std::size_t fault_counter_index(std::string_view name_of_fault) {
+  return static_cast<std::size_t>(std::ranges::find(kOtherFaults, name_of_fault) -
+                                  kOtherFaults.begin());
 }
 constexpr std::size_t fault_counter_index(FaultClass kind) {
   return kOtherFaults.size() + static_cast<std::size_t>(kind);
 }
-constexpr std::string_view fired_name(std::size_t place) {
-  if (place < kOtherFaults.size()) return kOtherFaults[place];
-  return name_of(static_cast<FaultClass>(place - kOtherFaults.size()));
+constexpr std::string_view fault_counter_name(std::size_t counter_index) {
+  if (counter_index < kOtherFaults.size()) return kOtherFaults[counter_index];
+  return name_of(static_cast<FaultClass>(counter_index - kOtherFaults.size()));
 }
 
 /// Occurrences of each kind of fault, whether random or scripted. Indexed by `fault_counter_index`.
-using FiredFaults = std::array<u64, kFiredCount>;
+using FiredFaults = std::array<u64, kFaultCounterCount>;
 
 /// Counts the event if it is a fault with several possible causes, such as a crash.
 void count_fault(const EventPayload& what, FiredFaults& fired);
@@ -54,16 +55,16 @@ constexpr std::string_view fault_name(std::string_view field) {
 }
 
 /// An enabled fault and its rate, such as "loss" and "12.3%".
-struct DrawnFault {
+struct EnabledFault {
   std::string name;
   std::string strength;
 };
-std::vector<DrawnFault> drawn_faults(const WorldOptions& options);
+std::vector<EnabledFault> enabled_faults(const WorldOptions& options);
 
 /// Formats the generated options: "nodes=5 chaos=8.2s delay=1ms+2ms ... loss=12.3%".
 std::string format_generated_options(const WorldOptions& options);
 /// Adds one run's fault counts to `sum`.
-void add_fired(const FiredFaults& run, FiredFaults& sum);
+void add_fault_counts(const FiredFaults& run, FiredFaults& sum);
 /// Formats the non-zero counts: "loss=120 process_crash=3".
 std::string format_fault_counts(const FiredFaults& fired);
 

@@ -13,7 +13,7 @@ namespace snowflk::sim::scenario {
 namespace {
 
 /// Keeps injecting faults until the scenario's duration has elapsed.
-bool finish_chaos(RunState& run) {
+bool finish_fault_phase(RunState& run) {
   const VirtualTime end{run.world.options().chaos.value};
   return run.world.now() >= end || run.run_for(Duration{(end - run.world.now()).value});
 }
@@ -23,18 +23,18 @@ void check_expected_verdict(RunState& run) {
   const Scenario& scenario = *run.scenario;
   if (!scenario.verdict) return;
   if (run.violation && run.violation->kind == ViolationKind::mistake) return;
-  const std::string wanted =
+  const std::string property_suffix =
       scenario.property.empty() ? std::string{} : fmt::format(" ({})", scenario.property);
   if (!run.violation) {
     run.fail(ViolationKind::safety, "verdict",
              fmt::format("expected a violation of {}{}, but the run passed",
-                         name_of(*scenario.verdict), wanted));
+                         name_of(*scenario.verdict), property_suffix));
     return;
   }
-  const bool as_wanted =
+  const bool is_expected =
       run.violation->kind == *scenario.verdict &&
       (scenario.property.empty() || scenario.property == run.violation->property);
-  if (!as_wanted) return;
+  if (!is_expected) return;
   run.say(fmt::format("found the expected violation of {}: {}", run.violation->property,
                       run.violation->sentence));
   run.violation.reset();
@@ -42,9 +42,9 @@ void check_expected_verdict(RunState& run) {
 
 /// With checkers disabled, heals the cluster and runs for a fixed time.
 bool heal_and_run(RunState& run) {
-  constexpr Duration kCalm = seconds(2);
+  constexpr Duration kTimeAfterHealing = seconds(2);
   run.change().heal();
-  return run.run_for(kCalm);
+  return run.run_for(kTimeAfterHealing);
 }
 
 /// Runs the phases after the script. Returns false on a violation.
@@ -52,13 +52,13 @@ bool run_after_script(RunState& run) {
   if (run.watcher != nullptr && !run.scenario->script.empty()) {
     print_logs(run, run.world.nodes());
   }
-  if (!finish_chaos(run)) return false;
+  if (!finish_fault_phase(run)) return false;
   if (!run.scenario->checked) return !run.scenario->heal || heal_and_run(run);
   const bool script_completed = !run.crash_point_reached;
   if (script_completed && !check_deferred_faults_fired(run)) return false;
   if (!run.scenario->script.empty()) run.checks->probe_nodes(run.world);
-  run.checks->look(run.world);
-  if (run.adopt_finding() || !run.world.system().probe_under_faults(run)) return false;
+  run.checks->check_full_state(run.world);
+  if (run.adopt_checker_violation() || !run.world.system().probe_under_faults(run)) return false;
   if ((run.scenario->heal || !script_completed) && !converge(run) && !run.apply_waiver()) {
     return false;
   }
@@ -68,11 +68,11 @@ bool run_after_script(RunState& run) {
 }  // namespace
 
 bool check_expectations(RunState& run, std::span<const ScenarioExpectation> claims) {
-  for (const ScenarioExpectation& claim : claims) {
-    const auto why = broken(claim, run.world, run.tally, run.bindings);
-    if (!why) continue;
+  for (const ScenarioExpectation& expectation : claims) {
+    const auto reason = expectation_failure(expectation, run.world, run.tally, run.bindings);
+    if (!reason) continue;
     run.fail(ViolationKind::safety, "expectation",
-             fmt::format("{} (line {}): {}", claim.path, claim.line, *why));
+             fmt::format("{} (line {}): {}", expectation.path, expectation.line, *reason));
     return false;
   }
   return true;
@@ -80,7 +80,8 @@ bool check_expectations(RunState& run, std::span<const ScenarioExpectation> clai
 
 bool RunState::advance(VirtualTime limit) {
   // If the copy lacks some state, or shares it with the original, the run diverges from here on.
-  if (manner.copied_every != 0 && world_.counters().events % manner.copied_every == 0) {
+  if (settings.copy_every_events != 0 &&
+      world_.counters().events % settings.copy_every_events == 0) {
     world_ = World{world_};
   }
   const auto record = next(limit, false);
@@ -94,23 +95,23 @@ bool RunState::settle() {
   return !violation;
 }
 
-std::optional<StepRecord> RunState::next(VirtualTime limit, bool ordered) {
+std::optional<StepRecord> RunState::next(VirtualTime limit, bool scripted_only) {
   if (crash_point_reached && !world.healed()) return std::nullopt;
-  take_deviations();
-  if (explorer != nullptr && !explorer->before_event(*this, limit, ordered)) {
+  apply_due_deviations();
+  if (explorer != nullptr && !explorer->before_event(*this, limit, scripted_only)) {
     fail(ViolationKind::mistake, std::string{kStopped}, "the explorer ended the run");
     return std::nullopt;
   }
-  if (std::exchange(touched_, false) && watcher != nullptr) watcher->touched(world);
-  return ordered ? world_.step_scripted() : world_.step(limit);
+  if (std::exchange(modified_, false) && watcher != nullptr) watcher->touched(world);
+  return scripted_only ? world_.step_scripted() : world_.step(limit);
 }
 
-void RunState::take_deviations() {
+void RunState::apply_due_deviations() {
   const Deviations& deviations = scenario->deviations;
   const u64 events = world.counters().events;
   while (forks_done < deviations.forks.size() && deviations.forks[forks_done].event == events) {
     const ForkPoint& fork = deviations.forks[forks_done];
-    if (manner.copies_to_deviate) world_ = World{world_};
+    if (settings.copies_world_at_forks) world_ = World{world_};
     change().fork(fork.seed);
     // A targeted fault can be of any class, so inject one only if all classes are enabled.
     if (world.options().scope.stage == Stage::everything && fork.fault_at != 0 &&
@@ -120,24 +121,24 @@ void RunState::take_deviations() {
     forks_done += 1;
   }
   const auto& point = deviations.crash_point;
-  if (!point || crash_trap || point->event != events + 1) return;
+  if (!point || armed_crash || point->event != events + 1) return;
   if (point->node.value > world.size()) return;
-  if (manner.copies_to_deviate) world_ = World{world_};
-  arm(trap_of(*point));
+  if (settings.copies_world_at_forks) world_ = World{world_};
+  arm(crash_trigger_of(*point));
 }
 
 // Checks whether the crash point fired, and disarms its trigger, which applies to a single event.
-void RunState::look_for_crash(const StepRecord& record) {
+void RunState::check_crash_point(const StepRecord& record) {
   if (world.supervisor().crash_is_triggered()) return;
   if (std::holds_alternative<NodeCrashed>(record.what)) {
-    crash_point_reached = !world.supervisor().traps().is_armed(*crash_trap);
+    crash_point_reached = !world.supervisor().crash_triggers().is_armed(*armed_crash);
   }
-  controls().remove_trigger(*crash_trap);
-  crash_trap.reset();
+  controls().remove_trigger(*armed_crash);
+  armed_crash.reset();
 }
 
 bool RunState::process_record(const StepRecord& record) {
-  if (crash_trap) look_for_crash(record);
+  if (armed_crash) check_crash_point(record);
   tally.observe(record);
   checks->observe_faults(world, record);
   count_fault(record.what, fired);
@@ -146,7 +147,9 @@ bool RunState::process_record(const StepRecord& record) {
     fail(ViolationKind::mistake, std::string{kStopped}, "the watcher ended the run");
     return false;
   }
-  if (manner.with_state && record.stepped) world.host(record.node).node->append_calls(calls);
+  if (settings.digests_final_state && record.stepped) {
+    world.host(record.node).node->append_calls(calls);
+  }
   // Fatal even with checkers disabled: user code cannot continue after an interface violation.
   if (world.violation()) {
     violation = world.violation();
@@ -154,7 +157,7 @@ bool RunState::process_record(const StepRecord& record) {
   }
   if (!scenario->checked || !record.stepped) return true;
   checks->observe(world, record);
-  return !adopt_finding();
+  return !adopt_checker_violation();
 }
 
 bool RunState::run_for(Duration span) {
@@ -178,43 +181,43 @@ bool RunState::apply_waiver() {
   return can_continue;
 }
 
-bool RunState::take_probe_result(Finding finding) {
+bool RunState::record_probe_result(Finding finding) {
   violation = std::move(finding);
   if (!violation || watcher == nullptr) return !violation;
   say("a probe on a copy of this cluster fails; its events are not shown");
-  const Checks::FailedCopy& copy = checks->failed_copy();
+  const Checks::FailedProbeWorld& copy = checks->failed_probe_world();
   watcher->failed_in_probe(violation->sentence.contains(copy.sentence) ? copy.world.get()
                                                                        : nullptr);
   return false;
 }
 
-bool RunState::mistake(const Step& step, std::string_view why) {
+bool RunState::mistake(const Step& step, std::string_view reason) {
   if (scenario->recorded || step.optional) {
-    say(fmt::format("skipped: {}", why));
+    say(fmt::format("skipped: {}", reason));
     step_skipped = true;
     return true;
   }
   fail(ViolationKind::mistake, "script",
-       fmt::format("{} (line {}): {}", step.path, step.line, why));
+       fmt::format("{} (line {}): {}", step.path, step.line, reason));
   return false;
 }
 
-bool RunState::has_no_effect(const Step& step, std::string_view why) {
-  if (form_of(*scenario) > 1) return mistake(step, why);
-  say(why);
+bool RunState::report_no_effect(const Step& step, std::string_view reason) {
+  if (format_version_of(*scenario) > 1) return mistake(step, reason);
+  say(reason);
   step_skipped = true;
   return true;
 }
 
 WorldOptions run_options(const Scenario& scenario, u64 seed) {
   WorldOptions options = options_of(
-      scenario, scenario.swarm ? drawn_options(scenario, seed) : quiet_options(scenario));
+      scenario, scenario.swarm ? generated_options(scenario, seed) : fault_free_options(scenario));
   options.seed = seed;
   return options;
 }
 
-RunResult run(const Scenario& scenario, u64 seed, Watcher* watcher, const RunSettings& manner) {
-  return run_in(scenario, run_options(scenario, seed), watcher, nullptr, manner);
+RunResult run(const Scenario& scenario, u64 seed, Watcher* watcher, const RunSettings& settings) {
+  return run_with_options(scenario, run_options(scenario, seed), watcher, nullptr, settings);
 }
 
 namespace {
@@ -247,9 +250,9 @@ void finish(RunState& run) {
   if (!run.violation) static_cast<void>(run_after_script(run));
   run.apply_waiver();
   if (!run.violation && run.scenario->checked) {
-    run.checks->finish(run.world, run.manner.searches_history);
+    run.checks->finish(run.world, run.settings.searches_history);
   }
-  static_cast<void>(run.adopt_finding());
+  static_cast<void>(run.adopt_checker_violation());
   if (const std::string note = run.checks->exceeded_limit(); !note.empty()) {
     run.exceeds_model = true;
     // `sim explore` ignores the declared fault model, so discard violations found outside it.
@@ -261,50 +264,51 @@ void finish(RunState& run) {
   if (!run.crash_point_reached && run.scenario->checked) check_expected_verdict(run);
 }
 
-RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher* watcher,
-                 Explorer* explorer, const RunSettings& manner) {
+RunResult run_with_options(const Scenario& scenario, const WorldOptions& options, Watcher* watcher,
+                           Explorer* explorer, const RunSettings& settings) {
   RunState run{scenario, options, watcher};
   run.explorer = explorer;
-  run.manner = manner;
-  if (manner.copied_every != 0) options.system->before_second_run(options);
-  if (!options.system->copies_cheaply(options)) run.manner.copied_every = 0;
+  run.settings = settings;
+  if (settings.copy_every_events != 0) options.system->before_second_run(options);
+  if (!options.system->copies_cheaply(options)) run.settings.copy_every_events = 0;
   const Isolation isolation = options.system->isolation(options);
   if (isolation == Isolation::processes) {
-    options.system->use_process_per_start(options, manner.isolates_nodes);
-  } else if (manner.isolates_nodes) {
-    run.manner.copied_every = kEventsPerCopy;
+    options.system->use_process_per_start(options, settings.isolates_nodes);
+  } else if (settings.isolates_nodes) {
+    run.settings.copy_every_events = kEventsPerCopy;
   }
-  if (!manner.keeps_digest) run.change().end_digest();
-  static_cast<void>(do_script(run));
+  if (!settings.keeps_digest) run.change().disable_digest();
+  static_cast<void>(execute_script(run));
   finish(run);
   std::optional<Digest> state;
-  if (manner.with_state) state = state::digest_of(run.world);
+  if (settings.digests_final_state) state = state::digest_of(run.world);
   std::string missed = missed_deviation(run);
   Evidence evidence = evidence_of(run, missed);
-  return RunResult{.seed = options.seed,
-                   .violation = run.violation,
-                   .excuse = std::move(run.excuse),
-                   .missed = std::move(missed),
-                   .search_was_cut = run.checks->search_was_cut(),
-                   .judged = run.checks->checked(),
-                   .events = run.world.counters().events,
-                   .end = run.world.now(),
-                   .digest = run.world.digest(),
-                   .state = state,
-                   .faults = run.fired,
-                   .answers = count_answers(run.world.history(), kv::service_of(options.type)),
-                   .steps_done = run.steps_done,
-                   .exceeds_model = run.exceeds_model ||
-                                    run.checks->exceeds_fault_model(run.world, run.violation) ||
-                                    !options.scope.has_size(options.nodes),
-                   .steps_passed_over = std::move(run.steps_passed_over),
-                   .steps_began = std::move(run.steps_began),
-                   .picked = std::move(run.picked),
-                   .waived = run.checks->waived(),
-                   .reached = run.checks->reached(),
-                   .calls = std::move(run.calls),
-                   .evidence = std::move(evidence),
-                   .isolation = isolation};
+  return RunResult{
+      .seed = options.seed,
+      .violation = run.violation,
+      .excuse = std::move(run.excuse),
+      .missed = std::move(missed),
+      .search_was_cut = run.checks->search_was_cut(),
+      .judged = run.checks->checked(),
+      .events = run.world.counters().events,
+      .end = run.world.now(),
+      .digest = run.world.digest(),
+      .state = state,
+      .faults = run.fired,
+      .answers = count_command_replies(run.world.history(), kv::service_of(options.type)),
+      .steps_done = run.steps_done,
+      .exceeds_model = run.exceeds_model ||
+                       run.checks->exceeds_fault_model(run.world, run.violation) ||
+                       !options.scope.has_size(options.nodes),
+      .steps_passed_over = std::move(run.steps_passed_over),
+      .steps_began = std::move(run.steps_began),
+      .picked = std::move(run.picked),
+      .waived = run.checks->waived(),
+      .reached = run.checks->reached(),
+      .calls = std::move(run.calls),
+      .evidence = std::move(evidence),
+      .isolation = isolation};
 }
 
 }  // namespace snowflk::sim::scenario

@@ -41,7 +41,7 @@ class Watcher : public Polymorphic {
 inline constexpr std::string_view kStopped = "stopped";
 
 /// Printed once if a user's Raft fails a write after the faults have stopped.
-inline constexpr std::string_view kWritesAgain =
+inline constexpr std::string_view kWriteRetryMessage =
     "the write has failed, so new clients try it again";
 
 struct RunState;
@@ -49,9 +49,9 @@ struct RunState;
 /// Explores alternative executions. Called before each event; may copy the run and continue it.
 class Explorer : public Polymorphic {
  public:
-  /// The next event runs only if it is due by `limit` or, with `ordered`, if the script requested
-  /// it for the current instant. Returning false stops the run with kStopped.
-  virtual bool before_event(const RunState& run, VirtualTime limit, bool ordered) = 0;
+  /// The next event runs only if it is due by `limit` or, with `scripted_only`, if the script
+  /// requested it for the current instant. Returning false stops the run with kStopped.
+  virtual bool before_event(const RunState& run, VirtualTime limit, bool scripted_only) = 0;
 };
 
 /// The message that a step of a recorded schedule acted on.
@@ -78,10 +78,11 @@ struct RunResult {
   u64 events = 0;
   VirtualTime end;
   Digest digest;
-  std::optional<Digest> state;       // digest of the final state, if requested
-  FiredFaults faults{};              // occurrences of each kind of fault
-  std::vector<AnswerCount> answers;  // reply counts per command of a user-defined state machine
-  std::size_t steps_done = 0;        // script steps executed, including a failed one
+  std::optional<Digest> state;  // digest of the final state, if requested
+  FiredFaults faults{};         // occurrences of each kind of fault
+  std::vector<CommandReplyCount>
+      answers;                 // reply counts per command of a user-defined state machine
+  std::size_t steps_done = 0;  // script steps executed, including a failed one
   /// The run went outside the fault model, so a correct cluster need not survive it.
   bool exceeds_model = false;
   // Only for recorded schedules:
@@ -90,7 +91,7 @@ struct RunResult {
   std::vector<PickedMessage> picked;           // the message that each single-message step selected
   std::string waived;                          // the first waived property that did not hold
   StateCounts reached;                         // coverage points hit by a user's store
-  std::vector<UserCall> calls;                 // calls into the user's code, if `with_state`
+  std::vector<UserCall> calls;  // calls into the user's code, if `digests_final_state`
   Evidence evidence;
   Isolation isolation = Isolation::none;  // what RunSettings::isolates_nodes does to this run
   SNOWFLK_STATE(seed, violation, excuse, missed, search_was_cut, judged, events, end, digest, state,
@@ -107,19 +108,21 @@ inline constexpr u64 kEventsPerCopy = 499;
 
 /// Execution settings. They must not affect the simulated events.
 struct RunSettings {
-  u64 copied_every = 0;          // replace the world with a copy every N events; 0: never
-  bool with_state = false;       // the result has a digest of the state at the end
-  bool searches_history = true;  // false: check the history only against the log (faster)
-  bool runs_probes = true;       // false: skip the probes on copies of the cluster
+  u64 copy_every_events = 0;         // replace the world with a copy every N events; 0: never
+  bool digests_final_state = false;  // the result has a digest of the state at the end
+  bool searches_history = true;      // false: check the history only against the log (faster)
+  bool runs_probes = true;           // false: skip the probes on copies of the cluster
   bool keeps_digest = true;
-  bool copies_to_deviate = false;  // copy the world at each fork or crash point, as a search does
-  bool isolates_nodes = false;     // isolate nodes to expose global variables in user code
+  bool copies_world_at_forks =
+      false;                    // copy the world at each fork or crash point, as a search does
+  bool isolates_nodes = false;  // isolate nodes to expose global variables in user code
 };
 
 /// Runs `scenario` with `seed`. `watcher` may be null.
-RunResult run(const Scenario& scenario, u64 seed, Watcher* watcher, const RunSettings& manner = {});
+RunResult run(const Scenario& scenario, u64 seed, Watcher* watcher,
+              const RunSettings& settings = {});
 /// Like run(), but uses `options` instead of the scenario's options.
-RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher* watcher,
-                 Explorer* explorer = nullptr, const RunSettings& manner = {});
+RunResult run_with_options(const Scenario& scenario, const WorldOptions& options, Watcher* watcher,
+                           Explorer* explorer = nullptr, const RunSettings& settings = {});
 
 }  // namespace snowflk::sim::scenario

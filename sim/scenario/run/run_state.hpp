@@ -17,32 +17,33 @@
 namespace snowflk::sim::scenario {
 
 /// The state of a run, without its world.
-struct RunParts {
+struct RunStateBase {
   const Scenario* scenario;
   Watcher* watcher;
   Explorer* explorer = nullptr;
   Cloned<Checks> checks;
   Tally tally;
   FiredFaults fired{};
-  u64 scripted_faults = 0;            // faults of the script that `fired` does not count
-  u64 history_at_healing = kNoEvent;  // History::events() when the faults stopped
+  u64 scripted_faults = 0;                // faults of the script that `fired` does not count
+  u64 history_events_at_heal = kNoEvent;  // History::events() when the faults stopped
   Bindings bindings;
-  RunSettings manner;
-  Term named;  // the latest term whose leader was named with "as"
+  RunSettings settings;
+  Term named_leader_term;  // the latest term whose leader was named with "as"
   std::optional<Violation> violation;
   std::string excuse;  // why convergence was provably impossible
 
   /// A deferred crash or disk failure, and the step that armed it.
-  struct Order {
+  struct DeferredFault {
     const Step* step = nullptr;
     NodeId node;
-    std::optional<CrashTrigger> trap;  // if unset, the next disk operation of kind `fails` fails
-    DiskActionKind fails = DiskActionKind::sync;
+    std::optional<CrashTrigger>
+        trap;  // if unset, the next disk operation of kind `failing_action` fails
+    DiskActionKind failing_action = DiskActionKind::sync;
   };
-  std::vector<Order> orders;
+  std::vector<DeferredFault> deferred_faults;
   std::size_t steps_done = 0;   // script steps so far, including the current one
   bool step_skipped = false;    // the current step found nothing to act on
-  bool has_had_chaos = false;   // a "chaos" step has run
+  bool chaos_step_ran = false;  // a "chaos" step has run
   bool exceeds_model = false;   // the run went outside the fault model
   std::vector<UserCall> calls;  // calls into the user's code
   // Only for recorded schedules:
@@ -50,46 +51,46 @@ struct RunParts {
   std::vector<VirtualTime> steps_began;  // start times, before each step's delay
   std::vector<PickedMessage> picked;
   std::vector<OperationId> proposals;
-  std::map<u64, std::optional<OperationId>> last_of_client;  // by RequestArgs::client
+  std::map<u64, std::optional<OperationId>> last_operation_by_client;  // by RequestArgs::client
 
   // Progress through the forks and the crash point:
   std::size_t forks_done = 0;
-  std::optional<CrashTrigger> crash_trap;  // the crash trigger armed for the next event
+  std::optional<CrashTrigger> armed_crash;  // the crash trigger armed for the next event
   bool crash_point_reached = false;  // the crash point was reached; now the cluster must converge
 
-  RunParts(const Scenario& of, const WorldOptions& options, Watcher* by)
-      : scenario(&of), watcher(by), checks(options.system->make_checks(options)) {
-    if (of.verdict) checks->expect(of.property);
+  RunStateBase(const Scenario& to_run, const WorldOptions& options, Watcher* observer)
+      : scenario(&to_run), watcher(observer), checks(options.system->make_checks(options)) {
+    if (to_run.verdict) checks->expect(to_run.property);
   }
 };
 
 /// A run in progress, including its world. A copy continues independently of the original.
-struct RunState : RunParts {
+struct RunState : RunStateBase {
  private:
   World world_;
-  bool touched_ = false;  // change() was called since the last event
+  bool modified_ = false;  // change() was called since the last event
 
  public:
   const World& world;
 
-  RunState(const Scenario& of, const WorldOptions& options, Watcher* by)
-      : RunParts(of, options, by), world_(options), world(world_) {}
+  RunState(const Scenario& to_run, const WorldOptions& options, Watcher* observer)
+      : RunStateBase(to_run, options, observer), world_(options), world(world_) {}
   RunState(const RunState& other)
-      : RunParts(other), world_(other.world_), touched_(other.touched_), world(world_) {}
+      : RunStateBase(other), world_(other.world_), modified_(other.modified_), world(world_) {}
   RunState& operator=(const RunState&) = delete;
   ~RunState() = default;
 
   /// Returns the world for modification from outside its event loop. The watcher is notified before
   /// the next event, because a replay from an earlier copy would lack the change.
   World& change() {
-    touched_ = true;
+    modified_ = true;
     return world_;
   }
   /// The interface through which a script modifies the world.
   ScriptControls controls() { return ScriptControls{change()}; }
   /// Arms a crash at an effect of the next event. The crash ends the fault phase.
   void arm(const CrashTrigger& trap) {
-    crash_trap = trap;
+    armed_crash = trap;
     controls().arm_crash_trigger(trap);
   }
   /// Runs the next event if it is due by `limit`. Returns false if none is due, or on a violation.
@@ -98,20 +99,20 @@ struct RunState : RunParts {
   bool settle();
   /// Runs events for `span` of virtual time. Returns false on a violation.
   bool run_for(Duration span);
-  /// Runs until done() holds, polling it after each event and at least every `pace`. Returns false
-  /// on a violation or on reaching `limit`.
+  /// Runs until done() holds, polling it after each event and at least every `poll_interval`.
+  /// Returns false on a violation or on reaching `limit`.
   template <class Done>
-  bool run_until(VirtualTime limit, Duration pace, Done done) {
+  bool run_until(VirtualTime limit, Duration poll_interval, Done done) {
     while (!done()) {
       if (crash_point_reached) return true;
-      if (advance(std::min(limit, world.now() + pace))) continue;
+      if (advance(std::min(limit, world.now() + poll_interval))) continue;
       if (violation) return false;
       if (world.now() >= limit) return done();
     }
     return true;
   }
   /// Adopts the checkers' violation if the run has none yet. Returns whether it has one now.
-  bool adopt_finding() {
+  bool adopt_checker_violation() {
     if (!violation) violation = checks->violation();
     return violation.has_value();
   }
@@ -122,17 +123,17 @@ struct RunState : RunParts {
   }
   void fail(ViolationKind kind, std::string property, std::string sentence);
   /// Records the result of a probe on a copy of the world. Returns false on a violation.
-  bool take_probe_result(Finding finding);
+  bool record_probe_result(Finding finding);
   /// Reports a script error and returns false. An optional or recorded step is skipped instead, and
   /// the result is true.
-  bool mistake(const Step& step, std::string_view why);
+  bool mistake(const Step& step, std::string_view reason);
   /// Reports a step without effect: an error since format version 2, only logged in version 1.
-  bool has_no_effect(const Step& step, std::string_view why);
+  bool report_no_effect(const Step& step, std::string_view reason);
 
  private:
-  std::optional<StepRecord> next(VirtualTime limit, bool ordered);
-  void take_deviations();
-  void look_for_crash(const StepRecord& record);
+  std::optional<StepRecord> next(VirtualTime limit, bool scripted_only);
+  void apply_due_deviations();
+  void check_crash_point(const StepRecord& record);
   bool process_record(const StepRecord& record);
 };
 
@@ -140,12 +141,12 @@ struct RunState : RunParts {
 void finish(RunState& run);
 
 /// Runs the whole script. On a violation, sets run.violation and returns false.
-bool do_script(RunState& run);
-/// do_script() in pieces, for callers that execute one step at a time.
+bool execute_script(RunState& run);
+/// execute_script() in pieces, for callers that execute one step at a time.
 bool begin_script(RunState& run);
-bool do_step(RunState& run, const Step& step);
+bool execute_script_step(RunState& run, const Step& step);
 /// Schedules the event kinds in `words` manually from now on, and all others automatically.
-void take_over(RunState& run, const std::vector<std::string>& words);
+void set_manual_scheduling(RunState& run, const std::vector<std::string>& words);
 /// Reports the logs of `nodes` to the watcher, one line per distinct log.
 void print_logs(RunState& run, std::span<const NodeId> nodes);
 /// Runs the automatically scheduled events that are due. Returns false on a violation.
@@ -160,6 +161,6 @@ bool check_deferred_faults_fired(RunState& run);
 /// Stops the faults and waits for the cluster to converge. Returns false on a violation.
 bool converge(RunState& run);
 /// Records a violation of `convergence`, and returns false.
-bool fails_to_converge(RunState& run, const std::string& why);
+bool report_convergence_failure(RunState& run, const std::string& reason);
 
 }  // namespace snowflk::sim::scenario

@@ -12,20 +12,22 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-constexpr std::size_t kNodeCommand = std::variant_size_v<node::NodeEvent>;
-constexpr std::size_t kOfRaft = std::variant_size_v<raft::Event>;
+constexpr std::size_t kNodeEventKinds = std::variant_size_v<node::NodeEvent>;
+constexpr std::size_t kRaftEventKinds = std::variant_size_v<raft::Event>;
 
-constexpr std::size_t kOfNodes = kNodeCommand + kOfRaft + std::variant_size_v<bitcask::Event>;
+constexpr std::size_t kAllEventKinds =
+    kNodeEventKinds + kRaftEventKinds + std::variant_size_v<bitcask::Event>;
 
-constexpr std::size_t kCountsPerWord = kNodesMax + 1;
+constexpr std::size_t kCountsPerEvent = kNodesMax + 1;
 
-/// The index of the event's name in event_words().
-std::size_t place(const node::Event& event) {
-  return std::visit(
-      Overloaded{[](const node::NodeEvent& e) { return e.index(); },
-                 [](const raft::Event& e) { return kNodeCommand + e.index(); },
-                 [](const bitcask::Event& e) { return kNodeCommand + kOfRaft + e.index(); }},
-      event);
+/// The index of the event's name in countable_event_names().
+std::size_t event_name_index(const node::Event& event) {
+  return std::visit(Overloaded{[](const node::NodeEvent& e) { return e.index(); },
+                               [](const raft::Event& e) { return kNodeEventKinds + e.index(); },
+                               [](const bitcask::Event& e) {
+                                 return kNodeEventKinds + kRaftEventKinds + e.index();
+                               }},
+                    event);
 }
 
 /// Classifies a frame between different versions, as an index into `kCrossVersionEvents`. Returns
@@ -42,27 +44,27 @@ std::optional<std::size_t> cross_version_index(const StepRecord& record) {
 
 }  // namespace
 
-Tally::Tally() : counts_(event_words().size() * kCountsPerWord) {}
+Tally::Tally() : counts_(countable_event_names().size() * kCountsPerEvent) {}
 
 void Tally::observe(const StepRecord& record) {
   const auto add = [&](std::size_t word) {
-    counts_[word * kCountsPerWord + record.node.value] += 1;
+    counts_[word * kCountsPerEvent + record.node.value] += 1;
   };
-  if (const auto of_versions = cross_version_index(record)) add(kOfNodes + *of_versions);
+  if (const auto version_event = cross_version_index(record)) add(kAllEventKinds + *version_event);
   for (const node::Event& event : record.effects->events) {
-    add(place(event));
-    if (const auto* won = event_if<raft::BecameLeader>(event)) {
-      leaders_[won->term.value] |= 1U << (record.node.value - 1);
+    add(event_name_index(event));
+    if (const auto* elected = event_if<raft::BecameLeader>(event)) {
+      leaders_[elected->term.value] |= 1U << (record.node.value - 1);
     }
   }
 }
 
 u64 Tally::count(std::string_view word, NodeId node) const {
-  const auto words = event_words();
+  const auto words = countable_event_names();
   const auto found = std::ranges::find(words, word);
   if (found == words.end()) return 0;
   const auto by_node = std::span{counts_}.subspan(
-      static_cast<std::size_t>(found - words.begin()) * kCountsPerWord, kCountsPerWord);
+      static_cast<std::size_t>(found - words.begin()) * kCountsPerEvent, kCountsPerEvent);
   return node.nobody() ? std::reduce(by_node.begin(), by_node.end()) : by_node[node.value];
 }
 

@@ -14,7 +14,8 @@ class Tally {
   Tally();
   void observe(const StepRecord& record);
 
-  /// Counts the events named `word` (see event_words()) at `node`, or by default at all nodes.
+  /// Counts the events named `word` (see countable_event_names()) at `node`, or by default at all
+  /// nodes.
   [[nodiscard]] u64 count(std::string_view word, NodeId node = {}) const;
   /// How often `node` began to ask for pre-votes or for votes.
   [[nodiscard]] u64 elections_started(NodeId node) const;
@@ -26,7 +27,7 @@ class Tally {
   [[nodiscard]] TermLeaders term_with_most_leaders() const;
 
  private:
-  std::vector<u64> counts_;     // indexed by position in event_words(), then by node id
+  std::vector<u64> counts_;     // indexed by position in countable_event_names(), then by node id
   std::map<u64, u32> leaders_;  // per term: a bitmask of its leaders (bit = node id - 1)
 };
 

@@ -7,25 +7,25 @@
 namespace snowflk::sim::scenario {
 
 Violation digest_mismatch(const RunResult& first, const Digest& second) {
-  return {.property = kDigestsDiffer,
+  return {.property = kDigestMismatchProperty,
           .sentence = fmt::format("seed {}, run twice, gave two digests: {} and {}", first.seed,
                                   trace_file::print(first.digest), trace_file::print(second))};
 }
 
-std::optional<Violation> difference_of(const RunResult& first, const RunResult& second) {
+std::optional<Violation> compare_repeated_runs(const RunResult& first, const RunResult& second) {
   if (first.digest != second.digest) {
-    const auto [one, other] =
+    const auto [first_call, second_call] =
         std::ranges::mismatch(first.calls, second.calls, &UserCall::has_same_output);
-    if (one == first.calls.end() || other == second.calls.end()) {
+    if (first_call == first.calls.end() || second_call == second.calls.end()) {
       return digest_mismatch(first, second.digest);
     }
-    Violation found = nondeterministic_output(*one, *other);
-    found.sentence = fmt::format("in two runs of seed {}, node {} {}", first.seed, one->node.value,
-                                 found.sentence);
+    Violation found = nondeterministic_output(*first_call, *second_call);
+    found.sentence = fmt::format("in two runs of seed {}, node {} {}", first.seed,
+                                 first_call->node.value, found.sentence);
     return found;
   }
   if (first.state == second.state) return std::nullopt;
-  return Violation{.property = kStatesDiffer,
+  return Violation{.property = kStateMismatchProperty,
                    .sentence = fmt::format("seed {}, run twice, had the same events but ended in "
                                            "two different states: the second run "
                                            "sometimes continued from a copy of its world",
@@ -45,7 +45,7 @@ std::optional<Violation> check_global_state(RunResult& run, const RunResult& iso
   run.evidence.warnings["global_state"] = message;
   if (!has_processes || !isolated.violation) return std::nullopt;
   return Violation{
-      .property = kDigestsDiffer,
+      .property = kDigestMismatchProperty,
       .kind = ViolationKind::nondeterminism,
       .sentence = message,
       .details = fmt::format("with separate processes, {} does not hold: {}\n",
@@ -53,7 +53,7 @@ std::optional<Violation> check_global_state(RunResult& run, const RunResult& iso
 }
 
 bool needs_two_runs(std::string_view property) {
-  return property == kDigestsDiffer || property == kStatesDiffer;
+  return property == kDigestMismatchProperty || property == kStateMismatchProperty;
 }
 
 }  // namespace snowflk::sim::scenario

@@ -10,10 +10,10 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-ObjectSchema event_form() {
+ObjectSchema event_counts_schema() {
   ObjectSchema form{.name = "a list of events", .keys = {}};
-  for (const std::string_view word : event_words()) {
-    form.keys.push_back(Key{.name = word, .shape = kNumber, .means = "How often it happened"});
+  for (const std::string_view word : countable_event_names()) {
+    form.keys.push_back(Key{.name = word, .shape = kNumber, .help_text = "How often it happened"});
   }
   return form;
 }
@@ -27,48 +27,48 @@ struct SubjectRow {
 
 std::span<const SubjectRow> subject_rows() {
   using enum Subject;
-  static const ObjectSchema kEventForm = event_form();
-  static constexpr ValueShape kEvents = form_shape(kEventForm);
-  static constexpr ValueShape kEventsOfNode{.kind = Kind::by_node, .element = &kEvents};
+  static const ObjectSchema kEventSchema = event_counts_schema();
+  static constexpr ValueShape kEvents = object_shape(kEventSchema);
+  static constexpr ValueShape kEventsByNode{.kind = Kind::by_node, .element = &kEvents};
   static constexpr auto kRows = std::to_array<SubjectRow>({
-      {role, "role", kRolesOfNode,
+      {role, "role", kRolesByNode,
        "The role or state of each of these nodes; a list accepts any of its items"},
-      {role_not, "role_not", kRolesOfNode,
+      {role_not, "role_not", kRolesByNode,
        "Each of these nodes has another role or state than these"},
-      {term, "term", kNumberOfNode, "The current term of each of these nodes"},
-      {term_min, "term_min", kNumberOfNode,
+      {term, "term", kNumberByNode, "The current term of each of these nodes"},
+      {term_min, "term_min", kNumberByNode,
        "The current term of each of these nodes is at least this"},
-      {vote, "vote", kVoteOfNode,
+      {vote, "vote", kVoteByNode,
        "The node that each of these nodes voted for in its current term; 0: none"},
-      {follows, "follows", kVoteOfNode,
+      {follows, "follows", kVoteByNode,
        "The leader that each of these nodes follows; 0 if it knows none or is the leader"},
-      {members, "members", kTextOfNode,
+      {members, "members", kTextByNode,
        "The configuration of each of these nodes: \"voters n1 n2 n4 (joint with n1 n2 n3), "
        "learners n5\", or \"removed\""},
-      {voters, "voters", kNodesOfNode,
+      {voters, "voters", kNodeListByNode,
        "The voters in the configuration of each of these nodes; in a joint one, the new "
        "voters"},
-      {joint, "joint", kFlagOfNode, "Whether the configuration of each of these nodes is joint"},
+      {joint, "joint", kFlagByNode, "Whether the configuration of each of these nodes is joint"},
       {leases, "leases", kNumber, "How many nodes have a lease now"},
-      {log, "log", kLogOfNode, "The terms of all entries of each of these nodes, from index 1 on"},
-      {first_index, "first_index", kNumberOfNode,
+      {log, "log", kLogByNode, "The terms of all entries of each of these nodes, from index 1 on"},
+      {first_index, "first_index", kNumberByNode,
        "The index at which the log of each of these nodes begins"},
-      {last_index, "last_index", kNumberOfNode,
+      {last_index, "last_index", kNumberByNode,
        "The index of the last entry of each of these nodes"},
-      {commit, "commit", kNumberOfNode, "The commit index of each of these nodes"},
-      {commit_min, "commit_min", kNumberOfNode,
+      {commit, "commit", kNumberByNode, "The commit index of each of these nodes"},
+      {commit_min, "commit_min", kNumberByNode,
        "The commit index of each of these nodes is at least this"},
-      {commit_max, "commit_max", kNumberOfNode,
+      {commit_max, "commit_max", kNumberByNode,
        "The commit index of each of these nodes is at most this"},
-      {applied, "applied", kNumberOfNode,
+      {applied, "applied", kNumberByNode,
        "The index of the last entry that each of these nodes has applied"},
       {value, "value", kValues,
        "The value of each of these keys on every node that is up; null: none"},
-      {value_at, "value_at", kValuesOfNode,
+      {value_at, "value_at", kValuesByNode,
        "The values of keys on each of these nodes; null: none"},
       {state, "state", kFields,
        "These fields of the state of a user's type, on every member that is up"},
-      {state_at, "state_at", kFieldsOfNode, "The fields of that state on each of these nodes"},
+      {state_at, "state_at", kFieldsByNode, "The fields of that state on each of these nodes"},
       {reply, "reply", kReplies,
        "The reply to each of these proposals; null: nil; a list or an object: all its elements "
        "or fields"},
@@ -76,7 +76,7 @@ std::span<const SubjectRow> subject_rows() {
       {leader, "leader", kVoter, "The leader of the latest term that has one; 0: no node leads"},
       {leaders, "leaders", kNumber, "How many nodes lead now, each in a term of its own"},
       {logs_equal, "logs_equal", kBoolean, "Whether all members that are up have the same log"},
-      {term_max, "term_max", kNumberOfAll,
+      {term_max, "term_max", kGlobalOrPerNodeNumber,
        "No node, or none of these nodes, is in a later term than this"},
       {leaders_per_term_max, "leaders_per_term_max", kNumber, "No term had more leaders than this"},
       {elections_max, "elections_max", kNumber,
@@ -86,50 +86,50 @@ std::span<const SubjectRow> subject_rows() {
        "These events happened at least this often so far, at all nodes together"},
       {events_max, "events_max", kEvents,
        "These events happened at most this often so far, at all nodes together"},
-      {events_min_at, "events_min_at", kEventsOfNode,
+      {events_min_at, "events_min_at", kEventsByNode,
        "These events happened at least this often at each of these nodes"},
-      {events_max_at, "events_max_at", kEventsOfNode,
+      {events_max_at, "events_max_at", kEventsByNode,
        "These events happened at most this often at each of these nodes"},
   });
   return kRows;
 }
 
-void read_expected(const Value& value, const ValueShape& shape, ScenarioExpectation& claim) {
-  if (shape.kind == Kind::integer) claim.number = static_cast<u64>(value.integer);
-  if (shape.kind == Kind::boolean) claim.number = u64{value.boolean};
-  if (shape.kind == Kind::text || shape.kind == Kind::word) claim.text = value.text;
-  if (shape.kind == Kind::voter) claim.other = node_ref(value);
-  if (shape.kind == Kind::scalar) claim.value = scalar(value);
-  if (shape.kind == Kind::any) claim.expected = value;
+void read_expected(const Value& value, const ValueShape& shape, ScenarioExpectation& parsed) {
+  if (shape.kind == Kind::integer) parsed.number = static_cast<u64>(value.integer);
+  if (shape.kind == Kind::boolean) parsed.number = u64{value.boolean};
+  if (shape.kind == Kind::text || shape.kind == Kind::word) parsed.text = value.text;
+  if (shape.kind == Kind::voter) parsed.other = node_ref(value);
+  if (shape.kind == Kind::scalar) parsed.value = scalar(value);
+  if (shape.kind == Kind::any) parsed.expected = value;
   if (shape.element == nullptr) return;
   for (const Value* item : items_of(&value)) {
     const Kind kind = shape.element->kind;
-    if (kind == Kind::word) claim.words.push_back(item->text);
-    if (kind == Kind::node) claim.nodes.push_back(node_ref(*item));
-    if (kind == Kind::integer) claim.terms.push_back(static_cast<u64>(item->integer));
+    if (kind == Kind::word) parsed.words.push_back(item->text);
+    if (kind == Kind::node) parsed.nodes.push_back(node_ref(*item));
+    if (kind == Kind::integer) parsed.terms.push_back(static_cast<u64>(item->integer));
   }
 }
 
 /// Adds an expectation for each leaf of `value`. The enclosing keys set its `node` and `word`.
-void add_claims(const Value& value, const ValueShape& shape, ScenarioExpectation claim,
-                std::vector<ScenarioExpectation>& claims) {
-  claim.line = value.line;
+void add_leaf_expectations(const Value& value, const ValueShape& shape, ScenarioExpectation parsed,
+                           std::vector<ScenarioExpectation>& claims) {
+  parsed.line = value.line;
   if (value.kind != ValueKind::object || shape.kind == Kind::scalar || shape.kind == Kind::any) {
-    read_expected(value, shape.kind == Kind::of_all ? *shape.element : shape, claim);
-    claims.push_back(std::move(claim));
+    read_expected(value, shape.kind == Kind::all_or_by_node ? *shape.element : shape, parsed);
+    claims.push_back(std::move(parsed));
     return;
   }
   for (std::size_t at = 0; at < value.items.size(); ++at) {
     const std::string& key = value.keys[at];
-    ScenarioExpectation member = claim;
+    ScenarioExpectation member = parsed;
     member.path += "." + key;
-    if (shape.kind == Kind::by_node || shape.kind == Kind::of_all) {
+    if (shape.kind == Kind::by_node || shape.kind == Kind::all_or_by_node) {
       member.node = node_ref(key);
     } else {
       member.word = key;
     }
     const ValueShape& inner = shape.kind == Kind::form ? kNumber : *shape.element;
-    add_claims(value.items[at], inner, std::move(member), claims);
+    add_leaf_expectations(value.items[at], inner, std::move(member), claims);
   }
 }
 
@@ -141,26 +141,27 @@ std::string_view name_of(Subject subject) {
   return row->name;
 }
 
-const ObjectSchema& expectation_form() {
-  static const ObjectSchema kForm = [] {
+const ObjectSchema& expect_schema() {
+  static const ObjectSchema kSchema = [] {
     ObjectSchema form{.name = "an expectation", .keys = {}};
     for (const SubjectRow& row : subject_rows()) {
-      form.keys.push_back(Key{.name = row.name, .shape = row.shape, .means = row.description});
+      form.keys.push_back(Key{.name = row.name, .shape = row.shape, .help_text = row.description});
     }
     return form;
   }();
-  return kForm;
+  return kSchema;
 }
 
-std::vector<ScenarioExpectation> claims_of(const Value& expectation, const std::string& path) {
+std::vector<ScenarioExpectation> parse_expectations(const Value& expectation,
+                                                    const std::string& path) {
   std::vector<ScenarioExpectation> claims;
   for (std::size_t at = 0; at < expectation.items.size(); ++at) {
     const auto row = std::ranges::find(subject_rows(), expectation.keys[at], &SubjectRow::name);
     SNOWFLK_ASSERT(row != subject_rows().end());
-    ScenarioExpectation claim;
-    claim.subject = row->subject;
-    claim.path = path + "." + expectation.keys[at];
-    add_claims(expectation.items[at], row->shape, std::move(claim), claims);
+    ScenarioExpectation parsed;
+    parsed.subject = row->subject;
+    parsed.path = path + "." + expectation.keys[at];
+    add_leaf_expectations(expectation.items[at], row->shape, std::move(parsed), claims);
   }
   return claims;
 }

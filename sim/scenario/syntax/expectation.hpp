@@ -67,9 +67,10 @@ struct ScenarioExpectation {
   u32 line = 0;
 };
 
-const ObjectSchema& expectation_form();
+const ObjectSchema& expect_schema();
 
-/// Parses the expectation object at `path`. REQUIRES: it matches `expectation_form`.
-std::vector<ScenarioExpectation> claims_of(const Value& expectation, const std::string& path);
+/// Parses the expectation object at `path`. REQUIRES: it matches `expect_schema`.
+std::vector<ScenarioExpectation> parse_expectations(const Value& expectation,
+                                                    const std::string& path);
 
 }  // namespace snowflk::sim::scenario

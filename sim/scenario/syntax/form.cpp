@@ -20,26 +20,29 @@ namespace {
 
 using Result = std::optional<ParseError>;
 
-constexpr std::size_t kShownMax = 40;  // how much of an invalid string an error message quotes
+constexpr std::size_t kQuotedCharsMax =
+    40;  // how much of an invalid string an error message quotes
 
 ParseError error_at(const Value& value, const std::string& path, std::string text) {
   return ParseError{.line = value.line, .path = path, .text = std::move(text)};
 }
 
-std::string shown(const Value& value) {
+std::string value_excerpt(const Value& value) {
   if (value.kind == ValueKind::integer) return fmt::format("{}", value.integer);
-  if (value.kind == ValueKind::number) return value.text.substr(0, kShownMax);
+  if (value.kind == ValueKind::number) return value.text.substr(0, kQuotedCharsMax);
   if (value.kind != ValueKind::text) return std::string{name_of(value.kind)};
-  if (value.text.size() <= kShownMax) return fmt::format("\"{}\"", value.text);
-  return fmt::format("\"{}...\"", value.text.substr(0, kShownMax));
+  if (value.text.size() <= kQuotedCharsMax) return fmt::format("\"{}\"", value.text);
+  return fmt::format("\"{}...\"", value.text.substr(0, kQuotedCharsMax));
 }
 
 ParseError unexpected(const Value& value, const std::string& path, std::string_view expected) {
-  return error_at(value, path, fmt::format("expected {}, found {}", expected, shown(value)));
+  return error_at(value, path,
+                  fmt::format("expected {}, found {}", expected, value_excerpt(value)));
 }
 
-Result require(bool holds, const Value& value, const std::string& path, std::string_view expected) {
-  return holds ? Result{} : unexpected(value, path, expected);
+Result require(bool is_valid, const Value& value, const std::string& path,
+               std::string_view expected) {
+  return is_valid ? Result{} : unexpected(value, path, expected);
 }
 
 Result check_kind(const Value& value, ValueKind kind, const std::string& path) {
@@ -66,21 +69,21 @@ Result check_word(const Value& value, const ValueShape& shape, const std::string
     if (value.kind == ValueKind::text) return std::nullopt;
     return unexpected(value, path, fmt::format("\"{}\" in quotes", value.text));
   }
-  constexpr std::size_t kListedMax = 12;
-  const std::string expected = shape.words.size() <= kListedMax
+  constexpr std::size_t kListedWordsMax = 12;
+  const std::string expected = shape.words.size() <= kListedWordsMax
                                    ? fmt::format("one of {}", fmt::join(shape.words, ", "))
                                    : std::string{"a word that `snowflk help scenario` lists here"};
-  ParseError wrong = unexpected(value, path, expected);
-  if (value.kind == ValueKind::text) wrong.text += hint(value.text, shape.words);
-  return wrong;
+  ParseError failure = unexpected(value, path, expected);
+  if (value.kind == ValueKind::text) failure.text += hint(value.text, shape.words);
+  return failure;
 }
 
 /// Depends on the kind of node: a user's message names replace ours, because the syntax tables
 /// are constants that all systems and the JSON Schema share.
-Result check_word_of(std::span<const std::string> messages, const Value& value,
-                     const ValueShape& shape, const std::string& path) {
-  const bool is_message = shape.words.data() == kMessageWords.data();
-  const bool is_crash_trigger = shape.words.data() == crash_trigger_words().data();
+Result check_word_with_user_messages(std::span<const std::string> messages, const Value& value,
+                                     const ValueShape& shape, const std::string& path) {
+  const bool is_message = shape.words.data() == kMessageTypeNames.data();
+  const bool is_crash_trigger = shape.words.data() == crash_trigger_names().data();
   if (messages.empty() || (!is_message && !is_crash_trigger)) return check_word(value, shape, path);
   std::vector<std::string> texts{messages.begin(), messages.end()};
   if (is_message) {
@@ -101,11 +104,11 @@ std::optional<std::string> validate_node_ref(std::string_view text, const Names&
     if (*number >= 1 && *number <= names.nodes) return std::nullopt;
     return fmt::format("there is no node {}: nodes are 1 to {}", *number, names.nodes);
   }
-  if (std::ranges::find(names.of_nodes, text) != names.of_nodes.end()) return std::nullopt;
-  const std::vector<std::string_view> known{names.of_nodes.begin(), names.of_nodes.end()};
+  if (std::ranges::find(names.node_names, text) != names.node_names.end()) return std::nullopt;
+  const std::vector<std::string_view> known{names.node_names.begin(), names.node_names.end()};
   return fmt::format(
       "expected a node, 1 to {}, or a name that an earlier \"as\" gave; found \"{}\"{}",
-      names.nodes, text.substr(0, kShownMax), hint(text, known));
+      names.nodes, text.substr(0, kQuotedCharsMax), hint(text, known));
 }
 
 Result check_node(const Value& value, const ValueShape& shape, const std::string& path,
@@ -117,7 +120,7 @@ Result check_node(const Value& value, const ValueShape& shape, const std::string
       value.kind == ValueKind::integer ? fmt::format("{}", value.integer) : value.text;
   if (shape.kind == Kind::voter && text == "0") return std::nullopt;
   if (shape.kind == Kind::member && text == kAllNodes) return std::nullopt;
-  if (const auto why = validate_node_ref(text, names)) return error_at(value, path, *why);
+  if (const auto reason = validate_node_ref(text, names)) return error_at(value, path, *reason);
   return std::nullopt;
 }
 
@@ -131,7 +134,7 @@ Result check_link(const Value& value, const std::string& path, const Names& name
   }
   for (const std::string& end : {link->from, link->to}) {
     if (end == kAnyNode) continue;
-    if (const auto why = validate_node_ref(end, names)) return error_at(value, path, *why);
+    if (const auto reason = validate_node_ref(end, names)) return error_at(value, path, *reason);
   }
   return std::nullopt;
 }
@@ -139,10 +142,10 @@ Result check_link(const Value& value, const std::string& path, const Names& name
 // The recursion is at most as deep as the file is nested: kDepthMax.
 Result check_list(const Value& value, const ValueShape& shape, const std::string& path,
                   const Names& names) {
-  if (auto wrong = check_kind(value, ValueKind::list, path)) return wrong;
+  if (auto failure = check_kind(value, ValueKind::list, path)) return failure;
   for (std::size_t at = 0; at < value.items.size(); ++at) {
     const std::string item = fmt::format("{}[{}]", path, at);
-    if (auto wrong = check(value.items[at], *shape.element, item, names)) return wrong;
+    if (auto failure = check(value.items[at], *shape.element, item, names)) return failure;
   }
   return std::nullopt;
 }
@@ -161,25 +164,28 @@ std::optional<std::string> validate_field(std::string_view key, const kv::Servic
 /// Returns an error message unless `key` is valid in an object of `shape`.
 std::optional<std::string> validate_map_key(std::string_view key, const ValueShape& shape,
                                             const Names& names) {
-  if (shape.kind == Kind::by_node || shape.kind == Kind::of_all) {
+  if (shape.kind == Kind::by_node || shape.kind == Kind::all_or_by_node) {
     return validate_node_ref(key, names);
   }
   if (shape.kind == Kind::by_name) return std::nullopt;
   if (shape.kind == Kind::by_field) return validate_field(key, kv::service_of(names.type));
-  if (std::ranges::find(names.of_replies, key) != names.of_replies.end()) return std::nullopt;
-  const std::vector<std::string_view> known{names.of_replies.begin(), names.of_replies.end()};
+  if (std::ranges::find(names.proposal_names, key) != names.proposal_names.end()) {
+    return std::nullopt;
+  }
+  const std::vector<std::string_view> known{names.proposal_names.begin(),
+                                            names.proposal_names.end()};
   return fmt::format("no earlier \"propose\" is named \"{}\"{}", key, hint(key, known));
 }
 
 Result check_map(const Value& value, const ValueShape& shape, const std::string& path,
                  const Names& names) {
-  if (auto wrong = check_kind(value, ValueKind::object, path)) return wrong;
+  if (auto failure = check_kind(value, ValueKind::object, path)) return failure;
   for (std::size_t at = 0; at < value.items.size(); ++at) {
     const std::string item = fmt::format("{}.{}", path, value.keys[at]);
-    if (const auto why = validate_map_key(value.keys[at], shape, names)) {
-      return error_at(value.items[at], item, *why);
+    if (const auto reason = validate_map_key(value.keys[at], shape, names)) {
+      return error_at(value.items[at], item, *reason);
     }
-    if (auto wrong = check(value.items[at], *shape.element, item, names)) return wrong;
+    if (auto failure = check(value.items[at], *shape.element, item, names)) return failure;
   }
   return std::nullopt;
 }
@@ -204,8 +210,8 @@ const Key* ObjectSchema::find(std::string_view wanted) const {
 }
 
 std::string hint(std::string_view word, std::span<const std::string_view> words) {
-  const auto near = nearest(word, words);
-  return near ? fmt::format("; the nearest is \"{}\"", *near) : std::string{};
+  const auto suggestion = nearest(word, words);
+  return suggestion ? fmt::format("; the nearest is \"{}\"", *suggestion) : std::string{};
 }
 
 Result check(const Value& value, const ValueShape& shape, const std::string& path,
@@ -225,29 +231,30 @@ Result check(const Value& value, const ValueShape& shape, const std::string& pat
     case Kind::duration:
       return require(is_text && parse_duration(value.text), value, path,
                      "a duration such as \"500ms\" or \"1.5s\"");
-    case Kind::share: return check_fraction(value, path);
-    case Kind::word: return check_word_of(names.own_messages, value, shape, path);
+    case Kind::fraction: return check_fraction(value, path);
+    case Kind::word:
+      return check_word_with_user_messages(names.custom_message_names, value, shape, path);
     case Kind::scalar: return check_scalar(value, path);
     case Kind::any: return std::nullopt;
     case Kind::node:
     case Kind::member:
     case Kind::voter: return check_node(value, shape, path, names);
-    case Kind::place:
+    case Kind::node_or_link:
       if (is_text && parse_link(value.text)) return check_link(value, path, names);
       return check_node(value, ValueShape{.kind = Kind::member}, path, names);
     case Kind::link: return check_link(value, path, names);
     case Kind::form: return check(value, *shape.form, path, names);
     case Kind::list: return check_list(value, shape, path, names);
-    case Kind::some:
+    case Kind::one_or_list:
       if (value.kind == ValueKind::list) return check_list(value, shape, path, names);
       return check(value, *shape.element, path, names);
-    case Kind::of_all:
+    case Kind::all_or_by_node:
       if (value.kind == ValueKind::object) return check_map(value, shape, path, names);
       return check(value, *shape.element, path, names);
     case Kind::by_node:
     case Kind::by_name:
     case Kind::by_field:
-    case Kind::by_reply: return check_map(value, shape, path, names);
+    case Kind::by_proposal: return check_map(value, shape, path, names);
     case Kind::condition:
       if (value.kind == ValueKind::object) return check(value, *shape.form, path, names);
       return check_word(value, shape, path);
@@ -258,7 +265,7 @@ Result check(const Value& value, const ValueShape& shape, const std::string& pat
 
 Result check(const Value& value, const ObjectSchema& form, const std::string& path,
              const Names& names) {
-  if (auto wrong = check_kind(value, ValueKind::object, path)) return wrong;
+  if (auto failure = check_kind(value, ValueKind::object, path)) return failure;
   std::vector<std::string_view> known;
   known.reserve(form.keys.size());
   for (const Key& key : form.keys) known.push_back(key.name);
@@ -270,7 +277,7 @@ Result check(const Value& value, const ObjectSchema& form, const std::string& pa
       return error_at(value.items[at], member,
                       fmt::format("{} has no such key{}", form.name, hint(name, known)));
     }
-    if (auto wrong = check(value.items[at], key->shape, member, names)) return wrong;
+    if (auto failure = check(value.items[at], key->shape, member, names)) return failure;
   }
   for (const Key& key : form.keys) {
     if (key.required && value.find(key.name) == nullptr) {

@@ -21,26 +21,26 @@ enum class Kind : u8 {
   file,    // the name of a file in a node's data directory
   digits,  // a string of binary digits, such as "0110"
   boolean,
-  integer,    // an integer in [`low`, `high`]
-  duration,   // "500ms"
-  share,      // a fraction in whole millionths: "1/400", "0.25", "25%"
-  word,       // one of `words`
-  scalar,     // a stored value: a string, an integer or null
-  any,        // any JSON: a reply, or a field of a state
-  node,       // a node id, or a node name defined by an earlier "as"
-  voter,      // a node, or 0 for nobody
-  member,     // a node, or "all"
-  place,      // a node, a link, or "all"
-  link,       // "1->2", "old<->3", "*->2"
-  form,       // an object with the keys of `form`
-  list,       // a list of `element`
-  some,       // one `element`, or a list of them
-  by_node,    // a map from node to `element`
-  of_all,     // one `element` for all nodes, or a map from node to `element`
-  by_name,    // a map from any name to `element`
-  by_field,   // a map from a user-defined state machine's field name to `element`
-  by_reply,   // a map from a proposal's name to `element`
-  condition,  // one of `words`, or an object with the keys of `form`
+  integer,         // an integer in [`low`, `high`]
+  duration,        // "500ms"
+  fraction,        // a fraction in whole millionths: "1/400", "0.25", "25%"
+  word,            // one of `words`
+  scalar,          // a stored value: a string, an integer or null
+  any,             // any JSON: a reply, or a field of a state
+  node,            // a node id, or a node name defined by an earlier "as"
+  voter,           // a node, or 0 for nobody
+  member,          // a node, or "all"
+  node_or_link,    // a node, a link, or "all"
+  link,            // "1->2", "old<->3", "*->2"
+  form,            // an object with the keys of `form`
+  list,            // a list of `element`
+  one_or_list,     // one `element`, or a list of them
+  by_node,         // a map from node to `element`
+  all_or_by_node,  // one `element` for all nodes, or a map from node to `element`
+  by_name,         // a map from any name to `element`
+  by_field,        // a map from a user-defined state machine's field name to `element`
+  by_proposal,     // a map from a proposal's name to `element`
+  condition,       // one of `words`, or an object with the keys of `form`
 };
 
 struct ObjectSchema;
@@ -57,9 +57,9 @@ struct ValueShape {
 struct Key {
   std::string_view name;
   ValueShape shape;
-  std::string_view means;  // description, without a final period
+  std::string_view help_text;  // description, without a final period
   bool required = false;
-  std::string otherwise = {};  // the default value; empty if none, or given in `means`
+  std::string default_value = {};  // the default value; empty if none, or given in `help_text`
 };
 
 struct ObjectSchema {
@@ -71,10 +71,10 @@ struct ObjectSchema {
 /// The names that a value may use. Each step of a script can add some.
 struct Names {
   u32 nodes = 9;
-  std::vector<std::string> of_nodes;
-  std::vector<std::string> of_replies;
-  const machine::Type* type = &kv::key_value_type();  // the state machine under test
-  std::span<const std::string> own_messages{};        // user-defined message types, if any
+  std::vector<std::string> node_names;
+  std::vector<std::string> proposal_names;
+  const machine::Type* type = &kv::key_value_type();    // the state machine under test
+  std::span<const std::string> custom_message_names{};  // user-defined message types, if any
 };
 
 /// Validates `value`, located at `path`. Returns the first error, or nullopt.

@@ -17,7 +17,7 @@ namespace {
 
 /// Strips the prefix from a nlohmann error message: "[json.exception.parse_error.101] parse error
 /// at line 1, column 2: ".
-std::string_view after_preamble(std::string_view message) {
+std::string_view strip_error_prefix(std::string_view message) {
   if (const auto bracket = message.find("] "); bracket != std::string_view::npos) {
     message.remove_prefix(bracket + 2);
   }
@@ -40,8 +40,8 @@ class Builder {
     if (value <= static_cast<u64>(INT64_MAX)) return number_integer(static_cast<i64>(value));
     return add(ValueKind::number, &Value::text, fmt::format("{}", value));
   }
-  bool number_float(Json::number_float_t, const std::string& written) {
-    return add(ValueKind::number, &Value::text, written);
+  bool number_float(Json::number_float_t, const std::string& source_text) {
+    return add(ValueKind::number, &Value::text, source_text);
   }
   bool string(const std::string& value) { return add(ValueKind::text, &Value::text, value); }
   bool binary(const Json::binary_t&) { return false; }
@@ -50,17 +50,17 @@ class Builder {
   bool end_object() { return close(); }
   bool end_array() { return close(); }
   bool key(const std::string& name) {
-    Value& object = *open_.back();
+    Value& object = *open_containers_.back();
     if (object.find(name) != nullptr) {
-      return refuse(fmt::format("duplicate key \"{}\"", name));
+      return fail(fmt::format("duplicate key \"{}\"", name));
     }
     object.keys.push_back(name);
     return true;
   }
   bool parse_error(std::size_t, const std::string&, const nlohmann::detail::exception& error) {
     constexpr int kNumberOverflow = 406;  // nlohmann's exception id
-    if (error.id == kNumberOverflow) return refuse("the number is too large");
-    return refuse(std::string{after_preamble(error.what())});
+    if (error.id == kNumberOverflow) return fail("the number is too large");
+    return fail(std::string{strip_error_prefix(error.what())});
   }
 
   std::expected<Value, ParseError> take() {
@@ -69,10 +69,10 @@ class Builder {
   }
 
  private:
-  // `open_` points only to open containers. No list grows while one of its items is open, so these
-  // pointers stay valid.
+  // `open_containers_` points only to open containers. No list grows while one of its items is
+  // open, so these pointers stay valid.
   Value* add(ValueKind kind) {
-    Value& value = open_.empty() ? root_ : open_.back()->items.emplace_back();
+    Value& value = open_containers_.empty() ? root_ : open_containers_.back()->items.emplace_back();
     value.kind = kind;
     value.line = position_.line;
     return &value;
@@ -83,37 +83,38 @@ class Builder {
     return true;
   }
   bool open(ValueKind kind) {
-    if (open_.size() == kDepthMax) {
-      return refuse(fmt::format("nested deeper than {} levels", kDepthMax));
+    if (open_containers_.size() == kDepthMax) {
+      return fail(fmt::format("nested deeper than {} levels", kDepthMax));
     }
-    open_.push_back(add(kind));
+    open_containers_.push_back(add(kind));
     return true;
   }
   bool close() {
-    SNOWFLK_ASSERT(!open_.empty());
-    open_.pop_back();
+    SNOWFLK_ASSERT(!open_containers_.empty());
+    open_containers_.pop_back();
     return true;
   }
-  bool refuse(std::string text) {
+  bool fail(std::string text) {
     error_ = ParseError{.line = position_.line, .path = path(), .text = std::move(text)};
     return false;
   }
   [[nodiscard]] std::string path() const {
     std::string path = "$";
-    for (std::size_t level = 0; level + 1 < open_.size(); ++level) {
-      const Value& container = *open_[level];
+    for (std::size_t level = 0; level + 1 < open_containers_.size(); ++level) {
+      const Value& container = *open_containers_[level];
       path += container.kind == ValueKind::object ? fmt::format(".{}", container.keys.back())
                                                   : fmt::format("[{}]", container.items.size() - 1);
     }
-    if (!open_.empty() && open_.back()->keys.size() > open_.back()->items.size()) {
-      path += fmt::format(".{}", open_.back()->keys.back());
+    if (!open_containers_.empty() &&
+        open_containers_.back()->keys.size() > open_containers_.back()->items.size()) {
+      path += fmt::format(".{}", open_containers_.back()->keys.back());
     }
     return path;
   }
 
   const LinePosition& position_;
   Value root_;
-  std::vector<Value*> open_;
+  std::vector<Value*> open_containers_;
   ParseError error_;
 };
 

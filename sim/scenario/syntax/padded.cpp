@@ -12,12 +12,12 @@ namespace {
 constexpr i64 kPaddedBytesMax = 256L << 20;  // total size of a file's padded strings
 
 // The recursion is at most as deep as the file is nested: kDepthMax.
-std::optional<ParseError> expand_within(Value& value, i64& bytes_left) {
+std::optional<ParseError> expand_padded_recursively(Value& value, i64& bytes_left) {
   const Value* const size = value.find("padded_to");
   const Value* const start = value.find("text");
   if (size == nullptr || start == nullptr || value.items.size() != 2) {
     for (Value& item : value.items) {
-      if (auto wrong = expand_within(item, bytes_left)) return wrong;
+      if (auto failure = expand_padded_recursively(item, bytes_left)) return failure;
     }
     return std::nullopt;
   }
@@ -31,9 +31,9 @@ std::optional<ParseError> expand_within(Value& value, i64& bytes_left) {
     return ParseError{
         value.line, {}, fmt::format("the padded strings have more than {} bytes", kPaddedBytesMax)};
   }
-  Value whole = *start;
-  whole.text.resize(static_cast<std::size_t>(size->integer), '.');
-  value = std::move(whole);
+  Value expanded = *start;
+  expanded.text.resize(static_cast<std::size_t>(size->integer), '.');
+  value = std::move(expanded);
   return std::nullopt;
 }
 
@@ -41,10 +41,10 @@ std::optional<ParseError> expand_within(Value& value, i64& bytes_left) {
 
 std::optional<ParseError> expand_padded(Value& file) {
   i64 bytes_left = kPaddedBytesMax;
-  return expand_within(file, bytes_left);
+  return expand_padded_recursively(file, bytes_left);
 }
 
-void put_padded(std::string_view word, std::string& out) {
+void append_padded_json(std::string_view word, std::string& out) {
   constexpr std::size_t kPaddingDotsMin = 32;
   const std::string_view start = word.substr(0, word.find_last_not_of('.') + 1);
   if (word.size() - start.size() < kPaddingDotsMin || !is_utf8(start)) {

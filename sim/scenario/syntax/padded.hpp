@@ -12,6 +12,6 @@ namespace snowflk::sim::scenario {
 /// Expands each shorthand in `file` to its string. Returns the first error.
 std::optional<ParseError> expand_padded(Value& file);
 /// Appends `word` as JSON, in the short form if it ends in many dots.
-void put_padded(std::string_view word, std::string& out);
+void append_padded_json(std::string_view word, std::string& out);
 
 }  // namespace snowflk::sim::scenario

@@ -33,9 +33,9 @@ Scalar scalar(const Value& value) {
   return value.text;
 }
 
-bool flag_of(const Value& object, std::string_view key, bool otherwise) {
+bool bool_member(const Value& object, std::string_view key, bool default_value) {
   const Value* value = object.find(key);
-  return value == nullptr ? otherwise : value->boolean;
+  return value == nullptr ? default_value : value->boolean;
 }
 
 std::string text_member(const Value& object, std::string_view key) {
@@ -63,10 +63,10 @@ std::string json_text(std::string_view text) {
   return out;
 }
 
-std::string json_texts(const std::vector<std::string>& texts) {
+std::string json_string_array(const std::vector<std::string>& texts) {
   std::vector<std::string> items;
   items.reserve(texts.size());
-  for (const std::string& text : texts) put_padded(text, items.emplace_back());
+  for (const std::string& text : texts) append_padded_json(text, items.emplace_back());
   return fmt::format("[{}]", fmt::join(items, ", "));
 }
 

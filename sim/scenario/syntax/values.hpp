@@ -32,13 +32,13 @@ using Scalar = std::optional<std::string>;
 NodeRef node_ref(std::string_view text);
 NodeRef node_ref(const Value& value);
 
-/// These return the member `key` of `object`, or `otherwise` ("" for strings) if it is absent.
-bool flag_of(const Value& object, std::string_view key, bool otherwise);
+/// These return the member `key` of `object`, or `default_value` ("" for strings) if it is absent.
+bool bool_member(const Value& object, std::string_view key, bool default_value);
 std::string text_member(const Value& object, std::string_view key);
 template <class Number>
-Number number_member(const Value& object, std::string_view key, Number otherwise) {
+Number number_member(const Value& object, std::string_view key, Number default_value) {
   const Value* value = object.find(key);
-  return value == nullptr ? otherwise : static_cast<Number>(value->integer);
+  return value == nullptr ? default_value : static_cast<Number>(value->integer);
 }
 
 /// The enumerator with this name, if there is one.
@@ -61,7 +61,7 @@ std::vector<Bytes> byte_views(const std::vector<std::string>& words);
 
 /// Serialize to JSON text.
 std::string json_text(std::string_view text);
-std::string json_texts(const std::vector<std::string>& texts);
+std::string json_string_array(const std::vector<std::string>& texts);
 std::string json_of(const Value& value);
 
 }  // namespace snowflk::sim::scenario

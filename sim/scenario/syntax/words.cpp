@@ -17,7 +17,7 @@ void add_names(std::vector<std::string_view>& names,
 
 }  // namespace
 
-std::span<const std::string_view> event_words() {
+std::span<const std::string_view> countable_event_names() {
   static const std::vector<std::string_view> kNames = [] {
     std::vector<std::string_view> all;
     add_names(all, std::type_identity<node::NodeEvent>{});
@@ -29,14 +29,14 @@ std::span<const std::string_view> event_words() {
   return kNames;
 }
 
-std::span<const std::string_view> crash_trigger_words() {
+std::span<const std::string_view> crash_trigger_names() {
   static const std::vector<std::string> kTexts = [] {
     std::vector<std::string> all;
     for (const std::string_view side : {"before ", "after "}) {
-      for (const std::string_view effect : kOperationWords) {
+      for (const std::string_view effect : kDiskOperationNames) {
         all.push_back(std::string{side} + std::string{effect});
       }
-      for (const std::string_view message : kMessageWords) {
+      for (const std::string_view message : kMessageTypeNames) {
         if (message != "any") all.push_back(std::string{side} + std::string{message});
       }
       all.push_back(std::string{side} + "reply");

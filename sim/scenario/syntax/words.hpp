@@ -19,7 +19,7 @@ inline constexpr std::array<std::string_view, 4> kOutcomeWords{"pending", "ok", 
                                                                "unknown"};
 
 /// The types of messages. "any" stands for all; "unknown" for those that only a newer version has.
-inline constexpr auto kMessageWords = [] {
+inline constexpr auto kMessageTypeNames = [] {
   std::array<std::string_view, wire::kFrameKinds.size() + 2> words{"any"};
   std::ranges::transform(wire::kFrameKinds, words.begin() + 1,
                          [](wire::FrameKind kind) { return name_of(kind); });
@@ -33,28 +33,28 @@ inline constexpr std::array<std::string_view, 5> kManualEventKinds{"timers", "me
 inline constexpr std::array<std::string_view, 3> kConditionWords{"leader", "answered", "idle"};
 
 /// Effects at which a node may be made to crash: "before sync", "after request_vote_reply".
-std::span<const std::string_view> crash_trigger_words();
+std::span<const std::string_view> crash_trigger_names();
 
 inline constexpr std::array<std::string_view, 4> kVerdictWords{"pass", "safety", "liveness",
                                                                "linearizability"};
 
 /// The delivery order of buffered messages when a blocked link heals.
-inline constexpr std::array<std::string_view, 3> kOrderWords{"drawn", "kept", "reversed"};
+inline constexpr std::array<std::string_view, 3> kReleaseOrderNames{"drawn", "kept", "reversed"};
 
 inline constexpr std::array<std::string_view, 3> kUnsyncedWords{"drawn", "lost", "kept"};
 
-inline constexpr std::array<std::string_view, 6> kOperationWords{
+inline constexpr std::array<std::string_view, 6> kDiskOperationNames{
     "create", "write", "sync", "sync_directory", "rename", "unlink"};
 /// The disk operations that can fail: the queued ones, and reads.
-inline constexpr std::array<std::string_view, 7> kFailingWords{
+inline constexpr std::array<std::string_view, 7> kFailableOperationNames{
     "create", "write", "sync", "sync_directory", "rename", "unlink", "read"};
 
 inline constexpr std::array<std::string_view, 2> kLaneWords{"log", "background"};
 
 inline constexpr std::array<std::string_view, 3> kInFlightLaneWords{"none", "log", "background"};
-inline constexpr std::array<std::string_view, 2> kErrorWords{"no_space", "io"};
+inline constexpr std::array<std::string_view, 2> kDiskErrorNames{"no_space", "io"};
 /// The names of PermanentFault, without `none`.
-inline constexpr std::array<std::string_view, kPermanentFaultCount> kLastingWords{
+inline constexpr std::array<std::string_view, kPermanentFaultCount> kPermanentFaultNames{
     "down", "isolated", "deaf", "mute", "frozen", "disk_full", "disk_stalled"};
 
 /// Frames between nodes of different versions, counted like events: a frame was accepted from a
@@ -63,6 +63,6 @@ inline constexpr std::array<std::string_view, 4> kCrossVersionEvents{
     "newer_frame_taken", "older_frame_taken", "unknown_kind_refused", "version_refused"};
 
 /// The names of all events of a node, and kCrossVersionEvents.
-std::span<const std::string_view> event_words();
+std::span<const std::string_view> countable_event_names();
 
 }  // namespace snowflk::sim::scenario

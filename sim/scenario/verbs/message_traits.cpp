@@ -10,93 +10,99 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-struct Traits {
+struct FilterFields {
   std::optional<u64> term;
   std::optional<u64> last_entry;
   std::optional<bool> entries;
   std::optional<bool> granted;
 };
 
-Traits traits_of(const wire::AppendEntriesView& m) {
+FilterFields filter_fields_of(const wire::AppendEntriesView& m) {
   return {.term = m.message.term.value,
           .last_entry = m.message.prev_log_index.value + m.size(),
           .entries = m.size() > 0,
           .granted = {}};
 }
 
-Traits traits_of(const raft::AppendEntriesReply& m) {
-  Traits traits{.term = m.term.value, .last_entry = {}, .entries = {}, .granted = m.success};
-  if (m.success) traits.last_entry = m.match_index.value;
-  return traits;
+FilterFields filter_fields_of(const raft::AppendEntriesReply& m) {
+  FilterFields fields{.term = m.term.value, .last_entry = {}, .entries = {}, .granted = m.success};
+  if (m.success) fields.last_entry = m.match_index.value;
+  return fields;
 }
 
 template <class M>
-Traits traits_of(const M& m) {
-  Traits traits;
-  if constexpr (requires { m.term.value; }) traits.term = m.term.value;
-  if constexpr (requires { m.last_log_index; }) traits.last_entry = m.last_log_index.value;
-  if constexpr (requires { m.vote_granted; }) traits.granted = m.vote_granted;
-  return traits;
+FilterFields filter_fields_of(const M& m) {
+  FilterFields fields;
+  if constexpr (requires { m.term.value; }) fields.term = m.term.value;
+  if constexpr (requires { m.last_log_index; }) fields.last_entry = m.last_log_index.value;
+  if constexpr (requires { m.vote_granted; }) fields.granted = m.vote_granted;
+  return fields;
 }
 
 /// The scenario keys of the message filters.
-constexpr std::string_view kTraitKeys[] = {"term", "last_entry", "entries", "granted"};
+constexpr std::string_view kMessageFilterKeys[] = {"term", "last_entry", "entries", "granted"};
 
-/// Returns true if the filter `key` applies to messages of type `word`. "any" stands for all types.
-bool may_have(std::string_view word, std::string_view key) {
-  if (word == "any") return true;
-  bool may = false;
+/// Returns true if the filter `key` applies to messages of type `message_type`. "any" stands for
+/// all types.
+bool supports_filter(std::string_view message_type, std::string_view key) {
+  if (message_type == "any") return true;
+  bool supported = false;
   for (const wire::FrameKind kind : wire::kFrameKinds) {
-    if (name_of(kind) != word) continue;
+    if (name_of(kind) != message_type) continue;
     wire::visit_kind(kind, [&]<class T>(std::type_identity<T>) {
-      constexpr bool kAppends = std::is_same_v<T, wire::AppendEntriesView>;
-      constexpr bool kAppended = std::is_same_v<T, raft::AppendEntriesReply>;
-      if (key == "term") may = kAppends || requires(T m) { m.term.value; };
-      if (key == "last_entry") may = kAppends || kAppended || requires(T m) { m.last_log_index; };
-      if (key == "entries") may = kAppends;
-      if (key == "granted") may = kAppended || requires(T m) { m.vote_granted; };
+      constexpr bool kIsAppend = std::is_same_v<T, wire::AppendEntriesView>;
+      constexpr bool kIsAppendReply = std::is_same_v<T, raft::AppendEntriesReply>;
+      if (key == "term") supported = kIsAppend || requires(T m) { m.term.value; };
+      if (key == "last_entry") {
+        supported = kIsAppend || kIsAppendReply || requires(T m) { m.last_log_index; };
+      }
+      if (key == "entries") supported = kIsAppend;
+      if (key == "granted") supported = kIsAppendReply || requires(T m) { m.vote_granted; };
     });
   }
-  return may;
+  return supported;
 }
 
-/// Whether the filter `wanted` is set and `found` does not match it.
+/// Whether the filter `filter` is set and `found` does not match it.
 template <class T>
-bool differs(const std::optional<T>& wanted, const std::optional<T>& found) {
-  return wanted && wanted != found;
+bool filter_rejects(const std::optional<T>& filter, const std::optional<T>& found) {
+  return filter && filter != found;
 }
 
 }  // namespace
 
-bool has_traits(Bytes frame, const MessageArgs& wanted) {
-  if (!wanted.term && !wanted.last_entry && !wanted.entries && !wanted.granted) return true;
+bool matches_message_filters(Bytes frame, const MessageArgs& filter) {
+  if (!filter.term && !filter.last_entry && !filter.entries && !filter.granted) return true;
   if (!wire::frame_kind(frame)) return false;  // a message type from a newer version
-  const auto read = wire::decode(peek_cluster(frame), frame, wire::frame_minor(frame).value_or(0));
-  if (!read) return false;
-  const Traits found =
-      std::visit([](const auto& message) { return traits_of(message); }, read->body);
-  return !differs(wanted.term, found.term) && !differs(wanted.last_entry, found.last_entry) &&
-         !differs(wanted.entries, found.entries) && !differs(wanted.granted, found.granted);
+  const auto decoded =
+      wire::decode(peek_cluster(frame), frame, wire::frame_protocol_version(frame).value_or(0));
+  if (!decoded) return false;
+  const FilterFields found =
+      std::visit([](const auto& message) { return filter_fields_of(message); }, decoded->body);
+  return !filter_rejects(filter.term, found.term) &&
+         !filter_rejects(filter.last_entry, found.last_entry) &&
+         !filter_rejects(filter.entries, found.entries) &&
+         !filter_rejects(filter.granted, found.granted);
 }
 
-std::optional<ParseError> validate_traits(const StepText& text) {
+std::optional<ParseError> validate_message_filters(const StepParseContext& text) {
   // Depends on the kind of node: a user's message may share its name with one of ours. Its
   // system rejects these keys later, in unsupported_step().
-  if (!text.names.own_messages.empty()) return std::nullopt;
-  const auto& wanted = text.step.args<MessageArgs>();
-  for (const std::string_view key : kTraitKeys) {
-    if (!text.has(key) || may_have(wanted.type, key)) continue;
-    return text.error(key, fmt::format("no {} has \"{}\"", wanted.type, key));
+  if (!text.names.custom_message_names.empty()) return std::nullopt;
+  const auto& filter = text.step.args<MessageArgs>();
+  for (const std::string_view key : kMessageFilterKeys) {
+    if (!text.has(key) || supports_filter(filter.type, key)) continue;
+    return text.error(key, fmt::format("no {} has \"{}\"", filter.type, key));
   }
   return std::nullopt;
 }
 
-std::string phrase_traits(const MessageArgs& wanted) {
+std::string describe_message_filters(const MessageArgs& filter) {
   std::string phrase;
-  if (wanted.term) phrase += fmt::format(" of term {}", *wanted.term);
-  if (wanted.last_entry) phrase += fmt::format(" up to entry {}", *wanted.last_entry);
-  if (wanted.entries) phrase += *wanted.entries ? " with entries" : " without entries";
-  if (wanted.granted) phrase += *wanted.granted ? " that says yes" : " that says no";
+  if (filter.term) phrase += fmt::format(" of term {}", *filter.term);
+  if (filter.last_entry) phrase += fmt::format(" up to entry {}", *filter.last_entry);
+  if (filter.entries) phrase += *filter.entries ? " with entries" : " without entries";
+  if (filter.granted) phrase += *filter.granted ? " that says yes" : " that says no";
   return phrase;
 }
 

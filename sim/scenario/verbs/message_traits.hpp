@@ -8,14 +8,14 @@
 
 namespace snowflk::sim::scenario {
 
-/// Whether the message in `frame` passes all filters in `wanted`. A filter on a field that the
+/// Whether the message in `frame` passes all filters in `filter`. A filter on a field that the
 /// message lacks never matches.
-bool has_traits(Bytes frame, const MessageArgs& wanted);
+bool matches_message_filters(Bytes frame, const MessageArgs& filter);
 
 /// Returns an error if the step filters on a field that its message type lacks.
-std::optional<ParseError> validate_traits(const StepText& text);
+std::optional<ParseError> validate_message_filters(const StepParseContext& text);
 
 /// Describes the filters, such as " of term 3 with entries"; empty if there are none.
-std::string phrase_traits(const MessageArgs& wanted);
+std::string describe_message_filters(const MessageArgs& filter);
 
 }  // namespace snowflk::sim::scenario

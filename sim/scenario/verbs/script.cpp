@@ -12,7 +12,7 @@ namespace snowflk::sim::scenario {
 namespace {
 
 /// Waits as long as the step says, or until the time at which it was recorded.
-bool wait_for(RunState& run, const Step& step) {
+bool wait_before_step(RunState& run, const Step& step) {
   if (step.after.value > 0 && !run.run_for(step.after)) return false;
   const Duration until = step.not_before - run.world.now();
   return until.value <= 0 || run.run_for(until);
@@ -26,17 +26,17 @@ bool is_uncounted_fault(Verb verb) {
                             verb) != 0;
 }
 
-bool act(RunState& run, const Step& step) {
+bool execute(RunState& run, const Step& step) {
   if (step.verb == Verb::none) return true;
   if (!step.links.empty() && links_of(run, step).empty()) {
     return run.mistake(step, "a node has no link with itself");
   }
-  return row_of(step.verb).act(run, step);
+  return row_of(step.verb).execute(run, step);
 }
 
 }  // namespace
 
-void take_over(RunState& run, const std::vector<std::string>& words) {
+void set_manual_scheduling(RunState& run, const std::vector<std::string>& words) {
   const auto has = [&](std::string_view word) {
     return std::ranges::find(words, word) != words.end();
   };
@@ -94,13 +94,14 @@ bool all_answered(const RunState& run) {
 
 bool check_deferred_faults_fired(RunState& run) {
   if (run.scenario->recorded) return true;
-  for (const RunState::Order& order : run.orders) {
-    const bool waits = order.trap ? run.world.supervisor().traps().is_armed(*order.trap)
-                                  : run.world.host(order.node).disk.will_fail(order.fails);
-    if (!waits) continue;
-    const std::string why =
-        fmt::format("this never happened: {}", step_story_line(run, *order.step));
-    if (!run.mistake(*order.step, why)) return false;
+  for (const RunState::DeferredFault& fault : run.deferred_faults) {
+    const bool is_pending = fault.trap
+                                ? run.world.supervisor().crash_triggers().is_armed(*fault.trap)
+                                : run.world.host(fault.node).disk.will_fail(fault.failing_action);
+    if (!is_pending) continue;
+    const std::string reason =
+        fmt::format("this never happened: {}", step_story_line(run, *fault.step));
+    if (!run.mistake(*fault.step, reason)) return false;
   }
   return true;
 }
@@ -115,19 +116,19 @@ bool begin_script(RunState& run) {
   return !scenario.quiesces_after_steps() || run_until_quiescent(run);
 }
 
-bool do_step(RunState& run, const Step& step) {
+bool execute_script_step(RunState& run, const Step& step) {
   run.steps_done += 1;
   run.step_skipped = false;
   if (run.scenario->recorded) run.steps_began.push_back(run.world.now());
-  if (!wait_for(run, step)) return false;
+  if (!wait_before_step(run, step)) return false;
   if (!step.note.empty()) run.say(step.note);
   if (const std::string text = step_story_line(run, step); !text.empty()) run.say(text);
   const std::optional<Digest> before = step_effect_digest(run, step);
-  if (!act(run, step)) return false;
+  if (!execute(run, step)) return false;
   if (!run.settle()) return false;
   if (before && !run.step_skipped && !run.crash_point_reached &&
       before == step_effect_digest(run, step) &&
-      !run.has_no_effect(step, fmt::format("\"{}\" changes nothing here", name_of(step.verb)))) {
+      !run.report_no_effect(step, fmt::format("\"{}\" changes nothing here", name_of(step.verb)))) {
     return false;
   }
   if (run.step_skipped) run.steps_passed_over.push_back(run.steps_done - 1);
@@ -135,11 +136,11 @@ bool do_step(RunState& run, const Step& step) {
   return !run.scenario->quiesces_after_steps() || run_until_quiescent(run);
 }
 
-bool do_script(RunState& run) {
+bool execute_script(RunState& run) {
   if (!begin_script(run)) return false;
   for (const Step& step : run.scenario->script) {
     if (run.crash_point_reached) return true;
-    if (!do_step(run, step)) return false;
+    if (!execute_script_step(run, step)) return false;
   }
   return true;
 }

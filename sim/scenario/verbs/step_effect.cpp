@@ -6,8 +6,8 @@ namespace snowflk::sim::scenario {
 namespace {
 
 void add_host(const World& world, const Host& host, Digest& digest) {
-  for (const bool flag : {host.paused, host.clients_cut, host.disk.is_full(), host.disk.is_lying(),
-                          host.disk.is_held()}) {
+  for (const bool flag : {host.paused, host.clients_cut, host.disk.is_full(),
+                          host.disk.ignores_syncs(), host.disk.is_held()}) {
     digest.add(u64{flag});
   }
   digest.add(host.backlog.size());
@@ -26,7 +26,7 @@ std::optional<Digest> step_effect_digest(const RunState& run, const Step& step) 
   const Scenario& scenario = *run.scenario;
   // With random faults, whether a step has an effect depends on the seed, so skip the check.
   if (scenario.recorded || scenario.swarm || scenario.file.find("faults") != nullptr) return {};
-  if (run.has_had_chaos || step.verb == Verb::none) return {};
+  if (run.chaos_step_ran || step.verb == Verb::none) return {};
   if (!row_of(step.verb).needs_effect || step.is_deferred_crash()) return {};
   Digest digest;
   digest.add(run.world.counters().events);

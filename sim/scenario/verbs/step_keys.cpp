@@ -9,7 +9,7 @@
 
 namespace snowflk::sim::scenario {
 
-std::span<const StepKey> keys_of_every_step() {
+std::span<const StepKey> common_step_keys() {
   static const std::array kKeys{
       StepKey{"after", kDuration, field<&Step::after>, "This much time passes before the step"},
       StepKey{"note", kText, field<&Step::note>, "A comment to print in the run's story"},
@@ -59,7 +59,7 @@ constexpr std::array kArgumentKeys{
     StepKey{
         "impossible", word_shape(kForgedMessageNames), field<&MessageArgs::impossible>,
         "Replaces the message with one that no correct node sends; the receiver must reject it"},
-    StepKey{"order", word_shape(kOrderWords), field<&HealArgs::order>,
+    StepKey{"order", word_shape(kReleaseOrderNames), field<&HealArgs::order>,
             "The delivery order of messages buffered by \"jam\": as they were sent (kept), "
             "the last first (reversed), or at random (drawn)"},
     StepKey{"unsynced", word_shape(kUnsyncedWords), field<&CrashArgs::unsynced>,
@@ -72,7 +72,7 @@ constexpr std::array kArgumentKeys{
     StepKey{"under_way", word_shape(kInFlightLaneWords), field<&CrashArgs::in_flight_lane>,
             "While disk operations are manually scheduled: the crash may partly apply the "
             "operation held in this lane; in both lanes by default"},
-    StepKey{"how", word_shape(kLastingWords), field<&LeaveOutArgs::fault>,
+    StepKey{"how", word_shape(kPermanentFaultNames), field<&LeaveOutArgs::fault>,
             "The kind of permanent fault"},
     StepKey{"version", kVersion, field<&CrashArgs::version>,
             "How many releases the nodes are ahead of node.release; negative: behind"},
@@ -90,11 +90,11 @@ constexpr std::array kArgumentKeys{
     StepKey{"ns", integer_shape(-1'000'000, 1'000'000), field<&ClockArgs::jump_ns>,
             "Nanoseconds that are added to \"ms\"; recorded jumps need them"},
     StepKey{"by", kDuration, field<&ClockArgs::advance>, "How much time passes on the node"},
-    StepKey{"operation", word_shape(kFailingWords),
+    StepKey{"operation", word_shape(kFailableOperationNames),
             field<&FinishArgs::operation, &FailArgs::operation>, "The kind of disk operation"},
     StepKey{"lane", word_shape(kLaneWords), field<&FinishArgs::lane>,
             "The disk queue (lane). By default: the log lane, or the other if nothing waits there"},
-    StepKey{"error", word_shape(kErrorWords), field<&FinishArgs::error>,
+    StepKey{"error", word_shape(kDiskErrorNames), field<&FinishArgs::error>,
             "The operation fails with this error: no space, or an I/O error. Its data may still "
             "reach the disk"},
     StepKey{"entry", kTerm, field<&DamageArgs::entry>, "The index of an entry in the node's log"},
@@ -122,9 +122,9 @@ constexpr std::array kArgumentKeys{
 std::span<const StepKey> argument_keys() {
   static const std::vector<StepKey> kKeys = [] {
     std::vector<StepKey> keys{kArgumentKeys.begin(), kArgumentKeys.end()};
-    // Added here because crash_trigger_words() is built at run time.
+    // Added here because crash_trigger_names() is built at run time.
     keys.push_back(
-        StepKey{"at", word_shape(crash_trigger_words()), field<&CrashArgs::trigger>,
+        StepKey{"at", word_shape(crash_trigger_names()), field<&CrashArgs::trigger>,
                 "Defers the crash until right before or after the next effect of this kind"});
     return keys;
   }();

@@ -42,11 +42,11 @@ struct StepKey {
   std::string_view name;
   ValueShape shape;
   StepMember (*member)(Step& step) = nullptr;
-  std::string_view means;  // description, without a final period
+  std::string_view help_text;  // description, without a final period
 };
 
 /// "after" and "note", which any step may have.
-std::span<const StepKey> keys_of_every_step();
+std::span<const StepKey> common_step_keys();
 /// The keys that are arguments of verbs.
 std::span<const StepKey> argument_keys();
 /// Looks up an argument key. REQUIRES: argument_keys() contains `name`.

@@ -13,7 +13,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-std::vector<NodeId> ends_of(const RunState& run, const NodeRef& node) {
+std::vector<NodeId> resolve_endpoint(const RunState& run, const NodeRef& node) {
   if (node.name != kAnyNode) return {run.bindings.node(node)};
   return run.world.nodes();
 }
@@ -28,13 +28,13 @@ std::string print_target(const RunState& run, const Step& step) {
 
 const std::vector<VerbRow>& verb_rows() {
   static const std::vector<VerbRow> kRows = [] {
-    const auto time_verbs = verbs_of_time();
+    const auto time_verbs = time_verb_rows();
     std::vector<VerbRow> rows{time_verbs.begin(), time_verbs.end()};
     for (const auto topic :
-         {verbs_of_messages(), verbs_of_links(), verbs_of_processes(), verbs_of_directories(),
-          verbs_of_nodes(), verbs_of_members(), verbs_of_disks(), verbs_of_pages()}) {
+         {message_verb_rows(), link_verb_rows(), process_verb_rows(), directory_verb_rows(),
+          node_verb_rows(), membership_verb_rows(), disk_verb_rows(), disk_page_verb_rows()}) {
       for (VerbRow row : topic) {
-        row.may_have.add("optional");
+        row.optional_keys.add("optional");
         rows.push_back(row);
       }
     }
@@ -69,19 +69,21 @@ bool Step::is_deferred_crash() const {
   return crash != nullptr && !crash->trigger.empty();
 }
 
-ParseError StepText::error(std::string_view key, std::string text) const {
+ParseError StepParseContext::error(std::string_view key, std::string text) const {
   const Value* at = value.find(key);
   return ParseError{.line = at == nullptr ? value.line : at->line,
                     .path = fmt::format("{}.{}", step.path, key),
                     .text = std::move(text)};
 }
 
-ParseError StepText::lacks(std::string_view key, std::string_view instead) const {
+ParseError StepParseContext::missing_key_error(std::string_view key,
+                                               std::string_view alternative) const {
   const std::string_view verb = name_of(step.verb);
-  std::string means{argument_key(key).means};
-  means[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(means[0])));
-  return error(verb, fmt::format("\"{}\" needs \"{}\" ({}){}", verb, key, means,
-                                 instead.empty() ? "" : fmt::format(" or \"{}\"", instead)));
+  std::string help_text{argument_key(key).help_text};
+  help_text[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(help_text[0])));
+  return error(verb,
+               fmt::format("\"{}\" needs \"{}\" ({}){}", verb, key, help_text,
+                           alternative.empty() ? "" : fmt::format(" or \"{}\"", alternative)));
 }
 
 bool is_fault(const Step& step) {
@@ -91,7 +93,7 @@ bool is_fault(const Step& step) {
 std::string step_story_line(const RunState& run, const Step& step) {
   if (step.verb == Verb::none) return {};
   const VerbRow& row = row_of(step.verb);
-  if (row.tell != nullptr) return row.tell(run, step);
+  if (row.describe_step != nullptr) return row.describe_step(run, step);
   if (row.story.empty()) return {};
   return fmt::format("{}: {}", row.story, print_target(run, step));
 }
@@ -111,8 +113,8 @@ NodeId node_of(const RunState& run, const Step& step) {
 std::vector<std::pair<NodeId, NodeId>> links_of(const RunState& run, const Step& step) {
   std::vector<std::pair<NodeId, NodeId>> links;
   for (const LinkRef& link : step.links) {
-    for (const NodeId from : ends_of(run, link.from)) {
-      for (const NodeId to : ends_of(run, link.to)) {
+    for (const NodeId from : resolve_endpoint(run, link.from)) {
+      for (const NodeId to : resolve_endpoint(run, link.to)) {
         if (from != to) links.emplace_back(from, to);
       }
     }

@@ -20,7 +20,7 @@
 namespace snowflk::sim::scenario {
 
 /// The input to a verb's validation function.
-struct StepText {
+struct StepParseContext {
   const Value& value;  // the step's JSON object
   const Step& step;
   const Names& names;  // names defined by earlier steps
@@ -28,13 +28,14 @@ struct StepText {
   [[nodiscard]] bool has(std::string_view key) const { return value.find(key) != nullptr; }
   /// An error at this key, or at the step if it has no such key.
   [[nodiscard]] ParseError error(std::string_view key, std::string text) const;
-  /// The error for a missing argument `key`; `instead` names an accepted alternative.
-  [[nodiscard]] ParseError lacks(std::string_view key, std::string_view instead = {}) const;
+  /// The error for a missing argument `key`; `alternative` names an accepted alternative.
+  [[nodiscard]] ParseError missing_key_error(std::string_view key,
+                                             std::string_view alternative = {}) const;
 };
 
 /// Whether an earlier step has given this name to a proposal.
 inline bool is_proposal(const Names& names, std::string_view name) {
-  return std::ranges::find(names.of_replies, name) != names.of_replies.end();
+  return std::ranges::find(names.proposal_names, name) != names.proposal_names.end();
 }
 
 /// A fixed-capacity list of key names.
@@ -66,15 +67,15 @@ constexpr bool never(const Step&) { return false; }
 struct VerbOptions {
   /// Where the value of the verb itself is stored.
   StepMember (*value)(Step& step) = field<&Step::nodes>;
-  KeyNames needs = {};     // required arguments
-  KeyNames may_have = {};  // optional arguments; verb_rows() adds "optional"
+  KeyNames needs = {};          // required arguments
+  KeyNames optional_keys = {};  // optional arguments; verb_rows() adds "optional"
   /// Validation beyond the schema; may be null.
-  std::optional<ParseError> (*wrong)(const StepText& text) = nullptr;
+  std::optional<ParseError> (*validate)(const StepParseContext& text) = nullptr;
   bool (*is_fault)(const Step& step) = never;
-  /// The prefix of the line printed before the step: "cut" gives "cut: 1 -> 2". If empty, `tell`
-  /// formats the line; if that is null too, no line is printed.
+  /// The prefix of the line printed before the step: "cut" gives "cut: 1 -> 2". If empty,
+  /// `describe_step` formats the line; if that is null too, no line is printed.
   std::string_view story = {};
-  std::string (*tell)(const RunState& run, const Step& step) = nullptr;
+  std::string (*describe_step)(const RunState& run, const Step& step) = nullptr;
   /// The runner compares the world before and after the step, and reports it if nothing changed.
   bool needs_effect = false;
 };
@@ -85,16 +86,16 @@ using VerbHandler = bool (*)(RunState& run, const Step& step);
 struct VerbRow : VerbOptions {
   Verb verb = Verb::none;
   StepKey key;
-  VerbHandler act = nullptr;
+  VerbHandler execute = nullptr;
   std::any (*default_args)() = nullptr;
 };
 
 /// Declares a verb whose steps carry `Args`; by default they have only targets.
 template <class Args = std::monostate>
 constexpr VerbRow verb_row(Verb verb, std::string_view name, const ValueShape& shape,
-                           VerbHandler act, std::string_view description,
+                           VerbHandler execute, std::string_view description,
                            const VerbOptions& options = {}) {
-  return {options, verb, {name, shape, options.value, description}, act, [] {
+  return {options, verb, {name, shape, options.value, description}, execute, [] {
             return std::any{Args{}};
           }};
 }
@@ -118,15 +119,15 @@ std::string print_nodes(const RunState& run, const Step& step);
 std::string print_links(const Step& step);
 
 // The verb tables, by topic.
-std::span<const VerbRow> verbs_of_time();
-std::span<const VerbRow> verbs_of_messages();
-std::span<const VerbRow> verbs_of_links();
-std::span<const VerbRow> verbs_of_processes();
-std::span<const VerbRow> verbs_of_nodes();
-std::span<const VerbRow> verbs_of_disks();
+std::span<const VerbRow> time_verb_rows();
+std::span<const VerbRow> message_verb_rows();
+std::span<const VerbRow> link_verb_rows();
+std::span<const VerbRow> process_verb_rows();
+std::span<const VerbRow> node_verb_rows();
+std::span<const VerbRow> disk_verb_rows();
 // Only full nodes execute these, so they are in sim/systems/full/verbs. The parser knows all verbs.
-std::span<const VerbRow> verbs_of_directories();
-std::span<const VerbRow> verbs_of_members();
-std::span<const VerbRow> verbs_of_pages();
+std::span<const VerbRow> directory_verb_rows();
+std::span<const VerbRow> membership_verb_rows();
+std::span<const VerbRow> disk_page_verb_rows();
 
 }  // namespace snowflk::sim::scenario

@@ -10,7 +10,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-NodeOrder order_of(const std::vector<NodeId>& nodes) {
+NodeOrder to_node_order(const std::vector<NodeId>& nodes) {
   NodeOrder order;
   for (const NodeId node : nodes) {
     if (order.count == order.ids.size()) break;
@@ -47,7 +47,7 @@ bool do_heal(RunState& run, const Step& step) {
 
 bool do_split(RunState& run, const Step& step) {
   u32 side = 0;
-  for (const NodeId node : nodes_of(run, step)) side |= set_of(node);
+  for (const NodeId node : nodes_of(run, step)) side |= node_mask_of(node);
   run.controls().split(side);
   return true;
 }
@@ -58,7 +58,7 @@ bool do_bridge(RunState& run, const Step& step) {
   for (const NodeId node : run.world.nodes()) {
     if (node != bridge) nodes.push_back(node);
   }
-  if (run.controls().shape(NetworkShape::bridge, order_of(nodes))) return true;
+  if (run.controls().shape(NetworkShape::bridge, to_node_order(nodes))) return true;
   return run.mistake(step, "a bridge needs three nodes or more");
 }
 
@@ -66,19 +66,19 @@ bool do_ring(RunState& run, const Step& step) {
   const std::vector<NodeId> nodes = nodes_of(run, step);
   u32 seen = 0;
   for (const NodeId node : nodes) {
-    if ((seen & set_of(node)) != 0) {
+    if ((seen & node_mask_of(node)) != 0) {
       return run.mistake(step, fmt::format("{} is in the ring twice", run.bindings.print(node)));
     }
-    seen |= set_of(node);
+    seen |= node_mask_of(node);
   }
   if (nodes.size() == run.world.size() &&
-      run.controls().shape(NetworkShape::ring, order_of(nodes))) {
+      run.controls().shape(NetworkShape::ring, to_node_order(nodes))) {
     return true;
   }
   return run.mistake(step, "a ring needs all nodes, and at least four");
 }
 
-constexpr std::array kVerbsOfLinks{
+constexpr std::array kLinkVerbs{
     verb_row(Verb::isolate, "isolate", kNodes, do_isolate,
              "Cuts each of these nodes off from all others and from clients",
              {.is_fault = always, .story = "cut off from everybody", .needs_effect = true}),
@@ -86,9 +86,9 @@ constexpr std::array kVerbsOfLinks{
         Verb::cut, "cut", kLinks, do_cut, "Nothing arrives on these links from now on",
         {.value = field<&Step::links>, .is_fault = always, .story = "cut", .needs_effect = true}),
     verb_row<HealArgs>(
-        Verb::heal, "heal", kPlaces, do_heal,
+        Verb::heal, "heal", kNodesOrLinks, do_heal,
         "Heals these links, or all links of a node, or all: \"1->2\", a node, \"all\"",
-        {.may_have = {"order"}, .story = "partition healed", .needs_effect = true}),
+        {.optional_keys = {"order"}, .story = "partition healed", .needs_effect = true}),
     verb_row(Verb::split, "split", kNodes, do_split,
              "Splits the network into two sides: these nodes, and all others",
              {.is_fault = always, .story = "split off", .needs_effect = true}),
@@ -112,6 +112,6 @@ constexpr std::array kVerbsOfLinks{
 
 }  // namespace
 
-std::span<const VerbRow> verbs_of_links() { return kVerbsOfLinks; }
+std::span<const VerbRow> link_verb_rows() { return kLinkVerbs; }
 
 }  // namespace snowflk::sim::scenario

@@ -19,7 +19,7 @@ namespace {
 
 constexpr Duration kScriptTimeout = seconds(10);
 
-std::optional<ParseError> validate_proposal(const StepText& text) {
+std::optional<ParseError> validate_proposal(const StepParseContext& text) {
   const auto& request = text.step.args<RequestArgs>();
   if (request.command.empty()) {
     return text.error("propose", "expected a command such as [\"SET\", \"x\", 1], found nothing");
@@ -36,24 +36,24 @@ bool do_propose(RunState& run, const Step& step) {
   const NodeId leader = run.world.leader();
   const NodeId to = !step.nodes.empty() ? node_of(run, step) : leader.nobody() ? NodeId{1} : leader;
   const std::vector<std::string_view> words = request.words();
-  if (const auto why = run.world.system().obstacle(run, step, to); !why.empty()) {
-    return run.mistake(step, why);
+  if (const auto reason = run.world.system().obstacle(run, step, to); !reason.empty()) {
+    return run.mistake(step, reason);
   }
-  std::optional<OperationId>& last = run.last_of_client[request.client];
+  std::optional<OperationId>& last = run.last_operation_by_client[request.client];
   const OperationId operation = run.controls().propose(to, words, kScriptTimeout, last);
   if (request.client != 0) last = operation;
   run.proposals.push_back(operation);
-  if (!request.name.empty()) run.bindings.name_reply(request.name, operation);
+  if (!request.name.empty()) run.bindings.bind_proposal(request.name, operation);
   const History& history = run.world.history();
-  const Operation& asked = history.operation(operation);
-  const std::string command = story::phrase_command(history, asked);
-  SNOWFLK_ASSERT(asked.outcome == Outcome::pending);  // The parser validated the command.
-  run.say(fmt::format("client {} sends {}: {}", asked.process % kProcessIdStride,
+  const Operation& invoked = history.operation(operation);
+  const std::string command = story::format_operation_command(history, invoked);
+  SNOWFLK_ASSERT(invoked.outcome == Outcome::pending);  // The parser validated the command.
+  run.say(fmt::format("client {} sends {}: {}", invoked.process % kProcessIdStride,
                       run.bindings.print(to), command));
   return true;
 }
 
-std::optional<ParseError> validate_give_up(const StepText& text) {
+std::optional<ParseError> validate_give_up(const StepParseContext& text) {
   const auto& request = text.step.args<RequestArgs>();
   if (is_proposal(text.names, request.name)) return std::nullopt;
   return text.error("give_up", fmt::format("no earlier proposal is named \"{}\"", request.name));
@@ -68,8 +68,8 @@ bool do_give_up(RunState& run, const Step& step) {
 // ---- Messages ---------------------------------------------------------------------------------
 
 std::vector<MessageFilter> filters_of(const RunState& run, const Step& step) {
-  const auto& wanted = step.args<MessageArgs>();
-  const std::string kind = wanted.type == "any" ? std::string{} : wanted.type;
+  const auto& selector = step.args<MessageArgs>();
+  const std::string kind = selector.type == "any" ? std::string{} : selector.type;
   std::vector<MessageFilter> filters;
   for (const auto& [from, to] : links_of(run, step)) {
     filters.push_back(MessageFilter{.from = from, .to = to, .kind = kind});
@@ -80,53 +80,53 @@ std::vector<MessageFilter> filters_of(const RunState& run, const Step& step) {
 
 /// Finds the recorded message among `numbers`. Prefers the oldest with the same bytes, then the one
 /// with the same sequence number, and finally the newest, because most messages arrive promptly.
-u64 find_recorded_message(const RunState& run, const MessageArgs& wanted,
+u64 find_recorded_message(const RunState& run, const MessageArgs& selector,
                           std::span<const u64> numbers) {
-  const HeldMessage* equal = nullptr;
-  std::optional<u64> counted;
+  const HeldMessage* same_bytes = nullptr;
+  std::optional<u64> same_ordinal;
   for (const HeldMessage& message : run.world.links().holds().messages()) {
     if (!std::ranges::binary_search(numbers, message.number)) continue;
-    if (!counted && message.ordinal == wanted.ordinal) counted = message.number;
+    if (!same_ordinal && message.ordinal == selector.ordinal) same_ordinal = message.number;
     // Prefer a later connection: a message sent on an earlier one can no longer arrive.
-    if (equal != nullptr && message.epoch <= equal->epoch) continue;
-    if (frame_hash(message.bytes) == wanted.frame) equal = &message;
+    if (same_bytes != nullptr && message.epoch <= same_bytes->epoch) continue;
+    if (frame_hash(message.bytes) == selector.frame) same_bytes = &message;
   }
-  return equal != nullptr ? equal->number : counted.value_or(numbers.back());
+  return same_bytes != nullptr ? same_bytes->number : same_ordinal.value_or(numbers.back());
 }
 
 template <class AnyMessage>
-bool fits_step(const AnyMessage& message, std::string_view kind, const MessageArgs& wanted,
-               std::span<const MessageFilter> filters) {
+bool matches_step(const AnyMessage& message, std::string_view kind, const MessageArgs& selector,
+                  std::span<const MessageFilter> filters) {
   const auto matches = [&](const MessageFilter& filter) {
     return filter.matches(message.from, message.to, kind);
   };
-  return (wanted.sent_in == 0 || wanted.sent_in == message.cause.value) &&
-         std::ranges::any_of(filters, matches) && has_traits(message.bytes, wanted);
+  return (selector.sent_in == 0 || selector.sent_in == message.cause.value) &&
+         std::ranges::any_of(filters, matches) && matches_message_filters(message.bytes, selector);
 }
 
 /// The numbers of all held messages that match the step, oldest first.
 std::vector<u64> matching_messages(const RunState& run, const Step& step) {
-  const auto& wanted = step.args<MessageArgs>();
+  const auto& selector = step.args<MessageArgs>();
   const std::vector<MessageFilter> filters = filters_of(run, step);
   std::vector<u64> numbers;
   for (const HeldMessage& message : run.world.links().holds().messages()) {
-    if (fits_step(message, message.kind, wanted, filters)) numbers.push_back(message.number);
+    if (matches_step(message, message.kind, selector, filters)) numbers.push_back(message.number);
   }
   return numbers;
 }
 
 /// The matching messages that the step selects.
 std::vector<u64> selected_messages(const RunState& run, const Step& step) {
-  const auto& wanted = step.args<MessageArgs>();
+  const auto& selector = step.args<MessageArgs>();
   std::vector<u64> numbers = matching_messages(run, step);
-  if (wanted.all || numbers.empty()) return numbers;
-  if (wanted.frame != 0) return {find_recorded_message(run, wanted, numbers)};
-  if (wanted.newest) return {numbers.back()};
-  if (wanted.number > numbers.size()) return {};
-  return {numbers[wanted.number - 1]};
+  if (selector.all || numbers.empty()) return numbers;
+  if (selector.frame != 0) return {find_recorded_message(run, selector, numbers)};
+  if (selector.newest) return {numbers.back()};
+  if (selector.number > numbers.size()) return {};
+  return {numbers[selector.number - 1]};
 }
 
-void note_picked(RunState& run, const Step& step, u64 number) {
+void record_selected_message(RunState& run, const Step& step, u64 number) {
   if (!run.scenario->recorded || step.args<MessageArgs>().all) return;
   const std::vector<u64> numbers = matching_messages(run, step);
   const auto place = std::ranges::find(numbers, number) - numbers.begin();
@@ -139,61 +139,67 @@ void note_picked(RunState& run, const Step& step, u64 number) {
                                      .ordinal = picked->ordinal});
 }
 
-std::optional<ParseError> validate_pick(const StepText& text) {
-  const auto& wanted = text.step.args<MessageArgs>();
-  if (auto wrong = validate_traits(text)) return wrong;
-  if (!text.has("number") || !(wanted.all || wanted.newest)) return std::nullopt;
+std::optional<ParseError> validate_message_selector(const StepParseContext& text) {
+  const auto& selector = text.step.args<MessageArgs>();
+  if (auto validate = validate_message_filters(text)) return validate;
+  if (!text.has("number") || !(selector.all || selector.newest)) return std::nullopt;
   return text.error("number",
                     "only one of \"number\", \"newest\" and \"all\" can say which message");
 }
 
 std::string describe_message_step(const RunState&, const Step& step) {
-  const auto& wanted = step.args<MessageArgs>();
+  const auto& selector = step.args<MessageArgs>();
   return fmt::format(
-             "{} {}{}{}{}{}", name_of(step.verb), wanted.type, phrase_traits(wanted),
+             "{} {}{}{}{}{}", name_of(step.verb), selector.type, describe_message_filters(selector),
              step.links.empty() ? "" : " on ", print_links(step),
-             wanted.flipped_bit ? fmt::format(", bit {} flipped", *wanted.flipped_bit) : "") +
-         (wanted.impossible.empty() ? "" : fmt::format(", replaced: {}", wanted.impossible));
+             selector.flipped_bit ? fmt::format(", bit {} flipped", *selector.flipped_bit) : "") +
+         (selector.impossible.empty() ? "" : fmt::format(", replaced: {}", selector.impossible));
 }
 
 bool corrupts_message(const Step& step) {
-  const auto& wanted = step.args<MessageArgs>();
-  return wanted.flipped_bit || !wanted.impossible.empty();
+  const auto& selector = step.args<MessageArgs>();
+  return selector.flipped_bit || !selector.impossible.empty();
 }
 
-FrameCorruption spoiling_of(const MessageArgs& wanted) {
-  return {.flipped = wanted.flipped_bit,
-          .impossible = enum_named<ForgedMessage>(wanted.impossible).value_or(ForgedMessage::none)};
+FrameCorruption corruption_of(const MessageArgs& selector) {
+  return {
+      .flipped = selector.flipped_bit,
+      .impossible = enum_named<ForgedMessage>(selector.impossible).value_or(ForgedMessage::none)};
 }
 
 /// Pipelined commands rely on FIFO connections. So if commands share a client, drop the older
 /// forwarded requests or replies that this message would overtake.
-void lose_overtaken(RunState& run, u64 number) {
-  if (run.last_of_client.upper_bound(0) == run.last_of_client.end()) return;
+void drop_overtaken_messages(RunState& run, u64 number) {
+  if (run.last_operation_by_client.upper_bound(0) == run.last_operation_by_client.end()) return;
   const auto held = run.world.links().holds().messages();
-  const auto taken = std::ranges::find(held, number, &HeldMessage::number);
-  if (taken->kind != wire::Forward::kName && taken->kind != wire::ForwardReply::kName) return;
+  const auto delivered = std::ranges::find(held, number, &HeldMessage::number);
+  if (delivered->kind != wire::Forward::kName && delivered->kind != wire::ForwardReply::kName) {
+    return;
+  }
   std::vector<u64> lost;
-  for (const HeldMessage& older : std::span{held.begin(), taken}) {
-    if (older.from != taken->from || older.to != taken->to || older.kind != taken->kind) continue;
+  for (const HeldMessage& older : std::span{held.begin(), delivered}) {
+    if (older.from != delivered->from || older.to != delivered->to ||
+        older.kind != delivered->kind) {
+      continue;
+    }
     lost.push_back(older.number);
   }
-  for (const u64 each : lost) run.controls().drop(each);
+  for (const u64 lost_number : lost) run.controls().drop(lost_number);
 }
 
-bool do_with_messages(RunState& run, const Step& step) {
+bool do_deliver_or_drop(RunState& run, const Step& step) {
   const std::vector<u64> numbers = selected_messages(run, step);
   if (numbers.empty()) {
     return run.mistake(step, fmt::format("no such message waits: {}", step_story_line(run, step)));
   }
-  note_picked(run, step, numbers.front());
+  record_selected_message(run, step, numbers.front());
   for (const u64 number : numbers) {
     if (step.verb == Verb::drop) {
       run.controls().drop(number);
     } else {
-      lose_overtaken(run, number);
+      drop_overtaken_messages(run, number);
       run.controls().deliver(number, step.verb == Verb::duplicate,
-                             spoiling_of(step.args<MessageArgs>()));
+                             corruption_of(step.args<MessageArgs>()));
     }
   }
   return true;
@@ -203,11 +209,13 @@ bool do_with_messages(RunState& run, const Step& step) {
 bool do_exchange(RunState& run, const Step& step) {
   constexpr int kMessagesMax = 1000;
   const std::vector<NodeId> nodes = nodes_of(run, step);
-  const auto is_among = [&](NodeId node) { return std::ranges::find(nodes, node) != nodes.end(); };
+  const auto participates = [&](NodeId node) {
+    return std::ranges::find(nodes, node) != nodes.end();
+  };
   for (int count = 0; count < kMessagesMax; ++count) {
     const auto held = run.world.links().holds().messages();
     const auto next = std::ranges::find_if(held, [&](const HeldMessage& message) {
-      return is_among(message.from) && is_among(message.to);
+      return participates(message.from) && participates(message.to);
     });
     if (next == held.end()) {
       return count > 0 || run.mistake(step, "no message waits between these nodes");
@@ -226,15 +234,15 @@ bool do_hold(RunState& run, const Step& step) {
 
 /// Skips corrupted messages, because holding one would undo the corruption.
 bool do_intercept(RunState& run, const Step& step) {
-  const auto& wanted = step.args<MessageArgs>();
+  const auto& selector = step.args<MessageArgs>();
   const std::vector<MessageFilter> filters = filters_of(run, step);
   u64 count = 0;
   for (const Pending& pending : run.world.schedule().in_order()) {
     if (pending.kind != EventKind::datagram) continue;
     const Message& message = run.world.links().network().message(pending.argument);
     if (message.lost || message.damaged || message.impossible != ForgedMessage::none) continue;
-    if (!fits_step(message, frame_name(message.bytes), wanted, filters)) continue;
-    if (++count < wanted.number) continue;
+    if (!matches_step(message, frame_name(message.bytes), selector, filters)) continue;
+    if (++count < selector.number) continue;
     run.change().links().intercept(pending.argument);
     return true;
   }
@@ -268,46 +276,47 @@ bool do_notify_stream(RunState& run, const Step& step) {
   return true;
 }
 
-constexpr std::array kVerbsOfMessages{
+constexpr std::array kMessageVerbs{
     verb_row<RequestArgs>(Verb::propose, "propose", kScalars, do_propose,
                           "A client sends this command: [\"SET\", \"x\", 1]",
                           {.value = field<&RequestArgs::command>,
-                           .may_have = {"to", "as", "client"},
-                           .wrong = validate_proposal}),
+                           .optional_keys = {"to", "as", "client"},
+                           .validate = validate_proposal}),
     verb_row<RequestArgs>(
         Verb::give_up, "give_up", kText, do_give_up,
         "The client that sent the proposal of this name waits no longer and disconnects",
         {.value = field<&RequestArgs::name>,
-         .wrong = validate_give_up,
-         .tell =
+         .validate = validate_give_up,
+         .describe_step =
              [](const RunState&, const Step& step) {
                return fmt::format("the client of {} gives up", step.args<RequestArgs>().name);
              }}),
-    verb_row<MessageArgs>(Verb::deliver, "deliver", kMessage, do_with_messages,
-                          "The oldest waiting message of this type arrives now",
-                          {.value = field<&MessageArgs::type>,
-                           .may_have = {"link", "newest", "all", "number", "flip", "impossible",
-                                        "term", "last_entry", "entries", "granted", "sent_in"},
-                           .wrong = validate_pick,
-                           .is_fault = corrupts_message,
-                           .tell = describe_message_step}),
-    verb_row<MessageArgs>(Verb::drop, "drop", kMessage, do_with_messages,
+    verb_row<MessageArgs>(
+        Verb::deliver, "deliver", kMessage, do_deliver_or_drop,
+        "The oldest waiting message of this type arrives now",
+        {.value = field<&MessageArgs::type>,
+         .optional_keys = {"link", "newest", "all", "number", "flip", "impossible", "term",
+                           "last_entry", "entries", "granted", "sent_in"},
+         .validate = validate_message_selector,
+         .is_fault = corrupts_message,
+         .describe_step = describe_message_step}),
+    verb_row<MessageArgs>(Verb::drop, "drop", kMessage, do_deliver_or_drop,
                           "The oldest waiting message of this type is lost",
                           {.value = field<&MessageArgs::type>,
-                           .may_have = {"link", "newest", "all", "number", "term", "last_entry",
-                                        "entries", "granted", "sent_in"},
-                           .wrong = validate_pick,
+                           .optional_keys = {"link", "newest", "all", "number", "term",
+                                             "last_entry", "entries", "granted", "sent_in"},
+                           .validate = validate_message_selector,
                            .is_fault = always,
-                           .tell = describe_message_step}),
+                           .describe_step = describe_message_step}),
     verb_row<MessageArgs>(
-        Verb::duplicate, "duplicate", kMessage, do_with_messages,
+        Verb::duplicate, "duplicate", kMessage, do_deliver_or_drop,
         "The oldest waiting message of this type arrives now, and a copy of it waits",
         {.value = field<&MessageArgs::type>,
-         .may_have = {"link", "newest", "all", "number", "flip", "impossible", "term", "last_entry",
-                      "entries", "granted", "sent_in"},
-         .wrong = validate_pick,
+         .optional_keys = {"link", "newest", "all", "number", "flip", "impossible", "term",
+                           "last_entry", "entries", "granted", "sent_in"},
+         .validate = validate_message_selector,
          .is_fault = always,
-         .tell = describe_message_step}),
+         .describe_step = describe_message_step}),
     verb_row(
         Verb::exchange, "exchange", kNodes, do_exchange,
         "Delivers held messages between these nodes, including newly sent ones, until none is left",
@@ -315,21 +324,21 @@ constexpr std::array kVerbsOfMessages{
     verb_row<MessageArgs>(Verb::hold, "hold", kMessage, do_hold,
                           "Holds messages of this type from now on",
                           {.value = field<&MessageArgs::type>,
-                           .may_have = {"link"},
-                           .tell = describe_message_step,
+                           .optional_keys = {"link"},
+                           .describe_step = describe_message_step,
                            .needs_effect = true}),
     verb_row<MessageArgs>(
         Verb::intercept, "intercept", kMessage, do_intercept,
         "Of the datagrams of this type that are in flight, the next to arrive is held",
         {.value = field<&MessageArgs::type>,
-         .may_have = {"link", "number", "term", "last_entry", "entries", "granted", "sent_in"},
-         .wrong = validate_pick,
-         .tell = describe_message_step}),
+         .optional_keys = {"link", "number", "term", "last_entry", "entries", "granted", "sent_in"},
+         .validate = validate_message_selector,
+         .describe_step = describe_message_step}),
     verb_row<MessageArgs>(Verb::release, "release", kMessage, do_release,
                           "Stops holding messages of this type, and delivers the held ones",
                           {.value = field<&MessageArgs::type>,
-                           .may_have = {"link"},
-                           .tell = describe_message_step,
+                           .optional_keys = {"link"},
+                           .describe_step = describe_message_step,
                            .needs_effect = true}),
     verb_row(Verb::stream_up, "stream_up", kLinks, do_notify_stream,
              "Notifies the second node that its stream to the first is up; if there is no stream, "
@@ -343,6 +352,6 @@ constexpr std::array kVerbsOfMessages{
 
 }  // namespace
 
-std::span<const VerbRow> verbs_of_messages() { return kVerbsOfMessages; }
+std::span<const VerbRow> message_verb_rows() { return kMessageVerbs; }
 
 }  // namespace snowflk::sim::scenario

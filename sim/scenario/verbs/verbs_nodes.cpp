@@ -13,7 +13,7 @@ namespace {
 
 // ---- Crashes ----------------------------------------------------------------------------------
 
-Unsynced unsynced_of(const CrashArgs& crash) {
+Unsynced unsynced_policy(const CrashArgs& crash) {
   if (!crash.keep.empty()) return Unsynced::chosen;
   return enum_named<Unsynced>(crash.unsynced).value_or(Unsynced::drawn);
 }
@@ -26,23 +26,23 @@ u8 in_flight_lanes(const CrashArgs& crash) {
 
 void crash_now(RunState& run, const CrashArgs& crash, NodeId node, CrashKind kind) {
   if (crash.keep.empty()) {
-    run.controls().crash(node, kind, unsynced_of(crash), false, in_flight_lanes(crash));
+    run.controls().crash(node, kind, unsynced_policy(crash), false, in_flight_lanes(crash));
   } else {
     run.controls().power_cut(node, crash.keep);
   }
 }
 
 /// Arms a crash that fires at the step's trigger, such as "before sync".
-void crash_later(RunState& run, const Step& step, NodeId node, CrashKind kind) {
+void arm_deferred_crash(RunState& run, const Step& step, NodeId node, CrashKind kind) {
   const auto& crash = step.args<CrashArgs>();
   const CrashTrigger trap{.node = node,
                           .effect = crash.trigger.substr(crash.trigger.find(' ') + 1),
                           .before = crash.trigger.starts_with("before"),
                           .crash = kind,
-                          .unsynced = unsynced_of(crash),
+                          .unsynced = unsynced_policy(crash),
                           .kept = crash.keep};
   run.controls().arm_crash_trigger(trap);
-  run.orders.push_back({.step = &step, .node = node, .trap = trap});
+  run.deferred_faults.push_back({.step = &step, .node = node, .trap = trap});
 }
 
 bool do_crash(RunState& run, const Step& step) {
@@ -51,10 +51,10 @@ bool do_crash(RunState& run, const Step& step) {
     const bool is_down =
         !step.is_deferred_crash() && kind == CrashKind::process && !run.world.is_up(node);
     if (is_down && !step.all_nodes &&
-        !run.has_no_effect(step, run.bindings.print(node) + " is down already")) {
+        !run.report_no_effect(step, run.bindings.print(node) + " is down already")) {
       return false;
     }
-    step.is_deferred_crash() ? crash_later(run, step, node, kind)
+    step.is_deferred_crash() ? arm_deferred_crash(run, step, node, kind)
                              : crash_now(run, step.args<CrashArgs>(), node, kind);
   }
   return true;
@@ -67,16 +67,16 @@ std::string describe_crash_step(const RunState& run, const Step& step) {
   if (crash.trigger.empty()) {
     return fmt::format("{} now: {}", process ? "killed" : "power is cut", print_nodes(run, step));
   }
-  const auto blank = crash.trigger.find(' ');
+  const auto space_pos = crash.trigger.find(' ');
   return fmt::format("{} {} its next {}: {}", process ? "will be killed" : "power will be cut",
-                     crash.trigger.substr(0, blank), crash.trigger.substr(blank + 1),
+                     crash.trigger.substr(0, space_pos), crash.trigger.substr(space_pos + 1),
                      print_nodes(run, step));
 }
 
 bool do_upgrade(RunState& run, const Step& step) {
   const auto& crash = step.args<CrashArgs>();
   // A world's initial version is not recorded in the log, so nodes could not reject an older one.
-  if (form_of(*run.scenario) > 1 && crash.version < first_version(run.world.options())) {
+  if (format_version_of(*run.scenario) > 1 && crash.version < first_version(run.world.options())) {
     return run.mistake(step, "the cluster never ran this version: begin with it in \"versions\"");
   }
   for (const NodeId node : nodes_of(run, step)) {
@@ -101,14 +101,14 @@ std::string_view process_state_error(const World& world, Verb verb, NodeId node)
 }
 
 /// "all" skips nodes in the wrong state. Naming such a node explicitly is a script error.
-bool do_process(RunState& run, const Step& step) {
+bool do_process_control(RunState& run, const Step& step) {
   for (const NodeId node : nodes_of(run, step)) {
-    const std::string_view why = process_state_error(run.world, step.verb, node);
-    if (!why.empty() && !step.all_nodes) {
-      return run.mistake(step, fmt::format("{} {}", run.bindings.print(node), why));
+    const std::string_view reason = process_state_error(run.world, step.verb, node);
+    if (!reason.empty() && !step.all_nodes) {
+      return run.mistake(step, fmt::format("{} {}", run.bindings.print(node), reason));
     }
-    if (!why.empty()) continue;
-    if (step.verb == Verb::stop) run.controls().give(node, ScriptedInput::stop);
+    if (!reason.empty()) continue;
+    if (step.verb == Verb::stop) run.controls().inject_input(node, ScriptedInput::stop);
     if (step.verb == Verb::restart) {
       const auto& restart = step.args<RestartArgs>();
       if (restart.wrong_members && !run.world.host(node).knows_members()) run.exceeds_model = true;
@@ -123,7 +123,7 @@ bool do_process(RunState& run, const Step& step) {
 // ---- Permanent faults ----
 
 /// A node can have only one permanent fault.
-bool do_leave_out(RunState& run, const Step& step) {
+bool do_permanent_fault(RunState& run, const Step& step) {
   const auto fault = enum_named<PermanentFault>(step.args<LeaveOutArgs>().fault);
   SNOWFLK_ASSERT(fault.has_value());  // The parser rejects other words.
   for (const NodeId node : nodes_of(run, step)) {
@@ -137,7 +137,7 @@ bool do_leave_out(RunState& run, const Step& step) {
   return true;
 }
 
-std::string describe_leave_out_step(const RunState& run, const Step& step) {
+std::string describe_permanent_fault(const RunState& run, const Step& step) {
   return fmt::format("permanent fault, {}: {}", step.args<LeaveOutArgs>().fault,
                      print_nodes(run, step));
 }
@@ -172,21 +172,21 @@ bool do_campaign(RunState& run, const Step& step) {
   };
   if (!step.args<CampaignArgs>().pre_vote) {
     if (role == "leader") return run.mistake(step, run.bindings.print(node) + " leads already");
-    run.controls().give(node, ScriptedInput::campaign);
+    run.controls().inject_input(node, ScriptedInput::campaign);
     return run.settle() && report_campaign_outcome();
   }
   // Fire timers repeatedly, because others may be due before the election or heartbeat timer.
-  const bool leads = role == "leader";
+  const bool was_leader = role == "leader";
   const auto heartbeat = [&] {
     const Host& host = run.world.host(node);
     return host.node->raft() != nullptr ? host.node->raft()->heartbeat_deadline() : host.deadline;
   };
   const Instant next = heartbeat();
   for (int at = 0; at < kDeadlinesMax && run.tally.elections_started(node) == before; ++at) {
-    run.controls().pass_deadline(node);
+    run.controls().fire_next_timer(node);
     if (!run.settle()) return false;
-    if (leads != (role_of(run.world, node) == "leader")) return true;
-    if (leads && heartbeat() != next) return true;
+    if (was_leader != (role_of(run.world, node) == "leader")) return true;
+    if (was_leader && heartbeat() != next) return true;
   }
   return report_campaign_outcome();
 }
@@ -195,10 +195,10 @@ bool do_compact(RunState& run, const Step& step) {
   const auto& compact = step.args<CompactArgs>();
   for (const NodeId node : nodes_of(run, step)) {
     if (step.all_nodes && (!run.world.is_up(node) || !run.world.members().has(node))) continue;
-    const std::string_view why = run.world.system().obstacle(run, step, node);
-    if (why.empty()) {
-      run.controls().give(node, ScriptedInput::compact, LogIndex{compact.up_to});
-    } else if (!run.mistake(step, fmt::format("{} {}", run.bindings.print(node), why))) {
+    const std::string_view reason = run.world.system().obstacle(run, step, node);
+    if (reason.empty()) {
+      run.controls().inject_input(node, ScriptedInput::compact, LogIndex{compact.up_to});
+    } else if (!run.mistake(step, fmt::format("{} {}", run.bindings.print(node), reason))) {
       return false;
     }
     if (!run.settle()) return false;
@@ -218,7 +218,7 @@ bool do_wake(RunState& run, const Step& step) {
   return run.world.system().wake(run, step, node);
 }
 
-Duration jump_of(const ClockArgs& clock) {
+Duration clock_jump_duration(const ClockArgs& clock) {
   return Duration{clock.jump_ms * kNanosecondsPerMs + clock.jump_ns};
 }
 
@@ -231,7 +231,7 @@ bool do_clock(RunState& run, const Step& step) {
   } else if (step.verb == Verb::advance) {
     run.controls().advance_clock(node, clock.advance);
   } else {
-    run.controls().jump_clock(node, jump_of(clock));
+    run.controls().jump_clock(node, clock_jump_duration(clock));
   }
   return true;
 }
@@ -248,74 +248,83 @@ std::string describe_clock_step(const RunState& run, const Step& step) {
                        print_nodes(run, step));
   }
   return fmt::format("the wall clock of {} jumps by {}", print_nodes(run, step),
-                     snowflk::print(jump_of(clock)));
+                     snowflk::print(clock_jump_duration(clock)));
 }
 
-constexpr std::array kVerbsOfProcesses{
+constexpr std::array kProcessVerbs{
     verb_row<CrashArgs>(Verb::crash, "crash", kNodes, do_crash,
                         "Kills these processes; what is in the page cache survives",
-                        {.may_have = {"at", "under_way"},
+                        {.optional_keys = {"at", "under_way"},
                          .is_fault = always,
-                         .tell = describe_crash_step,
+                         .describe_step = describe_crash_step,
                          .needs_effect = true}),
     verb_row<CrashArgs>(Verb::power_cut, "power_cut", kNodes, do_crash,
                         "Cuts the power of these machines; unsynced data may be lost",
-                        {.may_have = {"at", "unsynced", "keep", "under_way"},
+                        {.optional_keys = {"at", "unsynced", "keep", "under_way"},
                          .is_fault = always,
-                         .tell = describe_crash_step}),
-    verb_row(Verb::stop, "stop", kNodes, do_process,
+                         .describe_step = describe_crash_step}),
+    verb_row(Verb::stop, "stop", kNodes, do_process_control,
              "Tells these nodes to shut down gracefully, as SIGTERM does: a leader steps down, and "
              "a node "
              "goes down once its clients are answered and its data is durable",
              {.is_fault = always, .needs_effect = true}),
-    verb_row<RestartArgs>(
-        Verb::restart, "restart", kNodes, do_process,
-        "Starts these nodes again; \"all\": all that are down",
-        {.may_have = {"bootstrap", "wrong_members"}, .story = "restart", .needs_effect = true}),
-    verb_row(Verb::pause, "pause", kNodes, do_process, "Pauses these processes, as SIGSTOP does",
+    verb_row<RestartArgs>(Verb::restart, "restart", kNodes, do_process_control,
+                          "Starts these nodes again; \"all\": all that are down",
+                          {.optional_keys = {"bootstrap", "wrong_members"},
+                           .story = "restart",
+                           .needs_effect = true}),
+    verb_row(Verb::pause, "pause", kNodes, do_process_control,
+             "Pauses these processes, as SIGSTOP does",
              {.is_fault = always, .story = "pause", .needs_effect = true}),
-    verb_row(Verb::resume, "resume", kNodes, do_process, "Resumes these paused processes",
+    verb_row(Verb::resume, "resume", kNodes, do_process_control, "Resumes these paused processes",
              {.story = "resume", .needs_effect = true}),
 };
 
-constexpr std::array kVerbsOfNodes{
-    verb_row<LeaveOutArgs>(Verb::leave_out, "leave_out", kNodes, do_leave_out,
-                           "These nodes get a permanent fault: it is never healed, and "
-                           "the others must converge without them",
-                           {.needs = {"how"}, .is_fault = always, .tell = describe_leave_out_step}),
+constexpr std::array kNodeVerbs{
+    verb_row<LeaveOutArgs>(
+        Verb::leave_out, "leave_out", kNodes, do_permanent_fault,
+        "These nodes get a permanent fault: it is never healed, and "
+        "the others must converge without them",
+        {.needs = {"how"}, .is_fault = always, .describe_step = describe_permanent_fault}),
     verb_row<CrashArgs>(Verb::upgrade, "upgrade", kNodes, do_upgrade,
                         "Kills these processes; they start again in another version",
-                        {.needs = {"version"}, .may_have = {"under_way"}, .is_fault = always}),
-    verb_row<CampaignArgs>(Verb::campaign, "campaign", kNode, do_campaign,
-                           "The election timeout of this node passes: it starts an election. A "
-                           "leader sends heartbeats instead",
-                           {.may_have = {"pre_vote"}, .tell = describe_campaign_step}),
-    verb_row<CompactArgs>(Verb::compact, "compact", kNodes, do_compact,
-                          "These nodes take a snapshot now, and merge every file with dead "
-                          "records, as snowflk merge does",
-                          {.may_have = {"up_to"}, .story = "told to merge", .needs_effect = true}),
+                        {.needs = {"version"}, .optional_keys = {"under_way"}, .is_fault = always}),
+    verb_row<CampaignArgs>(
+        Verb::campaign, "campaign", kNode, do_campaign,
+        "The election timeout of this node passes: it starts an election. A "
+        "leader sends heartbeats instead",
+        {.optional_keys = {"pre_vote"}, .describe_step = describe_campaign_step}),
+    verb_row<CompactArgs>(
+        Verb::compact, "compact", kNodes, do_compact,
+        "These nodes take a snapshot now, and merge every file with dead "
+        "records, as snowflk merge does",
+        {.optional_keys = {"up_to"}, .story = "told to merge", .needs_effect = true}),
     verb_row<WakeArgs>(Verb::wake, "wake", kNode, do_wake,
                        "Fires this node's next timer, of whatever kind",
                        {.story = "next deadline passes", .needs_effect = true}),
-    verb_row<ClockArgs>(
-        Verb::drift, "drift", kNode, do_clock,
-        "The clock of this node runs at another rate from now on",
-        {.needs = {"ppm"}, .is_fault = always, .tell = describe_clock_step, .needs_effect = true}),
+    verb_row<ClockArgs>(Verb::drift, "drift", kNode, do_clock,
+                        "The clock of this node runs at another rate from now on",
+                        {.needs = {"ppm"},
+                         .is_fault = always,
+                         .describe_step = describe_clock_step,
+                         .needs_effect = true}),
     verb_row<ClockArgs>(Verb::jump, "jump", kNode, do_clock, "The wall clock of this node jumps",
                         {.needs = {"ms"},
-                         .may_have = {"ns"},
+                         .optional_keys = {"ns"},
                          .is_fault = always,
-                         .tell = describe_clock_step,
+                         .describe_step = describe_clock_step,
                          .needs_effect = true}),
-    verb_row<ClockArgs>(
-        Verb::advance, "advance", kNode, do_clock,
-        "Time passes on this node alone: both of its clocks go forward",
-        {.needs = {"by"}, .is_fault = always, .tell = describe_clock_step, .needs_effect = true}),
+    verb_row<ClockArgs>(Verb::advance, "advance", kNode, do_clock,
+                        "Time passes on this node alone: both of its clocks go forward",
+                        {.needs = {"by"},
+                         .is_fault = always,
+                         .describe_step = describe_clock_step,
+                         .needs_effect = true}),
 };
 
 }  // namespace
 
-std::span<const VerbRow> verbs_of_processes() { return kVerbsOfProcesses; }
-std::span<const VerbRow> verbs_of_nodes() { return kVerbsOfNodes; }
+std::span<const VerbRow> process_verb_rows() { return kProcessVerbs; }
+std::span<const VerbRow> node_verb_rows() { return kNodeVerbs; }
 
 }  // namespace snowflk::sim::scenario

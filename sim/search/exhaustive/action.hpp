@@ -19,7 +19,8 @@ enum class ActionKind : u8 {
   drop,                    // the network drops the oldest message from `other` to `node`
   duplicate,               // like deliver, but a copy stays on the link
   overtake,                // like deliver, but takes the message at `position`
-  // The leader `node` changes the membership of the nodes in the mask `asked`; see `changed()`.
+  // The leader `node` changes the membership of the nodes in the mask `asked`; see
+  // `advance_membership()`.
   change,
 };
 
@@ -51,7 +52,7 @@ struct Action {
 static_assert(kNodesMax <= 5);
 static_assert(kLinkMax <= 15);
 
-/// Sets `into` to all actions that are possible in `world`, in a fixed order.
-void actions_of(const ModelState& world, const Bounds& bounds, std::vector<Action>& into);
+/// Sets `out` to all actions that are possible in `world`, in a fixed order.
+void enabled_actions(const ModelState& world, const Bounds& bounds, std::vector<Action>& out);
 
 }  // namespace snowflk::sim::exhaustive

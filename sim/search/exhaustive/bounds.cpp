@@ -10,8 +10,8 @@ namespace {
 struct Range {
   std::string_view name;
   u32 value;
-  u32 least;
-  u32 most;
+  u32 minimum;
+  u32 maximum;
 };
 
 std::array<Range, 9> ranges_of(const Bounds& b) {
@@ -27,8 +27,8 @@ std::array<Range, 9> ranges_of(const Bounds& b) {
 }
 
 std::optional<std::string> range_error(const Range& range) {
-  if (range.value >= range.least && range.value <= range.most) return std::nullopt;
-  return fmt::format("{}: expected {} to {}, found {}", range.name, range.least, range.most,
+  if (range.value >= range.minimum && range.value <= range.maximum) return std::nullopt;
+  return fmt::format("{}: expected {} to {}, found {}", range.name, range.minimum, range.maximum,
                      range.value);
 }
 
@@ -36,9 +36,9 @@ std::optional<std::string> range_error(const Range& range) {
 
 std::optional<std::string> validate_bounds(const Bounds& bounds) {
   for (const Range& range : ranges_of(bounds)) {
-    if (auto why = range_error(range)) return why;
+    if (auto error = range_error(range)) return error;
   }
-  if (auto why = range_error({"changes", bounds.changes, 0, kChangesMax})) return why;
+  if (auto error = range_error({"changes", bounds.changes, 0, kChangesMax})) return error;
   if (bounds.changes == 0 && (bounds.joining_nodes != 0 || !bounds.joint_changes)) {
     return "changes: must be at least 1 with newcomers (joining nodes) or single-server changes";
   }
@@ -54,7 +54,8 @@ std::string print(const Bounds& bounds) {
     text += fmt::format("changes={} newcomers={} joint={} ", bounds.changes,
                         u32{bounds.joining_nodes}, bounds.joint_changes ? "yes" : "no");
   }
-  return text + fmt::format("old_messages={} symmetry={}", bounds.old_messages ? "yes" : "no",
+  return text + fmt::format("old_messages={} symmetry={}",
+                            bounds.delivers_stale_messages ? "yes" : "no",
                             bounds.symmetry ? "yes" : "no");
 }
 

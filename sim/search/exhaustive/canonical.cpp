@@ -13,7 +13,7 @@ using raft::Role;
 /// Packs two numbers into one; `low` is below 2^shift.
 constexpr u32 pack_bits(u32 low, u32 shift, u32 high) { return low | high << shift; }
 
-u64 relation(u8 other, u8 self) {
+u64 relation_to_self(u8 other, u8 self) {
   if (other == kNobody) return 0;
   return other == self ? 1 : 2;
 }
@@ -34,8 +34,8 @@ u64 signature(const ModelState& world, u8 nodes, u8 id) {
   u64 sum = 0;
   const auto add = [&](u64 word) { sum = mix64(sum + word + 0x9e3779b97f4a7c15ULL); };
   add(u64{node.down} | u64{node.crashes} << 8U | u64{node.has_unsynced} << 16U |
-      u64{node.role} << 24U | relation(node.now.vote, id) << 32U |
-      relation(node.leader_of_term, id) << 40U);
+      u64{node.role} << 24U | relation_to_self(node.now.vote, id) << 32U |
+      relation_to_self(node.leader_of_term, id) << 40U);
   add(u64{node.now.term} | u64{node.now.log.size} << 8U | u64{node.commit} << 16U);
   for (const u8 entry : node.now.log) add(entry);
   u64 in = 0;
@@ -55,7 +55,7 @@ using Signatures = std::array<u64, kNodesMax>;
 
 /// Advances to the next ordering with ascending signatures, by permuting nodes whose signatures are
 /// equal. Returns false after the last one.
-bool next_order(Order& order, u8 nodes, const Signatures& signatures) {
+bool next_node_order(NodePermutation& order, u8 nodes, const Signatures& signatures) {
   const auto end = order.begin() + nodes;
   for (auto from = order.begin(); from != end;) {
     auto to = from;
@@ -69,7 +69,7 @@ bool next_order(Order& order, u8 nodes, const Signatures& signatures) {
 }  // namespace
 
 void CanonicalEncoder::encode(const ModelState& world) {
-  Order order{};
+  NodePermutation order{};
   Signatures signatures{};
   for (u8 node = 0; node < bounds_.nodes; ++node) {
     order[node] = node;
@@ -80,24 +80,24 @@ void CanonicalEncoder::encode(const ModelState& world) {
   });
   best_.clear();
   do {
-    encode_in(world, order);
+    encode_with_order(world, order);
     if (!best_.empty() && best_ <= bytes_) continue;
     best_.swap(bytes_);
     best_order_ = order;
-  } while (next_order(order, bounds_.nodes, signatures));
+  } while (next_node_order(order, bounds_.nodes, signatures));
 }
 
-void CanonicalEncoder::encode_in(const ModelState& world, const Order& order) {
+void CanonicalEncoder::encode_with_order(const ModelState& world, const NodePermutation& order) {
   order_ = order;
-  for (u8 at = 0; at < bounds_.nodes; ++at) places_[order[at]] = at;
+  for (u8 at = 0; at < bounds_.nodes; ++at) positions_[order[at]] = at;
   bytes_.clear();
   put(pack_bits(world.entries, 4, world.drops));
   put(pack_bits(world.duplicates, 4, world.overtakes));
   put(world.heartbeats);
   if (bounds_.changes > 0) put_configurations(world);
   put_log(world.committed);
-  for (u8 i = 0; i < world.committed.size; ++i) put(world.committed_in[i]);
-  for (u32 term = 1; term <= bounds_.terms; ++term) put(place(world.leader_of[term]));
+  for (u8 i = 0; i < world.committed.size; ++i) put(world.commit_terms[i]);
+  for (u32 term = 1; term <= bounds_.terms; ++term) put(position(world.leader_by_term[term]));
   for (u8 at = 0; at < bounds_.nodes; ++at) put_node(world, order[at]);
   for (u8 from = 0; from < bounds_.nodes; ++from) {
     for (u8 to = 0; to < bounds_.nodes; ++to) {
@@ -111,25 +111,28 @@ void CanonicalEncoder::encode_in(const ModelState& world, const Order& order) {
 
 void CanonicalEncoder::put_configurations(const ModelState& world) {
   put(pack_bits(world.changes, 4, world.configurations.size));
-  for (const ModelConfiguration& each : world.configurations) {
-    for (const u8 part : {each.members, each.voters, each.outgoing}) put_mask(part);
+  for (const ModelConfiguration& configuration : world.configurations) {
+    for (const u8 node_mask :
+         {configuration.members, configuration.voters, configuration.outgoing}) {
+      put_mask(node_mask);
+    }
   }
 }
 
 void CanonicalEncoder::put_mask(u8 nodes) {
-  u32 places = 0;
+  u32 position_mask = 0;
   for (u8 at = 0; at < bounds_.nodes; ++at) {
-    places |= pack_bits(0, at, u32{nodes} >> order_[at] & 1U);
+    position_mask |= pack_bits(0, at, u32{nodes} >> order_[at] & 1U);
   }
-  put(places);
+  put(position_mask);
 }
 
 void CanonicalEncoder::put_node(const ModelState& world, u8 id) {
   const ModelNode& node = world.nodes[id];
   put(pack_bits(pack_bits(node.down, 1, node.has_unsynced), 2,
                 pack_bits(node.role, 2, node.crashes)));
-  put(pack_bits(node.now.term, 5, place(node.now.vote)));
-  put(pack_bits(node.commit, 5, place(node.leader_of_term)));
+  put(pack_bits(node.now.term, 5, position(node.now.vote)));
+  put(pack_bits(node.commit, 5, position(node.leader_of_term)));
   put_log(node.now.log);
   if (role_of(node) == Role::candidate) put_mask(node.votes);
   if (role_of(node) == Role::leader) {
@@ -137,7 +140,7 @@ void CanonicalEncoder::put_node(const ModelState& world, u8 id) {
       const PeerProgress& peer = node.peers[order_[at]];
       put(peer.match);
       if (order_[at] == id) continue;
-      put(pack_bits(pack_bits(peer.next, 6, peer.replicates), 7, peer.probe_sent));
+      put(pack_bits(pack_bits(peer.next, 6, peer.is_replicating), 7, peer.probe_sent));
       put(pack_bits(peer.commit_sent, 5, peer.inflight.size));
       for (const u8 last : peer.inflight) put(last);
     }
@@ -147,10 +150,10 @@ void CanonicalEncoder::put_node(const ModelState& world, u8 id) {
   if (node.has_unsynced != 0) put_persistent(node.stored);
 }
 
-void CanonicalEncoder::put_persistent(const Persistent& held) {
-  put(pack_bits(held.term, 5, place(held.vote)));
-  put(held.commit);
-  put_log(held.log);
+void CanonicalEncoder::put_persistent(const PersistentState& persistent) {
+  put(pack_bits(persistent.term, 5, position(persistent.vote)));
+  put(persistent.commit);
+  put_log(persistent.log);
 }
 
 void CanonicalEncoder::put_log(const ModelLog& log) {
@@ -192,22 +195,24 @@ class Reader {
   std::size_t at_ = 0;
 };
 
-u8 node_at(u32 place) { return place == kEncodedNobody ? kNobody : static_cast<u8>(place); }
+u8 decode_node_id(u32 position) {
+  return position == kEncodedNobody ? kNobody : static_cast<u8>(position);
+}
 
 ModelLog read_log(Reader& in) {
   ModelLog log;
-  for (u8 left = in.next(); left > 0; --left) log.push(in.next());
+  for (u8 remaining = in.next(); remaining > 0; --remaining) log.push(in.next());
   return log;
 }
 
-Persistent read_persistent(Reader& in) {
-  Persistent held;
+PersistentState read_persistent(Reader& in) {
+  PersistentState persistent;
   const u8 first = in.next();
-  held.term = first & 31U;
-  held.vote = node_at(first >> 5U);
-  held.commit = in.next();
-  held.log = read_log(in);
-  return held;
+  persistent.term = first & 31U;
+  persistent.vote = decode_node_id(first >> 5U);
+  persistent.commit = in.next();
+  persistent.log = read_log(in);
+  return persistent;
 }
 
 ModelMessage read_message(Reader& in) {
@@ -238,26 +243,28 @@ void read_peer_progress(Reader& in, u8 nodes, u8 id, ModelNode& node) {
     peer.match = in.next();
     if (at == id) {
       peer.next = static_cast<u8>(peer.match + 1);
-      peer.replicates = peer.match > 0 ? 1 : 0;
+      peer.is_replicating = peer.match > 0 ? 1 : 0;
       continue;
     }
     const u8 next = in.next();
     peer.next = next & 63U;
-    peer.replicates = next >> 6U & 1U;
+    peer.is_replicating = next >> 6U & 1U;
     peer.probe_sent = next >> 7U & 1U;
     const u8 sent = in.next();
     peer.commit_sent = sent & 31U;
-    for (u8 left = sent >> 5U; left > 0; --left) peer.inflight.push(in.next());
+    for (u8 remaining = sent >> 5U; remaining > 0; --remaining) peer.inflight.push(in.next());
   }
 }
 
 void read_configurations(Reader& in, ModelState& world) {
   const u8 counts = in.next();
   world.changes = counts & 15U;
-  for (u8 left = counts >> 4U; left > 0; --left) {
-    ModelConfiguration each;
-    for (u8* part : {&each.members, &each.voters, &each.outgoing}) *part = in.next();
-    world.configurations.push(each);
+  for (u8 remaining = counts >> 4U; remaining > 0; --remaining) {
+    ModelConfiguration configuration;
+    for (u8* node_mask : {&configuration.members, &configuration.voters, &configuration.outgoing}) {
+      *node_mask = in.next();
+    }
+    world.configurations.push(configuration);
   }
 }
 
@@ -269,10 +276,10 @@ void read_node(Reader& in, u8 nodes, u8 id, ModelNode& node) {
   node.crashes = flags >> 4U;
   const u8 term = in.next();
   node.now.term = term & 31U;
-  node.now.vote = node_at(term >> 5U);
+  node.now.vote = decode_node_id(term >> 5U);
   const u8 commit = in.next();
   node.commit = commit & 31U;
-  node.leader_of_term = node_at(commit >> 5U);
+  node.leader_of_term = decode_node_id(commit >> 5U);
   node.now.log = read_log(in);
   if (role_of(node) == Role::candidate) node.votes = in.next();
   if (role_of(node) == Role::leader) {
@@ -303,14 +310,18 @@ void CanonicalEncoder::decode(std::span<const u8> bytes, ModelState& world) cons
   world.joining_nodes = bounds_.joining_nodes;
   if (bounds_.changes > 0) read_configurations(in, world);
   world.committed = read_log(in);
-  for (u8 i = 0; i < world.committed.size; ++i) world.committed_in[i] = in.next();
-  world.leader_of.fill(kNobody);
-  for (u32 term = 1; term <= bounds_.terms; ++term) world.leader_of[term] = node_at(in.next());
+  for (u8 i = 0; i < world.committed.size; ++i) world.commit_terms[i] = in.next();
+  world.leader_by_term.fill(kNobody);
+  for (u32 term = 1; term <= bounds_.terms; ++term) {
+    world.leader_by_term[term] = decode_node_id(in.next());
+  }
   for (u8 id = 0; id < bounds_.nodes; ++id) read_node(in, bounds_.nodes, id, world.nodes[id]);
   for (u8 from = 0; from < bounds_.nodes; ++from) {
     for (u8 to = 0; to < bounds_.nodes; ++to) {
       if (from == to) continue;
-      for (u8 left = in.next(); left > 0; --left) world.links[from][to].push(read_message(in));
+      for (u8 remaining = in.next(); remaining > 0; --remaining) {
+        world.links[from][to].push(read_message(in));
+      }
     }
   }
   SNOWFLK_ASSERT(in.done());

@@ -11,7 +11,7 @@
 namespace snowflk::sim::exhaustive {
 
 /// A permutation of the nodes: order[p] is the node at position p.
-using Order = std::array<u8, kNodesMax>;
+using NodePermutation = std::array<u8, kNodesMax>;
 
 /// The encoding of `kNobody` in a 3-bit node field.
 inline constexpr u8 kEncodedNobody = 7;
@@ -23,27 +23,29 @@ class CanonicalEncoder {
   /// Encodes `world` into bytes(), and sets order() to the node permutation that was used.
   void encode(const ModelState& world);
   [[nodiscard]] const std::vector<u8>& bytes() const { return best_; }
-  [[nodiscard]] const Order& order() const { return best_order_; }
+  [[nodiscard]] const NodePermutation& order() const { return best_order_; }
   /// Decodes `bytes`. Each node's position becomes its id. REQUIRES: `bytes` came from encode().
   void decode(std::span<const u8> bytes, ModelState& world) const;
 
  private:
-  void encode_in(const ModelState& world, const Order& order);
+  void encode_with_order(const ModelState& world, const NodePermutation& order);
   void put_configurations(const ModelState& world);
   void put_mask(u8 nodes);
   void put_node(const ModelState& world, u8 id);
-  void put_persistent(const Persistent& held);
+  void put_persistent(const PersistentState& persistent);
   void put_log(const ModelLog& log);
   void put_message(const ModelMessage& message);
   void put(u32 value) { bytes_.push_back(static_cast<u8>(value)); }
-  [[nodiscard]] u8 place(u8 node) const { return node == kNobody ? kEncodedNobody : places_[node]; }
+  [[nodiscard]] u8 position(u8 node) const {
+    return node == kNobody ? kEncodedNobody : positions_[node];
+  }
 
   Bounds bounds_;
   std::vector<u8> bytes_;
   std::vector<u8> best_;
-  Order order_{};
-  Order places_{};
-  Order best_order_{};
+  NodePermutation order_{};
+  NodePermutation positions_{};
+  NodePermutation best_order_{};
 };
 
 }  // namespace snowflk::sim::exhaustive

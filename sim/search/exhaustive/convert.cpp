@@ -7,26 +7,26 @@
 namespace snowflk::sim::exhaustive {
 
 raft::EntryInfo entry_info(u8 entry) {
-  const raft::EntryKind plain =
+  const raft::EntryKind non_config_kind =
       (entry & 1U) != 0 ? raft::EntryKind::no_op : raft::EntryKind::command;
-  return raft::EntryInfo{
-      .term = Term{term_of_entry(entry)},
-      .size = 0,
-      .kind = configuration_of_entry(entry) != 0 ? raft::EntryKind::configuration : plain};
+  return raft::EntryInfo{.term = Term{term_of_entry(entry)},
+                         .size = 0,
+                         .kind = configuration_of_entry(entry) != 0 ? raft::EntryKind::configuration
+                                                                    : non_config_kind};
 }
 
-raft::Configuration expanded(const ModelConfiguration& configuration) {
+raft::Configuration to_raft_configuration(const ModelConfiguration& configuration) {
   std::vector<raft::Member> members;
   for (u8 id = 0; id < kNodesMax; ++id) {
-    const auto is_in = [&](u32 part) { return (part >> id & 1U) != 0; };
+    const auto is_in = [&](u32 node_mask) { return (node_mask >> id & 1U) != 0; };
     if (!is_in(configuration.members)) continue;
     members.push_back({.id = node_id(id),
                        .is_voter = is_in(configuration.voters),
                        .is_outgoing = is_in(configuration.outgoing)});
   }
-  auto made = raft::Configuration::of(std::move(members), NodeId{kNodesMax});
-  SNOWFLK_ASSERT(made.has_value());
-  return *std::move(made);
+  auto converted = raft::Configuration::of(std::move(members), NodeId{kNodesMax});
+  SNOWFLK_ASSERT(converted.has_value());
+  return *std::move(converted);
 }
 
 ModelMessage to_model(const raft::Message& message, const ModelLog& log) {
@@ -65,7 +65,7 @@ ModelMessage to_model(const raft::Message& message, const ModelLog& log) {
   return out;
 }
 
-raft::Message message_of(const ModelMessage& m) {
+raft::Message to_raft_message(const ModelMessage& m) {
   const Term term{m.term};
   switch (m.kind) {
     case MessageKind::request_vote:
@@ -97,7 +97,7 @@ raft::Progress progress_of(const PeerProgress& peer) {
   progress.next_index = LogIndex{peer.next};
   progress.match_index = LogIndex{peer.match};
   progress.state =
-      peer.replicates != 0 ? raft::ProgressState::replicate : raft::ProgressState::probe;
+      peer.is_replicating != 0 ? raft::ProgressState::replicate : raft::ProgressState::probe;
   progress.probe_sent = peer.probe_sent != 0;
   progress.commit_sent = LogIndex{peer.commit_sent};
   for (const u8 last : peer.inflight) progress.inflight.add(LogIndex{last}, 0);
@@ -105,12 +105,13 @@ raft::Progress progress_of(const PeerProgress& peer) {
 }
 
 PeerProgress peer_progress_of(const raft::Progress& progress) {
-  PeerProgress peer{.next = to_model(progress.next_index),
-                    .match = to_model(progress.match_index),
-                    .commit_sent = to_model(progress.commit_sent),
-                    .replicates = progress.state == raft::ProgressState::replicate ? u8{1} : u8{0},
-                    .probe_sent = progress.probe_sent ? u8{1} : u8{0},
-                    .inflight = {}};
+  PeerProgress peer{
+      .next = to_model(progress.next_index),
+      .match = to_model(progress.match_index),
+      .commit_sent = to_model(progress.commit_sent),
+      .is_replicating = progress.state == raft::ProgressState::replicate ? u8{1} : u8{0},
+      .probe_sent = progress.probe_sent ? u8{1} : u8{0},
+      .inflight = {}};
   for (std::size_t i = 0; i < progress.inflight.count(); ++i) {
     peer.inflight.push(to_model(progress.inflight.last_of(i)));
   }
@@ -118,40 +119,41 @@ PeerProgress peer_progress_of(const raft::Progress& progress) {
 }
 
 /// Returns the 1-based index of `configuration` in `world.configurations`, adding it if it is new.
-u32 number_in(ModelState& world, const raft::Configuration& configuration) {
-  ModelConfiguration made;
+u32 intern_configuration(ModelState& world, const raft::Configuration& configuration) {
+  ModelConfiguration converted;
   for (const raft::Member& member : configuration.members()) {
     const u8 id = to_model(member.id);
     SNOWFLK_ASSERT(id < kNodesMax);
     const auto bit = static_cast<u8>(1U << id);
-    made.members |= bit;
-    if (member.is_voter) made.voters |= bit;
-    if (member.is_outgoing) made.outgoing |= bit;
+    converted.members |= bit;
+    if (member.is_voter) converted.voters |= bit;
+    if (member.is_outgoing) converted.outgoing |= bit;
   }
   auto& known = world.configurations;
-  const auto place = static_cast<u32>(std::ranges::find(known, made) - known.begin());
-  SNOWFLK_ASSERT(place < kConfigurationsMax);
-  if (place == known.size) known.push(made);
-  return place + 1;
+  const auto position = static_cast<u32>(std::ranges::find(known, converted) - known.begin());
+  SNOWFLK_ASSERT(position < kConfigurationsMax);
+  if (position == known.size) known.push(converted);
+  return position + 1;
 }
 
 ModelLog to_model_log(const raft::Log& log, ModelState& world) {
   SNOWFLK_ASSERT(log.last_index().value <= kLogMax);
-  ModelLog made;
+  ModelLog converted;
   for (const raft::EntryInfo& entry : log.entries_from(LogIndex{1})) {
-    made.push(
+    converted.push(
         static_cast<u8>(entry.term.value * 2 + (entry.kind == raft::EntryKind::no_op ? 1 : 0)));
   }
   for (const raft::Configured& entry : log.configurations()) {
-    made.at[entry.index.value - 1] |= static_cast<u8>(number_in(world, entry.configuration) << 5U);
+    converted.at[entry.index.value - 1] |=
+        static_cast<u8>(intern_configuration(world, entry.configuration) << 5U);
   }
-  return made;
+  return converted;
 }
 
 }  // namespace
 
 // Raft indexes votes and progress by position in the configuration; the model uses node ids.
-void expand(const ModelState& world, u8 nodes, u8 id, raft::State& state) {
+void load_from_model(const ModelState& world, u8 nodes, u8 id, raft::State& state) {
   const ModelNode& node = world.nodes[id];
   state.hard_state = {.current_term = Term{node.now.term}, .voted_for = node_id(node.now.vote)};
   state.log = raft::Log{};
@@ -159,7 +161,8 @@ void expand(const ModelState& world, u8 nodes, u8 id, raft::State& state) {
     state.log.append(entry_info(entry));
     const u8 number = configuration_of_entry(entry);
     if (number == 0) continue;
-    state.log.configure(state.log.last_index(), expanded(world.configurations.at[number - 1U]));
+    state.log.configure(state.log.last_index(),
+                        to_raft_configuration(world.configurations.at[number - 1U]));
   }
   state.commit_index = LogIndex{node.commit};
   state.role = static_cast<raft::Role>(node.role);
@@ -171,19 +174,20 @@ void expand(const ModelState& world, u8 nodes, u8 id, raft::State& state) {
   for (u32 i = 0; i < nodes; ++i) {
     if ((members >> i & 1U) == 0) continue;
     if ((node.votes >> i & 1U) != 0) state.votes.add(state.progress.size());
-    state.progress.push_back(leads(node) ? progress_of(node.peers[i]) : raft::Progress{});
+    state.progress.push_back(is_leader(node) ? progress_of(node.peers[i]) : raft::Progress{});
   }
 }
 
 bool store_in_model(const raft::State& state, u8 nodes, u8 id, ModelState& world) {
   ModelNode& node = world.nodes[id];
-  const Persistent held{.term = to_model(state.hard_state.current_term),
-                        .vote = to_model(state.hard_state.voted_for),
-                        .commit = to_model(state.commit_index),
-                        .log = to_model_log(state.log, world)};
-  const bool differs = held.term != node.now.term || held.vote != node.now.vote ||
-                       held.log.size != node.now.log.size || held.log.at != node.now.log.at;
-  if (differs) node.now = held;
+  const PersistentState persistent{.term = to_model(state.hard_state.current_term),
+                                   .vote = to_model(state.hard_state.voted_for),
+                                   .commit = to_model(state.commit_index),
+                                   .log = to_model_log(state.log, world)};
+  const bool differs = persistent.term != node.now.term || persistent.vote != node.now.vote ||
+                       persistent.log.size != node.now.log.size ||
+                       persistent.log.at != node.now.log.at;
+  if (differs) node.now = persistent;
   node.commit = to_model(state.commit_index);
   node.role = static_cast<u8>(state.role);
   node.leader = to_model(state.leader);
@@ -191,16 +195,16 @@ bool store_in_model(const raft::State& state, u8 nodes, u8 id, ModelState& world
   node.votes = 0;
   node.peers = {};
   const u32 members = configuration_of(world, nodes, id).members;
-  std::size_t place = 0;
+  std::size_t position = 0;
   for (u32 i = 0; i < nodes; ++i) {
     if ((members >> i & 1U) == 0) continue;
     // Drop a leader's votes: they are no longer needed, and membership changes shift their
     // positions.
-    if (!leads(node) && state.votes.contains(place)) {
+    if (!is_leader(node) && state.votes.contains(position)) {
       node.votes = static_cast<u8>(node.votes | 1U << i);
     }
-    if (leads(node)) node.peers[i] = peer_progress_of(state.progress[place]);
-    place += 1;
+    if (is_leader(node)) node.peers[i] = peer_progress_of(state.progress[position]);
+    position += 1;
   }
   return differs;
 }

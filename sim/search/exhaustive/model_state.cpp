@@ -14,24 +14,24 @@ ModelState empty_world(const Bounds& bounds) {
   world.duplicates = static_cast<u8>(bounds.duplicates);
   world.overtakes = static_cast<u8>(bounds.overtakes);
   world.heartbeats = static_cast<u8>(bounds.heartbeats);
-  world.leader_of.fill(kNobody);
+  world.leader_by_term.fill(kNobody);
   return world;
 }
 
-/// Distributes `left` crashes among the nodes from `node` on, at most `most` to each.
-void distribute_crashes(ModelState world, u8 nodes, u32 node, u32 most, u32 left,
-                        std::vector<ModelState>& into) {
-  if (left == 0) return into.push_back(world);
+/// Distributes `remaining` crashes among the nodes from `node` on, at most `per_node_max` to each.
+void distribute_crashes(ModelState world, u8 nodes, u32 node, u32 per_node_max, u32 remaining,
+                        std::vector<ModelState>& out) {
+  if (remaining == 0) return out.push_back(world);
   if (node == nodes) return;
   const u32 initial_members = u32{nodes} - world.joining_nodes;
   if (node < initial_members) {
-    distribute_crashes(world, nodes, initial_members, left, left,
-                       into);  // The joining nodes get the rest.
+    distribute_crashes(world, nodes, initial_members, remaining, remaining,
+                       out);  // The joining nodes get the rest.
   }
-  for (u32 share = std::min(most, left); share > 0; --share) {
+  for (u32 share = std::min(per_node_max, remaining); share > 0; --share) {
     world.nodes[node].crashes = static_cast<u8>(share);
-    distribute_crashes(world, nodes, node + 1, node + 1 == initial_members ? left : share,
-                       left - share, into);
+    distribute_crashes(world, nodes, node + 1, node + 1 == initial_members ? remaining : share,
+                       remaining - share, out);
   }
 }
 
@@ -47,10 +47,10 @@ ModelConfiguration configuration_at(const ModelState& world, u8 nodes, const Mod
   return {.members = initial_members, .voters = initial_members};
 }
 
-ModelConfiguration changed(const ModelConfiguration& from, u8 moved) {
-  const u32 removed = u32{moved} & from.voters;
-  return {.members = static_cast<u8>((u32{from.members} | moved) & ~removed),
-          .voters = static_cast<u8>(from.voters ^ (u32{moved} & from.members))};
+ModelConfiguration advance_membership(const ModelConfiguration& from, u8 changed_nodes) {
+  const u32 removed = u32{changed_nodes} & from.voters;
+  return {.members = static_cast<u8>((u32{from.members} | changed_nodes) & ~removed),
+          .voters = static_cast<u8>(from.voters ^ (u32{changed_nodes} & from.members))};
 }
 
 std::vector<ModelState> initial_states(const Bounds& bounds) {

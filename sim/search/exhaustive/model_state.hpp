@@ -33,11 +33,11 @@ struct InlineVector {
     for (std::size_t i = position; i + 1 < size; ++i) at[i] = at[i + 1];
     size = static_cast<u8>(size - 1);
   }
-  template <class Unwanted>
-  void remove_if(Unwanted unwanted) {
+  template <class Predicate>
+  void remove_if(Predicate should_remove) {
     u8 kept = 0;
     for (u8 i = 0; i < size; ++i) {
-      if (unwanted(at[i])) continue;
+      if (should_remove(at[i])) continue;
       if (kept != i) at[kept] = at[i];
       kept = static_cast<u8>(kept + 1);
     }
@@ -66,8 +66,8 @@ struct ModelConfiguration {
 
   [[nodiscard]] u32 voting() const { return u32{voters} | outgoing; }
   [[nodiscard]] bool is_majority(u32 nodes) const {
-    const auto has_majority_of = [&](u32 part) {
-      return std::popcount(nodes & part) * 2 > std::popcount(part);
+    const auto has_majority_of = [&](u32 node_mask) {
+      return std::popcount(nodes & node_mask) * 2 > std::popcount(node_mask);
     };
     return has_majority_of(voters) && (outgoing == 0 || has_majority_of(outgoing));
   }
@@ -75,7 +75,7 @@ struct ModelConfiguration {
 };
 
 /// "Persistent state on all servers", and the commit index that was known when it was written.
-struct Persistent {
+struct PersistentState {
   u8 term = 0;
   u8 vote = kNobody;
   u8 commit = 0;
@@ -104,7 +104,7 @@ struct PeerProgress {
   u8 next = 1;
   u8 match = 0;
   u8 commit_sent = 0;
-  u8 replicates = 0;
+  u8 is_replicating = 0;
   u8 probe_sent = 0;
   InlineVector<u8, kInflightMax> inflight;  // last index of each unacknowledged AppendEntries
 };
@@ -118,12 +118,12 @@ struct ModelNode {
   u8 leader = kNobody;
   u8 leader_of_term = kNobody;
   u8 votes = 0;  // bitmask of votes received
-  Persistent now;
-  Persistent stored;
+  PersistentState now;
+  PersistentState stored;
   std::array<PeerProgress, kNodesMax> peers{};  // used only by a leader
 };
 inline raft::Role role_of(const ModelNode& node) { return static_cast<raft::Role>(node.role); }
-inline bool leads(const ModelNode& node) { return role_of(node) == raft::Role::leader; }
+inline bool is_leader(const ModelNode& node) { return role_of(node) == raft::Role::leader; }
 
 struct ModelState {
   std::array<ModelNode, kNodesMax> nodes{};
@@ -143,9 +143,9 @@ struct ModelState {
   u8 heartbeats = 0;
 
   // History variables, used only to check properties.
-  std::array<u8, kTermsMax + 1> leader_of{};  // the leader of each term
+  std::array<u8, kTermsMax + 1> leader_by_term{};  // the leader of each term
   ModelLog committed;
-  std::array<u8, kLogMax> committed_in{};  // by index - 1: the leader's term at the first commit
+  std::array<u8, kLogMax> commit_terms{};  // by index - 1: the leader's term at the first commit
 };
 
 /// Returns the configuration in effect at `index` in `log`.
@@ -155,8 +155,9 @@ inline ModelConfiguration configuration_of(const ModelState& world, u8 nodes, u8
   const ModelLog& log = world.nodes[node].now.log;
   return configuration_at(world, nodes, log, log.size);
 }
-/// Advances each node in the mask `moved` by one stage: non-member, learner, voter, removed.
-ModelConfiguration changed(const ModelConfiguration& from, u8 moved);
+/// Advances each node in the mask `changed_nodes` by one stage: non-member, learner, voter,
+/// removed.
+ModelConfiguration advance_membership(const ModelConfiguration& from, u8 changed_nodes);
 
 /// Returns the initial states: one for each way to distribute the crash budget among the nodes, up
 /// to symmetry among initial members and among joining nodes.

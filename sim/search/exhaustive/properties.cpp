@@ -17,7 +17,7 @@ bool logs_match(const ModelLog& a, const ModelLog& b) {
   return std::equal(a.begin(), a.begin() + index, b.begin());
 }
 
-bool has(const ModelLog& log, u8 index, u8 entry) {
+bool has_entry(const ModelLog& log, u8 index, u8 entry) {
   return index <= log.size && log.at[index - 1U] == entry;
 }
 
@@ -27,7 +27,7 @@ bool has(const ModelLog& log, u8 index, u8 entry) {
 bool stored_on_majority(const ModelState& world, u8 nodes, const ModelLog& log, u8 index) {
   u32 holders = 0;
   for (u32 node = 0; node < nodes; ++node) {
-    if (has(world.nodes[node].stored.log, index, log.at[index - 1U])) holders |= 1U << node;
+    if (has_entry(world.nodes[node].stored.log, index, log.at[index - 1U])) holders |= 1U << node;
   }
   for (u8 at = index; at <= log.size; ++at) {
     if (configuration_at(world, nodes, log, at).is_majority(holders)) return true;
@@ -37,13 +37,13 @@ bool stored_on_majority(const ModelState& world, u8 nodes, const ModelLog& log, 
 
 // "if a server has applied a log entry at a given index to its state machine, no other server will
 // ever apply a different log entry for the same index. §5.4.3"
-std::optional<PropertyViolation> note_commits(ModelState& world, u8 nodes, u8 at) {
+std::optional<PropertyViolation> check_and_record_commits(ModelState& world, u8 nodes, u8 at) {
   const ModelNode& node = world.nodes[at];
   for (u8 index = 1; index <= node.commit; ++index) {
     const u8 entry = node.now.log.at[index - 1U];
     if (index > world.committed.size) {
       world.committed.push(entry);
-      world.committed_in[index - 1U] = node.now.term;
+      world.commit_terms[index - 1U] = node.now.term;
       if (stored_on_majority(world, nodes, node.now.log, index)) continue;
       return PropertyViolation{
           .property = "committed_is_stored",
@@ -51,30 +51,31 @@ std::optional<PropertyViolation> note_commits(ModelState& world, u8 nodes, u8 at
                                   "stored on a majority",
                                   at + 1, index, term_of_entry(entry))};
     }
-    const u8 before = world.committed.at[index - 1U];
-    if (before == entry) continue;
+    const u8 committed_entry = world.committed.at[index - 1U];
+    if (committed_entry == entry) continue;
     return PropertyViolation{
         .property = "state_machine_safety",
-        .sentence = fmt::format("node {} committed an entry of term {} at index {}, where "
-                                "an entry of term {} was committed before",
-                                at + 1, term_of_entry(entry), index, term_of_entry(before))};
+        .sentence =
+            fmt::format("node {} committed an entry of term {} at index {}, where "
+                        "an entry of term {} was committed before",
+                        at + 1, term_of_entry(entry), index, term_of_entry(committed_entry))};
   }
   return std::nullopt;
 }
 
 // "if a log entry is committed in a given term, then that entry will be present in the logs of the
 // leaders for all higher-numbered terms. §5.4"
-std::optional<PropertyViolation> incomplete(const ModelState& world, u32 at) {
+std::optional<PropertyViolation> check_leader_completeness(const ModelState& world, u32 at) {
   const ModelNode& leader = world.nodes[at];
   for (u8 index = 1; index <= world.committed.size; ++index) {
-    const u8 in_term = world.committed_in[index - 1U];
+    const u8 commit_term = world.commit_terms[index - 1U];
     const u8 entry = world.committed.at[index - 1U];
-    if (in_term >= leader.now.term || has(leader.now.log, index, entry)) continue;
+    if (commit_term >= leader.now.term || has_entry(leader.now.log, index, entry)) continue;
     return PropertyViolation{
         .property = "leader_completeness",
         .sentence = fmt::format("node {} leads term {} without entry {} of term {}, which "
                                 "was committed in term {}",
-                                at + 1, leader.now.term, index, term_of_entry(entry), in_term)};
+                                at + 1, leader.now.term, index, term_of_entry(entry), commit_term)};
   }
   return std::nullopt;
 }
@@ -83,7 +84,7 @@ std::optional<PropertyViolation> incomplete(const ModelState& world, u32 at) {
 
 // "at most one leader can be elected in a given term. §5.2"
 std::optional<PropertyViolation> became_leader(ModelState& world, u8 node, u8 term) {
-  u8& leader = world.leader_of[term];
+  u8& leader = world.leader_by_term[term];
   if (leader != kNobody && leader != node) {
     return PropertyViolation{
         .property = "election_safety",
@@ -104,10 +105,10 @@ std::optional<PropertyViolation> check_properties(ModelState& world, u8 nodes, u
                                 "term, but different entries before it",
                                 at + 1, other + 1)};
   }
-  if (auto broken = note_commits(world, nodes, at)) return broken;
+  if (auto violation = check_and_record_commits(world, nodes, at)) return violation;
   for (u32 other = 0; other < nodes; ++other) {
     if (static_cast<raft::Role>(world.nodes[other].role) != raft::Role::leader) continue;
-    if (auto broken = incomplete(world, other)) return broken;
+    if (auto violation = check_leader_completeness(world, other)) return violation;
   }
   return std::nullopt;
 }

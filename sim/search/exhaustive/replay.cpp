@@ -11,18 +11,20 @@ namespace snowflk::sim::exhaustive {
 namespace {
 
 /// Maps the nodes of an action from canonical positions in `order` to fixed node ids.
-Action with_fixed_ids(const Action& action, const Order& order, u8 nodes) {
-  Action own = action;
-  own.node = order[action.node];
-  own.other = order[action.other];
-  own.asked = 0;
+Action with_fixed_ids(const Action& action, const NodePermutation& order, u8 nodes) {
+  Action mapped = action;
+  mapped.node = order[action.node];
+  mapped.other = order[action.other];
+  mapped.asked = 0;
   for (u32 at = 0; at < nodes; ++at) {
-    if ((action.asked >> at & 1U) != 0) own.asked = static_cast<u8>(own.asked | 1U << order[at]);
+    if ((action.asked >> at & 1U) != 0) {
+      mapped.asked = static_cast<u8>(mapped.asked | 1U << order[at]);
+    }
   }
-  return own;
+  return mapped;
 }
 
-std::string names_of(u32 nodes) {
+std::string node_names(u32 nodes) {
   std::string names;
   for (u32 id = 0; id < kNodesMax; ++id) {
     if ((nodes >> id & 1U) != 0) {
@@ -32,7 +34,7 @@ std::string names_of(u32 nodes) {
   return names;
 }
 
-std::string phrase(const ModelMessage& m) {
+std::string describe_message(const ModelMessage& m) {
   switch (m.kind) {
     case MessageKind::request_vote:
       return fmt::format("request_vote, term {}, last entry ({}, term {})", m.term, m.index,
@@ -53,21 +55,21 @@ std::string phrase(const ModelMessage& m) {
 
 /// Describes the node's new configuration. Returns "" if it is unchanged.
 std::string describe_new_members(const ReplayStep& step) {
-  const auto number_in = [&](const ModelState& world) {
+  const auto latest_configuration = [&](const ModelState& world) {
     u8 number = 0;
     for (const u8 entry : world.nodes[step.action.node].now.log) {
       if (configuration_of_entry(entry) != 0) number = configuration_of_entry(entry);
     }
     return number;
   };
-  const u8 number = number_in(step.after);
-  if (number == number_in(step.before)) return {};
+  const u8 number = latest_configuration(step.after);
+  if (number == latest_configuration(step.before)) return {};
   if (number == 0) return "; its voters are the initial members again";
   const ModelConfiguration& now = step.after.configurations.at[number - 1U];
   const u32 learners = now.members & ~now.voting();
-  return "; its voters are " + names_of(now.voters) +
-         (now.outgoing == 0 ? "" : " jointly with " + names_of(now.outgoing)) +
-         (learners == 0 ? "" : ", and its learners " + names_of(learners));
+  return "; its voters are " + node_names(now.voters) +
+         (now.outgoing == 0 ? "" : " jointly with " + node_names(now.outgoing)) +
+         (learners == 0 ? "" : ", and its learners " + node_names(learners));
 }
 
 std::string describe_action(const ReplayStep& step) {
@@ -77,7 +79,7 @@ std::string describe_action(const ReplayStep& step) {
     case ActionKind::campaign:
       return fmt::format("n{} {}asks {} whether it can win term {}", node,
                          action.steps_down ? "steps down, and " : "",
-                         action.asked == 0 ? "nobody" : names_of(action.asked),
+                         action.asked == 0 ? "nobody" : node_names(action.asked),
                          step.before.nodes[action.node].now.term + 1);
     case ActionKind::change: return fmt::format("n{} starts a membership change", node);
     case ActionKind::heartbeat: return fmt::format("n{} sends heartbeats", node);
@@ -98,38 +100,38 @@ std::string describe_action(const ReplayStep& step) {
                      : action.kind == ActionKind::overtake  ? "gets out of order"
                                                             : "gets";
   return fmt::format("n{} {}{} from n{}: {}", node, action.steps_down ? "steps down, and " : "",
-                     verb, action.other + 1U, phrase(message));
+                     verb, action.other + 1U, describe_message(message));
 }
 
 }  // namespace
 
-std::optional<Replay> replay(const Bounds& bounds, const Counterexample& finding) {
-  Replay all;
+std::optional<Replay> replay(const Bounds& bounds, const Counterexample& counterexample) {
+  Replay replayed;
   Stepper stepper{bounds};
   CanonicalEncoder canonical{bounds};
-  ModelState world = initial_states(bounds)[finding.first];
-  for (const Action& action : finding.actions) {
+  ModelState world = initial_states(bounds)[counterexample.first];
+  for (const Action& action : counterexample.actions) {
     canonical.encode(world);
     ReplayStep step{.action = with_fixed_ids(action, canonical.order(), bounds.nodes),
                     .before = world,
                     .after = world,
                     .sent = {}};
-    const bool last = all.steps.size() + 1 == finding.actions.size();
-    if (last && !finding.assertion.empty()) {
-      all.property = "assertion";
-      all.sentence = finding.assertion;
-      all.steps.push_back(step);
-      return all;
+    const bool is_last = replayed.steps.size() + 1 == counterexample.actions.size();
+    if (is_last && !counterexample.assertion.empty()) {
+      replayed.property = "assertion";
+      replayed.sentence = counterexample.assertion;
+      replayed.steps.push_back(step);
+      return replayed;
     }
     stepper.record_sends(&step.sent);
     const StepResult result = stepper.apply(world, step.action);
-    if (result != (last ? StepResult::broken : StepResult::done)) return std::nullopt;
+    if (result != (is_last ? StepResult::broken : StepResult::done)) return std::nullopt;
     step.after = world;
-    all.steps.push_back(step);
+    replayed.steps.push_back(step);
   }
-  all.property = stepper.broken()->property;
-  all.sentence = stepper.broken()->sentence;
-  return all;
+  replayed.property = stepper.broken()->property;
+  replayed.sentence = stepper.broken()->sentence;
+  return replayed;
 }
 
 std::string describe_step(const ReplayStep& step) {

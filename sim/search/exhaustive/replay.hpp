@@ -15,7 +15,7 @@ struct ReplayStep {
   Action action;  // uses fixed, 0-based node ids
   ModelState before;
   ModelState after;
-  std::vector<Sent> sent;
+  std::vector<SentMessage> sent;
 };
 
 struct Replay {
@@ -26,7 +26,7 @@ struct Replay {
 
 /// Returns nullopt if the counterexample does not reproduce with fixed node ids. That means
 /// symmetry reduction was unsound: the core's behaviour depends on node ids.
-std::optional<Replay> replay(const Bounds& bounds, const Counterexample& finding);
+std::optional<Replay> replay(const Bounds& bounds, const Counterexample& counterexample);
 /// Describes one step of the counterexample, such as "n1 sends heartbeats".
 std::string describe_step(const ReplayStep& step);
 

@@ -64,10 +64,10 @@ class SavedReader {
     digest_.add(word);
     return word;
   }
-  /// Reads a length-prefixed byte string. Fails if it is longer than `most`.
-  std::vector<u8> bytes(std::size_t most) {
+  /// Reads a length-prefixed byte string. Fails if it is longer than `size_max`.
+  std::vector<u8> bytes(std::size_t size_max) {
     const u64 size = word();
-    ok_ = ok_ && size <= most;
+    ok_ = ok_ && size <= size_max;
     std::vector<u8> bytes(ok_ ? size : 0);
     ok_ = ok_ && source_(std::as_writable_bytes(std::span{bytes}));
     digest_.add(std::as_bytes(std::span{bytes}));
@@ -87,7 +87,7 @@ class SavedReader {
   bool ok_ = true;
 };
 
-std::array<u64, kBoundWords> words_of(const Bounds& b) {
+std::array<u64, kBoundWords> encode_bounds(const Bounds& b) {
   return {b.nodes,
           b.terms,
           b.entries,
@@ -97,14 +97,14 @@ std::array<u64, kBoundWords> words_of(const Bounds& b) {
           b.overtakes,
           b.heartbeats,
           b.entries_per_message,
-          b.old_messages ? 1U : 0U,
+          b.delivers_stale_messages ? 1U : 0U,
           b.symmetry ? 1U : 0U,
           b.changes,
           b.joining_nodes,
           b.joint_changes ? 1U : 0U};
 }
 
-Bounds bounds_of(const std::array<u64, kBoundWords>& w) {
+Bounds decode_bounds(const std::array<u64, kBoundWords>& w) {
   const auto at = [&](std::size_t i) { return static_cast<u32>(w[i]); };
   return Bounds{.nodes = static_cast<u8>(w[0]),
                 .terms = at(1),
@@ -115,7 +115,7 @@ Bounds bounds_of(const std::array<u64, kBoundWords>& w) {
                 .overtakes = at(6),
                 .heartbeats = at(7),
                 .entries_per_message = at(8),
-                .old_messages = w[9] != 0,
+                .delivers_stale_messages = w[9] != 0,
                 .symmetry = w[10] != 0,
                 .changes = at(11),
                 .joining_nodes = static_cast<u8>(w[12]),
@@ -128,7 +128,7 @@ void write(const Frontier& frontier, Writer& out) {
 }
 
 bool read(SavedReader& in, Frontier& frontier) {
-  for (u64 left = in.word(); left > 0 && in.ok(); --left) {
+  for (u64 remaining = in.word(); remaining > 0 && in.ok(); --remaining) {
     Chunk chunk;
     if (!Chunk::read(in.bytes(Chunk::kBytesMax), chunk)) return false;
     frontier.push(std::move(chunk));
@@ -143,7 +143,7 @@ bool save(const Progress& progress, std::string_view build, const Sink& sink) {
   out.word(kSavedSearchMagic);
   out.word(kVersion);
   out.word(hash64(as_bytes(build), kVersion));
-  for (const u64 word : words_of(progress.bounds)) out.word(word);
+  for (const u64 word : encode_bounds(progress.bounds)) out.word(word);
   out.word(progress.depth);
   out.word(progress.transitions);
   out.word(progress.link_overflow);
@@ -160,29 +160,33 @@ bool save(const Progress& progress, std::string_view build, const Sink& sink) {
 }
 
 std::expected<Progress, std::string> load(std::string_view build, const Source& source) {
-  const auto wrong = [](const char* sentence) { return std::unexpected(std::string(sentence)); };
+  const auto make_error = [](const char* message) { return std::unexpected(std::string(message)); };
   SavedReader in{source};
-  if (in.word() != kSavedSearchMagic) return wrong("it is not a saved search");
-  if (in.word() != kVersion) return wrong("another version of this command wrote it");
+  if (in.word() != kSavedSearchMagic) return make_error("it is not a saved search");
+  if (in.word() != kVersion) return make_error("another version of this command wrote it");
   if (in.word() != hash64(as_bytes(build), kVersion)) {
-    return wrong("another build wrote it, and this one may reach other states");
+    return make_error("another build wrote it, and this one may reach other states");
   }
   Progress progress;
   std::array<u64, kBoundWords> words{};
   for (u64& word : words) word = in.word();
-  progress.bounds = bounds_of(words);
+  progress.bounds = decode_bounds(words);
   progress.depth = in.word();
   progress.transitions = in.word();
   progress.link_overflow = in.word();
   progress.next_number = in.word();
   const u64 states = in.word();
-  for (u64 left = states; left > 0 && in.ok(); --left) progress.origins.push_back(in.word());
-  for (u64 left = states; left > 0 && in.ok(); --left) {
+  for (u64 remaining = states; remaining > 0 && in.ok(); --remaining) {
+    progress.origins.push_back(in.word());
+  }
+  for (u64 remaining = states; remaining > 0 && in.ok(); --remaining) {
     const u64 high = in.word();
     progress.seen.insert({.high = high, .low = in.word()});
   }
-  const bool whole = read(in, progress.layer) && read(in, progress.next) && in.end();
-  if (!whole || validate_bounds(progress.bounds)) return wrong("it is truncated or corrupt");
+  const bool is_complete = read(in, progress.layer) && read(in, progress.next) && in.end();
+  if (!is_complete || validate_bounds(progress.bounds)) {
+    return make_error("it is truncated or corrupt");
+  }
   return progress;
 }
 

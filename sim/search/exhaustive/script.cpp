@@ -38,24 +38,24 @@ constexpr u32 kDiskTimeout = kTimeoutMax * 2;
 
 /// Returns true if a non-leader receives a RequestVote with a higher term. It would ignore the
 /// request if it had recently heard from a leader.
-bool asks_in_newer_term(const ReplayStep& step) {
+bool is_higher_term_vote_request(const ReplayStep& step) {
   const Action& action = step.action;
   const ModelMessage& m = step.before.links[action.other][action.node].at[action.position];
   const ModelNode& node = step.before.nodes[action.node];
-  return m.kind == MessageKind::request_vote && m.term > node.now.term && !leads(node);
+  return m.kind == MessageKind::request_vote && m.term > node.now.term && !is_leader(node);
 }
 
 std::string link_of(u32 from, u32 to) { return fmt::format("{}->{}", from + 1, to + 1); }
 
-class Script {
+class ScriptBuilder {
  public:
-  explicit Script(u8 nodes) : nodes_(nodes) { begin(); }
+  explicit ScriptBuilder(u8 nodes) : nodes_(nodes) { begin(); }
 
   /// Appends the script steps for one action. Returns false, and sets `error()`, if no script
   /// can express it.
   bool add(const ReplayStep& step) {
     note_ = describe_step(step);
-    act(step);
+    emit_action(step);
     check_disk_timeout(step);
     track_messages(step);
     return error_.empty();
@@ -64,101 +64,104 @@ class Script {
   [[nodiscard]] const std::string& error() const { return error_; }
 
  private:
-  struct OnWire {
+  struct InFlightMessage {
     u32 number = 0;
     ModelMessage message;
   };
-  struct Wire {
-    std::vector<OnWire> real;   // messages on the simulated link, oldest first
-    std::vector<u32> in_order;  // numbers of the messages that the model has not pruned
+  struct LinkQueue {
+    std::vector<InFlightMessage> simulated;  // messages on the simulated link, oldest first
+    std::vector<u32> in_model;  // numbers of the messages that the model has not pruned
   };
 
   void begin();
   void emit(const Json& step);
-  void settle();
+  void wait_until_idle();
   void advance_time(u32 milliseconds);
-  void time_out(u32 node);
-  void act(const ReplayStep& step);
+  void fire_timer(u32 node);
+  void emit_action(const ReplayStep& step);
   void check_disk_timeout(const ReplayStep& step);
   void campaign(const ReplayStep& step);
-  void ask(u32 asker, u32 asked);
+  void exchange_pre_vote(u32 candidate, u32 asked);
   void step_down(u32 node);
   void crash(const ReplayStep& step);
   void restart_if_down(const ModelState& before, u32 node);
-  void take(const ReplayStep& step);
-  void make_oldest(Wire& wire, const OnWire& wanted, const Json& where);
+  void emit_message_step(const ReplayStep& step);
+  void drop_older_messages(LinkQueue& queue, const InFlightMessage& target, const Json& link_json);
   void track_messages(const ReplayStep& step);
-  static void forget(Wire& wire, const ModelState::Link& link);
+  static void remove_pruned(LinkQueue& queue, const ModelState::Link& link);
 
   u8 nodes_;
   std::vector<Json> steps_;
-  std::array<std::array<Wire, kNodesMax>, kNodesMax> wires_;
+  std::array<std::array<LinkQueue, kNodesMax>, kNodesMax> link_queues_;
   u32 last_number_ = 0;
   // Per node: messages that wait for a sync which does not complete before the crash.
-  std::array<std::vector<Sent>, kNodesMax> awaiting_sync_;
+  std::array<std::vector<SentMessage>, kNodesMax> awaiting_sync_;
   // Per node: an upper bound on how long its disk has been held, in milliseconds.
-  std::array<u32, kNodesMax> disk_waits_{};
+  std::array<u32, kNodesMax> disk_held_ms_{};
   std::string note_;
   std::string error_;
 };
 
-void Script::emit(const Json& step) {
-  Json whole;
-  if (!note_.empty()) whole["note"] = std::exchange(note_, {});
-  whole.update(step);
-  steps_.push_back(std::move(whole));
+void ScriptBuilder::emit(const Json& step) {
+  Json annotated;
+  if (!note_.empty()) annotated["note"] = std::exchange(note_, {});
+  annotated.update(step);
+  steps_.push_back(std::move(annotated));
 }
 
-void Script::settle() {
+void ScriptBuilder::wait_until_idle() {
   const Json step{{"until", "idle"}};
   if (steps_.empty() || steps_.back() != step) emit(step);
 }
 
-void Script::advance_time(u32 milliseconds) {
+void ScriptBuilder::advance_time(u32 milliseconds) {
   emit({{"run", fmt::format("{}ms", milliseconds)}});
-  for (u32& waits : disk_waits_) waits += milliseconds;
+  for (u32& held_ms : disk_held_ms_) held_ms += milliseconds;
 }
 
 /// Moves the clock of `node` to its next deadline.
-void Script::time_out(u32 node) {
+void ScriptBuilder::fire_timer(u32 node) {
   emit({{"campaign", node + 1}});
-  disk_waits_[node] += kTimeoutMax;
+  disk_held_ms_[node] += kTimeoutMax;
 }
 
-void Script::begin() {
+void ScriptBuilder::begin() {
   Json roles;
   for (u32 node = 0; node < nodes_; ++node) roles[std::to_string(node + 1)] = "follower";
   emit({{"until", {{"role", roles}}}});
-  settle();
-  for (const char* word : {"pre_vote", "pre_vote_reply", "request_vote", "request_vote_reply",
-                           "append_entries", "append_entries_reply"}) {
-    emit({{"hold", word}});
+  wait_until_idle();
+  for (const char* message_type :
+       {"pre_vote", "pre_vote_reply", "request_vote", "request_vote_reply", "append_entries",
+        "append_entries_reply"}) {
+    emit({{"hold", message_type}});
   }
 }
 
-void Script::act(const ReplayStep& step) {
+void ScriptBuilder::emit_action(const ReplayStep& step) {
   const Action& action = step.action;
   const u32 node = action.node;
   if (action.kind == ActionKind::crash_losing_unsynced ||
       action.kind == ActionKind::crash_keeping_unsynced) {
     return crash(step);
   }
-  if (action.kind == ActionKind::lose || action.kind == ActionKind::drop) return take(step);
+  if (action.kind == ActionKind::lose || action.kind == ActionKind::drop) {
+    return emit_message_step(step);
+  }
   restart_if_down(step.before, node);
   if (action.stays_unsynced) {
     emit({{"hold_disk", node + 1}});
-    disk_waits_[node] = 0;
+    disk_held_ms_[node] = 0;
   }
   switch (action.kind) {
     case ActionKind::campaign: campaign(step); break;
-    case ActionKind::heartbeat: time_out(node); break;
+    case ActionKind::heartbeat: fire_timer(node); break;
     case ActionKind::propose: emit({{"propose", {"SET", "x", 1}}, {"to", node + 1}}); break;
     case ActionKind::deliver:
     case ActionKind::duplicate:
     case ActionKind::overtake:
       if (action.steps_down) step_down(node);
-      if (!action.steps_down && asks_in_newer_term(step)) advance_time(kStickinessWaitMs);
-      take(step);
+      if (!action.steps_down && is_higher_term_vote_request(step)) advance_time(kStickinessWaitMs);
+      emit_message_step(step);
       break;
     case ActionKind::crash_losing_unsynced:
     case ActionKind::crash_keeping_unsynced:
@@ -166,72 +169,72 @@ void Script::act(const ReplayStep& step) {
     case ActionKind::change:
     case ActionKind::drop: break;
   }
-  settle();
+  wait_until_idle();
 }
 
 /// The model has no clocks, so a disk can stall indefinitely. Reports an error if a full node would
 /// have hit its disk timeout by this step.
-void Script::check_disk_timeout(const ReplayStep& step) {
+void ScriptBuilder::check_disk_timeout(const ReplayStep& step) {
   const u32 node = step.action.node;
   const ModelNode& before = step.before.nodes[node];
   const bool is_campaign = step.action.kind == ActionKind::campaign;
-  if (before.down != 0 || before.has_unsynced == 0 || (!is_campaign && !leads(before))) return;
-  if (disk_waits_[node] < kDiskTimeout) return;
+  if (before.down != 0 || before.has_unsynced == 0 || (!is_campaign && !is_leader(before))) return;
+  if (disk_held_ms_[node] < kDiskTimeout) return;
   error_ = fmt::format("n{} {} while its disk has completed nothing for two election timeouts",
                        node + 1, is_campaign ? "campaigns" : "leads");
 }
 
 /// Makes a leader step down: lets more than an election timeout pass without replies, then fires
 /// its timer.
-void Script::step_down(u32 node) {
+void ScriptBuilder::step_down(u32 node) {
   advance_time(kQuorumLossWaitMs);
-  time_out(node);
-  settle();
+  fire_timer(node);
+  wait_until_idle();
 }
 
-void Script::campaign(const ReplayStep& step) {
+void ScriptBuilder::campaign(const ReplayStep& step) {
   const Action& action = step.action;
   for (u32 asked = 0; asked < nodes_; ++asked) {
     if ((action.asked >> asked & 1U) == 0) continue;
     restart_if_down(step.before, asked);
     const ModelNode& other = step.before.nodes[asked];
-    if (leads(other) && other.now.term <= step.before.nodes[action.node].now.term) {
+    if (is_leader(other) && other.now.term <= step.before.nodes[action.node].now.term) {
       step_down(asked);
     }
   }
   advance_time(action.steps_down ? kQuorumLossWaitMs : kStickinessWaitMs);
   if (action.steps_down) emit({{"campaign", action.node + 1}});  // The leader steps down.
-  time_out(action.node);
-  settle();
+  fire_timer(action.node);
+  wait_until_idle();
   for (u32 asked = 0; asked < nodes_; ++asked) {
-    if ((action.asked >> asked & 1U) != 0) ask(action.node, asked);
+    if ((action.asked >> asked & 1U) != 0) exchange_pre_vote(action.node, asked);
   }
 }
 
-void Script::ask(u32 asker, u32 asked) {
-  emit({{"deliver", "pre_vote"}, {"link", link_of(asker, asked)}, {"newest", true}});
-  settle();
-  emit({{"deliver", "pre_vote_reply"}, {"link", link_of(asked, asker)}, {"newest", true}});
-  settle();
+void ScriptBuilder::exchange_pre_vote(u32 candidate, u32 asked) {
+  emit({{"deliver", "pre_vote"}, {"link", link_of(candidate, asked)}, {"newest", true}});
+  wait_until_idle();
+  emit({{"deliver", "pre_vote_reply"}, {"link", link_of(asked, candidate)}, {"newest", true}});
+  wait_until_idle();
 }
 
 /// Restarts a crashed node; it stays down until it is needed.
-void Script::restart_if_down(const ModelState& before, u32 node) {
+void ScriptBuilder::restart_if_down(const ModelState& before, u32 node) {
   if (before.nodes[node].down == 0) return;
   emit({{"restart", node + 1}});
   emit({{"until", {{"role", {{std::to_string(node + 1), "follower"}}}}}});
-  settle();
+  wait_until_idle();
 }
 
-void Script::crash(const ReplayStep& step) {
+void ScriptBuilder::crash(const ReplayStep& step) {
   const u32 node = step.action.node;
   if (step.before.nodes[node].down != 0) restart_if_down(step.before, node);
   if (step.action.kind == ActionKind::crash_keeping_unsynced) {
     // Let the pending writes complete, then drop the messages that this releases.
     emit({{"release_disk", node + 1}});
-    settle();
+    wait_until_idle();
     emit({{"crash", node + 1}});
-    for (const Sent& sent : awaiting_sync_[node]) {
+    for (const SentMessage& sent : awaiting_sync_[node]) {
       emit({{"drop", message_kind_name(sent.message.kind)},
             {"link", link_of(node, sent.to)},
             {"newest", true}});
@@ -244,73 +247,77 @@ void Script::crash(const ReplayStep& step) {
 }
 
 /// Delivers, duplicates or drops the message that the action is about.
-void Script::take(const ReplayStep& step) {
+void ScriptBuilder::emit_message_step(const ReplayStep& step) {
   const Action& action = step.action;
-  Wire& wire = wires_[action.other][action.node];
-  const u32 number = wire.in_order[action.position];
-  const auto at = std::ranges::find(wire.real, number, &OnWire::number);
-  const OnWire wanted = *at;
-  const auto same_kind = [&](const OnWire& other) {
-    return other.message.kind == wanted.message.kind;
+  LinkQueue& queue = link_queues_[action.other][action.node];
+  const u32 number = queue.in_model[action.position];
+  const auto at = std::ranges::find(queue.simulated, number, &InFlightMessage::number);
+  const InFlightMessage target = *at;
+  const auto same_kind = [&](const InFlightMessage& other) {
+    return other.message.kind == target.message.kind;
   };
-  const bool doubled = action.kind == ActionKind::duplicate;
+  const bool is_duplicate = action.kind == ActionKind::duplicate;
   const bool lost = action.kind == ActionKind::lose || action.kind == ActionKind::drop;
-  const Json where{{"link", link_of(action.other, action.node)}};
-  const char* word = message_kind_name(wanted.message.kind);
-  const bool newest = std::none_of(at + 1, wire.real.end(), same_kind);
-  if (doubled || !newest) make_oldest(wire, wanted, where);
-  Json order{{lost ? "drop" : doubled ? "duplicate" : "deliver", word}};
-  order.update(where);
-  if (newest && !doubled) order["newest"] = true;
-  emit(order);
-  std::erase_if(wire.real, [&](const OnWire& other) { return other.number == number; });
-  if (doubled) {
-    wire.real.push_back(wanted);
+  const Json link_json{{"link", link_of(action.other, action.node)}};
+  const char* message_type = message_kind_name(target.message.kind);
+  const bool newest = std::none_of(at + 1, queue.simulated.end(), same_kind);
+  if (is_duplicate || !newest) drop_older_messages(queue, target, link_json);
+  Json json_step{{lost ? "drop" : is_duplicate ? "duplicate" : "deliver", message_type}};
+  json_step.update(link_json);
+  if (newest && !is_duplicate) json_step["newest"] = true;
+  emit(json_step);
+  std::erase_if(queue.simulated,
+                [&](const InFlightMessage& other) { return other.number == number; });
+  if (is_duplicate) {
+    queue.simulated.push_back(target);
   } else {
-    wire.in_order.erase(wire.in_order.begin() + action.position);
+    queue.in_model.erase(queue.in_model.begin() + action.position);
   }
 }
 
 /// Drops the older messages of the same type. Fails unless the model has pruned all of them.
-void Script::make_oldest(Wire& wire, const OnWire& wanted, const Json& where) {
-  for (std::size_t at = 0; wire.real[at].number != wanted.number;) {
-    const OnWire& older = wire.real[at];
-    if (older.message.kind != wanted.message.kind) {
+void ScriptBuilder::drop_older_messages(LinkQueue& queue, const InFlightMessage& target,
+                                        const Json& link_json) {
+  for (std::size_t at = 0; queue.simulated[at].number != target.number;) {
+    const InFlightMessage& older = queue.simulated[at];
+    if (older.message.kind != target.message.kind) {
       at += 1;
       continue;
     }
-    if (std::ranges::find(wire.in_order, older.number) != wire.in_order.end()) {
+    if (std::ranges::find(queue.in_model, older.number) != queue.in_model.end()) {
       error_ = "a message is delivered that is neither the oldest nor the newest of its kind";
       return;
     }
-    Json order{{"drop", message_kind_name(wanted.message.kind)}};
-    order.update(where);
-    emit(order);
-    wire.real.erase(wire.real.begin() + static_cast<std::ptrdiff_t>(at));
+    Json json_step{{"drop", message_kind_name(target.message.kind)}};
+    json_step.update(link_json);
+    emit(json_step);
+    queue.simulated.erase(queue.simulated.begin() + static_cast<std::ptrdiff_t>(at));
   }
 }
 
 /// Adds the step's messages to their links, and records which ones the model has pruned.
-void Script::track_messages(const ReplayStep& step) {
-  for (const Sent& sent : step.sent) {
+void ScriptBuilder::track_messages(const ReplayStep& step) {
+  for (const SentMessage& sent : step.sent) {
     if (sent.never_released) {
       awaiting_sync_[sent.from].push_back(sent);
       continue;
     }
-    Wire& wire = wires_[sent.from][sent.to];
+    LinkQueue& queue = link_queues_[sent.from][sent.to];
     last_number_ += 1;
-    wire.real.push_back({.number = last_number_, .message = sent.message});
-    wire.in_order.push_back(last_number_);
+    queue.simulated.push_back({.number = last_number_, .message = sent.message});
+    queue.in_model.push_back(last_number_);
   }
   for (u32 from = 0; from < nodes_; ++from) {
-    for (u32 to = 0; to < nodes_; ++to) forget(wires_[from][to], step.after.links[from][to]);
+    for (u32 to = 0; to < nodes_; ++to) {
+      remove_pruned(link_queues_[from][to], step.after.links[from][to]);
+    }
   }
 }
 
-void Script::forget(Wire& wire, const ModelState::Link& link) {
+void ScriptBuilder::remove_pruned(LinkQueue& queue, const ModelState::Link& link) {
   u8 matched = 0;
-  std::erase_if(wire.in_order, [&](u32 number) {
-    const auto at = std::ranges::find(wire.real, number, &OnWire::number);
+  std::erase_if(queue.in_model, [&](u32 number) {
+    const auto at = std::ranges::find(queue.simulated, number, &InFlightMessage::number);
     if (matched == link.size || link.at[matched] != at->message) return true;
     matched = static_cast<u8>(matched + 1);
     return false;
@@ -342,7 +349,7 @@ std::expected<std::string, std::string> scenario_of(const Bounds& bounds, const 
   if (bounds.joining_nodes > 0 || std::ranges::any_of(replay.steps, is_change)) {
     return std::unexpected("a path with joining nodes or a membership change cannot be replayed");
   }
-  Script script{bounds.nodes};
+  ScriptBuilder script{bounds.nodes};
   for (const ReplayStep& step : replay.steps) {
     if (!script.add(step)) return std::unexpected(script.error());
   }

@@ -15,7 +15,7 @@ constexpr u32 kActionBits = 21;
 /// The predecessor number of an initial state. The action bits then index `initial_states()`.
 constexpr u64 kNoPredecessor = (1ULL << (64 - kActionBits)) - 1;
 constexpr u64 origin(u64 number, u32 action) { return number << kActionBits | action; }
-constexpr u64 number_of(u64 origin) { return origin >> kActionBits; }
+constexpr u64 predecessor_of(u64 origin) { return origin >> kActionBits; }
 constexpr u32 action_of(u64 origin) {
   return static_cast<u32>(origin & ((1ULL << kActionBits) - 1));
 }
@@ -24,14 +24,14 @@ constexpr u32 action_of(u64 origin) {
 
 /// The successors of one piece's states, in order.
 struct Search::Piece {
-  struct Found {
+  struct Successor {
     Fingerprint fingerprint;
     u64 origin = 0;
     u32 end = 0;  // end offset of the encoded state in `bytes`
-    bool fresh = false;
+    bool is_new = false;
   };
   std::vector<u8> bytes;
-  std::vector<Found> found;
+  std::vector<Successor> found;
   std::array<std::vector<u32>, Fingerprints::kShards> by_shard;
   u64 transitions = 0;
   u64 link_overflow = 0;
@@ -44,7 +44,8 @@ u64 Progress::bytes() const {
   return seen.bytes() + layer.bytes() + next.bytes() + origins.capacity() * sizeof(u64);
 }
 
-std::vector<FailedPiece> in_sequence(u32 pieces, const std::function<void(u32 piece)>& work) {
+std::vector<FailedPiece> run_pieces_sequentially(u32 pieces,
+                                                 const std::function<void(u32 piece)>& work) {
   for (u32 piece = 0; piece < pieces; ++piece) work(piece);
   return {};
 }
@@ -64,7 +65,7 @@ Search::Search(const Bounds& bounds) {
 }
 
 Outcome Search::run(const Limits& limits, const Workers& workers,
-                    const std::function<bool(const Progress&)>& watch) {
+                    const std::function<bool(const Progress&)>& on_progress) {
   while (true) {
     if (progress_.layer.empty()) {
       if (progress_.next.empty()) {
@@ -75,8 +76,8 @@ Outcome Search::run(const Limits& limits, const Workers& workers,
     }
     if (const auto outcome = limit_reached(limits)) return *outcome;
     explore_chunk(progress_.layer.pop(), workers);
-    if (finding_) return Outcome::broken;
-    if (!watch(progress_)) return Outcome::stopped;
+    if (counterexample_) return Outcome::broken;
+    if (!on_progress(progress_)) return Outcome::stopped;
   }
 }
 
@@ -90,22 +91,22 @@ void Search::explore_chunk(const Chunk& chunk, const Workers& workers) {
   const std::vector<std::span<const u8>> states = chunk.states();
   const auto begin_of = [&](u32 piece) { return states.size() * piece / kPieces; };
   std::vector<Piece> pieces(kPieces);
-  const std::vector<FailedPiece> lost = workers(kPieces, [&](u32 at) {
+  const std::vector<FailedPiece> failed_pieces = workers(kPieces, [&](u32 at) {
     const std::size_t begin = begin_of(at);
     explore(std::span{states}.subspan(begin, begin_of(at + 1) - begin),
             progress_.next_number + begin, pieces[at]);
   });
-  for (const FailedPiece& each : lost) {
-    pieces[each.piece].broken = true;
-    pieces[each.piece].assertion = each.assertion;
+  for (const FailedPiece& failed : failed_pieces) {
+    pieces[failed.piece].broken = true;
+    pieces[failed.piece].assertion = failed.assertion;
   }
   const auto broken = std::ranges::find_if(pieces, &Piece::broken);
   if (broken != pieces.end()) {
-    finding_ = path_to(*broken);
+    counterexample_ = path_to(*broken);
     return;
   }
   insert_visited(pieces, workers);
-  collect(pieces);
+  merge_pieces(pieces);
   progress_.next_number += states.size();
 }
 
@@ -117,12 +118,12 @@ void Search::explore(std::span<const std::span<const u8>> states, u64 first_numb
   std::vector<Action> actions;
   for (std::size_t i = 0; i < states.size(); ++i) {
     canonical.decode(states[i], before);
-    actions_of(before, progress_.bounds, actions);
+    enabled_actions(before, progress_.bounds, actions);
     for (const Action& action : actions) {
       piece.in_progress = origin(first_number + i, action.packed());
       ModelState world = before;
       const StepResult result = stepper.apply(world, action);
-      if (result == StepResult::nothing) continue;
+      if (result == StepResult::no_effect) continue;
       if (result == StepResult::broken) {
         piece.broken = true;
         return;
@@ -150,19 +151,19 @@ void Search::insert_visited(std::vector<Piece>& pieces, const Workers& workers) 
   workers(Fingerprints::kShards, [&](u32 shard) {
     for (Piece& piece : pieces) {
       for (const u32 at : piece.by_shard[shard]) {
-        piece.found[at].fresh = progress_.seen.insert(piece.found[at].fingerprint);
+        piece.found[at].is_new = progress_.seen.insert(piece.found[at].fingerprint);
       }
     }
   });
 }
 
-void Search::collect(const std::vector<Piece>& pieces) {
+void Search::merge_pieces(const std::vector<Piece>& pieces) {
   for (const Piece& piece : pieces) {
     progress_.transitions += piece.transitions;
     progress_.link_overflow += piece.link_overflow;
     u32 begin = 0;
-    for (const Piece::Found& found : piece.found) {
-      if (found.fresh) {
+    for (const Piece::Successor& found : piece.found) {
+      if (found.is_new) {
         progress_.next.push(std::span{piece.bytes}.subspan(begin, found.end - begin));
         progress_.origins.push_back(found.origin);
       }
@@ -175,9 +176,9 @@ Counterexample Search::path_to(const Piece& piece) const {
   Counterexample finding;
   finding.assertion = piece.assertion;
   u64 step = piece.in_progress;
-  while (number_of(step) != kNoPredecessor) {
+  while (predecessor_of(step) != kNoPredecessor) {
     finding.actions.push_back(Action::unpacked(action_of(step)));
-    step = progress_.origins[number_of(step)];
+    step = progress_.origins[predecessor_of(step)];
   }
   finding.first = action_of(step);
   std::ranges::reverse(finding.actions);

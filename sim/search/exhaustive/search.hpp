@@ -46,7 +46,7 @@ enum class Outcome : u8 {
   broken,                // a violation was found; see finding()
   state_limit_reached,   // reached Limits::states
   memory_limit_reached,  // reached Limits::memory_bytes
-  stopped,               // the `watch` callback returned false
+  stopped,               // the `on_progress` callback returned false
 };
 
 /// A shortest path to a violation.
@@ -66,7 +66,8 @@ struct FailedPiece {
 using Workers =
     std::function<std::vector<FailedPiece>(u32 pieces, const std::function<void(u32 piece)>& work)>;
 /// Runs the pieces sequentially in this process. A failed assertion terminates the process.
-std::vector<FailedPiece> in_sequence(u32 pieces, const std::function<void(u32 piece)>& work);
+std::vector<FailedPiece> run_pieces_sequentially(u32 pieces,
+                                                 const std::function<void(u32 piece)>& work);
 
 class Search {
  public:
@@ -75,13 +76,13 @@ class Search {
   explicit Search(const Bounds& bounds);
   explicit Search(Progress progress) : progress_(std::move(progress)) {}
 
-  /// Runs until there is a verdict, a limit is reached, or `watch` returns false. `watch` is called
-  /// after each chunk.
+  /// Runs until there is a verdict, a limit is reached, or `on_progress` returns false.
+  /// `on_progress` is called after each chunk.
   Outcome run(const Limits& limits, const Workers& workers,
-              const std::function<bool(const Progress&)>& watch);
+              const std::function<bool(const Progress&)>& on_progress);
   [[nodiscard]] const Progress& progress() const { return progress_; }
   /// REQUIRES: the outcome was `broken`.
-  [[nodiscard]] const Counterexample& finding() const { return *finding_; }
+  [[nodiscard]] const Counterexample& finding() const { return *counterexample_; }
 
  private:
   struct Piece;
@@ -89,11 +90,11 @@ class Search {
   void explore_chunk(const Chunk& chunk, const Workers& workers);
   void explore(std::span<const std::span<const u8>> states, u64 first_number, Piece& piece) const;
   void insert_visited(std::vector<Piece>& pieces, const Workers& workers);
-  void collect(const std::vector<Piece>& pieces);
+  void merge_pieces(const std::vector<Piece>& pieces);
   [[nodiscard]] Counterexample path_to(const Piece& piece) const;
 
   Progress progress_;
-  std::optional<Counterexample> finding_;
+  std::optional<Counterexample> counterexample_;
 };
 
 }  // namespace snowflk::sim::exhaustive

@@ -26,18 +26,18 @@ raft::Options options_of(const Bounds& bounds, u32 node) {
   return options;
 }
 
-void crash(ModelNode& node, bool keeps) {
-  const Persistent found = keeps ? node.now : node.stored;
+void crash(ModelNode& node, bool keeps_unsynced) {
+  const PersistentState recovered = keeps_unsynced ? node.now : node.stored;
   const u8 crashes = node.crashes;
   node = ModelNode{};
   node.down = 1;
   node.crashes = static_cast<u8>(crashes - 1);
-  node.now = found;
-  node.stored = found;
-  node.commit = found.commit;
+  node.now = recovered;
+  node.stored = recovered;
+  node.commit = recovered.commit;
 }
 
-void use_up(u8& budget) { budget = static_cast<u8>(budget - 1); }
+void consume_budget(u8& budget) { budget = static_cast<u8>(budget - 1); }
 
 }  // namespace
 
@@ -53,15 +53,15 @@ StepResult Stepper::apply(ModelState& world, const Action& action) {
   changed_ = false;
   link_overflow_ = false;
   violation_.reset();
-  if (!act(world, action)) return StepResult::nothing;
-  if (action.stays_unsynced && !changed_) return StepResult::nothing;
+  if (!dispatch_action(world, action)) return StepResult::no_effect;
+  if (action.stays_unsynced && !changed_) return StepResult::no_effect;
   if (violation_) return StepResult::broken;
   if (link_overflow_) return StepResult::link_overflow;
-  forget_ignored_messages(world);
+  prune_ignored_messages(world);
   return StepResult::done;
 }
 
-bool Stepper::act(ModelState& world, const Action& action) {
+bool Stepper::dispatch_action(ModelState& world, const Action& action) {
   ModelNode& node = world.nodes[action.node];
   ModelState::Link& link = world.links[action.other][action.node];
   raft::Raft& raft = rafts_[action.node];
@@ -69,13 +69,13 @@ bool Stepper::act(ModelState& world, const Action& action) {
     case ActionKind::campaign: return campaign(world, action);
     case ActionKind::change: return change(world, action);
     case ActionKind::heartbeat:
-      use_up(world.heartbeats);
+      consume_budget(world.heartbeats);
       load(world, action.node);
       raft.on_deadline(kNow + raft.options().heartbeat_interval, output_);
       finish(world, action.node);
       return true;
     case ActionKind::propose:
-      use_up(world.entries);
+      consume_budget(world.entries);
       load(world, action.node);
       raft.propose(kNow, raft::EntryKind::command, 0, output_);
       finish(world, action.node);
@@ -84,11 +84,11 @@ bool Stepper::act(ModelState& world, const Action& action) {
     case ActionKind::crash_keeping_unsynced: crash(node, true); return true;
     case ActionKind::lose: link.remove(0); return true;
     case ActionKind::drop:
-      use_up(world.drops);
+      consume_budget(world.drops);
       link.remove(0);
       return true;
-    case ActionKind::duplicate: use_up(world.duplicates); break;
-    case ActionKind::overtake: use_up(world.overtakes); break;
+    case ActionKind::duplicate: consume_budget(world.duplicates); break;
+    case ActionKind::overtake: consume_budget(world.overtakes); break;
     case ActionKind::deliver: break;
   }
   return receive(world, action);
@@ -97,8 +97,11 @@ bool Stepper::act(ModelState& world, const Action& action) {
 bool Stepper::change(ModelState& world, const Action& action) {
   const ModelConfiguration now = configuration_of(world, bounds_.nodes, action.node);
   load(world, action.node);
-  if (rafts_[action.node].change(kNow, expanded(changed(now, action.asked)), output_)) return false;
-  use_up(world.changes);
+  if (rafts_[action.node].change(kNow, to_raft_configuration(advance_membership(now, action.asked)),
+                                 output_)) {
+    return false;
+  }
+  consume_budget(world.changes);
   finish(world, action.node);
   return true;
 }
@@ -128,8 +131,8 @@ bool Stepper::campaign(ModelState& world, const Action& action) {
   if (raft.role() == Role::pre_candidate) pre_vote_requests.swap(output_.messages);
   for (const raft::Outgoing& pre_vote_request : pre_vote_requests) {
     if ((action.asked >> to_model(pre_vote_request.to) & 1U) == 0) continue;
-    ask(world, action.node, pre_vote_request);
-    for (const raft::Outgoing& reply : answer_.messages) {
+    deliver_pre_vote(world, action.node, pre_vote_request);
+    for (const raft::Outgoing& reply : pre_vote_output_.messages) {
       raft.on(now, pre_vote_request.to, reply.message, {}, output_);
     }
   }
@@ -139,12 +142,13 @@ bool Stepper::campaign(ModelState& world, const Action& action) {
   return true;
 }
 
-void Stepper::ask(const ModelState& world, u8 asker, const raft::Outgoing& pre_vote_request) {
+void Stepper::deliver_pre_vote(const ModelState& world, u8 candidate_id,
+                               const raft::Outgoing& pre_vote_request) {
   const u8 asked = to_model(pre_vote_request.to);
-  answer_.clear();
-  expand(world, bounds_.nodes, asked, state_);
+  pre_vote_output_.clear();
+  load_from_model(world, bounds_.nodes, asked, state_);
   rafts_[asked].resume(state_, kNow);
-  rafts_[asked].on(kNow, node_id(asker), pre_vote_request.message, {}, answer_);
+  rafts_[asked].on(kNow, node_id(candidate_id), pre_vote_request.message, {}, pre_vote_output_);
 }
 
 void Stepper::step_down(ModelState& world, u8 id) {
@@ -170,9 +174,12 @@ bool Stepper::receive(ModelState& world, const Action& action) {
   for (const u8 entry : message.entries) {
     entries_.push_back(entry_info(entry));
     const u8 number = configuration_of_entry(entry);
-    if (number != 0) configurations_.push_back(expanded(world.configurations.at[number - 1U]));
+    if (number != 0) {
+      configurations_.push_back(to_raft_configuration(world.configurations.at[number - 1U]));
+    }
   }
-  raft.on(now, node_id(action.other), message_of(message), {entries_, configurations_}, output_);
+  raft.on(now, node_id(action.other), to_raft_message(message), {entries_, configurations_},
+          output_);
   finish(world, action.node);
   return true;
 }
@@ -182,7 +189,7 @@ bool Stepper::receive(ModelState& world, const Action& action) {
 /// Loads node `id` into its Raft instance. Writes are numbered with tickets for the durability
 /// gate: ticket 0 is durable, and later ones are unless the node has stopped syncing.
 void Stepper::load(const ModelState& world, u8 id) {
-  expand(world, bounds_.nodes, id, state_);
+  load_from_model(world, bounds_.nodes, id, state_);
   rafts_[id].resume(state_, kNow);
   output_.clear();
   events_.clear();
@@ -194,8 +201,8 @@ void Stepper::load(const ModelState& world, u8 id) {
 void Stepper::finish(ModelState& world, u8 id) {
   world.nodes[id].down = 0;
   process_output(world, id);
-  open_gate(world, id);
-  observe(world, id);
+  release_durable_messages(world, id);
+  check_step(world, id);
 }
 
 void Stepper::process_output(ModelState& world, u8 id) {
@@ -226,7 +233,7 @@ void Stepper::process_output(ModelState& world, u8 id) {
 }
 
 /// Releases held messages as core/node does. What is still held at the end is never sent.
-void Stepper::open_gate(ModelState& world, u8 id) {
+void Stepper::release_durable_messages(ModelState& world, u8 id) {
   while (gate_.open(durable_ticket_)) {
     const raft::Outgoing message = gate_.release();
     if (to_model(message.to) != id) {
@@ -259,8 +266,8 @@ void Stepper::send(ModelState& world, u8 from, const raft::Outgoing& outgoing) {
       {.from = from, .to = to, .message = link.at[static_cast<std::size_t>(link.size) - 1]});
 }
 
-void Stepper::observe(ModelState& world, u8 id) {
-  const auto refused = [&](const raft::MessageRefused& event) {
+void Stepper::check_step(ModelState& world, u8 id) {
+  const auto on_refused = [&](const raft::MessageRefused& event) {
     if (violation_) return;
     violation_ = PropertyViolation{.property = "contradictions",
                                    .sentence = "node " + std::to_string(id + 1U) +
@@ -268,16 +275,16 @@ void Stepper::observe(ModelState& world, u8 id) {
                                                std::to_string(event.from.value) + ": " +
                                                std::string(name_of(event.contradiction))};
   };
-  const auto elected = [&](const raft::BecameLeader& event) {
+  const auto on_elected = [&](const raft::BecameLeader& event) {
     if (!violation_) violation_ = became_leader(world, id, to_model(event.term));
   };
   for (const raft::Event& event : events_) {
-    std::visit(Overloaded{refused, elected, [](const auto&) {}}, event);
+    std::visit(Overloaded{on_refused, on_elected, [](const auto&) {}}, event);
   }
   if (!violation_) violation_ = check_properties(world, bounds_.nodes, id);
 }
 
-void Stepper::forget_ignored_messages(ModelState& world) const {
+void Stepper::prune_ignored_messages(ModelState& world) const {
   for (u8 to = 0; to < bounds_.nodes; ++to) {
     for (u8 from = 0; from < bounds_.nodes; ++from) {
       world.links[from][to].remove_if(
@@ -299,13 +306,13 @@ bool Stepper::has_effect(const ModelNode& node, u8 from, const ModelMessage& m) 
       if (role_of(node) == Role::leader) return m.index > node.peers[from].match;
       return role_of(node) == Role::candidate;
     case MessageKind::request_vote:
-      if (bounds_.old_messages || m.term != term) break;
+      if (bounds_.delivers_stale_messages || m.term != term) break;
       return node.stored.vote == kNobody || node.stored.vote == from;
     case MessageKind::append: break;
   }
   // The node would refuse an older message and reply with its own term. The sender can learn that
   // term from the reply to a pre-vote, too.
-  return bounds_.old_messages || m.term >= term;
+  return bounds_.delivers_stale_messages || m.term >= term;
 }
 
 }  // namespace snowflk::sim::exhaustive

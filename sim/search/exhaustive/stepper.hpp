@@ -16,14 +16,14 @@ namespace snowflk::sim::exhaustive {
 
 enum class StepResult : u8 {
   done,
-  nothing,        // the action is impossible, or changes nothing
+  no_effect,      // the action is impossible, or changes nothing
   link_overflow,  // a link is full
   broken,         // a property is violated; see `broken()`
 };
 
 /// A message that a step sent, or that waits for a sync which does not complete before the sender
 /// crashes.
-struct Sent {
+struct SentMessage {
   u8 from = 0;
   u8 to = 0;
   bool never_released = false;
@@ -34,18 +34,19 @@ class Stepper {
  public:
   explicit Stepper(const Bounds& bounds);
 
-  /// Executes `action`, which must come from actions_of(world). Afterwards `world` is valid only if
-  /// the result is `done` or `broken`.
+  /// Executes `action`, which must come from enabled_actions(world). Afterwards `world` is valid
+  /// only if the result is `done` or `broken`.
   StepResult apply(ModelState& world, const Action& action);
   /// Records all subsequently sent messages in `into`. Null disables recording.
-  void record_sends(std::vector<Sent>* into) { sends_ = into; }
+  void record_sends(std::vector<SentMessage>* into) { sends_ = into; }
   /// The property that the last step violated, if any.
   [[nodiscard]] const std::optional<PropertyViolation>& broken() const { return violation_; }
 
  private:
-  [[nodiscard]] bool act(ModelState& world, const Action& action);
+  [[nodiscard]] bool dispatch_action(ModelState& world, const Action& action);
   [[nodiscard]] bool campaign(ModelState& world, const Action& action);
-  void ask(const ModelState& world, u8 asker, const raft::Outgoing& pre_vote_request);
+  void deliver_pre_vote(const ModelState& world, u8 candidate_id,
+                        const raft::Outgoing& pre_vote_request);
   void step_down(ModelState& world, u8 id);
   [[nodiscard]] bool receive(ModelState& world, const Action& action);
   [[nodiscard]] bool change(ModelState& world, const Action& action);
@@ -53,20 +54,20 @@ class Stepper {
   void load(const ModelState& world, u8 id);
   void finish(ModelState& world, u8 id);
   void process_output(ModelState& world, u8 id);
-  void open_gate(ModelState& world, u8 id);
+  void release_durable_messages(ModelState& world, u8 id);
   void send(ModelState& world, u8 from, const raft::Outgoing& outgoing);
-  void observe(ModelState& world, u8 id);
-  void forget_ignored_messages(ModelState& world) const;
+  void check_step(ModelState& world, u8 id);
+  void prune_ignored_messages(ModelState& world) const;
   [[nodiscard]] bool has_effect(const ModelNode& node, u8 from, const ModelMessage& message) const;
 
   Bounds bounds_;
   std::vector<raft::Raft> rafts_;
-  std::vector<Sent>* sends_ = nullptr;
+  std::vector<SentMessage>* sends_ = nullptr;
 
   // Scratch state for the current step.
   raft::State state_;
   raft::Output output_;
-  raft::Output answer_;
+  raft::Output pre_vote_output_;
   std::vector<raft::EntryInfo> entries_;
   std::vector<raft::Configuration> configurations_;  // the configurations in `entries_`
   std::vector<raft::Event> events_;

@@ -37,9 +37,9 @@ class Chooser {
   }
 
   u32 maybe_ppm(u32 low, u32 high) { return coin() ? static_cast<u32>(log_uniform(low, high)) : 0; }
-  /// Returns a fault interval between `often` and `seldom`, or zero to disable the fault.
-  Duration maybe_interval(Duration seldom, Duration often) {
-    return coin() ? log_uniform(seldom, often) : Duration{0};
+  /// Returns a fault interval between `shortest` and `longest`, or zero to disable the fault.
+  Duration maybe_interval(Duration longest, Duration shortest) {
+    return coin() ? log_uniform(longest, shortest) : Duration{0};
   }
 
   NetworkOptions draw_network();
@@ -117,17 +117,17 @@ WorkloadOptions Chooser::draw_workload() {
 
 NodeSettings Chooser::draw_node(const WorkloadOptions& workload) {
   NodeSettings node;
-  const i64 slower = static_cast<i64>(between(1, 3));
-  node.election_timeout_min = milliseconds(150) * slower;
-  node.election_timeout_max = milliseconds(300) * slower;
-  node.heartbeat_interval = milliseconds(50) * slower;
+  const i64 timeout_factor = static_cast<i64>(between(1, 3));
+  node.election_timeout_min = milliseconds(150) * timeout_factor;
+  node.election_timeout_max = milliseconds(300) * timeout_factor;
+  node.heartbeat_interval = milliseconds(50) * timeout_factor;
   node.park_timeout = log_uniform(milliseconds(800), milliseconds(100));
   node.request_timeout = log_uniform(seconds(4), milliseconds(500));
   node.entries_per_message_max = log_uniform(1024, 1);
   node.segment_bytes = 64ULL << (10 + between(0, 3));
   // APPEND makes values grow, and a value must fit in one batch.
-  const u64 grown = u64{workload.value_bytes} * workload.operations / 4;
-  while (node.segment_bytes < 2 * grown) node.segment_bytes *= 2;
+  const u64 appended_bytes = u64{workload.value_bytes} * workload.operations / 4;
+  while (node.segment_bytes < 2 * appended_bytes) node.segment_bytes *= 2;
   node.batch_bytes_max = node.segment_bytes / 4;
   node.value_cache_bytes = log_uniform(256 << 10, 1 << 10);
   return node;

@@ -4,7 +4,7 @@
 
 namespace snowflk::sim::swarm {
 
-void draw_beyond(u32 generator, WorldOptions& options) {
+void draw_beyond_fault_model(u32 generator, WorldOptions& options) {
   Prng prng = stream_of(options.seed, 0, Stream::swarm_beyond);
   options.safety_only = true;
   options.converge_within = seconds(5);  // for violations that show only after the faults

@@ -32,8 +32,9 @@ void draw_lite(u32 generator, WorldOptions& options) {
   workload.operations = static_cast<u32>(log_uniform(prng, 8, 48));
   workload.keys = static_cast<u32>(1 + prng.below(4));
   workload.value_bytes = static_cast<u32>(log_uniform(prng, 4, 32));
-  const i64 each = std::max<i64>(1, workload.operations / workload.clients);
-  workload.think_mean = log_uniform(prng, options.chaos / (each * 4), options.chaos / each);
+  const i64 operations_per_client = std::max<i64>(1, workload.operations / workload.clients);
+  workload.think_mean = log_uniform(prng, options.chaos / (operations_per_client * 4),
+                                    options.chaos / operations_per_client);
   workload.timeout = log_uniform(prng, milliseconds(500), seconds(2));
   options.node.segment_bytes = 64ULL << 10;
   options.node.batch_bytes_max = options.node.segment_bytes / 4;

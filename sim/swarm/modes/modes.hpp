@@ -9,7 +9,7 @@ namespace snowflk::sim::swarm {
 void draw_lite(u32 generator, WorldOptions& options);
 
 /// Adds damage beyond the fault model to a `swarm` world, so that only safety can be checked.
-void draw_beyond(u32 generator, WorldOptions& options);
+void draw_beyond_fault_model(u32 generator, WorldOptions& options);
 
 /// Generates a world of Raft-only nodes.
 void draw_protocol(WorldOptions& options);

@@ -28,7 +28,7 @@ void draw_links(Prng& prng, NetworkOptions& network) {
 
 /// Enables a random subset of fault classes. The total fault rate is independent of the subset
 /// size.
-void draw_classes(Prng& prng, u32 nodes, FaultOptions& faults) {
+void draw_fault_classes(Prng& prng, u32 nodes, FaultOptions& faults) {
   const u64 eighths = 1 + prng.below(4);
   const Duration every =
       log_uniform(prng, milliseconds(150), milliseconds(1200)) * static_cast<i64>(eighths);
@@ -57,8 +57,9 @@ void draw_proposals(Prng& prng, Duration chaos, WorkloadOptions& workload) {
   workload.operations = static_cast<u32>(log_uniform(prng, 12, 191));
   workload.keys = static_cast<u32>(1 + prng.below(2));
   workload.value_bytes = 0;
-  const i64 each = workload.operations / workload.clients;
-  workload.think_mean = log_uniform(prng, chaos / (each * 2), chaos / each);
+  const i64 operations_per_client = workload.operations / workload.clients;
+  workload.think_mean =
+      log_uniform(prng, chaos / (operations_per_client * 2), chaos / operations_per_client);
   workload.timeout = log_uniform(prng, milliseconds(100), seconds(1));
   if (prng.chance({1, 4})) workload.pipeline = static_cast<u32>(log_uniform(prng, 2, 8));
 }
@@ -74,7 +75,7 @@ void draw_protocol(WorldOptions& options) {
   options.chaos = log_uniform(prng, seconds(4), seconds(15));
   options.converge_within = seconds(60);
   draw_links(prng, options.network);
-  draw_classes(prng, options.nodes, options.faults);
+  draw_fault_classes(prng, options.nodes, options.faults);
   draw_proposals(prng, options.chaos, options.workload);
   options.disk.sync_mean = log_uniform(prng, microseconds(500), milliseconds(40));
   options.clock.drift_ppm_max = static_cast<u32>(log_uniform(prng, 200, 50'000));

@@ -19,10 +19,10 @@ void use_sessions(Prng prng, WorldOptions& options) {
 }  // namespace
 
 /// Keeps clients busy for most of the fault phase, because an idle cluster exposes few bugs.
-void draw_workload(GeneratorState& draft) {
-  Prng& prng = draft.prng;
-  WorkloadOptions& workload = draft.options.workload;
-  const Duration chaos = draft.options.chaos;
+void draw_workload(GeneratorState& state) {
+  Prng& prng = state.prng;
+  WorkloadOptions& workload = state.options.workload;
+  const Duration chaos = state.options.chaos;
   workload.clients = static_cast<u32>(1 + prng.below(8));
   workload.operations = static_cast<u32>(log_uniform(prng, 120, 960));
   workload.keys = static_cast<u32>(1 + prng.below(10));
@@ -31,96 +31,97 @@ void draw_workload(GeneratorState& draft) {
   const u64 large_value = log_uniform(prng, 500, 4'000);
   const u64 wide_value = log_uniform(prng, 2'000, 12'000);  // saturates bandwidth-limited links
   workload.value_bytes = static_cast<u32>(large ? large_value : small_value);
-  if (draft.options.network.bytes_per_second != 0) {
+  if (state.options.network.bytes_per_second != 0) {
     workload.value_bytes = static_cast<u32>(wide_value);
   }
-  const i64 each = std::max<i64>(1, workload.operations / workload.clients);
-  workload.think_mean = log_uniform(prng, chaos / (each * 4), chaos / each);
+  const i64 operations_per_client = std::max<i64>(1, workload.operations / workload.clients);
+  workload.think_mean =
+      log_uniform(prng, chaos / (operations_per_client * 4), chaos / operations_per_client);
   workload.timeout = log_uniform(prng, milliseconds(500), seconds(4));
 }
 
-void draw_more_keys(GeneratorState& draft) {
-  const u32 keys = draft.maybe(8, 128);
-  draft.options.workload.keys = std::max(draft.options.workload.keys, keys);
+void draw_more_keys(GeneratorState& state) {
+  const u32 keys = state.sample_or_zero(8, 128);
+  state.options.workload.keys = std::max(state.options.workload.keys, keys);
 }
 
-void draw_empty_values(GeneratorState& draft) {
-  draft.options.workload.empty_ppm = draft.maybe(10'000, 200'000);
+void draw_empty_values(GeneratorState& state) {
+  state.options.workload.empty_ppm = state.sample_or_zero(10'000, 200'000);
 }
 
-void draw_long_values(GeneratorState& draft) {
-  draft.options.workload.long_value_bytes = draft.maybe(4 << 10, 256 << 10);
+void draw_long_values(GeneratorState& state) {
+  state.options.workload.long_value_bytes = state.sample_or_zero(4 << 10, 256 << 10);
 }
 
 /// Clients write so much that a node which was away is thousands of entries behind.
-void draw_long_logs(GeneratorState& draft) {
-  Prng& prng = draft.prng;
-  WorkloadOptions& workload = draft.options.workload;
-  const bool on = draft.sample_enabled();
+void draw_long_logs(GeneratorState& state) {
+  Prng& prng = state.prng;
+  WorkloadOptions& workload = state.options.workload;
+  const bool enabled = state.sample_enabled();
   const u32 operations = static_cast<u32>(log_uniform(prng, 2'000, 8'000));
   const u32 keys = static_cast<u32>(log_uniform(prng, 1, 4'000));
-  const u32 deep = static_cast<u32>(log_uniform(prng, 64, 1'000));
-  if (!on) return;
+  const u32 pipeline_depth = static_cast<u32>(log_uniform(prng, 64, 1'000));
+  if (!enabled) return;
   workload.operations = operations;
   workload.keys = keys;
-  workload.pipeline = deep;
+  workload.pipeline = pipeline_depth;
 }
 
-void draw_all_commands(GeneratorState& draft) {
-  draft.options.workload.newest_ppm = draft.maybe(200'000, 1'000'000);
-  draft.options.workload.any_ppm = draft.maybe(20'000, 1'000'000);
+void draw_all_commands(GeneratorState& state) {
+  state.options.workload.newest_ppm = state.sample_or_zero(200'000, 1'000'000);
+  state.options.workload.any_ppm = state.sample_or_zero(20'000, 1'000'000);
 }
 
-void draw_colliding_keys(GeneratorState& draft) {
-  WorkloadOptions& workload = draft.options.workload;
-  if (!draft.sample_enabled() || draft.options.type != &kv::key_value_type()) return;
+void draw_colliding_keys(GeneratorState& state) {
+  WorkloadOptions& workload = state.options.workload;
+  if (!state.sample_enabled() || state.options.type != &kv::key_value_type()) return;
   workload.colliding_keys =
-      std::min(workload.keys, static_cast<u32>(log_uniform(draft.prng, 4, 256)));
-  draft.options.node.table_keys_max = log_uniform(draft.prng, 4, 16);  // forces hash table splits
+      std::min(workload.keys, static_cast<u32>(log_uniform(state.prng, 4, 256)));
+  state.options.node.table_keys_max = log_uniform(state.prng, 4, 16);  // forces hash table splits
 }
 
 /// Enables commands with key expiry, transactions and scans.
-void draw_keyspace_commands(GeneratorState& draft) {
-  WorldOptions& options = draft.options;
+void draw_keyspace_commands(GeneratorState& state) {
+  WorldOptions& options = state.options;
   WorkloadOptions& workload = options.workload;
-  if (options.type != &kv::key_value_type() || !draft.sample_enabled_high()) return;
+  if (options.type != &kv::key_value_type() || !state.sample_enabled_high()) return;
   // Commands that count or list all keys would expose the injected divergence to clients.
   if (options.faults.diverge_every != Duration{0}) return;
-  workload.keyspace_ppm = static_cast<u32>(log_uniform(draft.prng, u64{62'500}, u64{kMillion}));
+  workload.keyspace_ppm = static_cast<u32>(log_uniform(state.prng, u64{62'500}, u64{kMillion}));
   // Stay below the transaction size limits, which the reference model does not implement.
   workload.long_value_bytes = std::min(workload.long_value_bytes, 100'000U);
   avoid_indeterminate_keys(options);
 }
 
-void draw_read_only_transactions(GeneratorState& draft) {
-  WorldOptions& options = draft.options;
-  if (!draft.sample_enabled() || options.workload.keyspace_ppm == 0) return;
+void draw_read_only_transactions(GeneratorState& state) {
+  WorldOptions& options = state.options;
+  if (!state.sample_enabled() || options.workload.keyspace_ppm == 0) return;
   if (i64{options.node.minor} + first_version(options) >= 6) options.workload.exec_ro_ppm = 125'000;
 }
 
 /// Runs again after the stress profiles, because most of them disable pipelining.
-void draw_pipelines(GeneratorState& draft) {
-  const u32 pipeline = draft.maybe(2, 64);
-  if (pipeline != 0 && !draft.options.faults.stop_one_by_one) {
-    draft.options.workload.pipeline = pipeline;
+void draw_pipelines(GeneratorState& state) {
+  const u32 pipeline = state.sample_or_zero(2, 64);
+  if (pipeline != 0 && !state.options.faults.stop_one_by_one) {
+    state.options.workload.pipeline = pipeline;
   }
 }
 
-void draw_readers(GeneratorState& draft) {
-  const bool on = draft.sample_enabled();
-  draft.readers = static_cast<u32>(draft.prng.below(draft.options.workload.clients));
-  if (on) draft.options.workload.readers = draft.readers;
+void draw_readers(GeneratorState& state) {
+  const bool enabled = state.sample_enabled();
+  state.readers = static_cast<u32>(state.prng.below(state.options.workload.clients));
+  if (enabled) state.options.workload.readers = state.readers;
 }
 
-void draw_pinned_clients(GeneratorState& draft) {
-  draft.options.workload.loyal_ppm = draft.maybe(250'000, 1'000'000);
+void draw_pinned_clients(GeneratorState& state) {
+  state.options.workload.loyal_ppm = state.sample_or_zero(250'000, 1'000'000);
 }
 
-void draw_sessions(GeneratorState& draft) {
-  if (draft.sample_enabled()) use_sessions(draft.side_stream(2), draft.options);
+void draw_sessions(GeneratorState& state) {
+  if (state.sample_enabled()) use_sessions(state.side_stream(2), state.options);
 }
 
-void read_often(Prng& prng, WorkloadOptions& workload) {
+void use_read_heavy_workload(Prng& prng, WorkloadOptions& workload) {
   workload.clients = 8;
   workload.readers = 7;
   workload.operations = 900;
@@ -131,7 +132,7 @@ void read_often(Prng& prng, WorkloadOptions& workload) {
   workload.think_mean = log_uniform(prng, milliseconds(5), milliseconds(50));
 }
 
-void write_steadily(Prng& prng, WorldOptions& options) {
+void use_steady_write_workload(Prng& prng, WorldOptions& options) {
   options.nodes = prng.chance({1, 3}) ? 5 : 3;
   options.chaos = seconds(8);
   options.network.delay_min = options.network.delay_mean =
@@ -149,10 +150,10 @@ void write_steadily(Prng& prng, WorldOptions& options) {
   options.faults.down_mean = log_uniform(prng, milliseconds(20), milliseconds(500));
 }
 
-void draw_workload_bias(GeneratorState& draft) {
-  const u32 edges = draft.maybe(20'000, 500'000);
-  if (draft.options.network.bytes_per_second == 0) draft.options.workload.edge_ppm = edges;
-  draft.options.workload.favourites = draft.maybe(1 << 16, 1 << 17);
+void draw_workload_bias(GeneratorState& state) {
+  const u32 edges = state.sample_or_zero(20'000, 500'000);
+  if (state.options.network.bytes_per_second == 0) state.options.workload.edge_ppm = edges;
+  state.options.workload.favourites = state.sample_or_zero(1 << 16, 1 << 17);
 }
 
 }  // namespace snowflk::sim::swarm

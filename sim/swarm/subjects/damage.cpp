@@ -4,50 +4,50 @@
 
 namespace snowflk::sim::swarm {
 
-void draw_bit_flips(GeneratorState& draft) {
-  draft.options.faults.rot_every = draft.maybe(milliseconds(500), seconds(16));
-  draft.options.faults.rot_nodes_max = minority_of(draft.options.nodes);
+void draw_bit_flips(GeneratorState& state) {
+  state.options.faults.rot_every = state.sample_or_zero(milliseconds(500), seconds(16));
+  state.options.faults.rot_nodes_max = minority_of(state.options.nodes);
 }
 
-void draw_bad_pages(GeneratorState& draft) {
-  FaultOptions& faults = draft.options.faults;
-  faults.bad_sector_every = draft.maybe(seconds(1), seconds(30));
-  faults.stale_read_every = draft.maybe(seconds(1), seconds(16));
-  faults.misdirected_read_every = draft.maybe(seconds(1), seconds(16));
-  faults.misdirected_write_every = draft.maybe(seconds(1), seconds(16));
+void draw_bad_pages(GeneratorState& state) {
+  FaultOptions& faults = state.options.faults;
+  faults.bad_sector_every = state.sample_or_zero(seconds(1), seconds(30));
+  faults.stale_read_every = state.sample_or_zero(seconds(1), seconds(16));
+  faults.misdirected_read_every = state.sample_or_zero(seconds(1), seconds(16));
+  faults.misdirected_write_every = state.sample_or_zero(seconds(1), seconds(16));
 }
 
-void draw_stale_last_pages(GeneratorState& draft) {
-  const u32 last = draft.maybe(200'000, 1'000'000);
-  if (draft.options.faults.stale_read_every != Duration{0}) {
-    draft.options.faults.stale_last_ppm = last;
+void draw_stale_last_pages(GeneratorState& state) {
+  const u32 last = state.sample_or_zero(200'000, 1'000'000);
+  if (state.options.faults.stale_read_every != Duration{0}) {
+    state.options.faults.stale_last_ppm = last;
   }
 }
 
 /// These faults are rare, because each may disable a node early in the run.
-void draw_lost_files(GeneratorState& draft) {
-  draft.options.faults.lost_file_every = draft.maybe(seconds(1), seconds(16));
-  draft.options.faults.wipe_every = draft.maybe(seconds(1), seconds(16));
+void draw_lost_files(GeneratorState& state) {
+  state.options.faults.lost_file_every = state.sample_or_zero(seconds(1), seconds(16));
+  state.options.faults.wipe_every = state.sample_or_zero(seconds(1), seconds(16));
 }
 
-void draw_damaged_ranges(GeneratorState& draft) {
-  const Duration every = draft.maybe(milliseconds(250), seconds(8));
-  WorldOptions& options = draft.options;
+void draw_damaged_ranges(GeneratorState& state) {
+  const Duration every = state.sample_or_zero(milliseconds(250), seconds(8));
+  WorldOptions& options = state.options;
   if (options.node.records_log_end && options.faults.rot_nodes_max != 0 &&
       !needs_steady_leader(options)) {
     options.faults.damaged_range_every = every;
   }
 }
 
-void draw_lost_votes(GeneratorState& draft) {
-  const Duration every = draft.maybe(milliseconds(500), seconds(4));
-  if (draft.options.faults.rot_nodes_max != 0) draft.options.faults.lost_vote_every = every;
+void draw_lost_votes(GeneratorState& state) {
+  const Duration every = state.sample_or_zero(milliseconds(500), seconds(4));
+  if (state.options.faults.rot_nodes_max != 0) state.options.faults.lost_vote_every = every;
 }
 
-void draw_unreadable_metadata(GeneratorState& draft) {
-  FaultOptions& faults = draft.options.faults;
-  const u32 sectors = draft.maybe(50'000, 1'000'000);
-  const u32 votes = draft.maybe(200'000, 1'000'000);
+void draw_unreadable_metadata(GeneratorState& state) {
+  FaultOptions& faults = state.options.faults;
+  const u32 sectors = state.sample_or_zero(50'000, 1'000'000);
+  const u32 votes = state.sample_or_zero(200'000, 1'000'000);
   if (faults.bad_sector_every != Duration{0}) faults.bad_sector_meta_ppm = sectors;
   if (faults.lost_vote_every != Duration{0}) faults.lost_vote_unreadable_ppm = votes;
 }
@@ -59,7 +59,7 @@ void misdirect_reads(Prng prng, WorldOptions& options) {
   faults.misdirected_read_every = log_uniform(prng, milliseconds(50), milliseconds(400));
   faults.recent_pages_ppm = 1'000'000;
   options.node.value_cache_bytes = 0;
-  read_often(prng, options.workload);
+  use_read_heavy_workload(prng, options.workload);
 }
 
 /// Injects stale reads of recent writes on a minority of nodes, and frequent read errors on all.
@@ -71,7 +71,7 @@ void fail_reads(Prng prng, WorldOptions& options) {
   faults.process_crash_every = log_uniform(prng, seconds(2), seconds(16));
   options.disk.read_error_ppm = static_cast<u32>(log_uniform(prng, 100'000, 500'000));
   options.node.value_cache_bytes = 0;
-  read_often(prng, options.workload);
+  use_read_heavy_workload(prng, options.workload);
   // With `stale_once` all faults are transient, so no node may report permanent corruption. More
   // keys send more reads to older pages.
   faults.stale_once = prng.chance({1, 2});

@@ -5,46 +5,48 @@
 
 namespace snowflk::sim::swarm {
 
-void draw_disk_latencies(GeneratorState& draft) {
-  Prng& prng = draft.prng;
-  DiskOptions& disk = draft.options.disk;
+void draw_disk_latencies(GeneratorState& state) {
+  Prng& prng = state.prng;
+  DiskOptions& disk = state.options.disk;
   disk.write_mean = log_uniform(prng, microseconds(5), microseconds(500));
   disk.sync_mean = log_uniform(prng, microseconds(100), milliseconds(25));
   disk.read_mean = log_uniform(prng, microseconds(10), milliseconds(2));
 }
 
-void draw_disk_faults(GeneratorState& draft) {
-  DiskOptions& disk = draft.options.disk;
-  FaultOptions& faults = draft.options.faults;
-  disk.write_error_ppm = draft.maybe(500, 8'000);
-  disk.sync_error_ppm = draft.maybe(500, 8'000);
-  disk.read_error_ppm = draft.maybe(1'000, 50'000);
-  disk.short_ppm = draft.maybe(2'000, 200'000);
-  disk.writeback_ppm = draft.maybe(10'000, 500'000);
-  faults.stall_every = draft.maybe(seconds(2), seconds(40));
-  faults.stall_mean = log_uniform(draft.prng, milliseconds(20), milliseconds(1500));
-  faults.disk_full_every = draft.maybe(seconds(3), seconds(40));
-  faults.disk_full_mean = log_uniform(draft.prng, milliseconds(100), seconds(4));
+void draw_disk_faults(GeneratorState& state) {
+  DiskOptions& disk = state.options.disk;
+  FaultOptions& faults = state.options.faults;
+  disk.write_error_ppm = state.sample_or_zero(500, 8'000);
+  disk.sync_error_ppm = state.sample_or_zero(500, 8'000);
+  disk.read_error_ppm = state.sample_or_zero(1'000, 50'000);
+  disk.short_ppm = state.sample_or_zero(2'000, 200'000);
+  disk.writeback_ppm = state.sample_or_zero(10'000, 500'000);
+  faults.stall_every = state.sample_or_zero(seconds(2), seconds(40));
+  faults.stall_mean = log_uniform(state.prng, milliseconds(20), milliseconds(1500));
+  faults.disk_full_every = state.sample_or_zero(seconds(3), seconds(40));
+  faults.disk_full_mean = log_uniform(state.prng, milliseconds(100), seconds(4));
 }
 
-void draw_disk_queue_faults(GeneratorState& draft) {
-  draft.options.faults.lane_stall_every = draft.maybe(seconds(2), seconds(30));
-  draft.options.faults.io_error_every = draft.maybe(seconds(2), seconds(30));
+void draw_disk_queue_faults(GeneratorState& state) {
+  state.options.faults.lane_stall_every = state.sample_or_zero(seconds(2), seconds(30));
+  state.options.faults.io_error_every = state.sample_or_zero(seconds(2), seconds(30));
 }
 
 /// Slows snapshots and merges down, so that they overlap with other activity.
-void draw_slow_background(GeneratorState& draft) {
-  if (needs_steady_leader(draft.options)) return;
-  draft.options.disk.background_delay = draft.maybe(milliseconds(1), milliseconds(30));
-  if (draft.sample_enabled()) draft.options.disk.slow_read_ppm = draft.maybe(2'000, 100'000);
-  draft.options.clock.wake_delay_max = draft.maybe(microseconds(250), milliseconds(16));
+void draw_slow_background(GeneratorState& state) {
+  if (needs_steady_leader(state.options)) return;
+  state.options.disk.background_delay = state.sample_or_zero(milliseconds(1), milliseconds(30));
+  if (state.sample_enabled()) {
+    state.options.disk.slow_read_ppm = state.sample_or_zero(2'000, 100'000);
+  }
+  state.options.clock.wake_delay_max = state.sample_or_zero(microseconds(250), milliseconds(16));
 }
 
-void draw_reliable_disks(GeneratorState& draft) {
-  DiskOptions& disk = draft.options.disk;
-  FaultOptions& faults = draft.options.faults;
-  if (!draft.sample_enabled()) return;
-  draft.has_reliable_disks = true;
+void draw_reliable_disks(GeneratorState& state) {
+  DiskOptions& disk = state.options.disk;
+  FaultOptions& faults = state.options.faults;
+  if (!state.sample_enabled()) return;
+  state.has_reliable_disks = true;
   disk.write_error_ppm = disk.sync_error_ppm = disk.read_error_ppm = 0;
   disk.short_ppm = disk.writeback_ppm = 0;
   faults.stall_every = faults.disk_full_every = faults.rot_every = Duration{0};

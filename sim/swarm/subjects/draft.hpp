@@ -32,8 +32,10 @@ struct GeneratorState {
   bool sample_enabled_high() { return chance_high(prng, share); }
 
   /// Returns a log-uniform sample with probability `share`, and zero otherwise.
-  Duration maybe(Duration low, Duration high) { return maybe_interval(prng, low, high, share); }
-  u32 maybe(u32 low, u32 high) { return maybe_ppm(prng, low, high, share); }
+  Duration sample_or_zero(Duration low, Duration high) {
+    return maybe_interval(prng, low, high, share);
+  }
+  u32 sample_or_zero(u32 low, u32 high) { return maybe_ppm(prng, low, high, share); }
 
   /// A private random stream. REQUIRES: `number` > 0 and is unique within the generator version.
   [[nodiscard]] Prng side_stream(u64 number) const {

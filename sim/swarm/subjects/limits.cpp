@@ -8,11 +8,11 @@
 namespace snowflk::sim::swarm {
 
 /// Keeps the world within the fault model (docs/test/SWARM.md).
-void enforce_fault_model(GeneratorState& draft) {
-  WorldOptions& options = draft.options;
+void enforce_fault_model(GeneratorState& state) {
+  WorldOptions& options = state.options;
   FaultOptions& faults = options.faults;
   const u32 minority = minority_of(options.nodes);
-  if (damages_its_only_node(options)) {  // A single node has no peer to repair data from.
+  if (corrupts_sole_node(options)) {  // A single node has no peer to repair data from.
     faults.wipe_every = faults.lost_file_every = faults.lost_vote_every = Duration{0};
     faults.diverge_every = Duration{0};
   } else {
@@ -25,13 +25,14 @@ void enforce_fault_model(GeneratorState& draft) {
   if (!options.versions.empty()) options.versions.resize(options.nodes);
   // Allow time for random restart delays, and for each client to time out on a connection that a
   // power failure has silently broken.
-  const Duration waits =
+  const Duration recovery_time =
       faults.down_mean * 20 + options.workload.timeout * options.workload.clients;
   // Also allow for up to 100 final reads of up to six messages each, shared among the clients.
   const Duration one_way_delay = options.network.delay_min + options.network.delay_mean;
-  const Duration reads =
+  const Duration final_read_time =
       one_way_delay * (6 * std::min(options.workload.keys, 100U) / options.workload.clients);
-  options.converge_within = std::max(options.converge_within, seconds(10) + waits + reads);
+  options.converge_within =
+      std::max(options.converge_within, seconds(10) + recovery_time + final_read_time);
   // Older versions detect neither a wiped directory nor state divergence.
   if (first_version(options) < 0) faults.wipe_every = faults.diverge_every = Duration{0};
   if (!options.node.repairs || !options.node.compacts) faults.diverge_every = Duration{0};
@@ -50,23 +51,23 @@ void enforce_fault_model(GeneratorState& draft) {
 
 /// Before protocol version 5, replicas could diverge at the state size limit, so keep the default
 /// limit there. A newly bootstrapped cluster also starts with the old behaviour.
-void fit_state_size_limit(GeneratorState& draft) {
-  NodeSettings& node = draft.options.node;
+void fit_state_size_limit(GeneratorState& state) {
+  NodeSettings& node = state.options.node;
   const bool is_older =
-      minor_of(node.minor, first_version(draft.options)) < machine::kFullStateMinVersion;
+      protocol_version_at(node.minor, first_version(state.options)) < machine::kFullStateMinVersion;
   if (is_older || node.introductions) node.state_bytes_max = kDefaultNodeLimits.state_bytes_max;
 }
 
 void avoid_indeterminate_keys(WorldOptions& options) {
-  const bool may_be_alone = options.nodes == 1 || options.faults.change_every != Duration{0};
-  if (may_be_alone && options.faults.rot_nodes_max != 0) options.workload.keyspace_ppm = 0;
+  const bool may_have_sole_voter = options.nodes == 1 || options.faults.change_every != Duration{0};
+  if (may_have_sole_voter && options.faults.rot_nodes_max != 0) options.workload.keyspace_ppm = 0;
 }
 
 bool needs_steady_leader(const WorldOptions& options) {
   return options.faults.roll_back_every != Duration{0} || options.faults.stop_one_by_one;
 }
 
-bool damages_its_only_node(const WorldOptions& options) {
+bool corrupts_sole_node(const WorldOptions& options) {
   return options.nodes == 1 && options.faults.rot_nodes_max != 0;
 }
 

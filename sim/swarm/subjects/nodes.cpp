@@ -10,15 +10,15 @@
 namespace snowflk::sim::swarm {
 
 /// Keeps "broadcastTime << electionTimeout" (§5.6): a timeout covers at least three round trips.
-void draw_timeouts_and_sizes(GeneratorState& draft) {
-  Prng& prng = draft.prng;
-  NodeSettings& node = draft.options.node;
-  const Duration one_way_delay = draft.options.network.delay_min + draft.options.network.delay_mean;
+void draw_timeouts_and_sizes(GeneratorState& state) {
+  Prng& prng = state.prng;
+  NodeSettings& node = state.options.node;
+  const Duration one_way_delay = state.options.network.delay_min + state.options.network.delay_mean;
   const i64 drawn = static_cast<i64>(1 + prng.below(3));
-  const i64 slower = std::max(drawn, 1 + one_way_delay.value * 6 / milliseconds(150).value);
-  node.election_timeout_min = milliseconds(150) * slower;
-  node.election_timeout_max = milliseconds(300) * slower;
-  node.heartbeat_interval = milliseconds(50) * slower;
+  const i64 timeout_factor = std::max(drawn, 1 + one_way_delay.value * 6 / milliseconds(150).value);
+  node.election_timeout_min = milliseconds(150) * timeout_factor;
+  node.election_timeout_max = milliseconds(300) * timeout_factor;
+  node.heartbeat_interval = milliseconds(50) * timeout_factor;
   node.park_timeout = log_uniform(prng, milliseconds(100), milliseconds(900));
   node.request_timeout = log_uniform(prng, milliseconds(500), seconds(4));
   node.segment_bytes = 64ULL << (10 + prng.below(4));
@@ -27,97 +27,97 @@ void draw_timeouts_and_sizes(GeneratorState& draft) {
 }
 
 /// With a short timeout, only some of the requests that wait for a leader are rejected.
-void draw_short_park_timeout(GeneratorState& draft) {
-  Prng own = draft.side_stream(1);
-  if (!own.chance(draft.share)) return;
-  draft.options.node.park_timeout = log_uniform(own, milliseconds(4), milliseconds(100));
+void draw_short_park_timeout(GeneratorState& state) {
+  Prng private_prng = state.side_stream(1);
+  if (!private_prng.chance(state.share)) return;
+  state.options.node.park_timeout = log_uniform(private_prng, milliseconds(4), milliseconds(100));
 }
 
 /// With small segments, nodes soon take snapshots and merge files.
-void draw_small_segments(GeneratorState& draft) {
-  if (!draft.sample_enabled_high()) return;
-  draft.options.node.segment_bytes = 64 << 10;
-  draft.options.node.batch_bytes_max = log_uniform(draft.prng, 1 << 10, 16 << 10);
+void draw_small_segments(GeneratorState& state) {
+  if (!state.sample_enabled_high()) return;
+  state.options.node.segment_bytes = 64 << 10;
+  state.options.node.batch_bytes_max = log_uniform(state.prng, 1 << 10, 16 << 10);
 }
 
-void draw_step_work_limits(GeneratorState& draft) {
-  const u32 applies = draft.maybe(1, 32);
-  const u64 reply_bytes = log_uniform(draft.prng, 4 << 10, 64 << 10);  // fits many error replies
+void draw_step_work_limits(GeneratorState& state) {
+  const u32 applies = state.sample_or_zero(1, 32);
+  const u64 reply_bytes = log_uniform(state.prng, 4 << 10, 64 << 10);  // fits many error replies
   if (applies == 0) return;
-  draft.options.node.applies_per_step_max = applies;
-  draft.options.node.reply_bytes_per_step_max = reply_bytes;
+  state.options.node.applies_per_step_max = applies;
+  state.options.node.reply_bytes_per_step_max = reply_bytes;
 }
 
 /// Lowers up to half of the node limits, to at most about 4 * sqrt(default).
-void draw_small_limits(GeneratorState& draft) {
-  Prng& prng = draft.prng;
+void draw_small_limits(GeneratorState& state) {
+  Prng& prng = state.prng;
   constexpr Ratio kShares[] = {{0, 1}, {1, 8}, {1, 4}, {1, 2}};
   const Ratio share = kShares[prng.below(std::size(kShares))];
   for (const PinnedBound& row : kPinnedBounds) {
     if (row.member == &NodeBounds::sessions_max) break;  // Later limits are set elsewhere.
-    const u64 root = u64{1} << (std::bit_width(row.usual) / 2);
-    const u64 most = std::min(row.usual, 4 * std::max(row.least, root));
-    const u64 small = log_uniform(prng, row.least, most);
-    if (prng.chance(share)) draft.options.node.*row.member = small;
+    const u64 root = u64{1} << (std::bit_width(row.default_value) / 2);
+    const u64 upper_limit = std::min(row.default_value, 4 * std::max(row.least, root));
+    const u64 small_limit = log_uniform(prng, row.least, upper_limit);
+    if (prng.chance(share)) state.options.node.*row.member = small_limit;
   }
 }
 
-void draw_newer_limits(GeneratorState& draft) {
-  NodeSettings& node = draft.options.node;
-  if (draft.sample_enabled()) node.changed_keys_max = log_uniform(draft.prng, u64{1}, u64{16});
-  if (draft.sample_enabled()) {
-    node.fetched_bytes_max = log_uniform(draft.prng, u64{1}, u64{512} << 10);
+void draw_newer_limits(GeneratorState& state) {
+  NodeSettings& node = state.options.node;
+  if (state.sample_enabled()) node.changed_keys_max = log_uniform(state.prng, u64{1}, u64{16});
+  if (state.sample_enabled()) {
+    node.fetched_bytes_max = log_uniform(state.prng, u64{1}, u64{512} << 10);
   }
-  if (draft.sample_enabled()) node.held_answers_max = log_uniform(draft.prng, u64{4}, u64{64});
+  if (state.sample_enabled()) node.held_answers_max = log_uniform(state.prng, u64{4}, u64{64});
 }
 
-void draw_storage_features(GeneratorState& draft) {
-  NodeSettings& node = draft.options.node;
-  node.compacts = draft.sample_enabled();
-  node.repairs = draft.prng.chance({node.compacts ? 3U : 1U, 4});
-  node.reserves = draft.sample_enabled() && node.compacts;
-  node.scrub_interval = draft.maybe(seconds(1), seconds(8));
-  node.copies_hints = draft.sample_enabled();
+void draw_storage_features(GeneratorState& state) {
+  NodeSettings& node = state.options.node;
+  node.compacts = state.sample_enabled();
+  node.repairs = state.prng.chance({node.compacts ? 3U : 1U, 4});
+  node.reserves = state.sample_enabled() && node.compacts;
+  node.scrub_interval = state.sample_or_zero(seconds(1), seconds(8));
+  node.copies_hints = state.sample_enabled();
 }
 
-void draw_server_storage(GeneratorState& draft) {
-  NodeSettings& node = draft.options.node;
-  if (draft.sample_enabled()) {
+void draw_server_storage(GeneratorState& state) {
+  NodeSettings& node = state.options.node;
+  if (state.sample_enabled()) {
     node.compacts = node.repairs = node.reserves = node.copies_hints = true;
   }
 }
 
-void draw_log_end_records(GeneratorState& draft) {
-  NodeSettings& node = draft.options.node;
-  node.records_log_end = draft.sample_enabled() && node.minor >= kBaseProtocolVersion;
+void draw_log_end_records(GeneratorState& state) {
+  NodeSettings& node = state.options.node;
+  node.records_log_end = state.sample_enabled() && node.minor >= kBaseProtocolVersion;
 }
 
-void draw_directory_id_exchange(GeneratorState& draft) {
-  draft.options.node.introductions = draft.sample_enabled();
+void draw_directory_id_exchange(GeneratorState& state) {
+  state.options.node.introductions = state.sample_enabled();
 }
 
-void draw_request_batching(GeneratorState& draft) {
-  draft.options.node.gathers_requests = draft.sample_enabled();
+void draw_request_batching(GeneratorState& state) {
+  state.options.node.gathers_requests = state.sample_enabled();
 }
 
 /// Disables check-quorum and leader stickiness, which safety must not depend on. A leader that
 /// receives nothing then never steps down, so no node may stay faulty.
-void draw_plain_raft(GeneratorState& draft) {
-  FaultOptions& faults = draft.options.faults;
-  const bool on = draft.sample_enabled();
-  const Duration split_every = log_uniform(draft.prng, seconds(2), seconds(6));
-  const Duration split_mean = log_uniform(draft.prng, seconds(2), seconds(6));
-  if (!on) return;
-  draft.options.node.check_quorum = draft.options.node.leader_stickiness = false;
-  draft.options.workload.readers = draft.readers;
+void draw_plain_raft(GeneratorState& state) {
+  FaultOptions& faults = state.options.faults;
+  const bool enabled = state.sample_enabled();
+  const Duration split_every = log_uniform(state.prng, seconds(2), seconds(6));
+  const Duration split_mean = log_uniform(state.prng, seconds(2), seconds(6));
+  if (!enabled) return;
+  state.options.node.check_quorum = state.options.node.leader_stickiness = false;
+  state.options.workload.readers = state.readers;
   faults.left_out_max = 0;
   faults.partition_every = split_every;
   faults.cut_mean = split_mean;
 }
 
-void draw_varied_settings(GeneratorState& draft) {
-  if (draft.sample_enabled() && !needs_steady_leader(draft.options)) {
-    draft.options.node.varied_ppm = kMillion / 2;
+void draw_varied_settings(GeneratorState& state) {
+  if (state.sample_enabled() && !needs_steady_leader(state.options)) {
+    state.options.node.varied_ppm = kMillion / 2;
   }
 }
 

@@ -11,7 +11,7 @@ namespace {
 constexpr u32 kLargestCluster = 9;
 
 /// Adds disk wipes, because replacing a lost machine is a common reason for a membership change.
-void lose_machines(Prng& prng, WorldOptions& options) {
+void enable_disk_wipes(Prng& prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   if (first_version(options) < 0) return;  // An earlier version does not notice a wipe.
   faults.rot_nodes_max = minority_of(options.nodes);
@@ -22,12 +22,13 @@ void lose_machines(Prng& prng, WorldOptions& options) {
 /// Starts with a subset of the nodes, sometimes just one, and enables membership changes.
 void change_members(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
-  const u32 drawn = options.nodes;
-  const u32 fewer = prng.chance({1, 2}) ? 1 : static_cast<u32>(1 + prng.below(drawn));
-  const u32 founders = prng.chance({1, 3}) ? fewer : drawn;
+  const u32 cluster_size = options.nodes;
+  const u32 reduced_count =
+      prng.chance({1, 2}) ? 1 : static_cast<u32>(1 + prng.below(cluster_size));
+  const u32 founders = prng.chance({1, 3}) ? reduced_count : cluster_size;
   options.node.founders = founders;
   options.nodes =
-      std::clamp(founders + static_cast<u32>(1 + prng.below(8)), drawn, kLargestCluster);
+      std::clamp(founders + static_cast<u32>(1 + prng.below(8)), cluster_size, kLargestCluster);
   options.node.joint_changes = prng.chance({5, 6});
   faults.change_every = options.chaos / static_cast<i64>(log_uniform(prng, u64{8}, u64{128}));
   // Joining nodes receive their snapshots one at a time, and each may span several segments.
@@ -38,71 +39,71 @@ void change_members(Prng prng, WorldOptions& options) {
   // Only initial members may run older versions.
   if (options.versions.size() > founders) options.versions.resize(founders);
   // A membership change takes two round trips, so untargeted faults would rarely hit one.
-  const Duration aimed = log_uniform(prng, milliseconds(100), seconds(1));
-  if (prng.chance({1, 2})) faults.aimed_every = aimed;
-  if (prng.chance({1, 4})) lose_machines(prng, options);
+  const Duration targeted_interval = log_uniform(prng, milliseconds(100), seconds(1));
+  if (prng.chance({1, 2})) faults.aimed_every = targeted_interval;
+  if (prng.chance({1, 4})) enable_disk_wipes(prng, options);
 }
 
 }  // namespace
 
-void draw_graceful_restarts(GeneratorState& draft) {
-  draft.options.faults.stop_every = draft.maybe(seconds(1), seconds(16));
+void draw_graceful_restarts(GeneratorState& state) {
+  state.options.faults.stop_every = state.sample_or_zero(seconds(1), seconds(16));
 }
 
-void draw_operator_commands(GeneratorState& draft) {
-  draft.options.faults.command_every = draft.maybe(milliseconds(250), seconds(4));
+void draw_operator_commands(GeneratorState& state) {
+  state.options.faults.command_every = state.sample_or_zero(milliseconds(250), seconds(4));
 }
 
-void draw_member_changes(GeneratorState& draft) {
-  WorldOptions& options = draft.options;
-  if (!draft.sample_enabled() || needs_steady_leader(options) || damages_its_only_node(options)) {
+void draw_member_changes(GeneratorState& state) {
+  WorldOptions& options = state.options;
+  if (!state.sample_enabled() || needs_steady_leader(options) || corrupts_sole_node(options)) {
     return;
   }
-  change_members(draft.side_stream(1), options);
+  change_members(state.side_stream(1), options);
 }
 
-void draw_leadership_transfers(GeneratorState& draft) {
-  const Duration every = log_uniform(draft.prng, milliseconds(100), seconds(4));
-  if (draft.sample_enabled() && !needs_steady_leader(draft.options)) {
-    draft.options.faults.transfer_every = every;
+void draw_leadership_transfers(GeneratorState& state) {
+  const Duration every = log_uniform(state.prng, milliseconds(100), seconds(4));
+  if (state.sample_enabled() && !needs_steady_leader(state.options)) {
+    state.options.faults.transfer_every = every;
   }
 }
 
-void draw_wrong_bootstraps(GeneratorState& draft) {
-  const u32 share = draft.maybe(500'000, 1'000'000);
-  if (draft.options.faults.wipe_every != Duration{0}) draft.options.faults.wrong_start_ppm = share;
+void draw_wrong_bootstraps(GeneratorState& state) {
+  const u32 share = state.sample_or_zero(500'000, 1'000'000);
+  if (state.options.faults.wipe_every != Duration{0}) state.options.faults.wrong_start_ppm = share;
 }
 
-void draw_wrong_members(GeneratorState& draft) {
-  draft.options.faults.wrong_members_ppm = draft.maybe(10'000, 100'000);
+void draw_wrong_members(GeneratorState& state) {
+  state.options.faults.wrong_members_ppm = state.sample_or_zero(10'000, 100'000);
 }
 
-void draw_wrong_replacements(GeneratorState& draft) {
-  draft.options.faults.mistake_every = draft.maybe(seconds(2), seconds(16));
+void draw_wrong_replacements(GeneratorState& state) {
+  state.options.faults.mistake_every = state.sample_or_zero(seconds(2), seconds(16));
 }
 
-void draw_upgrades(GeneratorState& draft) {
-  draft.options.faults.upgrade_every = draft.maybe(seconds(1), seconds(16));
+void draw_upgrades(GeneratorState& state) {
+  state.options.faults.upgrade_every = state.sample_or_zero(seconds(1), seconds(16));
 }
 
 /// Starts all nodes one protocol version behind. Skipped if disks are wiped, because the older
 /// version may not detect a wipe.
-void draw_older_initial_version(GeneratorState& draft) {
-  if (draft.sample_enabled() && draft.options.faults.wipe_every == Duration{0}) {
-    draft.options.versions.assign(draft.options.nodes, -1);
+void draw_older_initial_version(GeneratorState& state) {
+  if (state.sample_enabled() && state.options.faults.wipe_every == Duration{0}) {
+    state.options.versions.assign(state.options.nodes, -1);
   }
 }
 
 /// With probability `share`, a cluster that starts one version behind tests the upgrade from
 /// protocol version 3 to 4. All other worlds use version 5.
-void draw_older_protocol(GeneratorState& draft) {
-  const bool stays = draft.sample_enabled() && first_version(draft.options) < 0;
-  if (!stays) draft.options.node.minor = kBaseProtocolVersion;
+void draw_older_protocol(GeneratorState& state) {
+  const bool keeps_old_version = state.sample_enabled() && first_version(state.options) < 0;
+  if (!keeps_old_version) state.options.node.minor = kBaseProtocolVersion;
 }
 
-void draw_protocol_v6(GeneratorState& draft) {
-  NodeSettings& node = draft.options.node;
-  if (draft.sample_enabled() && node.minor == kBaseProtocolVersion) node.minor = 6;
+void draw_protocol_v6(GeneratorState& state) {
+  NodeSettings& node = state.options.node;
+  if (state.sample_enabled() && node.minor == kBaseProtocolVersion) node.minor = 6;
 }
 
 /// An operator restarts one healthy node after another, as for an upgrade.
@@ -155,7 +156,7 @@ void lose_metadata(Prng prng, WorldOptions& options) {
 
 /// An operator restores a follower from stale copies of its data directory.
 void restore_stale_backups(Prng prng, WorldOptions& options) {
-  write_steadily(prng, options);
+  use_steady_write_workload(prng, options);
   options.node.introductions = true;
   options.faults.rot_nodes_max = 1;
   options.faults.roll_back_every = log_uniform(prng, milliseconds(100), milliseconds(800));

@@ -4,32 +4,32 @@
 
 namespace snowflk::sim::swarm {
 
-void draw_crashes_and_pauses(GeneratorState& draft) {
-  FaultOptions& faults = draft.options.faults;
-  faults.process_crash_every = draft.maybe(seconds(1), seconds(60));
-  faults.machine_crash_every = draft.maybe(seconds(1), seconds(60));
-  faults.power_cut_every = draft.maybe(seconds(1), seconds(20));
-  faults.down_mean = log_uniform(draft.prng, milliseconds(20), seconds(2));
-  faults.pause_every = draft.maybe(seconds(3), seconds(60));
-  faults.pause_mean = log_uniform(draft.prng, milliseconds(20), seconds(2));
+void draw_crashes_and_pauses(GeneratorState& state) {
+  FaultOptions& faults = state.options.faults;
+  faults.process_crash_every = state.sample_or_zero(seconds(1), seconds(60));
+  faults.machine_crash_every = state.sample_or_zero(seconds(1), seconds(60));
+  faults.power_cut_every = state.sample_or_zero(seconds(1), seconds(20));
+  faults.down_mean = log_uniform(state.prng, milliseconds(20), seconds(2));
+  faults.pause_every = state.sample_or_zero(seconds(3), seconds(60));
+  faults.pause_mean = log_uniform(state.prng, milliseconds(20), seconds(2));
 }
 
-void draw_crashes_at_effects(GeneratorState& draft) {
-  draft.options.faults.effect_crash_every = draft.maybe(seconds(1), seconds(30));
+void draw_crashes_at_effects(GeneratorState& state) {
+  state.options.faults.effect_crash_every = state.sample_or_zero(seconds(1), seconds(30));
 }
 
-void draw_crash_loops(GeneratorState& draft) {
-  FaultOptions& faults = draft.options.faults;
-  faults.relapse_every = draft.maybe(seconds(1), seconds(8));
-  const Duration up = log_uniform(draft.prng, milliseconds(30), milliseconds(500));
-  if (faults.relapse_every != Duration{0}) faults.relapse_mean = up;
+void draw_crash_loops(GeneratorState& state) {
+  FaultOptions& faults = state.options.faults;
+  faults.relapse_every = state.sample_or_zero(seconds(1), seconds(8));
+  const Duration uptime = log_uniform(state.prng, milliseconds(30), milliseconds(500));
+  if (faults.relapse_every != Duration{0}) faults.relapse_mean = uptime;
 }
 
-void draw_permanent_faults(GeneratorState& draft) {
-  const u32 minority = minority_of(draft.options.nodes);
-  const bool on = draft.sample_enabled();
-  const u32 left_out = minority == 0 ? 0 : static_cast<u32>(1 + draft.prng.below(minority));
-  if (on) draft.options.faults.left_out_max = left_out;
+void draw_permanent_faults(GeneratorState& state) {
+  const u32 minority = minority_of(state.options.nodes);
+  const bool enabled = state.sample_enabled();
+  const u32 faulty_count = minority == 0 ? 0 : static_cast<u32>(1 + state.prng.below(minority));
+  if (enabled) state.options.faults.left_out_max = faulty_count;
 }
 
 /// Crash loops with delayed replies, so that a restarted node gets replies meant for its previous
@@ -43,7 +43,7 @@ void crash_with_late_replies(Prng prng, WorldOptions& options) {
   options.network.late_answer_ppm = 1'000'000;
   options.network.late_answer_delay = log_uniform(prng, milliseconds(50), milliseconds(300));
   options.workload.loyal_ppm = 1'000'000;
-  read_often(prng, options.workload);
+  use_read_heavy_workload(prng, options.workload);
 }
 
 /// Crash loops with slow disks and some power failures, to catch metadata that is overwritten
@@ -62,7 +62,7 @@ void crash_while_writing(Prng prng, WorldOptions& options) {
 
 /// Silently corrupts the state machines of a minority during crashes and leader changes.
 void inject_state_divergence(Prng prng, WorldOptions& options) {
-  write_steadily(prng, options);
+  use_steady_write_workload(prng, options);
   FaultOptions& faults = options.faults;
   faults.rot_nodes_max = minority_of(options.nodes);
   faults.diverge_every = log_uniform(prng, milliseconds(200), seconds(2));

@@ -11,12 +11,14 @@ namespace {
 bool must_campaign(const node::Node& node, Instant now) {
   const raft::Raft& raft = *node.raft();
   const node::DirectoryTable& table = node.directories().table();
-  const bool lacks_admission = std::pair{raft.log().last_term(), raft.log().last_index()} <
-                               std::pair{table.as_of_term, table.as_of};
-  if (raft.is_promised(now) || lacks_admission || node.directories().is_removed()) return false;
+  const bool lacks_admission_entry = std::pair{raft.log().last_term(), raft.log().last_index()} <
+                                     std::pair{table.as_of_term, table.as_of};
+  if (raft.is_promised(now) || lacks_admission_entry || node.directories().is_removed()) {
+    return false;
+  }
   const bitcask::Store& store = node.store();
   if (node.is_full() || store.out_of_space(node.options().segment_bytes)) return false;
-  if (store.durable_ticket() < store.ticket() || !node.disk_is_settled()) return false;
+  if (store.durable_ticket() < store.ticket() || !node.disk_is_idle()) return false;
   const NodeId self = raft.options().self;
   if (raft.configuration().votes(self)) return true;
   if (!raft.is_changing()) return false;
@@ -31,15 +33,15 @@ Finding CampaignsOnTimeout::observe(const StepView& view) {
   if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
   Timer& timer = nodes_[view.node.value - 1];
   const raft::Raft* raft = view.raft;
-  timer.is_stopping = (timer.is_stopping || view.told_to_stop) && view.halt.empty();
-  const bool follows = raft != nullptr && raft->role() == raft::Role::follower;
-  const Instant current_deadline = follows ? raft->deadline() : kNever;
+  timer.is_stopping = (timer.is_stopping || view.stop_requested) && view.halt.empty();
+  const bool is_follower = raft != nullptr && raft->role() == raft::Role::follower;
+  const Instant current_deadline = is_follower ? raft->deadline() : kNever;
   const Instant previous_deadline = std::exchange(timer.deadline, current_deadline);
-  if (raft != nullptr && !follows && previous_deadline <= view.clock) {
+  if (raft != nullptr && !is_follower && previous_deadline <= view.clock) {
     view.note_checked("stands_at_timeout");
   }
   const bool timer_was_rearmed =
-      follows && previous_deadline <= view.clock && current_deadline != previous_deadline;
+      is_follower && previous_deadline <= view.clock && current_deadline != previous_deadline;
   if (!timer_was_rearmed || !view.heard.empty() || timer.is_stopping || view.disk_reads) {
     return std::nullopt;
   }

@@ -30,23 +30,23 @@ std::string_view describe_contradiction(raft::Contradiction contradiction) {
 
 }  // namespace
 
-Finding contradictions(const StepView& view) {
+Finding check_contradictions(const StepView& view) {
   Finding finding;
-  const auto expected = contradiction_in(view.impossible);
+  const auto expected = expected_rejection(view.impossible);
   if (expected) view.note_checked("contradictions");
   if (!view.received_from.nobody()) view.note_checked("answers_match_questions");
   if (!view.received_from.nobody()) view.note_checked("terms_count_elections");
-  bool as_expected = !expected;
-  for_each_event(view, [&](const raft::MessageRefused& refused) {
-    if (refused.contradiction == expected) as_expected = true;
+  bool was_rejected_as_expected = !expected;
+  for_each_event(view, [&](const raft::MessageRefused& rejection) {
+    if (rejection.contradiction == expected) was_rejected_as_expected = true;
     if (finding || expected) return;
-    finding = violation_of(property_of(refused.contradiction),
+    finding = violation_of(property_of(rejection.contradiction),
                            "node " + text_of(view.node) + " refused a message from node " +
-                               text_of(refused.from) + " in term " +
+                               text_of(rejection.from) + " in term " +
                                std::to_string(view.term.value) + " at " + text_of(view.at) + ": " +
-                               std::string(describe_contradiction(refused.contradiction)));
+                               std::string(describe_contradiction(rejection.contradiction)));
   });
-  if (as_expected) return finding;
+  if (was_rejected_as_expected) return finding;
   return violation_of(property_of(*expected),
                       "node " + text_of(view.node) + " accepted an impossible message from node " +
                           text_of(view.received_from) + " at " + text_of(view.at) + ": " +

@@ -8,6 +8,6 @@
 
 namespace snowflk::sim {
 
-Finding contradictions(const StepView& view);
+Finding check_contradictions(const StepView& view);
 
 }  // namespace snowflk::sim

@@ -23,7 +23,8 @@ class CoreRaftChecks : public RaftChecks {
 
  protected:
   void check_step(const World& world, const StepView& view) override;
-  void check_host(const World& world, const StepRecord& record, const StepView& view) override;
+  void run_costly_checks(const World& world, const StepRecord& record,
+                         const StepView& view) override;
   void check_votes(const StepView& view);
   void check_leadership(const StepView& view);
 
@@ -35,7 +36,7 @@ class CoreRaftChecks : public RaftChecks {
 
  private:
   NoEarlyElection no_early_election_;
-  UndisturbedLeader undisturbed_leader_;
+  LeaderStickinessChecker stickiness_checker_;
   FreshReadIds fresh_read_ids_;
   ElectionRestriction election_restriction_;
   CampaignsOnTimeout campaigns_on_timeout_;

@@ -10,8 +10,8 @@ namespace snowflk::sim {
 namespace {
 
 Violation efficiency_violation(const StepView& view, ViolatedProperty property,
-                               const std::string& what) {
-  return violation_of(property, "node " + text_of(view.node) + " " + what + " at " +
+                               const std::string& description) {
+  return violation_of(property, "node " + text_of(view.node) + " " + description + " at " +
                                     text_of(view.at) + ", in term " +
                                     std::to_string(view.term.value));
 }
@@ -23,7 +23,9 @@ T& element_for(PerNodeArray<T>& values, NodeId node) {
   return values[node.value - 1];
 }
 
-bool leads(const raft::Raft* raft) { return raft != nullptr && raft->role() == raft::Role::leader; }
+bool is_raft_leader(const raft::Raft* raft) {
+  return raft != nullptr && raft->role() == raft::Role::leader;
+}
 
 }  // namespace
 
@@ -31,7 +33,7 @@ bool leads(const raft::Raft* raft) { return raft != nullptr && raft->role() == r
 
 void PreVoteRules::count_pre_vote(const StepView& view, PreVoteState& state) {
   if (peek_kind(view.heard) != wire::kKindOf<raft::PreVoteReply> || view.frame_is_invalid) return;
-  const auto reply = fields_in<raft::PreVoteReply>(view.heard);
+  const auto reply = peek_fields<raft::PreVoteReply>(view.heard);
   if (!reply || !reply->vote_granted || reply->term != state.pre_vote_term) return;
   state.granted_pre_votes |= 1U << (view.received_from.value - 1);
 }
@@ -53,10 +55,10 @@ Finding PreVoteRules::observe(const StepView& view) {
           return (state.granted_pre_votes >> (id.value - 1) & 1) != 0;
         };
         const raft::Raft* raft = view.raft;
-        const bool enough =
+        const bool has_pre_vote_quorum =
             raft == nullptr || raft->configuration().holds_for_majority(granted_pre_votes);
         view.note_checked("pre_vote_first");
-        if (election.term == state.pre_vote_term && enough) return;
+        if (election.term == state.pre_vote_term && has_pre_vote_quorum) return;
         finding = efficiency_violation(view, "pre_vote_first",
                                        "started an election without pre-votes from a majority");
       });
@@ -69,7 +71,7 @@ Finding PreVoteRules::observe(const StepView& view) {
 /// Checks a step that grants a pre-vote. Skips steps with events or an AppendEntries reply, which
 /// may legitimately move the timer. A grant that waited for the disk is sent in a step with
 /// neither.
-Finding PreVoteRules::check_grant(const StepView& view, const PreVoteState& before) const {
+Finding PreVoteRules::check_grant(const StepView& view, const PreVoteState& previous) const {
   const raft::Raft* raft = view.raft;
   if (raft == nullptr || !view.events.empty()) return std::nullopt;
   bool grants_pre_vote = false;
@@ -82,12 +84,12 @@ Finding PreVoteRules::check_grant(const StepView& view, const PreVoteState& befo
   }
   if (!grants_pre_vote) return std::nullopt;
   if (raft->options().leader_stickiness) view.note_checked("no_promise_by_a_leader");
-  if (leads(raft) && raft->options().leader_stickiness) {
+  if (is_raft_leader(raft) && raft->options().leader_stickiness) {
     return efficiency_violation(view, "no_promise_by_a_leader",
                                 "is the leader, but granted a pre-vote to another node");
   }
   view.note_checked("promise_changes_nothing");
-  if (raft->deadline() == before.deadline) return std::nullopt;
+  if (raft->deadline() == previous.deadline) return std::nullopt;
   return efficiency_violation(
       view, "promise_changes_nothing",
       "delayed its own election because it granted a pre-vote to another node");
@@ -97,17 +99,17 @@ Finding PreVoteRules::check_grant(const StepView& view, const PreVoteState& befo
 
 Finding MonotonicMatchIndex::observe(const StepView& view) {
   const raft::Raft* raft = view.raft;
-  if (!leads(raft)) return std::nullopt;
+  if (!is_raft_leader(raft)) return std::nullopt;
   view.note_checked("match_index_rises");
-  Leadership& seen = element_for(leaderships_, view.node);
-  if (seen.term != view.term) seen = Leadership{.term = view.term};
+  Leadership& leadership = element_for(leaderships_, view.node);
+  if (leadership.term != view.term) leadership = Leadership{.term = view.term};
   for (const NodeId member : raft->configuration().ids()) {
     const LogIndex match = raft->progress(member).match_index;
-    const LogIndex before = std::exchange(element_for(seen.match, member), match);
-    if (match >= before) continue;
+    const LogIndex previous = std::exchange(element_for(leadership.match, member), match);
+    if (match >= previous) continue;
     return efficiency_violation(view, "match_index_rises",
                                 "knew that node " + text_of(member) + " has entry " +
-                                    std::to_string(before.value) + ", but forgot it");
+                                    std::to_string(previous.value) + ", but forgot it");
   }
   return std::nullopt;
 }

@@ -11,7 +11,7 @@ namespace snowflk::sim {
 namespace {
 
 /// Figure 2's commit condition: "a majority of matchIndex[i] >= N".
-bool majority_has(const StepView& view, LogIndex index) {
+bool is_replicated_on_majority(const StepView& view, LogIndex index) {
   const raft::Raft* raft = view.raft;
   if (raft == nullptr || raft->role() != raft::Role::leader) return true;  // it has stepped down
   // If the configuration changed after the commit in this step, leave the check to Refinement.
@@ -26,49 +26,55 @@ bool majority_has(const StepView& view, LogIndex index) {
 
 Finding ElectionRestriction::observe(const StepView& view) {
   for (const node::Send& send : view.sends) {
-    const auto request = vote_request_in(send.frame);
+    const auto request = peek_vote_request(send.frame);
     if (!request) continue;
     candidacies_[Candidacy{.term = request->term, .candidate = view.node}] =
         LogEnd{.last_term = request->last_log_term, .last_index = request->last_log_index};
   }
   Finding finding;
   for_each_event(view, [&](const raft::VoteGranted& vote) {
-    finding = granted(view, Candidacy{.term = vote.term, .candidate = vote.candidate});
+    finding = check_granted_vote(view, Candidacy{.term = vote.term, .candidate = vote.candidate});
   });
   return finding;
 }
 
-Finding ElectionRestriction::granted(const StepView& view, const Candidacy& candidacy) const {
+Finding ElectionRestriction::check_granted_vote(const StepView& view,
+                                                const Candidacy& candidacy) const {
   const auto found = candidacies_.find(candidacy);
   if (found == candidacies_.end() || view.log == nullptr) return std::nullopt;
-  const LogEnd own{.last_term = view.log->last_term(), .last_index = view.log->last_index()};
-  const LogEnd& other = found->second;
+  const LogEnd voter_log_end{.last_term = view.log->last_term(),
+                             .last_index = view.log->last_index()};
+  const LogEnd& candidate_log_end = found->second;
   view.note_checked("election_restriction");
-  if (other >= own) return std::nullopt;
+  if (candidate_log_end >= voter_log_end) return std::nullopt;
   return violation_of("election_restriction",
                       "node " + text_of(view.node) + ", whose log ends with " +
-                          entry_text(own.last_index, own.last_term) + ", voted at " +
-                          text_of(view.at) + " in term " + std::to_string(candidacy.term.value) +
-                          " for node " + text_of(candidacy.candidate) + ", whose log ends with " +
-                          entry_text(other.last_index, other.last_term));
+                          entry_text(voter_log_end.last_index, voter_log_end.last_term) +
+                          ", voted at " + text_of(view.at) + " in term " +
+                          std::to_string(candidacy.term.value) + " for node " +
+                          text_of(candidacy.candidate) + ", whose log ends with " +
+                          entry_text(candidate_log_end.last_index, candidate_log_end.last_term));
 }
 
 Finding CommitRestriction::observe(const StepView& view) {
   Finding finding;
   for_each_event(
-      view, [&](const raft::BecameLeader& leader) { leading_[view.node] = leader.term; },
-      [&](const raft::SteppedDown&) { leading_.erase(view.node); },
-      [&](const node::Started&) { leading_.erase(view.node); },
+      view, [&](const raft::BecameLeader& leader) { leader_terms_[view.node] = leader.term; },
+      [&](const raft::SteppedDown&) { leader_terms_.erase(view.node); },
+      [&](const node::Started&) { leader_terms_.erase(view.node); },
       [&](const raft::CommitAdvanced& advanced) {
-        const auto leads = leading_.find(view.node);
-        if (leads == leading_.end() || view.log == nullptr || finding) return;
+        const auto leader_entry = leader_terms_.find(view.node);
+        if (leader_entry == leader_terms_.end() || view.log == nullptr || finding) return;
         view.note_checked("commit_restriction");
         const Term term = view.log->term_at(advanced.commit_index);
-        if (term == leads->second && majority_has(view, advanced.commit_index)) return;
+        if (term == leader_entry->second &&
+            is_replicated_on_majority(view, advanced.commit_index)) {
+          return;
+        }
         finding =
             violation_of("commit_restriction",
                          "node " + text_of(view.node) + ", the leader of term " +
-                             std::to_string(leads->second.value) + ", wrongly committed " +
+                             std::to_string(leader_entry->second.value) + ", wrongly committed " +
                              entry_text(advanced.commit_index, term) + " at " + text_of(view.at));
       });
   return finding;
@@ -78,7 +84,7 @@ Finding FastLogBacktracking::observe(const StepView& view) {
   if (view.role != raft::Role::leader) return std::nullopt;
   const raft::Raft* raft = view.raft;
   if (raft == nullptr || raft->role() != raft::Role::leader) return std::nullopt;
-  Finding finding = check(view);
+  Finding finding = check_next_probe(view);
   // A snapshot install starts a new probe, which may be delayed by reading entries from disk.
   if (peek_kind(view.heard) == wire::kKindOf<wire::InstallSnapshotReply>) {
     probes_.erase({.leader = view.node, .follower = view.received_from});
@@ -87,7 +93,7 @@ Finding FastLogBacktracking::observe(const StepView& view) {
     if (peek_kind(send.frame) != wire::kKindOf<raft::AppendEntries>) continue;
     if (!raft->configuration().has(send.to)) continue;
     if (raft->progress(send.to).state != raft::ProgressState::probe) continue;
-    const auto append = fields_in<raft::AppendEntries>(send.frame);
+    const auto append = peek_fields<raft::AppendEntries>(send.frame);
     if (!append) continue;
     probes_[{.leader = view.node, .follower = send.to}] =
         Probe{.term = append->term, .prev = append->prev_log_index};
@@ -96,10 +102,10 @@ Finding FastLogBacktracking::observe(const StepView& view) {
 }
 
 // Ignores replies to older probes and rejections that a later success has superseded.
-Finding FastLogBacktracking::check(const StepView& view) const {
+Finding FastLogBacktracking::check_next_probe(const StepView& view) const {
   if (peek_kind(view.heard) != wire::kKindOf<raft::AppendEntriesReply>) return std::nullopt;
   const auto probe = probes_.find({.leader = view.node, .follower = view.received_from});
-  const auto reply = fields_in<raft::AppendEntriesReply>(view.heard);
+  const auto reply = peek_fields<raft::AppendEntriesReply>(view.heard);
   if (probe == probes_.end() || !reply || reply->success || view.frame_is_invalid) {
     return std::nullopt;
   }
@@ -110,14 +116,18 @@ Finding FastLogBacktracking::check(const StepView& view) const {
   const raft::Raft& raft = *view.raft;
   if (!raft.configuration().has(view.received_from)) return std::nullopt;
   const raft::Progress& progress = raft.progress(view.received_from);
-  const LogIndex refused = reply->match_index;
-  if (refused != probe->second.prev || refused <= progress.match_index) return std::nullopt;
-  if (refused > raft.log().last_index()) return std::nullopt;  // stale reply from an earlier term
+  const LogIndex rejected_index = reply->match_index;
+  if (rejected_index != probe->second.prev || rejected_index <= progress.match_index) {
+    return std::nullopt;
+  }
+  if (rejected_index > raft.log().last_index()) {
+    return std::nullopt;  // stale reply from an earlier term
+  }
   if (progress.state != raft::ProgressState::probe) return std::nullopt;
   view.note_checked("whole_terms_skipped");
   const LogIndex bound = std::max(reply->conflict_index, progress.match_index);
   const LogIndex next_probe = progress.next_index.previous();
-  if (next_probe < refused && next_probe <= bound) return std::nullopt;
+  if (next_probe < rejected_index && next_probe <= bound) return std::nullopt;
   return violation_of(
       "whole_terms_skipped",
       "node " + text_of(view.node) + ", the leader of term " + std::to_string(view.term.value) +

@@ -25,7 +25,7 @@ class ElectionRestriction {
     LogIndex last_index;
     friend auto operator<=>(const LogEnd&, const LogEnd&) = default;
   };
-  Finding granted(const StepView& view, const Candidacy& candidacy) const;
+  Finding check_granted_vote(const StepView& view, const Candidacy& candidacy) const;
 
   FlatMap<Candidacy, LogEnd> candidacies_;
 };
@@ -37,7 +37,7 @@ class CommitRestriction {
   Finding observe(const StepView& view);
 
  private:
-  FlatMap<NodeId, Term> leading_;
+  FlatMap<NodeId, Term> leader_terms_;
 };
 
 /// §5.3: "the leader can decrement nextIndex to bypass all of the conflicting entries in that term;
@@ -58,7 +58,7 @@ class FastLogBacktracking {
     Term term;
     LogIndex prev;
   };
-  [[nodiscard]] Finding check(const StepView& view) const;
+  [[nodiscard]] Finding check_next_probe(const StepView& view) const;
 
   FlatMap<Link, Probe> probes_;  // last probe sent on each link
 };

@@ -7,14 +7,14 @@
 namespace snowflk::sim {
 
 Finding FreshReadIds::observe(const StepView& view) {
-  raft::ReadId& last = last_[view.node.value - 1];
+  raft::ReadId& last_id = last_read_ids_[view.node.value - 1];
   // Ids derive from the restart counter, which starts over in a new data directory.
-  if (view.began_anew && has_event<node::Started>(view.events)) last = {};
+  if (view.began_anew && has_event<node::Started>(view.events)) last_id = {};
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<raft::ReadIndex>) continue;
     view.note_checked("fresh_read_ids");
-    const auto asked = fields_in<raft::ReadIndex>(send.frame);
-    if (!asked || std::exchange(last, asked->read) < asked->read) continue;
+    const auto request = peek_fields<raft::ReadIndex>(send.frame);
+    if (!request || std::exchange(last_id, request->read) < request->read) continue;
     return violation_of("fresh_read_ids",
                         "node " + text_of(view.node) + " asked for a read index at " +
                             text_of(view.at) +

@@ -14,7 +14,7 @@ class FreshReadIds {
   Finding observe(const StepView& view);
 
  private:
-  std::array<raft::ReadId, kNodesMax> last_{};  // indexed by node id - 1
+  std::array<raft::ReadId, kNodesMax> last_read_ids_{};  // indexed by node id - 1
 };
 
 }  // namespace snowflk::sim

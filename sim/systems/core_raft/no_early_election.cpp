@@ -9,17 +9,17 @@ namespace snowflk::sim {
 Finding NoEarlyElection::observe(const StepView& view, bool leader_heard) {
   if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
   Finding finding;
-  bool refused = false;
+  bool was_rejected = false;
   for_each_event(
       view, [&](const node::Started&) { nodes_[view.node.value - 1].reset(); },
       [&](const raft::VoteGranted&) { reset(view, Reason::vote_granted); },
       [&](const raft::PreVoteStarted&) {
         finding = check_pre_vote_start(view);
-        reset(view, Reason::votes_asked);
+        reset(view, Reason::votes_requested);
       },
-      [&](const raft::ElectionStarted&) { reset(view, Reason::votes_asked); },
-      [&](const raft::MessageRefused&) { refused = true; });
-  if (!refused && leader_heard) reset(view, Reason::leader_heard);
+      [&](const raft::ElectionStarted&) { reset(view, Reason::votes_requested); },
+      [&](const raft::MessageRefused&) { was_rejected = true; });
+  if (!was_rejected && leader_heard) reset(view, Reason::leader_heard);
   return finding;
 }
 
@@ -28,22 +28,23 @@ void NoEarlyElection::reset(const StepView& view, Reason reason) {
 }
 
 Finding NoEarlyElection::check_pre_vote_start(const StepView& view) const {
-  const auto& since = nodes_[view.node.value - 1];
-  if (since) view.note_checked("election_patience");
-  if (!since || view.clock - since->clock >= timeout_min_) return std::nullopt;
-  const auto what = [&] {
-    switch (since->reason) {
+  const auto& last_reset = nodes_[view.node.value - 1];
+  if (last_reset) view.note_checked("election_patience");
+  if (!last_reset || view.clock - last_reset->clock >= timeout_min_) return std::nullopt;
+  const auto reason_text = [&] {
+    switch (last_reset->reason) {
       case Reason::leader_heard: return "it heard its leader";
       case Reason::vote_granted: return "it voted for another";
-      case Reason::votes_asked: return "it last asked";
+      case Reason::votes_requested: return "it last asked";
     }
     return "";
   }();
-  return violation_of("election_patience",
-                      fmt::format("node {} asks for votes {} us after {}, by its own clock; its "
-                                  "election timeout is {} us at least (seen at {})",
-                                  text_of(view.node), (view.clock - since->clock).value / 1'000,
-                                  what, timeout_min_.value / 1'000, text_of(view.at)));
+  return violation_of(
+      "election_patience",
+      fmt::format("node {} asks for votes {} us after {}, by its own clock; its "
+                  "election timeout is {} us at least (seen at {})",
+                  text_of(view.node), (view.clock - last_reset->clock).value / 1'000, reason_text,
+                  timeout_min_.value / 1'000, text_of(view.at)));
 }
 
 }  // namespace snowflk::sim

@@ -23,7 +23,7 @@ class NoEarlyElection {
   Finding observe(const StepView& view, bool leader_heard);
 
  private:
-  enum class Reason : u8 { leader_heard, vote_granted, votes_asked };
+  enum class Reason : u8 { leader_heard, vote_granted, votes_requested };
   struct TimerReset {
     Instant clock;
     Reason reason = Reason::leader_heard;

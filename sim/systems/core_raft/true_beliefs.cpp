@@ -18,7 +18,7 @@ Violation bookkeeping_violation(const StepView& view, const char* rule, const st
 }
 
 /// A follower in the leader's term must durably have the entry at its match index.
-Finding check_match(const StepView& view, const Host& peer) {
+Finding check_match_index(const StepView& view, const Host& peer) {
   const raft::Raft* raft = peer.running ? peer.node->raft() : nullptr;
   if (raft == nullptr || raft->hard_state().current_term != view.term) return std::nullopt;
   if (peer.rolled_back || peer.wiped || peer.disk.counters().lies != 0) {
@@ -34,18 +34,21 @@ Finding check_match(const StepView& view, const Host& peer) {
 
 Finding check_believed_versions(const World& world, const StepView& view) {
   for (const Host& peer : world.supervisor().hosts()) {
-    const u16 believed = view.state->versions().of(peer.id);
-    if (believed <= minor_of(world.options().node.minor, peer.newest_version)) continue;
+    const u16 believed_version = view.state->versions().of(peer.id);
+    if (believed_version <= protocol_version_at(world.options().node.minor, peer.newest_version)) {
+      continue;
+    }
     return bookkeeping_violation(
-        view, "version", fmt::format("node {} has run version {}", peer.id.value, believed));
+        view, "version",
+        fmt::format("node {} has run version {}", peer.id.value, believed_version));
   }
   return std::nullopt;
 }
 
 /// The node's file list must be accurate: it is used to reopen the store after a snapshot install
 /// or a repair.
-Finding check_listing(const StepView& view, const Disk& disk) {
-  if (!view.state->disk_is_settled() || disk.counters().ordered_errors != 0) return std::nullopt;
+Finding check_file_listing(const StepView& view, const Disk& disk) {
+  if (!view.state->disk_is_idle() || disk.counters().ordered_errors != 0) return std::nullopt;
   for (const auto& [file, size] : view.state->files()) {
     if (!disk.has(file)) return bookkeeping_violation(view, "files", "it has " + file_name(file));
   }
@@ -69,10 +72,10 @@ Finding check_bookkeeping(const World& world, const StepView& view) {
   if (view.raft == nullptr || !view.halt.empty()) return std::nullopt;
   const bool received_from_member = view.role == raft::Role::leader && !view.heard.empty() &&
                                     view.raft->configuration().has(view.received_from);
-  if (received_from_member) return check_match(view, world.host(view.received_from));
+  if (received_from_member) return check_match_index(view, world.host(view.received_from));
   if (view.state == nullptr || !is_sampled_for_probe(view, 16)) return std::nullopt;
   const Finding finding = check_believed_versions(world, view);
-  return finding ? finding : check_listing(view, world.host(view.node).disk);
+  return finding ? finding : check_file_listing(view, world.host(view.node).disk);
 }
 
 }  // namespace snowflk::sim

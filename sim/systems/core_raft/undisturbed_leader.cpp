@@ -7,41 +7,44 @@
 
 namespace snowflk::sim {
 
-Finding UndisturbedLeader::observe(const StepView& view, bool leader_heard) {
+Finding LeaderStickinessChecker::observe(const StepView& view, bool leader_heard) {
   if (servers_.size() < view.node.value) servers_.resize(view.node.value);
   Server& server = servers_[view.node.value - 1];
-  bool refused = false;
+  bool was_rejected = false;
   for_each_event(
       view, [&](const node::Started&) { server = Server{}; },
-      [&](const raft::MessageRefused&) { refused = true; });
+      [&](const raft::MessageRefused&) { was_rejected = true; });
   if (view.log == nullptr) return std::nullopt;
   Finding finding = check(view, server);
   if (server.term != view.term) server = Server{.term = view.term};
-  server.leads = view.role == raft::Role::leader;
-  if (!refused && leader_heard) {
+  server.is_leader = view.role == raft::Role::leader;
+  if (!was_rejected && leader_heard) {
     server.has_heard_leader = true;
     server.heard_at = view.clock;
   }
   return finding;
 }
 
-Finding UndisturbedLeader::check(const StepView& view, const Server& before) const {
+Finding LeaderStickinessChecker::check(const StepView& view, const Server& previous) const {
   if (view.heard.empty()) return std::nullopt;
-  const bool hears =
-      before.leads || (before.has_heard_leader && view.clock - before.heard_at < timeout_min_);
-  if (!hears || peek_kind(view.heard) != wire::kKindOf<raft::RequestVote>) return std::nullopt;
-  const auto message = fields_in<raft::RequestVote>(view.heard);
-  if (!message || message->term <= before.term) return std::nullopt;
+  const bool has_live_leader =
+      previous.is_leader ||
+      (previous.has_heard_leader && view.clock - previous.heard_at < timeout_min_);
+  if (!has_live_leader || peek_kind(view.heard) != wire::kKindOf<raft::RequestVote>) {
+    return std::nullopt;
+  }
+  const auto message = peek_fields<raft::RequestVote>(view.heard);
+  if (!message || message->term <= previous.term) return std::nullopt;
   view.note_checked("undisturbed_leader");
-  if (view.term == before.term) return std::nullopt;
+  if (view.term == previous.term) return std::nullopt;
   return violation_of(
       "undisturbed_leader",
       fmt::format(
           "node {} left term {} for term {} because node {} asked for its vote, though {} (at {})",
-          text_of(view.node), before.term.value, view.term.value, text_of(view.received_from),
-          before.leads ? std::string{"it led"}
-                       : fmt::format("it had heard its leader {} us before, by its own clock",
-                                     (view.clock - before.heard_at).value / 1'000),
+          text_of(view.node), previous.term.value, view.term.value, text_of(view.received_from),
+          previous.is_leader ? std::string{"it led"}
+                             : fmt::format("it had heard its leader {} us before, by its own clock",
+                                           (view.clock - previous.heard_at).value / 1'000),
           text_of(view.at)));
 }
 

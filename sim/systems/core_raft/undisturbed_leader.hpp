@@ -13,9 +13,9 @@
 
 namespace snowflk::sim {
 
-class UndisturbedLeader {
+class LeaderStickinessChecker {
  public:
-  explicit UndisturbedLeader(Duration timeout_min) : timeout_min_(timeout_min) {}
+  explicit LeaderStickinessChecker(Duration timeout_min) : timeout_min_(timeout_min) {}
 
   /// `leader_heard` is the result of `hears_leader(view)`.
   Finding observe(const StepView& view, bool leader_heard);
@@ -24,12 +24,12 @@ class UndisturbedLeader {
   /// Per-node state, reset on restart.
   struct Server {
     Term term{};
-    bool leads = false;
+    bool is_leader = false;
     bool has_heard_leader = false;  // has heard from the leader of `term`
     Instant heard_at{};             // on the node's own clock
   };
 
-  [[nodiscard]] Finding check(const StepView& view, const Server& before) const;
+  [[nodiscard]] Finding check(const StepView& view, const Server& previous) const;
 
   Duration timeout_min_;
   std::vector<Server> servers_;  // indexed by node id - 1

@@ -20,26 +20,28 @@ namespace {
 
 bool is_bootstrap_protected(const World& world) {
   if (!world.options().faults.spares_new_cluster) return false;
-  const u16 initial_version = minor_of(world.options().node.minor, first_version(world.options()));
-  const auto uses_it = [&](const Host& at) {
-    return full_node(at).versions().in_use(at.node->applied_index()) >= initial_version;
+  const u16 initial_version =
+      protocol_version_at(world.options().node.minor, first_version(world.options()));
+  const auto uses_initial_version = [&](const Host& node_host) {
+    return full_node(node_host).versions().in_use(node_host.node->applied_index()) >=
+           initial_version;
   };
   const auto initial_members =
       world.supervisor().hosts().first(initial_member_count(world.options()));
   return !std::ranges::all_of(initial_members, &Host::has_started) ||
-         std::ranges::none_of(world.supervisor().hosts(), uses_it);
+         std::ranges::none_of(world.supervisor().hosts(), uses_initial_version);
 }
 
 /// Returns true if the cluster could recover from disk corruption. It cannot while it is still
 /// forming (FaultOptions::spares_new_cluster), or if the fault-free disks are not a majority.
-bool may_be_damaged(const World& world) {
+bool can_tolerate_corruption(const World& world) {
   if (is_bootstrap_protected(world)) return false;
   if (world.options().faults.change_every == Duration{0} || world.options().safety_only) {
     return true;
   }
   u32 fault_free_nodes = 0;
-  for (const Host& at : world.supervisor().hosts()) {
-    fault_free_nodes |= world.faults().may_damage(at.id) ? 0 : set_of(at.id);
+  for (const Host& node_host : world.supervisor().hosts()) {
+    fault_free_nodes |= world.faults().may_damage(node_host.id) ? 0 : node_mask_of(node_host.id);
   }
   return world.is_majority(fault_free_nodes);
 }
@@ -81,7 +83,7 @@ class FullSystem final : public System {
     return find_effect(kind, {network_faults(), host_faults(), disk_faults(), operator_faults()});
   }
   [[nodiscard]] bool admit_fault(const World& world, Fault& fault) const override {
-    return row_of(fault.kind).hits != FaultTarget::damaged_node || may_be_damaged(world);
+    return row_of(fault.kind).hits != FaultTarget::damaged_node || can_tolerate_corruption(world);
   }
   [[nodiscard]] std::vector<FaultyNode> choose_permanent_faults(World& world) const override {
     return is_bootstrap_protected(world) ? std::vector<FaultyNode>{}
@@ -91,8 +93,8 @@ class FullSystem final : public System {
   [[nodiscard]] bool probe_under_faults(scenario::RunState& run) const override {
     const WorldOptions& options = run.world.options();
     if (!options.node.connection_trial || options.type != &kv::key_value_type()) return true;
-    return !run.manner.runs_probes ||
-           run.take_probe_result(check_connections(run.world, *run.checks));
+    return !run.settings.runs_probes ||
+           run.record_probe_result(check_connections(run.world, *run.checks));
   }
   [[nodiscard]] bool prepare_healing(scenario::RunState& run) const override {
     return upgrade_abandoned_members(run) && stop_outdated_state_machines(run);
@@ -110,10 +112,11 @@ class FullSystem final : public System {
   void apply_profile(u32 number, WorldOptions& options) const override {
     if (options.nodes < 3 || options.type->newest_version() > 1) return;
     const auto profiles = swarm::profiles_of(hunt::Recipe::kImpliedGenerator);
-    WorldOptions changed = options;
-    profiles[number % profiles.size()].profile(stream_of(number, 0, Stream::hunt), changed);
-    if (members_may_change(options)) changed.nodes = options.nodes;
-    options = changed;
+    WorldOptions profiled_options = options;
+    profiles[number % profiles.size()].profile(stream_of(number, 0, Stream::hunt),
+                                               profiled_options);
+    if (members_may_change(options)) profiled_options.nodes = options.nodes;
+    options = profiled_options;
   }
   [[nodiscard]] std::unique_ptr<hunt::Coverage> make_coverage() const override {
     return hunt::make_full_coverage();
@@ -142,9 +145,9 @@ class FullSystem final : public System {
       return is_recorded ? "" : why_no_compaction(run, *compact, node);
     }
     // Shrinking a schedule can change the directory id that a node ends up with.
-    const bool is_wrong =
+    const bool has_wrong_directory =
         is_recorded && adds_wrong_directory(run.world, step.args<scenario::RequestArgs>().words());
-    return is_wrong ? "the node that is to be added has another directory" : "";
+    return has_wrong_directory ? "the node that is to be added has another directory" : "";
   }
 };
 

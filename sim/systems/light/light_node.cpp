@@ -32,7 +32,7 @@ void LightNode::step(const node::Now& now, const node::Input& input, node::Effec
     registers_ = {};
     start(step, incarnation_, booted->entropy);
   }
-  const Instant deadline = settle(step);
+  const Instant deadline = finish_step(step);
   if (const auto state = view()) registers_.advance(step, *state);
   effects.deadline = std::min(deadline, registers_.deadline());
   storage_.sync(effects);
@@ -42,16 +42,17 @@ void LightNode::step(const node::Now& now, const node::Input& input, node::Effec
 // Followers do not forward writes: clients send them to a node that claims to be the leader.
 void LightNode::propose(const LightStep& step, const node::ClientRequest& request,
                         const std::function<void()>& append) {
-  const Registers::Requester asker{.client = request.client, .request = request.request};
-  const RaftView before = view().value();
-  if (before.role != raft::Role::leader) {
-    return Registers::refuse(step, asker, "NOTLEADER this node does not lead");
+  const Registers::Requester requester{.client = request.client, .request = request.request};
+  const RaftView view_before = view().value();
+  if (view_before.role != raft::Role::leader) {
+    return Registers::refuse(step, requester, "NOTLEADER this node does not lead");
   }
-  const LogIndex after = before.log->last_index();
+  const LogIndex last_index_before = view_before.log->last_index();
   const std::string_view command = as_text(request.command);
   append();
-  const bool in_log = commands_.size() > after.value && commands_.back() == command;
-  registers_.wait(Registers::Proposal{asker, std::string{command}, before.term, after, in_log});
+  const bool in_log = commands_.size() > last_index_before.value && commands_.back() == command;
+  registers_.wait(Registers::Proposal{requester, std::string{command}, view_before.term,
+                                      last_index_before, in_log});
 }
 
 void LightNode::on_events(World& world, Host& host, std::span<const node::Event> events) {
@@ -71,13 +72,13 @@ NodeStatus LightNode::status() const {
           .keys = registers_.values().size()};
 }
 
-std::vector<PrintableKey> LightNode::keys(const Disk& /*disk*/, u32 most) const {
-  std::vector<PrintableKey> shown;
-  if (registers_.values().size() > most) return shown;
+std::vector<PrintableKey> LightNode::keys(const Disk& /*disk*/, u32 max_keys) const {
+  std::vector<PrintableKey> printable_keys;
+  if (registers_.values().size() > max_keys) return printable_keys;
   for (const auto& [name, value] : registers_.values()) {
-    shown.push_back({shown_word(name), shown_word(value)});
+    printable_keys.push_back({quote_if_needed(name), quote_if_needed(value)});
   }
-  return shown;
+  return printable_keys;
 }
 
 std::optional<std::optional<std::string>> LightNode::value_of(const Disk& /*disk*/,

@@ -17,7 +17,7 @@ class LightNode : public SimNode {
       : options_(node_options(world, id)), storage_(world, id) {}
 
   void fork(u64 number) override { storage_.fork(number); }
-  void crash(const Host& host, Unsynced unsynced, CrashTriggers& traps) override;
+  void crash(const Host& host, Unsynced unsynced, CrashTriggers& triggers) override;
   void step(const node::Now& now, const node::Input& input, node::Effects& effects) override;
   void on_events(World& world, Host& host, std::span<const node::Event> events) override;
   void on_disk_done() override { storage_.on_synced(); }
@@ -30,7 +30,7 @@ class LightNode : public SimNode {
   [[nodiscard]] LogIndex durable_index() const override { return storage_.durable_index(); }
   [[nodiscard]] u64 state_digest() const override { return registers_.digest(); }
   [[nodiscard]] NodeStatus status() const override;
-  [[nodiscard]] std::vector<PrintableKey> keys(const Disk& disk, u32 most) const override;
+  [[nodiscard]] std::vector<PrintableKey> keys(const Disk& disk, u32 max_keys) const override;
   [[nodiscard]] std::optional<std::optional<std::string>> value_of(
       const Disk& disk, std::string_view key) const override;
   [[nodiscard]] std::vector<std::byte> command_at(const Disk& disk, LogIndex index) const override;
@@ -46,7 +46,7 @@ class LightNode : public SimNode {
   virtual void on_request(const LightStep& step, const node::ClientRequest& request) = 0;
   virtual void on_campaign(const LightStep& /*step*/) {}
   /// Called at the end of each step. Returns the next timer deadline.
-  virtual Instant settle(const LightStep& step) = 0;
+  virtual Instant finish_step(const LightStep& step) = 0;
 
   /// Rejects the write unless this node is the leader. Otherwise calls `append`, and replies once
   /// the entry is applied. REQUIRES: view() has a value.

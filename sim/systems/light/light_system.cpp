@@ -10,15 +10,16 @@
 namespace snowflk::sim {
 namespace {
 
-/// If the two option groups differ, sets `found` to the scenario key of one differing option.
+/// If the two option groups differ, sets `differing_key` to the scenario key of one differing
+/// option.
 template <class Group>
-void find_difference(const Group& given, const Group& possible, std::string& found) {
+void find_difference(const Group& requested, const Group& supported, std::string& differing_key) {
   std::string_view name;
   with_fields<Group>([&](const auto&... field) {
-    ((name = given.*field.member != possible.*field.member ? field.name : name), ...);
+    ((name = requested.*field.member != supported.*field.member ? field.name : name), ...);
   });
   if (name.ends_with("_ns") || name.ends_with("_ppm")) name = name.substr(0, name.rfind('_'));
-  if (!name.empty()) found = fmt::format("{}.{}", Group::kName, name);
+  if (!name.empty()) differing_key = fmt::format("{}.{}", Group::kName, name);
 }
 
 }  // namespace
@@ -56,26 +57,27 @@ std::optional<std::string> LightSystem::unsupported_option(const WorldOptions& o
     return fmt::format("Raft-only nodes cannot replicate {}: that needs full nodes",
                        service.name());
   }
-  WorldOptions possible = options;
-  restrict_options(possible);
+  WorldOptions supported = options;
+  restrict_options(supported);
   std::string key = options.versions.empty() ? "" : "versions";
   for (const StartingLog& start : options.start) {
     if (!start.members.empty()) key = "start.members";
   }
   if (!has_properties(PropertyFamily::raft) && !options.start.empty()) key = "start";
-  find_difference(options.network, possible.network, key);
-  find_difference(options.disk, possible.disk, key);
-  find_difference(options.faults, possible.faults, key);
-  find_difference(options.workload, possible.workload, key);
-  find_difference(options.node, possible.node, key);
+  find_difference(options.network, supported.network, key);
+  find_difference(options.disk, supported.disk, key);
+  find_difference(options.faults, supported.faults, key);
+  find_difference(options.workload, supported.workload, key);
+  find_difference(options.node, supported.node, key);
   if (key.empty()) return std::nullopt;
   return fmt::format("\"{}\" is not supported by {}", key,
                      options.user_code != nullptr ? options.user_code->name : "Raft-only nodes");
 }
 
 bool LightSystem::ignores_option(std::string_view name) const {
-  constexpr std::array kOfFullNodes{"read", "full", "park", "request", "segment", "batch", "cache"};
-  return std::ranges::count(kOfFullNodes, name) != 0;
+  constexpr std::array kFullNodeOnlyOptions{"read",    "full",  "park", "request",
+                                            "segment", "batch", "cache"};
+  return std::ranges::count(kFullNodeOnlyOptions, name) != 0;
 }
 
 void LightSystem::fit_options(const WorldOptions& before, WorldOptions& options) const {
@@ -90,9 +92,11 @@ void LightSystem::fit_options(const WorldOptions& before, WorldOptions& options)
 
 void LightSystem::route_clients(World& world) const {
   u32 leaders = 0;
-  for (const Host& at : world.supervisor().hosts()) {
-    const auto raft = at.node->view();
-    if (at.running && raft && raft->role == raft::Role::leader) leaders |= set_of(at.id);
+  for (const Host& node_host : world.supervisor().hosts()) {
+    const auto raft = node_host.node->view();
+    if (node_host.running && raft && raft->role == raft::Role::leader) {
+      leaders |= node_mask_of(node_host.id);
+    }
   }
   world.clients().write_to(leaders);
 }
@@ -113,7 +117,7 @@ SearchTuning LightSystem::tuning() const {
           .steps_per_work_unit = 3,
           .seeds_per_reduction = 400,
           .seeds_per_later_reduction = 400,
-          .long_schedule = 300,
+          .long_schedule_steps = 300,
           .shrinks_order = false};
 }
 

@@ -28,14 +28,14 @@ class LightSystem : public System {
   [[nodiscard]] std::string unsupported_step(const scenario::Step& step,
                                              const AnyProtocol* user_code) const override;
   [[nodiscard]] std::string unsupported_expectation(
-      const scenario::ScenarioExpectation& claim) const override;
+      const scenario::ScenarioExpectation& expectation) const override;
 
  protected:
   /// Returns an error message if scenarios may not propose this command, or else "".
   [[nodiscard]] virtual std::string unsupported_command(std::span<const std::string_view> words,
                                                         const AnyProtocol* user_code) const = 0;
   /// Encodes a command; empty if it is invalid.
-  static std::vector<std::byte> encoded(std::span<const std::string_view> words);
+  static std::vector<std::byte> encode_or_empty(std::span<const std::string_view> words);
 };
 
 }  // namespace snowflk::sim

@@ -15,7 +15,7 @@ void reply_to(const LightStep& step, Registers::Requester asker, Write write) {
 
 }  // namespace
 
-std::optional<RegisterCall> register_call_in(Bytes command) {
+std::optional<RegisterCall> parse_register_call(Bytes command) {
   const auto view = kv::decode_command(command);
   if (!view || view->flags() != 0) return std::nullopt;
   if (view->op() != kv::Op::get && view->op() != kv::Op::set) return std::nullopt;
@@ -47,25 +47,25 @@ void Registers::apply_next(const LightStep& step, const raft::Log& log) {
   digest_ = mix64(digest_ ^ hash);
   step.emit(
       node::Applied{.index = applied_, .term = term, .payload_hash = hash, .digest = digest_});
-  if (const auto call = register_call_in(as_bytes(command)); call && call->value) {
+  if (const auto call = parse_register_call(as_bytes(command)); call && call->value) {
     values_[std::string{call->key}] = *call->value;
   }
   // Fail pending proposals from earlier terms: they can no longer commit after this entry.
   while (!proposals_.empty() && proposals_.front().term < term) {
-    const Proposal& late = proposals_.front();
-    if (late.in_log) {
-      refuse(step, late.asker, machine::kOverriddenText);
+    const Proposal& superseded = proposals_.front();
+    if (superseded.in_log) {
+      refuse(step, superseded.asker, machine::kEntryOverwrittenText);
     } else {
-      refuse(step, late.asker, machine::kOutcomeUnknownText, machine::ErrorKind::unknown);
+      refuse(step, superseded.asker, machine::kOutcomeUnknownText, machine::ErrorKind::unknown);
     }
     proposals_.erase(proposals_.begin());
   }
-  const auto own = std::ranges::find_if(proposals_, [&](const Proposal& proposal) {
+  const auto matching_proposal = std::ranges::find_if(proposals_, [&](const Proposal& proposal) {
     return proposal.term == term && proposal.after < applied_ && proposal.command == command;
   });
-  if (own == proposals_.end()) return;
-  reply_to(step, own->asker, [](machine::ReplyWriter reply) { reply.ok(); });
-  proposals_.erase(own);
+  if (matching_proposal == proposals_.end()) return;
+  reply_to(step, matching_proposal->asker, [](machine::ReplyWriter reply) { reply.ok(); });
+  proposals_.erase(matching_proposal);
 }
 
 void Registers::answer_reads(const LightStep& step) {

@@ -20,7 +20,7 @@ struct RegisterCall {
   std::optional<std::string_view> value;  // nullopt for a GET
 };
 /// Returns nullopt unless `command` is a GET or a plain SET.
-std::optional<RegisterCall> register_call_in(Bytes command);
+std::optional<RegisterCall> parse_register_call(Bytes command);
 
 class Registers {
  public:

@@ -58,13 +58,16 @@ std::string LightSystem::unsupported_step(const scenario::Step& step,
   return unsupported_command(step.args<scenario::RequestArgs>().words(), user_code);
 }
 
-std::string LightSystem::unsupported_expectation(const scenario::ScenarioExpectation& claim) const {
+std::string LightSystem::unsupported_expectation(
+    const scenario::ScenarioExpectation& expectation) const {
   using enum scenario::Subject;
-  if (std::ranges::count(std::array{members, voters, joint, leases}, claim.subject) == 0) return {};
-  return needs_full_nodes(name_of(claim.subject));
+  if (std::ranges::count(std::array{members, voters, joint, leases}, expectation.subject) == 0) {
+    return {};
+  }
+  return needs_full_nodes(name_of(expectation.subject));
 }
 
-std::vector<std::byte> LightSystem::encoded(std::span<const std::string_view> words) {
+std::vector<std::byte> LightSystem::encode_or_empty(std::span<const std::string_view> words) {
   std::vector<std::byte> command;
   if (!kv::encode_command(words, command)) command.clear();
   return command;

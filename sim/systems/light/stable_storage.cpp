@@ -19,29 +19,29 @@ StableStorage::StableStorage(const WorldOptions& world, NodeId node)
   }
 }
 
-void StableStorage::note_end(const Write& write) {
+void StableStorage::update_last_written(const Write& write) {
   SNOWFLK_ASSERT(write.first <= last_written_.next());
   if (write.first != LogIndex{}) last_written_ = write.first.previous() + write.entries.size();
 }
 
 u64 StableStorage::begin(Write write) {
-  note_end(write);
+  update_last_written(write);
   pending_.push_back(std::move(write));
   return ++ticket_;
 }
 
 void StableStorage::store(Write write) {
-  note_end(write);
-  for (std::size_t later = 0; later < pending_.size(); ++later) {
-    const Write& earlier = pending_[pending_.size() - 1 - later];
-    if ((earlier.first == LogIndex{}) != (write.first == LogIndex{})) continue;
-    keep_up_to(ticket_ - later);
+  update_last_written(write);
+  for (std::size_t newer_count = 0; newer_count < pending_.size(); ++newer_count) {
+    const Write& pending_write = pending_[pending_.size() - 1 - newer_count];
+    if ((pending_write.first == LogIndex{}) != (write.first == LogIndex{})) continue;
+    make_durable_up_to(ticket_ - newer_count);
     break;
   }
-  keep(write);
+  make_durable(write);
 }
 
-void StableStorage::keep(Write& write) {
+void StableStorage::make_durable(Write& write) {
   if (write.name) {
     values_.erase(*write.name);
     if (write.value) values_.emplace(*std::move(write.name), *std::move(write.value));
@@ -55,8 +55,8 @@ void StableStorage::keep(Write& write) {
   std::ranges::move(write.entries, std::back_inserter(log_));
 }
 
-void StableStorage::keep_up_to(u64 ticket) {
-  for (; pending_.size() > ticket_ - ticket; pending_.pop_front()) keep(pending_.front());
+void StableStorage::make_durable_up_to(u64 ticket) {
+  for (; pending_.size() > ticket_ - ticket; pending_.pop_front()) make_durable(pending_.front());
 }
 
 void StableStorage::sync(node::Effects& effects) {
@@ -66,14 +66,14 @@ void StableStorage::sync(node::Effects& effects) {
 }
 
 void StableStorage::on_synced() {
-  keep_up_to(syncing_);
+  make_durable_up_to(syncing_);
   synced_ = syncing_;
 }
 
 void StableStorage::crash(Unsynced unsynced, bool in_flight) {
-  if (unsynced == Unsynced::kept) keep_up_to(ticket_);
+  if (unsynced == Unsynced::kept) make_durable_up_to(ticket_);
   if (unsynced == Unsynced::drawn && in_flight) {
-    keep_up_to(synced_ + crashes_.below(syncing_ - synced_ + 1));
+    make_durable_up_to(synced_ + crashes_.below(syncing_ - synced_ + 1));
   }
   pending_.clear();
   last_written_ = LogIndex{log_.size()};

@@ -70,9 +70,9 @@ class StableStorage {
   [[nodiscard]] LogIndex commit_index() const { return commit_index_; }
 
  private:
-  void note_end(const Write& write);
-  void keep(Write& write);
-  void keep_up_to(u64 ticket);
+  void update_last_written(const Write& write);
+  void make_durable(Write& write);
+  void make_durable_up_to(u64 ticket);
 
   raft::HardState hard_state_;
   std::vector<StoredEntry> log_;

@@ -20,11 +20,11 @@ bool await_quiescence(RunState& run, VirtualTime limit) {
   // Poll, because why_not_quiescent() inspects every node and is too slow to call after each event.
   constexpr Duration kPollInterval = milliseconds(20);
   while (!why_not_converged(run).empty()) {
-    const bool possible = majority_is_possible(run.world);
-    if (!possible && all_have_started(run.world)) return true;
+    const bool quorum_is_possible = majority_is_possible(run.world);
+    if (!quorum_is_possible && all_have_started(run.world)) return true;
     if (run.world.now() >= limit) {
-      if (!possible || run.world.options().safety_only) return true;
-      return fails_to_converge(run, why_not_converged(run));
+      if (!quorum_is_possible || run.world.options().safety_only) return true;
+      return report_convergence_failure(run, why_not_converged(run));
     }
     if (!run.run_for(kPollInterval)) return false;
     if (!rules_of(run.world).intervene(run)) return false;
@@ -32,11 +32,11 @@ bool await_quiescence(RunState& run, VirtualTime limit) {
   return true;
 }
 
-bool has_certificate(RunState& run) {
+bool check_quorum_loss_certificate(RunState& run) {
   CheckedProperties& checked = run.checks->checked();
   checked.skip("convergence", SkipReason::no_majority);
   checked.skip("serving", SkipReason::no_majority);
-  const Certificate certificate = certify(run.world, committed_log_of(*run.checks));
+  const Certificate certificate = certify_quorum_loss(run.world, committed_log_of(*run.checks));
   const auto why = why_invalid(certificate, run.world, committed_log_of(*run.checks));
   if (!why) {
     run.excuse = print(certificate);
@@ -57,12 +57,13 @@ void report_quiescence(RunState& run) {
   const NodeId leader = run.world.leader();
   const RaftView raft = *run.world.raft(leader);
   const u32 participants = participant_count(run.world);
-  const std::string whose = participants == run.world.member_ids().size()
-                                ? "all"
-                                : fmt::format("the other {}", participants);
-  run.say(fmt::format(
-      "the cluster is quiescent: {} leads term {}, {} logs end at {} and are committed",
-      run.bindings.print(leader), raft.term.value, whose, raft.log->last_index().value));
+  const std::string participants_text = participants == run.world.member_ids().size()
+                                            ? "all"
+                                            : fmt::format("the other {}", participants);
+  run.say(
+      fmt::format("the cluster is quiescent: {} leads term {}, {} logs end at {} and are committed",
+                  run.bindings.print(leader), raft.term.value, participants_text,
+                  raft.log->last_index().value));
 }
 
 }  // namespace snowflk::sim::scenario

@@ -9,11 +9,11 @@ namespace snowflk::sim::scenario {
 
 bool final_reads(RunState& run, VirtualTime limit) {
   const WorldOptions& options = run.world.options();
-  const VirtualTime settled =
+  const VirtualTime old_timers_expired_at =
       limit - options.converge_within + options.node.election_timeout_max * 2;
   for (;;) {
     const ReadRound round{run.world};
-    const bool just_healed = run.world.now() < settled;
+    const bool just_healed = run.world.now() < old_timers_expired_at;
     run.change().begin_final_reads(std::max(Duration{0}, limit - run.world.now()));
     if (!await_quiescence(run, limit)) return false;
     const Finding finding = round.check(run.world);

@@ -17,10 +17,10 @@ namespace {
 Outcome try_to_write(RunState& run, NodeId node) {
   constexpr Duration kPollInterval = milliseconds(20);
   const std::string value = run.bindings.print(node);
-  const OperationId asked =
+  const OperationId operation_id =
       run.controls().propose(node, std::array<std::string_view, 3>{"SET", "served", value},
-                             run.world.options().scope.stretched(kAnswerTimeout));
-  const auto outcome = [&] { return run.world.history().operation(asked).outcome; };
+                             run.world.options().scope.scaled_timeout(kFinalReplyTimeout));
+  const auto outcome = [&] { return run.world.history().operation(operation_id).outcome; };
   while (outcome() == Outcome::pending && run.run_for(kPollInterval)) {
   }
   return outcome();
@@ -41,24 +41,27 @@ bool serves_writes(RunState& run, VirtualTime limit) {
   return await_quiescence(run, limit);
 }
 
-bool settles_after_write(RunState& run, VirtualTime limit, bool reports_retry) {
+bool await_write_and_quiescence(RunState& run, VirtualTime limit, bool reports_retry) {
   constexpr Duration kPollInterval = milliseconds(20);
   const World& world = run.world;
-  Term written;
-  Term tried;
-  while (written != leading_term(world) || !why_not_converged(run).empty()) {
+  Term written_term;
+  Term attempted_term;
+  while (written_term != current_leader_term(world) || !why_not_converged(run).empty()) {
     const NodeId leader = world.leader();
-    const Term term = leading_term(world);
-    const bool is_new = !leader.nobody() && is_participant(world, leader) && term != written;
+    const Term term = current_leader_term(world);
+    const bool needs_write =
+        !leader.nobody() && is_participant(world, leader) && term != written_term;
     if (world.now() >= limit) {
-      const std::string idle =
+      const std::string no_write_message =
           fmt::format("n{} leads term {} and has committed no new write", leader.value, term.value);
-      return fails_to_converge(run, is_new ? idle : why_not_converged(run));
+      return report_convergence_failure(run,
+                                        needs_write ? no_write_message : why_not_converged(run));
     }
-    if (is_new && std::exchange(tried, term) == term && std::exchange(reports_retry, false)) {
-      run.say(kWritesAgain);
+    if (needs_write && std::exchange(attempted_term, term) == term &&
+        std::exchange(reports_retry, false)) {
+      run.say(kWriteRetryMessage);
     }
-    if (is_new && try_to_write(run, leader) == Outcome::ok) written = term;
+    if (needs_write && try_to_write(run, leader) == Outcome::ok) written_term = term;
     if (run.violation || !run.run_for(kPollInterval)) return false;
   }
   return true;

@@ -11,6 +11,6 @@ namespace snowflk::sim::scenario {
 bool serves_writes(RunState& run, VirtualTime limit);
 /// Waits until the current leader has committed a new write and the cluster is quiescent. A Raft
 /// that appends no no-op on election needs that write to commit entries from earlier terms.
-bool settles_after_write(RunState& run, VirtualTime limit, bool reports_retry);
+bool await_write_and_quiescence(RunState& run, VirtualTime limit, bool reports_retry);
 
 }  // namespace snowflk::sim::scenario

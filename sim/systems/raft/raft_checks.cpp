@@ -16,41 +16,45 @@ RaftChecks::RaftChecks(const WorldOptions& options, ElectionSafety election_safe
 }
 
 // Ordered so that the root cause is reported: two leaders lead to diverging logs and then states.
-void RaftChecks::check_figure3(const StepView& view) {
-  keep(election_safety_.observe(view));
-  keep(leader_completeness_.observe(view));
-  keep(log_matching_.observe(view));
+void RaftChecks::check_raft_safety_properties(const StepView& view) {
+  record_finding(election_safety_.observe(view));
+  record_finding(leader_completeness_.observe(view));
+  record_finding(log_matching_.observe(view));
   if (view.applied != LogIndex{}) view.note_checked("state_machine_safety");
-  keep(state_machine_safety_.observe(view));
+  record_finding(state_machine_safety_.observe(view));
 }
 
-void RaftChecks::check_history(const World& world, bool searches) {
-  const SessionlessRun plain{world.history(), committed_log_, world.options(), starting_entries_};
-  keep(Finding{plain.finding()});
-  if (plain.has_calls()) checked().note("exactly_once");
-  if (std::ranges::count(plain.history().operations(), Outcome::ok, &Operation::outcome) != 0) {
+void RaftChecks::check_history(const World& world, bool force_search) {
+  const SessionlessRun sessionless_run{world.history(), committed_log_, world.options(),
+                                       starting_entries_};
+  record_finding(Finding{sessionless_run.finding()});
+  if (sessionless_run.has_session_calls()) checked().note("exactly_once");
+  if (std::ranges::count(sessionless_run.history().operations(), Outcome::ok,
+                         &Operation::outcome) != 0) {
     checked().note("linearizability");
     checked().note("acknowledged_survives");
     if (world.options().workload.pipeline > 1) checked().note("client_order");
   }
-  check_replies(world, plain, searches);
+  check_replies(world, sessionless_run, force_search);
 }
 
-void RaftChecks::check_replies(const World& /*world*/, const SessionlessRun& plain, bool searches) {
+void RaftChecks::check_replies(const World& /*world*/, const SessionlessRun& sessionless_run,
+                               bool force_search) {
   const Waiver waiver = [this](const Violation& found) { return waive(found); };
-  if (!searches) {
-    return keep(check_against_log(plain.history(), plain.log(), starting_entries_, waiver));
+  if (!force_search) {
+    return record_finding(check_against_log(sessionless_run.history(), sessionless_run.log(),
+                                            starting_entries_, waiver));
   }
   // The log already gives a verdict in linear time, so the search gets a small budget.
   constexpr LinearLimits kSearchLimits{.steps_max = 500'000, .memo_slots_max = 1ULL << 18};
-  HistoryVerdict verdict =
-      check_client_history(plain.history(), plain.log(), starting_entries_, kSearchLimits, waiver);
+  HistoryVerdict verdict = check_client_history(sessionless_run.history(), sessionless_run.log(),
+                                                starting_entries_, kSearchLimits, waiver);
   if (verdict.search_was_cut) {
     checked().skip("history_search", SkipReason::search_limit);
   } else if (starting_entries_ == 0) {
     checked().note("history_search");
   }
-  keep(std::move(verdict.finding));
+  record_finding(std::move(verdict.finding));
 }
 
 }  // namespace snowflk::sim

@@ -21,10 +21,11 @@ class RaftChecks : public Checks {
   [[nodiscard]] const CommittedLog& committed_log() const { return committed_log_; }
 
  protected:
-  void check_figure3(const StepView& view);
-  void check_history(const World& world, bool searches) final;
+  void check_raft_safety_properties(const StepView& view);
+  void check_history(const World& world, bool force_search) final;
   /// Checks the clients' replies against a replay of the log.
-  virtual void check_replies(const World& world, const SessionlessRun& plain, bool searches);
+  virtual void check_replies(const World& world, const SessionlessRun& sessionless_run,
+                             bool force_search);
 
   LeaderAppendOnly leader_append_only_;
   VoteOnce vote_once_;

@@ -71,7 +71,7 @@ std::optional<raft::ReadId> CoreRaft::read(const LightStep& step) {
   return last_read_;
 }
 
-void CoreRaft::settle(const LightStep& step, Registers& registers) {
+void CoreRaft::finish_step(const LightStep& step, Registers& registers) {
   while (gate_.open(step.storage.synced_ticket())) {
     const raft::Outgoing message = gate_.release();
     if (message.to != step.options.self) {

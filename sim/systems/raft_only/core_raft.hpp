@@ -24,7 +24,7 @@ class CoreRaft {
   std::optional<raft::ReadId> read(const LightStep& step);
   /// Call at the end of each step. Sends the messages whose state is now durable and completes
   /// reads.
-  void settle(const LightStep& step, Registers& registers);
+  void finish_step(const LightStep& step, Registers& registers);
 
   [[nodiscard]] Instant deadline() const { return raft_.deadline(); }
   [[nodiscard]] const raft::Raft& raft() const { return raft_; }

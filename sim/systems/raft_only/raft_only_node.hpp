@@ -26,18 +26,18 @@ class RaftOnlyNode final : public LightNode {
   void on_campaign(const LightStep& step) override { core_->campaign(step); }
 
   void on_request(const LightStep& step, const node::ClientRequest& request) override {
-    const auto call = register_call_in(request.command);
+    const auto call = parse_register_call(request.command);
     SNOWFLK_ASSERT(call.has_value());  // The scenario parser refuses other commands.
     if (call->value) return propose(step, request, [&] { core_->propose(step, request.command); });
-    const Registers::Requester asker{.client = request.client, .request = request.request};
+    const Registers::Requester requester{.client = request.client, .request = request.request};
     const auto id = core_->read(step);
-    if (!id) return Registers::refuse(step, asker, machine::kNoLeaderText);
-    registers().wait(
-        Registers::Read{asker, std::string{call->key}, *id, step.now + options().request_timeout});
+    if (!id) return Registers::refuse(step, requester, machine::kNoLeaderText);
+    registers().wait(Registers::Read{requester, std::string{call->key}, *id,
+                                     step.now + options().request_timeout});
   }
 
-  Instant settle(const LightStep& step) override {
-    core_->settle(step, registers());
+  Instant finish_step(const LightStep& step) override {
+    core_->finish_step(step, registers());
     return core_->deadline();
   }
 

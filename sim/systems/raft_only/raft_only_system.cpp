@@ -18,7 +18,7 @@ bool core_raft_serves(scenario::RunState& run, VirtualTime limit) {
   // A write or a round of heartbeats resets them.
   const bool is_quiescent =
       any_permanent_fault(run.world)
-          ? settles_after_write(run, limit, false)
+          ? await_write_and_quiescence(run, limit, false)
           : run.run_for(options.node.heartbeat_interval * 2) && await_quiescence(run, limit);
   return is_quiescent && (options.workload.clients == 0 || final_reads(run, limit));
 }
@@ -50,7 +50,7 @@ class RaftOnlySystem final : public LightSystem {
  protected:
   [[nodiscard]] std::string unsupported_command(std::span<const std::string_view> words,
                                                 const AnyProtocol* /*user_code*/) const override {
-    if (register_call_in(encoded(words))) return {};
+    if (parse_register_call(encode_or_empty(words))) return {};
     return "a Raft-only node accepts only GET key and SET key value";
   }
 };

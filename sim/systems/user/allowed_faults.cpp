@@ -7,35 +7,36 @@ namespace snowflk::sim {
 
 u32 nodes_down(const World& world) {
   u32 down = 0;
-  for (const Host& at : world.supervisor().hosts()) {
-    const auto& node = dynamic_cast<const UserNode&>(*at.node);
-    if (at.running ? node.is_recovering() : at.starts != 0) {
-      down |= set_of(at.id);
+  for (const Host& node_host : world.supervisor().hosts()) {
+    const auto& node = dynamic_cast<const UserNode&>(*node_host.node);
+    if (node_host.running ? node.is_recovering() : node_host.starts != 0) {
+      down |= node_mask_of(node_host.id);
     }
   }
   return down;
 }
 
 bool may_crash(const World& world, NodeId node) {
-  return std::cmp_less_equal(std::popcount(nodes_down(world) | set_of(node)),
-                             down_max(fault_model_of(world.options()), world.size()));
+  return std::cmp_less_equal(std::popcount(nodes_down(world) | node_mask_of(node)),
+                             nodes_down_max(fault_model_of(world.options()), world.size()));
 }
 
 std::vector<FaultyNode> draw_permanent_crashes(World& world) {
-  const stores::Survives& survives = fault_model_of(world.options());
-  const u32 most =
-      std::min(world.options().faults.left_out_max, down_for_good_max(survives, world.size()));
-  std::vector<FaultyNode> drawn;
+  const stores::Survives& fault_model = fault_model_of(world.options());
+  const u32 max_crashes = std::min(world.options().faults.left_out_max,
+                                   permanently_down_max(fault_model, world.size()));
+  std::vector<FaultyNode> crashed_nodes;
   u32 down = nodes_down(world);
-  for (u32 turn = 0; turn < most; ++turn) {
+  for (u32 attempt = 0; attempt < max_crashes; ++attempt) {
     const NodeId node{static_cast<u32>(1 + world.faults().healing_stream().below(world.size()))};
-    if (std::cmp_greater(std::popcount(down | set_of(node)), down_max(survives, world.size()))) {
+    if (std::cmp_greater(std::popcount(down | node_mask_of(node)),
+                         nodes_down_max(fault_model, world.size()))) {
       continue;
     }
-    down |= set_of(node);
-    drawn.push_back({.node = node, .fault = PermanentFault::down});
+    down |= node_mask_of(node);
+    crashed_nodes.push_back({.node = node, .fault = PermanentFault::down});
   }
-  return drawn;
+  return crashed_nodes;
 }
 
 }  // namespace snowflk::sim

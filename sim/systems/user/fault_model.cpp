@@ -5,8 +5,8 @@
 namespace snowflk::sim {
 namespace {
 
-u32 resolve_node_limit(u32 claim, u32 nodes) {
-  return claim == stores::kMinority ? (nodes - 1) / 2 : std::min(claim, nodes);
+u32 resolve_node_limit(u32 declared_limit, u32 nodes) {
+  return declared_limit == stores::kMinority ? (nodes - 1) / 2 : std::min(declared_limit, nodes);
 }
 
 void limit_network(const stores::Survives& fault_model, NetworkOptions& network) {
@@ -16,14 +16,14 @@ void limit_network(const stores::Survives& fault_model, NetworkOptions& network)
     network.duplicate_ppm = network.straggler_ppm = network.late_answer_ppm = 0;
   }
   if (!fault_model.reordering) network.reorder_ppm = 0;
-  if (!fault_model.reordering || bounds_delay(fault_model)) {
+  if (!fault_model.reordering || has_delay_bound(fault_model)) {
     network.tail_ppm = network.straggler_ppm = network.late_answer_ppm = 0;
   }
-  if (!bounds_delay(fault_model)) return;
+  if (!has_delay_bound(fault_model)) return;
   // A random delay exceeds 32 times its mean once in 10^14 messages.
-  const Duration most{fault_model.delay.count()};
-  network.delay_min = std::min(network.delay_min, most / 2);
-  network.delay_mean = std::min(network.delay_mean, (most - network.delay_min) / 32);
+  const Duration maximum{fault_model.delay.count()};
+  network.delay_min = std::min(network.delay_min, maximum / 2);
+  network.delay_mean = std::min(network.delay_mean, (maximum - network.delay_min) / 32);
 }
 
 }  // namespace
@@ -33,41 +33,41 @@ stores::Survives fault_model_of(const AnyProtocol& code) {
   return code.survives != nullptr ? *code.survives : stores::Survives{};
 }
 
-u32 down_for_good_max(const stores::Survives& fault_model, u32 nodes) {
+u32 permanently_down_max(const stores::Survives& fault_model, u32 nodes) {
   return std::min({resolve_node_limit(fault_model.down_for_good, nodes),
                    resolve_node_limit(fault_model.down, nodes), nodes - 1});
 }
 
-u32 down_max(const stores::Survives& fault_model, u32 nodes) {
+u32 nodes_down_max(const stores::Survives& fault_model, u32 nodes) {
   return fault_model.restarts ? resolve_node_limit(fault_model.down, nodes)
-                              : down_for_good_max(fault_model, nodes);
+                              : permanently_down_max(fault_model, nodes);
 }
 
 bool fault_model_allows(FaultClass kind, const stores::Survives& fault_model, u32 nodes) {
   using enum FaultClass;
   const auto is_among = [&](auto... kinds) { return ((kind == kinds) || ...); };
-  const u32 down = down_max(fault_model, nodes);
-  const bool jams = fault_model.reordering && !bounds_delay(fault_model);
+  const u32 down = nodes_down_max(fault_model, nodes);
+  const bool allows_jams = fault_model.reordering && !has_delay_bound(fault_model);
   if (is_among(process_crash, machine_crash, effect_crash)) return down != 0;
   if (kind == relapse) return down != 0 && fault_model.restarts;
   if (kind == power_cut) return down == nodes;
   if (is_among(pause, stall)) return may_pause(fault_model);
   if (is_among(partition, one_way, shape, coup, kind_loss)) return fault_model.loss;
-  if (kind == jam) return jams;
-  if (kind == swizzle) return jams && fault_model.loss;
+  if (kind == jam) return allows_jams;
+  if (kind == swizzle) return allows_jams && fault_model.loss;
   if (kind == clock_jump) return fault_model.clock_jumps;
   if (kind == drift_change) return fault_model.drift_ppm != 0;
   return is_among(client_cut, reset, aimed);
 }
 
 std::optional<std::string> invalid(const stores::Survives& fault_model) {
-  const auto is_within = [](stores::Time time, Duration least, Duration most) {
-    return least.value <= time.count() && time.count() <= most.value;
+  const auto is_within = [](stores::Time time, Duration minimum, Duration maximum) {
+    return minimum.value <= time.count() && time.count() <= maximum.value;
   };
   if (fault_model.drift_ppm > kDriftPpmMax) {
     return "the fault model's drift_ppm must be at most 50000";
   }
-  if (bounds_delay(fault_model) && !is_within(fault_model.delay, milliseconds(5), seconds(10))) {
+  if (has_delay_bound(fault_model) && !is_within(fault_model.delay, milliseconds(5), seconds(10))) {
     return "the fault model's delay must be 0, or between 5 ms and 10 s";
   }
   if (!is_within(fault_model.served_within, seconds(1), seconds(600))) {
@@ -82,7 +82,9 @@ void remove_excluded_faults(const stores::Survives& fault_model, WorldOptions& o
     if (!fault_model_allows(row.kind, fault_model, options.nodes)) faults.*row.every = Duration{0};
   }
   faults.clock_leap = Duration{0};
-  if (faults.left_out_max != 0) faults.left_out_max = down_for_good_max(fault_model, options.nodes);
+  if (faults.left_out_max != 0) {
+    faults.left_out_max = permanently_down_max(fault_model, options.nodes);
+  }
   limit_network(fault_model, options.network);
   options.clock = {.drift_ppm_max = std::min(options.clock.drift_ppm_max, fault_model.drift_ppm),
                    .wall_offset_max = {}};

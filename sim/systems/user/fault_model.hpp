@@ -15,17 +15,17 @@ inline stores::Survives fault_model_of(const WorldOptions& options) {
   return fault_model_of(*options.user_code);
 }
 
-inline bool bounds_recovery(const stores::Survives& fault_model) {
+inline bool has_recovery_time_bound(const stores::Survives& fault_model) {
   return fault_model.served_within != stores::Survives{}.served_within;
 }
 
-u32 down_max(const stores::Survives& fault_model, u32 nodes);
-u32 down_for_good_max(const stores::Survives& fault_model, u32 nodes);
-inline bool bounds_delay(const stores::Survives& fault_model) {
+u32 nodes_down_max(const stores::Survives& fault_model, u32 nodes);
+u32 permanently_down_max(const stores::Survives& fault_model, u32 nodes);
+inline bool has_delay_bound(const stores::Survives& fault_model) {
   return fault_model.delay.count() != 0;
 }
 inline bool may_pause(const stores::Survives& fault_model) {
-  return fault_model.pauses && !bounds_delay(fault_model);
+  return fault_model.pauses && !has_delay_bound(fault_model);
 }
 /// Whether the fault model allows this fault class.
 bool fault_model_allows(FaultClass kind, const stores::Survives& fault_model, u32 nodes);

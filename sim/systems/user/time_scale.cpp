@@ -21,58 +21,58 @@ class Calibration final : private scenario::Watcher {
 
   MeasuredTimeScale measure() {
     probe(kEventsUntilServedMax, true);
-    Duration longest = is_served() ? elapsed() : Duration{0};
+    Duration longest_timeout = has_served_client() ? elapsed() : Duration{0};
     const std::set<Duration> timers = timers_;
 
-    began_ = run_.world.now();
-    last_novelty_ = Duration{0};
+    phase_start_ = run_.world.now();
+    last_new_action_at_ = Duration{0};
     if (run_.world.system().may_lose_messages(run_.world.options())) {
-      for (const NodeId node : run_.world.nodes()) run_.controls().split(set_of(node));
+      for (const NodeId node : run_.world.nodes()) run_.controls().split(node_mask_of(node));
     }
     probe(kEventsWhileCutMax, false);
-    longest = std::max(longest, last_novelty_);
+    longest_timeout = std::max(longest_timeout, last_new_action_at_);
 
     MeasuredTimeScale measured;
     for (const Duration timer : timers) {
-      if (timer <= std::max(longest, elapsed())) {
-        longest = std::max(longest, timer);
-      } else if (timer > std::max(longest, kUnscaledTimeoutMax) * 4 && !run_.violation) {
+      if (timer <= std::max(longest_timeout, elapsed())) {
+        longest_timeout = std::max(longest_timeout, timer);
+      } else if (timer > std::max(longest_timeout, kUnscaledTimeoutMax) * 4 && !run_.violation) {
         measured.ignored_timer = timer;
       }
     }
     // Backoff makes timers grow while links are cut, but not far beyond the time that has passed.
     if (!run_.violation && !timers_.empty() &&
-        *timers_.rbegin() > std::max({longest, elapsed(), seconds(1)}) * 2) {
+        *timers_.rbegin() > std::max({longest_timeout, elapsed(), seconds(1)}) * 2) {
       measured.ignored_timer = *timers_.rbegin();
     }
-    constexpr Duration kGrain = milliseconds(100);
-    const Duration rounded = kGrain * (longest.value / kGrain.value);
+    constexpr Duration kRoundingUnit = milliseconds(100);
+    const Duration rounded = kRoundingUnit * (longest_timeout.value / kRoundingUnit.value);
     if (rounded > kUnscaledTimeoutMax) measured.scale = std::min(rounded, kTimeScaleMax);
     return measured;
   }
 
  private:
-  [[nodiscard]] Duration elapsed() const { return run_.world.now() - began_; }
+  [[nodiscard]] Duration elapsed() const { return run_.world.now() - phase_start_; }
   [[nodiscard]] bool has_clients() const {
     return run_.world.options().scope.stage != Stage::elections;
   }
-  [[nodiscard]] bool is_served() const {
-    return has_clients() ? has_answer_ : !run_.world.leader().nobody();
+  [[nodiscard]] bool has_served_client() const {
+    return has_clients() ? has_reply_ : !run_.world.leader().nobody();
   }
 
   /// Sends a write to every node at growing intervals.
   void probe(u64 events, bool until_served) {
     const u64 last_event = run_.world.counters().events + events;
-    const auto is_over = [&] {
+    const auto should_stop = [&] {
       return run_.violation || run_.world.counters().events >= last_event ||
-             (until_served && is_served());
+             (until_served && has_served_client());
     };
-    while (!is_over() && elapsed() < kTimeScaleMax) {
+    while (!should_stop() && elapsed() < kTimeScaleMax) {
       const VirtualTime next = run_.world.now() + std::max(milliseconds(20), elapsed() / 4);
-      while (!is_over() && run_.advance(next)) {
+      while (!should_stop() && run_.advance(next)) {
       }
       for (const NodeId node : run_.world.nodes()) {
-        if (!is_over() && has_clients()) write_to(node);
+        if (!should_stop() && has_clients()) write_to(node);
       }
     }
   }
@@ -85,11 +85,11 @@ class Calibration final : private scenario::Watcher {
 
   void event(const World& world, const StepRecord& record) override {
     const auto observe = [&](NodeId node, std::string_view action) {
-      if (seen_.emplace(node, action).second) last_novelty_ = elapsed();
+      if (seen_actions_.emplace(node, action).second) last_new_action_at_ = elapsed();
     };
     for (const auto& [node, write] : writes_) {
       if (world.history().operation(write).outcome != Outcome::ok) continue;
-      has_answer_ = true;
+      has_reply_ = true;
       observe(node, "reply");
     }
     if (!record.stepped) return;
@@ -100,17 +100,18 @@ class Calibration final : private scenario::Watcher {
   }
 
   scenario::RunState run_;
-  VirtualTime began_;  // start of the current calibration phase
+  VirtualTime phase_start_;  // start of the current calibration phase
   std::vector<std::pair<NodeId, OperationId>> writes_;
-  std::set<std::pair<NodeId, std::string>> seen_;  // the kinds of messages that each node has sent
+  std::set<std::pair<NodeId, std::string>>
+      seen_actions_;  // the kinds of messages that each node has sent
   std::set<Duration> timers_;
-  Duration last_novelty_;  // when `seen_` last grew
-  bool has_answer_ = false;
+  Duration last_new_action_at_;  // when `seen_actions_` last grew
+  bool has_reply_ = false;
 };
 
 }  // namespace
 
-MeasuredTimeScale calibrate(const AnyProtocol& code, const Scope& scope) {
+MeasuredTimeScale calibrate_time_scale(const AnyProtocol& code, const Scope& scope) {
   scenario::Scenario empty;
   empty.user_code = &code;
   empty.scope = scope;
@@ -123,8 +124,8 @@ MeasuredTimeScale calibrate(const AnyProtocol& code, const Scope& scope) {
 // and another quarter keep their latencies.
 void scale_world(i64 latency_factor_max, WorldOptions& options) {
   const Scope& scope = options.scope;
-  const u64 eighth = mix64(options.seed) >> 61;
-  if (eighth == 0) return;
+  const u64 seed_bucket = mix64(options.seed) >> 61;
+  if (seed_bucket == 0) return;
   const auto scale = [&]<class Member>(std::string_view /*name*/, Member& member) {
     if constexpr (std::is_same_v<Member, Duration>) {
       if (member != Duration{0}) member = std::max(scope.scaled(member), milliseconds(1));
@@ -133,7 +134,7 @@ void scale_world(i64 latency_factor_max, WorldOptions& options) {
   scale("", options.chaos);
   for_each_field(options.faults, scale);
   for_each_field(options.workload, scale);
-  if (eighth <= 2) return;
+  if (seed_bucket <= 2) return;
   constexpr Duration kLatencyMax = seconds(10);  // the most that option validation accepts
   NetworkOptions& network = options.network;
   for (Duration* latency : {&network.delay_min, &network.delay_mean, &network.straggler_delay,

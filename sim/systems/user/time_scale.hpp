@@ -12,7 +12,7 @@ namespace snowflk::sim {
 /// reply, the timers set until then, and the time until a partitioned node sends a new kind of
 /// message (which reveals tick-based timeouts). An event limit keeps one long timer from slowing
 /// down all runs.
-MeasuredTimeScale calibrate(const AnyProtocol& code, const Scope& scope);
+MeasuredTimeScale calibrate_time_scale(const AnyProtocol& code, const Scope& scope);
 
 /// Scales the run length and the fault and workload timings. Network and disk latencies grow by at
 /// most `latency_factor_max`, because operations still in flight after healing delay recovery.

@@ -12,7 +12,7 @@ namespace snowflk::sim {
 namespace {
 
 constexpr u64 kCallsPerStepMax = 100'000;
-constexpr std::size_t kSentPerStepMax = 64 << 20;
+constexpr std::size_t kSentBytesPerStepMax = 64 << 20;
 /// No run lasts this long, and a later deadline could overflow a clock.
 constexpr Duration kLongestTimer = seconds(1'000'000'000);
 
@@ -29,55 +29,63 @@ UserHost::UserHost(const AnyProtocol& code, const node::Options& options, u64 en
 
 void UserHost::attach_step(const LightStep* step) {
   step_ = step;
-  calls_ = 0;
-  answer_.clear();
+  calls_in_step_ = 0;
+  transcript_.clear();
   if (step != nullptr) state_.now = step->now;
 }
 
-void UserHost::note(std::string_view call, std::string_view word, std::string_view bytes) {
-  answer_ += call;
+void UserHost::append_to_transcript(std::string_view call, std::string_view word,
+                                    std::string_view bytes) {
+  transcript_ += call;
   for (const std::string_view part : {word, bytes}) {
-    if (!part.empty()) (answer_ += ' ') += part;
+    if (!part.empty()) (transcript_ += ' ') += part;
   }
-  answer_ += "; ";
+  transcript_ += "; ";
 }
 
-void UserHost::object(std::string what) { object(interface_violation(std::move(what))); }
+void UserHost::report_violation(std::string description) {
+  report_violation(interface_violation(std::move(description)));
+}
 
-void UserHost::object(Violation violation) {
+void UserHost::report_violation(Violation violation) {
   if (!first_violation_) first_violation_ = std::move(violation);
 }
 
 bool UserHost::accept_call() {
   if (step_ == nullptr || first_violation_) return false;
-  if (++calls_ <= kCallsPerStepMax) return true;
-  object(fmt::format("sends or writes more than {} times in one call", kCallsPerStepMax));
+  if (++calls_in_step_ <= kCallsPerStepMax) return true;
+  report_violation(fmt::format("sends or writes more than {} times in one call", kCallsPerStepMax));
   return false;
 }
 
 u64 UserHost::random(u64 bound) {
   if (bound != 0) return state_.random.below(bound);
-  object("asks for a random number below 0");
+  report_violation("asks for a random number below 0");
   return 0;
 }
 
 void UserHost::wake_at(protocol::Time deadline) {
-  const Instant wanted{deadline.count()};
-  state_.deadline = wanted > state_.now + kLongestTimer ? kNever : std::max(wanted, state_.now);
+  const Instant requested_deadline{deadline.count()};
+  state_.deadline = requested_deadline > state_.now + kLongestTimer
+                        ? kNever
+                        : std::max(requested_deadline, state_.now);
   if (state_.deadline != kNever) note_timer(state_.deadline - state_.now);
 }
 
-void UserHost::note_timer(Duration after) {
-  if (after <= kLongestTimer) longest_timer_ = std::max(longest_timer_, after);
+void UserHost::note_timer(Duration delay) {
+  if (delay <= kLongestTimer) longest_timer_ = std::max(longest_timer_, delay);
 }
 
 std::optional<u32> UserHost::message_index(std::string_view name) {
-  const auto known = std::ranges::find(code_->messages, name);
-  if (known != code_->messages.end()) return static_cast<u32>(known - code_->messages.begin());
-  std::string shown;
-  append_value(shown, name);
-  object(fmt::format("sends {}, which is not in {}", shown,
-                     code_->command.empty() ? code_->name + "::messages" : "its greeting"));
+  const auto declared = std::ranges::find(code_->messages, name);
+  if (declared != code_->messages.end()) {
+    return static_cast<u32>(declared - code_->messages.begin());
+  }
+  std::string quoted_name;
+  append_value(quoted_name, name);
+  report_violation(
+      fmt::format("sends {}, which is not in {}", quoted_name,
+                  code_->command.empty() ? code_->name + "::messages" : "its greeting"));
   return std::nullopt;
 }
 
@@ -86,32 +94,36 @@ void UserHost::send(u32 to, std::string_view name, std::string_view bytes) {
   if (!type_index) return;
   if (to == settings_.id) {
     const char* const hint = " (a node in global variables needs --process-per-start)";
-    return object(fmt::format("sends {} to itself{}", name, code_->command.empty() ? "" : hint));
+    return report_violation(
+        fmt::format("sends {} to itself{}", name, code_->command.empty() ? "" : hint));
   }
   if (to < 1 || to > settings_.nodes) {
-    return object(
+    return report_violation(
         fmt::format("sends {} to node {}, but the ids are 1 to {}", name, to, settings_.nodes));
   }
-  if (step_->effects.arena.size() + bytes.size() > kSentPerStepMax) {
-    return object(fmt::format("sends more than {} MiB in one call", kSentPerStepMax >> 20));
+  if (step_->effects.arena.size() + bytes.size() > kSentBytesPerStepMax) {
+    return report_violation(
+        fmt::format("sends more than {} MiB in one call", kSentBytesPerStepMax >> 20));
   }
-  note("send " + std::to_string(to), name, bytes);
+  append_to_transcript("send " + std::to_string(to), name, bytes);
   step_->send(NodeId{to}, [&](wire::Sender sender, std::vector<std::byte>& out) {
     append_user_frame(sender, {.place = *type_index, .name = name, .bytes = bytes}, out);
   });
 }
 
-std::optional<StableStorage::Write> UserHost::write_of(u64 first,
-                                                       std::span<const protocol::Entry> entries) {
+std::optional<StableStorage::Write> UserHost::make_log_write(
+    u64 first, std::span<const protocol::Entry> entries) {
   if (!accept_call()) return std::nullopt;
   const u64 last = step_->storage.last_written().value;
   if (first < 1 || first > last + 1) {
-    object(fmt::format("writes entries from index {} on, but {}", first,
-                       first == 0 ? "indexes begin at 1"
-                                  : fmt::format("the log that it has written ends at {}", last)));
+    report_violation(
+        fmt::format("writes entries from index {} on, but {}", first,
+                    first == 0 ? "indexes begin at 1"
+                               : fmt::format("the log that it has written ends at {}", last)));
     return std::nullopt;
   }
-  note("entries from " + std::to_string(first), "on:", std::to_string(entries.size()));
+  append_to_transcript("entries from " + std::to_string(first),
+                       "on:", std::to_string(entries.size()));
   StableStorage::Write write{.first = LogIndex{first}};
   if (first_written_ == LogIndex{} || write.first < first_written_) first_written_ = write.first;
   for (const protocol::Entry& entry : entries) {
@@ -122,22 +134,22 @@ std::optional<StableStorage::Write> UserHost::write_of(u64 first,
 
 void UserHost::store_vote(u64 term, u32 vote) {
   if (!accept_call()) return;
-  note("store_vote " + std::to_string(term), std::to_string(vote));
+  append_to_transcript("store_vote " + std::to_string(term), std::to_string(vote));
   step_->storage.store({.hard_state = {Term{term}, NodeId{vote}}});
 }
 
 u64 UserHost::write_vote(u64 term, u32 vote) {
   if (!accept_call()) return 0;
-  note("write_vote " + std::to_string(term), std::to_string(vote));
+  append_to_transcript("write_vote " + std::to_string(term), std::to_string(vote));
   return step_->storage.begin({.hard_state = {Term{term}, NodeId{vote}}});
 }
 
 void UserHost::store_entries(u64 first, std::span<const protocol::Entry> entries) {
-  if (auto write = write_of(first, entries)) step_->storage.store(*std::move(write));
+  if (auto write = make_log_write(first, entries)) step_->storage.store(*std::move(write));
 }
 
 u64 UserHost::write_entries(u64 first, std::span<const protocol::Entry> entries) {
-  auto write = write_of(first, entries);
+  auto write = make_log_write(first, entries);
   return write ? step_->storage.begin(*std::move(write)) : 0;
 }
 

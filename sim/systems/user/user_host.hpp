@@ -25,17 +25,17 @@ class UserHost final : public protocol::Host {
 
   /// Attaches the current step. While it is null, sends and writes have no effect.
   void attach_step(const LightStep* step);
-  void end_timer() { state_.deadline = kNever; }
+  void clear_deadline() { state_.deadline = kNever; }
   void rewind(const State& earlier) { state_ = earlier; }
   /// A transcript of the sends and writes since attach_step(), each followed by "; ".
-  [[nodiscard]] const std::string& answer() const { return answer_; }
+  [[nodiscard]] const std::string& answer() const { return transcript_; }
   /// Returns and resets the lowest log index written since the last call, or 0 if there is none.
   LogIndex take_first_written() { return std::exchange(first_written_, {}); }
   /// The first invalid call. The caller prefixes its message with "node N".
   [[nodiscard]] const std::optional<Violation>& first_violation() const { return first_violation_; }
   [[nodiscard]] const State& state() const { return state_; }
   /// Records a timer for longest_timer(), unless it is so long that it means "never".
-  void note_timer(Duration after);
+  void note_timer(Duration delay);
   [[nodiscard]] Duration longest_timer() const { return longest_timer_; }
 
   [[nodiscard]] const protocol::Settings& settings() const override { return settings_; }
@@ -54,25 +54,27 @@ class UserHost final : public protocol::Host {
   /// REQUIRES: a step is attached.
   [[nodiscard]] const LightStep& step() const { return *step_; }
   /// Appends a call to the transcript that answer() returns.
-  void note(std::string_view call, std::string_view word, std::string_view bytes = {});
+  void append_to_transcript(std::string_view call, std::string_view word,
+                            std::string_view bytes = {});
   /// Records a violation. Does not throw, because the caller may be a C library.
-  void object(std::string what);
-  void object(Violation violation);
+  void report_violation(std::string description);
+  void report_violation(Violation violation);
   /// The index of a message type. Records a violation if the name was not declared.
   std::optional<u32> message_index(std::string_view name);
 
  private:
-  std::optional<StableStorage::Write> write_of(u64 first, std::span<const protocol::Entry> entries);
+  std::optional<StableStorage::Write> make_log_write(u64 first,
+                                                     std::span<const protocol::Entry> entries);
 
   const AnyProtocol* code_;
   protocol::Settings settings_;
   State state_;
   const LightStep* step_ = nullptr;
-  u64 calls_ = 0;  // Host calls made in the current step
+  u64 calls_in_step_ = 0;  // Host calls made in the current step
   LogIndex first_written_;
   Duration longest_timer_;
   std::optional<Violation> first_violation_;
-  std::string answer_;
+  std::string transcript_;
 };
 
 }  // namespace snowflk::sim

@@ -13,15 +13,16 @@ namespace {
 
 /// Names a callback for error messages, in terms of a C++ class or of an external program.
 const char* name_of_call(UserCall::Kind kind, const AnyProtocol& code) {
-  constexpr std::array kOfClass{"its constructor", "on_message()", "on_timeout()",
-                                "on_proposal()",   "on_written()", "on_request()"};
-  constexpr std::array kOfProgram{"its answer to start",     "its answer to a message",
-                                  "its answer to a timeout", "its answer to a proposal",
-                                  "its answer to written",   "its answer to a request"};
+  constexpr std::array kClassCallbackNames{"its constructor", "on_message()", "on_timeout()",
+                                           "on_proposal()",   "on_written()", "on_request()"};
+  constexpr std::array kProgramCallbackNames{"its answer to start",     "its answer to a message",
+                                             "its answer to a timeout", "its answer to a proposal",
+                                             "its answer to written",   "its answer to a request"};
   if (kind == UserCall::Kind::timeout && code.store != nullptr) {
     return code.command.empty() ? "on_timer()" : "its answer to a timer";
   }
-  return (code.command.empty() ? kOfClass : kOfProgram)[static_cast<std::size_t>(kind)];
+  return (code.command.empty() ? kClassCallbackNames
+                               : kProgramCallbackNames)[static_cast<std::size_t>(kind)];
 }
 
 }  // namespace
@@ -29,15 +30,15 @@ const char* name_of_call(UserCall::Kind kind, const AnyProtocol& code) {
 UserInstance::UserInstance(const LightStep& step, u64 entropy, const AnyProtocol& code)
     : code_(&code),
       host_(code, step.options, entropy),
-      first_state_(host_.state()),
-      first_storage_(code.copyable ? nullptr : std::make_shared<StableStorage>(step.storage)) {}
+      initial_state_(host_.state()),
+      initial_storage_(code.copyable ? nullptr : std::make_shared<StableStorage>(step.storage)) {}
 
 UserInstance::UserInstance(const UserInstance& other)
     : code_(other.code_),
       host_(other.host_),
       server_(other.server_ ? other.server_->copy() : nullptr),
-      first_state_(other.first_state_),
-      first_storage_(other.first_storage_),
+      initial_state_(other.initial_state_),
+      initial_storage_(other.initial_storage_),
       calls_(other.calls_) {}
 
 void UserInstance::destroy() {
@@ -46,31 +47,33 @@ void UserInstance::destroy() {
 }
 
 template <class Call>
-Finding UserInstance::guarded(const char* place, const Call& call) {
-  const UserHook hook{place};
+Finding UserInstance::run_guarded(const char* callback_name, const Call& call) {
+  const UserHook hook{callback_name};
   Finding finding;
-  std::optional<std::string> thrown;
-  const auto attempt = [&] { thrown = snowflk::detail::text_thrown_by([&] { finding = call(); }); };
+  std::optional<std::string> exception_text;
+  const auto attempt = [&] {
+    exception_text = snowflk::detail::text_thrown_by([&] { finding = call(); });
+  };
   if (call_guard() == nullptr) {
     attempt();
-  } else if (Finding died = call_guard()(std::cref(attempt))) {
+  } else if (Finding crash_finding = call_guard()(std::cref(attempt))) {
     std::ignore = server_.release();  // Leak the object: it was interrupted mid-call.
-    died->sentence += fmt::format(" in {}", place);
-    return died;
+    crash_finding->sentence += fmt::format(" in {}", callback_name);
+    return crash_finding;
   }
-  if (Finding wrong = host_.first_violation()) {
-    wrong->sentence += fmt::format(", in {}", place);
-    return wrong;
+  if (Finding call_violation = host_.first_violation()) {
+    call_violation->sentence += fmt::format(", in {}", callback_name);
+    return call_violation;
   }
-  if (!thrown) return finding;
+  if (!exception_text) return finding;
   constexpr std::size_t kShownBytes = 200;
-  std::string sentence = fmt::format("throws in {}: ", place);
-  trace::append_quoted(sentence, as_bytes(*thrown), kShownBytes);
+  std::string sentence = fmt::format("throws in {}: ", callback_name);
+  trace::append_quoted(sentence, as_bytes(*exception_text), kShownBytes);
   return violation_of("no_exception", sentence);
 }
 
-Finding UserInstance::look(const std::function<Finding(const AnyServer&)>& at) {
-  return guarded("status() or entry()", [&] { return at(*server_); });
+Finding UserInstance::inspect_server(const std::function<Finding(const AnyServer&)>& inspector) {
+  return run_guarded("status() or entry()", [&] { return inspector(*server_); });
 }
 
 Finding UserInstance::dispatch(UserBinding& binding, const UserCall& call) {
@@ -80,7 +83,7 @@ Finding UserInstance::dispatch(UserBinding& binding, const UserCall& call) {
       server_->on_message(host_, static_cast<u32>(call.number), call.name, call.bytes);
       break;
     case UserCall::Kind::timeout:
-      host_.end_timer();
+      host_.clear_deadline();
       server_->on_timeout(host_);
       break;
     case UserCall::Kind::proposal:
@@ -93,47 +96,47 @@ Finding UserInstance::dispatch(UserBinding& binding, const UserCall& call) {
   return std::nullopt;
 }
 
-Finding UserInstance::perform(UserBinding& binding, const LightStep& step, UserCall& call,
-                              std::string& printed) {
-  const char* const place = name_of_call(call.kind, *code_);
+Finding UserInstance::execute_call(UserBinding& binding, const LightStep& step, UserCall& call,
+                                   std::string& printed) {
+  const char* const callback_name = name_of_call(call.kind, *code_);
   host_.attach_step(&step);
-  Finding finding = guarded(place, [&]() -> Finding {
+  Finding finding = run_guarded(callback_name, [&]() -> Finding {
     try {
-      Finding wrong = dispatch(binding, call);
+      Finding call_violation = dispatch(binding, call);
       printed = server_->printed();
-      return wrong;
+      return call_violation;
     } catch (NodeFailure& failure) {
       printed = failure.printed;
-      failure.violation.sentence += fmt::format(", in {}", place);
+      failure.violation.sentence += fmt::format(", in {}", callback_name);
       return failure.violation;
     }
   });
   call.answer = host_.answer();
   call.deadline = host_.state().deadline;
   host_.attach_step(nullptr);
-  if (finding) finding->details = last_errors(printed);
+  if (finding) finding->details = format_stderr_tail(printed);
   if (finding) return finding;
-  return look([&](const AnyServer& server) {
+  return inspect_server([&](const AnyServer& server) {
     binding.read_status(server, call);
     return Finding{};
   });
 }
 
 // The effects of replayed calls are discarded, because the world has already applied them.
-Finding UserInstance::repeat_calls(UserBinding& binding, const LightStep& step) {
+Finding UserInstance::replay_recorded_calls(UserBinding& binding, const LightStep& step) {
   destroy();
-  host_.rewind(first_state_);
-  StableStorage storage = *first_storage_;
+  host_.rewind(initial_state_);
+  StableStorage storage = *initial_storage_;
   std::string printed;
-  for (const UserCall& first : calls_.all()) {
+  for (const UserCall& original : calls_.all()) {
     node::EffectsWriter writer;
     node::Effects effects;
-    UserCall second = first;
+    UserCall replayed = original;
     const Finding finding =
-        perform(binding, {first.now, step.options, storage, step.commands, writer, effects}, second,
-                printed);
-    if (finding) second.answer += finding->sentence + "; ";
-    if (!second.has_same_output(first)) return nondeterministic_output(first, second);
+        execute_call(binding, {original.now, step.options, storage, step.commands, writer, effects},
+                     replayed, printed);
+    if (finding) replayed.answer += finding->sentence + "; ";
+    if (!replayed.has_same_output(original)) return nondeterministic_output(original, replayed);
   }
   host_.take_first_written();
   return std::nullopt;
@@ -143,10 +146,11 @@ Finding UserInstance::call(UserBinding& binding, const LightStep& step, UserCall
                            std::string& printed) {
   call.node = step.options.self;
   call.now = step.now;
-  const bool is_gone = call.kind != UserCall::Kind::start && (!server_ || server_->is_lost());
-  Finding finding =
-      is_gone ? binding.while_repeating([&] { return repeat_calls(binding, step); }) : std::nullopt;
-  if (!finding) finding = perform(binding, step, call, printed);
+  const bool needs_rebuild = call.kind != UserCall::Kind::start && (!server_ || server_->is_lost());
+  Finding finding = needs_rebuild ? binding.replay_without_side_effects(
+                                        [&] { return replay_recorded_calls(binding, step); })
+                                  : std::nullopt;
+  if (!finding) finding = execute_call(binding, step, call, printed);
   if (!code_->copyable) calls_.add(call);
   return finding;
 }

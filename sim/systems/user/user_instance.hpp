@@ -22,7 +22,9 @@ class UserBinding {
   /// Records the server's status in a completed call.
   virtual void read_status(const AnyServer& /*server*/, UserCall& /*call*/) {}
   /// Calls `repeat` to replay earlier calls, and discards their visible side effects.
-  virtual Finding while_repeating(const std::function<Finding()>& repeat) { return repeat(); }
+  virtual Finding replay_without_side_effects(const std::function<Finding()>& repeat) {
+    return repeat();
+  }
 
   UserBinding& operator=(const UserBinding&) = delete;
 
@@ -44,7 +46,7 @@ class UserInstance {
   /// REQUIRES: the first call is a start, and none follows a violation or destroy().
   Finding call(UserBinding& binding, const LightStep& step, UserCall& call, std::string& printed);
   /// Inspects the user's object. REQUIRES: the last call succeeded.
-  Finding look(const std::function<Finding(const AnyServer&)>& at);
+  Finding inspect_server(const std::function<Finding(const AnyServer&)>& inspector);
   void destroy();
 
   [[nodiscard]] UserHost& host() { return host_; }
@@ -52,18 +54,18 @@ class UserInstance {
 
  private:
   template <class Call>
-  Finding guarded(const char* place, const Call& call);
-  Finding perform(UserBinding& binding, const LightStep& step, UserCall& call,
-                  std::string& printed);
+  Finding run_guarded(const char* callback_name, const Call& call);
+  Finding execute_call(UserBinding& binding, const LightStep& step, UserCall& call,
+                       std::string& printed);
   Finding dispatch(UserBinding& binding, const UserCall& call);
-  Finding repeat_calls(UserBinding& binding, const LightStep& step);
+  Finding replay_recorded_calls(UserBinding& binding, const LightStep& step);
 
   const AnyProtocol* code_;
   UserHost host_;
   std::unique_ptr<AnyServer> server_;
   // Replay state, used only if the object is not copyable.
-  UserHost::State first_state_;
-  std::shared_ptr<const StableStorage> first_storage_;
+  UserHost::State initial_state_;
+  std::shared_ptr<const StableStorage> initial_storage_;
   UserCalls calls_;
 };
 

@@ -14,19 +14,19 @@ namespace snowflk::sim {
 
 void UserNode::start(const LightStep& step, Incarnation /*incarnation*/, u64 entropy) {
   instance_.emplace(step, entropy, *code_);
-  reported_ = 0;
+  last_reported_write_ = 0;
   failure_.reset();
   call(step, {.kind = UserCall::Kind::start});
 }
 
-void UserNode::crash(const Host& host, Unsynced unsynced, CrashTriggers& traps) {
-  LightNode::crash(host, unsynced, traps);
+void UserNode::crash(const Host& host, Unsynced unsynced, CrashTriggers& triggers) {
+  LightNode::crash(host, unsynced, triggers);
   step_progress_counter() = step_progress_counter() + 1;  // The user's destructor may hang.
   if (instance_) instance_->destroy();
   step_progress_counter() = step_progress_counter() + 1;
   // A crash trigger armed earlier could now take down more nodes than the fault model allows.
   const auto nodes = static_cast<u32>(options().voters.size());
-  if (down_max(fault_model_of(*code_), nodes) < nodes) traps.disarm_random();
+  if (nodes_down_max(fault_model_of(*code_), nodes) < nodes) triggers.disarm_random();
 }
 
 bool UserNode::may_restart() const { return fault_model_of(*code_).restarts; }
@@ -45,11 +45,11 @@ void UserNode::call(const LightStep& step, UserCall call) {
 }
 
 void UserNode::inspect(const std::function<Finding(const AnyServer&)>& reader) {
-  if (!failure_) failure_ = instance_->look(reader);
+  if (!failure_) failure_ = instance_->inspect_server(reader);
 }
 
 void UserNode::on_frame(const LightStep& step, const node::FrameReceived& input) {
-  const auto message = user_message_in(input.frame);
+  const auto message = parse_user_message(input.frame);
   if (!message) {
     return step.emit(node::FrameRejected{.from = input.from, .fault = wire::FrameFault::checksum});
   }
@@ -66,29 +66,29 @@ void UserNode::on_deadline(const LightStep& step) {
   after_calls(step, {});
 }
 
-Instant UserNode::settle(const LightStep& step) {
-  const u64 before = reported_;
-  while (reported_ < step.storage.synced_ticket()) {
-    call(step, {.kind = UserCall::Kind::written, .number = ++reported_});
+Instant UserNode::finish_step(const LightStep& step) {
+  const u64 previously_reported = last_reported_write_;
+  while (last_reported_write_ < step.storage.synced_ticket()) {
+    call(step, {.kind = UserCall::Kind::written, .number = ++last_reported_write_});
   }
   // Call after_calls() only once, because a step's events must describe the final log.
-  if (before != step.storage.synced_ticket()) after_calls(step, {});
+  if (previously_reported != step.storage.synced_ticket()) after_calls(step, {});
   return user_host().state().deadline;
 }
 
 void UserNode::after_step(World& world, const node::Effects& effects) {
   // Detect message storms: if each message triggers several more, memory would run out.
-  constexpr std::size_t kScheduledMax = 100'000;
-  Finding found = failure_;
-  if (!found && world.schedule().size() > kScheduledMax && !effects.sends.empty()) {
-    found = violation_of("message_storm",
-                         fmt::format("sends {}, while {} messages are in flight",
-                                     frame_name(effects.sends[0].frame), kScheduledMax));
+  constexpr std::size_t kScheduledEventsMax = 100'000;
+  Finding finding = failure_;
+  if (!finding && world.schedule().size() > kScheduledEventsMax && !effects.sends.empty()) {
+    finding = violation_of("message_storm",
+                           fmt::format("sends {}, while {} messages are in flight",
+                                       frame_name(effects.sends[0].frame), kScheduledEventsMax));
   }
-  if (!found) return;
-  found->sentence = fmt::format("node {} {} (at {})", options().self.value, found->sentence,
-                                text_of(Instant{world.now().value}));
-  world.report(*found);
+  if (!finding) return;
+  finding->sentence = fmt::format("node {} {} (at {})", options().self.value, finding->sentence,
+                                  text_of(Instant{world.now().value}));
+  world.report(*finding);
 }
 
 void note_user_properties(const StepView& view) {
@@ -111,13 +111,13 @@ StepNotes UserNode::notes(const StepRecord& record) const {
 
 std::optional<std::string> UserNode::describe_message(Bytes frame) const {
   constexpr std::size_t kBytesMax = 300;
-  const auto message = user_message_in(frame);
+  const auto message = parse_user_message(frame);
   if (!message) return std::nullopt;
   const UserHook hook{"describe()"};
   std::string text;
-  const auto thrown = snowflk::detail::text_thrown_by(
+  const auto exception_text = snowflk::detail::text_thrown_by(
       [&] { text = code_->describe(message->name, message->bytes); });
-  return printable(thrown ? "describe() throws: " + *thrown : text, kBytesMax);
+  return printable(exception_text ? "describe() throws: " + *exception_text : text, kBytesMax);
 }
 
 }  // namespace snowflk::sim

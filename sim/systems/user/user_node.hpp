@@ -10,7 +10,7 @@ class UserNode : public LightNode, protected UserBinding {
  public:
   UserNode(const WorldOptions& world, NodeId id) : LightNode(world, id), code_(world.user_code) {}
 
-  void crash(const Host& host, Unsynced unsynced, CrashTriggers& traps) override;
+  void crash(const Host& host, Unsynced unsynced, CrashTriggers& triggers) override;
   [[nodiscard]] bool may_restart() const override;
   /// A recovering node counts as down in the fault model.
   [[nodiscard]] virtual bool is_recovering() const { return false; }
@@ -21,8 +21,8 @@ class UserNode : public LightNode, protected UserBinding {
   void step(const node::Now& now, const node::Input& input, node::Effects& effects) override;
   /// Reports fatal failures of the user's code, even if checkers are disabled.
   void after_step(World& world, const node::Effects& effects) override;
-  void append_calls(std::vector<UserCall>& all) const override {
-    all.insert(all.end(), calls_.begin(), calls_.end());
+  void append_calls(std::vector<UserCall>& all_calls) const override {
+    all_calls.insert(all_calls.end(), calls_.begin(), calls_.end());
   }
   void walk(state::Visitor& visitor) const override;
   [[nodiscard]] StepNotes notes(const StepRecord& record) const override;
@@ -33,7 +33,7 @@ class UserNode : public LightNode, protected UserBinding {
   void on_frame(const LightStep& step, const node::FrameReceived& input) override;
   void on_deadline(const LightStep& step) override;
   /// Calls on_written() for each newly durable write. Returns the next timer deadline.
-  Instant settle(const LightStep& step) override;
+  Instant finish_step(const LightStep& step) override;
 
   /// Runs after the callbacks for one input. `from` is the sender if the input was a message.
   virtual void after_calls(const LightStep& /*step*/, NodeId /*from*/) {}
@@ -51,8 +51,8 @@ class UserNode : public LightNode, protected UserBinding {
  private:
   const AnyProtocol* code_;
   std::optional<UserInstance> instance_;
-  u64 reported_ = 0;  // last write reported through on_written()
-  Finding failure_;   // after_step() prefixes its message with "node N".
+  u64 last_reported_write_ = 0;  // last write reported through on_written()
+  Finding failure_;              // after_step() prefixes its message with "node N".
   // The calls and the output of the last step.
   std::vector<UserCall> calls_;
   std::string printed_;

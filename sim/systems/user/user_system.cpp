@@ -39,27 +39,29 @@ std::string UserSystem::unsupported_step(const scenario::Step& step,
 
 std::optional<std::string> UserSystem::invalid_code(const AnyProtocol& code) const {
   const std::vector<std::string>& names = code.messages;
-  const std::string list =
+  const std::string list_name =
       code.command.empty() ? code.name + "::messages" : "the greeting's list of messages";
   if (names.empty() || names.size() > kUserMessagesMax) {
-    return fmt::format("{} must have 1 to {} names", list, kUserMessagesMax);
+    return fmt::format("{} must have 1 to {} names", list_name, kUserMessagesMax);
   }
-  const auto is_plain = [](char c) {
+  const auto is_name_char = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
   };
   for (std::size_t at = 0; at < names.size(); ++at) {
     const std::string& name = names[at];
-    if (name.empty() || name.size() > kUserNameBytesMax || !std::ranges::all_of(name, is_plain)) {
+    if (name.empty() || name.size() > kUserNameBytesMax ||
+        !std::ranges::all_of(name, is_name_char)) {
       return fmt::format(
           "{} must have 1 to {} letters, digits or underscores",
-          code.command.empty() ? fmt::format("{}[{}]", list, at) : "each name in " + list,
+          code.command.empty() ? fmt::format("{}[{}]", list_name, at) : "each name in " + list_name,
           kUserNameBytesMax);
     }
     if (name == "any" || name == "sync" || name == "reply" || name == kUnknownKind) {
-      return fmt::format("{} has \"{}\", which means something else in a scenario", list, name);
+      return fmt::format("{} has \"{}\", which means something else in a scenario", list_name,
+                         name);
     }
     if (std::ranges::count(names, name) > 1) {
-      return fmt::format("{} has \"{}\" twice", list, name);
+      return fmt::format("{} has \"{}\" twice", list_name, name);
     }
   }
   return invalid(fault_model_of(code));
@@ -68,18 +70,20 @@ std::optional<std::string> UserSystem::invalid_code(const AnyProtocol& code) con
 void UserSystem::restrict_options(WorldOptions& options) const {
   LightSystem::restrict_options(options);
   options.network.impossible_ppm = 0;
-  const stores::Survives survives = fault_model_of(options);
-  if (bounds_recovery(survives)) options.converge_within = Duration{survives.served_within.count()};
+  const stores::Survives fault_model = fault_model_of(options);
+  if (has_recovery_time_bound(fault_model)) {
+    options.converge_within = Duration{fault_model.served_within.count()};
+  }
 }
 
 MeasuredTimeScale UserSystem::measure_time_scale(const AnyProtocol* user_code,
                                                  const Scope& scope) const {
-  return calibrate(*user_code, scope);
+  return calibrate_time_scale(*user_code, scope);
 }
 
 void UserSystem::apply_time_scale(WorldOptions& options) const {
   if (!options.scope.is_scaled()) return;
-  options.converge_within = options.scope.stretched(default_recovery_time());
+  options.converge_within = options.scope.scaled_timeout(default_recovery_time());
   restrict_options(options);
   scale_world(std::max<i64>(1, options.converge_within.value / default_recovery_time().value),
               options);
@@ -91,9 +95,9 @@ void UserSystem::limit_to_fault_model(WorldOptions& options) const {
 
 bool UserSystem::admit_fault(const World& world, Fault& fault) const {
   if (!has_fault_model(*world.options().user_code)) return true;
-  const stores::Survives survives = fault_model_of(world.options());
-  fault.ppm = fault.ppm * survives.drift_ppm / kDriftPpmMax;
-  return fault_model_allows(fault.kind, survives, world.size());
+  const stores::Survives fault_model = fault_model_of(world.options());
+  fault.ppm = fault.ppm * fault_model.drift_ppm / kDriftPpmMax;
+  return fault_model_allows(fault.kind, fault_model, world.size());
 }
 
 bool UserSystem::may_crash(const World& world, NodeId node) const {

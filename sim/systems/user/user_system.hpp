@@ -31,7 +31,7 @@ class UserSystem : public LightSystem {
   [[nodiscard]] bool may_lose_messages(const WorldOptions& options) const override;
   [[nodiscard]] bool may_hold_messages(const WorldOptions& options) const override;
 
-  [[nodiscard]] std::span<const std::string> own_messages(
+  [[nodiscard]] std::span<const std::string> custom_message_names(
       const AnyProtocol* user_code) const override {
     return user_code->messages;
   }

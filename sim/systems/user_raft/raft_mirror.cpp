@@ -12,7 +12,7 @@ namespace {
 
 constexpr u64 kMirroredEntriesMax = 10'000'000;
 
-raft::Role role_in(const protocol::Status& status) {
+raft::Role raft_role_of_status(const protocol::Status& status) {
   switch (status.role) {
     case protocol::Role::follower: break;
     case protocol::Role::pre_candidate: return raft::Role::pre_candidate;
@@ -24,22 +24,22 @@ raft::Role role_in(const protocol::Status& status) {
 
 }  // namespace
 
-Finding RaftMirror::check(const LightStep& step, const protocol::Status& status) const {
-  const auto misreports = [](const std::string& what) {
+Finding RaftMirror::validate_status(const LightStep& step, const protocol::Status& status) const {
+  const auto status_violation = [](const std::string& what) {
     return violation_of("interface", "has a status " + what);
   };
   const std::size_t nodes = step.options.voters.size();
-  if (const u32 named = std::max(status.vote, status.leader); named > nodes) {
-    return misreports(
-        fmt::format("that names node {}, but the ids are 1 to {}, and 0 is nobody", named, nodes));
+  if (const u32 highest_named_id = std::max(status.vote, status.leader); highest_named_id > nodes) {
+    return status_violation(fmt::format(
+        "that names node {}, but the ids are 1 to {}, and 0 is nobody", highest_named_id, nodes));
   }
   if (status.last_index > kMirroredEntriesMax) {
-    return misreports(fmt::format("with the last index {}, but a log has at most {} entries",
-                                  status.last_index, kMirroredEntriesMax));
+    return status_violation(fmt::format("with the last index {}, but a log has at most {} entries",
+                                        status.last_index, kMirroredEntriesMax));
   }
   if (status.term == 0 && status.role == protocol::Role::leader) {
-    return misreports(std::string{"in which it leads term 0, but terms begin at 1"} +
-                      (nodes == 1 ? "; --nodes 2..9 leaves out single nodes" : ""));
+    return status_violation(std::string{"in which it leads term 0, but terms begin at 1"} +
+                            (nodes == 1 ? "; --nodes 2..9 leaves out single nodes" : ""));
   }
   if (status.term < term_.value) {
     return violation_of("terms_rise",
@@ -50,10 +50,10 @@ Finding RaftMirror::check(const LightStep& step, const protocol::Status& status)
 
 Finding RaftMirror::start(const LightStep& step, const AnyServer& server, Incarnation incarnation) {
   const protocol::Status status = server.status();
-  if (Finding finding = check(step, status)) return finding;
+  if (Finding finding = validate_status(step, status)) return finding;
   term_ = Term{status.term};
   vote_ = NodeId{status.vote};
-  Finding finding = read_up_to(step, server, LogIndex{status.last_index});
+  Finding finding = read_entries_up_to(step, server, LogIndex{status.last_index});
   step.emit(node::Started{.incarnation = incarnation,
                           .term = term_,
                           .last_index = log_.last_index(),
@@ -62,23 +62,25 @@ Finding RaftMirror::start(const LightStep& step, const AnyServer& server, Incarn
 }
 
 Finding RaftMirror::update(const LightStep& step, const AnyServer& server, NodeId from,
-                           LogIndex written) {
+                           LogIndex first_written) {
   const protocol::Status status = server.status();
-  if (Finding finding = check(step, status)) return finding;
-  const bool is_elected = take_role(step, status, from);
-  const LogIndex kept = last_unchanged(step, server, status, written);
-  if (kept < log_.last_index()) {
-    step.emit(raft::LogTruncated{.from = kept.next()});
-    log_.truncate(kept.next());
-    step.commands.resize(kept.value);
+  if (Finding finding = validate_status(step, status)) return finding;
+  const bool is_elected = update_role_and_term(step, status, from);
+  const LogIndex unchanged_index = last_unchanged_index(step, server, status, first_written);
+  if (unchanged_index < log_.last_index()) {
+    step.emit(raft::LogTruncated{.from = unchanged_index.next()});
+    log_.truncate(unchanged_index.next());
+    step.commands.resize(unchanged_index.value);
     // StateMachineSafety reports any truncation of committed entries.
-    commit_ = std::min(commit_, kept);
+    commit_ = std::min(commit_, unchanged_index);
   }
-  if (is_elected) step.emit(raft::BecameLeader{.term = term_, .last_log_index = kept});
-  if (Finding finding = read_up_to(step, server, LogIndex{status.last_index})) return finding;
-  if (kept < log_.last_index()) {
-    step.emit(raft::EntriesAppended{.first = kept.next(),
-                                    .count = static_cast<u32>(log_.last_index() - kept),
+  if (is_elected) step.emit(raft::BecameLeader{.term = term_, .last_log_index = unchanged_index});
+  if (Finding finding = read_entries_up_to(step, server, LogIndex{status.last_index})) {
+    return finding;
+  }
+  if (unchanged_index < log_.last_index()) {
+    step.emit(raft::EntriesAppended{.first = unchanged_index.next(),
+                                    .count = static_cast<u32>(log_.last_index() - unchanged_index),
                                     .last_term = log_.last_term()});
   }
   if (status.commit_index > status.last_index) {
@@ -100,11 +102,12 @@ Finding RaftMirror::update(const LightStep& step, const AnyServer& server, NodeI
   return std::nullopt;
 }
 
-bool RaftMirror::take_role(const LightStep& step, const protocol::Status& status, NodeId from) {
+bool RaftMirror::update_role_and_term(const LightStep& step, const protocol::Status& status,
+                                      NodeId from) {
   using raft::Role;
   const RaftView old = view();
   const NodeId self = step.options.self;
-  role_ = role_in(status);
+  role_ = raft_role_of_status(status);
   term_ = Term{status.term};
   vote_ = NodeId{status.vote};
   leader_ = role_ == Role::leader ? self : NodeId{status.leader};
@@ -132,28 +135,29 @@ bool RaftMirror::take_role(const LightStep& step, const protocol::Status& status
 // Returns the last index up to which the user's log matches the mirror. A full comparison after
 // each call would be quadratic, so this checks only the last entry, newly written or committed
 // entries, and one older entry chosen round-robin.
-LogIndex RaftMirror::last_unchanged(const LightStep& step, const AnyServer& server,
-                                    const protocol::Status& status, LogIndex written) {
+LogIndex RaftMirror::last_unchanged_index(const LightStep& step, const AnyServer& server,
+                                          const protocol::Status& status, LogIndex first_written) {
   const auto differs = [&](u64 index) {
     server.read_entry(index, entry_);
     return entry_.term != log_.term_at(LogIndex{index}).value ||
            entry_.command != step.commands[index - 1];
   };
-  u64 kept = std::min(status.last_index, log_.last_index().value);
+  u64 unchanged_index = std::min(status.last_index, log_.last_index().value);
   const auto compare = [&](u64 first, u64 last) {
-    for (u64 index = first; index <= std::min(last, kept); ++index) {
-      if (differs(index)) kept = index - 1;
+    for (u64 index = first; index <= std::min(last, unchanged_index); ++index) {
+      if (differs(index)) unchanged_index = index - 1;
     }
   };
-  if (written != LogIndex{}) compare(written.value, kept);
+  if (first_written != LogIndex{}) compare(first_written.value, unchanged_index);
   compare(commit_.value + 1, status.commit_index);
-  turn_ = turn_ < kept ? turn_ + 1 : 1;
+  turn_ = turn_ < unchanged_index ? turn_ + 1 : 1;
   compare(turn_, turn_);
-  while (kept > 0 && differs(kept)) kept -= 1;
-  return LogIndex{kept};
+  while (unchanged_index > 0 && differs(unchanged_index)) unchanged_index -= 1;
+  return LogIndex{unchanged_index};
 }
 
-Finding RaftMirror::read_up_to(const LightStep& step, const AnyServer& server, LogIndex last) {
+Finding RaftMirror::read_entries_up_to(const LightStep& step, const AnyServer& server,
+                                       LogIndex last) {
   while (log_.last_index() < last) {
     const LogIndex index = log_.last_index().next();
     server.read_entry(index.value, entry_);
@@ -165,7 +169,7 @@ Finding RaftMirror::read_up_to(const LightStep& step, const AnyServer& server, L
       return violation_of("terms_rise", "has " + entry_text(index, term) + " after " +
                                             entry_text(log_.last_index(), log_.last_term()));
     }
-    if (!entry_.command.empty() && !register_call_in(as_bytes(entry_.command))) {
+    if (!entry_.command.empty() && !parse_register_call(as_bytes(entry_.command))) {
       return violation_of("interface",
                           "has " + entry_text(index, term) +
                               ", which no client proposed: a no-op must be empty, and a "

@@ -14,8 +14,9 @@ class RaftMirror {
  public:
   Finding start(const LightStep& step, const AnyServer& server, Incarnation incarnation);
   /// Refreshes the mirror after a callback. `from` is the sender of the handled message, and
-  /// `written` the first log index written; each is 0 if there is none.
-  Finding update(const LightStep& step, const AnyServer& server, NodeId from, LogIndex written);
+  /// `first_written` the first log index written; each is 0 if there is none.
+  Finding update(const LightStep& step, const AnyServer& server, NodeId from,
+                 LogIndex first_written);
 
   [[nodiscard]] RaftView view() const { return {role_, term_, vote_, leader_, commit_, &log_}; }
   /// The next and match index that a leader reports per follower; empty for other roles.
@@ -24,12 +25,13 @@ class RaftMirror {
   [[nodiscard]] u64 reported_commit() const { return reported_commit_; }
 
  private:
-  [[nodiscard]] Finding check(const LightStep& step, const protocol::Status& status) const;
+  [[nodiscard]] Finding validate_status(const LightStep& step,
+                                        const protocol::Status& status) const;
   /// Updates the role, term, vote and leader. Returns true if the node just became leader.
-  bool take_role(const LightStep& step, const protocol::Status& status, NodeId from);
-  LogIndex last_unchanged(const LightStep& step, const AnyServer& server,
-                          const protocol::Status& status, LogIndex written);
-  Finding read_up_to(const LightStep& step, const AnyServer& server, LogIndex last);
+  bool update_role_and_term(const LightStep& step, const protocol::Status& status, NodeId from);
+  LogIndex last_unchanged_index(const LightStep& step, const AnyServer& server,
+                                const protocol::Status& status, LogIndex first_written);
+  Finding read_entries_up_to(const LightStep& step, const AnyServer& server, LogIndex last);
 
   raft::Role role_ = raft::Role::follower;
   Term term_;

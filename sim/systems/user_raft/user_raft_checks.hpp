@@ -6,7 +6,7 @@
 #include "sim/systems/user/fault_model.hpp"
 #include "sim/systems/user/fault_model_monitor.hpp"
 #include "sim/systems/user/user_node.hpp"
-#include "sim/systems/user_raft/any_raft_steps.hpp"
+#include "sim/systems/user_raft/step_checker.hpp"
 #include "sim/systems/user_raft/user_raft_node.hpp"
 #include "sim/world/world.hpp"
 
@@ -19,24 +19,27 @@ class UserRaftChecks final : public RaftChecks {
   [[nodiscard]] std::unique_ptr<Checks> clone() const override {
     return std::make_unique<UserRaftChecks>(*this);
   }
-  void expect(const std::string& property) override { expected_ = property; }
+  void expect(const std::string& property) override { expected_property_ = property; }
   void observe_faults(const World& world, const StepRecord& record) override {
-    limits_.observe(world, record);
+    fault_model_monitor_.observe(world, record);
   }
   void observe_clock_jump(const World& world) override {
-    limits_.require(fault_model_of(world.options()).clock_jumps, "clock_jumps");
+    fault_model_monitor_.require(fault_model_of(world.options()).clock_jumps, "clock_jumps");
   }
-  [[nodiscard]] std::string exceeded_limit() const override { return limits_.note(); }
+  [[nodiscard]] std::string exceeded_limit() const override { return fault_model_monitor_.note(); }
 
  protected:
   void check_step(const World& world, const StepView& view) override {
     note_user_properties(view);
     view.note_checked("terms_rise");
-    keep(vote_once_.observe_user_raft(view));
-    for (Violation& wrong : any_raft_steps_.observe(world, view)) {
-      if (!waive(wrong) && (!expected_ || expected_ == wrong.property)) keep(std::move(wrong));
+    record_finding(vote_once_.observe_user_raft(view));
+    for (Violation& step_violation : step_checker_.observe(world, view)) {
+      if (!waive(step_violation) &&
+          (!expected_property_ || expected_property_ == step_violation.property)) {
+        record_finding(std::move(step_violation));
+      }
     }
-    keep(leader_append_only_.observe(view));
+    record_finding(leader_append_only_.observe(view));
     const u64 commit = world.host(view.node).node->as<UserRaftNode>().mirror().reported_commit();
     if (commit < view.commit.value) {
       warn("commit_index_fell",
@@ -46,14 +49,14 @@ class UserRaftChecks final : public RaftChecks {
                view.node.value, view.commit.value, commit));
     }
     if (view.events.empty()) return;
-    check_figure3(view);
+    check_raft_safety_properties(view);
     committed_log_.observe(view);
   }
 
  private:
-  AnyRaftSteps any_raft_steps_;
-  FaultModelMonitor limits_;
-  std::optional<std::string> expected_;
+  UserRaftStepChecker step_checker_;
+  FaultModelMonitor fault_model_monitor_;
+  std::optional<std::string> expected_property_;
 };
 
 }  // namespace snowflk::sim

@@ -5,10 +5,10 @@
 namespace snowflk::sim {
 
 std::unique_ptr<AnyServer> UserRaftNode::start_server(UserHost& host) {
-  const StableStorage& found = host.step().storage;
-  protocol::Stored stored{.term = found.hard_state().current_term.value,
-                          .vote = found.hard_state().voted_for.value};
-  for (const StoredEntry& entry : found.log()) {
+  const StableStorage& durable_state = host.step().storage;
+  protocol::Stored stored{.term = durable_state.hard_state().current_term.value,
+                          .vote = durable_state.hard_state().voted_for.value};
+  for (const StoredEntry& entry : durable_state.log()) {
     stored.log.push_back({.term = entry.term.value, .command = entry.command});
   }
   return code().start(host, stored);
@@ -29,7 +29,7 @@ void UserRaftNode::after_calls(const LightStep& step, NodeId from) {
 }
 
 void UserRaftNode::on_request(const LightStep& step, const node::ClientRequest& request) {
-  const auto command = register_call_in(request.command);
+  const auto command = parse_register_call(request.command);
   SNOWFLK_ASSERT(command && command->value);  // The scenario parser refuses other commands.
   propose(step, request, [&] {
     call(step, {.kind = UserCall::Kind::proposal, .bytes = std::string{as_text(request.command)}});
@@ -38,16 +38,16 @@ void UserRaftNode::on_request(const LightStep& step, const node::ClientRequest& 
 }
 
 std::optional<std::string> UserRaftNode::describe_event(const raft::Event& event) const {
-  if (const auto* cut = std::get_if<raft::LogTruncated>(&event)) {
-    return fmt::format("truncates its log from entry {}", cut->from.value);
+  if (const auto* truncation = std::get_if<raft::LogTruncated>(&event)) {
+    return fmt::format("truncates its log from entry {}", truncation->from.value);
   }
-  if (const auto* down = std::get_if<raft::SteppedDown>(&event)) {
-    return fmt::format("steps down as leader of term {}", down->term.value);
+  if (const auto* step_down = std::get_if<raft::SteppedDown>(&event)) {
+    return fmt::format("steps down as leader of term {}", step_down->term.value);
   }
   if (std::holds_alternative<raft::PreVoteStarted>(event)) return "becomes a pre-candidate";
-  const auto* begun = std::get_if<raft::ElectionStarted>(&event);
-  if (begun == nullptr || mirror_->view().vote == options().self) return std::nullopt;
-  return fmt::format("begins term {}", begun->term.value);
+  const auto* election = std::get_if<raft::ElectionStarted>(&event);
+  if (election == nullptr || mirror_->view().vote == options().self) return std::nullopt;
+  return fmt::format("begins term {}", election->term.value);
 }
 
 }  // namespace snowflk::sim

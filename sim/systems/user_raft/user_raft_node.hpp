@@ -17,8 +17,8 @@ class UserRaftNode final : public UserNode {
   [[nodiscard]] std::optional<RaftView> view() const override {
     return mirror_ ? std::optional{mirror_->view()} : std::nullopt;
   }
-  void complete_view(StepView& seen) const override {
-    seen.writes_pending = storage().synced_ticket() < storage().ticket();
+  void complete_view(StepView& step_view) const override {
+    step_view.writes_pending = storage().synced_ticket() < storage().ticket();
   }
   /// Overrides event descriptions that state a cause, which is unknown for a user's Raft.
   [[nodiscard]] std::optional<std::string> describe_event(const raft::Event& event) const override;
@@ -32,11 +32,11 @@ class UserRaftNode final : public UserNode {
   }
 
   std::unique_ptr<AnyServer> start_server(UserHost& host) override;
-  void submit(AnyServer& server, UserHost& host, const UserCall& made) override {
-    server.on_proposal(host, made.bytes);
+  void submit(AnyServer& server, UserHost& host, const UserCall& user_call) override {
+    server.on_proposal(host, user_call.bytes);
   }
-  void read_status(const AnyServer& server, UserCall& made) override {
-    made.status = server.status();
+  void read_status(const AnyServer& server, UserCall& user_call) override {
+    user_call.status = server.status();
   }
 
  private:

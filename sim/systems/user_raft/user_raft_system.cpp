@@ -14,7 +14,7 @@ namespace snowflk::sim {
 namespace {
 
 bool user_raft_serves(scenario::RunState& run, VirtualTime limit) {
-  return settles_after_write(run, limit, true);
+  return await_write_and_quiescence(run, limit, true);
 }
 
 class UserRaftSystem final : public UserSystem {
@@ -46,28 +46,31 @@ class UserRaftSystem final : public UserSystem {
         std::min(options.faults.left_out_max, left_out_max(options.nodes));
   }
   [[nodiscard]] std::optional<std::string> invalid_code(const AnyProtocol& code) const override {
-    const u32 lost = fault_model_of(code).down_for_good;
-    if (lost == 0 || lost == stores::kMinority) return UserSystem::invalid_code(code);
+    const u32 lost_nodes = fault_model_of(code).down_for_good;
+    if (lost_nodes == 0 || lost_nodes == stores::kMinority) return UserSystem::invalid_code(code);
     return "down_for_good of a Raft must be 0 or \"minority\"";
   }
 
   // In basic Raft (Figure 2), a node that can send but not receive can block progress.
   [[nodiscard]] std::vector<FaultyNode> choose_permanent_faults(World& world) const override {
     using enum PermanentFault;
-    const stores::Survives survives = fault_model_of(world.options());
-    if (survives.restarts && survives.loss && may_pause(survives) && survives.down_for_good != 0 &&
-        down_max(survives, world.size()) == world.size()) {
+    const stores::Survives fault_model = fault_model_of(world.options());
+    if (fault_model.restarts && fault_model.loss && may_pause(fault_model) &&
+        fault_model.down_for_good != 0 &&
+        nodes_down_max(fault_model, world.size()) == world.size()) {
       return choose_faulty_minority(world, {disk_full, disk_stalled, deaf});
     }
     // The convergence check must not wait for a node that never restarts.
-    u32 lost = survives.restarts ? 0 : nodes_down(world);
-    for (const FaultyNode& drawn : draw_permanent_crashes(world)) lost |= set_of(drawn.node);
-    std::vector<FaultyNode> left_out;
-    for (const NodeId node : world.nodes()) {
-      if ((lost & set_of(node)) == 0 || world.has_permanent_fault(node)) continue;
-      left_out.push_back({.node = node, .fault = PermanentFault::down});
+    u32 lost_nodes = fault_model.restarts ? 0 : nodes_down(world);
+    for (const FaultyNode& crashed : draw_permanent_crashes(world)) {
+      lost_nodes |= node_mask_of(crashed.node);
     }
-    return left_out;
+    std::vector<FaultyNode> faulty_nodes;
+    for (const NodeId node : world.nodes()) {
+      if ((lost_nodes & node_mask_of(node)) == 0 || world.has_permanent_fault(node)) continue;
+      faulty_nodes.push_back({.node = node, .fault = PermanentFault::down});
+    }
+    return faulty_nodes;
   }
   [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
     return light_raft_converges(run, limit, user_raft_serves);
@@ -94,7 +97,7 @@ class UserRaftSystem final : public UserSystem {
     workload.think_mean = workload.timeout = log_uniform(prng, milliseconds(50), milliseconds(200));
   }
 
-  [[nodiscard]] std::string notes_on(const Violation& violation) const override {
+  [[nodiscard]] std::string violation_notes(const Violation& violation) const override {
     const std::string rule{paper_rule_of(violation.property)};
     return violation.details + (rule.empty() ? "" : "the rule in the paper: " + rule + '\n');
   }
@@ -105,8 +108,8 @@ class UserRaftSystem final : public UserSystem {
   [[nodiscard]] Duration default_recovery_time() const override { return seconds(60); }
   [[nodiscard]] std::string unsupported_command(std::span<const std::string_view> words,
                                                 const AnyProtocol* user_code) const override {
-    const std::vector<std::byte> command = encoded(words);
-    const auto call = register_call_in(command);
+    const std::vector<std::byte> command = encode_or_empty(words);
+    const auto call = parse_register_call(command);
     return call && call->value ? "" : user_code->name + " takes only SET key value";
   }
 };

@@ -21,20 +21,22 @@ class StoreCoverage final : public Coverage {
     u64 effects = 0;
     for (const node::Send& send : record.effects->sends) effects |= bit_of(send.frame);
     for (const StoreAction& action :
-         record.stepped ? std::span{store.deeds} : std::span<const StoreAction>{}) {
+         record.stepped ? std::span{store.actions} : std::span<const StoreAction>{}) {
       effects |= u64{1} << static_cast<u8>(action.kind);
       if (action.kind != StoreAction::Kind::reached) continue;
       const u64 name = hash_of(action.name);
       record_code_coverage(name);
-      if (name != last_named_) record_code_coverage(name + mix64(std::exchange(last_named_, name)));
+      if (name != last_state_hash_) {
+        record_code_coverage(name + mix64(std::exchange(last_state_hash_, name)));
+      }
     }
     const u64 step = mix64(effects) + mix64(bit_of(record.bytes) + record.what.index());
-    const u64 before = std::exchange(last_steps_[record.node.value - 1], step);
-    reached.add(CoverageMap::state_of(Signal::cluster, step + mix64(before)), report.states);
+    const u64 previous_step = std::exchange(last_steps_[record.node.value - 1], step);
+    reached.add(CoverageMap::state_of(Signal::cluster, step + mix64(previous_step)), report.states);
   }
 
  private:
-  u64 last_named_ = 0;
+  u64 last_state_hash_ = 0;
   std::array<u64, kNodesMax> last_steps_{};
 };
 

@@ -16,34 +16,36 @@ class StoreChecks final : public Checks {
   }
   [[nodiscard]] StateCounts reached() const override { return rules_.reached(); }
 
-  void look(const World& world) override {
+  void check_full_state(const World& world) override {
     if (violation() || world.options().scope.waives("linearizability")) return;
-    CheckedProperties early;  // A partial history must not mark the property as checked.
-    keep(store_linearizability(world.history(), early));
+    CheckedProperties discarded_checks;  // A partial history must not mark the property as checked.
+    record_finding(check_store_linearizability(world.history(), discarded_checks));
   }
 
   void observe_faults(const World& world, const StepRecord& record) override {
-    limits_.observe(world, record);
+    fault_model_monitor_.observe(world, record);
   }
   void observe_clock_jump(const World& world) override {
-    limits_.require(fault_model_of(world.options()).clock_jumps, "clock_jumps");
+    fault_model_monitor_.require(fault_model_of(world.options()).clock_jumps, "clock_jumps");
   }
-  [[nodiscard]] std::string exceeded_limit() const override { return limits_.note(); }
+  [[nodiscard]] std::string exceeded_limit() const override { return fault_model_monitor_.note(); }
 
  protected:
   void check_step(const World& world, const StepView& view) override {
     note_user_properties(view);
-    keep(rules_.observe(view, observed_state_of(world.host(view.node))));
-    const StoreObservedState& front = observed_state_of(world.host(view.node));
-    has_restart_ = has_restart_ || front.starts > 1;
-    for (const StoreAction& action : front.deeds) {
+    record_finding(rules_.observe(view, observed_state_of(world.host(view.node))));
+    const StoreObservedState& observed = observed_state_of(world.host(view.node));
+    has_restart_ = has_restart_ || observed.starts > 1;
+    for (const StoreAction& action : observed.actions) {
       uses_disk_ = uses_disk_ || action.kind == StoreAction::Kind::write;
     }
   }
   void check_history(const World& world, bool /*searches*/) override {
-    keep(store_linearizability(world.history(), checked()));
-    const stores::Survives survives = fault_model_of(world.options());
-    if (uses_disk_ || !has_restart_ || !survives.restarts || survives.down != stores::kAll) return;
+    record_finding(check_store_linearizability(world.history(), checked()));
+    const stores::Survives fault_model = fault_model_of(world.options());
+    if (uses_disk_ || !has_restart_ || !fault_model.restarts || fault_model.down != stores::kAll) {
+      return;
+    }
     const auto is_acknowledged = [&](const Operation& operation) {
       return operation.outcome == Outcome::ok && world.history().reply(operation) == "+OK\r\n";
     };
@@ -58,7 +60,7 @@ class StoreChecks final : public Checks {
   StoreRules rules_;
   bool uses_disk_ = false;
   bool has_restart_ = false;
-  FaultModelMonitor limits_;
+  FaultModelMonitor fault_model_monitor_;
 };
 
 }  // namespace snowflk::sim

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "sim/systems/user/user_node.hpp"
-#include "sim/systems/user_store/store_front.hpp"
+#include "sim/systems/user_store/store_observed_state.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
@@ -10,26 +10,26 @@ namespace snowflk::sim {
 class StoreNode final : public UserNode {
  public:
   using UserNode::UserNode;
-  [[nodiscard]] const StoreObservedState& front() const { return front_; }
+  [[nodiscard]] const StoreObservedState& observed() const { return observed_; }
 
   [[nodiscard]] std::unique_ptr<SimNode> clone() const override {
     return std::make_unique<StoreNode>(*this);
   }
-  [[nodiscard]] bool is_recovering() const override { return front_.recovers; }
+  [[nodiscard]] bool is_recovering() const override { return observed_.recovers; }
   void step(const node::Now& now, const node::Input& input, node::Effects& effects) override;
   void after_step(World& world, const node::Effects& effects) override;
   void add_to_digest(Digest& digest) const override;
-  void jump_clock(Host& host, Duration by, Schedule& schedule) const override;
+  void jump_clock(Host& host, Duration offset, Schedule& schedule) const override;
   void reorder_backlog(std::vector<Pending>& backlog, VirtualTime now) const override;
 
-  // Status and descriptions for reports; see store_phrases.cpp.
-  [[nodiscard]] NodeStatus status() const override { return {.keys = front_.fields.size() + 1}; }
+  // Status and descriptions for reports; see store_descriptions.cpp.
+  [[nodiscard]] NodeStatus status() const override { return {.keys = observed_.fields.size() + 1}; }
   void describe_role(story::Actor& actor) const override;
   /// Returns the values from show(): "label", and each field under the key ".NAME".
-  [[nodiscard]] std::vector<PrintableKey> keys(const Disk& disk, u32 most) const override;
+  [[nodiscard]] std::vector<PrintableKey> keys(const Disk& disk, u32 max_keys) const override;
   [[nodiscard]] StepNotes notes(const StepRecord& record) const override;
   [[nodiscard]] std::vector<std::string> describe_actions(const StepRecord& record,
-                                                          bool all) const override;
+                                                          bool include_all) const override;
   [[nodiscard]] std::optional<std::string> describe_fault(const EventPayload& what) const override;
 
  protected:
@@ -38,15 +38,15 @@ class StoreNode final : public UserNode {
   void walk_reported_state(state::Visitor& visitor) const override;
 
   std::unique_ptr<AnyServer> start_server(UserHost& host) override;
-  void submit(AnyServer& server, UserHost& host, const UserCall& made) override;
-  Finding while_repeating(const std::function<Finding()>& repeat) override;
+  void submit(AnyServer& server, UserHost& host, const UserCall& user_call) override;
+  Finding replay_without_side_effects(const std::function<Finding()>& repeat) override;
 
  private:
-  StoreObservedState front_;
+  StoreObservedState observed_;
 };
 
 inline const StoreObservedState& observed_state_of(const Host& host) {
-  return host.node->as<StoreNode>().front();
+  return host.node->as<StoreNode>().observed();
 }
 
 }  // namespace snowflk::sim

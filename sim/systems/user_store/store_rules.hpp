@@ -14,8 +14,8 @@ struct StoreObservedState;
 
 class StoreRules {
  public:
-  Finding observe(const StepView& view, const StoreObservedState& front);
-  [[nodiscard]] const StateCounts& reached() const { return reached_; }
+  Finding observe(const StepView& view, const StoreObservedState& observed);
+  [[nodiscard]] const StateCounts& reached() const { return state_counts_; }
 
  private:
   struct AgreeCall {
@@ -24,12 +24,12 @@ class StoreRules {
     Instant at;
     u64 event = 0;
   };
-  std::map<std::string, AgreeCall> agreed_;  // the first agree() call for each name
-  StateCounts reached_;
+  std::map<std::string, AgreeCall> first_agree_calls_;  // the first agree() call for each name
+  StateCounts state_counts_;
 };
 
 /// Checks linearizability. A short counterexample also lists the writes that it observed.
 LinearVerdict check_store_history(const History& history);
-Finding store_linearizability(const History& history, CheckedProperties& checked);
+Finding check_store_linearizability(const History& history, CheckedProperties& checked);
 
 }  // namespace snowflk::sim

@@ -11,7 +11,7 @@ namespace {
 using StoreActionKind = StoreAction::Kind;
 
 constexpr std::size_t kStoreTimersMax = 1'000;
-constexpr u32 kOwnMessagesMax = 10'000;
+constexpr u32 kSelfMessagesMax = 10'000;
 constexpr std::size_t kStoreFieldsMax = 10;
 constexpr std::size_t kStoreNameBytesMax = 200;
 constexpr std::size_t kWritesInFlightMax = 100'000;
@@ -31,7 +31,7 @@ std::string result_text(const stores::Result& result) {
 }
 
 /// Describes the expected result, or returns "" if `result` is valid for the operation.
-std::string_view result_wanted(stores::Operation operation, const stores::Result& result) {
+std::string_view expected_result_text(stores::Operation operation, const stores::Result& result) {
   const bool is_boolean = std::holds_alternative<bool>(result);
   if (operation == stores::Operation::read) return is_boolean ? "a value or null" : "";
   if (operation == stores::Operation::cas) return is_boolean ? "" : "true or false";
@@ -44,21 +44,21 @@ std::string_view result_wanted(stores::Operation operation, const stores::Result
 
 StoreServer::StoreServer(UserHost& host, StoreObservedState& observed, const AnyStore& store)
     : host_(host),
-      front_(observed),
+      observed_(observed),
       node_(store.start(*this, {.id = host.settings().id,
                                 .nodes = host.settings().nodes,
-                                .restarted = front_.starts > 1,
+                                .restarted = observed_.starts > 1,
                                 .stored = host.step().storage.values()})) {
-  end_call();
+  finish_callback();
 }
 
-void StoreServer::end_call() {
+void StoreServer::finish_callback() {
   printed_ += node_->printed();
-  for (u32 count = 1; !to_itself_.empty(); ++count, to_itself_.pop_front()) {
-    const auto& [name, bytes] = to_itself_.front();
-    if (count > kOwnMessagesMax) {
-      host_.object(fmt::format("sends itself more than {} messages in a row, the last one {}",
-                               kOwnMessagesMax, name));
+  for (u32 count = 1; !self_messages_.empty(); ++count, self_messages_.pop_front()) {
+    const auto& [name, bytes] = self_messages_.front();
+    if (count > kSelfMessagesMax) {
+      host_.report_violation(fmt::format(
+          "sends itself more than {} messages in a row, the last one {}", kSelfMessagesMax, name));
     }
     if (!record_action(StoreActionKind::own_message, name)) break;
     node_->on_message(*this, host_.settings().id, name, bytes);
@@ -71,36 +71,37 @@ void StoreServer::end_call() {
 
 void StoreServer::on_request(u64 id, std::string_view command) {
   printed_.clear();
-  stores::Request request = store_request_in(as_bytes(command)).value();
+  stores::Request request = parse_store_request(as_bytes(command)).value();
   request.id = id;
   requests_[id] = request;
-  std::string late;  // Timers can be overdue after a pause or a scripted delay.
+  std::string late_timers_text;  // Timers can be overdue after a pause or a scripted delay.
   for (const auto& [name, due] : timers_) {
     const auto ms = (now() - due) / stores::Time{milliseconds(1).value};
     if (ms > 0) {
-      late +=
-          fmt::format("{} {} by {} ms", late.empty() ? ", while timers are late:" : ",", name, ms);
+      late_timers_text += fmt::format(
+          "{} {} by {} ms", late_timers_text.empty() ? ", while timers are late:" : ",", name, ms);
     }
   }
-  record_action(StoreActionKind::request, std::to_string(id), request_text(request) + late);
+  record_action(StoreActionKind::request, std::to_string(id),
+                request_text(request) + late_timers_text);
   node_->on_request(*this, request);
-  end_call();
+  finish_callback();
 }
 
 void StoreServer::on_message(protocol::Host&, u32 from, std::string_view name,
                              std::string_view bytes) {
   printed_.clear();
   node_->on_message(*this, from, name, bytes);
-  end_call();
+  finish_callback();
 }
 
 void StoreServer::on_timeout(protocol::Host&) {
   printed_.clear();
-  std::multimap<stores::Time, std::string> passed;
+  std::multimap<stores::Time, std::string> expired_timers;
   for (const auto& [name, due] : timers_) {
-    if (due <= now()) passed.emplace(due, name);
+    if (due <= now()) expired_timers.emplace(due, name);
   }
-  for (const auto& [due, name] : passed) {
+  for (const auto& [due, name] : expired_timers) {
     const auto timer = timers_.find(name);
     if (timer == timers_.end() || timer->second != due ||
         !record_action(StoreActionKind::timer, name)) {
@@ -108,16 +109,16 @@ void StoreServer::on_timeout(protocol::Host&) {
     }
     timers_.erase(timer);
     node_->on_timer(*this, name);
-    end_call();
+    finish_callback();
   }
 }
 
 bool StoreServer::on_written(protocol::Host&, u64 number) {
   printed_.clear();
-  record_action(StoreActionKind::written, writing_.front());
-  writing_.pop_front();
+  record_action(StoreActionKind::written, pending_write_names_.front());
+  pending_write_names_.pop_front();
   node_->on_written(*this, number);
-  end_call();
+  finish_callback();
   return true;
 }
 
@@ -125,37 +126,38 @@ bool StoreServer::on_written(protocol::Host&, u64 number) {
 
 bool StoreServer::record_action(StoreActionKind kind, std::string_view name,
                                 std::string_view value) {
-  constexpr std::array kWords{"request", "timer",    "message", "written", "write", "remove",
-                              "reply",   "not_done", "agree",   "reached", "show"};
-  const char* const word = kWords.at(static_cast<std::size_t>(kind));
+  constexpr std::array kActionNames{"request", "timer",    "message", "written", "write", "remove",
+                                    "reply",   "not_done", "agree",   "reached", "show"};
+  const char* const word = kActionNames.at(static_cast<std::size_t>(kind));
   if (name.size() > kStoreNameBytesMax) {
-    host_.object(fmt::format("has a name of more than {} bytes in {}", kStoreNameBytesMax, word));
+    host_.report_violation(
+        fmt::format("has a name of more than {} bytes in {}", kStoreNameBytesMax, word));
   }
   if (host_.answer().size() + value.size() > kOutputBytesPerStepMax) {
-    host_.object(
+    host_.report_violation(
         fmt::format("writes or says more than {} MiB in one call", kOutputBytesPerStepMax >> 20));
   }
-  if (writing_.size() > kWritesInFlightMax) {
-    host_.object(fmt::format("has more than {} writes in flight", kWritesInFlightMax));
+  if (pending_write_names_.size() > kWritesInFlightMax) {
+    host_.report_violation(fmt::format("has more than {} writes in flight", kWritesInFlightMax));
   }
   if (!host_.accept_call()) return false;
-  host_.note(word, name, value);
-  front_.deeds.push_back({kind, std::string{name}, std::string{value}});
+  host_.append_to_transcript(word, name, value);
+  observed_.actions.push_back({kind, std::string{name}, std::string{value}});
   return true;
 }
 
 void StoreServer::send(u32 to, std::string_view name, std::string_view bytes) {
   if (to != host_.settings().id) return host_.send(to, name, bytes);
-  if (host_.accept_call() && host_.message_index(name)) to_itself_.emplace_back(name, bytes);
+  if (host_.accept_call() && host_.message_index(name)) self_messages_.emplace_back(name, bytes);
 }
 
-void StoreServer::set_timer(std::string_view name, stores::Time after) {
+void StoreServer::set_timer(std::string_view name, stores::Time delay) {
   if (!host_.accept_call()) return;
   timers_[std::string{name}] =
-      now() + std::clamp(after, stores::Time{}, stores::Time::max() - now());
-  host_.note_timer(Duration{after.count()});
+      now() + std::clamp(delay, stores::Time{}, stores::Time::max() - now());
+  host_.note_timer(Duration{delay.count()});
   if (timers_.size() > kStoreTimersMax) {
-    host_.object(fmt::format("has more than {} timers", kStoreTimersMax));
+    host_.report_violation(fmt::format("has more than {} timers", kStoreTimersMax));
   }
 }
 
@@ -164,43 +166,46 @@ void StoreServer::cancel_timer(std::string_view name) { timers_.erase(std::strin
 u64 StoreServer::write(std::string_view name, std::string_view value) {
   if (!record_action(StoreActionKind::write, name, value)) return 0;
   return host_.step().storage.begin(
-      {.name = writing_.emplace_back(name), .value = std::string{value}});
+      {.name = pending_write_names_.emplace_back(name), .value = std::string{value}});
 }
 
 u64 StoreServer::remove(std::string_view name) {
   if (!record_action(StoreActionKind::remove, name)) return 0;
-  return host_.step().storage.begin({.name = writing_.emplace_back(name)});
+  return host_.step().storage.begin({.name = pending_write_names_.emplace_back(name)});
 }
 
 std::optional<stores::Request> StoreServer::close_request(u64 id) {
   if (!host_.accept_call()) return std::nullopt;
-  if (id % 10 != host_.settings().id || id < 10 || id / 10 > front_.requests) {
-    host_.object(fmt::format("answers request {}, which no client has sent to this node", id));
+  if (id % 10 != host_.settings().id || id < 10 || id / 10 > observed_.requests) {
+    host_.report_violation(
+        fmt::format("answers request {}, which no client has sent to this node", id));
   }
-  auto open = requests_.extract(id);
-  return open ? std::optional{std::move(open.mapped())} : std::nullopt;
+  auto pending_request = requests_.extract(id);
+  return pending_request ? std::optional{std::move(pending_request.mapped())} : std::nullopt;
 }
 
 void StoreServer::reply(u64 request, const stores::Result& result) {
-  const auto open = close_request(request);
-  if (!open) return;
-  if (const auto wanted = result_wanted(open->operation, result); !wanted.empty()) {
-    host_.object(fmt::format("answers `{}` with {}, but the result must be {}",
-                             printable(request_text(*open), kStoreNameBytesMax),
-                             printable(result_text(result), kStoreNameBytesMax), wanted));
+  const auto pending_request = close_request(request);
+  if (!pending_request) return;
+  if (const auto expected_result = expected_result_text(pending_request->operation, result);
+      !expected_result.empty()) {
+    host_.report_violation(
+        fmt::format("answers `{}` with {}, but the result must be {}",
+                    printable(request_text(*pending_request), kStoreNameBytesMax),
+                    printable(result_text(result), kStoreNameBytesMax), expected_result));
   }
   if (record_action(StoreActionKind::reply, std::to_string(request), result_text(result))) {
-    front_.reply(host_.step(), request, result);
+    observed_.reply(host_.step(), request, result);
   }
 }
 
-void StoreServer::not_done(u64 request, u32 other) {
-  if (other > host_.settings().nodes) {
-    host_.object(
-        fmt::format("names node {}, but the ids are 1 to {}", other, host_.settings().nodes));
+void StoreServer::not_done(u64 request, u32 suggested_node) {
+  if (suggested_node > host_.settings().nodes) {
+    host_.report_violation(fmt::format("names node {}, but the ids are 1 to {}", suggested_node,
+                                       host_.settings().nodes));
   }
   if (close_request(request) && record_action(StoreActionKind::not_done, std::to_string(request))) {
-    front_.refuse(host_.step(), request, NodeId{other});
+    observed_.refuse(host_.step(), request, NodeId{suggested_node});
   }
 }
 
@@ -212,27 +217,31 @@ void StoreServer::reached(std::string_view name) { record_action(StoreActionKind
 
 void StoreServer::fail(std::string_view text) {
   if (host_.accept_call()) {
-    host_.object(fatal("fails with `" + printable(text, 2 * kStoreNameBytesMax) + '`'));
+    host_.report_violation(fatal("fails with `" + printable(text, 2 * kStoreNameBytesMax) + '`'));
   }
 }
 
 void StoreServer::show(std::string_view label, const stores::Fields& fields) {
   if (fields.size() > kStoreFieldsMax) {
-    host_.object(fmt::format("shows more than {} fields", kStoreFieldsMax));
+    host_.report_violation(fmt::format("shows more than {} fields", kStoreFieldsMax));
   }
-  if (!host_.accept_call() || (label == front_.label && fields == front_.fields)) return;
-  std::string changed;
+  if (!host_.accept_call() || (label == observed_.label && fields == observed_.fields)) return;
+  std::string changed_fields;
   for (const auto& field : fields) {
-    if (std::ranges::count(front_.fields, field) != 0) continue;
-    changed += fmt::format("{}{} {}", changed.empty() ? "" : ", ", field.first, field.second);
+    if (std::ranges::count(observed_.fields, field) != 0) continue;
+    changed_fields +=
+        fmt::format("{}{} {}", changed_fields.empty() ? "" : ", ", field.first, field.second);
   }
-  if (!record_action(StoreActionKind::show, label == front_.label ? "" : label, changed)) return;
-  front_.label = label;
-  front_.fields = fields;
+  if (!record_action(StoreActionKind::show, label == observed_.label ? "" : label,
+                     changed_fields)) {
+    return;
+  }
+  observed_.label = label;
+  observed_.fields = fields;
 }
 
-void StoreServer::recovering(bool is_so) {
-  if (host_.accept_call()) front_.recovers = is_so;
+void StoreServer::recovering(bool is_recovering) {
+  if (host_.accept_call()) observed_.recovers = is_recovering;
 }
 
 }  // namespace snowflk::sim

@@ -5,7 +5,7 @@
 #include <deque>
 
 #include "sim/systems/user/user_host.hpp"
-#include "sim/systems/user_store/store_front.hpp"
+#include "sim/systems/user_store/store_observed_state.hpp"
 
 namespace snowflk::sim {
 
@@ -31,31 +31,31 @@ class StoreServer final : public AnyServer, private stores::Host {
   [[nodiscard]] stores::Time now() const override { return host_.now(); }
   u64 random(u64 bound) override { return host_.random(bound); }
   void send(u32 to, std::string_view name, std::string_view bytes) override;
-  void set_timer(std::string_view name, stores::Time after) override;
+  void set_timer(std::string_view name, stores::Time delay) override;
   void cancel_timer(std::string_view name) override;
   u64 write(std::string_view name, std::string_view value) override;
   u64 remove(std::string_view name) override;
   void reply(u64 request, const stores::Result& result) override;
-  void not_done(u64 request, u32 other) override;
+  void not_done(u64 request, u32 suggested_node) override;
   void agree(std::string_view name, std::string_view value) override;
   void fail(std::string_view text) override;
   void reached(std::string_view name) override;
   void show(std::string_view label, const stores::Fields& fields) override;
-  void recovering(bool is_so) override;
+  void recovering(bool is_recovering) override;
 
   /// Records an action. Returns false if the call must be ignored.
   bool record_action(StoreAction::Kind kind, std::string_view name, std::string_view value = {});
   /// Returns nullopt if the request has been answered already.
   std::optional<stores::Request> close_request(u64 id);
   /// Runs after each callback: delivers the node's messages to itself and arms the earliest timer.
-  void end_call();
+  void finish_callback();
 
   UserHost& host_;
-  StoreObservedState& front_;
+  StoreObservedState& observed_;
   std::map<std::string, stores::Time, std::less<>> timers_;
   std::map<u64, stores::Request> requests_;
-  std::deque<std::pair<std::string, std::string>> to_itself_;
-  std::deque<std::string> writing_;  // names with a write in flight, oldest first
+  std::deque<std::pair<std::string, std::string>> self_messages_;
+  std::deque<std::string> pending_write_names_;  // names with a write in flight, oldest first
   std::string printed_;
   std::unique_ptr<AnyStoreNode> node_;  // Destroyed first, because it may refer to this host.
 };

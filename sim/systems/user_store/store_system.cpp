@@ -8,7 +8,7 @@
 #include "sim/systems/user/allowed_faults.hpp"
 #include "sim/systems/user_store/coverage.hpp"
 #include "sim/systems/user_store/store_checks.hpp"
-#include "sim/systems/user_store/store_serves.hpp"
+#include "sim/systems/user_store/store_liveness.hpp"
 #include "sim/systems/user_store/store_worlds.hpp"
 
 namespace snowflk::sim {
@@ -38,13 +38,13 @@ class StoreSystem final : public UserSystem {
 
   void restrict_options(WorldOptions& options) const override {
     UserSystem::restrict_options(options);
-    if (!bounds_recovery(fault_model_of(options))) {
-      options.converge_within = options.scope.stretched(default_recovery_time());
+    if (!has_recovery_time_bound(fault_model_of(options))) {
+      options.converge_within = options.scope.scaled_timeout(default_recovery_time());
     }
     options.faults.coup_every = options.faults.kind_loss_every = Duration{0};
   }
   void adapt_generated(WorldOptions& options, const AnyProtocol* user_code) const override {
-    options = swarm::drawn_for_store(options, *user_code);
+    options = swarm::adapt_world_to_store(options, *user_code);
   }
 
   void limit_to_fault_model(WorldOptions& options) const override {
@@ -64,8 +64,8 @@ class StoreSystem final : public UserSystem {
   }
   [[nodiscard]] std::string crash_effect(World& world, const Fault& fault) const override {
     const std::vector<std::string>& messages = world.options().user_code->messages;
-    const u64 place = world.faults().target_stream(fault.kind).below(messages.size() + 2);
-    return place == 0 ? "sync" : place == 1 ? "reply" : messages[place - 2];
+    const u64 choice = world.faults().target_stream(fault.kind).below(messages.size() + 2);
+    return choice == 0 ? "sync" : choice == 1 ? "reply" : messages[choice - 2];
   }
   // choose_permanent_faults() applies the store's own limit.
   [[nodiscard]] u32 left_out_max(u32 /*nodes*/) const override { return UINT32_MAX; }
@@ -74,9 +74,10 @@ class StoreSystem final : public UserSystem {
   }
 
   [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
-    return store_serves(run, limit);
+    return check_store_liveness(run, limit);
   }
-  [[nodiscard]] std::vector<OperationId> blamed_operations(const History& history) const override {
+  [[nodiscard]] std::vector<OperationId> highlighted_operations(
+      const History& history) const override {
     return check_store_history(history).operations;
   }
 
@@ -87,7 +88,7 @@ class StoreSystem final : public UserSystem {
     return tuning;
   }
   void apply_profile(u32 number, WorldOptions& options) const override {
-    swarm::focus_on_few_faults(number, options);
+    swarm::apply_few_faults_profile(number, options);
   }
   [[nodiscard]] std::unique_ptr<hunt::Coverage> make_coverage() const override {
     return hunt::make_store_coverage();
@@ -120,10 +121,10 @@ class StoreSystem final : public UserSystem {
     return step.args<scenario::ConditionArgs>().keyword == "leader" ? needs_raft("leader") : "";
   }
   [[nodiscard]] std::string unsupported_expectation(
-      const scenario::ScenarioExpectation& claim) const override {
+      const scenario::ScenarioExpectation& expectation) const override {
     using scenario::Subject;
-    if (claim.subject == Subject::reply || claim.subject == Subject::outcome) return {};
-    return needs_raft(name_of(claim.subject));
+    if (expectation.subject == Subject::reply || expectation.subject == Subject::outcome) return {};
+    return needs_raft(name_of(expectation.subject));
   }
   [[nodiscard]] std::string_view standard_expectation() const override { return {}; }
 
@@ -150,7 +151,7 @@ class StoreSystem final : public UserSystem {
     const auto is_text = [](std::string_view word) { return printable(word) == word; };
     if (!std::ranges::all_of(words, is_text)) return "a store takes only printable text";
     const bool has_cas = user_code->store->has_cas;
-    const auto request = store_request_in(encoded(words));
+    const auto request = parse_store_request(encode_or_empty(words));
     if (request && (has_cas || request->operation != stores::Operation::cas)) return {};
     return has_cas ? "this store takes only GET key and SET key value [IFEQ old]"
                    : "this store takes only GET key and SET key value";

@@ -5,7 +5,7 @@
 
 namespace snowflk::sim::swarm {
 
-WorldOptions drawn_for_store(WorldOptions options, const AnyProtocol& store) {
+WorldOptions adapt_world_to_store(WorldOptions options, const AnyProtocol& store) {
   Prng prng = stream_of(options.seed, 1, Stream::swarm_protocol);
   options.chaos = options.chaos / 3;
   FaultOptions& faults = options.faults;
@@ -16,14 +16,15 @@ WorldOptions drawn_for_store(WorldOptions options, const AnyProtocol& store) {
   workload.clients = static_cast<u32>(2 + prng.below(5));
   workload.readers = static_cast<u32>(prng.below(1 + workload.clients / 2));
   workload.operations = static_cast<u32>(log_uniform(prng, 32, 255));
-  const i64 each = workload.operations / workload.clients;
-  workload.think_mean = log_uniform(prng, options.chaos / (each * 4), options.chaos / each);
+  const i64 operations_per_client = workload.operations / workload.clients;
+  workload.think_mean = log_uniform(prng, options.chaos / (operations_per_client * 4),
+                                    options.chaos / operations_per_client);
   system_of(&store).adopt(options, &store);
-  if (prng.chance({1, 2})) focus_on_few_faults(static_cast<u32>(prng.next()), options);
+  if (prng.chance({1, 2})) apply_few_faults_profile(static_cast<u32>(prng.next()), options);
   return options;
 }
 
-void focus_on_few_faults(u32 number, WorldOptions& options) {
+void apply_few_faults_profile(u32 number, WorldOptions& options) {
   Prng prng = stream_of(number, 0, Stream::hunt);
   options.nodes = prng.chance({1, 4}) ? 5 : 3;
   FaultOptions& faults = options.faults;
@@ -35,11 +36,13 @@ void focus_on_few_faults(u32 number, WorldOptions& options) {
   const Duration interval =
       is_short ? log_uniform(prng, milliseconds(50), milliseconds(400)) : length * 2;
   using enum FaultClass;
-  constexpr std::array kShort{machine_crash, machine_crash, effect_crash, relapse,
-                              power_cut,     jam,           aimed};
-  constexpr std::array kLong{machine_crash, pause, pause, partition, jam, clock_jump, aimed};
-  for (u64 left = 1 + prng.below(2); left > 0; --left) {
-    const FaultRow& row = row_of((is_short ? kShort : kLong)[prng.below(kShort.size())]);
+  constexpr std::array kShortFaultClasses{machine_crash, machine_crash, effect_crash, relapse,
+                                          power_cut,     jam,           aimed};
+  constexpr std::array kLongFaultClasses{machine_crash, pause,      pause, partition,
+                                         jam,           clock_jump, aimed};
+  for (u64 classes_left = 1 + prng.below(2); classes_left > 0; --classes_left) {
+    const FaultRow& row = row_of(
+        (is_short ? kShortFaultClasses : kLongFaultClasses)[prng.below(kShortFaultClasses.size())]);
     faults.*row.every =
         row.hits == FaultTarget::each_node ? interval * i64{options.nodes} : interval;
   }

@@ -6,9 +6,9 @@
 namespace snowflk::sim::swarm {
 
 /// Generates short runs with busy clients, because a store's bugs show mainly in client histories.
-WorldOptions drawn_for_store(WorldOptions options, const AnyProtocol& store);
+WorldOptions adapt_world_to_store(WorldOptions options, const AnyProtocol& store);
 /// A profile with three or five nodes and only one or two fault classes, injected at a high rate.
-void focus_on_few_faults(u32 number, WorldOptions& options);
+void apply_few_faults_profile(u32 number, WorldOptions& options);
 /// Limits the workload, so that the linearizability checker can decide its history.
 void limit_history(WorldOptions& options);
 

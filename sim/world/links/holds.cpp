@@ -19,11 +19,11 @@ bool Holds::matches(NodeId from, NodeId to, Bytes frame) const {
       filters_, [&](const MessageFilter& filter) { return filter.matches(from, to, name); });
 }
 
-void Holds::keep(HeldMessage message) {
-  const auto like = [&](const Count& count) {
+void Holds::add_held_message(HeldMessage message) {
+  const auto same_link_and_type = [&](const MessageCount& count) {
     return count.from == message.from && count.to == message.to && count.kind == message.kind;
   };
-  auto count = std::ranges::find_if(counts_, like);
+  auto count = std::ranges::find_if(counts_, same_link_and_type);
   if (count == counts_.end()) {
     counts_.push_back({.from = message.from, .to = message.to, .kind = message.kind});
     count = counts_.end() - 1;

@@ -47,7 +47,7 @@ class Holds {
   [[nodiscard]] std::size_t filters() const { return filters_.size(); }
   [[nodiscard]] bool matches(NodeId from, NodeId to, Bytes frame) const;
 
-  void keep(HeldMessage message);
+  void add_held_message(HeldMessage message);
   /// Holds a message again, under a new number, after a copy of it was delivered.
   void hold_again(HeldMessage message);
   [[nodiscard]] std::span<const HeldMessage> messages() const { return held_; }
@@ -57,14 +57,14 @@ class Holds {
  private:
   std::vector<MessageFilter> filters_;
   std::vector<HeldMessage> held_;  // in the order of their numbers
-  struct Count {
+  struct MessageCount {
     NodeId from;
     NodeId to;
     std::string kind;
     u64 sent = 0;
     SNOWFLK_STATE(from, to, kind, sent);
   };
-  std::vector<Count> counts_;
+  std::vector<MessageCount> counts_;
   u64 last_ = 0;
   SNOWFLK_STATE(filters_, held_, counts_, last_);
 };

@@ -21,15 +21,15 @@ void Links::fork(u64 number) {
 }
 
 void Links::hold(NodeId from, const node::Send& sent, EventId cause) {
-  holds_.keep(HeldMessage{.number = 0,
-                          .ordinal = 0,
-                          .from = from,
-                          .to = sent.to,
-                          .channel = sent.channel,
-                          .epoch = sent.epoch,
-                          .kind = std::string{frame_name(sent.frame)},
-                          .bytes = {sent.frame.begin(), sent.frame.end()},
-                          .cause = cause});
+  holds_.add_held_message(HeldMessage{.number = 0,
+                                      .ordinal = 0,
+                                      .from = from,
+                                      .to = sent.to,
+                                      .channel = sent.channel,
+                                      .epoch = sent.epoch,
+                                      .kind = std::string{frame_name(sent.frame)},
+                                      .bytes = {sent.frame.begin(), sent.frame.end()},
+                                      .cause = cause});
 }
 
 void Links::intercept(u64 slot) {
@@ -55,67 +55,67 @@ void Links::deliver_held(u64 held, bool keep_copy, const FrameCorruption& corrup
   if (keep_copy) holds_.hold_again(std::move(message));
 }
 
-u64 Links::cut(std::span<const Cut> cuts, EventContext present, u64 replaced) {
+u64 Links::cut(std::span<const Cut> cuts, EventContext event_context, u64 replaced) {
   cuts_.remove(replaced);
   const u64 number = cuts_.add(cuts);
-  update_link_states(ReleaseOrder::drawn, present);
+  update_link_states(ReleaseOrder::drawn, event_context);
   return number;
 }
 
-void Links::cut_permanently(const Cut& lasting, EventContext present) {
-  lasting_cuts_.add(lasting);
-  update_link_states(ReleaseOrder::drawn, present);
+void Links::cut_permanently(const Cut& permanent, EventContext event_context) {
+  lasting_cuts_.add(permanent);
+  update_link_states(ReleaseOrder::drawn, event_context);
 }
 
-void Links::mend(u64 number, EventContext present) {
+void Links::mend(u64 number, EventContext event_context) {
   SNOWFLK_ASSERT(number != 0);
   cuts_.remove(number);
-  update_link_states(ReleaseOrder::drawn, present);
+  update_link_states(ReleaseOrder::drawn, event_context);
 }
 
-void Links::heal_link(NodeId from, NodeId to, ReleaseOrder order, EventContext present) {
+void Links::heal_link(NodeId from, NodeId to, ReleaseOrder order, EventContext event_context) {
   cuts_.open(from, to);
-  update_link_states(order, present);
+  update_link_states(order, event_context);
 }
 
-void Links::heal_node(NodeId node, ReleaseOrder order, EventContext present) {
+void Links::heal_node(NodeId node, ReleaseOrder order, EventContext event_context) {
   for (NodeId other{1}; other.value <= nodes_; ++other.value) {
     if (other == node) continue;
     cuts_.open(node, other);
     cuts_.open(other, node);
   }
-  update_link_states(order, present);
+  update_link_states(order, event_context);
 }
 
-void Links::heal_all(ReleaseOrder order, EventContext present) {
+void Links::heal_all(ReleaseOrder order, EventContext event_context) {
   cuts_.clear();
-  update_link_states(order, present);
+  update_link_states(order, event_context);
 }
 
-LinkState Links::state_under_cuts(NodeId from, NodeId to) const {
-  const LinkState lasting = lasting_cuts_.state(from, to);
-  return lasting == LinkState::open ? cuts_.state(from, to) : lasting;
+LinkState Links::effective_link_state(NodeId from, NodeId to) const {
+  const LinkState permanent = lasting_cuts_.state(from, to);
+  return permanent == LinkState::open ? cuts_.state(from, to) : permanent;
 }
 
-void Links::update_link_states(ReleaseOrder order, EventContext present) {
+void Links::update_link_states(ReleaseOrder order, EventContext event_context) {
   for (NodeId from{1}; from.value <= nodes_; ++from.value) {
     for (NodeId to{1}; to.value <= nodes_; ++to.value) {
       if (from == to) continue;
       const LinkState before = network_.link(from, to);
-      const LinkState after = state_under_cuts(from, to);
+      const LinkState after = effective_link_state(from, to);
       if (before == after) continue;
-      network_.set_link(from, to, after, present.schedule, order);
+      network_.set_link(from, to, after, event_context.schedule, order);
       if (before == LinkState::open) {
-        streams_.start_partition_timeout(from, to, present.schedule, present.event);
+        streams_.start_partition_timeout(from, to, event_context.schedule, event_context.event);
       }
       if (after != LinkState::open || !has_streams_) continue;
-      streams_.reopen(from, to, present.schedule);
-      streams_.schedule_reconnects(to, present.schedule, present.event);
+      streams_.reopen(from, to, event_context.schedule);
+      streams_.schedule_reconnects(to, event_context.schedule, event_context.event);
     }
   }
 }
 
-void Links::calm(NetworkOptions options) {
+void Links::disable_message_faults(NetworkOptions options) {
   options.loss_ppm = options.duplicate_ppm = options.reorder_ppm = options.tail_ppm =
       options.flip_ppm = 0;
   options.straggler_ppm = options.late_answer_ppm = options.impossible_ppm = 0;

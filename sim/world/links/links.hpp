@@ -23,7 +23,7 @@ class Links {
 
   // ---- Messages ------------------------------------------------------------------------------
 
-  SendResult send(NodeId from, const node::Send& sent, EventContext present);
+  SendResult send(NodeId from, const node::Send& sent, EventContext event_context);
   /// The datagram in `slot`, valid until `release()`. Null if the link drops or buffers it.
   Message* arrive(u64 slot) { return network_.arrive(slot); }
   void release(u64 slot) { network_.release(slot); }
@@ -38,28 +38,28 @@ class Links {
   // ---- Cuts ----------------------------------------------------------------------------------
 
   /// Blocks links and returns an id for `mend()`. Atomically removes the partition `replaced`.
-  u64 cut(std::span<const Cut> cuts, EventContext present, u64 replaced = 0);
-  void cut(const Cut& one, EventContext present) { cut({&one, 1}, present); }
+  u64 cut(std::span<const Cut> cuts, EventContext event_context, u64 replaced = 0);
+  void cut(const Cut& one, EventContext event_context) { cut({&one, 1}, event_context); }
   /// Blocks links permanently.
-  void cut_permanently(const Cut& lasting, EventContext present);
-  void mend(u64 number, EventContext present);
+  void cut_permanently(const Cut& permanent, EventContext event_context);
+  void mend(u64 number, EventContext event_context);
   /// Restores one direction of a link. Buffered messages are delivered in `order`.
-  void heal_link(NodeId from, NodeId to, ReleaseOrder order, EventContext present);
+  void heal_link(NodeId from, NodeId to, ReleaseOrder order, EventContext event_context);
   /// Opens all links of `node`.
-  void heal_node(NodeId node, ReleaseOrder order, EventContext present);
-  void heal_all(ReleaseOrder order, EventContext present);
+  void heal_node(NodeId node, ReleaseOrder order, EventContext event_context);
+  void heal_all(ReleaseOrder order, EventContext event_context);
   [[nodiscard]] bool any_cut() const { return !cuts_.empty() || !lasting_cuts_.empty(); }
   [[nodiscard]] bool reach(NodeId from, NodeId to) const {
     return network_.link(from, to) == LinkState::open;
   }
-  [[nodiscard]] bool reach_each_other(NodeId a, NodeId b) const {
+  [[nodiscard]] bool mutually_reachable(NodeId a, NodeId b) const {
     return reach(a, b) && reach(b, a);
   }
 
   // ---- Latency and message faults ------------------------------------------------------------
 
   /// Disables message faults and bandwidth limits, and caps the delays.
-  void calm(NetworkOptions options);
+  void disable_message_faults(NetworkOptions options);
   /// From now on, all messages are fast and have no random delay.
   void minimize_latency();
 
@@ -71,8 +71,8 @@ class Links {
 
  private:
   void hold(NodeId from, const node::Send& sent, EventId cause);
-  [[nodiscard]] LinkState state_under_cuts(NodeId from, NodeId to) const;
-  void update_link_states(ReleaseOrder order, EventContext present);
+  [[nodiscard]] LinkState effective_link_state(NodeId from, NodeId to) const;
+  void update_link_states(ReleaseOrder order, EventContext event_context);
 
   u32 nodes_;
   bool has_streams_;
@@ -85,18 +85,19 @@ class Links {
                 holds_);
 };
 
-inline SendResult Links::send(NodeId from, const node::Send& sent, EventContext present) {
+inline SendResult Links::send(NodeId from, const node::Send& sent, EventContext event_context) {
   if (!holds_.empty() && holds_.matches(from, sent.to, sent.frame)) {
-    hold(from, sent, present.event);
+    hold(from, sent, event_context.event);
     return SendResult{.fate = SendOutcome::held};
   }
   if (sent.channel == node::Channel::stream) {
-    return streams_.send(from, sent.to, sent.epoch, sent.frame, present.schedule, present.event);
+    return streams_.send(from, sent.to, sent.epoch, sent.frame, event_context.schedule,
+                         event_context.event);
   }
-  if (cuts_.loses(from, sent.to, sent.frame)) {
+  if (cuts_.drops_frame(from, sent.to, sent.frame)) {
     return SendResult{.fate = SendOutcome::lost, .copies = 0};
   }
-  return network_.send(from, sent.to, sent.frame, present.schedule, present.event);
+  return network_.send(from, sent.to, sent.frame, event_context.schedule, event_context.event);
 }
 
 }  // namespace snowflk::sim

@@ -45,7 +45,7 @@ struct PrintableKey {
 };
 
 /// `text` as one word of a command, quoted if necessary.
-inline std::string shown_word(std::string_view text) {
+inline std::string quote_if_needed(std::string_view text) {
   std::string word;
   append_value(word, text);
   return word;

@@ -14,11 +14,11 @@ bool cuts_links(PermanentFault fault) {
 }  // namespace
 
 void Host::schedule_crash(const ScheduledCrash& crash, Schedule& schedule) const {
-  schedule.push_first(Pending{.at = schedule.now(),
-                              .argument = crash.packed(),
-                              .node = id.value,
-                              .incarnation = running ? starts : 0,
-                              .kind = EventKind::crash});
+  schedule.push_immediate(Pending{.at = schedule.now(),
+                                  .argument = crash.packed(),
+                                  .node = id.value,
+                                  .incarnation = running ? starts : 0,
+                                  .kind = EventKind::crash});
 }
 
 // Only the earliest wake-up is scheduled. If the deadline has been postponed by the time it fires,
@@ -26,8 +26,8 @@ void Host::schedule_crash(const ScheduledCrash& crash, Schedule& schedule) const
 void Host::set_deadline(Instant next, Schedule& schedule) {
   deadline = next;
   if (deadline == kNever || is_deadline_held()) return;
-  constexpr Duration kTimerGrain = microseconds(1);  // minimum timer delay
-  const VirtualTime soonest = schedule.now() + kTimerGrain;
+  constexpr Duration kMinTimerDelay = microseconds(1);  // minimum timer delay
+  const VirtualTime soonest = schedule.now() + kMinTimerDelay;
   if (wake_at != kEndOfTime) {
     // Fast path: most deadlines are not before the scheduled wake-up. Testing that takes one clock
     // conversion, whereas `Clock::when()` takes four.
@@ -93,9 +93,9 @@ void Host::stall_disk(VirtualTime until, Schedule& schedule) {
   const VirtualTime old = disk.stalled_until();
   if (old > schedule.now() && until != old) {
     schedule.shift(until - old, [&](const Pending& pending) {
-      const bool of_disk =
+      const bool is_disk_event =
           pending.kind == EventKind::disk_done || pending.kind == EventKind::read_done;
-      return of_disk && pending.node == id.value && pending.at >= old;
+      return is_disk_event && pending.node == id.value && pending.at >= old;
     });
   }
   disk.stall_until(until);
@@ -116,7 +116,7 @@ void Host::heal_disk(Schedule& schedule) {
 void release_backlog(std::vector<Pending>& backlog, Schedule& schedule) {
   for (Pending& pending : backlog) {
     pending.at = schedule.now();
-    schedule.push_first(pending);
+    schedule.push_immediate(pending);
   }
   backlog.clear();
 }

@@ -76,7 +76,7 @@ struct Host {
     newest_version = std::max(newest_version, next);
   }
   /// Whether the node was last started with an older version of the user-defined state machine.
-  [[nodiscard]] bool runs_older_type(const WorldOptions& world) const {
+  [[nodiscard]] bool runs_older_state_machine(const WorldOptions& world) const {
     return node->options().type != world.type;
   }
   /// Whether this host and `other` can establish a connection.

@@ -24,7 +24,7 @@ class Membership {
   /// The member with the next higher id, or else the first.
   [[nodiscard]] NodeId after(NodeId id) const;
   /// Bitmask of the non-members (bit id - 1).
-  [[nodiscard]] u32 outsiders(std::span<const Host> hosts) const;
+  [[nodiscard]] u32 non_member_mask(std::span<const Host> hosts) const;
   /// Whether these nodes (bit id - 1) are a majority of members(), and of each later configuration
   /// that one of them has in its log.
   [[nodiscard]] bool is_majority(u32 nodes, std::span<const Host> hosts) const;

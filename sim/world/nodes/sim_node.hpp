@@ -95,9 +95,9 @@ class SimNode : public DescribedNode {
   [[nodiscard]] virtual LogIndex durable_index() const { return {}; }
   [[nodiscard]] virtual u64 state_digest() const { return 0; }
   /// The node's user-defined state machine, or null if it has none.
-  [[nodiscard]] virtual const AnyMachine* typed_state() const { return nullptr; }
+  [[nodiscard]] virtual const AnyMachine* user_state_machine() const { return nullptr; }
   /// Returns false if the node would discard this valid frame without processing it.
-  [[nodiscard]] virtual bool takes_frame(NodeId /*from*/, Bytes /*frame*/) const { return true; }
+  [[nodiscard]] virtual bool accepts_frame(NodeId /*from*/, Bytes /*frame*/) const { return true; }
   /// Whether a deadline of zero means that work is ready, and not that a timer has expired.
   [[nodiscard]] virtual bool yields_between_tasks() const { return false; }
 

@@ -10,14 +10,14 @@ void NodeSupervisor::fork(u64 number) {
   }
 }
 
-node::Booted NodeSupervisor::boot(Host& host, const LifecycleContext& world) {
+node::Booted NodeSupervisor::boot(Host& host, const LifecycleContext& context) {
   SNOWFLK_ASSERT(!host.running);
-  host.node->boot(host, world, found_);
+  host.node->boot(host, context, boot_buffers_);
   host.running = true;
   host.paused = false;
   host.comes_back = false;
   host.given_up = false;
-  host.awake_since = world.present.schedule.now();
+  host.awake_since = context.event_context.schedule.now();
   host.mended = false;
   host.starts += 1;
   host.version = host.next_version;
@@ -25,69 +25,72 @@ node::Booted NodeSupervisor::boot(Host& host, const LifecycleContext& world) {
   host.deadline = kNever;
   host.wake_at = kEndOfTime;
   host.wake_number += 1;
-  world.counters.boots += 1;
-  return {.entropy = host.entropy.next(), .files = found_.files, .ids = found_.ids};
+  context.counters.boots += 1;
+  return {.entropy = host.entropy.next(), .files = boot_buffers_.files, .ids = boot_buffers_.ids};
 }
 
 // A paused node loses its backlog with its process.
 void NodeSupervisor::end(Host& host, CrashKind kind, Unsynced unsynced,
-                         const LifecycleContext& world) {
+                         const LifecycleContext& context) {
   SNOWFLK_ASSERT(host.running);
   host.running = false;
   host.misled = false;
-  world.counters.crashes += 1;
+  context.counters.crashes += 1;
   host.disk.crash(kind, unsynced);
   host.node->crash(host, unsynced, traps_);
   const BreakKind break_kind = kind == CrashKind::process ? BreakKind::reset : BreakKind::silence;
-  world.streams.crash(host.id, break_kind, world.present.schedule, world.present.event);
-  world.clients.crash(host.id, kind, world.present.schedule, world.present.event);
+  context.streams.crash(host.id, break_kind, context.event_context.schedule,
+                        context.event_context.event);
+  context.clients.crash(host.id, kind, context.event_context.schedule, context.event_context.event);
   host.paused = false;
   // The node is down, so dispatching these events only frees their payloads.
-  release_backlog(host.backlog, world.present.schedule);
+  release_backlog(host.backlog, context.event_context.schedule);
 }
 
-void NodeSupervisor::halt(Host& host, node::HaltKind kind, const LifecycleContext& world) {
-  world.counters.halts += 1;
+void NodeSupervisor::halt(Host& host, node::HaltKind kind, const LifecycleContext& context) {
+  context.counters.halts += 1;
   // The simulated operator retries a start that had a wrong member list or an outdated binary.
-  const bool too_old = kind == node::HaltKind::refused && host.runs_older_type(world.options);
+  const bool too_old =
+      kind == node::HaltKind::refused && host.runs_older_state_machine(context.options);
   const bool misled = host.misled || too_old;
   host.comes_back = host.comes_back || too_old;
-  end(host, CrashKind::process, Unsynced::drawn, world);
+  end(host, CrashKind::process, Unsynced::drawn, context);
   host.given_up = kind == node::HaltKind::refused && !misled;
-  const bool returns =
-      (kind == node::HaltKind::stopped || misled) && (world.healed || host.comes_back);
-  if (kind == node::HaltKind::disk_failed || returns) boot_later(host, world);
+  const bool should_restart =
+      (kind == node::HaltKind::stopped || misled) && (context.healed || host.comes_back);
+  if (kind == node::HaltKind::disk_failed || should_restart) schedule_restart(host, context);
 }
 
-void NodeSupervisor::boot_later(const Host& host, const LifecycleContext& world,
-                                std::optional<Duration> down) const {
+void NodeSupervisor::schedule_restart(const Host& host, const LifecycleContext& context,
+                                      std::optional<Duration> downtime) const {
   if (host.given_up || !host.node->may_restart()) return;
-  if (!restarts_ && !world.healed) return;
-  if (!down) down = world.faults.down_time(host.id);
-  world.present.schedule.push(Pending{.at = world.present.schedule.now() + *down,
-                                      .cause = world.present.event,
-                                      .node = host.id.value,
-                                      .incarnation = host.starts,
-                                      .kind = EventKind::boot});
+  if (!restarts_ && !context.healed) return;
+  if (!downtime) downtime = context.faults.down_time(host.id);
+  context.event_context.schedule.push(
+      Pending{.at = context.event_context.schedule.now() + *downtime,
+              .cause = context.event_context.event,
+              .node = host.id.value,
+              .incarnation = host.starts,
+              .kind = EventKind::boot});
 }
 
-bool NodeSupervisor::fire_crash_trigger(const Host& host, std::string_view effect, EventId by,
+bool NodeSupervisor::fire_crash_trigger(const Host& host, std::string_view effect, EventId cause,
                                         VirtualTime now) {
   if (traps_.empty()) return false;
   const bool has_stored_vote = traps_.has_lost_vote_trigger(host.id) && host.disk.vote_slot();
   fired_ = traps_.fire(host.id, effect, has_stored_vote, now);
-  sprung_by_ = by;
+  sprung_by_ = cause;
   return fired_ && fired_->before;
 }
 
-CrashTrigger NodeSupervisor::execute_triggered_crash(const LifecycleContext& world) {
+CrashTrigger NodeSupervisor::execute_triggered_crash(const LifecycleContext& context) {
   SNOWFLK_ASSERT(crash_is_triggered());
-  CrashTrigger trap = *fired_;
+  CrashTrigger trigger = *fired_;
   fired_.reset();
-  Host& host = hosts_[trap.node.value - 1];
-  if (trap.unsynced == Unsynced::chosen) host.disk.choose(trap.kept);
-  end(host, trap.crash, trap.unsynced, world);
-  return trap;
+  Host& host = hosts_[trigger.node.value - 1];
+  if (trigger.unsynced == Unsynced::chosen) host.disk.choose(trigger.kept);
+  end(host, trigger.crash, trigger.unsynced, context);
+  return trigger;
 }
 
 }  // namespace snowflk::sim

@@ -33,7 +33,7 @@ struct LifecycleContext {
   const WorldOptions& options;
   const Membership& membership;
   bool healed = false;
-  EventContext present;
+  EventContext event_context;
   Streams& streams;
   Clients& clients;
   Faults& faults;
@@ -50,27 +50,28 @@ class NodeSupervisor {
   [[nodiscard]] std::span<Host> hosts() { return hosts_; }
 
   /// Starts the node's process and returns its first input, which is valid until the next boot.
-  node::Booted boot(Host& host, const LifecycleContext& world);
+  node::Booted boot(Host& host, const LifecycleContext& context);
   /// Kills the node's process without scheduling a restart.
-  void end(Host& host, CrashKind kind, Unsynced unsynced, const LifecycleContext& world);
+  void end(Host& host, CrashKind kind, Unsynced unsynced, const LifecycleContext& context);
   /// Handles a voluntary exit, and schedules a restart if one can succeed.
-  void halt(Host& host, node::HaltKind kind, const LifecycleContext& world);
+  void halt(Host& host, node::HaltKind kind, const LifecycleContext& context);
 
   // ---- The supervisor ------------------------------------------------------------------------
 
-  /// Schedules a restart after `down` or a random delay, unless the node rejected its data
+  /// Schedules a restart after `downtime` or a random delay, unless the node rejected its data
   /// directory.
-  void boot_later(const Host& host, const LifecycleContext& world,
-                  std::optional<Duration> down = {}) const;
+  void schedule_restart(const Host& host, const LifecycleContext& context,
+                        std::optional<Duration> downtime = {}) const;
   /// Disables automatic restarts until faults are healed.
   void disable_auto_restart() { restarts_ = false; }
 
   // ---- Crash triggers ------------------------------------------------------------------------
 
-  [[nodiscard]] const CrashTriggers& traps() const { return traps_; }
-  [[nodiscard]] CrashTriggers& traps() { return traps_; }
-  /// Fires any crash trigger for `effect` of event `by`. Returns true if the crash precedes it.
-  bool fire_crash_trigger(const Host& host, std::string_view effect, EventId by, VirtualTime now);
+  [[nodiscard]] const CrashTriggers& crash_triggers() const { return traps_; }
+  [[nodiscard]] CrashTriggers& crash_triggers() { return traps_; }
+  /// Fires any crash trigger for `effect` of event `cause`. Returns true if the crash precedes it.
+  bool fire_crash_trigger(const Host& host, std::string_view effect, EventId cause,
+                          VirtualTime now);
   /// Whether a crash trigger has fired. If so, the crash is the next event.
   [[nodiscard]] bool crash_is_triggered() const { return fired_.has_value(); }
   /// The event that fired the crash trigger.
@@ -78,7 +79,7 @@ class NodeSupervisor {
   void set_triggering_event(EventId event) { sprung_by_ = event; }
   /// Crashes the node whose trigger fired, and returns the trigger. REQUIRES:
   /// `crash_is_triggered()`.
-  CrashTrigger execute_triggered_crash(const LifecycleContext& world);
+  CrashTrigger execute_triggered_crash(const LifecycleContext& context);
 
  private:
   std::vector<Host> hosts_;
@@ -86,8 +87,8 @@ class NodeSupervisor {
   CrashTriggers traps_;
   std::optional<CrashTrigger> fired_;
   EventId sprung_by_;
-  BootBuffers found_;  // storage for the latest node::Booted input
-  SNOWFLK_STATE(hosts_, restarts_, traps_, fired_, sprung_by_, SNOWFLK_NOT_STATE(found_));
+  BootBuffers boot_buffers_;  // storage for the latest node::Booted input
+  SNOWFLK_STATE(hosts_, restarts_, traps_, fired_, sprung_by_, SNOWFLK_NOT_STATE(boot_buffers_));
 };
 
 }  // namespace snowflk::sim

@@ -23,14 +23,14 @@ std::string_view effect_name(u32 number) {
 
 std::optional<CrashTrigger> CrashTriggers::fire(NodeId node, std::string_view effect,
                                                 bool has_stored_vote, VirtualTime now) {
-  std::erase_if(traps_, [&](const CrashTrigger& trap) { return trap.until < now; });
+  std::erase_if(traps_, [&](const CrashTrigger& trigger) { return trigger.until < now; });
   for (std::size_t i = 0; i < traps_.size(); ++i) {
-    CrashTrigger& trap = traps_[i];
-    if (trap.node != node || trap.effect != effect) continue;
-    if (trap.loses_vote && !has_stored_vote) continue;
-    trap.nth -= 1;
-    if (trap.nth > 0) continue;
-    CrashTrigger fired = std::move(trap);
+    CrashTrigger& trigger = traps_[i];
+    if (trigger.node != node || trigger.effect != effect) continue;
+    if (trigger.loses_vote && !has_stored_vote) continue;
+    trigger.nth -= 1;
+    if (trigger.nth > 0) continue;
+    CrashTrigger fired = std::move(trigger);
     traps_.erase(traps_.begin() + static_cast<std::ptrdiff_t>(i));
     return fired;
   }

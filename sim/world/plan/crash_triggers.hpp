@@ -65,22 +65,23 @@ struct CrashTrigger {
 
 class CrashTriggers {
  public:
-  void arm(const CrashTrigger& trap) { traps_.push_back(trap); }
+  void arm(const CrashTrigger& trigger) { traps_.push_back(trigger); }
   [[nodiscard]] bool empty() const { return traps_.empty(); }
-  void remove_trigger(const CrashTrigger& trap) { std::erase(traps_, trap); }
-  [[nodiscard]] bool is_armed(const CrashTrigger& trap) const {
-    return std::ranges::find(traps_, trap) != traps_.end();
+  void remove_trigger(const CrashTrigger& trigger) { std::erase(traps_, trigger); }
+  [[nodiscard]] bool is_armed(const CrashTrigger& trigger) const {
+    return std::ranges::find(traps_, trigger) != traps_.end();
   }
   /// Whether `node` has a crash trigger armed by a `lost_vote` fault.
   [[nodiscard]] bool has_lost_vote_trigger(NodeId node) const {
-    return std::ranges::any_of(
-        traps_, [&](const CrashTrigger& trap) { return trap.loses_vote && trap.node == node; });
+    return std::ranges::any_of(traps_, [&](const CrashTrigger& trigger) {
+      return trigger.loses_vote && trigger.node == node;
+    });
   }
   /// Call when `node` is about to perform `effect`. Removes and returns any trigger that fires.
   std::optional<CrashTrigger> fire(NodeId node, std::string_view effect, bool has_stored_vote,
                                    VirtualTime now);
   void disarm_random() {
-    std::erase_if(traps_, [](const CrashTrigger& trap) { return trap.comes_back; });
+    std::erase_if(traps_, [](const CrashTrigger& trigger) { return trigger.comes_back; });
   }
   /// Removes all crash triggers.
   void disarm() { traps_.clear(); }

@@ -23,10 +23,10 @@ bool FaultTargeter::observe(NodeId node, node::Phase phase, const raft::Raft* ra
 }
 
 void FaultTargeter::observe_named_trigger(std::string_view name, NodeId node, VirtualTime now) {
-  constexpr u64 kNamedCues = 1024;
+  constexpr u64 kNamedTriggerBuckets = 1024;
   // A shorter threshold: the user declared this state rare, and runs of a user's store are short.
   constexpr Duration kNamedRareAfter = milliseconds(50);
-  record_trigger(static_cast<u32>(hash64(as_bytes(name), 0) % kNamedCues), node, now,
+  record_trigger(static_cast<u32>(hash64(as_bytes(name), 0) % kNamedTriggerBuckets), node, now,
                  kNamedRareAfter);
 }
 
@@ -34,15 +34,15 @@ void FaultTargeter::observe_named_trigger(std::string_view name, NodeId node, Vi
 void FaultTargeter::record_trigger(std::size_t trigger, NodeId node, VirtualTime now,
                                    Duration rare_after) {
   if (seen_.size() <= trigger) seen_.resize(trigger + 1);
-  const Duration pause = std::min(now - std::exchange(seen_[trigger], now), rare_after);
+  const Duration time_since_last = std::min(now - std::exchange(seen_[trigger], now), rare_after);
   if (loaded_ == 0 || !target_.nobody()) return;
-  const auto hundredths = static_cast<u32>(pause.value * 100 / rare_after.value);
-  if (hundredths == 0) return;
-  if (!happens(random_, hundredths * hundredths * 25)) return;  // at most one in four
+  const auto rarity_percent = static_cast<u32>(time_since_last.value * 100 / rare_after.value);
+  if (rarity_percent == 0) return;
+  if (!chance_ppm(random_, rarity_percent * rarity_percent * 25)) return;  // at most one in four
   loaded_ -= 1;
   target_ = node;
-  const u64 most = u64{1} << random_.below(4);
-  steps_left_ = random_.below(most);
+  const u64 delay_steps_max = u64{1} << random_.below(4);
+  steps_left_ = random_.below(delay_steps_max);
 }
 
 }  // namespace snowflk::sim

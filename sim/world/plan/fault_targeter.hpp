@@ -21,7 +21,7 @@ class FaultTargeter {
   explicit FaultTargeter(u64 seed) : random_(stream_of(seed, 0, Stream::aim)) {}
 
   /// Arms one more fault, to be fired by a rare trigger.
-  void load() { loaded_ += 1; }
+  void arm_fault() { loaded_ += 1; }
   /// Call after each node step. Returns true if a fault should fire now. `raft` may be null.
   bool observe(NodeId node, node::Phase phase, const raft::Raft* raft, const node::Effects& effects,
                VirtualTime now);

@@ -140,7 +140,7 @@ void Faults::draw_details(ClassStreams& streams, NodeId leader, Fault& fault) co
     constexpr u64 kLast = raft::ReadRoundReply::kFrameKind;
     fault.message = static_cast<wire::FrameKind>(kFirst + streams.place.below(kLast - kFirst + 1));
   }
-  if (kind == swizzle) draw_swizzle(streams, fault);
+  if (kind == swizzle) draw_rolling_partition(streams, fault);
   if (kind == effect_crash) draw_effect_crash(streams, fault);
   if (kind == reset) {
     fault.node = draw_node(streams, {});
@@ -173,26 +173,26 @@ void Faults::draw_details(ClassStreams& streams, NodeId leader, Fault& fault) co
 // Picks the leader half of the time, because faults there expose the most bugs.
 NodeId Faults::draw_node(ClassStreams& streams, NodeId leader) const {
   const bool aimed = streams.place.chance({1, 2});
-  const NodeId any{static_cast<u32>(1 + streams.place.below(nodes_))};
-  return aimed && !leader.nobody() ? leader : any;
+  const NodeId random_node{static_cast<u32>(1 + streams.place.below(nodes_))};
+  return aimed && !leader.nobody() ? leader : random_node;
 }
 
 void Faults::draw_partition(ClassStreams& streams, NodeId leader, Fault& fault) const {
   const bool isolates = streams.place.chance({2, 3});
-  const NodeId alone = draw_node(streams, leader);
+  const NodeId isolated_node = draw_node(streams, leader);
   const u32 split = static_cast<u32>(streams.place.below(1ULL << nodes_));
-  fault.side = isolates ? 1U << (alone.value - 1) : split;
+  fault.side = isolates ? 1U << (isolated_node.value - 1) : split;
 }
 
 // Chooses one directed link, all outgoing links of a node, or all its incoming links.
 void Faults::draw_link(ClassStreams& streams, NodeId leader, Fault& fault) const {
   const NodeId node = draw_node(streams, leader);
-  const u64 extent = streams.place.below(4);
+  const u64 link_selection = streams.place.below(4);
   const NodeId other{static_cast<u32>(1 + streams.place.below(nodes_))};
   fault.node = node;
   fault.other = other;
-  if (extent == 0 || other == node) fault.other = NodeId{};
-  if (extent == 1) {
+  if (link_selection == 0 || other == node) fault.other = NodeId{};
+  if (link_selection == 1) {
     fault.node = NodeId{};
     fault.other = node;
   }
@@ -211,7 +211,7 @@ NodeOrder Faults::draw_order(ClassStreams& streams, NodeId first) const {
 }
 
 // Isolates at least one node. The reconnection order is shuffled independently.
-void Faults::draw_swizzle(ClassStreams& streams, Fault& fault) const {
+void Faults::draw_rolling_partition(ClassStreams& streams, Fault& fault) const {
   fault.order = draw_order(streams, {});
   fault.order.count = static_cast<u32>(1 + streams.place.below(nodes_));
   fault.joined = fault.order;
@@ -239,7 +239,7 @@ Duration Faults::down_time(NodeId node) {
 }
 
 bool Faults::draw_wrong_member_list(NodeId node) {
-  return !stopped_ && happens(down_times_[node.value - 1], options_.wrong_members_ppm);
+  return !stopped_ && chance_ppm(down_times_[node.value - 1], options_.wrong_members_ppm);
 }
 
 void Faults::fork(u64 number) {

@@ -100,7 +100,7 @@ class Faults {
   void draw_details(ClassStreams& streams, NodeId leader, Fault& fault) const;
   void draw_partition(ClassStreams& streams, NodeId leader, Fault& fault) const;
   void draw_link(ClassStreams& streams, NodeId leader, Fault& fault) const;
-  void draw_swizzle(ClassStreams& streams, Fault& fault) const;
+  void draw_rolling_partition(ClassStreams& streams, Fault& fault) const;
   void draw_effect_crash(ClassStreams& streams, Fault& fault) const;
   void schedule_next(FaultClass kind, Schedule& schedule);
 

@@ -2,25 +2,25 @@
 
 namespace snowflk::sim {
 
-void OngoingFaults::add(const OngoingFault& ongoing, Duration wait, EventContext present) {
+void OngoingFaults::add(const OngoingFault& ongoing, Duration wait, EventContext event_context) {
   ongoing_.emplace_back();
-  renew(ongoing_.size() - 1, ongoing, wait, present);
+  renew(ongoing_.size() - 1, ongoing, wait, event_context);
 }
 
-void OngoingFaults::renew(u64 place, const OngoingFault& ongoing, Duration wait,
-                          EventContext present) {
-  SNOWFLK_ASSERT(place < ongoing_.size());
-  ongoing_[place] = ongoing;
-  present.schedule.push(Pending{.at = present.schedule.now() + wait,
-                                .cause = present.event,
-                                .argument = place,
-                                .kind = EventKind::fault_continues});
+void OngoingFaults::renew(u64 fault_index, const OngoingFault& ongoing, Duration wait,
+                          EventContext event_context) {
+  SNOWFLK_ASSERT(fault_index < ongoing_.size());
+  ongoing_[fault_index] = ongoing;
+  event_context.schedule.push(Pending{.at = event_context.schedule.now() + wait,
+                                      .cause = event_context.event,
+                                      .argument = fault_index,
+                                      .kind = EventKind::fault_continues});
 }
 
 void OngoingFaults::add_cuts(const Fault& fault, std::span<const Cut> cuts, Links& links,
-                             EventContext present) {
-  add({.fault = fault}, fault.length, present);
-  ongoing_.back().cut = links.cut(cuts, present);
+                             EventContext event_context) {
+  add({.fault = fault}, fault.length, event_context);
+  ongoing_.back().cut = links.cut(cuts, event_context);
 }
 
 }  // namespace snowflk::sim

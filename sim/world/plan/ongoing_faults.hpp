@@ -22,12 +22,14 @@ struct OngoingFault {
 class OngoingFaults {
  public:
   /// Registers a fault and schedules its next event after `wait`.
-  void add(const OngoingFault& ongoing, Duration wait, EventContext present);
+  void add(const OngoingFault& ongoing, Duration wait, EventContext event_context);
   /// Replaces the fault at the given index and schedules its next event after `wait`.
-  void renew(u64 place, const OngoingFault& ongoing, Duration wait, EventContext present);
+  void renew(u64 fault_index, const OngoingFault& ongoing, Duration wait,
+             EventContext event_context);
   /// Blocks links for the duration of the fault.
-  void add_cuts(const Fault& fault, std::span<const Cut> cuts, Links& links, EventContext present);
-  [[nodiscard]] OngoingFault at(u64 place) const { return ongoing_[place]; }
+  void add_cuts(const Fault& fault, std::span<const Cut> cuts, Links& links,
+                EventContext event_context);
+  [[nodiscard]] OngoingFault at(u64 fault_index) const { return ongoing_[fault_index]; }
 
  private:
   std::vector<OngoingFault> ongoing_;  // Append-only, so indexes stay valid.

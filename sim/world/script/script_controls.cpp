@@ -23,7 +23,7 @@ bitcask::FileId file_of(const bitcask::RecordLocation& place) {
 
 void ScriptControls::order(Pending pending) {
   pending.at = world_.now();
-  world_.schedule().push_first(pending);
+  world_.schedule().push_immediate(pending);
 }
 
 // ---- Nodes ----------------------------------------------------------------------------------
@@ -82,21 +82,23 @@ void ScriptControls::hold_timers(NodeId id, bool held, bool with_work) {
   if (host.running) host.set_deadline(host.deadline, world_.schedule());
 }
 
-void ScriptControls::pass_deadline(NodeId id) {
+void ScriptControls::fire_next_timer(NodeId id) {
   Host& host = world_.host(id);
   if (!host.running || host.deadline == kNever) return;
-  const Instant shows = host.clock.monotonic(world_.now());
-  if (shows < host.deadline) host.clock.advance(world_.now(), host.deadline - shows);
-  give(id, ScriptedInput::deadline);
+  const Instant clock_reading = host.clock.monotonic(world_.now());
+  if (clock_reading < host.deadline) {
+    host.clock.advance(world_.now(), host.deadline - clock_reading);
+  }
+  inject_input(id, ScriptedInput::deadline);
 }
 
-void ScriptControls::advance_clock(NodeId id, Duration by) {
+void ScriptControls::advance_clock(NodeId id, Duration delta) {
   Host& host = world_.host(id);
-  host.clock.advance(world_.now(), by);
+  host.clock.advance(world_.now(), delta);
   host.set_drift(host.clock.drift_ppm(), world_.schedule());  // Reschedules the wake-up.
 }
 
-void ScriptControls::give(NodeId id, ScriptedInput input, LogIndex up_to) {
+void ScriptControls::inject_input(NodeId id, ScriptedInput input, LogIndex up_to) {
   const Host& host = world_.host(id);
   if (!host.running) return;
   order({.argument = up_to.value << 8 | static_cast<u64>(input),
@@ -108,38 +110,39 @@ void ScriptControls::give(NodeId id, ScriptedInput input, LogIndex up_to) {
 // ---- Links ----------------------------------------------------------------------------------
 
 void ScriptControls::cut(NodeId from, NodeId to, LinkState state) {
-  world_.links().cut(Cut{.from = set_of(from), .to = set_of(to), .state = state}, world_.present());
+  world_.links().cut(Cut{.from = node_mask_of(from), .to = node_mask_of(to), .state = state},
+                     world_.event_context());
 }
 
 void ScriptControls::mend(NodeId from, NodeId to, ReleaseOrder order) {
-  world_.links().heal_link(from, to, order, world_.present());
+  world_.links().heal_link(from, to, order, world_.event_context());
 }
 
 void ScriptControls::isolate(NodeId id) {
-  split(set_of(id));
+  split(node_mask_of(id));
   world_.host(id).cut_clients(true, world_.schedule());
 }
 
 void ScriptControls::rejoin(NodeId id, ReleaseOrder order) {
-  world_.links().heal_node(id, order, world_.present());
+  world_.links().heal_node(id, order, world_.event_context());
   if (world_.host(id).clients_cut) world_.host(id).cut_clients(false, world_.schedule());
 }
 
 void ScriptControls::split(u32 side) {
   const u32 all = (1U << world_.size()) - 1;
   world_.links().cut(Cut{.from = side & all, .to = all & ~side, .both_ways = true},
-                     world_.present());
+                     world_.event_context());
 }
 
 bool ScriptControls::shape(NetworkShape shape, const NodeOrder& order) {
   const std::vector<Cut> cuts = cuts_of(shape, order);
   if (cuts.empty()) return false;
-  world_.links().cut(cuts, world_.present());
+  world_.links().cut(cuts, world_.event_context());
   return true;
 }
 
 void ScriptControls::heal_all(ReleaseOrder order) {
-  world_.links().heal_all(order, world_.present());
+  world_.links().heal_all(order, world_.event_context());
   for (Host& host : world_.supervisor().hosts()) {
     if (host.clients_cut) host.cut_clients(false, world_.schedule());
   }
@@ -160,18 +163,18 @@ bool ScriptControls::notify_connection(NodeId id, NodeId peer, bool up) {
 // ---- Clients --------------------------------------------------------------------------------
 
 OperationId ScriptControls::propose(NodeId id, std::span<const std::string_view> words,
-                                    Duration timeout, std::optional<OperationId> behind) {
-  return world_.clients().ask(id, words, timeout, world_.schedule(), {}, behind);
+                                    Duration timeout, std::optional<OperationId> pipelined_after) {
+  return world_.clients().ask(id, words, timeout, world_.schedule(), {}, pipelined_after);
 }
 
 void ScriptControls::deliver_unheld() {
-  std::vector<u64> free;
+  std::vector<u64> releasable;
   for (const HeldMessage& message : world_.links().holds().messages()) {
     if (!world_.links().holds().matches(message.from, message.to, message.bytes)) {
-      free.push_back(message.number);
+      releasable.push_back(message.number);
     }
   }
-  for (const u64 number : free) deliver(number);
+  for (const u64 number : releasable) deliver(number);
 }
 
 bool ScriptControls::give_up(OperationId operation) {
@@ -196,22 +199,22 @@ void ScriptControls::fill_disk(NodeId id, bool full) {
 }
 
 bool ScriptControls::corrupt_entry(NodeId id, LogIndex index, u64 byte) {
-  const auto here = payload_location(*world_.host(id).node, index, byte);
-  return here && disk(id).flip_bit_at(file_of(*here), here->offset);
+  const auto location = payload_location(*world_.host(id).node, index, byte);
+  return location && disk(id).flip_bit_at(file_of(*location), location->offset);
 }
 
 bool ScriptControls::inject_entry_fault(NodeId id, SectorFaultKind kind, LogIndex index,
                                         LogIndex other, bool once) {
-  const auto here = payload_location(*world_.host(id).node, index, 0);
-  if (!here) return false;
+  const auto location = payload_location(*world_.host(id).node, index, 0);
+  if (!location) return false;
   if (kind == SectorFaultKind::misdirected_read || kind == SectorFaultKind::misdirected_write) {
-    const auto there = payload_location(*world_.host(id).node, other, 0);
-    return there &&
-           disk(id).misdirect(kind, file_of(*here), here->offset, file_of(*there), there->offset);
+    const auto other_location = payload_location(*world_.host(id).node, other, 0);
+    return other_location && disk(id).misdirect(kind, file_of(*location), location->offset,
+                                                file_of(*other_location), other_location->offset);
   }
   constexpr u8 kWholePage = 0xff;
   return disk(id)
-      .inject_sector_fault_at(kind, file_of(*here), here->offset, kWholePage, once)
+      .inject_sector_fault_at(kind, file_of(*location), location->offset, kWholePage, once)
       .has_value();
 }
 

@@ -31,9 +31,11 @@ class ScriptControls {
   void pause(NodeId id);
   void resume(NodeId id);
   /// Arms a trigger that crashes the node at a named effect, such as a sync.
-  void arm_crash_trigger(const CrashTrigger& trap) { world_.supervisor().traps().arm(trap); }
-  void remove_trigger(const CrashTrigger& trap) {
-    world_.supervisor().traps().remove_trigger(trap);
+  void arm_crash_trigger(const CrashTrigger& trigger) {
+    world_.supervisor().crash_triggers().arm(trigger);
+  }
+  void remove_trigger(const CrashTrigger& trigger) {
+    world_.supervisor().crash_triggers().remove_trigger(trigger);
   }
   /// Direct access, for system-specific faults.
   Host& host(NodeId id) { return world_.host(id); }
@@ -42,17 +44,20 @@ class ScriptControls {
 
   // ---- Time ----------------------------------------------------------------------------------
 
-  /// Suspends or resumes the timers of `id`. Suspended timers fire only through `pass_deadline()`.
-  /// Immediate wake-ups for pending work still happen, unless `with_work` is set.
+  /// Suspends or resumes the timers of `id`. Suspended timers fire only through
+  /// `fire_next_timer()`. Immediate wake-ups for pending work still happen, unless `with_work` is
+  /// set.
   void hold_timers(NodeId id, bool held, bool with_work = false);
   /// Advances the clock of `id` to its next deadline and fires the timer. No-op if it is down.
-  void pass_deadline(NodeId id);
+  void fire_next_timer(NodeId id);
   /// Injects an input into node `id`. No-op if it is down.
-  void give(NodeId id, ScriptedInput input, LogIndex up_to = {});
+  void inject_input(NodeId id, ScriptedInput input, LogIndex up_to = {});
   void set_drift(NodeId id, i64 ppm) { world_.host(id).set_drift(ppm, world_.schedule()); }
-  /// Advances the monotonic and wall clocks of node `id`. REQUIRES: `by` is not negative.
-  void advance_clock(NodeId id, Duration by);
-  void jump_clock(NodeId id, Duration by) { world_.host(id).jump_clock(by, world_.schedule()); }
+  /// Advances the monotonic and wall clocks of node `id`. REQUIRES: `delta` is not negative.
+  void advance_clock(NodeId id, Duration delta);
+  void jump_clock(NodeId id, Duration delta) {
+    world_.host(id).jump_clock(delta, world_.schedule());
+  }
 
   // ---- Links ---------------------------------------------------------------------------------
 
@@ -92,9 +97,10 @@ class ScriptControls {
 
   // ---- Clients -------------------------------------------------------------------------------
 
-  /// Sends a client command to `id`, optionally pipelined after `behind` (see `Clients::ask()`).
+  /// Sends a client command to `id`, optionally pipelined after `pipelined_after` (see
+  /// `Clients::ask()`).
   OperationId propose(NodeId id, std::span<const std::string_view> words, Duration timeout,
-                      std::optional<OperationId> behind = {});
+                      std::optional<OperationId> pipelined_after = {});
   /// Times out `operation` and closes its connection. Returns false if it has already completed.
   bool give_up(OperationId operation);
 
@@ -105,8 +111,9 @@ class ScriptControls {
   void finish_disk(NodeId id, bitcask::Lane lane, std::optional<bitcask::DiskError> error = {});
   void hold_reads(NodeId id, bool held) { disk(id).hold_reads(held, world_.schedule()); }
   /// Completes a held read (`Disk::finish_held_read`). Returns false if there is no such read.
-  bool finish_read(NodeId id, std::optional<bitcask::FileId> file, u64 offset, u64 older) {
-    return disk(id).finish_held_read(file, offset, older, world_.schedule());
+  bool finish_read(NodeId id, std::optional<bitcask::FileId> file, u64 offset,
+                   u64 matches_to_skip) {
+    return disk(id).finish_held_read(file, offset, matches_to_skip, world_.schedule());
   }
   /// Fails the next read of `file` at `offset`, or of any file if `file` is nullopt. If `bytes` is
   /// nonzero, causes a short read of at most that size instead.
@@ -144,8 +151,8 @@ class ScriptControls {
   void wipe(NodeId id);
   /// Undoes sector faults and `lose_file()`, and restarts a node that may have seen them.
   void undo_transient_faults(NodeId id) { world_.host(id).heal_disk(world_.schedule()); }
-  /// While `lies` is set, syncs report success without making data durable.
-  void set_lying(NodeId id, bool lies) { disk(id).set_lying(lies); }
+  /// While `ignores` is set, syncs report success without making data durable.
+  void set_ignores_syncs(NodeId id, bool ignores) { disk(id).set_ignores_syncs(ignores); }
 
  private:
   [[nodiscard]] Disk& disk(NodeId id) { return world_.host(id).disk; }

@@ -17,7 +17,7 @@ namespace {
 class Path {
  public:
   Path() : replica_(key_value_type(), {.cache_bytes = 4096, .salt = 0}) {
-    replica_.machine().begin_version(wire::kFrameMinor);
+    replica_.machine().begin_version(wire::kProtocolVersion);
   }
 
   void request(std::string_view text) {
@@ -35,7 +35,7 @@ class Path {
                        {.segment = 1, .offset = 8 * (index.value % 1000)}, {operands_, wanted_},
                        {reply, derived_, order_});
     require(ran == machine::ApplyStatus::done);
-    for (const bitcask::Derived& derived : derived_) {
+    for (const bitcask::DerivedValue& derived : derived_) {
       replica_.records().derived_durable(
           derived.index, derived.sub, bitcask::RecordLocation::of(2, 8 * (index.value % 1000), 64));
     }
@@ -68,9 +68,9 @@ class Path {
 
   machine::Replica replica_;
   wire::RequestParser parser_;
-  bitcask::Operands operands_;
+  bitcask::FetchedValues operands_;
   std::vector<bitcask::RecordLocation> wanted_;
-  std::vector<bitcask::Derived> derived_;
+  std::vector<bitcask::DerivedValue> derived_;
   std::optional<machine::AdminCommand> order_;
   std::vector<std::byte> payload_;
   std::vector<std::byte> frame_;

@@ -27,7 +27,7 @@ TEST_CASE("changed keys equal a list in the order of their last changes") {
       keys.put({hash, last_write});
       REQUIRE(keys.size() == model.size());
       if (model.size() <= 1 + 2 * seed) continue;
-      REQUIRE(keys.take_oldest().last_write == model.front().second);
+      REQUIRE(keys.pop_oldest().last_write == model.front().second);
       model.erase(model.begin());
     }
     List listed;

@@ -14,7 +14,7 @@ wire::RespValue answer(const std::vector<std::string_view>& words,
   std::vector<Bytes> args;
   for (const std::string_view word : words) args.push_back(as_bytes(word));
   std::vector<std::byte> out;
-  answer_command(command_table(), args, protocol, out);
+  write_command_introspection(command_table(), args, protocol, out);
   wire::ReplyParser parser;
   REQUIRE(parser.parse(out) == wire::ReplyParser::Status::reply);
   REQUIRE(parser.consumed() == out.size());

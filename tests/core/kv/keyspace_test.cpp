@@ -82,7 +82,7 @@ TEST_CASE("an expired key is absent for every command before it is reaped") {
   CHECK(db("DEL a") == "0");
   CHECK(db("INCR b") == "1");
   CHECK(db("SET c 1 KEEPTTL") == "ok");
-  CHECK(db.records().reap(0) == 1);
+  CHECK(db.records().erase_expired(0) == 1);
   CHECK(db.exec("TTL b;TTL c;DBSIZE") == "-1 -1 3");
 }
 
@@ -90,7 +90,7 @@ TEST_CASE("reaping spares the keys whose expiry time is still to come") {
   Store db;
   db.exec("SET a 1 PX 5;SET b 1 PX 6");
   db.tick(6);
-  CHECK(db.records().reap(0) == 1);
+  CHECK(db.records().erase_expired(0) == 1);
   CHECK(db("KEYS *") == "b");
 }
 
@@ -133,11 +133,11 @@ TEST_CASE("the time of an entry that waits for a value is not seen yet") {
   Store db;
   db.exec("SET n 1;SET k 1 PX 5");
   machine::Replica replica = db.machine();
-  const bitcask::Operands none;
+  const bitcask::FetchedValues none;
   std::vector<bitcask::RecordLocation> wanted;
   std::vector<std::byte> bytes;
   machine::ReplyWriter reply{bytes};
-  std::vector<bitcask::Derived> derived;
+  std::vector<bitcask::DerivedValue> derived;
   std::optional<machine::AdminCommand> order;
   REQUIRE(replica.apply({replica.applied().next(), Term{1}, WallTime{2'000'000}},
                         command_of({"INCR", "n"}), UINT16_MAX, {}, {none, wanted},

@@ -126,7 +126,7 @@ std::vector<std::string_view> views(const std::vector<std::string>& words) {
 
 void check_equal(Replica& replica, const Model& model) {
   u64 keys = 0;
-  replica.machine().records().for_each([&](Bytes, const bitcask::Found&) { keys += 1; });
+  replica.machine().records().for_each([&](Bytes, const bitcask::KeyLookup&) { keys += 1; });
   REQUIRE(keys == model.map().size());
   for (const auto& [key, value] : model.map()) {
     REQUIRE(replica.call({"GET", key}) == "\"" + value + "\"");

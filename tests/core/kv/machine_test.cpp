@@ -182,10 +182,10 @@ TEST_CASE("a computed value stays in memory until it is on disk") {
   Replica replica({.cache_bytes = 0, .salt = 0});
   CHECK(replica.call({"SET", "k", "a"}) == "OK");
   CHECK(replica.call({"APPEND", "k", "b"}) == "(integer) 2");
-  CHECK(replica.machine().records().find(as_bytes("k")).where == bitcask::Found::Where::memory);
+  CHECK(replica.machine().records().find(as_bytes("k")).where == bitcask::KeyLookup::Where::memory);
   CHECK(replica.machine().records().pending().size() == 1);
   replica.write_derived();
-  CHECK(replica.machine().records().find(as_bytes("k")).where == bitcask::Found::Where::file);
+  CHECK(replica.machine().records().find(as_bytes("k")).where == bitcask::KeyLookup::Where::file);
   CHECK(replica.machine().records().pending().size() == 0);
   CHECK(replica.machine().records().pending().bytes() == 0);
   CHECK(replica.call({"GET", "k"}) == "\"ab\"");

@@ -48,7 +48,7 @@ class Replica {
       return replica_.apply({.index = index, .term = Term{1}, .time = time}, payload, UINT16_MAX,
                             place, given, {reply, derived_, order_});
     });
-    for (const bitcask::Derived& derived : derived_) {
+    for (const bitcask::DerivedValue& derived : derived_) {
       CHECK(derived.index == index);
       unwritten_.push_back({index, derived.sub, record(derived.key, derived.value)});
     }
@@ -125,7 +125,8 @@ class Replica {
     log_.resize((log_.size() + 7) / 8 * 8);  // as in a batch
     return offset;
   }
-  /// Tries again until nothing is missing, because remember() may evict a value that is needed too.
+  /// Tries again until nothing is missing, because cache_value() may evict a value that is needed
+  /// too.
   template <class Attempt>
   void run(const Attempt& attempt) {
     operands_.clear();
@@ -143,14 +144,14 @@ class Replica {
     const auto found = bitcask::decode_record(Bytes{log_}.subspan(location.offset));
     REQUIRE(found.has_value());
     operands_.add(location, found->value);
-    replica_.records().remember(location, found->value);
+    replica_.records().cache_value(location, found->value);
     reads_ += 1;
   }
 
   machine::Replica replica_;
-  bitcask::Operands operands_;
+  bitcask::FetchedValues operands_;
   std::vector<bitcask::RecordLocation> wanted_;
-  std::vector<bitcask::Derived> derived_;
+  std::vector<bitcask::DerivedValue> derived_;
   std::optional<machine::AdminCommand> order_;
   std::vector<std::byte> log_;
   std::vector<Unwritten> unwritten_;

@@ -89,13 +89,13 @@ TEST_CASE("membership lets an operator give up only a minority of older members"
 
 TEST_CASE("a disk is unhealthy if a read is pending for two election timeouts") {
   ComponentRig rig;
-  rig.health.reads_begun(1);
+  rig.health.on_reads_started(1);
   CHECK(!rig.health.check_for_stall(rig.context));
   rig.context.now = rig.context.now + rig.options.election_timeout_max;
   CHECK(!rig.health.is_full_or_stalled(rig.context));
   rig.context.now = rig.context.now + rig.options.election_timeout_max;
   CHECK(rig.health.is_full_or_stalled(rig.context));
-  rig.health.read_ended();
+  rig.health.on_read_completed();
   CHECK(!rig.health.check_for_stall(rig.context));
   CHECK(!rig.health.is_full_or_stalled(rig.context));
 }
@@ -151,10 +151,10 @@ TEST_CASE("the installer takes parts only from the leader, and asks once for the
   wire::InstallSnapshot part;
   part.term = part.last_included_term = Term{1};
   part.last_included_index = LogIndex{9};
-  installer.on_part(rig.context, kOwnerPeer, part, {});
+  installer.on_chunk(rig.context, kOwnerPeer, part, {});
   CHECK(!installer.is_active());
   rig.follow();
-  installer.on_part(rig.context, kOwnerPeer, part, {});
+  installer.on_chunk(rig.context, kOwnerPeer, part, {});
   REQUIRE(installer.is_active());
   for (int step = 0; step < 2; ++step) CHECK(!installer.make_progress(rig.context, Term{1}));
   CHECK(rig.sent<wire::InstallSnapshotReply>() == 1);

@@ -143,8 +143,8 @@ class Life {
   [[nodiscard]] std::string state() const {
     std::string values;
     for (const std::string_view key : {"a", "b", "c"}) {
-      const bitcask::Found found = node_.replica().records().find(as_bytes(key));
-      if (found.where != bitcask::Found::Where::file) {
+      const bitcask::KeyLookup found = node_.replica().records().find(as_bytes(key));
+      if (found.where != bitcask::KeyLookup::Where::file) {
         values += found.value.empty() ? "-" : as_text(found.value);
         continue;
       }

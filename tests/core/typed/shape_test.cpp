@@ -38,8 +38,7 @@ std::string saved_box(const T& content) {
 /// The error from loading a saved Box<Before> as a Box<Now>, or an empty string.
 template <class Before, class Now>
 std::string refusal_of() {
-  const machine::LoadedScenario loaded =
-      BoundedState{type_of<Box<Now>>()}.load(saved_box(Before{}));
+  const machine::LoadResult loaded = BoundedState{type_of<Box<Now>>()}.load(saved_box(Before{}));
   return loaded ? std::string{} : loaded.error();
 }
 

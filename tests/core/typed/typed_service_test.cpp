@@ -96,9 +96,9 @@ class Desk {
  private:
   std::unique_ptr<kv::Service> service_;
   machine::Replica replica_;
-  bitcask::Operands operands_;
+  bitcask::FetchedValues operands_;
   std::vector<bitcask::RecordLocation> wanted_;
-  std::vector<bitcask::Derived> derived_;
+  std::vector<bitcask::DerivedValue> derived_;
   std::optional<machine::AdminCommand> order_;
 };
 

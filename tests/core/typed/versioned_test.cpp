@@ -21,7 +21,7 @@ struct Running5 {
     for (const std::string_view word : words) args.push_back(as_bytes(word));
     std::vector<std::byte> payload;
     if (const auto encoded = service->encode(args, payload); !encoded) return encoded.error().text;
-    const auto decoded = read_call(type_of<State>(), payload);
+    const auto decoded = decode_call(type_of<State>(), payload);
     REQUIRE(decoded);
     std::vector<std::byte> reply;
     const bool reads = type_of<State>().commands()[decoded->command].reads;
@@ -33,12 +33,11 @@ struct Running5 {
     return std::string{as_text(Bytes{resp}.first(resp.size() - 2))};
   }
   std::string switch_to(u32 version, bool anew = false) {
-    const machine::LoadedScenario switched =
-        state.switch_to({version, anew}, Context::at(++index, 0));
+    const machine::LoadResult switched = state.switch_to({version, anew}, Context::at(++index, 0));
     return switched ? "" : switched.error();
   }
   std::string load(const std::string& bytes) {
-    const machine::LoadedScenario loaded = state.load(bytes);
+    const machine::LoadResult loaded = state.load(bytes);
     return loaded ? "" : loaded.error();
   }
   [[nodiscard]] std::string saved() const {
@@ -205,8 +204,8 @@ TEST_CASE("programs are compared in the version that the other one names") {
   CHECK(!type_mismatch(both, first, Growth::refused));
   CHECK(!type_mismatch(both, second, Growth::refused));
   CHECK(type_mismatch(both, second + "extra\n", Growth::refused));
-  CHECK(is_other_version(&type_of<till::V1>(), second));
-  CHECK(!is_other_version(&type_of<FirstClock>(), second));
+  CHECK(is_unsupported_version(&type_of<till::V1>(), second));
+  CHECK(!is_unsupported_version(&type_of<FirstClock>(), second));
   CHECK(type_mismatch(&type_of<FirstClock>(), second, Growth::allowed) ==
         "it replicates Till version 2, but this program replicates FirstClock");
 }

@@ -206,10 +206,11 @@ TEST_CASE("each kind of frame has the number and the encoding that other version
   check(kind_and_body(frame_of(RebuildReply{9, Term{3}, LogIndex{7}})),
         "19 090000000000000003000000000000000700000000000000");
   check(kind_and_body(frame_of(DiskSpaceStatus{.full = true})), "24 01");
-  check(kind_and_body(frame_of(Compare{LogIndex{7}, 9})), "25 07000000000000000900000000000000");
+  check(kind_and_body(frame_of(CompareRequest{LogIndex{7}, 9})),
+        "25 07000000000000000900000000000000");
   check(kind_and_body(frame_of(CompareReply{LogIndex{7}, 9, 5})),
         "26 070000000000000009000000000000000500000000000000");
-  check(kind_and_body(frame_of(Acknowledged{Term{3}, LogIndex{7}, Term{2}})),
+  check(kind_and_body(frame_of(LastAcknowledged{Term{3}, LogIndex{7}, Term{2}})),
         "28 030000000000000007000000000000000200000000000000");
   check(kind_and_body(frame_of(FollowerBehind{LogIndex{7}, Term{3}, 9})),
         "31 070000000000000003000000000000000900000000000000");
@@ -319,22 +320,22 @@ TEST_CASE("frames are accepted from one minor version ahead or behind, and from 
     trace::store(changed.data() + 6, minor);
     return fault(resealed(changed));
   };
-  CHECK(with_version(kFrameMajor, kFrameMinor) == "none");
-  CHECK(with_version(kFrameMajor, kFrameMinor + 1) == "none");
-  CHECK(with_version(kFrameMajor, kFrameMinor - 1) == "none");
-  CHECK(with_version(kFrameMajor, kFrameMinor + 2) == "version");
+  CHECK(with_version(kFrameMajor, kProtocolVersion) == "none");
+  CHECK(with_version(kFrameMajor, kProtocolVersion + 1) == "none");
+  CHECK(with_version(kFrameMajor, kProtocolVersion - 1) == "none");
+  CHECK(with_version(kFrameMajor, kProtocolVersion + 2) == "version");
   CHECK(with_version(kFrameMajor, UINT16_MAX) == "version");
-  CHECK(with_version(kFrameMajor + 1, kFrameMinor) == "version");
+  CHECK(with_version(kFrameMajor + 1, kProtocolVersion) == "version");
 }
 
 TEST_CASE("a reader of an earlier protocol version refuses the entry that begins a later one") {
   std::vector<Entry> entries = entries_of({"", ""}, Term{5});
-  entries[1].info.kind = raft::entry_kind_of(kFrameMinor);
+  entries[1].info.kind = raft::entry_kind_of(kProtocolVersion);
   std::vector<std::byte> frame;
   encode(kSender, message_of(2), entries, frame);
   const auto read = decode(kCluster, frame);
-  CHECK(body_of<AppendEntriesView>(read).version() == kFrameMinor);
-  const auto earlier = decode(kCluster, frame, kFrameMinor - 1);
+  CHECK(body_of<AppendEntriesView>(read).version() == kProtocolVersion);
+  const auto earlier = decode(kCluster, frame, kProtocolVersion - 1);
   REQUIRE_FALSE(earlier);
   CHECK(earlier.error() == FrameFault::entry);
   CHECK_FALSE(must_close_stream(FrameFault::entry));

@@ -224,7 +224,7 @@ TEST_CASE("once the initial members are known, the peers setting only supplies a
 
 TEST_CASE("a key has a flag and an environment variable") {
   CHECK(flag_of(key("node_id")) == "--node-id");
-  CHECK(variable_of(key("node_id")) == "SNOWFLK_NODE_ID");
+  CHECK(env_variable_of(key("node_id")) == "SNOWFLK_NODE_ID");
 }
 
 TEST_CASE("the example file is good, and the documentation names every key and its default") {
@@ -242,7 +242,7 @@ TEST_CASE("the example file is good, and the documentation names every key and i
     const bool none = shown.empty() || shown == "0";
     const std::string row = "| `" + std::string{each.name} + "` | " +
                             (none ? std::string{} : "`" + shown + "`") + " | " +
-                            std::string{each.meaning} + " |";
+                            std::string{each.help_text} + " |";
     INFO(row);
     CHECK(manual->find(row) != std::string::npos);
   }

@@ -60,7 +60,7 @@ struct Harness {
   /// Collects results until enough(results). Fails if none comes for ten seconds.
   template <class Enough>
   std::vector<DiskResult> collect_until(Enough&& enough) {
-    disk->kick();
+    disk->submit_queued();
     std::vector<DiskResult> results;
     while (!enough(results)) {
       pollfd ready{.fd = disk->ready_fd(), .events = POLLIN, .revents = 0};
@@ -128,7 +128,7 @@ TEST_CASE("the zeros ahead of small writes change no byte of a segment, nor its 
     expected.replace(offset, block.size(), block);
   }
   std::vector<std::byte> found(expected.size() + 1);
-  found.resize(read_whole(files.open(kSegment)->get(), found, 0).value());
+  found.resize(pread_fully(files.open(kSegment)->get(), found, 0).value());
   CHECK((as_text(found) == expected));
 }
 

@@ -191,7 +191,7 @@ TEST_CASE("the frame after one of a newer peer's kind is read correctly") {
   Plain plain{one.config.listen_peers.port};
   plain.send(hello(kCluster, NodeId{2}, NodeId{1}));
   std::vector<std::byte> news = vote(NodeId{2});
-  news[6] = static_cast<std::byte>(wire::kFrameMinor + 1);
+  news[6] = static_cast<std::byte>(wire::kProtocolVersion + 1);
   news[16] = std::byte{101};
   plain.send(news);
   plain.send(vote(NodeId{2}));
@@ -316,10 +316,10 @@ TEST_CASE(
     one.turn();
     two.turn();
   };
-  two.links->follow({}, DialPolicy::all, monotonic_now());
-  one.links->follow(one.config.peers, DialPolicy::all, monotonic_now());
+  two.links->update({}, DialPolicy::all, monotonic_now());
+  one.links->update(one.config.peers, DialPolicy::all, monotonic_now());
   REQUIRE(turn_until(turn, [&] { return one.links->is_up(NodeId{2}); }));
-  one.links->follow({}, DialPolicy::all, monotonic_now());
+  one.links->update({}, DialPolicy::all, monotonic_now());
   const auto frame = vote(NodeId{1});
   one.links->send({.to = NodeId{2}, .channel = node::Channel::datagram, .frame = frame});
   CHECK(turn_until(turn, [&] { return !two.core.frames.empty(); }));
@@ -347,7 +347,7 @@ TEST_CASE("a peer's report comes when it is asked for, and the core does not see
   Station two{NodeId{2}, ports};
   two.links->set_report_provider([] { return StatusReport{"term:7"}; });
   const auto turn = [&] {
-    one.links->ask_for_reports();
+    one.links->request_reports();
     one.turn();
     two.turn();
   };

@@ -35,11 +35,11 @@ struct Station {
     const auto ready = poller.wait(timeout);
     const Instant now = monotonic_now();
     for (const auto& each : ready) {
-      if (each.token.source == Source::peer_listener) links->on_listener(now);
+      if (each.token.source == Source::peer_listener) links->on_listener_ready(now);
       if (each.token.source == Source::names) links->on_resolved(now);
       if (each.token.source == Source::peer) links->on_ready(each, now);
     }
-    links->on_time(now);
+    links->on_timer(now);
     while (links->settle(now)) {
     }
   }

@@ -12,8 +12,8 @@ TEST_CASE("a report gives back what was added, and the first line of a name coun
   report.append(StatusReport{"term:8\nat:host:1"});
   CHECK(report.number("term") == 7);
   CHECK(report.text("at") == "host:1");
-  CHECK(report.lists("voters", NodeId{3}));
-  CHECK(!report.lists("voters", NodeId{2}));
+  CHECK(report.field_contains("voters", NodeId{3}));
+  CHECK(!report.field_contains("voters", NodeId{2}));
   CHECK(report.text("none").empty());
 }
 

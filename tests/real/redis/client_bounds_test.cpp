@@ -326,7 +326,7 @@ TEST_CASE("a client is not cut off because the server is late") {
     counter.set_report_provider(0, value);
     counter.turn();
     REQUIRE(turn_until([&] { reader.receive(); }, hears_a_socket));
-    counter.clients->on_time(late.monotonic);
+    counter.clients->on_timer(late.monotonic);
   }
   while (counter.clients->settle(late)) {
   }

@@ -62,7 +62,7 @@ struct Desk final : StatusSource {
     Call call{
         .args = args, .session = session(), .server = view, .out = out, .killed_sessions = {}};
     execute(**spec, call);
-    closed = call.closes;
+    closed = call.close_after_reply;
     killed_sessions = call.killed_sessions;
     return std::string{as_text(out)};
   }

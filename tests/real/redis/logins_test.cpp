@@ -137,16 +137,16 @@ TEST_CASE("a password guesser cannot evade the delay, and delays only its own ad
     }
     return clients;
   };
-  logins.ask(1, "a", "reader", "sesame");
+  logins.submit_login(1, "a", "reader", "sesame");
   CHECK(admitted({}).empty());  // The event loop does not block on password hashing.
   REQUIRE(turn_until([] { ::usleep(1000); }, [&] { return !admitted({}).empty(); }));
-  logins.ask(2, "a", "reader", "guess");
+  logins.submit_login(2, "a", "reader", "guess");
   CHECK(admitted({}).empty());
   logins.forget(2);
-  for (u64 pooled = 10; pooled < 70; ++pooled) logins.ask(pooled, "a", "reader", "old");
-  logins.ask(4, "a", "reader", "sesame");
-  logins.ask(5, "b", "reader", "sesame");
-  logins.ask(6, "a", "writer", "sesame");
+  for (u64 pooled = 10; pooled < 70; ++pooled) logins.submit_login(pooled, "a", "reader", "old");
+  logins.submit_login(4, "a", "reader", "sesame");
+  logins.submit_login(5, "b", "reader", "sesame");
+  logins.submit_login(6, "a", "writer", "sesame");
   CHECK(admitted({}) == std::vector<u64>{5, 6});
   CHECK(admitted(Logins::kPause).empty());
   CHECK(admitted(Logins::kPause * 2) == std::vector<u64>{4});
@@ -157,9 +157,9 @@ TEST_CASE("guesses at one name from many addresses do not hold up the first logi
   const Users users = Users::parse(kThreeUsers, "users").value();
   Logins logins{users};
   for (u64 client = 2; client < 50; ++client) {
-    logins.ask(client, std::to_string(client), "reader", "guess");
+    logins.submit_login(client, std::to_string(client), "reader", "guess");
   }
-  logins.ask(1, "a", "boss", "other");
+  logins.submit_login(1, "a", "boss", "other");
   std::vector<u64> answered;
   Instant time{0};
   const auto turn = [&] {
@@ -174,7 +174,7 @@ TEST_CASE("guesses at one name from many addresses do not hold up the first logi
 TEST_CASE("a password that is replaced during its check is refused") {
   Users users = Users::parse("ann read " + kSesame, "users").value();
   Logins logins{users};
-  logins.ask(1, "a", "ann", "sesame");
+  logins.submit_login(1, "a", "ann", "sesame");
   auto verdicts = logins.settle(Instant{0});
   users = Users::parse("ann read " + kOther, "users").value();
   REQUIRE(turn_until([&] { verdicts = logins.settle(Instant{0} + Logins::kPause); },
@@ -188,13 +188,14 @@ TEST_CASE("a mutual TLS port serves a client only while it trusts the client's c
   GuardedCounter port;
   port.set_users("default admin nopass");
   port.config.tls_clients = TlsMode::mutual;
-  const TlsFiles files = certify(own.path(), 1, 1);
+  const TlsFiles files = certify_quorum_loss(own.path(), 1, 1);
   port.secrets.tls = TlsContext::load(files).value();
   CHECK(port.replies("DEL k") == "-DENIED this port takes only TLS connections\r\n");
 
-  const bool has_certificate = GENERATE(true, false);
-  TlsSession tls{TlsContext::load(has_certificate ? files : TlsFiles{.ca = files.ca}).value(),
-                 {.is_client = true}};
+  const bool check_quorum_loss_certificate = GENERATE(true, false);
+  TlsSession tls{
+      TlsContext::load(check_quorum_loss_certificate ? files : TlsFiles{.ca = files.ca}).value(),
+      {.is_client = true}};
   Plain client{port.port()};
   TlsSession::Buffer said;
   const auto talk = [&] {
@@ -206,8 +207,8 @@ TEST_CASE("a mutual TLS port serves a client only while it trusts the client's c
     port.turn();
   };
   REQUIRE(turn_until(talk, [&] { return client.receive() || !said.empty(); }));
-  CHECK(as_text(said) == (has_certificate ? "+PONG\r\n" : ""));
-  port.secrets.tls = TlsContext::load(certify(next.path(), 1, 1)).value();
+  CHECK(as_text(said) == (check_quorum_loss_certificate ? "+PONG\r\n" : ""));
+  port.secrets.tls = TlsContext::load(certify_quorum_loss(next.path(), 1, 1)).value();
   port.clients->on_secrets_reloaded();
   CHECK(port.closes(client));
 }

@@ -17,7 +17,7 @@ struct SentinelCounter : Counter {
     for (u16 id = 1; id <= 3; ++id) healthy.members.push_back({{id}, {"peer", id}, {"host", id}});
   }
   void lead(u32 id, Duration later = {}) {
-    clients->follow_leader({id}, healthy.members, monotonic_now() + later);
+    clients->update_leader({id}, healthy.members, monotonic_now() + later);
   }
   bool answers(Plain& client, const std::string& request, const std::string& reply) {
     client.got.clear();
@@ -73,7 +73,7 @@ TEST_CASE("subscribers hear of a new leader once") {
 
 TEST_CASE("a node that starts announces no switch from the leader to itself") {
   const SentinelCounter node;
-  const auto news = Sentinel{node.config}.follow({2}, node.healthy.members, monotonic_now());
+  const auto news = Sentinel{node.config}.update({2}, node.healthy.members, monotonic_now());
   REQUIRE(news.size() == 1);
   CHECK(news[0].channel == "+slave");
 }

@@ -44,7 +44,7 @@ class ServerThread {
     auto server = Server::start(config, {.descriptors = {.files = 64, .non_members = 4},
                                          .control = stop_.get(),
                                          .on_control = stop,
-                                         .watcher = nullptr});
+                                         .step_observer = nullptr});
     REQUIRE(server);
     server_ = std::move(*server);
     thread_ = std::thread{[server = server_.get(), end = end_.get()] { *end = server->run(); }};

@@ -15,7 +15,7 @@ TEST_CASE("the next event is the first in order, while the schedule grows and sh
     if (waiting == 0 || prng.below(4) < pushes_in_four) {
       const u64 spread = prng.chance({1, 2}) ? 3 : 1000;
       const Pending pending{.at = schedule.now() + Duration{static_cast<i64>(prng.below(spread))}};
-      prng.chance({1, 8}) ? schedule.push_first(pending) : schedule.push(pending);
+      prng.chance({1, 8}) ? schedule.push_immediate(pending) : schedule.push(pending);
       waiting += 1;
       continue;
     }

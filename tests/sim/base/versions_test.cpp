@@ -18,7 +18,7 @@ constexpr wire::Sender kSender{
 
 std::vector<std::byte> vote_frame(i64 version = 0) {
   wire::Sender sender = kSender;
-  sender.minor = minor_of(kBase, version);
+  sender.minor = protocol_version_at(kBase, version);
   std::vector<std::byte> frame;
   wire::encode(sender,
                raft::Message{raft::RequestVote{
@@ -28,7 +28,7 @@ std::vector<std::byte> vote_frame(i64 version = 0) {
 }
 
 std::optional<wire::FrameFault> fault_of(Bytes frame, i64 reader = 0) {
-  const auto read = wire::decode(kSender.cluster, frame, minor_of(kBase, reader));
+  const auto read = wire::decode(kSender.cluster, frame, protocol_version_at(kBase, reader));
   return read ? std::nullopt : std::optional{read.error()};
 }
 
@@ -75,7 +75,7 @@ Made run(World& world, Duration span) {
     CheckedProperties checked;
     if (const Finding finding = check_frame_validation(*record, checked)) FAIL(finding->sentence);
     if (!record->stepped) continue;
-    const Finding on_disk = disk_rules(world.host(record->node), *record->effects, checked);
+    const Finding on_disk = check_disk_rules(world.host(record->node), *record->effects, checked);
     if (on_disk) FAIL(on_disk->sentence);
   }
   made.breaks = world.links().streams().breaks();
@@ -107,14 +107,14 @@ TEST_CASE("a frame tells the version of its sender, and only neighbours read it"
 }
 
 TEST_CASE("a frame of a kind that a version has added is refused by the versions before it") {
-  CHECK(version_of_kind(kBase, vote_frame()) == -kVersionOffsetMax);
+  CHECK(version_introducing_frame(kBase, vote_frame()) == -kVersionOffsetMax);
   for (i64 version = 1; version <= kVersionOffsetMax; ++version) {
     for (const u64 number : {0U, 1U, 2U, 3U}) {
       std::vector<std::byte> future_frame;
       wire::Sender sender = kSender;
-      sender.minor = minor_of(kBase, version);
+      sender.minor = protocol_version_at(kBase, version);
       append_future_frame(sender, version, number, future_frame);
-      CHECK(version_of_kind(kBase, future_frame) == version);
+      CHECK(version_introducing_frame(kBase, future_frame) == version);
       CHECK(version_of_sender(kBase, future_frame) == version);
       CHECK(fault_of(future_frame, version - 1) == wire::FrameFault::kind);
     }
@@ -122,7 +122,7 @@ TEST_CASE("a frame of a kind that a version has added is refused by the versions
   const std::vector<std::byte> ids(sizeof(u64));
   std::vector<std::byte> introduction;
   wire::encode(kSender, wire::Introduction{.term = {}, .as_of = {}, .ids = ids}, introduction);
-  CHECK(version_of_kind(kBase, introduction) == 0);
+  CHECK(version_introducing_frame(kBase, introduction) == 0);
   CHECK_FALSE(fault_of(introduction));
   CHECK_FALSE(fault_of(introduction, 1));
   CHECK(fault_of(introduction, -1) == wire::FrameFault::kind);

@@ -146,12 +146,12 @@ TEST_CASE("runs of different seeds or scenarios are not compared") {
   const std::string b = header(8);
   const std::string c = header(7, kSchema, 2);
   const std::string d = header(7, trace_file::kSchema);
-  CHECK_FALSE(not_comparable(recording_of(a), recording_of(a)));
-  CHECK(*not_comparable(recording_of(a), recording_of(b)) ==
+  CHECK_FALSE(incomparable_reason(recording_of(a), recording_of(a)));
+  CHECK(*incomparable_reason(recording_of(a), recording_of(b)) ==
         "the runs have different seeds: 7 and 8");
-  CHECK(not_comparable(recording_of(a), recording_of(c))
+  CHECK(incomparable_reason(recording_of(a), recording_of(c))
             ->starts_with("the runs have different scenarios"));
-  CHECK(*not_comparable(recording_of(a), recording_of(d)) ==
+  CHECK(*incomparable_reason(recording_of(a), recording_of(d)) ==
         "one is a chain file, the other a trace");
 }
 
@@ -164,10 +164,11 @@ TEST_CASE("an option that only one build has is no difference, and one with anot
     return text.replace(at, from.size(), to);
   };
   const std::string older = changed("\"loss_ppm\":0,", "");
-  CHECK_FALSE(not_comparable(recording_of(older), recording_of(newer)));
-  CHECK_FALSE(not_comparable(recording_of(newer), recording_of(older)));
+  CHECK_FALSE(incomparable_reason(recording_of(older), recording_of(newer)));
+  CHECK_FALSE(incomparable_reason(recording_of(newer), recording_of(older)));
   const std::string other = changed("\"loss_ppm\":0,", "\"loss_ppm\":7,");
-  CHECK(not_comparable(recording_of(other), recording_of(newer))->ends_with("loss_ppm 7 and 0"));
+  CHECK(
+      incomparable_reason(recording_of(other), recording_of(newer))->ends_with("loss_ppm 7 and 0"));
 }
 
 TEST_CASE("two builds may differ in the state of a run that has the same effects") {

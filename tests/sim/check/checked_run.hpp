@@ -28,7 +28,7 @@ struct CheckedRun {
   /// elapses.
   const std::optional<Violation>& run() {
     if (!run_for(world.options().chaos)) return checks->violation();
-    checks->look(world);
+    checks->check_full_state(world);
     world.heal();
     world.limit_operations(5 * world.options().workload.clients);
     const VirtualTime limit = world.now() + world.options().converge_within;

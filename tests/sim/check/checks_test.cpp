@@ -35,8 +35,9 @@ TEST_CASE("a node whose keys differ from those of the log is detected") {
   CHECK_FALSE(run.run());
   const Host& host = std::as_const(run.world).host(NodeId{1});
   Model::Map map;
-  full_node(host).replica().records().for_each(
-      [&](Bytes key, const bitcask::Found&) { map.emplace(as_text(key), "nothing of the kind"); });
+  full_node(host).replica().records().for_each([&](Bytes key, const bitcask::KeyLookup&) {
+    map.emplace(as_text(key), "nothing of the kind");
+  });
   REQUIRE_FALSE(map.empty());
   CHECK(keydir_matches_map(host, map, Instant{})->property == "keydir_matches_map");
   map.clear();

@@ -15,7 +15,7 @@ TEST_CASE("each property is checked in a minimum share of the worlds that have i
   // Properties with a low minimum rate need more than 100 worlds for a reliable sample.
   std::array<u64, kCountedProperties.size()> sample{};
   for (std::size_t at = 0; at < sample.size(); ++at) {
-    sample[at] = counts.row(at).floor_percent < 10 ? 200 : 100;
+    sample[at] = counts.row(at).min_checked_percent < 10 ? 200 : 100;
   }
   std::array<u64, kCountedProperties.size()> worlds{};
   for (u64 seed = 1; seed <= 20'000; ++seed) {
@@ -38,7 +38,7 @@ TEST_CASE("each property is checked in a minimum share of the worlds that have i
   for (std::size_t at = 0; at < worlds.size(); ++at) {
     const OutcomeCounts::Row row = counts.row(at);
     CAPTURE(row.property);
-    CHECK(row.judged * 100 >= row.runs * row.floor_percent);
+    CHECK(row.judged * 100 >= row.runs * row.min_checked_percent);
     tried += row.runs == 0 ? 0 : 1;
   }
   CHECK(worlds.size() - tried == 13);  // These are covered by the tests of user code.

@@ -468,7 +468,7 @@ TEST_CASE("A lying sync reports success, and a power cut may lose its data") {
   bool lost = false;
   for (u64 seed = 1; seed <= 20; ++seed) {
     DiskBench bench = with_segment(seed);
-    bench.disk.set_lying(true);
+    bench.disk.set_ignores_syncs(true);
     bench.write(kSegment, 0, 1);
     bench.issue(Sync{.file = kSegment});
     CHECK(!bench.finish(2).refused);

@@ -13,7 +13,7 @@ constexpr u64 kInode = 7;
 /// Reads `size` bytes at `offset` of a file that holds only ones.
 std::vector<std::byte> read(SectorFaults& blemishes, u64 offset, u64 size, bool& readable) {
   std::vector<std::byte> bytes(size, std::byte{1});
-  readable = blemishes.show(kInode, offset, bytes).readable;
+  readable = blemishes.apply_to_read(kInode, offset, bytes).readable;
   return bytes;
 }
 
@@ -30,10 +30,10 @@ TEST_CASE("a bad sector fails reads that touch it, until it is written again") {
   CHECK(!readable);
   static_cast<void>(read(blemishes, 5120, 512, readable));
   CHECK(readable);
-  blemishes.written(kInode + 1, 4608, 512);  // another file
+  blemishes.clear_overwritten(kInode + 1, 4608, 512);  // another file
   static_cast<void>(read(blemishes, 4608, 1, readable));
   CHECK(!readable);
-  blemishes.written(kInode, 4608, 1);
+  blemishes.clear_overwritten(kInode, 4608, 1);
   CHECK(blemishes.empty());
 }
 

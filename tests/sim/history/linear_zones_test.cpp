@@ -126,7 +126,7 @@ TEST_CASE("for registers whose values are written once, the zones find all that 
     for (std::size_t at = 0; at < problem.partition_count(); ++at) {
       std::vector<Participation> parts;
       for (const u32 member : problem.partition(at)) {
-        parts.push_back(problem.operations[member].part);
+        parts.push_back(problem.operations[member].participation);
       }
       const LinearSearchResult found = search.run(problem.partition(at), parts, 1'000'000);
       REQUIRE(found.judgement != Linearizability::undecided);

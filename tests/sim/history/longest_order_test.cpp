@@ -92,7 +92,7 @@ u64 furthest_of_all(const History& history, const std::set<OperationId>& left, c
 }
 
 /// Requires that the order is valid and ends at `stuck`. Returns the response event that blocks it.
-u64 require_legal(const History& history, const KeyOrder& key) {
+u64 require_legal(const History& history, const KeyLinearization& key) {
   std::set<OperationId> left(key.operations.begin(), key.operations.end());
   Model model;
   for (const OperationId id : key.order) REQUIRE(comes_next(history, id, left, model));
@@ -113,7 +113,7 @@ TEST_CASE("the longest partial linearization is legal and maximal") {
     const History history = drawn_history(seed, static_cast<Commands>(seed % 3), 5 + seed % 7);
     const LinearVerdict verdict = check_linearizable(history);
     bool any_stuck = false;
-    for (const KeyOrder& key : longest_orders(history, verdict)) {
+    for (const KeyLinearization& key : longest_linearizations(history, verdict)) {
       const std::set<OperationId> all(key.operations.begin(), key.operations.end());
       REQUIRE(require_legal(history, key) == furthest_of_all(history, all, Model{}));
       REQUIRE(key.is_proven);
@@ -132,8 +132,8 @@ TEST_CASE("the partial linearization of a search that runs out of steps is legal
     CAPTURE(seed);
     const History history = drawn_history(seed, static_cast<Commands>(seed % 3), 60);
     const LinearLimits limits{.steps_max = 1 + seed % 100};
-    for (const KeyOrder& key :
-         longest_orders(history, check_linearizable(history, limits), limits)) {
+    for (const KeyLinearization& key :
+         longest_linearizations(history, check_linearizable(history, limits), limits)) {
       require_legal(history, key);
       undecided += key.judgement == Linearizability::undecided ? 1 : 0;
     }
@@ -146,7 +146,7 @@ TEST_CASE("the partial linearization extends up to a stale read, however old its
   for (int value = 0; value < 5000; ++value) h.done(1, "SET x " + std::to_string(value), "OK");
   const OperationId first = h.done(2, "GET x", "4000");
   h.done(2, "GET x", "7");
-  const auto keys = longest_orders(h.history(), check_linearizable(h.history()));
+  const auto keys = longest_linearizations(h.history(), check_linearizable(h.history()));
   REQUIRE(keys.size() == 1);
   CHECK(keys[0].order.size() == 5000);
   CHECK(keys[0].stuck == first);

@@ -21,8 +21,8 @@ TEST_CASE("a call begins with its first attempt, and ends with its first reply")
   const OperationId second = built.done(1, "SNOWFLK.CALL 7 1 INCR x", ":1");
   const OperationId third = built.done(1, "SNOWFLK.CALL 7 1 INCR x", ":1");
   const OperationId next = built.done(1, "SNOWFLK.CALL 7 2 INCR x", ":2");
-  const auto [history, differing] = with_merged_calls(built);
-  CHECK(!differing);
+  const auto [history, conflicting_attempts] = with_merged_calls(built);
+  CHECK(!conflicting_attempts);
   const Operation& call = history.operation(first);
   CHECK(history.word(call, 0) == "INCR");
   CHECK(call.outcome == Outcome::ok);
@@ -37,10 +37,10 @@ TEST_CASE("two replies to one call must be equal, unless it only reads") {
   testing::HistoryBuilder built;
   built.done(1, "SNOWFLK.CALL 7 1 GET x", "nil");
   built.done(1, "SNOWFLK.CALL 7 1 GET x", "1");
-  CHECK(!with_merged_calls(built).differing);
+  CHECK(!with_merged_calls(built).conflicting_attempts);
   const OperationId first = built.done(1, "SNOWFLK.CALL 7 2 INCR x", ":2");
   const OperationId second = built.done(1, "SNOWFLK.CALL 7 2 INCR x", ":3");
-  CHECK(with_merged_calls(built).differing == std::pair{first, second});
+  CHECK(with_merged_calls(built).conflicting_attempts == std::pair{first, second});
 }
 
 TEST_CASE("the end of a session says nothing about an earlier attempt") {

@@ -84,7 +84,7 @@ TEST_CASE("A reset loses the frames in flight, both ends are told, and a new str
   Bench bench;
   bench.run_for(seconds(1));
   bench.send(kFirst, 1);
-  bench.streams.break_pair(kFirst, kSecond, BreakKind::reset, bench.schedule, {});
+  bench.streams.break_connection(kFirst, kSecond, BreakKind::reset, bench.schedule, {});
   bench.run_for(seconds(2));
   CHECK(bench.got.empty());
   CHECK(count(bench.told, "down 1 1") == 1);
@@ -157,7 +157,9 @@ TEST_CASE("When streams are released, both ends are told what they missed, and h
     bench.run_for(seconds(1));
     REQUIRE(bench.streams.notify_now(kFirst, kSecond, true, true, bench.schedule, {}));
     bench.run_for(Duration{0});
-    if (!stands) bench.streams.break_pair(kFirst, kSecond, BreakKind::reset, bench.schedule, {});
+    if (!stands) {
+      bench.streams.break_connection(kFirst, kSecond, BreakKind::reset, bench.schedule, {});
+    }
     bench.streams.hold(false, bench.schedule, {});
     bench.run_for(seconds(5));
     const std::string epoch = stands ? "1" : "2";
@@ -196,7 +198,7 @@ TEST_CASE("Only a cut that lasts breaks the stream") {
 TEST_CASE("A frame that is sent under an old epoch is lost") {
   Bench bench;
   bench.run_for(seconds(1));
-  bench.streams.break_pair(kFirst, kSecond, BreakKind::reset, bench.schedule, {});
+  bench.streams.break_connection(kFirst, kSecond, BreakKind::reset, bench.schedule, {});
   const std::byte frame[] = {std::byte{1}};
   const SendResult note = bench.streams.send(kFirst, kSecond, 1, frame, bench.schedule, {});
   CHECK(note.fate == SendOutcome::cut);

@@ -12,13 +12,13 @@ TEST_CASE("only a failed probe adds its state to the HTML report") {
   const auto file = *scenario::parse(R"({"story": "S.", "script": [{"until": "leader"}]})");
   ReportCollector columns{file, file.nodes};
   scenario::RunState run{file, run_options(file, 1), &columns};
-  REQUIRE(do_script(run));
+  REQUIRE(execute_script(run));
   QuiescentProbe trial{run.world, *run.checks};
   trial.run_for(seconds(1));
   trial.reply_to(NodeId{1}, {"SET", "only-in-trial", "1"});
   trial.expect(false, "it is wrong");
-  CHECK(!run.take_probe_result(is_kept ? trial.finding()
-                                       : Violation{.property = "rest", .sentence = "else"}));
+  CHECK(!run.record_probe_result(is_kept ? trial.finding()
+                                         : Violation{.property = "rest", .sentence = "else"}));
   finish(run);
   CHECK(columns.data().events() == run.world.counters().events + (is_kept ? 1 : 0));
   const std::string page = columns.finish(R"("story":"")");

@@ -41,8 +41,9 @@ TEST_CASE("an election timer from before the healing does not count against the 
 TEST_CASE("a world of Raft-only nodes continues from a copy as it does itself") {
   const Scenario scenario = scenario_of(R"("swarm": true, "mode": "protocol")");
   for (u64 seed = 1; seed <= 10; ++seed) {
-    const RunResult plain = run(scenario, seed, nullptr, {.with_state = true});
-    const RunResult copied = run(scenario, seed, nullptr, {.copied_every = 37, .with_state = true});
+    const RunResult plain = run(scenario, seed, nullptr, {.digests_final_state = true});
+    const RunResult copied =
+        run(scenario, seed, nullptr, {.copy_every_events = 37, .digests_final_state = true});
     CHECK(plain.digest == copied.digest);
     CHECK(plain.state == copied.state);
   }

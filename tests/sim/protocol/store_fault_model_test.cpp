@@ -80,7 +80,7 @@ std::string noticed_within(const stores::Survives& survives) {
   const ClaimingStore claiming{survives};
   std::set<std::string> noticed;
   for (u32 seed = 1; seed <= 60; ++seed) {
-    hunt::Recipe recipe{.nodes = &hunt::kLightNodes, .seed = seed};
+    hunt::Recipe recipe{.nodes = &hunt::kRaftOnlyNodes, .seed = seed};
     if (seed % 2 == 0) recipe.changes.push_back({hunt::mutation_rows()[seed / 2 % 6].letter, seed});
     recipe.forks.push_back({.event = 50, .seed = seed, .fault_at = 1});
     const auto result = claiming.run(scenario_text({.user_code = &claiming.tested}, recipe));

@@ -34,7 +34,7 @@ TEST_CASE("versions and upgrades stay the same when they are written and read ag
     "script": [{"upgrade": [1, 2], "version": -1}, {"upgrade": 3, "version": 1, "under_way": "log"},
                {"deliver": "unknown", "link": "1->2"}])");
   CHECK(scenario.versions == std::vector<i64>{1, 0, -2});
-  const WorldOptions options = options_of(scenario, quiet_options(scenario));
+  const WorldOptions options = options_of(scenario, fault_free_options(scenario));
   CHECK(options.versions == scenario.versions);
   REQUIRE(scenario.script.size() == 3);
   CHECK(scenario.script[0].verb == Verb::upgrade);
@@ -94,14 +94,14 @@ TEST_CASE("upgrades are counted as faults, and fault coverage lists them") {
   const Scenario scenario = scenario_of(R"("nodes": 5, "duration": "10s",
                                           "faults": {"upgrade_every": "3s"},
                                           "workload": {"operations": 300})");
-  Ledger ledger;
+  FaultCoverageCollector ledger;
   const RunResult result = run(scenario, 1, &ledger);
   CHECK_FALSE(result.violation);
   CHECK(upgrades_in(result.faults) > 3);
   CHECK(format_fault_counts(result.faults).find("upgrade=") != std::string::npos);
   CHECK(format_generated_options(run_options(scenario, 1)).find("upgrade=3.0s") !=
         std::string::npos);
-  CHECK(ledger_json(ledger.counts(), 1).find(R"("upgrade":{)") != std::string::npos);
+  CHECK(fault_coverage_json(ledger.counts(), 1).find(R"("upgrade":{)") != std::string::npos);
 }
 
 // ---- What is recorded ------------------------------------------------------------------------
@@ -154,10 +154,10 @@ TEST_CASE("a recorded run of mixed versions delivers the same frames again") {
       Watching first{&recorder};
       Watching again{nullptr};
       const WorldOptions options = run_options(scenario, seed);
-      static_cast<void>(run_in(scenario, options, &first));
+      static_cast<void>(run_with_options(scenario, options, &first));
       const search::RecordedRun recording =
           search::with_wakes_if_due(recorder.recording(scenario, options, false));
-      const RunResult result = run_in(recording.scenario, recording.options, &again);
+      const RunResult result = run_with_options(recording.scenario, recording.options, &again);
       CHECK_FALSE(result.violation);
       CHECK(first.newer > 0);
       CHECK(first.foreign > 0);
@@ -199,7 +199,7 @@ TEST_CASE("the shrinker removes upgrades that a failure does not need") {
 TEST_CASE("if the shrinker removes a node, the others keep their versions") {
   search::RecordedRun recording;
   recording.scenario = scenario_of(R"("versions": {"1": 1, "2": -1, "3": 2})");
-  recording.options = options_of(recording.scenario, quiet_options(recording.scenario));
+  recording.options = options_of(recording.scenario, fault_free_options(recording.scenario));
   const auto smaller = search::smaller_clusters(recording);
   REQUIRE(smaller.size() >= 3);
   CHECK(smaller[0].options.versions == std::vector<i64>{1, -1});

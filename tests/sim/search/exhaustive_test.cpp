@@ -45,7 +45,7 @@ Result result_of(const Search& search, Outcome outcome) {
                 .origins = end.origins};
 }
 
-Result explore(const Bounds& bounds, const Workers& workers = in_sequence) {
+Result explore(const Bounds& bounds, const Workers& workers = run_pieces_sequentially) {
   Search search{bounds};
   const Outcome outcome = search.run({}, workers, always_continue);
   return result_of(search, outcome);
@@ -95,7 +95,7 @@ TEST_CASE("small worlds have the expected number of states, and no violation") {
       {{.terms = 1, .entries = 1, .duplicates = 1, .overtakes = 1}, 1947, 5437, 15},
       {{.nodes = 2, .terms = 2, .entries = 1, .crashes = 2, .drops = 1}, 20302, 45884, 21},
       {{.nodes = 5, .terms = 1, .entries = 0}, 550, 2977, 19},
-      {{.terms = 2, .entries = 0, .old_messages = true}, 29291, 116119, 28},
+      {{.terms = 2, .entries = 0, .delivers_stale_messages = true}, 29291, 116119, 28},
       {{.terms = 2, .entries = 0, .changes = 1}, 32114, 83966, 32},
       {{.terms = 2, .entries = 0, .changes = 1, .joint_changes = false}, 25243, 66076, 28},
       {{.terms = 1, .entries = 0, .changes = 2, .joining_nodes = 1}, 1093, 2223, 29},
@@ -136,7 +136,7 @@ TEST_CASE("a search that was saved and resumed ends like one that never stopped"
   Search search{bounds};
   u64 stops = 0;
   Limits limits{.states = 1};
-  Outcome outcome = search.run(limits, in_sequence, always_continue);
+  Outcome outcome = search.run(limits, run_pieces_sequentially, always_continue);
   while (outcome == Outcome::state_limit_reached) {
     stops += 1;
     auto again = loaded(saved(search.progress()));
@@ -144,7 +144,7 @@ TEST_CASE("a search that was saved and resumed ends like one that never stopped"
     search = Search{std::move(*again)};
     limits.states =
         search.progress().states() + snowflk::testing::iteration_count(2'000, 20'000, 20'000);
-    outcome = search.run(limits, in_sequence, always_continue);
+    outcome = search.run(limits, run_pieces_sequentially, always_continue);
   }
   CHECK(stops > 3);
   CHECK(result_of(search, outcome) == whole);
@@ -152,7 +152,8 @@ TEST_CASE("a search that was saved and resumed ends like one that never stopped"
 
 TEST_CASE("a search stops when it has used up its memory") {
   Search search{Bounds{.terms = 2, .entries = 2, .crashes = 1}};
-  const Outcome outcome = search.run({.memory_bytes = 4U << 20U}, in_sequence, always_continue);
+  const Outcome outcome =
+      search.run({.memory_bytes = 4U << 20U}, run_pieces_sequentially, always_continue);
   CHECK(outcome == Outcome::memory_limit_reached);
   CHECK(search.progress().bytes() > 4U << 20U);
   CHECK(search.progress().bytes() < 12U << 20U);
@@ -160,7 +161,7 @@ TEST_CASE("a search stops when it has used up its memory") {
 
 TEST_CASE("a saved search is validated before it is resumed") {
   Search search{Bounds{.terms = 1}};
-  search.run({.states = 20}, in_sequence, always_continue);
+  search.run({.states = 20}, run_pieces_sequentially, always_continue);
   const std::string bytes = saved(search.progress());
   REQUIRE(loaded(bytes).has_value());
   CHECK(loaded(bytes, "another build").error().find("another build") != std::string::npos);

@@ -36,7 +36,7 @@ class Walk {
 
   /// Does one more action; false: none is possible.
   bool step() {
-    actions_of(world_, bounds_, actions_);
+    enabled_actions(world_, bounds_, actions_);
     while (!actions_.empty()) {
       const std::size_t drawn = draw_.below(actions_.size());
       ReplayStep step{.action = actions_[drawn], .before = world_, .after = world_, .sent = {}};
@@ -68,9 +68,9 @@ std::vector<u8> bytes_of(const Bounds& bounds, const ModelState& world) {
   return canonical.bytes();
 }
 
-u8 renamed(u8 node, const Order& names) { return node == kNobody ? node : names[node]; }
+u8 renamed(u8 node, const NodePermutation& names) { return node == kNobody ? node : names[node]; }
 
-u8 renamed_mask(u8 mask, const Order& names) {
+u8 renamed_mask(u8 mask, const NodePermutation& names) {
   u8 result = 0;
   for (u32 node = 0; node < kNodesMax; ++node) {
     if ((u32{mask} >> node & 1U) != 0) result = static_cast<u8>(result | 1U << names[node]);
@@ -78,7 +78,7 @@ u8 renamed_mask(u8 mask, const Order& names) {
   return result;
 }
 
-ModelState renamed(const ModelState& world, const Order& names) {
+ModelState renamed(const ModelState& world, const NodePermutation& names) {
   ModelState result = world;
   for (u8 id = 0; id < kNodesMax; ++id) {
     ModelNode& node = result.nodes[names[id]];
@@ -93,7 +93,7 @@ ModelState renamed(const ModelState& world, const Order& names) {
       result.links[names[id]][names[other]] = world.links[id][other];
     }
   }
-  for (u8& leader : result.leader_of) leader = renamed(leader, names);
+  for (u8& leader : result.leader_by_term) leader = renamed(leader, names);
   for (ModelConfiguration& each : result.configurations.at) {
     for (u8* part : {&each.members, &each.voters, &each.outgoing}) {
       *part = renamed_mask(*part, names);
@@ -102,7 +102,7 @@ ModelState renamed(const ModelState& world, const Order& names) {
   return result;
 }
 
-Action renamed(Action action, const Order& names) {
+Action renamed(Action action, const NodePermutation& names) {
   action.node = names[action.node];
   action.other = names[action.other];
   action.asked = renamed_mask(action.asked, names);
@@ -117,7 +117,7 @@ ModelLog log_of(std::initializer_list<u8> terms) {
 
 ModelState quiet_world() {
   ModelState world;
-  world.leader_of.fill(kNobody);
+  world.leader_by_term.fill(kNobody);
   return world;
 }
 
@@ -138,7 +138,7 @@ std::string property_of(const std::optional<PropertyViolation>& broken) {
 TEST_CASE("a world with renamed nodes is the same world, and so are its next states") {
   for (u64 seed = 1; seed <= 60; ++seed) {
     Walk walk{kRich, seed};
-    Order names{0, 1, 2, 3, 4};
+    NodePermutation names{0, 1, 2, 3, 4};
     for (u32 left = 3; left > 1; --left) std::swap(names[left - 1], names[walk.draw().below(left)]);
     Stepper stepper{kRich};
     for (u32 steps = 0; steps < 40 && walk.step(); ++steps) {
@@ -161,7 +161,7 @@ TEST_CASE("what a world's encoding leaves out does not affect its next states") 
       canonical.encode(step.before);
       ModelState read;
       canonical.decode(canonical.bytes(), read);
-      Order places{};
+      NodePermutation places{};
       for (u8 at = 0; at < kRich.nodes; ++at) places[canonical.order()[at]] = at;
       REQUIRE(bytes_of(kRich, read) == canonical.bytes());
       REQUIRE(stepper.apply(read, renamed(step.action, places)) == StepResult::done);
@@ -176,14 +176,14 @@ TEST_CASE("while members change, renaming and encoding do not affect the next st
     Walk walk{kChanging, seed};
     Stepper stepper{kChanging};
     CanonicalEncoder canonical{kChanging};
-    const Order names{2, 0, 1, 4, 3};
+    const NodePermutation names{2, 0, 1, 4, 3};
     for (u32 steps = 0; steps < 80 && walk.step(); ++steps) {
       const ReplayStep& step = walk.way().back();
       canonical.encode(renamed(step.before, names));
       REQUIRE(canonical.bytes() == bytes_of(kChanging, step.before));
       ModelState read;
       canonical.decode(canonical.bytes(), read);
-      Order places{};
+      NodePermutation places{};
       for (u8 at = 0; at < kChanging.nodes; ++at) places[canonical.order()[at]] = at;
       REQUIRE(stepper.apply(read, renamed(renamed(step.action, names), places)) ==
               StepResult::done);
@@ -205,7 +205,7 @@ TEST_CASE("crashes are distributed over initial and joining nodes in every way")
 // With --old-messages, only messages that can have no effect may be discarded.
 TEST_CASE("a forgotten message would have had no effect") {
   Bounds bounds = kRich;
-  bounds.old_messages = true;
+  bounds.delivers_stale_messages = true;
   u64 forgotten = 0;
   for (u64 seed = 1; seed <= 200; ++seed) {
     Walk walk{bounds, seed};

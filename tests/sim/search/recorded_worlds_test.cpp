@@ -44,9 +44,9 @@ bool is_told_whole(const scenario::Scenario& scenario, u64 seed, ReadScheduling 
   Inputs first{&recorder};
   Inputs again{nullptr};
   const WorldOptions options = scenario::run_options(scenario, seed);
-  static_cast<void>(scenario::run_in(scenario, options, &first));
+  static_cast<void>(scenario::run_with_options(scenario, options, &first));
   const RecordedRun recording = with_wakes_if_due(recorder.recording(scenario, options, false));
-  static_cast<void>(scenario::run_in(recording.scenario, recording.options, &again));
+  static_cast<void>(scenario::run_with_options(recording.scenario, recording.options, &again));
   return first.of_nodes == again.of_nodes;
 }
 
@@ -60,16 +60,18 @@ TEST_CASE("the recording of a random world runs from its file as it does in memo
     Recorder recorder{ReadScheduling::by_hand};
     Inputs first{&recorder};
     const WorldOptions options = scenario::run_options(*scenario, seed);
-    static_cast<void>(scenario::run_in(*scenario, options, &first));
+    static_cast<void>(scenario::run_with_options(*scenario, options, &first));
     const RecordedRun recording = recorder.recording(*scenario, options, false);
     Inputs again{nullptr};
-    const auto in_memory = scenario::run_in(recording.scenario, recording.options, &again);
+    const auto in_memory =
+        scenario::run_with_options(recording.scenario, recording.options, &again);
     // Firing a timer early advances the node's clock, which would break lease safety.
     const RecordedRun due = options.node.leases ? with_wakes_if_due(recording) : recording;
-    CHECK_FALSE(scenario::run_in(due.scenario, due.options, nullptr).violation);
+    CHECK_FALSE(scenario::run_with_options(due.scenario, due.options, nullptr).violation);
     if (first.of_nodes == again.of_nodes) whole += 1;
     SearchContext effort;
-    const auto read = scenario::parse(file_of(to_file_form(recording, effort), {}, "a test"));
+    const auto read =
+        scenario::parse(file_of(to_scenario_file_steps(recording, effort), {}, "a test"));
     if (!read) FAIL(scenario::describe("written", read.error()));
     CHECK(scenario::run(*read, seed, nullptr).digest == in_memory.digest);
   }

@@ -122,9 +122,9 @@ Twice run_twice(const scenario::Scenario& scenario, u64 seed,
   Watching first{&recorder};
   Watching again{nullptr};
   const WorldOptions options = scenario::run_options(scenario, seed);
-  static_cast<void>(scenario::run_in(scenario, options, &first));
+  static_cast<void>(scenario::run_with_options(scenario, options, &first));
   const RecordedRun recording = rewrite(recorder.recording(scenario, options, false));
-  static_cast<void>(scenario::run_in(recording.scenario, recording.options, &again));
+  static_cast<void>(scenario::run_with_options(recording.scenario, recording.options, &again));
   check_file_of(recording);
   return {.first = first.traces, .again = again.traces, .short_reads = first.short_reads};
 }

@@ -41,7 +41,7 @@ struct Failed {
 
 std::string text_of(const RecordedRun& recording, const Failure& failure) {
   SearchContext effort;
-  return file_of(to_file_form(recording, effort), failure, "seed 1 of a test");
+  return file_of(to_scenario_file_steps(recording, effort), failure, "seed 1 of a test");
 }
 
 ShrinkResult shrink(const Failed& failed, const ShrinkOptions& options = {}, u32 jobs = 1) {
@@ -88,9 +88,9 @@ TEST_CASE("a drawn divergence exceeds the fault model if the nodes cannot repair
     "duration": "3s", "heal": false, "faults": {"diverge_every": "300ms", "rot_nodes_max": 1}})");
   if (!scenario) FAIL(scenario::describe("divergence", scenario.error()));
   WorldOptions options = scenario::run_options(*scenario, 1);
-  CHECK(!scenario::run_in(*scenario, options, nullptr).exceeds_model);
+  CHECK(!scenario::run_with_options(*scenario, options, nullptr).exceeds_model);
   options.node.repairs = false;
-  CHECK(scenario::run_in(*scenario, options, nullptr).exceeds_model);
+  CHECK(scenario::run_with_options(*scenario, options, nullptr).exceeds_model);
 }
 
 TEST_CASE("a stale page exceeds the fault model until its batch can have a sync marker") {
@@ -231,7 +231,7 @@ TEST_CASE("a request to stop ends a search within a run, and nothing is adopted 
   CHECK(!first_reproducing(failed.failure, 1, [&](u64) { return endless(); }, effort));
   CHECK(effort.stopped());
   CHECK(run_candidate(failed.recording, effort).failure.none());
-  CHECK(to_file_form(failed.recording, effort).scenario.script.size() ==
+  CHECK(to_scenario_file_steps(failed.recording, effort).scenario.script.size() ==
         failed.recording.scenario.script.size());
 }
 
@@ -279,10 +279,10 @@ TEST_CASE("unscripted timers and disks run automatically only from that step on"
   recording.scenario.script = {step_of(Verb::wake, 1), step_of(Verb::finish, 1),
                                step_of(Verb::wake, 2), step_of(Verb::finish, 1),
                                step_of(Verb::finish, 2)};
-  const RecordedRun all = with_timers_from(recording, 0);
+  const RecordedRun all = with_automatic_timers_from(recording, 0);
   CHECK(count_of(all, Verb::wake) == 0);
   CHECK(all.scenario.by_hand == std::vector<std::string>{"disks"});
-  const RecordedRun later = with_timers_from(recording, 2);
+  const RecordedRun later = with_automatic_timers_from(recording, 2);
   CHECK(later.scenario.by_hand == recording.scenario.by_hand);
   CHECK(count_of(later, Verb::wake) == 1);
   CHECK(later.scenario.script[2].verb == Verb::by_hand);
@@ -365,7 +365,7 @@ TEST_CASE("steps between two turns are removed, or replaced by an exchange at th
     {"deliver": "pre_vote_reply", "link": "2->1"}, {"deliver": "pre_vote", "link": "1->3"}]})");
   if (!parsed) FAIL(scenario::describe("turns", parsed.error()));
   const RecordedRun recording{.scenario = *parsed, .options = scenario::run_options(*parsed, 1)};
-  const std::vector<RecordedRun> coarser = coarser_within(recording, 1, 5);
+  const std::vector<RecordedRun> coarser = coarsened_candidates(recording, 1, 5);
   // Candidates: without the request; 1 and 2 exchange messages; 1 and 2 send nothing; 1 and 3 send
   // nothing. A single message is not replaced by an exchange.
   REQUIRE(coarser.size() == 4);
@@ -387,10 +387,10 @@ TEST_CASE("node options are reset one number at a time, never to a value that no
   REQUIRE(quieter.size() == 3);
   CHECK(quieter[2].options.node.entries_per_message_max == 1024);
   CHECK(quieter[1].options.node.batch_bytes_max == 64U << 10U);
-  const auto small = with_a_small_cache(recording);
+  const auto small = with_small_cache(recording);
   REQUIRE(small);
   CHECK(small->options.node.value_cache_bytes == 1024);
-  CHECK(!with_a_small_cache(*small));
+  CHECK(!with_small_cache(*small));
 }
 
 TEST_CASE("two failures are alike if they break the same property and the same rule") {

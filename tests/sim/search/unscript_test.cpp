@@ -26,7 +26,7 @@ TEST_CASE("unscripting startup and timers leaves each disk unchanged") {
     "expect": {"applied": {"1": 2, "3": 0}})");
   REQUIRE(finding_of(exact).empty());
   CHECK(finding_of(with_unscripted_prefix(exact, "messages", 4)).empty());
-  CHECK(finding_of(with_timers_from(exact, 4)).empty());
+  CHECK(finding_of(with_automatic_timers_from(exact, 4)).empty());
 }
 
 TEST_CASE("an unscripted disk stays automatic after a later by_hand step") {
@@ -48,7 +48,7 @@ TEST_CASE("unscripting the tail keeps commands and faults, and steps are removed
   CHECK(finding_of(loose).empty());
   CHECK(std::ranges::count(loose.scenario.script, scenario::Verb::exchange,
                            &scenario::Step::verb) == 1);
-  CHECK(kinds_of_steps(exact) == std::vector<std::string>{"propose", "GET"});
+  CHECK(frequent_step_kinds(exact) == std::vector<std::string>{"propose", "GET"});
   CHECK(without_kind(exact, "GET").scenario.script.size() == 5);
   CHECK(without_kind(exact, "propose").scenario.script.size() == 4);
 }
@@ -76,7 +76,7 @@ TEST_CASE("a message that the run dropped need not arrive when faults heal") {
   REQUIRE(read.has_value());
   const WorldOptions options = scenario::run_options(*read, 1);
   Recorder recorder;
-  static_cast<void>(scenario::run_in(*read, options, &recorder));
+  static_cast<void>(scenario::run_with_options(*read, options, &recorder));
   const RecordedRun end = schedule_with(R"("script": [{"by_hand": ["timers"]}],
     "expect": {"term": {"1": 1, "2": 0}})");
   const auto finding_after = [&](const std::vector<scenario::Step>& steps) {
@@ -87,7 +87,7 @@ TEST_CASE("a message that the run dropped need not arrive when faults heal") {
     return finding_of(told);
   };
   CHECK(!finding_after({}).empty());
-  CHECK(finding_after(recorder.losses()).empty());
+  CHECK(finding_after(recorder.drop_undelivered_steps()).empty());
 }
 
 }  // namespace

@@ -106,8 +106,8 @@ TEST_CASE("a flipped bit on disk is part of the state") {
 }
 
 TEST_CASE("a list of members says which of them are state, and their names") {
-  constexpr auto kMembers =
-      state::read_list<5>("SNOWFLK_NOT_STATE(options_), log_, SNOWFLK_NOT_STATE(a_, b_), at");
+  constexpr auto kMembers = state::parse_member_list<5>(
+      "SNOWFLK_NOT_STATE(options_), log_, SNOWFLK_NOT_STATE(a_, b_), at");
   std::string text;
   for (const state::ListedMember& member : kMembers) {
     text += std::string{member.is_state ? " +" : " -"} + std::string{member.name};

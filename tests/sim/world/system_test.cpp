@@ -38,7 +38,7 @@ class TickingChecks final : public Checks {
  protected:
   void check_step(const World& /*world*/, const StepView& view) override {
     if (std::exchange(counts_[view.node], view.applied) <= view.applied) return;
-    keep(Violation{.property = "count_rises", .sentence = "a count fell"});
+    record_finding(Violation{.property = "count_rises", .sentence = "a count fell"});
   }
   void check_history(const World& /*world*/, bool /*searches*/) override {}
 
@@ -76,15 +76,16 @@ TEST_CASE("a new system is stepped, copied and crashed, and its own checker deci
   ticking.adopt(options, nullptr);
   options.chaos = seconds(10);
   options.faults.pause_every = options.faults.partition_every = seconds(1);
-  const auto first = run_in(plain, options, nullptr, nullptr, scenario::kFirstOfTwo);
+  const auto first =
+      run_with_options(plain, options, nullptr, nullptr, scenario::kFirstRunSettings);
   CHECK_FALSE(first.violation);
   CHECK(first.events > 1000);
   CHECK_FALSE(first.judged.skip_reason_at(Property{"convergence"}.index));
-  CHECK_FALSE(
-      difference_of(first, run_in(plain, options, nullptr, nullptr, scenario::kSecondOfTwo)));
+  CHECK_FALSE(compare_repeated_runs(
+      first, run_with_options(plain, options, nullptr, nullptr, scenario::kSecondRunSettings)));
 
   options.faults.process_crash_every = seconds(1);
-  CHECK(run_in(plain, options, nullptr).violation.value().property == "count_rises");
+  CHECK(run_with_options(plain, options, nullptr).violation.value().property == "count_rises");
 
   options.faults.rot_every = seconds(1);
   CHECK(invalid(options) == "the system under test does not support the fault rot");

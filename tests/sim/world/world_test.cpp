@@ -253,7 +253,7 @@ TEST_CASE("While timers and messages are held, a script can have a chosen node e
   run_for(world, seconds(1));
   REQUIRE(world.leader().nobody());
   for (int round = 0; round < 40 && world.leader().nobody(); ++round) {
-    if (round == 0) ScriptControls{world}.pass_deadline(NodeId{2});
+    if (round == 0) ScriptControls{world}.fire_next_timer(NodeId{2});
     while (!world.links().holds().messages().empty()) {
       ScriptControls{world}.deliver(world.links().holds().messages()[0].number);
       run_for(world, milliseconds(50));

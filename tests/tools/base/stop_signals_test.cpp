@@ -36,7 +36,7 @@ TEST_CASE("two signals at once are one request, even if the work ends between th
         const StopSignals signals;
         std::raise(signal);
         std::raise(signal);
-        if (!StopSignals::asked()) ::_exit(1);
+        if (!StopSignals::was_requested()) ::_exit(1);
       }
       std::raise(signal);
     }));
@@ -59,7 +59,7 @@ TEST_CASE("without a request the signal handlers are restored") {
     {
       const StopSignals signals;
     }
-    if (StopSignals::asked()) ::_exit(1);
+    if (StopSignals::was_requested()) ::_exit(1);
     std::raise(SIGTERM);
   });
   REQUIRE(WIFSIGNALED(status));

@@ -12,8 +12,8 @@ using snowflk::testing::contains;
 using snowflk::testing::identity_of;
 using snowflk::testing::lines_of;
 using snowflk::testing::merged_of;
+using snowflk::testing::pread_fully;
 using snowflk::testing::Ran;
-using snowflk::testing::read_whole;
 using snowflk::testing::Scratch;
 
 CampaignFailure failure_of(u64 seed, u64 events, const std::string& signature) {
@@ -102,11 +102,11 @@ TEST_CASE("merging gives the same file in any order, in any steps, and with dupl
   CHECK(to_text(merged_of({right, left, right, files[0]})) == once);
 
   const MergedResults merged = merged_of(files);
-  REQUIRE(merged.kept().size() == 2);
-  const auto& [even, kept] = *merged.kept().begin();
+  REQUIRE(merged.samples().size() == 2);
+  const auto& [even, samples] = *merged.samples().begin();
   CHECK(even.signature == "safety/even");
   std::vector<u64> seeds;
-  for (const SampleFailure& each : kept) seeds.push_back(each.failure.seed);
+  for (const SampleFailure& each : samples) seeds.push_back(each.failure.seed);
   CHECK(seeds == std::vector<u64>{350, 308, 250, 208});  // four of eight: those that fail soonest
   const FailureKindCount count = merged.count(even);
   CHECK(count.count == 8);
@@ -149,7 +149,7 @@ TEST_CASE("if there are too many builds, those without failures are dropped firs
   CHECK(merged.drop_old_builds() == 8);
   CHECK(merged.drop_old_builds() == 0);
   CHECK(merged.shards().size() == kBuildsMax);
-  CHECK(merged.kept().size() == 4);
+  CHECK(merged.samples().size() == 4);
   for (const auto& [key, shard] : merged.shards()) {
     const u64 build = shard.begin.started_unix_s;
     CHECK((build < 4 || build >= 12));
@@ -279,12 +279,12 @@ TEST_CASE("merge and report of a campaign as a script sees them") {
   const Ran report = snowflk::testing::snowflk(scratch, "sim campaign report campaigns");
   CHECK(report.exit == 0);
   CHECK(report.out == "campaigns/report.html\n");
-  const std::string page = read_whole(scratch.path("campaigns/report.html"));
+  const std::string page = pread_fully(scratch.path("campaigns/report.html"));
   CHECK(contains(page, "<code>snowflk " + seed + "</code>"));
   CHECK(
       snowflk::testing::snowflk(scratch, "sim campaign report merged.ndjson --into r.html").exit ==
       0);
-  CHECK(contains(read_whole(scratch.path("r.html")), "<code>snowflk " + seed + "</code>"));
+  CHECK(contains(pread_fully(scratch.path("r.html")), "<code>snowflk " + seed + "</code>"));
 
   scratch.file("always.json", R"({"story": "Somebody leads.", "nodes": 3,
     "script": [{"until": "leader", "as": "a"}]})");

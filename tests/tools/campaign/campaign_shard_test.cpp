@@ -158,7 +158,7 @@ TEST_CASE("a run that differs the second time is reported with its seed and both
   std::vector<std::string> found_in;
   driver.run_seeds({1, 40}, kDefaultRerunPpm, run_seed, [&](CompletedRun& run) {
     if (run.twice) twice.push_back(run.result.seed);
-    if (exit_of(run) != Exit::pass) found_in.push_back(sentence_of(run));
+    if (exit_of(run) != Exit::pass) found_in.push_back(failure_message_of(run));
     return true;
   });
   CHECK(twice == std::vector<u64>{19, 39});
@@ -176,12 +176,14 @@ TEST_CASE("a run that differs after its world was copied is reported with its se
     CompletedRun run;
     run.result.seed = seed;
     // Simulates a world copy that lost state without affecting any event yet.
-    if (manner.with_state) run.result.state = Digest{.high = 1, .low = manner.copied_every};
+    if (manner.digests_final_state) {
+      run.result.state = Digest{.high = 1, .low = manner.copy_every_events};
+    }
     return run;
   };
   std::string found;
   driver.run_seeds({19, 19}, kDefaultRerunPpm, run_seed, [&](CompletedRun& run) {
-    found = sentence_of(run);
+    found = failure_message_of(run);
     return true;
   });
   CHECK(driver.summary().first_failure == Exit::nondeterminism);

@@ -8,7 +8,7 @@ TEST_CASE("the live page's data stay bounded, and keep the state of a silent nod
   constexpr u64 kHour = 3'600'000'000;
   EventHistory moments{100};
   NodeState silent;
-  silent.stored = std::make_shared<DiskSummary>(DiskSummary{
+  silent.disk_summary = std::make_shared<DiskSummary>(DiskSummary{
       .terms = {}, .files = {bitcask::FileId{bitcask::FileKind::segment, 77}}, .damaged = {}});
   moments.add({.event = {.node = 2}, .states = {{2, silent}}});
   NodeState busy;
@@ -25,7 +25,7 @@ TEST_CASE("the live page's data stay bounded, and keep the state of a silent nod
   CHECK(late.size() == early.size());
   CHECK(late.contains(R"("events":100,)"));
   CHECK(late.contains(R"("begins":3600008900,)"));
-  CHECK(late.contains(bitcask::file_name(silent.stored->files.front())));
+  CHECK(late.contains(bitcask::file_name(silent.disk_summary->files.front())));
 }
 
 }  // namespace snowflk::host::cli

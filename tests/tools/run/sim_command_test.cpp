@@ -11,15 +11,15 @@ namespace snowflk::testing {
 namespace {
 
 const std::string kScenarios = SNOWFLK_SOURCE_DIR "/scenarios/";
-const std::string kIsolated = kScenarios + "election/isolated_leader.json";
+const std::string kIsolatedRunSettings = kScenarios + "election/isolated_leader.json";
 /// Its expectation never holds.
 const std::string kImpossible = R"({"story": "Nobody leads.", "nodes": 3,
   "script": [{"until": "leader", "as": "a"}], "expect": {"leader": 0}})";
 
 TEST_CASE("a run ends with its verdict line, which is the same for the same seed") {
   const Scratch scratch;
-  const Ran first = snowflk(scratch, "sim run " + kIsolated + " --seed 7");
-  const Ran second = snowflk(scratch, "sim run " + kIsolated + " --seed 7");
+  const Ran first = snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seed 7");
+  const Ran second = snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seed 7");
   CHECK(first.exit == 0);
   CHECK(first.err.empty());
   CHECK(first.out == second.out);
@@ -29,13 +29,13 @@ TEST_CASE("a run ends with its verdict line, which is the same for the same seed
   const auto digest = last.find(" digest=");
   REQUIRE(digest != std::string::npos);
   CHECK(last.size() - digest - 8 == 32);
-  const Ran other = snowflk(scratch, "sim run " + kIsolated + " --seed 8");
+  const Ran other = snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seed 8");
   CHECK(lines_of(other.out).back() != last);
 }
 
 TEST_CASE("the story of an isolated leader uses the words of the paper") {
   const Scratch scratch;
-  const Ran ran = snowflk(scratch, "sim run " + kIsolated + " --seed 7 --legend");
+  const Ran ran = snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seed 7 --legend");
   CHECK(contains(ran.out, "is elected: leads term 1"));
   CHECK(contains(ran.out, "steps down as leader of term 1: it lost its quorum"));
   CHECK(contains(ran.out, "votes for n"));
@@ -46,7 +46,8 @@ TEST_CASE("the story of an isolated leader uses the words of the paper") {
 
 TEST_CASE("--json prints one object for each seed and nothing else") {
   const Scratch scratch;
-  const Ran ran = snowflk(scratch, "sim run " + kIsolated + " --seeds 1..3 --jobs 2 --json");
+  const Ran ran =
+      snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seeds 1..3 --jobs 2 --json");
   CHECK(ran.exit == 0);
   const auto lines = lines_of(ran.out);
   REQUIRE(lines.size() == 3);
@@ -62,13 +63,13 @@ TEST_CASE("--json prints one object for each seed and nothing else") {
 
 TEST_CASE("several seeds end with a summary, and each gives the same result as when run alone") {
   const Scratch scratch;
-  const Ran many = snowflk(scratch, "sim run " + kIsolated + " --seeds 5..8 --jobs 2");
+  const Ran many = snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seeds 5..8 --jobs 2");
   CHECK(many.exit == 0);
   const auto lines = lines_of(many.out);
   REQUIRE(lines.size() == 5);
   CHECK(lines.back().starts_with("seeds=4 passed=4 failed=0 events="));
   CHECK(contains(lines.back(), " events_per_s="));
-  const Ran one = snowflk(scratch, "sim run " + kIsolated + " --seed 7");
+  const Ran one = snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seed 7");
   CHECK(lines_of(one.out).back() == lines[2]);
 }
 
@@ -118,14 +119,15 @@ TEST_CASE("a scenario with comments is explained, and its page marks the steps")
 
 TEST_CASE("a trace is replayed event by event, and the first one that differs is reported") {
   const Scratch scratch;
-  REQUIRE(snowflk(scratch, "sim run " + kIsolated + " --seed 7 --trace t.trace").exit == 0);
+  REQUIRE(snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seed 7 --trace t.trace").exit ==
+          0);
   CHECK(snowflk(scratch, "sim run t.trace").err ==
         "snowflk: t.trace: a trace, not a scenario: snowflk sim replay t.trace runs it again\n");
   const Ran same = snowflk(scratch, "sim replay t.trace");
   CHECK(same.exit == 0);
   CHECK(lines_of(same.out).back().starts_with("verdict=pass seed=7 "));
 
-  auto lines = lines_of(read_whole(scratch.path("t.trace")));
+  auto lines = lines_of(pread_fully(scratch.path("t.trace")));
   REQUIRE(lines.size() > 100);
   CHECK(lines[0].starts_with("{\"schema\":\"snowflk.trace/1\",\"build\":"));
   CHECK(lines[1].starts_with("{\"i\":1,\"c\":0,\"t\":0,"));
@@ -172,48 +174,54 @@ TEST_CASE("sim check says how many lines of a log it has skipped") {
 
 TEST_CASE("--history writes what clients saw, and sim check reads it") {
   const Scratch scratch;
-  const Ran ran = snowflk(scratch, "sim run " + kIsolated + " --seed 7 --history h.ndjson");
+  const Ran ran =
+      snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seed 7 --history h.ndjson");
   CHECK(ran.exit == 0);
-  CHECK(ran.out == snowflk(scratch, "sim run " + kIsolated + " --seed 7").out);
+  CHECK(ran.out == snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seed 7").out);
   const Ran judged = snowflk(scratch, "sim check h.ndjson");
   CHECK(judged.exit == 0);
   CHECK(judged.out.starts_with("verdict=linearizable operations="));
   CHECK(!contains(judged.out, "operations=0 "));
   CHECK(snowflk(scratch, "sim check h.ndjson --page h.html").out == judged.out);
-  CHECK(read_whole(scratch.path("h.html")).starts_with("<!doctype html>"));
+  CHECK(pread_fully(scratch.path("h.html")).starts_with("<!doctype html>"));
   CHECK(snowflk(scratch, "sim check h.ndjson --page h.ndjson").exit == 1);
   CHECK(snowflk(scratch, "sim check h.ndjson --page /dev/full").exit == 2);
-  CHECK(snowflk(scratch, "sim run " + kIsolated + " --seed 7 --json --history j.ndjson").exit == 0);
-  CHECK(read_whole(scratch.path("j.ndjson")) == read_whole(scratch.path("h.ndjson")));
-  CHECK(snowflk(scratch, "sim run " + kIsolated + " --history /dev/full").exit == 2);
-  CHECK(snowflk(scratch, "sim run " + kIsolated + " --history -").exit == 1);
-  CHECK(snowflk(scratch, "sim run " + kIsolated + " --seeds 1..2 --history h").exit == 1);
+  CHECK(snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seed 7 --json --history j.ndjson")
+            .exit == 0);
+  CHECK(pread_fully(scratch.path("j.ndjson")) == pread_fully(scratch.path("h.ndjson")));
+  CHECK(snowflk(scratch, "sim run " + kIsolatedRunSettings + " --history /dev/full").exit == 2);
+  CHECK(snowflk(scratch, "sim run " + kIsolatedRunSettings + " --history -").exit == 1);
+  CHECK(snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seeds 1..2 --history h").exit ==
+        1);
 }
 
 TEST_CASE("--tla writes the actions of the specification, and does not change the run") {
   const Scratch scratch;
-  const Ran plain = snowflk(scratch, "sim run " + kIsolated + " --seed 7");
-  const Ran ran = snowflk(scratch, "sim run " + kIsolated + " --seed 7 --tla t.ndjson --trace t");
+  const Ran plain = snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seed 7");
+  const Ran ran =
+      snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seed 7 --tla t.ndjson --trace t");
   CHECK(ran.exit == 0);
   CHECK(ran.out == plain.out);
   CHECK(snowflk(scratch, "sim replay t").exit == 0);
-  const std::string whole = read_whole(scratch.path("t.ndjson"));
+  const std::string whole = pread_fully(scratch.path("t.ndjson"));
   CHECK(whole.starts_with("{\"schema\":\"snowflk.tla/1\",\"Server\":[1,2,3],"));
   for (const char* action : {"Timeout", "BecomeLeader", "ClientRequest", "AdvanceCommitIndex"}) {
     CHECK(contains(whole, std::string{"\"action\":\""} + action + "\""));
   }
-  const Ran json = snowflk(scratch, "sim run " + kIsolated + " --seed 7 --json --tla j.ndjson");
+  const Ran json =
+      snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seed 7 --json --tla j.ndjson");
   CHECK(lines_of(json.out).size() == 1);
-  CHECK(read_whole(scratch.path("j.ndjson")) == whole);
-  CHECK(snowflk(scratch, "sim run " + kIsolated + " --tla /dev/full").exit == 2);
-  CHECK(snowflk(scratch, "sim run " + kIsolated + " --tla -").exit == 1);
-  CHECK(snowflk(scratch, "sim run " + kIsolated + " --seeds 1..2 --tla t").exit == 1);
+  CHECK(pread_fully(scratch.path("j.ndjson")) == whole);
+  CHECK(snowflk(scratch, "sim run " + kIsolatedRunSettings + " --tla /dev/full").exit == 2);
+  CHECK(snowflk(scratch, "sim run " + kIsolatedRunSettings + " --tla -").exit == 1);
+  CHECK(snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seeds 1..2 --tla t").exit == 1);
 }
 
 TEST_CASE("a file that is not a trace is refused in one line") {
   const Scratch scratch;
-  REQUIRE(snowflk(scratch, "sim run " + kIsolated + " --seed 7 --trace t.trace").exit == 0);
-  const std::string whole = read_whole(scratch.path("t.trace"));
+  REQUIRE(snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seed 7 --trace t.trace").exit ==
+          0);
+  const std::string whole = pread_fully(scratch.path("t.trace"));
   const std::vector<std::string> wrong{
       "",
       "\n",
@@ -242,23 +250,24 @@ TEST_CASE("an invalid scenario or command line gets one line and exit code 1") {
   scratch.file("key.json", "{\"story\": \"s\",\n \"nodez\": 3}");
   scratch.file("deep.json", std::string(100'000, '['));
   scratch.file("empty.json", "");
-  const std::vector<std::string> wrong{"sim run key.json",
-                                       "sim run deep.json",
-                                       "sim run empty.json",
-                                       "sim run nowhere.json",
-                                       "sim run .",
-                                       "sim run",
-                                       "sim run " + kIsolated + " --seed x",
-                                       "sim run " + kIsolated + " --seed 1 --seeds 1..2",
-                                       "sim run " + kIsolated + " --seeds 5..1",
-                                       "sim run " + kIsolated + " --seeds 0..18446744073709551615",
-                                       "sim run " + kIsolated + " --seeds 1..2 --trace t",
-                                       "sim run " + kIsolated + " --jobs 0",
-                                       "sim run " + kIsolated + " --sed 1",
-                                       "sim swarm",
-                                       "sim swarm --seeds 1..2 --budget soon",
-                                       "sim",
-                                       "smi run"};
+  const std::vector<std::string> wrong{
+      "sim run key.json",
+      "sim run deep.json",
+      "sim run empty.json",
+      "sim run nowhere.json",
+      "sim run .",
+      "sim run",
+      "sim run " + kIsolatedRunSettings + " --seed x",
+      "sim run " + kIsolatedRunSettings + " --seed 1 --seeds 1..2",
+      "sim run " + kIsolatedRunSettings + " --seeds 5..1",
+      "sim run " + kIsolatedRunSettings + " --seeds 0..18446744073709551615",
+      "sim run " + kIsolatedRunSettings + " --seeds 1..2 --trace t",
+      "sim run " + kIsolatedRunSettings + " --jobs 0",
+      "sim run " + kIsolatedRunSettings + " --sed 1",
+      "sim swarm",
+      "sim swarm --seeds 1..2 --budget soon",
+      "sim",
+      "smi run"};
   for (const std::string& arguments : wrong) {
     const Ran ran = snowflk(scratch, arguments);
     INFO(arguments << "\n" << ran.err);
@@ -284,7 +293,7 @@ TEST_CASE("a command never writes over its input, nor two outputs into one file"
     const Ran ran = snowflk(scratch, words);
     CHECK(ran.exit == 1);
     CHECK(ran.err == "snowflk: " + sentence + "\n");
-    CHECK(read_whole(scratch.path("s.json")) == text);
+    CHECK(pread_fully(scratch.path("s.json")) == text);
   };
   refused("sim run s.json --seed 1 --trace ./s.json",
           "--trace: ./s.json is the input, and would be overwritten");
@@ -311,9 +320,10 @@ TEST_CASE("a full disk is an error, a reader that closes the pipe is none") {
   const Scratch scratch;
   CHECK(snowflk(scratch, "version", ">/dev/full").exit == 2);
   CHECK(snowflk(scratch, "--help", ">/dev/full").exit == 2);
-  CHECK(snowflk(scratch, "sim run " + kIsolated + " --trace /dev/full").exit == 2);
-  CHECK(snowflk(scratch, "sim run " + kIsolated + " --trace /nowhere/t").exit == 2);
-  const Ran ran = snowflk(scratch, "sim run " + kIsolated + " --seeds 1..40", "| head -n 1");
+  CHECK(snowflk(scratch, "sim run " + kIsolatedRunSettings + " --trace /dev/full").exit == 2);
+  CHECK(snowflk(scratch, "sim run " + kIsolatedRunSettings + " --trace /nowhere/t").exit == 2);
+  const Ran ran =
+      snowflk(scratch, "sim run " + kIsolatedRunSettings + " --seeds 1..40", "| head -n 1");
   CHECK(ran.exit == 0);
   CHECK(ran.err.empty());
   CHECK(lines_of(ran.out).size() == 1);
@@ -356,7 +366,7 @@ TEST_CASE("a swarm that is stopped by a signal prints its summary, and has no ve
                     SNOWFLK_BINARY_DIR "/bin/snowflk sim swarm --seeds 1..1000000 --ledger l");
     CHECK(ran.exit == 8);
     CHECK(contains(lines_of(ran.out).back(), " not_run="));
-    CHECK(contains(read_whole(scratch.path("l")), "\"pairs\""));
+    CHECK(contains(pread_fully(scratch.path("l")), "\"pairs\""));
     std::filesystem::remove(scratch.path("l"));
   }
 }
@@ -393,7 +403,7 @@ TEST_CASE("--help lists the exit codes, and docs/reference/CLI.md the same ones"
   const Scratch scratch;
   const Ran ran = snowflk(scratch, "--help");
   CHECK(ran.exit == 0);
-  const std::string page = read_whole(SNOWFLK_SOURCE_DIR "/docs/reference/CLI.md");
+  const std::string page = pread_fully(SNOWFLK_SOURCE_DIR "/docs/reference/CLI.md");
   const std::string codes = ran.out.substr(ran.out.find("Exit codes:\n"));
   std::istringstream lines{codes.substr(codes.find('\n') + 1)};
   int count = 0;
@@ -473,7 +483,7 @@ TEST_CASE("a replay checks the first line of its trace too") {
   Scratch scratch;
   scratch.file("s.json", R"({"story": "s", "script": [{"run": "100ms"}]})");
   REQUIRE(snowflk(scratch, "sim run s.json --trace t --json").exit == 0);
-  const std::string trace = read_whole(scratch.path("t"));
+  const std::string trace = pread_fully(scratch.path("t"));
   const auto changed = [&](const std::string& from, const std::string& to) {
     std::string text = trace;
     const auto at = text.find(from);

@@ -22,7 +22,7 @@ const std::string kAsks = R"({"event":5,"server":1,"action":"Send","to":2,)" + k
 
 std::string parse_error_of(const std::string& lines) {
   const auto read = tlc_lines(kHeader + lines);
-  return read ? "" : std::to_string(read.error().line) + ": " + read.error().sentence;
+  return read ? "" : std::to_string(read.error().line) + ": " + read.error().description;
 }
 
 TEST_CASE("a trace becomes a module with one record for each line") {
@@ -31,9 +31,9 @@ TEST_CASE("a trace becomes a module with one record for each line") {
                               R"({"server":2,"action":"UpdateTerm","from":1,"sent":5,)" + kRequest +
                               "," + kAfter + "}\n");
   REQUIRE(read);
-  CHECK(read->last == 4);
-  CHECK(read->after.line == 0);
-  const std::string after =
+  CHECK(read->last_line_number == 4);
+  CHECK(read->violation.line == 0);
+  const std::string violation =
       R"(currentTerm |-> 1, votedFor |-> 0, state |-> "Follower", commitIndex |-> 0)";
   const std::string message =
       R"(message |-> [mtype |-> "RequestVoteRequest", msource |-> 1, mdest |-> 2, )"
@@ -42,9 +42,10 @@ TEST_CASE("a trace becomes a module with one record for each line") {
       "---- MODULE snowflk_lines ----",
       "Servers == {1, 2, 3}",
       "Lines == <<",
-      R"([action |-> "Init", server |-> 2, )" + after + ", logKept |-> 0, logAdded |-> <<1, 1>>],",
+      R"([action |-> "Init", server |-> 2, )" + violation +
+          ", logKept |-> 0, logAdded |-> <<1, 1>>],",
       R"([action |-> "Send", server |-> 1, )" + message + "],",
-      R"([action |-> "UpdateTerm", server |-> 2, from |-> 1, )" + message + ", " + after + "]",
+      R"([action |-> "UpdateTerm", server |-> 2, from |-> 1, )" + message + ", " + violation + "]",
       ">>",
       "===="};
   CHECK(testing::lines_of(read->module) == expected);
@@ -59,10 +60,10 @@ TEST_CASE("every line that the simulator writes is read") {
       if (record->stepped) writer.observe(world.view(*record), record->cause.value);
     }
     const auto read = tlc_lines(text);
-    INFO(seed << ": " << (read ? read->after.sentence : read.error().sentence));
+    INFO(seed << ": " << (read ? read->violation.description : read.error().description));
     REQUIRE(read);
-    CHECK(read->last == testing::lines_of(text).size());
-    CHECK(read->after.sentence.empty());
+    CHECK(read->last_line_number == testing::lines_of(text).size());
+    CHECK(read->violation.description.empty());
   }
 }
 
@@ -77,22 +78,23 @@ TEST_CASE("the lines for TLC end where no run can continue") {
       R"({"server":2,"action":"UpdateTerm","from":1,"sent":6,)" + kRequest + "," + kAfter + "}\n";
   const auto unsent = tlc_lines(kHeader + kAsks + heard);
   REQUIRE(unsent);
-  CHECK(unsent->last == 2);
-  CHECK(unsent->after.line == 3);
-  CHECK(unsent->after.variable == "messages");
-  CHECK(unsent->after.sentence == "server 2 receives a message that server 1 has not sent to it");
+  CHECK(unsent->last_line_number == 2);
+  CHECK(unsent->violation.line == 3);
+  CHECK(unsent->violation.variable == "messages");
+  CHECK(unsent->violation.description ==
+        "server 2 receives a message that server 1 has not sent to it");
 
   const auto violated = tlc_lines(kHeader + kAsks + R"({"server":2,"violation":"It did."})");
   REQUIRE(violated);
-  CHECK(violated->after.line == 3);
-  CHECK(violated->after.sentence == "It did.");
+  CHECK(violated->violation.line == 3);
+  CHECK(violated->violation.description == "It did.");
 }
 
 TEST_CASE("an invalid TLC trace is rejected with its line number") {
-  CHECK(contains(tlc_lines("").error().sentence, "found an empty line"));
-  CHECK(contains(tlc_lines("{}").error().sentence, "not a TLC trace"));
-  CHECK(contains(tlc_lines("\x80").error().sentence, "expected a JSON object"));
-  CHECK(contains(tlc_lines(R"({"schema":"snowflk.tla/1","Server":[2]})").error().sentence,
+  CHECK(contains(tlc_lines("").error().description, "found an empty line"));
+  CHECK(contains(tlc_lines("{}").error().description, "not a TLC trace"));
+  CHECK(contains(tlc_lines("\x80").error().description, "expected a JSON object"));
+  CHECK(contains(tlc_lines(R"({"schema":"snowflk.tla/1","Server":[2]})").error().description,
                  "Server: expected [1,2,...]"));
   CHECK(parse_error_of("\n") == "2: expected a JSON object, found an empty line");
   CHECK(parse_error_of(kAsks.substr(0, 30)).starts_with("2: expected a JSON object, found "));
@@ -118,7 +120,7 @@ TEST_CASE("the report of TLC's module is found in what TLC prints") {
   REQUIRE(refused);
   CHECK(refused->line == 88);
   CHECK(refused->variable == "currentTerm");
-  CHECK(refused->sentence == "server 2's currentTerm is 5, but the specification gives 4");
+  CHECK(refused->description == "server 2's currentTerm is 5, but the specification gives 4");
 
   const auto accepted = tlc_report("\"snowflk: 224  accepted\"\n");
   REQUIRE(accepted);
@@ -131,8 +133,8 @@ TEST_CASE("the report of TLC's module is found in what TLC prints") {
 
 TEST_CASE("the command has the files of tools/tlc") {
   const std::string folder = SNOWFLK_SOURCE_DIR "/tools/tlc/";
-  CHECK(tlc_module() == testing::read_whole(folder + "snowflk_trace.tla"));
-  CHECK(tlc_settings() == testing::read_whole(folder + "snowflk_trace.cfg"));
+  CHECK(tlc_module() == testing::pread_fully(folder + "snowflk_trace.tla"));
+  CHECK(tlc_settings() == testing::pread_fully(folder + "snowflk_trace.cfg"));
 }
 
 }  // namespace

@@ -30,17 +30,16 @@ bool is_named_by(const Subcommand& command, std::span<const std::string> words) 
   return words.size() > 1 && words[0] == "sim" && words[1] == command.name;
 }
 
-void add_shared_options(const Subcommand& command, CLI::App& added,
-                        std::vector<Wrapper>& wrappers) {
+void add_shared_options(const Subcommand& command, CLI::App& app, std::vector<Wrapper>& wrappers) {
   // The only group with such options is `campaign`, which begins with `run` and `merge`.
-  const bool is_group = added.get_require_subcommand_min() != 0;
+  const bool is_group = app.get_require_subcommand_min() != 0;
   if (command.add_options != nullptr) {
-    wrappers.push_back(command.add_options(is_group ? *added.get_subcommand(0) : added));
+    wrappers.push_back(command.add_options(is_group ? *app.get_subcommand(0) : app));
   }
   if (!command.has_verdict) return;
-  if (!is_group) return wrappers.push_back(add_verdict_options(added, Exit::unfinished));
+  if (!is_group) return wrappers.push_back(add_verdict_options(app, Exit::unfinished));
   for (const int at : {0, 1}) {
-    wrappers.push_back(add_verdict_options(*added.get_subcommand(at), Exit::found));
+    wrappers.push_back(add_verdict_options(*app.get_subcommand(at), Exit::found));
   }
 }
 
@@ -48,11 +47,11 @@ void add_shared_options(const Subcommand& command, CLI::App& added,
 void add_commands(const Target& target, CLI::App& root, Subcommands commands,
                   std::span<const std::string> words, Action& action,
                   std::vector<Wrapper>& wrappers) {
-  const auto named = std::ranges::find_if(commands, [&](const Subcommand& command) {
+  const auto selected = std::ranges::find_if(commands, [&](const Subcommand& command) {
     return target.provides(command.needs) && !command.needs_all_commands &&
            is_named_by(command, words);
   });
-  if (named != commands.end()) commands = {named, 1};
+  if (selected != commands.end()) commands = {selected, 1};
   CLI::App* sim = nullptr;
   for (const Subcommand& command : commands) {
     if (command.is_in_sim && sim == nullptr) {
@@ -66,8 +65,8 @@ void add_commands(const Target& target, CLI::App& root, Subcommands commands,
 }
 
 /// Prints help on standard output if it was asked for, else one line on standard error.
-Exit report(const Target& target, CLI::App& root, const CLI::ParseError& error,
-            std::span<const std::string> words) {
+Exit report_parse_error(const Target& target, CLI::App& root, const CLI::ParseError& error,
+                        std::span<const std::string> words) {
   complete_help(target, root);
   if (words.empty()) return print_help(root, Exit::usage);
   if (error.get_exit_code() == static_cast<int>(CLI::ExitCodes::Success)) {
@@ -75,8 +74,8 @@ Exit report(const Target& target, CLI::App& root, const CLI::ParseError& error,
     root.exit(error, help, help);
     return print_result(help.str());
   }
-  const std::string wrong = diagnose_arguments(root, words);
-  return fail_with(wrong.empty() ? fmt::format("{} (see --help)", error.what()) : wrong);
+  const std::string diagnosis = diagnose_arguments(root, words);
+  return fail_with(diagnosis.empty() ? fmt::format("{} (see --help)", error.what()) : diagnosis);
 }
 
 /// Prints which assertion failed and how to repeat the run, and ends the process.
@@ -108,15 +107,15 @@ std::expected<Action, Exit> read_command_line(const Target& target, Subcommands 
   try {
     root->parse(std::vector<std::string>{words.rbegin(), words.rend()});
   } catch (const CLI::ParseError& error) {
-    return std::unexpected(report(target, *root, error, words));
+    return std::unexpected(report_parse_error(target, *root, error, words));
   }
   SNOWFLK_ASSERT(action != nullptr);
   for (const Wrapper& wrap : wrappers) {
-    action = [wrap, action](const Target& tested) { return wrap(tested, action); };
+    action = [wrap, action](const Target& run_target) { return wrap(run_target, action); };
   }
-  return [root, action](const Target& tested) {
+  return [root, action](const Target& run_target) {
     if (root->get_subcommands().front()->get_name() == "sim") exit_on_signals();
-    return action(tested);
+    return action(run_target);
   };
 }
 

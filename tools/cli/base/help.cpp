@@ -63,7 +63,7 @@ std::vector<std::string_view> subcommand_names(const CLI::App& command) {
 }
 
 /// "sim campaign run"; empty for the program itself.
-std::string words_of(const CLI::App& command) {
+std::string subcommand_path(const CLI::App& command) {
   std::string words;
   for (const CLI::App* at = &command; at->get_parent() != nullptr; at = at->get_parent()) {
     words.insert(0, words.empty() ? at->get_name() : at->get_name() + " ");
@@ -90,7 +90,7 @@ std::string exit_codes_text(const CommandHelp& help) {
 }
 
 void complete_help_of(const Target& target, CLI::App& command) {
-  const std::string words = words_of(command);
+  const std::string words = subcommand_path(command);
   for (CLI::Option* option : command.get_options()) {
     const std::string_view value = value_name(words, option->get_name());
     if (!value.empty()) option->option_text(std::string{value});
@@ -110,13 +110,13 @@ void complete_help_of(const Target& target, CLI::App& command) {
 std::string unknown_option(const CLI::App& command, std::string_view word) {
   if (!word.starts_with("--") || word.size() == 2) return {};
   const std::string_view name = word.substr(2, word.find('=') - 2);
-  std::vector<std::string> known;
+  std::vector<std::string> known_options;
   for (const CLI::Option* option : command.get_options()) {
-    for (const std::string& each : option->get_lnames()) known.push_back("--" + each);
+    for (const std::string& each : option->get_lnames()) known_options.push_back("--" + each);
   }
   const std::string option = fmt::format("--{}", name);
-  if (std::ranges::find(known, option) != known.end()) return {};
-  const std::vector<std::string_view> names{known.begin(), known.end()};
+  if (std::ranges::find(known_options, option) != known_options.end()) return {};
+  const std::vector<std::string_view> names{known_options.begin(), known_options.end()};
   return fmt::format("{} has no option {}{} (see --help)", command.get_name(), option.substr(0, 42),
                      sim::scenario::hint(option, names));
 }
@@ -135,22 +135,23 @@ const CLI::App* subcommand_named(const CLI::App& command, std::string_view name)
 }
 
 std::string full_command_name(const CLI::App& command) {
-  const std::string words = words_of(command);
+  const std::string words = subcommand_path(command);
   return fmt::format("{}{}{}", program_name(), words.empty() ? "" : " ", words);
 }
 
 std::string unknown_command(const CLI::App& parent, std::string_view word) {
-  std::vector<std::string> below;
+  std::vector<std::string> suggestions;
   for (const CLI::App* group : subcommands_of(parent)) {
-    if (const CLI::App* meant = subcommand_named(*group, word)) {
-      below.push_back(full_command_name(*meant));
+    if (const CLI::App* match = subcommand_named(*group, word)) {
+      suggestions.push_back(full_command_name(*match));
     }
   }
-  const std::string what = fmt::format(
-      "{} no command \"{}\"",
-      parent.get_parent() == nullptr ? "there is" : words_of(parent) + " has", word.substr(0, 40));
-  if (!below.empty()) {
-    return fmt::format("{}; did you mean \"{}\"?", what, fmt::join(below, "\" or \""));
+  const std::string what =
+      fmt::format("{} no command \"{}\"",
+                  parent.get_parent() == nullptr ? "there is" : subcommand_path(parent) + " has",
+                  word.substr(0, 40));
+  if (!suggestions.empty()) {
+    return fmt::format("{}; did you mean \"{}\"?", what, fmt::join(suggestions, "\" or \""));
   }
   return fmt::format("{}{} (see --help)", what,
                      sim::scenario::hint(word, subcommand_names(parent)));
@@ -165,13 +166,13 @@ std::string help_text(const CLI::App& command) {
 
 void complete_help(const Target& target, CLI::App& root) {
   const auto formatter = std::make_shared<HelpFormatter>();
-  for (std::vector<CLI::App*> left{&root}; !left.empty();) {
-    CLI::App& command = *left.back();
-    left.pop_back();
+  for (std::vector<CLI::App*> pending{&root}; !pending.empty();) {
+    CLI::App& command = *pending.back();
+    pending.pop_back();
     command.formatter(formatter);
     complete_help_of(target, command);
     for (CLI::App* each : command.get_subcommands([](CLI::App*) { return true; })) {
-      left.push_back(each);
+      pending.push_back(each);
     }
   }
 }

@@ -9,10 +9,10 @@ namespace {
 using Codes = std::vector<ExitMeaning>;
 
 constexpr ExitMeaning kBadCommandLine{Exit::usage, "the command line is wrong"};
-constexpr ExitMeaning kWrongInput{Exit::usage, "the command line or an input file is wrong"};
+constexpr ExitMeaning kInvalidInput{Exit::usage, "the command line or an input file is wrong"};
 constexpr ExitMeaning kOutputFailed{Exit::environment, "the output could not be written"};
 constexpr ExitMeaning kNoAnswer{Exit::environment, "the node does not answer"};
-constexpr ExitMeaning kSignalled{Exit::unfinished, "interrupted by a signal"};
+constexpr ExitMeaning kInterrupted{Exit::unfinished, "interrupted by a signal"};
 
 Codes group_exit_codes() {
   return {
@@ -26,7 +26,7 @@ Codes print_exit_codes() {
 /// The exit codes shared by all commands that check runs, followed by `more`.
 Codes run_exit_codes(std::string_view pass, const Codes& more) {
   Codes codes{{Exit::pass, pass},
-              kWrongInput,
+              kInvalidInput,
               {Exit::environment, "a file could not be written, or a process could not be started"},
               {Exit::safety, "a safety property or an expectation does not hold"},
               {Exit::liveness},
@@ -51,7 +51,7 @@ Codes backup_exit_codes() {
           {Exit::safety, "data are damaged or missing"}};
 }
 
-std::vector<CommandHelp> help_of_program() {
+std::vector<CommandHelp> general_command_help() {
   Codes all;
   for (int number = 0; number < 256; ++number) {
     const auto code = static_cast<Exit>(number);
@@ -85,7 +85,7 @@ std::vector<CommandHelp> help_of_program() {
   };
 }
 
-std::vector<CommandHelp> help_of_runs() {
+std::vector<CommandHelp> run_command_help() {
   return {
       {"sim",
        {{"sim list", "Names the bundled scenarios.", RequiredTarget::our_raft},
@@ -147,18 +147,18 @@ std::vector<CommandHelp> html_command_help() {
       {"sim gallery",
        {{"sim gallery pages", "Writes the HTML reports; begin with pages/index.html."},
         {"sim gallery pages first.json second.json", "Writes reports of your own scenarios."}},
-       {{Exit::pass, "the reports were written"}, kWrongInput, kOutputFailed, kSignalled}},
+       {{Exit::pass, "the reports were written"}, kInvalidInput, kOutputFailed, kInterrupted}},
       {"sim play",
        {{"sim play", "Writes playground.html."},
         {"sim play figure8 --page mine.html", "Writes a playground that opens with Figure 8."}},
        {{Exit::pass, "the HTML file was written"},
-        kWrongInput,
+        kInvalidInput,
         {Exit::environment, "the playground is not installed, or the file could not be written"},
-        kSignalled}},
+        kInterrupted}},
   };
 }
 
-std::vector<CommandHelp> help_of_campaigns() {
+std::vector<CommandHelp> campaign_command_help() {
   return {
       {"sim campaign",
        {{"sim campaign run --count 10000", "Runs the seeds 1..10000 on this machine."},
@@ -179,20 +179,20 @@ std::vector<CommandHelp> help_of_campaigns() {
        {{"sim campaign merge campaigns --into all.ndjson",
          "Merges all results below campaigns, and prints each kind of failure."}},
        {{Exit::pass, "all shards are done, and every seed passed"},
-        kWrongInput,
+        kInvalidInput,
         {Exit::environment, "a file could not be read or written"},
         {Exit::unfinished, "no seed failed, but a shard is missing or not done"},
         {Exit::found, "failed seeds, an inconclusive result, or a warning with --strict"}}},
       {"sim campaign report",
        {{"sim campaign report campaigns", "Writes campaigns/report.html."}},
        {{Exit::pass, "the report was written, even if seeds failed"},
-        kWrongInput,
+        kInvalidInput,
         {Exit::environment, "a file could not be read or written"},
         {Exit::unfinished, "no shard has results yet, or a signal stopped it"}}},
   };
 }
 
-std::vector<CommandHelp> help_of_failures() {
+std::vector<CommandHelp> debugging_command_help() {
   constexpr ExitMeaning kNoFailure{Exit::usage,
                                    "the command line or the file is wrong, or the run passes"};
   return {
@@ -212,7 +212,7 @@ std::vector<CommandHelp> help_of_failures() {
         {Exit::usage, "the command line is wrong, or the runs cannot be compared"},
         {Exit::environment, "a process failed, or a file could not be written"},
         {Exit::nondeterminism, "the runs differ"},
-        kSignalled}},
+        kInterrupted}},
       {"sim shrink",
        {{"sim shrink failed.trace --page small.html",
          "Writes the smallest scenario that fails in the same way, and an HTML report."},
@@ -225,7 +225,7 @@ std::vector<CommandHelp> help_of_failures() {
        {{"sim explain failed.trace", "Says which classes of faults the failure needs."},
         {"sim explain small.json --page why.html",
          "Says how the run ends without each step, and writes an HTML report."}},
-       {{Exit::pass, "the failure is explained"}, kNoFailure, kOutputFailed, kSignalled}},
+       {{Exit::pass, "the failure is explained"}, kNoFailure, kOutputFailed, kInterrupted}},
       {"sim check",
        {{"sim check history.ndjson", "Checks a history, such as sim run --history writes."},
         {"sim check history.edn --page history.html", "Checks a Jepsen history, and draws it."}},
@@ -239,14 +239,14 @@ std::vector<CommandHelp> help_of_failures() {
        {{"sim tlc run.ndjson --raft raft.tla --tlc tla2tools.jar",
          "Checks the actions that sim run --tla run.ndjson has written."}},
        {{Exit::pass, "the specification allows the run"},
-        kWrongInput,
+        kInvalidInput,
         {Exit::environment, "Java is missing, or TLC failed"},
         {Exit::safety, "the specification does not allow a line of the file"},
-        kSignalled}},
+        kInterrupted}},
   };
 }
 
-std::vector<CommandHelp> help_of_servers() {
+std::vector<CommandHelp> server_command_help() {
   return {
       {"serve",
        {{"serve --config node.yml --bootstrap",
@@ -285,7 +285,7 @@ std::vector<CommandHelp> help_of_servers() {
       {"config", {{"config check node.yml", "Checks that file."}}, group_exit_codes()},
       {"config check",
        {{"config check node.yml", "Says what is wrong with it, and warns of unprotected ports."}},
-       {{Exit::pass, "the configuration is valid"}, kWrongInput, kOutputFailed}},
+       {{Exit::pass, "the configuration is valid"}, kInvalidInput, kOutputFailed}},
       {"password",
        {{"password shop --rights write",
          "Asks for a password, and prints the users file entry for shop."}},
@@ -296,7 +296,7 @@ std::vector<CommandHelp> help_of_servers() {
        {{"certs certs --config node.yml", "Creates a CA, and a certificate for each peer."},
         {"certs certs --cluster-id 1 --node 4=10.0.0.4", "Adds one for a node that will join."},
         {"certs certs --client shop", "Adds one for a client."}},
-       {{Exit::pass, "all certificates exist"}, kWrongInput, kOutputFailed}},
+       {{Exit::pass, "all certificates exist"}, kInvalidInput, kOutputFailed}},
       {"inspect",
        {{"inspect data", "Lists the batches and files in the data directory of a node."},
         {"inspect data --verify", "Also reads every record of the snapshot."}},
@@ -314,7 +314,7 @@ std::vector<CommandHelp> help_of_servers() {
   };
 }
 
-std::vector<CommandHelp> help_of_members() {
+std::vector<CommandHelp> member_command_help() {
   return {
       {"member",
        {{"member list --at 10.0.0.1:6379", "Shows the members."},
@@ -443,8 +443,9 @@ constexpr ValueName kValueNames[] = {
 
 const CommandHelp* help_of(std::string_view command) {
   static const std::vector<CommandHelp> kParts[] = {
-      help_of_program(),  help_of_runs(),    html_command_help(), help_of_campaigns(),
-      help_of_failures(), help_of_servers(), help_of_members()};
+      general_command_help(),  run_command_help(),       html_command_help(),
+      campaign_command_help(), debugging_command_help(), server_command_help(),
+      member_command_help()};
   for (const std::vector<CommandHelp>& part : kParts) {
     const auto found = std::ranges::find(part, command, &CommandHelp::command);
     if (found != part.end()) return &*found;

@@ -24,18 +24,18 @@ u32 cores_of_cgroup() {
 u32 usable_cores() {
   cpu_set_t set;
   CPU_ZERO(&set);
-  const bool known = ::sched_getaffinity(0, sizeof set, &set) == 0;
-  const u32 allowed = known ? static_cast<u32>(CPU_COUNT(&set)) : 1;
-  const u32 granted = cores_of_cgroup();
-  return std::max(1U, granted == 0 ? allowed : std::min(allowed, granted));
+  const bool has_affinity = ::sched_getaffinity(0, sizeof set, &set) == 0;
+  const u32 allowed = has_affinity ? static_cast<u32>(CPU_COUNT(&set)) : 1;
+  const u32 cgroup_limit = cores_of_cgroup();
+  return std::max(1U, cgroup_limit == 0 ? allowed : std::min(allowed, cgroup_limit));
 }
 
-void add_jobs_option(CLI::App& command, u32& jobs, const std::string& help, u32 most) {
+void add_jobs_option(CLI::App& command, u32& jobs, const std::string& help, u32 max_jobs) {
   command.add_option("--jobs", jobs, help)
-      ->transform([most](const std::string& word) {
-        return word == "all" ? std::to_string(std::min(usable_cores(), most)) : word;
+      ->transform([max_jobs](const std::string& word) {
+        return word == "all" ? std::to_string(std::min(usable_cores(), max_jobs)) : word;
       })
-      ->check(CLI::Range(1U, most))
+      ->check(CLI::Range(1U, max_jobs))
       ->option_text("N|all");
 }
 

@@ -6,7 +6,7 @@
 
 namespace snowflk::host::cli {
 
-inline std::string lowered(std::string_view text) {
+inline std::string to_lower_ascii(std::string_view text) {
   std::string lower{text};
   for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   return lower;

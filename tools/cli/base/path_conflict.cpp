@@ -16,7 +16,7 @@ std::filesystem::path normalized_absolute_path(const std::string& path) {
 }
 
 /// Whether both paths lead to the same file, which need not exist.
-bool is_same(const std::string& a, const std::string& b) {
+bool is_same_file(const std::string& a, const std::string& b) {
   std::error_code error;
   return std::filesystem::equivalent(a, b, error) ||
          normalized_absolute_path(a) == normalized_absolute_path(b);
@@ -28,12 +28,12 @@ std::optional<std::string> find_path_conflict(const std::vector<OutputFile>& out
                                               const std::string& input) {
   for (auto output = outputs.begin(); output != outputs.end(); ++output) {
     if (!is_file(output->path)) continue;
-    if (is_file(input) && is_same(output->path, input)) {
+    if (is_file(input) && is_same_file(output->path, input)) {
       return fmt::format("{}: {} is the input, and would be overwritten", output->option,
                          output->path);
     }
     for (auto earlier = outputs.begin(); earlier != output; ++earlier) {
-      if (!is_file(earlier->path) || !is_same(output->path, earlier->path)) continue;
+      if (!is_file(earlier->path) || !is_same_file(output->path, earlier->path)) continue;
       return fmt::format("{}: {} is also the file of {}", output->option, output->path,
                          earlier->option);
     }

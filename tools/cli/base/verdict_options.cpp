@@ -33,7 +33,7 @@ std::optional<std::string> junit_conflict(const CLI::App& command, const std::st
   for (const CLI::Option* option : command.parse_order()) {
     if (option->check_name("--junit")) continue;
     for (const std::string& value : option->results()) {
-      if (auto lost = find_path_conflict({{"--junit", path}}, value)) return lost;
+      if (auto conflict = find_path_conflict({{"--junit", path}}, value)) return conflict;
     }
   }
   return std::nullopt;

@@ -24,7 +24,7 @@
 namespace snowflk::host::cli {
 namespace {
 
-constexpr u64 kSeedsByDefault = 1'000'000;
+constexpr u64 kDefaultSeedCount = 1'000'000;
 
 struct RunArguments {
   std::string scenario;  // empty: random worlds
@@ -44,23 +44,23 @@ struct RunArguments {
   SearchOptions search{.jobs = 0};  // 0 jobs: one for each core
 };
 
-std::string environment_or(const char* name, const char* otherwise) {
+std::string environment_or(const char* name, const char* fallback) {
   const char* const value = environment(name);
-  return value != nullptr && *value != '\0' ? value : otherwise;
+  return value != nullptr && *value != '\0' ? value : fallback;
 }
 
 /// Restricts the characters of a campaign's name, because it is also used as a directory name.
-bool is_plain_name(std::string_view name) {
-  const auto plain = [](char c) {
+bool is_valid_campaign_name(std::string_view name) {
+  const auto is_allowed = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
            c == '_' || c == '.';
   };
-  return !name.starts_with('.') && name.size() <= 100 && std::ranges::all_of(name, plain);
+  return !name.starts_with('.') && name.size() <= 100 && std::ranges::all_of(name, is_allowed);
 }
 
 OrExit<ShardIdentity> identity_of(const RunArguments& arguments, const LoadedScenario& loaded) {
-  const sim::SeedRange counted{1, arguments.count == 0 ? kSeedsByDefault : arguments.count};
-  const auto seeds = arguments.seeds.empty() ? counted : parse_seeds(arguments.seeds);
+  const sim::SeedRange default_range{1, arguments.count == 0 ? kDefaultSeedCount : arguments.count};
+  const auto seeds = arguments.seeds.empty() ? default_range : parse_seeds(arguments.seeds);
   if (!seeds) return usage_error("--seeds: {}", seeds.error());
   const auto shard = resolve_shard(arguments.shard, arguments.shards,
                                    !arguments.seeds.empty() || arguments.count != 0);
@@ -83,7 +83,7 @@ OrExit<ShardIdentity> identity_of(const RunArguments& arguments, const LoadedSce
       .rerun_ppm = *twice,
       .ledger =
           arguments.ledger ? static_cast<u32>(sim::scenario::coverage_case_names().size()) : 0};
-  if (!is_plain_name(arguments.name)) {
+  if (!is_valid_campaign_name(arguments.name)) {
     return std::unexpected(
         fail_with("--name: expected up to 100 letters, digits, dots and dashes, found \"" +
                   arguments.name.substr(0, 40) + "\""));
@@ -97,7 +97,8 @@ Exit run(const Target& target, const RunArguments& arguments) {
   if (!budget) return budget.error();
   const auto loaded =
       arguments.scenario.empty()
-          ? with_scope_and_time_scale(swarm_of(target, arguments.swarm), arguments.scope, *budget)
+          ? with_scope_and_time_scale(swarm_scenario_from_options(target, arguments.swarm),
+                                      arguments.scope, *budget)
           : with_scope(load_scenario(target, arguments.scenario), arguments.scope);
   if (!loaded) return loaded.error();
   const auto identity = identity_of(arguments, *loaded);
@@ -130,51 +131,54 @@ void add_run(CLI::App& campaign, Action& action) {
   const CLI::Validator at_least_one{validate_positive, ""};
   auto* command = campaign.add_subcommand("run", "Run one shard of the seeds, or resume it");
   const auto arguments = std::make_shared<RunArguments>();
-  RunArguments& to = *arguments;
-  auto* scenario =
-      command->add_option("SCENARIO", to.scenario, "The scenario file [random worlds]");
-  add_swarm_options(*command, to.swarm);
-  add_scope_options(*command, to.scope);
+  RunArguments& bound_arguments = *arguments;
+  auto* scenario = command->add_option("SCENARIO", bound_arguments.scenario,
+                                       "The scenario file [random worlds]");
+  add_swarm_options(*command, bound_arguments.swarm);
+  add_scope_options(*command, bound_arguments.scope);
   for (const char* option : {"--mode", "--generator"}) {
     command->get_option(option)->excludes(scenario);
   }
-  auto* seeds =
-      command->add_option("--seeds", to.seeds, "The seeds of all shards together [1..1000000]");
-  command->add_option("--count", to.count, "The same as --seeds 1..COUNT")
+  auto* seeds = command->add_option("--seeds", bound_arguments.seeds,
+                                    "The seeds of all shards together [1..1000000]");
+  command->add_option("--count", bound_arguments.count, "The same as --seeds 1..COUNT")
       ->excludes(seeds)
       ->check(at_least_one);
-  command->add_option("--shard", to.shard, "The shard to run: 0/4 is the first of four [0/1]");
-  command->add_option("--shards", to.shards,
+  command->add_option("--shard", bound_arguments.shard,
+                      "The shard to run: 0/4 is the first of four [0/1]");
+  command->add_option("--shards", bound_arguments.shards,
                       "How many shards there are, if a scheduler says which one to run");
   command->add_option(
-      "--name", to.name,
+      "--name", bound_arguments.name,
       "The name of the campaign and its directory [made of the scenario and seeds]");
-  command->add_option("--out", to.out, "The directory for all campaigns [campaigns]");
-  command->add_option("--budget", to.budget,
+  command->add_option("--out", bound_arguments.out, "The directory for all campaigns [campaigns]");
+  command->add_option("--budget", bound_arguments.budget,
                       "Stop after this time, such as 30m; the same command resumes the shard");
-  command->add_option("--twice", to.twice,
+  command->add_option("--twice", bound_arguments.twice,
                       "The fraction of seeds to rerun as a determinism check [5%]");
-  command->add_flag("--ledger", to.ledger, "Record fault coverage by protocol phase");
-  auto* most =
-      command->add_option("--max-failures", to.search.failures_max, "Stop after this many failures")
-          ->check(at_least_one);
-  command->add_flag("--fail-fast", to.fail_fast, "Stop after the first failure")->excludes(most);
-  add_jobs_option(*command, to.search.jobs,
+  command->add_flag("--ledger", bound_arguments.ledger, "Record fault coverage by protocol phase");
+  auto* max_failures = command
+                           ->add_option("--max-failures", bound_arguments.search.failures_max,
+                                        "Stop after this many failures")
+                           ->check(at_least_one);
+  command->add_flag("--fail-fast", bound_arguments.fail_fast, "Stop after the first failure")
+      ->excludes(max_failures);
+  add_jobs_option(*command, bound_arguments.search.jobs,
                   "How many seeds run at the same time [one for each core]");
-  command->add_flag("--json", to.search.json, "Print JSON objects instead of text");
-  command->add_flag("--print-directory", to.print_directory,
+  command->add_flag("--json", bound_arguments.search.json, "Print JSON objects instead of text");
+  command->add_flag("--print-directory", bound_arguments.print_directory,
                     "Print the directory of this campaign's results, and run nothing");
   set_action(*command, action, arguments, run);
 }
 
 struct MergeArguments {
-  std::vector<std::string> from;
-  std::string into;
+  std::vector<std::string> inputs;
+  std::string output_path;
 };
 
-OrExit<MergedResults> merge_of(const std::vector<std::string>& from) {
+OrExit<MergedResults> load_and_merge(const std::vector<std::string>& inputs) {
   MergedResults merged;
-  for (const std::string& path : from) {
+  for (const std::string& path : inputs) {
     if (const auto problem = read_into(path, merged)) return std::unexpected(fail_with(*problem));
   }
   if (merged.shards().empty()) {
@@ -189,32 +193,35 @@ OrExit<MergedResults> merge_of(const std::vector<std::string>& from) {
 }
 
 Exit merge(const MergeArguments& arguments) {
-  const auto merged = merge_of(arguments.from);
+  const auto merged = load_and_merge(arguments.inputs);
   if (!merged) return merged.error();
-  if (const auto problem = write_merged(arguments.into, *merged)) return fail_with(*problem);
+  if (const auto problem = write_merged(arguments.output_path, *merged)) return fail_with(*problem);
   return print_summary(*merged);
 }
 
 Exit report(const MergeArguments& arguments) {
-  const auto merged = merge_of(arguments.from);
+  const auto merged = load_and_merge(arguments.inputs);
   if (!merged) return merged.error();
-  std::string into = arguments.into;
-  if (into.empty()) {
-    const std::filesystem::path first{arguments.from.front()};
-    into = (std::filesystem::is_directory(first) ? first : first.parent_path()) / "report.html";
+  std::string output_path = arguments.output_path;
+  if (output_path.empty()) {
+    const std::filesystem::path first{arguments.inputs.front()};
+    output_path =
+        (std::filesystem::is_directory(first) ? first : first.parent_path()) / "report.html";
   }
-  if (const auto problem = write_file(into, html_report(*merged))) return fail_with(*problem);
-  return print_result(into + '\n');
+  if (const auto problem = write_file(output_path, html_report(*merged))) {
+    return fail_with(*problem);
+  }
+  return print_result(output_path + '\n');
 }
 
 /// Adds the options of a command that reads results and writes one file.
-std::shared_ptr<MergeArguments> add_merge_options(CLI::App& command, const char* into,
-                                                  const char* into_help) {
+std::shared_ptr<MergeArguments> add_merge_options(CLI::App& command, const char* output_path,
+                                                  const char* output_help) {
   auto arguments = std::make_shared<MergeArguments>();
-  arguments->into = into;
-  command.add_option("DIR", arguments->from, "Directories with results, and merged files")
+  arguments->output_path = output_path;
+  command.add_option("DIR", arguments->inputs, "Directories with results, and merged files")
       ->required();
-  command.add_option("--into", arguments->into, into_help);
+  command.add_option("--into", arguments->output_path, output_help);
   return arguments;
 }
 
@@ -224,12 +231,15 @@ void add_sim_campaign(CLI::App& sim, Action& action) {
   auto* campaign = sim.add_subcommand("campaign", "Run many seeds on many machines");
   campaign->require_subcommand(1);
   add_run(*campaign, action);
-  CLI::App& merging = *campaign->add_subcommand("merge", "Merge the results of many shards");
-  auto arguments = add_merge_options(merging, "merged.ndjson", "The file to write [merged.ndjson]");
-  set_action(merging, action, arguments, merge);
-  CLI::App& reporting = *campaign->add_subcommand("report", "Write the results as one HTML page");
-  arguments = add_merge_options(reporting, "", "The file to write [report.html in the first DIR]");
-  set_action(reporting, action, arguments, report);
+  CLI::App& merge_command = *campaign->add_subcommand("merge", "Merge the results of many shards");
+  auto arguments =
+      add_merge_options(merge_command, "merged.ndjson", "The file to write [merged.ndjson]");
+  set_action(merge_command, action, arguments, merge);
+  CLI::App& report_command =
+      *campaign->add_subcommand("report", "Write the results as one HTML page");
+  arguments =
+      add_merge_options(report_command, "", "The file to write [report.html in the first DIR]");
+  set_action(report_command, action, arguments, report);
 }
 
 }  // namespace snowflk::host::cli

@@ -14,13 +14,13 @@ bool observes_a_write(const sim::LinearProblem& problem) {
   // Per key, the event at which its earliest write completed.
   std::vector<u64> first_write(problem.key_count, sim::kNoEvent);
   for (const sim::LinearOperation& operation : problem.operations) {
-    if (operation.part != sim::Participation::required) continue;
-    const bool observes =
-        !operation.any_reply && !operation.plain_set && operation.command.words[0] != "MSET";
+    if (operation.participation != sim::Participation::required) continue;
+    const bool observes = !operation.accepts_any_reply && !operation.plain_set &&
+                          operation.command.words[0] != "MSET";
     for (std::size_t key = 0; key < operation.command.key_count(); ++key) {
-      u64& written = first_write[problem.cell(operation, key)];
-      if (observes && written < operation.invoked) return true;
-      if (!operation.never_writes) written = std::min(written, operation.returned);
+      u64& first_write_end = first_write[problem.cell(operation, key)];
+      if (observes && first_write_end < operation.invoked) return true;
+      if (!operation.never_writes) first_write_end = std::min(first_write_end, operation.returned);
     }
   }
   return false;
@@ -33,10 +33,10 @@ bool repeats_values(const sim::LinearProblem& problem) {
   u64 changes = 0;
   for (const sim::LinearOperation& operation : problem.operations) {
     if (!operation.plain_set) continue;
-    const sim::ValueId before = std::exchange(last[problem.cell(operation, 0)], operation.value);
-    if (before == sim::kAbsent) continue;
+    const sim::ValueId previous = std::exchange(last[problem.cell(operation, 0)], operation.value);
+    if (previous == sim::kAbsent) continue;
     overwrites += 1;
-    if (before != operation.value) changes += 1;
+    if (previous != operation.value) changes += 1;
   }
   return overwrites >= 10 && changes * 10 < overwrites;
 }
@@ -47,7 +47,7 @@ Assessment assess_history(const sim::History& history) {
   const auto merged = sim::merge_calls(history);
   const sim::LinearProblem problem = make_linear_problem(merged ? merged->history : history);
   const auto answered = std::ranges::count(problem.operations, sim::Participation::required,
-                                           &sim::LinearOperation::part);
+                                           &sim::LinearOperation::participation);
   if (answered == 0) {
     return {.inconclusive = "the history has no successful operation that can be checked"};
   }

@@ -39,17 +39,17 @@ struct CheckArguments {
 };
 
 std::optional<sim::HistoryFormat> parse_history_format(std::string_view name) {
-  for (const sim::HistoryFormat form :
+  for (const sim::HistoryFormat history_format :
        {sim::HistoryFormat::ndjson, sim::HistoryFormat::knossos, sim::HistoryFormat::porcupine}) {
-    if (name_of(form) == name) return form;
+    if (name_of(history_format) == name) return history_format;
   }
   return std::nullopt;
 }
 
 Exit export_history(const sim::History& history, const CheckArguments& arguments) {
-  const auto form = parse_history_format(arguments.export_format);
-  SNOWFLK_ASSERT(form);
-  const auto text = sim::write_history(history, *form);
+  const auto history_format = parse_history_format(arguments.export_format);
+  SNOWFLK_ASSERT(history_format);
+  const auto text = sim::write_history(history, *history_format);
   if (!text) return fail_with(text.error());
   if (arguments.export_file == "-") {
     Output out;
@@ -62,8 +62,8 @@ Exit export_history(const sim::History& history, const CheckArguments& arguments
 /// The HTML report of the history, with the longest partial linearization of each key.
 std::string history_report_html(const sim::History& history, const sim::LinearVerdict& verdict,
                                 const CheckArguments& arguments) {
-  std::string again = fmt::format("{} sim check {}", program_name(), shell_quote(arguments.file));
-  if (arguments.initial) again += " --initial " + shell_quote(*arguments.initial);
+  std::string repro = fmt::format("{} sim check {}", program_name(), shell_quote(arguments.file));
+  if (arguments.initial) repro += " --initial " + shell_quote(*arguments.initial);
   std::string run;
   trace::JsonWriter{run}
       .begin_object()
@@ -72,9 +72,9 @@ std::string history_report_html(const sim::History& history, const sim::LinearVe
       .member("sentence", verdict.sentence)
       .member("scenario", arguments.file)
       .member("build", build_id())
-      .member("repro", again)
+      .member("repro", repro)
       .end_object();
-  const auto keys = sim::longest_orders(history, verdict, arguments.limits);
+  const auto keys = sim::longest_linearizations(history, verdict, arguments.limits);
   return embed_run_in_html(
       sim::page::history_page(history, keys, verdict.operations, "\"run\":" + run));
 }
@@ -85,7 +85,7 @@ Exit exit_of(sim::Linearizability judgement) {
 }
 
 std::string as_json(const sim::History& history, const sim::LinearVerdict& verdict,
-                    const Summary& tested) {
+                    const Summary& evidence_line) {
   nlohmann::ordered_json json;
   json["verdict"] = name_of(verdict.judgement);
   json["operations"] = history.operations().size();
@@ -98,7 +98,7 @@ std::string as_json(const sim::History& history, const sim::LinearVerdict& verdi
                                  {"process", history.operation(id).process},
                                  {"text", describe(history, id)}});
   }
-  json.update(nlohmann::ordered_json::parse(tested.line(true)));
+  json.update(nlohmann::ordered_json::parse(evidence_line.line(true)));
   return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }
 
@@ -132,9 +132,9 @@ void print_diagnostics(const std::string& file, const sim::ReadDiagnostics& diag
                             skipped.first, skipped.count));
   }
   for (const sim::InputWarning& warning : diagnostics.warnings) {
-    const std::string more =
+    const std::string count_suffix =
         warning.count == 1 ? "" : fmt::format("; {} more like this", warning.count - 1);
-    warn(fmt::format("{}:{}: {}{}", file, warning.line, warning.what, more));
+    warn(fmt::format("{}:{}: {}{}", file, warning.line, warning.what, count_suffix));
   }
 }
 
@@ -144,17 +144,20 @@ Exit print_verdict(const sim::History& history, const sim::LinearVerdict& verdic
   if (exit == Exit::pass) exit = report_assessment(assess_history(history));
   if (exit == Exit::linearizability) log_failure({"history", "linearizability", verdict.sentence});
   const Evidence evidence{.operations = sim::scenario::count_operations(history, 0)};
-  Summary tested;
-  tested.add("answered", evidence.all_operations().answered).json().key("by_kind").begin_object();
+  Summary evidence_line;
+  evidence_line.add("answered", evidence.all_operations().answered)
+      .json()
+      .key("by_kind")
+      .begin_object();
   for (const auto& [kind, counts] : evidence.operations) {
-    tested.json().member(kind, counts.answered);
+    evidence_line.json().member(kind, counts.answered);
   }
-  tested.json().end_object();
-  if (!evidence.operations.empty()) tested.text("by_kind", answers_by_kind(evidence));
-  add_caveats(tested);
-  const std::string text = report_text(history, verdict) + ' ' + tested.line(false);
+  evidence_line.json().end_object();
+  if (!evidence.operations.empty()) evidence_line.text("by_kind", answers_by_kind(evidence));
+  add_caveats(evidence_line);
+  const std::string text = report_text(history, verdict) + ' ' + evidence_line.line(false);
   log_summary(text);
-  const std::string report = arguments.json ? as_json(history, verdict, tested) : text;
+  const std::string report = arguments.json ? as_json(history, verdict, evidence_line) : text;
   if (arguments.export_format.empty() || arguments.export_file != "-") {
     return print_line(report, exit);
   }
@@ -208,12 +211,13 @@ void add_sim_check(CLI::App& sim, Action& action) {
                   "docs/test/HISTORIES.md")
       ->required();
   check.add_flag("--json", arguments->json, "Print one JSON object instead of text");
-  auto* form = check
-                   .add_option("--export", arguments->export_format,
-                               "Write the history in this format too: ndjson, knossos or porcupine")
-                   ->check(CLI::IsMember({"ndjson", "knossos", "porcupine"}));
+  auto* history_format =
+      check
+          .add_option("--export", arguments->export_format,
+                      "Write the history in this format too: ndjson, knossos or porcupine")
+          ->check(CLI::IsMember({"ndjson", "knossos", "porcupine"}));
   check.add_option("--to", arguments->export_file, "The file for --export [- for standard output]")
-      ->needs(form);
+      ->needs(history_format);
   check.add_option("--page", arguments->page,
                    "Write an HTML report of the history to this file; see docs/try/PAGE.md");
   check.add_option("--initial", arguments->initial, "The value that every key has at first [none]");

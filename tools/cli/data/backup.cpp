@@ -23,7 +23,7 @@ struct CopyArguments {
   std::string from;
   std::string to;
   bool json = false;
-  bool restores = false;
+  bool is_restore = false;
   u64 cluster = 0;  // `cluster`, `node` and `members` default to those of the backup
   u32 node = 0;
   std::vector<u32> members;
@@ -37,8 +37,8 @@ bool members_have_changed(const real::CopySource& source) {
 
 std::expected<real::RestoreTarget, std::string> restore_target_of(const CopyArguments& arguments,
                                                                   const real::CopySource& source) {
-  const bitcask::Manifest& old = source.manifest;
-  real::RestoreTarget restore_target{.identity = old.identity, .members = {}};
+  const bitcask::Manifest& source_manifest = source.manifest;
+  real::RestoreTarget restore_target{.identity = source_manifest.identity, .members = {}};
   if (arguments.cluster != 0) restore_target.identity.cluster = {arguments.cluster};
   if (arguments.node != 0) restore_target.identity.node = {arguments.node};
   for (const u32 member : arguments.members) restore_target.members.push_back({member});
@@ -61,10 +61,10 @@ std::expected<real::RestoreTarget, std::string> restore_target_of(const CopyArgu
   // Require a new cluster id, or old members could connect to the new cluster, whose log differs.
   const bool has_changed = members_have_changed(source);
   if ((restore_target.members.size() > 1 || has_changed) &&
-      restore_target.identity.cluster == old.identity.cluster) {
+      restore_target.identity.cluster == source_manifest.identity.cluster) {
     return std::unexpected{fmt::format(
         "a restored cluster needs a --cluster-id other than {}, so that old members cannot join it",
-        old.identity.cluster.value)};
+        source_manifest.identity.cluster.value)};
   }
   return restore_target;
 }
@@ -91,10 +91,10 @@ Exit run(const Target& target, const CopyArguments& arguments) {
   auto source = real::CopySource::open(arguments.from, target.user_type());
   if (!source) return fail_with(source.error());
   std::optional<real::RestoreTarget> restore_target;
-  if (arguments.restores) {
-    const auto wanted = restore_target_of(arguments, *source);
-    if (!wanted) return fail_with(wanted.error());
-    restore_target = *wanted;
+  if (arguments.is_restore) {
+    const auto requested = restore_target_of(arguments, *source);
+    if (!requested) return fail_with(requested.error());
+    restore_target = *requested;
   }
   const auto copied = copy_directory(*source, arguments.to, restore_target);
   if (!copied) return fail_with(copied.error());
@@ -131,8 +131,8 @@ Exit run(const Target& target, const CopyArguments& arguments) {
                                 copied->bytes, members));
 }
 
-void finish_copy_command(CLI::App& command, const std::shared_ptr<CopyArguments>& arguments,
-                         Action& action, const std::string& footer) {
+void add_common_copy_options(CLI::App& command, const std::shared_ptr<CopyArguments>& arguments,
+                             Action& action, const std::string& footer) {
   command.add_option("TO", arguments->to, "A new or empty directory")->required();
   command.add_flag("--json", arguments->json, "Print one JSON object instead of text");
   command.footer(footer);
@@ -146,7 +146,7 @@ void add_backup(CLI::App& root, Action& action) {
       *root.add_subcommand("backup", "Copy a node's data, even while the node is running");
   const auto arguments = std::make_shared<CopyArguments>();
   command.add_option("DIRECTORY", arguments->from, "A node's data directory")->required();
-  finish_copy_command(
+  add_common_copy_options(
       command, arguments, action,
       "A backup of the leader has every write that was acknowledged before it began.");
 }
@@ -154,20 +154,20 @@ void add_backup(CLI::App& root, Action& action) {
 void add_restore(CLI::App& root, Action& action) {
   auto& command = *root.add_subcommand("restore", "Restore a backup as a node of a new cluster");
   const auto arguments = std::make_shared<CopyArguments>();
-  arguments->restores = true;
-  const CLI::Range number{1U, UINT32_MAX};
+  arguments->is_restore = true;
+  const CLI::Range id_range{1U, UINT32_MAX};
   command.add_option("BACKUP", arguments->from, "A directory written by the backup command")
       ->required();
   command.add_option("--cluster-id", arguments->cluster, "The id of the new cluster")
       ->check(CLI::Range{i64{1}, i64{INT64_MAX}});
   command.add_option("--node-id", arguments->node, "The id of the node [as in the backup]")
-      ->check(number);
+      ->check(id_range);
   command
       .add_option("--members", arguments->members, "The ids of all nodes: 1,2,3 [as in the backup]")
       ->delimiter(',')
       ->allow_extra_args(false)
-      ->check(number);
-  finish_copy_command(
+      ->check(id_range);
+  add_common_copy_options(
       command, arguments, action,
       "Restore all nodes from the same backup. For one lost disk, use member replace instead.");
 }

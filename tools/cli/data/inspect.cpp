@@ -50,13 +50,13 @@ Exit run(const Target& target, const InspectArguments& arguments) {
   const bitcask::Manifest& manifest = recovery.manifest();
   // If recovery stopped early, classify only the part of the log that it read.
   const auto analysis =
-      recovery.analysis().rot
+      recovery.analysis().corruption
           ? recovery.analysis()
           : bitcask::analyze_log(recovery.scans(), manifest.start, manifest.witnessed);
-  real::RecordFilter wanted =
+  real::RecordFilter record_filter =
       arguments.verify ? real::RecordFilter::corrupt : real::RecordFilter::none;
-  if (arguments.records) wanted = real::RecordFilter::all;
-  real::SnapshotReport snapshot = check_snapshot(manifest, *directory, wanted);
+  if (arguments.records) record_filter = real::RecordFilter::all;
+  real::SnapshotReport snapshot = check_snapshot(manifest, *directory, record_filter);
   const auto ids = directory->ids();
   snapshot.has_diverged = ids && ids->differs;
   warn_if_diverged(ids);

@@ -51,7 +51,7 @@ Chaos::Chaos(u64 seed, Duration duration, ClusterRecorder& recorder, CommandQueu
       nodes_(recorder.nodes()),
       random_(seed, 0, 0),
       faults_(nodes_.size()),
-      counts_(kFaultCommands.size()),
+      fault_counts_(kFaultCommands.size()),
       key_prefix_(fmt::format("chaos:{:x}:", real::entropy())),
       start_time_(real::monotonic_now()) {}
 
@@ -94,7 +94,7 @@ void Chaos::inject_fault() {
   while (faults_[node] != ChaosFault::none) node = (node + 1) % faults_.size();
   const auto fault = 1 + random_.below(kFaultCommands.size() - 1);
   faults_[node] = static_cast<ChaosFault>(fault);
-  counts_[fault] += 1;
+  fault_counts_[fault] += 1;
   command_queue_.put(fmt::format("{} {}", kFaultCommands[fault], nodes_[node].id.value));
 }
 
@@ -117,10 +117,10 @@ void Chaos::run_client(const std::stop_token& stop, unsigned client) {
     real::sleep_for(random.between(milliseconds(1), milliseconds(20)));
     if (!connection || random.chance({1, 50})) {
       const NodeView& node = nodes_[random.below(nodes_.size())];
-      auto made = connect_to_node(node);
-      if (!made) continue;
+      auto connected = connect_to_node(node);
+      if (!connected) continue;
       target_node = node.id;
-      connection.emplace(std::move(*made));
+      connection.emplace(std::move(*connected));
     }
     const u64 kind = random.below(10);
     const std::string key =
@@ -155,7 +155,7 @@ Exit Chaos::finish() {
   nemesis_ = {};
   const sim::LinearVerdict verdict = check_linearizable(history_);
   const std::string name = fmt::format("snowflk-chaos-seed{}", seed_);
-  const std::string repeat =
+  const std::string repro =
       fmt::format("{} demo --chaos {} --for {}", program_name(), seed_, print(duration_));
   Output out;
   const bool is_violation = verdict.judgement == sim::Linearizability::not_linearizable;
@@ -166,8 +166,8 @@ Exit Chaos::finish() {
     written = history && save_file(name + ".ndjson", *history, Backup::always);
     if (written) out.line(fmt::format("what clients saw: {}.ndjson (sim check)", name));
   }
-  const std::string run = recorder_.pack_for_file(
-      "Random faults were injected into real nodes while five clients used them.", repeat,
+  const std::string run = recorder_.pack_for_report(
+      "Random faults were injected into real nodes while five clients used them.", repro,
       verdict.sentence);
   written = save_file(name + ".html", embed_run_in_html(run), Backup::always) && written;
   if (written) out.line(fmt::format("to look at it: open {}.html", name));
@@ -177,8 +177,8 @@ Exit Chaos::finish() {
   const bool passed = verdict.judgement == sim::Linearizability::linearizable;
   const std::string_view failure_name = is_violation ? "linearizability" : "undecided";
   out.line(fmt::format("verdict={} seed={} kills={} pauses={} cuts={} operations={} unknown={}",
-                       passed ? "pass" : failure_name, seed_, counts_[1], counts_[2], counts_[3],
-                       history_.operations().size(), unknown));
+                       passed ? "pass" : failure_name, seed_, fault_counts_[1], fault_counts_[2],
+                       fault_counts_[3], history_.operations().size(), unknown));
   if (is_violation) return out.finish(Exit::linearizability);
   if (!written) return out.finish(Exit::environment);
   return out.finish(passed ? Exit::pass : Exit::unfinished);

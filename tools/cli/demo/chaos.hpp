@@ -46,7 +46,7 @@ class Chaos {
   std::vector<NodeView> nodes_;
   Prng random_;
   std::vector<ChaosFault> faults_;  // the active fault of each node in `nodes_`
-  std::vector<u64> counts_;         // faults injected, by kind
+  std::vector<u64> fault_counts_;   // faults injected, by kind
   std::string key_prefix_;          // random key prefix, to avoid keys left by earlier runs
   Instant start_time_;
   std::mutex mutex_;  // guards `history_`

@@ -26,17 +26,19 @@ constexpr std::size_t kReportEventsMax = 300'000;
 constexpr u64 kClockEventIntervalUs = 50'000;
 constexpr std::size_t kBannerBytesMax = 160;
 
-std::string text_in(const Sample::Text& text) { return {text.begin(), std::ranges::find(text, 0)}; }
+std::string sample_text(const Sample::Text& text) {
+  return {text.begin(), std::ranges::find(text, 0)};
+}
 
 u8 kind_of(DemoEventKind kind, bool is_fault = false) {
   return static_cast<u8>(static_cast<u8>(kind) | (is_fault ? sim::page::kFault : 0U));
 }
 
 /// The run's metadata for the viewer, as JSON members without the enclosing braces.
-std::string run_metadata(bool is_live, std::string_view story, std::string_view repeat,
+std::string run_metadata(bool is_live, std::string_view story, std::string_view repro,
                          std::string_view message_text) {
-  std::string about;
-  trace::JsonWriter json{about};
+  std::string metadata;
+  trace::JsonWriter json{metadata};
   json.begin_object();
   if (is_live) json.member("live", true);
   json.member("story", story)
@@ -48,15 +50,15 @@ std::string run_metadata(bool is_live, std::string_view story, std::string_view 
       .member("sentence", message_text)
       .member("scenario", is_live ? "demo" : "a real cluster")
       .member("build", build_id())
-      .member("repro", repeat)
+      .member("repro", repro)
       .end_object()
       .end_object();
-  return about.substr(1, about.size() - 2);
+  return metadata.substr(1, metadata.size() - 2);
 }
 
 }  // namespace
 
-real::Result<std::unique_ptr<ClusterRecorder>> ClusterRecorder::start(bool for_file) {
+real::Result<std::unique_ptr<ClusterRecorder>> ClusterRecorder::start(bool for_report) {
   int ends[2] = {-1, -1};
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {
     return real::fail_errno("make a socket for the nodes' samples");
@@ -65,12 +67,12 @@ real::Result<std::unique_ptr<ClusterRecorder>> ClusterRecorder::start(bool for_f
   ::setsockopt(ends[1], SOL_SOCKET, SO_SNDBUF, &buffer_bytes, sizeof buffer_bytes);
   ::fcntl(ends[1], F_SETFD, 0);
   return std::unique_ptr<ClusterRecorder>{new ClusterRecorder{
-      real::Fd{ends[0]}, real::Fd{ends[1]}, for_file ? kReportEventsMax : kLiveEventsMax}};
+      real::Fd{ends[0]}, real::Fd{ends[1]}, for_report ? kReportEventsMax : kLiveEventsMax}};
 }
 
-ClusterRecorder::ClusterRecorder(real::Fd ours, real::Fd theirs, std::size_t capacity)
-    : receive_socket_(std::move(ours)),
-      send_socket_(std::move(theirs)),
+ClusterRecorder::ClusterRecorder(real::Fd receive_end, real::Fd send_end, std::size_t capacity)
+    : receive_socket_(std::move(receive_end)),
+      send_socket_(std::move(send_end)),
       start_time_(real::monotonic_now()),
       events_(capacity),
       receiver_([this] { receive(); }) {}
@@ -81,13 +83,13 @@ ClusterRecorder::~ClusterRecorder() { ::shutdown(receive_socket_.get(), SHUT_RDW
 
 void ClusterRecorder::receive() {
   for (Sample sample;;) {
-    const ssize_t got = ::recv(receive_socket_.get(), &sample, sizeof sample, 0);
-    if (got == 0 || (got < 0 && errno != EINTR)) return;
-    if (got == static_cast<ssize_t>(sizeof sample)) take(sample);
+    const ssize_t bytes_read = ::recv(receive_socket_.get(), &sample, sizeof sample, 0);
+    if (bytes_read == 0 || (bytes_read < 0 && errno != EINTR)) return;
+    if (bytes_read == static_cast<ssize_t>(sizeof sample)) record_sample(sample);
   }
 }
 
-void ClusterRecorder::take(const Sample& sample) {
+void ClusterRecorder::record_sample(const Sample& sample) {
   const std::lock_guard lock{mutex_};
   const auto found = nodes_.find(sample.node);
   if (found == nodes_.end() || found->second.view.is_down_or_paused()) return;
@@ -99,17 +101,23 @@ void ClusterRecorder::take(const Sample& sample) {
       state.row.lease =
           static_cast<u32>(std::min<u64>(microseconds_of(sample.lease) / 1000, sim::page::kNotYet));
     }
-    DiskSummary stored{.terms = {sample.terms.begin(), sample.terms.begin() + sample.term_count},
-                       .files = {sample.files.begin(), sample.files.begin() + sample.file_count}};
-    if (stored != *state.stored) state.stored = std::make_shared<DiskSummary>(std::move(stored));
+    DiskSummary disk_summary{
+        .terms = {sample.terms.begin(), sample.terms.begin() + sample.term_count},
+        .files = {sample.files.begin(), sample.files.begin() + sample.file_count}};
+    if (disk_summary != *state.disk_summary) {
+      state.disk_summary = std::make_shared<DiskSummary>(std::move(disk_summary));
+    }
   } else {  // The node has not opened its log yet, so keep showing the previous one.
     state.row.standing = sample.row.standing;
     state.row.work = sample.row.work;
   }
   state.election = sample.election == kNever ? 0 : microseconds_of(sample.election);
-  if (sample.weight == sim::page::Weight::routine && !role_changed) return found->second.changed();
-  sim::page::Event event{
-      .kind = kind_of(DemoEventKind::step), .weight = sample.weight, .text = text_in(sample.text)};
+  if (sample.weight == sim::page::Weight::routine && !role_changed) {
+    return found->second.mark_changed();
+  }
+  sim::page::Event event{.kind = kind_of(DemoEventKind::step),
+                         .weight = sample.weight,
+                         .text = sample_text(sample.text)};
   if (nodes_.contains(sample.peer)) {
     event.peer = sample.peer;
     event.message = sample.message;
@@ -122,7 +130,7 @@ void ClusterRecorder::take(const Sample& sample) {
 
 /// Repair steps happen too fast to read one by one, so they are concatenated in the banner.
 void ClusterRecorder::update_banner(const Sample& sample) {
-  const std::string headline = text_in(sample.headline);
+  const std::string headline = sample_text(sample.headline);
   if (headline.empty()) return;
   if (banner_node_ == sample.node && banner_.size() < kBannerBytesMax) {
     banner_.insert(banner_.size() - 1, "; " + headline);
@@ -140,28 +148,29 @@ void ClusterRecorder::register_node(const real::LocalNode& node) {
       .id = node.id, .port = node.port, .access = node.access, .redis_cli = redis_cli_for(node)};
 }
 
-void ClusterRecorder::note(NodeId id, NodeTransition transition, const std::string& phrase) {
+void ClusterRecorder::record_transition(NodeId id, NodeTransition transition,
+                                        const std::string& phrase) {
   const std::lock_guard lock{mutex_};
   TrackedNode& node = nodes_.at(id.value);
   NodeState& state = node.state;
-  const auto become = [&](DisplayRole standing) {
+  const auto set_role = [&](DisplayRole standing) {
     state.row.standing = static_cast<u8>(standing);
     state.election = 0;
   };
   switch (transition) {
-    case NodeTransition::started: become(DisplayRole::booting); break;
+    case NodeTransition::started: set_role(DisplayRole::booting); break;
     case NodeTransition::ended:
     case NodeTransition::removed:
-      become(transition == NodeTransition::ended ? DisplayRole::down : DisplayRole::removed);
+      set_role(transition == NodeTransition::ended ? DisplayRole::down : DisplayRole::removed);
       state.row.leader = state.row.work = 0;
       state.cut_off = false;
       break;
     case NodeTransition::paused:
-      if (!node.view.is_down_or_paused()) node.standing_before_pause = state.row.standing;
-      become(DisplayRole::paused);
+      if (!node.view.is_down_or_paused()) node.role_before_pause = state.row.standing;
+      set_role(DisplayRole::paused);
       break;
     case NodeTransition::resumed:
-      if (node.view.is_down_or_paused()) state.row.standing = node.standing_before_pause;
+      if (node.view.is_down_or_paused()) state.row.standing = node.role_before_pause;
       break;
     case NodeTransition::cut_off:
     case NodeTransition::joined: state.cut_off = transition == NodeTransition::cut_off; break;
@@ -179,14 +188,14 @@ void ClusterRecorder::note(NodeId id, NodeTransition transition, const std::stri
   if (transition == NodeTransition::removed) nodes_.erase(id.value);
 }
 
-void ClusterRecorder::note_damage(NodeId id, bitcask::FileId file, u64 entry,
-                                  const std::string& phrase) {
+void ClusterRecorder::record_corruption(NodeId id, bitcask::FileId file, u64 entry,
+                                        const std::string& phrase) {
   const std::lock_guard lock{mutex_};
   TrackedNode& node = nodes_.at(id.value);
-  DiskSummary stored = *node.state.stored;
-  stored.damaged = file;
-  stored.damaged_entry = static_cast<u32>(entry);
-  node.state.stored = std::make_shared<DiskSummary>(std::move(stored));
+  DiskSummary disk_summary = *node.state.disk_summary;
+  disk_summary.damaged = file;
+  disk_summary.damaged_entry = static_cast<u32>(entry);
+  node.state.disk_summary = std::make_shared<DiskSummary>(std::move(disk_summary));
   add_node_event(real::monotonic_now(), node,
                  {.kind = kind_of(DemoEventKind::disk, true), .text = phrase});
 }
@@ -196,9 +205,9 @@ u64 ClusterRecorder::begin_call(u32 client, NodeId node, std::string text) {
   add(real::monotonic_now(), {.event = {.node = static_cast<u8>(node.value),
                                         .kind = kind_of(DemoEventKind::requested),
                                         .text = std::move(text)},
-                              .call = ++calls_,
+                              .call = ++call_count_,
                               .client = client});
-  return calls_;
+  return call_count_;
 }
 
 void ClusterRecorder::end_call(u64 call, sim::Outcome outcome, std::string text) {
@@ -209,7 +218,7 @@ void ClusterRecorder::end_call(u64 call, sim::Outcome outcome, std::string text)
        .outcome = outcome});
 }
 
-void ClusterRecorder::announce(std::string message_text) {
+void ClusterRecorder::set_banner(std::string message_text) {
   const std::lock_guard lock{mutex_};
   banner_ = std::move(message_text);
   banner_node_ = 0;
@@ -221,8 +230,8 @@ u64 ClusterRecorder::microseconds_of(Instant at) const {
 
 void ClusterRecorder::add(Instant at, DemoEvent demo_event) {
   // Samples from different nodes can arrive out of order. Keep time monotonic.
-  microseconds_ = std::max(microseconds_, microseconds_of(at));
-  demo_event.event.microseconds = microseconds_;
+  last_event_us_ = std::max(last_event_us_, microseconds_of(at));
+  demo_event.event.microseconds = last_event_us_;
   for (auto& [id, node] : nodes_) {
     if (std::exchange(node.has_changed, false)) demo_event.states.emplace_back(id, node.state);
   }
@@ -230,12 +239,12 @@ void ClusterRecorder::add(Instant at, DemoEvent demo_event) {
 }
 
 void ClusterRecorder::add_node_event(Instant at, TrackedNode& node, sim::page::Event event) {
-  node.changed();
+  node.mark_changed();
   event.node = static_cast<u8>(node.view.id.value);
   add(at, {.event = std::move(event)});
 }
 
-void ClusterRecorder::TrackedNode::changed() {
+void ClusterRecorder::TrackedNode::mark_changed() {
   const sim::page::NodeRow& row = state.row;
   view.standing = static_cast<DisplayRole>(row.standing);
   view.term = row.term;
@@ -272,21 +281,22 @@ std::optional<NodeView> ClusterRecorder::leader() const {
 }
 
 std::string ClusterRecorder::pack_live() {
-  const std::string about = run_metadata(true, "Real processes on this machine, with real disks.",
-                                         fmt::format("{} demo", program_name()), {});
+  const std::string metadata =
+      run_metadata(true, "Real processes on this machine, with real disks.",
+                   fmt::format("{} demo", program_name()), {});
   const std::lock_guard lock{mutex_};
   if (const Instant now = real::monotonic_now();
-      microseconds_of(now) > microseconds_ + kClockEventIntervalUs) {
+      microseconds_of(now) > last_event_us_ + kClockEventIntervalUs) {
     add(now,
         {.event = {.kind = kind_of(DemoEventKind::clock), .weight = sim::page::Weight::routine}});
   }
-  return events_.pack(kLiveEventsMax, about);
+  return events_.pack(kLiveEventsMax, metadata);
 }
 
-std::string ClusterRecorder::pack_for_file(std::string_view story, std::string_view repeat,
-                                           std::string_view message_text) const {
+std::string ClusterRecorder::pack_for_report(std::string_view story, std::string_view repro,
+                                             std::string_view message_text) const {
   const std::lock_guard lock{mutex_};
-  return events_.pack(kReportEventsMax, run_metadata(false, story, repeat, message_text));
+  return events_.pack(kReportEventsMax, run_metadata(false, story, repro, message_text));
 }
 
 }  // namespace snowflk::host::cli

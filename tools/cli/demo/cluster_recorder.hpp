@@ -40,8 +40,8 @@ struct NodeView {
 
 class ClusterRecorder {
  public:
-  /// With `for_file`, retains a longer history for an HTML report.
-  static real::Result<std::unique_ptr<ClusterRecorder>> start(bool for_file);
+  /// With `for_report`, retains a longer history for an HTML report.
+  static real::Result<std::unique_ptr<ClusterRecorder>> start(bool for_report);
   ClusterRecorder(const ClusterRecorder&) = delete;
   ClusterRecorder& operator=(const ClusterRecorder&) = delete;
   ~ClusterRecorder();
@@ -53,13 +53,13 @@ class ClusterRecorder {
   void register_node(const real::LocalNode& node);
   /// Records a change, described by `phrase` (such as "was killed"). Samples from stopped or paused
   /// nodes are ignored, so call this before starting or resuming a node.
-  void note(NodeId id, NodeTransition transition, const std::string& phrase);
-  void note_damage(NodeId id, bitcask::FileId file, u64 entry, const std::string& phrase);
+  void record_transition(NodeId id, NodeTransition transition, const std::string& phrase);
+  void record_corruption(NodeId id, bitcask::FileId file, u64 entry, const std::string& phrase);
   /// Records a client request, and returns its id for end_call().
   u64 begin_call(u32 client, NodeId node, std::string text);
   void end_call(u64 call, sim::Outcome outcome, std::string text);
   /// Sets the banner at the top of the web page.
-  void announce(std::string message_text);
+  void set_banner(std::string message_text);
   [[nodiscard]] std::string banner() const;
 
   /// All nodes that have not been removed.
@@ -70,21 +70,21 @@ class ClusterRecorder {
   /// Serializes the recent history up to the present, so that the page's election timers advance.
   std::string pack_live();
   /// Serializes the history for an HTML report. `message_text` describes the violation, if any.
-  [[nodiscard]] std::string pack_for_file(std::string_view story, std::string_view repeat,
-                                          std::string_view message_text) const;
+  [[nodiscard]] std::string pack_for_report(std::string_view story, std::string_view repro,
+                                            std::string_view message_text) const;
 
  private:
   struct TrackedNode {
     NodeView view;
     NodeState state;
-    u8 standing_before_pause = 0;
+    u8 role_before_pause = 0;
     bool has_changed = false;  // since the last recorded event
-    void changed();
+    void mark_changed();
   };
 
-  ClusterRecorder(real::Fd ours, real::Fd theirs, std::size_t capacity);
+  ClusterRecorder(real::Fd receive_end, real::Fd send_end, std::size_t capacity);
   void receive();
-  void take(const Sample& sample);
+  void record_sample(const Sample& sample);
   void update_banner(const Sample& sample);
   void add(Instant at, DemoEvent demo_event);
   void add_node_event(Instant at, TrackedNode& node, sim::page::Event event);
@@ -96,8 +96,8 @@ class ClusterRecorder {
   mutable std::mutex mutex_;  // guards all members below except the thread
   std::map<u32, TrackedNode> nodes_;
   EventHistory events_;
-  u64 microseconds_ = 0;  // time of the last recorded event
-  u64 calls_ = 0;
+  u64 last_event_us_ = 0;  // time of the last recorded event
+  u64 call_count_ = 0;
   std::string banner_;
   u32 banner_node_ = 0;    // the node whose repair or snapshot install the banner shows, or 0
   std::jthread receiver_;  // declared last, because the thread uses the other members

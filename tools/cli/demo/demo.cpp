@@ -82,12 +82,12 @@ class Demo {
 
  private:
   Exit start(u16 page_port);
-  void take_signals();
-  [[nodiscard]] bool majority_runs();
+  void drain_signals();
+  [[nodiscard]] bool is_majority_running();
   void on_input();
   void on_line(const std::string& line);
-  void on_node(const std::string& word, const std::string& number);
-  void on_load(const std::string& word);
+  void handle_node_command(const std::string& word, const std::string& number);
+  void handle_load_command(const std::string& word);
 
   const DemoContext& context_;
   LocalCluster& cluster_;
@@ -107,15 +107,17 @@ Exit Demo::start(u16 page_port) {
   if (!server) return environment_error(server.error());
   server_ = std::move(*server);
   for (const NodeView& node : context_.recorder.nodes()) {
-    context_.recorder.note(node.id, NodeTransition::started, "starts");
+    context_.recorder.record_transition(node.id, NodeTransition::started, "starts");
   }
   if (auto started = cluster_.start_all(); !started) return environment_error(started.error());
-  const auto is_over = [this] {
-    take_signals();
-    return quit_ || !majority_runs();
+  const auto should_stop_waiting = [this] {
+    drain_signals();
+    return quit_ || !is_majority_running();
   };
-  if (cluster_.wait_for_leader(kFirstLeaderTimeout, is_over) != nullptr || quit_) return Exit::pass;
-  if (majority_runs()) {
+  if (cluster_.wait_for_leader(kFirstLeaderTimeout, should_stop_waiting) != nullptr || quit_) {
+    return Exit::pass;
+  }
+  if (is_majority_running()) {
     return environment_error(
         {"the nodes elected no leader; their logs: " + context_.directory + "/node*.log"});
   }
@@ -123,36 +125,38 @@ Exit Demo::start(u16 page_port) {
     const auto end = node.process ? node.process->ended() : std::nullopt;
     if (!end) continue;
     print_error(
-        fmt::format("node {} {}: {}", node.id.value, describe_exit(*end), last_line(node.log)));
+        fmt::format("node {} {}: {}", node.id.value, describe_exit(*end), last_log_line(node.log)));
   }
   return Exit::environment;
 }
 
-void Demo::take_signals() {
+void Demo::drain_signals() {
   signalfd_siginfo signal{};
   while (::read(context_.signals, &signal, sizeof signal) == static_cast<ssize_t>(sizeof signal)) {
     quit_ = quit_ || signal.ssi_signo != SIGCHLD;
   }
 }
 
-bool Demo::majority_runs() {
+bool Demo::is_majority_running() {
   const auto running = std::ranges::count_if(cluster_.nodes(), &LocalNode::running);
   return std::cmp_greater_equal(running, cluster_.majority());
 }
 
-void Demo::on_node(const std::string& word, const std::string& number) {
+void Demo::handle_node_command(const std::string& word, const std::string& number) {
   if (number.empty()) {
     return print_error(fmt::format("{0} needs the number of a node: {0} 1", word));
   }
   for (LocalNode& node : cluster_.nodes()) {
-    if (std::to_string(node.id.value) == number) return actions_.act(word, node);
+    if (std::to_string(node.id.value) == number) return actions_.perform(word, node);
   }
   print_error("there is no node '" + number + "'");
 }
 
-void Demo::on_load(const std::string& word) {
+void Demo::handle_load_command(const std::string& word) {
   if (word != "on" && word != "off") return print_error("type 'load on' or 'load off'");
-  if (!monitor_.has_keys()) return print_error("'load' works only with the key-value store");
+  if (!monitor_.is_key_value_store()) {
+    return print_error("'load' works only with the key-value store");
+  }
   monitor_.set_load(word == "on");
   printer_.event("load",
                  word == "on" ? "a client writes up to 100 keys a second" : "the load is off");
@@ -170,9 +174,9 @@ void Demo::on_line(const std::string& line) {
   } else if (word == "add") {
     actions_.add_member();
   } else if (word == "load") {
-    on_load(second);
+    handle_load_command(second);
   } else if (NodeActions::is_node_action(word)) {
-    on_node(word, second);
+    handle_node_command(word, second);
   } else {
     if (word != "help") {
       print_error(fmt::format("there is no command \"{}\"", sim::printable(word.substr(0, 40))));
@@ -183,11 +187,11 @@ void Demo::on_line(const std::string& line) {
 
 void Demo::on_input() {
   char buffer[4096];
-  const ssize_t got = ::read(STDIN_FILENO, buffer, sizeof buffer);
-  if (got < 0 && errno == EINTR) return;
+  const ssize_t bytes_read = ::read(STDIN_FILENO, buffer, sizeof buffer);
+  if (bytes_read < 0 && errno == EINTR) return;
   // After EOF on standard input, the cluster keeps running until a signal arrives.
-  if (got <= 0) input_open_ = false;
-  input_buffer_.append(buffer, static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
+  if (bytes_read <= 0) input_open_ = false;
+  input_buffer_.append(buffer, static_cast<std::size_t>(std::max<ssize_t>(bytes_read, 0)));
   for (auto end = input_buffer_.find('\n'); end != std::string::npos;
        end = input_buffer_.find('\n')) {
     on_line(input_buffer_.substr(0, end));
@@ -207,7 +211,7 @@ Exit Demo::run(u16 page_port, Chaos* chaos) {
                          {.fd = input_open_ ? STDIN_FILENO : -1, .events = POLLIN, .revents = 0},
                          {.fd = context_.command_queue.event_fd(), .events = POLLIN, .revents = 0}};
     if (::poll(poll_fds, std::size(poll_fds), -1) < 0) continue;
-    if (poll_fds[0].revents != 0) take_signals();
+    if (poll_fds[0].revents != 0) drain_signals();
     actions_.reap_children();
     if (poll_fds[1].revents != 0) on_input();
     if (poll_fds[2].revents == 0) continue;
@@ -229,15 +233,16 @@ real::Result<real::Fd> open_signals() {
 
 struct DemoDirectory {
   std::string path;
-  bool made = false;  // created by this process, which therefore removes it on exit
+  bool was_created = false;  // created by this process, which therefore removes it on exit
 };
 
-real::Result<DemoDirectory> prepare_demo_directory(const std::string& wanted) {
+real::Result<DemoDirectory> prepare_demo_directory(const std::string& requested_path) {
   std::error_code error;
-  if (!wanted.empty()) {
-    const bool made = std::filesystem::create_directories(wanted, error);
-    if (error) return real::fail_errno("make " + wanted, error.value());
-    return DemoDirectory{.path = std::filesystem::absolute(wanted), .made = made};
+  if (!requested_path.empty()) {
+    const bool was_created = std::filesystem::create_directories(requested_path, error);
+    if (error) return real::fail_errno("make " + requested_path, error.value());
+    return DemoDirectory{.path = std::filesystem::absolute(requested_path),
+                         .was_created = was_created};
   }
   const auto temp_root = std::filesystem::temp_directory_path(error);
   if (error) return real::fail_errno("use the temporary directory, see TMPDIR", error.value());
@@ -245,10 +250,11 @@ real::Result<DemoDirectory> prepare_demo_directory(const std::string& wanted) {
   if (::mkdtemp(name.data()) == nullptr) {
     return real::fail_errno("make a directory in " + temp_root.string());
   }
-  return DemoDirectory{.path = name, .made = true};
+  return DemoDirectory{.path = name, .was_created = true};
 }
 
-Exit run_on(const DemoContext& context, const DemoOptions& options, u64 seed, Duration duration) {
+Exit run_demo_on_cluster(const DemoContext& context, const DemoOptions& options, u64 seed,
+                         Duration duration) {
   for (const LocalNode& node : context.cluster.nodes()) {
     if (!node.removed && node.id.value <= kDemoNodesMax) {
       context.recorder.register_node(node);
@@ -295,22 +301,22 @@ Exit demo(const Target& target, const DemoOptions& options) {
   std::error_code ignored;
   if (!cluster) {
     // remove() deletes the directory only if it is empty.
-    if (demo_dir->made) std::filesystem::remove(demo_dir->path, ignored);
+    if (demo_dir->was_created) std::filesystem::remove(demo_dir->path, ignored);
     return environment_error(cluster.error());
   }
-  const Exit verdict = run_on({.program = program,
-                               .directory = demo_dir->path,
-                               .signals = signals->get(),
-                               .cluster = *cluster,
-                               .recorder = **recorder,
-                               .command_queue = command_queue,
-                               .target = target},
-                              options, *seed, *duration);
+  const Exit verdict = run_demo_on_cluster({.program = program,
+                                            .directory = demo_dir->path,
+                                            .signals = signals->get(),
+                                            .cluster = *cluster,
+                                            .recorder = **recorder,
+                                            .command_queue = command_queue,
+                                            .target = target},
+                                           options, *seed, *duration);
   // After a failure, keep the logs for diagnosis.
   if (verdict != Exit::pass) print_error("the demo's data and logs stay in " + demo_dir->path);
   if (!options.keep && verdict == Exit::pass) {
     cluster->remove_files();
-    if (demo_dir->made) std::filesystem::remove(demo_dir->path, ignored);
+    if (demo_dir->was_created) std::filesystem::remove(demo_dir->path, ignored);
   }
   return verdict;
 }

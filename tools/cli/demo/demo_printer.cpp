@@ -21,7 +21,7 @@ std::string role_of(real::LocalNode& node) {
 
 }  // namespace
 
-void DemoPrinter::say(const nlohmann::json& object, const std::string& message_text) {
+void DemoPrinter::emit(const nlohmann::json& object, const std::string& message_text) {
   const std::lock_guard lock{mutex_};
   out_.line(as_json_ ? object.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)
                      : message_text);
@@ -29,14 +29,14 @@ void DemoPrinter::say(const nlohmann::json& object, const std::string& message_t
 }
 
 void DemoPrinter::event(std::string_view name, const std::string& message_text) {
-  say({{"event", name}, {"text", message_text}}, message_text);
+  emit({{"event", name}, {"text", message_text}}, message_text);
 }
 
 void DemoPrinter::event(std::string_view name, real::LocalNode& node,
                         const std::string& message_text) {
   nlohmann::json object{{"event", name}, {"node", node.id.value}, {"text", message_text}};
   if (node.running()) object["pid"] = node.process->id();
-  say(object, message_text);
+  emit(object, message_text);
 }
 
 void DemoPrinter::cluster(real::LocalCluster& cluster, const std::string& directory) {
@@ -58,30 +58,30 @@ void DemoPrinter::cluster(real::LocalCluster& cluster, const std::string& direct
     text += fmt::format("node {}  {}  {:<9}", node.id.value, redis_cli_for(node), role);
     if (pid != 0) text += fmt::format("  kill -9 {}", pid);
   }
-  say(object, text);
+  emit(object, text);
 }
 
 void DemoPrinter::help(const std::string& page, const std::string& directory) {
-  say({{"event", "page"}, {"address", page}},
-      "Watch the cluster, and break it, in a browser: " + page);
-  say({{"event", "help"}, {"directory", directory}},
-      "Kill a node as shown, or type: status, kill N, restart N, pause N, resume N, cut N, join "
-      "N,\n"
-      "transfer N, add, remove N, flip N, load on, load off, quit.\n"
-      "Ctrl-C stops the cluster. Data and logs: " +
-          directory);
+  emit({{"event", "page"}, {"address", page}},
+       "Watch the cluster, and break it, in a browser: " + page);
+  emit({{"event", "help"}, {"directory", directory}},
+       "Kill a node as shown, or type: status, kill N, restart N, pause N, resume N, cut N, join "
+       "N,\n"
+       "transfer N, add, remove N, flip N, load on, load off, quit.\n"
+       "Ctrl-C stops the cluster. Data and logs: " +
+           directory);
 }
 
 void DemoPrinter::recovered(const FailoverSummary& recovered) {
   const std::string message_text = describe_failover(recovered);
-  say({{"event", "recovered"},
-       {"node", recovered.leader.value},
-       {"term", recovered.term},
-       {"silence_ms", recovered.outage.value_or(Duration{}).value / 1'000'000},
-       {"read_back", recovered.checked},
-       {"lost", recovered.lost},
-       {"text", message_text}},
-      message_text);
+  emit({{"event", "recovered"},
+        {"node", recovered.leader.value},
+        {"term", recovered.term},
+        {"silence_ms", recovered.outage.value_or(Duration{}).value / 1'000'000},
+        {"read_back", recovered.checked},
+        {"lost", recovered.lost},
+        {"text", message_text}},
+       message_text);
 }
 
 bool DemoPrinter::failed() {
@@ -99,7 +99,7 @@ std::string describe_exit(real::ProcessExit end) {
   return (end.signal == 0 ? "has ended " : "was killed ") + real::text_of(end);
 }
 
-std::string last_line(const std::string& path) {
+std::string last_log_line(const std::string& path) {
   std::string text = read_file(path).value_or("");
   while (text.ends_with('\n')) text.pop_back();
   text.erase(0, text.rfind('\n') + 1);

@@ -28,7 +28,7 @@ class DemoPrinter {
   Exit finish(Exit verdict);
 
  private:
-  void say(const nlohmann::json& object, const std::string& message_text);
+  void emit(const nlohmann::json& object, const std::string& message_text);
 
   std::mutex mutex_;
   Output out_;
@@ -38,6 +38,6 @@ class DemoPrinter {
 /// Describes how a process exited, such as "was killed".
 std::string describe_exit(real::ProcessExit end);
 /// The last line of the log file at `path`, without the program name prefix.
-std::string last_line(const std::string& path);
+std::string last_log_line(const std::string& path);
 
 }  // namespace snowflk::host::cli

@@ -31,10 +31,10 @@ struct DiskSummary {
 };
 
 struct NodeState {
-  sim::page::NodeFacts row;
+  sim::page::NodeDisplayState row;
   u64 election = 0;  // election deadline in microseconds since the demo started; 0 if unset
   bool cut_off = false;
-  std::shared_ptr<const DiskSummary> stored = std::make_shared<DiskSummary>();
+  std::shared_ptr<const DiskSummary> disk_summary = std::make_shared<DiskSummary>();
 };
 
 struct DemoEvent {
@@ -54,8 +54,8 @@ class EventHistory {
   /// Appends an event, evicting the oldest if full. REQUIRES: event times never decrease.
   void add(DemoEvent demo_event);
   /// Serializes the last `count` events with PageData::pack(). Times are relative to the first
-  /// event, whose own time is added to the JSON metadata `about` as "begins".
-  [[nodiscard]] std::string pack(std::size_t count, std::string_view about) const;
+  /// event, whose own time is added to the JSON metadata `metadata` as "begins".
+  [[nodiscard]] std::string pack(std::size_t count, std::string_view metadata) const;
 
  private:
   using States = std::map<u32, NodeState>;  // by node id

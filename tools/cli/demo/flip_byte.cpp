@@ -13,17 +13,17 @@ namespace {
 
 /// The last byte of the first non-empty payload in an intact batch, or nullopt if there is none.
 std::optional<FlippedByte> payload_byte_of(const bitcask::SegmentScan& scan,
-                                           const bitcask::SegmentRegion& piece) {
-  const bitcask::BatchHeader& header = piece.header;
-  const u64 payloads =
-      piece.offset +
-      bitcask::layout_for_sectors(piece.bytes / bitcask::kDiskSectorBytes).body_offset() +
+                                           const bitcask::SegmentRegion& region) {
+  const bitcask::BatchHeader& header = region.header;
+  const u64 payload_offset =
+      region.offset +
+      bitcask::layout_for_sectors(region.bytes / bitcask::kDiskSectorBytes).body_offset() +
       header.count * bitcask::kEntryRowBytes + header.derived_count * bitcask::kDerivedRowBytes;
   for (u32 at = 0; at < header.count; ++at) {
-    const u32 size = scan.entries[piece.entries_at + at].size;
+    const u32 size = scan.entries[region.first_entry_row + at].size;
     if (size == 0) continue;
     return FlippedByte{.file = {bitcask::FileKind::segment, scan.header.segment},
-                       .offset = payloads + size - 1,
+                       .offset = payload_offset + size - 1,
                        .index = header.first_index + at};
   }
   return std::nullopt;
@@ -34,14 +34,14 @@ std::optional<FlippedByte> choose_byte(const bitcask::Recovery& recovery) {
   std::optional<FlippedByte> chosen;
   u64 commit = 0;
   for (const bitcask::SegmentScan& scan : recovery.scans()) {
-    for (const bitcask::SegmentRegion& piece : scan.regions) {
-      if (piece.has_header()) commit = std::max(commit, piece.header.commit);
+    for (const bitcask::SegmentRegion& region : scan.regions) {
+      if (region.has_header()) commit = std::max(commit, region.header.commit);
     }
   }
   for (const bitcask::SegmentScan& scan : recovery.scans()) {
-    for (const bitcask::SegmentRegion& piece : scan.regions) {
-      if (!piece.has_header() || piece.body != bitcask::RegionBody::intact) continue;
-      const auto byte = payload_byte_of(scan, piece);
+    for (const bitcask::SegmentRegion& region : scan.regions) {
+      if (!region.has_header() || region.body != bitcask::RegionBody::intact) continue;
+      const auto byte = payload_byte_of(scan, region);
       if (byte && byte->index <= commit) chosen = byte;
     }
   }

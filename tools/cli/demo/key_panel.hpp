@@ -44,7 +44,7 @@ class KeyPanel {
   Values values_;
   u64 request_count_ = 0;
   // One poller per node. Declared last, so the threads are joined before their data is destroyed.
-  std::map<u32, std::jthread> readers_;
+  std::map<u32, std::jthread> pollers_;
 };
 
 }  // namespace snowflk::host::cli

@@ -31,7 +31,7 @@ nlohmann::json json_of(const KeyPanel::KeyReply& reply) {
   return json;
 }
 
-std::optional<std::string> parameter(const HttpRequest& request, const char* name) {
+std::optional<std::string> query_parameter(const HttpRequest& request, const char* name) {
   const auto found = request.query.find(name);
   return found == request.query.end() ? std::nullopt : std::optional{found->second};
 }
@@ -49,16 +49,16 @@ HttpResponse page_for_server() {
 
 HttpResponse LivePage::answer(const HttpRequest& request) {
   const std::string& path = request.path;
-  const bool acts = path == "/do" || path == "/set" || path == "/get";
-  if (!acts && path != "/" && path != "/run" && path != "/state") {
+  const bool is_action = path == "/do" || path == "/set" || path == "/get";
+  if (!is_action && path != "/" && path != "/run" && path != "/state") {
     return {.status = 404, .body = "There is no such page.\n"};
   }
-  const std::string_view method = acts ? "POST" : "GET";
+  const std::string_view method = is_action ? "POST" : "GET";
   if (request.method != method) return bad_request(fmt::format("{} needs {}.", path, method));
   if (path == "/") return page_for_server();
   if (path == "/run") return {.type = "application/octet-stream", .body = recorder_.pack_live()};
   if (path == "/state") return state();
-  return path == "/do" ? command(request) : use_key(request);
+  return path == "/do" ? command(request) : handle_key_request(request);
 }
 
 HttpResponse LivePage::state() {
@@ -76,17 +76,17 @@ HttpResponse LivePage::state() {
   }
   return json_response({{"banner", recorder_.banner()},
                         {"nodes", std::move(nodes)},
-                        {"has_keys", monitor_.has_keys()},
+                        {"has_keys", monitor_.is_key_value_store()},
                         {"key", values.key ? nlohmann::json(*values.key) : nlohmann::json{}},
                         {"load", client.load},
                         {"silence_ms", client.outage.value / 1'000'000},
-                        {"bucket_ms", MonitorClient::kBucket.value / 1'000'000},
+                        {"bucket_ms", MonitorClient::kBucketWidth.value / 1'000'000},
                         {"writes", client.buckets},
                         {"recovered", client.recovered}});
 }
 
-std::optional<NodeView> LivePage::node_in(const HttpRequest& request) const {
-  const auto number = parameter(request, "node");
+std::optional<NodeView> LivePage::requested_node(const HttpRequest& request) const {
+  const auto number = query_parameter(request, "node");
   for (const NodeView& node : recorder_.nodes()) {
     if (number == std::to_string(node.id.value)) return node;
   }
@@ -94,23 +94,25 @@ std::optional<NodeView> LivePage::node_in(const HttpRequest& request) const {
 }
 
 HttpResponse LivePage::command(const HttpRequest& request) {
-  const std::string action = parameter(request, "action").value_or("");
+  const std::string action = query_parameter(request, "action").value_or("");
   if (action == "add" || action == "load on" || action == "load off") {
     command_queue_.put(action);
     return {.body = "done\n"};
   }
   if (!NodeActions::is_node_action(action)) return bad_request("There is no such command.");
-  const auto node = node_in(request);
+  const auto node = requested_node(request);
   if (!node) return bad_request("There is no such node.");
   command_queue_.put(fmt::format("{} {}", action, node->id.value));
   return {.body = "done\n"};
 }
 
-HttpResponse LivePage::use_key(const HttpRequest& request) {
-  if (!monitor_.has_keys()) return bad_request("This cluster replicates no key-value store.");
-  const auto node = node_in(request);
-  const auto key = parameter(request, "key");
-  const auto value = request.path == "/set" ? parameter(request, "value") : std::nullopt;
+HttpResponse LivePage::handle_key_request(const HttpRequest& request) {
+  if (!monitor_.is_key_value_store()) {
+    return bad_request("This cluster replicates no key-value store.");
+  }
+  const auto node = requested_node(request);
+  const auto key = query_parameter(request, "key");
+  const auto value = request.path == "/set" ? query_parameter(request, "value") : std::nullopt;
   if (!node) return bad_request("There is no such node.");
   if (!key) return bad_request("The key is missing.");
   if (request.path == "/set" && !value) return bad_request("The value is missing.");

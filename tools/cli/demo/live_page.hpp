@@ -22,8 +22,8 @@ class LivePage {
  private:
   HttpResponse state();
   HttpResponse command(const HttpRequest& request);
-  HttpResponse use_key(const HttpRequest& request);
-  [[nodiscard]] std::optional<NodeView> node_in(const HttpRequest& request) const;
+  HttpResponse handle_key_request(const HttpRequest& request);
+  [[nodiscard]] std::optional<NodeView> requested_node(const HttpRequest& request) const;
 
   ClusterRecorder& recorder_;
   MonitorClient& monitor_;

@@ -21,8 +21,8 @@ constexpr Duration kMonitorTimeout = seconds(1);
 constexpr Duration kOutageWindow = seconds(2);
 constexpr Duration kRecordedCallInterval = seconds(1);
 
-WriteTracker::Found found_in(const wire::RespValue& value) {
-  return value.kind == wire::RespValue::Kind::null ? WriteTracker::Found{} : value.text;
+WriteTracker::StoredValue stored_value_of(const wire::RespValue& value) {
+  return value.kind == wire::RespValue::Kind::null ? WriteTracker::StoredValue{} : value.text;
 }
 
 }  // namespace
@@ -47,15 +47,15 @@ std::string describe_failover(const FailoverSummary& recovered) {
   return text;
 }
 
-MonitorClient::MonitorClient(ClusterRecorder& recorder, bool has_keys,
+MonitorClient::MonitorClient(ClusterRecorder& recorder, bool is_key_value_store,
                              std::function<void(const FailoverSummary&)> on_recovery)
     : recorder_(recorder),
-      has_keys_(has_keys),
+      is_key_value_store_(is_key_value_store),
       on_recovery_(std::move(on_recovery)),
       tracker_(kLoadKeys),
       buckets_(kBuckets + 1),
-      bucket_ends_(real::monotonic_now() + kBucket),
-      thread_([this](const std::stop_token& stop) { work(stop); }) {}
+      bucket_end_(real::monotonic_now() + kBucketWidth),
+      thread_([this](const std::stop_token& stop) { run_loop(stop); }) {}
 
 // ---- Called from other threads ----------------------------------------------------------------
 
@@ -69,11 +69,11 @@ void MonitorClient::expect_outage() {
   const std::lock_guard lock{mutex_};
   const Instant now = real::monotonic_now();
   if (!load_ && !probing_) last_reply_at_ = now;
-  probing_ = has_keys_;
+  probing_ = is_key_value_store_;
   probe_until_ = now + kOutageWindow;
 }
 
-void MonitorClient::expect(const std::string& key, const WriteTracker::Found& value) {
+void MonitorClient::expect_value(const std::string& key, const WriteTracker::StoredValue& value) {
   const std::lock_guard lock{mutex_};
   panel_writes_.erase(key);
   if (!value) return;
@@ -88,11 +88,11 @@ MonitorClient::Status MonitorClient::status() {
   return {.load = load_,
           .outage = load_ || probing_ ? now - last_reply_at_ : Duration{},
           .buckets = {buckets_.begin(), buckets_.end() - 1},
-          .recovered = recovered_};
+          .recovered = last_failover_text_};
 }
 
 void MonitorClient::rotate_buckets(Instant now) {
-  for (; bucket_ends_ <= now; bucket_ends_ = bucket_ends_ + kBucket) {
+  for (; bucket_end_ <= now; bucket_end_ = bucket_end_ + kBucketWidth) {
     buckets_.pop_front();
     buckets_.push_back(0);
   }
@@ -100,22 +100,24 @@ void MonitorClient::rotate_buckets(Instant now) {
 
 // ---- Client thread ----------------------------------------------------------------------------
 
-void MonitorClient::work(const std::stop_token& stop) {
+void MonitorClient::run_loop(const std::stop_token& stop) {
   for (Instant next = real::monotonic_now(); !stop.stop_requested();) {
     next = std::max(next + kLoadInterval, real::monotonic_now());
     real::sleep_for(std::max(Duration{}, next - real::monotonic_now()));
     std::unique_lock lock{mutex_};
-    const bool writes = load_;
+    const bool load_enabled = load_;
     const bool is_active = load_ || probing_;
     lock.unlock();
     // Attribute a reply to a leader only if it was already leader before the request.
     const auto leader = recorder_.leader();
     if (is_active) {
-      if (!connect(leader) || !(writes ? write() : read())) continue;
-      record_reply(writes);
+      if (!connect(leader) || !(load_enabled ? write() : read())) continue;
+      record_reply(load_enabled);
     }
     if (!leader || recorder_.leader().value_or(NodeView{}).term != leader->term) continue;
-    if (leader->term > reported_term_ || longest_outage_ >= kMonitorTimeout) report(*leader);
+    if (leader->term > reported_term_ || longest_outage_ >= kMonitorTimeout) {
+      report_failover(*leader);
+    }
   }
 }
 
@@ -135,28 +137,28 @@ bool MonitorClient::connect(const std::optional<NodeView>& leader) {
   }
   connected_node_ = node->id;
   connection_.reset();
-  if (auto made = connect_to_node(*node)) connection_.emplace(std::move(*made));
+  if (auto connected = connect_to_node(*node)) connection_.emplace(std::move(*connected));
   return connection_.has_value();
 }
 
-NodeAnswer MonitorClient::call(std::span<const std::string_view> words, bool is_shown) {
+NodeReplyResult MonitorClient::call(std::span<const std::string_view> words, bool should_record) {
   if (!connection_) return real::fail("there is no connection");
-  NodeAnswer answer =
-      is_shown ? recorded_call(recorder_, 0, connected_node_, *connection_, words, kMonitorTimeout)
-               : connection_->call(words, kMonitorTimeout);
+  NodeReplyResult answer = should_record ? recorded_call(recorder_, 0, connected_node_,
+                                                         *connection_, words, kMonitorTimeout)
+                                         : connection_->call(words, kMonitorTimeout);
   if (outcome_of(answer) != sim::Outcome::ok) connection_.reset();
   return answer;
 }
 
 bool MonitorClient::write() {
   const Instant now = real::monotonic_now();
-  const bool is_shown = now >= next_recorded_at_;
-  if (is_shown) next_recorded_at_ = now + kRecordedCallInterval;
+  const bool should_record = now >= next_recorded_at_;
+  if (should_record) next_recorded_at_ = now + kRecordedCallInterval;
   const WriteTracker::Write write = tracker_.next();
-  const NodeAnswer answer =
-      call(std::array<std::string_view, 3>{"GETSET", write.key, write.value}, is_shown);
+  const NodeReplyResult answer =
+      call(std::array<std::string_view, 3>{"GETSET", write.key, write.value}, should_record);
   const sim::Outcome outcome = outcome_of(answer);
-  if (outcome == sim::Outcome::ok) tracker_.acknowledged(write, found_in(*answer));
+  if (outcome == sim::Outcome::ok) tracker_.acknowledged(write, stored_value_of(*answer));
   if (outcome == sim::Outcome::unknown) tracker_.unknown(write);
   return outcome == sim::Outcome::ok;
 }
@@ -190,16 +192,16 @@ bool MonitorClient::read_back(FailoverSummary& recovered) {
   for (const auto& [key, value] : panel_writes) words.emplace_back(key);
   if (words.size() > 1) {
     if (!connect(recorder_.leader())) return false;
-    const NodeAnswer answer = call(words, false);
+    const NodeReplyResult answer = call(words, false);
     if (!answer || answer->items.size() != words.size() - 1) return false;
     auto item = answer->items.begin();
-    for (const std::string& key : keys) tracker_.read_back(key, found_in(*item++));
+    for (const std::string& key : keys) tracker_.read_back(key, stored_value_of(*item++));
     lock.lock();
     for (const auto& [key, value] : panel_writes) {
-      const bool is_there = found_in(*item++) == value;
+      const bool matches = stored_value_of(*item++) == value;
       const auto now = panel_writes_.find(key);
-      if (is_there) recovered.checked += 1;
-      if (!is_there && now != panel_writes_.end() && now->second == value) recovered.changed += 1;
+      if (matches) recovered.checked += 1;
+      if (!matches && now != panel_writes_.end() && now->second == value) recovered.changed += 1;
     }
   }
   recovered.checked += tracker_.checked();
@@ -207,7 +209,7 @@ bool MonitorClient::read_back(FailoverSummary& recovered) {
   return true;
 }
 
-void MonitorClient::report(const NodeView& leader) {
+void MonitorClient::report_failover(const NodeView& leader) {
   FailoverSummary recovered{.leader = leader.id, .term = leader.term};
   if (real::monotonic_now() <= longest_outage_end_ + kOutageWindow ||
       longest_outage_ >= kMonitorTimeout) {
@@ -220,9 +222,9 @@ void MonitorClient::report(const NodeView& leader) {
   std::unique_lock lock{mutex_};
   recovered.measured_writes = load_;
   probing_ = false;
-  if (recovered.outage) recovered_ = describe_failover(recovered);
+  if (recovered.outage) last_failover_text_ = describe_failover(recovered);
   lock.unlock();
-  recorder_.announce(describe_failover(recovered));
+  recorder_.set_banner(describe_failover(recovered));
   if (recovered.outage) on_recovery_(recovered);
 }
 

@@ -32,40 +32,40 @@ std::string describe_failover(const FailoverSummary& recovered);
 
 class MonitorClient {
  public:
-  static constexpr Duration kBucket = milliseconds(250);
+  static constexpr Duration kBucketWidth = milliseconds(250);
   struct Status {
     bool load = false;
     Duration outage{};           // time since the last reply; zero when idle
-    std::vector<u32> buckets{};  // acknowledged writes per `kBucket` interval, oldest first
+    std::vector<u32> buckets{};  // acknowledged writes per `kBucketWidth` interval, oldest first
     std::string recovered{};     // summary of the last outage
   };
 
-  /// If `has_keys` is false, the cluster is not a key-value store, and the client only reports
-  /// leader changes. The callback runs on the client's thread.
-  MonitorClient(ClusterRecorder& recorder, bool has_keys,
+  /// If `is_key_value_store` is false, the cluster is not a key-value store, and the client only
+  /// reports leader changes. The callback runs on the client's thread.
+  MonitorClient(ClusterRecorder& recorder, bool is_key_value_store,
                 std::function<void(const FailoverSummary&)> on_recovery);
 
-  [[nodiscard]] bool has_keys() const { return has_keys_; }
+  [[nodiscard]] bool is_key_value_store() const { return is_key_value_store_; }
   void set_load(bool on);
   /// Signals that an outage may begin. If the load is off, the client probes with reads.
   void expect_outage();
   /// Registers a write made from the web page for verification. nullopt unregisters the key.
-  void expect(const std::string& key, const WriteTracker::Found& value);
+  void expect_value(const std::string& key, const WriteTracker::StoredValue& value);
   Status status();
 
  private:
-  void work(const std::stop_token& stop);
+  void run_loop(const std::stop_token& stop);
   bool connect(const std::optional<NodeView>& leader);
-  NodeAnswer call(std::span<const std::string_view> words, bool is_shown);
+  NodeReplyResult call(std::span<const std::string_view> words, bool should_record);
   bool write();
   bool read();
   void record_reply(bool is_write);
   bool read_back(FailoverSummary& recovered);
-  void report(const NodeView& leader);
+  void report_failover(const NodeView& leader);
   void rotate_buckets(Instant now);
 
   ClusterRecorder& recorder_;
-  const bool has_keys_;
+  const bool is_key_value_store_;
   std::function<void(const FailoverSummary&)> on_recovery_;
 
   // Accessed only by the client's thread.
@@ -85,8 +85,8 @@ class MonitorClient {
   Instant last_reply_at_;
   std::map<std::string, std::string> panel_writes_;
   std::deque<u32> buckets_;
-  Instant bucket_ends_;
-  std::string recovered_;
+  Instant bucket_end_;
+  std::string last_failover_text_;
   std::jthread thread_;  // declared last, because the thread uses the other members
 };
 

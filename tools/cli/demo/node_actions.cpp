@@ -29,11 +29,11 @@ NodeActions::NodeActions(real::LocalCluster& cluster, ClusterRecorder& recorder,
       monitor_(monitor),
       printer_(printer),
       program_(std::move(program)),
-      change_log_(directory + "/member.log") {}
+      change_output_path_(directory + "/member.log") {}
 
 NodeActions::~NodeActions() {
   std::error_code ignored;
-  std::filesystem::remove(change_log_, ignored);
+  std::filesystem::remove(change_output_path_, ignored);
 }
 
 const std::map<std::string_view, NodeActions::Action>& NodeActions::actions() {
@@ -53,20 +53,21 @@ const std::map<std::string_view, NodeActions::Action>& NodeActions::actions() {
 
 bool NodeActions::is_node_action(std::string_view word) { return actions().contains(word); }
 
-void NodeActions::act(std::string_view word, LocalNode& node) {
+void NodeActions::perform(std::string_view word, LocalNode& node) {
   const Action& action = actions().at(word);
   if (node.removed) return report("refused", node, "was removed from the cluster");
   if (action.needs == (node.running() ? RequiredState::down : RequiredState::running)) {
     return report("refused", node, node.running() ? "is running; kill it first" : "is not running");
   }
-  (this->*action.act)(node);
+  (this->*action.perform)(node);
 }
 
 // ---- Reporting --------------------------------------------------------------------------------
 
-void NodeActions::note(LocalNode& node, NodeTransition transition, const std::string& phrase) {
-  recorder_.note(node.id, transition, phrase);
-  recorder_.announce(fmt::format("n{} {}.", node.id.value, phrase));
+void NodeActions::record_transition(LocalNode& node, NodeTransition transition,
+                                    const std::string& phrase) {
+  recorder_.record_transition(node.id, transition, phrase);
+  recorder_.set_banner(fmt::format("n{} {}.", node.id.value, phrase));
   if (transition == NodeTransition::ended || transition == NodeTransition::paused ||
       transition == NodeTransition::cut_off) {
     monitor_.expect_outage();
@@ -76,12 +77,12 @@ void NodeActions::note(LocalNode& node, NodeTransition transition, const std::st
 /// Reports an event on the web page and the terminal. `advice` goes only to the terminal.
 void NodeActions::report(std::string_view event, LocalNode& node, const std::string& phrase,
                          const std::string& advice) {
-  recorder_.announce(fmt::format("n{} {}.", node.id.value, phrase));
+  recorder_.set_banner(fmt::format("n{} {}.", node.id.value, phrase));
   printer_.event(event, node, fmt::format("node {} {}{}", node.id.value, phrase, advice));
 }
 
 void NodeActions::fail_with(const std::string& message_text) {
-  recorder_.announce(fmt::format("Refused: {}.", message_text));
+  recorder_.set_banner(fmt::format("Refused: {}.", message_text));
   printer_.event("refused", message_text);
 }
 
@@ -95,9 +96,9 @@ void NodeActions::kill(LocalNode& node) {
 }
 
 void NodeActions::restart(LocalNode& node) {
-  note(node, NodeTransition::started, "was restarted");
+  record_transition(node, NodeTransition::started, "was restarted");
   if (auto started = cluster_.start(node); !started) {
-    note(node, NodeTransition::ended, "could not be started");
+    record_transition(node, NodeTransition::ended, "could not be started");
     return print_error(started.error().text);
   }
   printer_.event(
@@ -107,24 +108,24 @@ void NodeActions::restart(LocalNode& node) {
 
 void NodeActions::pause(LocalNode& node) {
   node.process->signal(SIGSTOP);
-  note(node, NodeTransition::paused, "is paused");
+  record_transition(node, NodeTransition::paused, "is paused");
   report("paused", node, "is paused");
 }
 
 void NodeActions::resume(LocalNode& node) {
-  note(node, NodeTransition::resumed, "is running again");
+  record_transition(node, NodeTransition::resumed, "is running again");
   report("resumed", node, "is running again");
   node.process->signal(SIGCONT);
 }
 
 void NodeActions::cut(LocalNode& node) {
   node.process->signal(SIGUSR1);
-  note(node, NodeTransition::cut_off, "is cut off from the others");
+  record_transition(node, NodeTransition::cut_off, "is cut off from the others");
   report("cut", node, "is cut off from the others, not from clients");
 }
 
 void NodeActions::join(LocalNode& node) {
-  note(node, NodeTransition::joined, "reaches the others again");
+  record_transition(node, NodeTransition::joined, "reaches the others again");
   report("joined", node, "reaches the others again");
   node.process->signal(SIGUSR2);
 }
@@ -136,10 +137,10 @@ void NodeActions::flip(LocalNode& node) {
   const auto flipped = flip_byte_of_log(node.data);
   if (!flipped) return report("refused", node, "is left as it is: " + flipped.error().text);
   const std::string phrase = fmt::format("has a flipped byte in entry {}", flipped->index);
-  const std::string place =
+  const std::string location =
       fmt::format(" ({}, offset {})", bitcask::file_name(flipped->file), flipped->offset);
-  recorder_.note_damage(node.id, flipped->file, flipped->index, phrase + place);
-  report("flipped", node, phrase + " of its log", place + "; restart it to see the repair");
+  recorder_.record_corruption(node.id, flipped->file, flipped->index, phrase + location);
+  report("flipped", node, phrase + " of its log", location + "; restart it to see the repair");
 }
 
 void NodeActions::reap_children() {
@@ -150,20 +151,20 @@ void NodeActions::reap_children() {
     // Unless the node was killed, its last log line explains the exit.
     const bool killed = end->signal == SIGKILL || end->signal == SIGTERM;
     const std::string phrase =
-        describe_exit(*end) + (killed ? "" : " (" + last_line(node.log) + ")");
-    note(node, NodeTransition::ended, phrase);
+        describe_exit(*end) + (killed ? "" : " (" + last_log_line(node.log) + ")");
+    record_transition(node, NodeTransition::ended, phrase);
     report("ended", node, phrase, fmt::format("; 'restart {}' starts it again", node.id.value));
   }
-  if (!change_ || !change_->process) return;
-  const auto exit_status = change_->process->ended();
+  if (!pending_change_ || !pending_change_->process) return;
+  const auto exit_status = pending_change_->process->ended();
   if (!exit_status) return;
-  end(*std::exchange(change_, std::nullopt), *exit_status);
+  end(*std::exchange(pending_change_, std::nullopt), *exit_status);
 }
 
 // ---- Membership -------------------------------------------------------------------------------
 
 /// The leader, or else any running voter. Skips partitioned nodes.
-std::optional<NodeView> NodeActions::member_to_ask() const {
+std::optional<NodeView> NodeActions::reachable_member() const {
   if (const auto leader = recorder_.leader(); leader && !leader->cut_off) return leader;
   for (const NodeView& node : recorder_.nodes()) {
     if (node.was_voter && !node.is_down_or_paused() && !node.cut_off) return node;
@@ -171,10 +172,11 @@ std::optional<NodeView> NodeActions::member_to_ask() const {
   return std::nullopt;
 }
 
-bool NodeActions::may_change() {
-  if (change_) {
-    fail_with(fmt::format("'{} {}' is still in progress", change_->verb, change_->node.value));
-  } else if (!member_to_ask()) {
+bool NodeActions::can_start_change() {
+  if (pending_change_) {
+    fail_with(fmt::format("'{} {}' is still in progress", pending_change_->verb,
+                          pending_change_->node.value));
+  } else if (!reachable_member()) {
     fail_with("no member is both running and connected to its peers");
   } else {
     return true;
@@ -183,23 +185,25 @@ bool NodeActions::may_change() {
 }
 
 void NodeActions::transfer(LocalNode& node) {
-  if (!may_change()) return;
-  recorder_.announce(fmt::format("Transferring leadership to n{}.", node.id.value));
+  if (!can_start_change()) return;
+  recorder_.set_banner(fmt::format("Transferring leadership to n{}.", node.id.value));
   monitor_.expect_outage();
-  begin({.verb = "transfer", .node = node.id});
+  start_change({.verb = "transfer", .node = node.id});
 }
 
 void NodeActions::remove(LocalNode& node) {
-  if (!may_change()) return;
-  recorder_.announce(fmt::format("n{} is being removed.", node.id.value));
-  begin({.verb = "remove", .node = node.id});
+  if (!can_start_change()) return;
+  recorder_.set_banner(fmt::format("n{} is being removed.", node.id.value));
+  start_change({.verb = "remove", .node = node.id});
 }
 
 /// Returns the node left over from a failed `add`, or else creates a new one.
 real::Result<LocalNode*> NodeActions::node_to_add() {
   const std::vector<NodeView> nodes = recorder_.nodes();
   LocalNode& last = cluster_.nodes().back();
-  if (last.joins && !last.removed && last.id != added_ && !nodes.back().was_voter) return &last;
+  if (last.joins && !last.removed && last.id != last_added_voter_ && !nodes.back().was_voter) {
+    return &last;
+  }
   if (last.id.value >= kDemoNodesMax) {
     return real::fail(
         fmt::format("the demo supports node ids 1 to {}, and ids are never reused", kDemoNodesMax));
@@ -210,52 +214,54 @@ real::Result<LocalNode*> NodeActions::node_to_add() {
 }
 
 void NodeActions::add_member() {
-  if (!may_change()) return;
+  if (!can_start_change()) return;
   const auto chosen = node_to_add();
   if (!chosen) return fail_with(chosen.error().text);
   LocalNode* node = *chosen;
   if (!node->running()) {
-    note(*node, NodeTransition::started,
-         "starts with an empty directory, and is added as a learner");
-    const auto joined = cluster_.join(*node, member_to_ask().value_or(NodeView{}).port);
+    record_transition(*node, NodeTransition::started,
+                      "starts with an empty directory, and is added as a learner");
+    const auto joined = cluster_.join(*node, reachable_member().value_or(NodeView{}).port);
     if (!joined) {
-      note(*node, NodeTransition::ended, "could not be started");
+      record_transition(*node, NodeTransition::ended, "could not be started");
       return fail_with(joined.error().text);
     }
   }
-  begin({.verb = "add", .node = node->id});
+  start_change({.verb = "add", .node = node->id});
 }
 
-void NodeActions::begin(Change change) {
+void NodeActions::start_change(Change change) {
   std::error_code ignored;
-  std::filesystem::remove(change_log_, ignored);
-  const auto member = member_to_ask();
+  std::filesystem::remove(change_output_path_, ignored);
+  const auto member = reachable_member();
   if (!member) return fail_with("no member is both running and connected to its peers");
   auto process = real::Process::start(
       {program_, "member", std::string{change.verb}, std::to_string(change.node.value), "--at",
        fmt::format("127.0.0.1:{}", member->port), "--timeout", "10s", "--tls-ca",
        cluster_.nodes().front().authority},
-      change_log_);
+      change_output_path_);
   if (!process) return fail_with(process.error().text);
   change.process = std::move(*process);
-  change_ = std::move(change);
+  pending_change_ = std::move(change);
 }
 
 void NodeActions::end(Change change, real::ProcessExit exit_status) {
   LocalNode& node = cluster_.nodes()[change.node.value - 1];
-  const std::string last_output = last_line(change_log_);
+  const std::string last_output = last_log_line(change_output_path_);
   if (exit_status.signal != 0 || exit_status.exit_code != 0) {
-    const bool may_be_late = change.verb == "add" && node.running() &&
-                             exit_status.exit_code == static_cast<int>(Exit::usage);
-    if (may_be_late && ++change.tries <= kAddTriesMax) return begin(std::move(change));
+    const bool may_not_have_connected = change.verb == "add" && node.running() &&
+                                        exit_status.exit_code == static_cast<int>(Exit::usage);
+    if (may_not_have_connected && ++change.tries <= kAddTriesMax) {
+      return start_change(std::move(change));
+    }
     return fail_with(fmt::format("{} {}: {}", change.verb, node.id.value, last_output));
   }
   if (change.verb == "add") {
-    added_ = node.id;
+    last_added_voter_ = node.id;
     report("added", node, "has caught up, and is a voter", "; " + redis_cli_for(node));
   } else if (change.verb == "remove") {
     cluster_.retire(node);
-    note(node, NodeTransition::removed, "was removed from the cluster");
+    record_transition(node, NodeTransition::removed, "was removed from the cluster");
     report("removed", node, "was removed from the cluster");
   } else {  // The demo's client announces the new leader.
     printer_.event("transferred", node, fmt::format("node {} is the leader", node.id.value));

@@ -26,17 +26,17 @@ class NodeActions {
   /// Whether `word` names an action on a single node, such as "kill".
   static bool is_node_action(std::string_view word);
   /// Runs the action named `word` on `node`. REQUIRES: is_node_action(word).
-  void act(std::string_view word, real::LocalNode& node);
+  void perform(std::string_view word, real::LocalNode& node);
   void add_member();
   /// Reports each child process that has exited since the last call.
   void reap_children();
 
  private:
-  using Act = void (NodeActions::*)(real::LocalNode&);
+  using Handler = void (NodeActions::*)(real::LocalNode&);
   enum class RequiredState : u8 { nothing, running, down };
   struct Action {
     RequiredState needs;
-    Act act;
+    Handler perform;
   };
   struct Change {
     std::string_view verb;  // the subcommand of `snowflk member`
@@ -56,12 +56,13 @@ class NodeActions {
   void transfer(real::LocalNode& node);
   void remove(real::LocalNode& node);
 
-  [[nodiscard]] std::optional<NodeView> member_to_ask() const;
-  bool may_change();
+  [[nodiscard]] std::optional<NodeView> reachable_member() const;
+  bool can_start_change();
   real::Result<real::LocalNode*> node_to_add();
-  void begin(Change change);
+  void start_change(Change change);
   void end(Change change, real::ProcessExit exit_status);
-  void note(real::LocalNode& node, NodeTransition transition, const std::string& phrase);
+  void record_transition(real::LocalNode& node, NodeTransition transition,
+                         const std::string& phrase);
   void report(std::string_view event, real::LocalNode& node, const std::string& phrase,
               const std::string& advice = {});
   void fail_with(const std::string& message_text);
@@ -71,9 +72,9 @@ class NodeActions {
   MonitorClient& monitor_;
   DemoPrinter& printer_;
   std::string program_;
-  std::string change_log_;
-  std::optional<Change> change_;
-  NodeId added_;  // the most recently added voter
+  std::string change_output_path_;
+  std::optional<Change> pending_change_;
+  NodeId last_added_voter_;  // the most recently added voter
 };
 
 }  // namespace snowflk::host::cli

@@ -20,26 +20,28 @@ real::Result<real::RespClient> connect_to_node(const NodeView& node) {
 }
 
 /// Every error reply except "outcome unknown" is a definite failure (docs/run/SERVER.md).
-sim::Outcome outcome_of(const NodeAnswer& answer) {
+sim::Outcome outcome_of(const NodeReplyResult& answer) {
   if (!answer) return sim::Outcome::unknown;
   if (!answer->is_error()) return sim::Outcome::ok;
   return answer->text == machine::kOutcomeUnknownText ? sim::Outcome::unknown
                                                       : sim::Outcome::failed;
 }
 
-NodeAnswer recorded_call(ClusterRecorder& recorder, u32 client, NodeId node,
-                         real::RespClient& connection, std::span<const std::string_view> words,
-                         Duration timeout) {
-  constexpr std::size_t kAnswerShown = 60;
+NodeReplyResult recorded_call(ClusterRecorder& recorder, u32 client, NodeId node,
+                              real::RespClient& connection, std::span<const std::string_view> words,
+                              Duration timeout) {
+  constexpr std::size_t kReplyTextBytesMax = 60;
   std::string command;
   for (const std::string_view word : words) {
     if (!command.empty()) command += ' ';
     sim::append_value(command, word);
   }
   const u64 call = recorder.begin_call(client, node, command);
-  NodeAnswer answer = connection.call(words, timeout);
+  NodeReplyResult answer = connection.call(words, timeout);
   std::string reply_text = answer ? wire::to_text(*answer) : answer.error().text;
-  if (reply_text.size() > kAnswerShown) reply_text.replace(kAnswerShown, reply_text.npos, "...");
+  if (reply_text.size() > kReplyTextBytesMax) {
+    reply_text.replace(kReplyTextBytesMax, reply_text.npos, "...");
+  }
   const sim::Outcome outcome = outcome_of(answer);
   recorder.end_call(call, outcome,
                     fmt::format("{}: {}, {}", command, name_of(outcome), reply_text));

@@ -9,17 +9,17 @@
 
 namespace snowflk::host::cli {
 
-using NodeAnswer = real::Result<wire::RespValue>;
+using NodeReplyResult = real::Result<wire::RespValue>;
 
 /// The shell command that connects to `node`, such as "redis-cli -p 7001".
 std::string redis_cli_for(const real::LocalNode& node);
 real::Result<real::RespClient> connect_to_node(const NodeView& node);
 
-sim::Outcome outcome_of(const NodeAnswer& answer);
+sim::Outcome outcome_of(const NodeReplyResult& answer);
 
 /// Sends a request, and records it for row `client` of the web page's client timeline.
-NodeAnswer recorded_call(ClusterRecorder& recorder, u32 client, NodeId node,
-                         real::RespClient& connection, std::span<const std::string_view> words,
-                         Duration timeout);
+NodeReplyResult recorded_call(ClusterRecorder& recorder, u32 client, NodeId node,
+                              real::RespClient& connection, std::span<const std::string_view> words,
+                              Duration timeout);
 
 }  // namespace snowflk::host::cli

@@ -8,34 +8,35 @@ namespace snowflk::host::cli {
 
 std::optional<HttpResponse> check_access(const HttpRequest& request, std::string_view host,
                                          std::string_view token) {
-  const auto forbid = [](std::string why) {
-    return HttpResponse{.status = 403, .body = std::move(why) + "\n"};
+  const auto forbid = [](std::string reason) {
+    return HttpResponse{.status = 403, .body = std::move(reason) + "\n"};
   };
   if (request.host != host) return forbid("This page is only at the address that the demo prints.");
   if (!request.origin.empty() && request.origin != fmt::format("http://{}", host)) {
     return forbid("Other websites may not use this page.");
   }
-  const auto given = request.query.find("token");
-  if (given == request.query.end() || given->second != token) {
+  const auto token_parameter = request.query.find("token");
+  if (token_parameter == request.query.end() || token_parameter->second != token) {
     return forbid("The token is missing or wrong: open the address that the demo prints.");
   }
   return std::nullopt;
 }
 
 real::Result<PageServer> PageServer::start(u16 first_port,
-                                           real::HttpServer::RequestHandler answer) {
-  auto held = real::reserve_port(first_port);
-  if (!held) return std::unexpected{held.error()};
-  const real::Address own{.host = "127.0.0.1", .port = held->port};
-  const std::string host = real::text_of(own);
+                                           real::HttpServer::RequestHandler handler) {
+  auto reserved = real::reserve_port(first_port);
+  if (!reserved) return std::unexpected{reserved.error()};
+  const real::Address listen_address{.host = "127.0.0.1", .port = reserved->port};
+  const std::string host = real::text_of(listen_address);
   const std::string token = fmt::format("{:016x}{:016x}", real::entropy(), real::entropy());
   auto server = real::HttpServer::start(
-      own, [host, token, answer = std::move(answer)](const HttpRequest& request) {
+      listen_address, [host, token, handler = std::move(handler)](const HttpRequest& request) {
         const auto refusal = check_access(request, host, token);
-        return refusal ? *refusal : answer(request);
+        return refusal ? *refusal : handler(request);
       });
   if (!server) return std::unexpected{server.error()};
-  return PageServer{"http://" + host + "/?token=" + token, std::move(*held), std::move(*server)};
+  return PageServer{"http://" + host + "/?token=" + token, std::move(*reserved),
+                    std::move(*server)};
 }
 
 }  // namespace snowflk::host::cli

@@ -21,9 +21,9 @@ std::optional<HttpResponse> check_access(const HttpRequest& request, std::string
                                          std::string_view token);
 
 struct PageServer {
-  /// Listens on the first free port at or above `first_port`. `answer` is called from several
+  /// Listens on the first free port at or above `first_port`. `handler` is called from several
   /// threads, and only for authorized requests.
-  static real::Result<PageServer> start(u16 first_port, real::HttpServer::RequestHandler answer);
+  static real::Result<PageServer> start(u16 first_port, real::HttpServer::RequestHandler handler);
 
   std::string address;  // the URL, including the token
   real::ReservedPort port;

@@ -13,7 +13,7 @@ WriteTracker::Write WriteTracker::next() {
   return {.key = std::move(key), .value = std::to_string(writes_)};
 }
 
-void WriteTracker::acknowledged(const Write& write, const Found& replaced) {
+void WriteTracker::acknowledged(const Write& write, const StoredValue& replaced) {
   read_back(write.key, replaced);
   expected_[write.key] = {.value = write.value};
 }
@@ -30,7 +30,7 @@ std::vector<std::string> WriteTracker::keys() const {
   return keys;
 }
 
-void WriteTracker::read_back(const std::string& key, const Found& found) {
+void WriteTracker::read_back(const std::string& key, const StoredValue& found) {
   const auto expected = expected_.find(key);
   if (expected == expected_.end()) return;
   if (!std::exchange(expected->second.checked, true)) checked_ += 1;

@@ -17,7 +17,7 @@ namespace snowflk::host::cli {
 class WriteTracker {
  public:
   /// A key's value, or nullopt if the key is absent.
-  using Found = std::optional<std::string>;
+  using StoredValue = std::optional<std::string>;
   struct Write {
     std::string key;
     std::string value;
@@ -27,13 +27,13 @@ class WriteTracker {
 
   Write next();
   // Report the outcome of the last write from next(). A definite failure needs no call.
-  void acknowledged(const Write& write, const Found& replaced);
+  void acknowledged(const Write& write, const StoredValue& replaced);
   /// The write may take effect at any later time, so its key is not used again.
   void unknown(const Write& write);
 
   /// The keys whose expected values are known.
   [[nodiscard]] std::vector<std::string> keys() const;
-  void read_back(const std::string& key, const Found& found);
+  void read_back(const std::string& key, const StoredValue& found);
 
   /// How many acknowledged writes have been checked, and how many of those were lost.
   [[nodiscard]] u64 checked() const { return checked_; }

@@ -27,34 +27,39 @@ constexpr Strategies kSamplingStrategies = kPriorities | kCrashPoints | kForks;
 class OptionGroup {
  public:
   OptionGroup(CLI::App& command, ExploreOptions& options, const char* name)
-      : command_(&command), owned_(&options.owned), name_(name) {}
+      : command_(&command), strategy_options_(&options.strategy_options), name_(name) {}
 
   /// Adds an option whose value is stored in the checkpoint.
-  CLI::Option* add(Strategies of, const char* name, auto& value, const char* help) {
-    return note(command_->add_option(name, value, help), of, true);
+  CLI::Option* add(Strategies applies_to, const char* name, auto& value, const char* help) {
+    return register_option(command_->add_option(name, value, help), applies_to, true);
   }
   /// Like add(), for a number with a default and a range.
   template <class N>
-  void add_number(Strategies of, const char* name, N& value, std::array<N, 2> range,
+  void add_number(Strategies applies_to, const char* name, N& value, std::array<N, 2> range,
                   const char* help) {
-    add(of, name, value, help)->capture_default_str()->check(CLI::Range(range[0], range[1]));
+    add(applies_to, name, value, help)
+        ->capture_default_str()
+        ->check(CLI::Range(range[0], range[1]));
   }
   /// Adds a per-invocation option, which may be combined with --resume.
-  CLI::Option* add_per_invocation(Strategies of, const char* name, auto& value, const char* help) {
-    return note(command_->add_option(name, value, help), of, false);
+  CLI::Option* add_per_invocation(Strategies applies_to, const char* name, auto& value,
+                                  const char* help) {
+    return register_option(command_->add_option(name, value, help), applies_to, false);
   }
-  void add_flag(Strategies of, const char* name, bool& flag, bool value, const char* help) {
-    note(command_->add_flag_callback(name, [&flag, value] { flag = value; }, help), of, true);
+  void add_flag(Strategies applies_to, const char* name, bool& flag, bool value, const char* help) {
+    register_option(command_->add_flag_callback(
+                        name, [&flag, value] { flag = value; }, help),
+                    applies_to, true);
   }
 
  private:
-  CLI::Option* note(CLI::Option* option, Strategies of, bool kept) {
-    owned_->push_back({.option = option, .of = of, .kept = kept});
+  CLI::Option* register_option(CLI::Option* option, Strategies applies_to, bool kept) {
+    strategy_options_->push_back({.option = option, .applies_to = applies_to, .kept = kept});
     return option->group(name_);
   }
 
   CLI::App* command_;
-  std::vector<StrategyOption>* owned_;
+  std::vector<StrategyOption>* strategy_options_;
   const char* name_;
 };
 
@@ -83,44 +88,45 @@ void add_search_options(CLI::App& command, SearchArguments& search) {
 }
 
 void add_exhaustive_options(CLI::App& command, ExploreOptions& options) {
-  ExhaustiveArguments& to = options.exhaustive;
-  sim::exhaustive::Bounds& bounds = to.bounds;
+  ExhaustiveArguments& arguments = options.exhaustive;
+  sim::exhaustive::Bounds& bounds = arguments.bounds;
   OptionGroup group{command, options, "With --exhaustive"};
-  const auto bound = [&](const char* name, auto& value, const char* help) {
+  const auto add_bound = [&](const char* name, auto& value, const char* help) {
     group.add(kExhaustive, name, value, help)
         ->default_str(fmt::format("{}", u32{value}));  // print u8 as a number
   };
-  bound("--nodes", bounds.nodes, "How many nodes there are");
-  bound("--terms", bounds.terms, "The last term in which a node can start an election");
-  bound("--entries", bounds.entries, "How many commands clients propose");
-  bound("--crashes", bounds.crashes, "How many crashes there are in total");
-  bound("--drops", bounds.drops, "How many messages are lost");
-  bound("--duplicates", bounds.duplicates, "How many messages are delivered twice");
-  bound("--overtakes", bounds.overtakes, "How many messages overtake an earlier one of their link");
-  bound("--heartbeats", bounds.heartbeats, "How many rounds of heartbeats leaders send");
-  bound("--entries-per-message", bounds.entries_per_message,
-        "How many entries one AppendEntries carries at most");
-  bound("--changes", bounds.changes, "How many membership changes leaders propose");
-  bound("--newcomers", bounds.joining_nodes, "How many of the nodes are not members at first");
+  add_bound("--nodes", bounds.nodes, "How many nodes there are");
+  add_bound("--terms", bounds.terms, "The last term in which a node can start an election");
+  add_bound("--entries", bounds.entries, "How many commands clients propose");
+  add_bound("--crashes", bounds.crashes, "How many crashes there are in total");
+  add_bound("--drops", bounds.drops, "How many messages are lost");
+  add_bound("--duplicates", bounds.duplicates, "How many messages are delivered twice");
+  add_bound("--overtakes", bounds.overtakes,
+            "How many messages overtake an earlier one of their link");
+  add_bound("--heartbeats", bounds.heartbeats, "How many rounds of heartbeats leaders send");
+  add_bound("--entries-per-message", bounds.entries_per_message,
+            "How many entries one AppendEntries carries at most");
+  add_bound("--changes", bounds.changes, "How many membership changes leaders propose");
+  add_bound("--newcomers", bounds.joining_nodes, "How many of the nodes are not members at first");
   group.add_flag(kExhaustive, "--single-changes", bounds.joint_changes, false,
                  "Change one voter without a joint configuration");
-  group.add_flag(kExhaustive, "--old-messages", bounds.old_messages, true,
+  group.add_flag(kExhaustive, "--old-messages", bounds.delivers_stale_messages, true,
                  "Also deliver messages from stale terms");
   group.add_flag(kExhaustive, "--no-symmetry", bounds.symmetry, false,
                  "Count states that differ only in the nodes' names as different");
   group
-      .add_per_invocation(kExhaustive, "--memory", to.memory,
+      .add_per_invocation(kExhaustive, "--memory", arguments.memory,
                           "Stop when the search needs this much memory: 4GiB, 512MiB")
       ->capture_default_str();
-  group.add_per_invocation(kExhaustive, "--budget-states", to.states_max,
+  group.add_per_invocation(kExhaustive, "--budget-states", arguments.states_max,
                            "Stop after this many states");
   group
-      .add_per_invocation(kExhaustive, "--scenario", to.scenario,
+      .add_per_invocation(kExhaustive, "--scenario", arguments.scenario,
                           "The file for a counterexample, as a scenario")
       ->capture_default_str();
 }
 
-void add_runs_options(CLI::App& command, ExploreOptions& options) {
+void add_sampling_options(CLI::App& command, ExploreOptions& options) {
   SamplingArguments& runs = options.runs;
   OptionGroup group{command, options, "With --priorities, --crash-points and --forks"};
   group
@@ -135,7 +141,8 @@ void add_runs_options(CLI::App& command, ExploreOptions& options) {
       .add_per_invocation(kSamplingStrategies, "--found", runs.found,
                           "The directory for scenarios that fail, or none")
       ->capture_default_str();
-  options.owned.push_back({add_time_scale_option(command, runs.scope), kSamplingStrategies, true});
+  options.strategy_options.push_back(
+      {add_time_scale_option(command, runs.scope), kSamplingStrategies, true});
   PriorityArguments& priorities = options.priorities;
   group.add_number(kPriorities, "--depth", priorities.depth, {1, sim::kPriorityDepthMax},
                    "With --priorities: one more than the number of times that a priority changes");
@@ -157,7 +164,7 @@ void add_runs_options(CLI::App& command, ExploreOptions& options) {
 void add_explore_options(CLI::App& command, ExploreOptions& options) {
   add_strategies(command, options);
   add_search_options(command, options.search);
-  add_runs_options(command, options);
+  add_sampling_options(command, options);
   add_exhaustive_options(command, options);
 }
 
@@ -171,11 +178,11 @@ std::string flags_of(Strategies strategies) {
 }
 
 std::string misplaced_option(const ExploreOptions& options) {
-  for (const auto& [option, of, kept] : options.owned) {
+  for (const auto& [option, applies_to, kept] : options.strategy_options) {
     if (option->count() == 0) continue;
-    if ((of & options.strategy) == 0) {
+    if ((applies_to & options.strategy) == 0) {
       return fmt::format("{} does not take {}: that option is for {}", flags_of(options.strategy),
-                         option->get_name(), flags_of(of));
+                         option->get_name(), flags_of(applies_to));
     }
     if (kept && !options.search.resume.empty()) {
       return fmt::format("--resume: {} is stored in the checkpoint, and cannot be given again",

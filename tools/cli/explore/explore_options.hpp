@@ -24,7 +24,7 @@ inline constexpr Strategies kForks = 8;
 /// An option that belongs to some strategies only.
 struct StrategyOption {
   const CLI::Option* option;
-  Strategies of;
+  Strategies applies_to;
   bool kept;  // stored in the checkpoint, so it cannot be given with --resume
 };
 
@@ -36,7 +36,7 @@ struct ExploreOptions {
   PriorityArguments priorities;
   sim::search::CrashLimits crash_points;
   sim::search::ForkLimits forks;
-  std::vector<StrategyOption> owned;
+  std::vector<StrategyOption> strategy_options;
 };
 
 void add_explore_options(CLI::App& command, ExploreOptions& options);

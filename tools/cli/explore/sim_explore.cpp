@@ -14,7 +14,7 @@ namespace snowflk::host::cli {
 namespace {
 
 /// The default checkpoint path: the file being resumed, or one named after the strategy.
-std::string default_save(const ExploreOptions& options) {
+std::string default_checkpoint_path(const ExploreOptions& options) {
   if (!options.search.resume.empty()) return options.search.resume;
   return fmt::format("snowflk-explore-{}.search", flags_of(options.strategy).substr(2));
 }
@@ -32,7 +32,7 @@ Exit run(const Target& target, ExploreOptions options) {
         "--help)");
   }
   if (const std::string why = misplaced_option(options); !why.empty()) return fail_with(why);
-  if (options.search.save.empty()) options.search.save = default_save(options);
+  if (options.search.save.empty()) options.search.save = default_checkpoint_path(options);
   if (options.strategy == kExhaustive) {
     const std::string unsupported_reason = target.unsupported(sim::Inspection::exhaustive_search);
     if (!unsupported_reason.empty()) return fail_with(unsupported_reason);

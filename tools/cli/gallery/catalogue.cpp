@@ -36,13 +36,13 @@ constexpr Lesson kCourse[] = {
 
 /// "figure8_e" becomes "Figure 8 e".
 std::string as_title(std::string_view name) {
-  const auto is_small = [](char c) { return c >= 'a' && c <= 'z'; };
+  const auto is_lowercase = [](char c) { return c >= 'a' && c <= 'z'; };
   std::string title;
   for (const char c : name) {
-    if (c >= '0' && c <= '9' && !title.empty() && is_small(title.back())) title += ' ';
+    if (c >= '0' && c <= '9' && !title.empty() && is_lowercase(title.back())) title += ' ';
     title += c == '_' ? ' ' : c;
   }
-  if (!title.empty() && is_small(title[0])) title[0] = static_cast<char>(title[0] - 'a' + 'A');
+  if (!title.empty() && is_lowercase(title[0])) title[0] = static_cast<char>(title[0] - 'a' + 'A');
   return title;
 }
 
@@ -52,17 +52,18 @@ Catalogue bundled_catalogue(const Target& target) {
   const auto lesson_of = [](const EmbeddedFile& scenario) {
     return std::ranges::find(kCourse, scenario.stem(), &Lesson::name);
   };
-  std::multimap<decltype(lesson_of({})), EmbeddedFile> in_order;
-  for (const EmbeddedFile& each : bundled_scenarios()) in_order.emplace(lesson_of(each), each);
+  std::multimap<decltype(lesson_of({})), EmbeddedFile> by_lesson;
+  for (const EmbeddedFile& each : bundled_scenarios()) by_lesson.emplace(lesson_of(each), each);
 
   Catalogue all;
-  for (const auto& [place, each] : in_order) {
+  for (const auto& [place, each] : by_lesson) {
     if (!can_run(target, each)) {
       all.omitted.push_back(each.stem());
       continue;
     }
     CatalogueEntry listed{
-        .loaded = load_text(target, std::string{each.stem()}, std::string{each.text}).value(),
+        .loaded =
+            load_scenario_text(target, std::string{each.stem()}, std::string{each.text}).value(),
         .topic = std::string{each.folder()},
         .title = as_title(each.stem())};
     if (const Lesson* lesson = lesson_of(each); lesson != std::end(kCourse)) {

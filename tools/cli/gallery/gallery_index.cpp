@@ -88,7 +88,7 @@ constexpr std::string_view kThumbnailLegend = R"(<li class="key"><h3>How to read
 <p>A <b>colour</b> is a term: the time from one election to the next.</p></li>
 )";
 
-std::string item_of(const GalleryPage& page) {
+std::string index_item_html(const GalleryPage& page) {
   const CatalogueEntry& listed = *page.listed;
   const std::string number =
       listed.lesson == 0 ? "" : fmt::format("<span>{}</span> ", listed.lesson);
@@ -97,11 +97,11 @@ std::string item_of(const GalleryPage& page) {
                      escape_html(listed.loaded.scenario.story));
 }
 
-std::string section_of(const std::vector<GalleryPage>& pages, const CatalogueEntry& first) {
+std::string index_section_html(const std::vector<GalleryPage>& pages, const CatalogueEntry& first) {
   const std::string heading = heading_of(first);
   std::string items;
   for (const GalleryPage& page : pages) {
-    if (heading_of(*page.listed) == heading) items += item_of(page);
+    if (heading_of(*page.listed) == heading) items += index_item_html(page);
   }
   const bool is_course = first.lesson != 0;
   if (is_course) items += kThumbnailLegend;
@@ -136,7 +136,9 @@ std::string gallery_index(const std::vector<GalleryPage>& pages, std::string_vie
   index += "</header>\n<main>\n";
   std::set<std::string> headings;
   for (const GalleryPage& page : pages) {
-    if (headings.insert(heading_of(*page.listed)).second) index += section_of(pages, *page.listed);
+    if (headings.insert(heading_of(*page.listed)).second) {
+      index += index_section_html(pages, *page.listed);
+    }
   }
   index += "</main>\n<footer>\n";
   if (!omitted.empty()) index += fmt::format("<p>{}</p>\n", escape_html(omitted));

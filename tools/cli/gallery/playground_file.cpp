@@ -17,8 +17,8 @@ std::expected<std::string, std::string> read_playground(const Target& target) {
     return std::unexpected{fmt::format(
         "the playground runs the key-value store, and this program replicates {}", target.name())};
   }
-  std::error_code unknown;
-  const auto program = std::filesystem::read_symlink("/proc/self/exe", unknown);
+  std::error_code ignored;
+  const auto program = std::filesystem::read_symlink("/proc/self/exe", ignored);
   const std::string path = program.parent_path().parent_path() / "share/snowflk" / kPlaygroundFile;
   auto page = read_file(path);
   if (!page || !page->contains(kRunPlaceholder)) {

@@ -33,12 +33,12 @@ struct GalleryArguments {
 /// Names the file of each page: "replication-figure8.html". A name that is taken gets a number.
 std::vector<GalleryPage> pages_of(const Catalogue& catalogue) {
   std::vector<GalleryPage> pages;
-  std::set<std::string> taken{std::string{kIndexFile}, std::string{kPlaygroundFile}};
+  std::set<std::string> used_names{std::string{kIndexFile}, std::string{kPlaygroundFile}};
   for (const CatalogueEntry& listed : catalogue.listed) {
     const std::string stem = (listed.topic.empty() ? "" : listed.topic + "-") +
                              std::filesystem::path{listed.loaded.name}.stem().string();
     std::string file = stem + ".html";
-    for (int count = 2; !taken.insert(file).second; ++count) {
+    for (int count = 2; !used_names.insert(file).second; ++count) {
       file = fmt::format("{}-{}.html", stem, count);
     }
     pages.push_back({.listed = &listed, .file = file});
@@ -77,9 +77,9 @@ Exit write_gallery_page(const LoadedScenario& loaded, const std::filesystem::pat
   files.push_back(page_file((directory / page.file).string(), nullptr, std::move(lesson)));
   std::optional<Thumbnail> thumbnail;
   if (page.listed->lesson != 0) thumbnail.emplace(loaded.scenario, page.listed->thumbnail_spec);
-  CompletedRun done;
-  if (!run_into_files(loaded, loaded.scenario.seed, files, thumbnail ? &*thumbnail : nullptr,
-                      done)) {
+  CompletedRun completed;
+  if (!run_and_write_files(loaded, loaded.scenario.seed, files, thumbnail ? &*thumbnail : nullptr,
+                           completed)) {
     return Exit::environment;
   }
   if (thumbnail) page.thumbnail = thumbnail->svg();
@@ -97,8 +97,8 @@ Exit run(const Target& target, const GalleryArguments& arguments) {
     omitted = "The lessons on other protocols are left out, because they need python3.";
   }
   const std::filesystem::path directory{arguments.directory};
-  std::error_code created;  // Writing the first file reports any error.
-  std::filesystem::create_directories(directory, created);
+  std::error_code ignored;  // Writing the first file reports any error.
+  std::filesystem::create_directories(directory, ignored);
   const auto playground = read_playground(target);
   auto problem = playground ? write_file(directory / kPlaygroundFile, *playground) : std::nullopt;
   if (problem) return fail_with(*problem);
@@ -109,7 +109,8 @@ Exit run(const Target& target, const GalleryArguments& arguments) {
       return write_gallery_page(loaded, directory, lesson_json(pages, at, playground.has_value()),
                                 pages[at]);
     };
-    const Exit written = listed.store.empty() ? write(listed.loaded) : stores.with(listed, write);
+    const Exit written =
+        listed.store.empty() ? write(listed.loaded) : stores.with_lesson_program(listed, write);
     if (written != Exit::pass) return written;
   }
   const std::string index = (directory / kIndexFile).string();

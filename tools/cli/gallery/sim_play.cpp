@@ -22,7 +22,7 @@ struct PlayArguments {
   std::string page{kPlaygroundFile};
 };
 
-OrExit<std::string> text_to_play(const Target& target, const PlayArguments& arguments) {
+OrExit<std::string> preloaded_scenario_text(const Target& target, const PlayArguments& arguments) {
   if (arguments.scenario.empty()) return std::string{};
   const auto loaded = load_scenario(target, arguments.scenario);
   if (!loaded) return std::unexpected{loaded.error()};
@@ -42,7 +42,7 @@ Exit run(const Target& target, const PlayArguments& arguments) {
   if (const auto why = find_path_conflict({{"--page", arguments.page}}, arguments.scenario)) {
     return fail_with(*why);
   }
-  const auto text = text_to_play(target, arguments);
+  const auto text = preloaded_scenario_text(target, arguments);
   if (!text) return text.error();
   const auto page = read_playground(target);
   if (!page) return report_error(Exit::environment, page.error());

@@ -45,14 +45,14 @@ bool StoreLessons::add_to(Catalogue& catalogue) {
       lesson.loaded.scenario.story = loaded.scenario.story;
       return Exit::pass;
     };
-    if (with(lesson, describe) != Exit::pass) return false;
+    if (with_lesson_program(lesson, describe) != Exit::pass) return false;
     catalogue.listed.insert(end, std::move(lesson));
   }
   return true;
 }
 
-Exit StoreLessons::with(const CatalogueEntry& lesson,
-                        const std::function<Exit(const LoadedScenario&)>& use) const {
+Exit StoreLessons::with_lesson_program(
+    const CatalogueEntry& lesson, const std::function<Exit(const LoadedScenario&)>& use) const {
   const std::string file = lesson.store + ".json";
   const std::string_view text =
       std::ranges::find(project_files(), "store/solved/" + file, &EmbeddedFile::path)->text;
@@ -60,7 +60,7 @@ Exit StoreLessons::with(const CatalogueEntry& lesson,
   options.command = "python3 " + lesson.store + ".py";
   options.directory = programs_.file("");
   return run_with_program({}, options, [&](const Target& target) {
-    return use(load_text(target, file, std::string{text}).value());
+    return use(load_scenario_text(target, file, std::string{text}).value());
   });
 }
 

@@ -13,8 +13,8 @@ class StoreLessons {
   /// Adds the lessons. Prints an error and returns false if they cannot run.
   bool add_to(Catalogue& catalogue);
   /// Starts the lesson's example store, and calls `use` with its loaded scenario.
-  Exit with(const CatalogueEntry& lesson,
-            const std::function<Exit(const LoadedScenario&)>& use) const;
+  Exit with_lesson_program(const CatalogueEntry& lesson,
+                           const std::function<Exit(const LoadedScenario&)>& use) const;
 
  private:
   ScratchDirectory programs_;

@@ -78,11 +78,11 @@ constexpr long times_sine(long length, long degrees) {
 static_assert(times_sine(58, 72) == 55 && times_sine(58, 210) == -29 && times_sine(58, 450) == 58);
 
 /// Draws the nodes in a ring, clockwise from n1 at the top.
-std::string draw_ring(const sim::World& world, long middle, bool is_alone) {
-  const long ring_radius = is_alone ? 58 : 52;
+std::string draw_ring(const sim::World& world, long middle, bool is_full_width) {
+  const long ring_radius = is_full_width ? 58 : 52;
   // With an odd number of nodes none is at the bottom, so shift the ring down to centre it.
   const long centre = kHeight / 2 + (world.size() % 2 == 0 ? 0 : 54 / world.size());
-  const auto place = [&](NodeId node) {
+  const auto position_of = [&](NodeId node) {
     const long degrees = 360L * (node.value - 1) / world.size();
     return Point{.x = middle + times_sine(ring_radius, degrees),
                  .y = centre - times_sine(ring_radius, degrees + 90)};
@@ -92,9 +92,10 @@ std::string draw_ring(const sim::World& world, long middle, bool is_alone) {
   for (u32 id = 1; id <= world.size(); ++id) {
     const NodeId node{id};
     for (u32 other = 1; other < id; ++other) {
-      links += draw_link(world, node, NodeId{other}, place(node), place(NodeId{other}));
+      links += draw_link(world, node, NodeId{other}, position_of(node), position_of(NodeId{other}));
     }
-    nodes += draw_node(sim::story::actor_of(world, node), place(node), is_alone ? 18 : 16);
+    nodes +=
+        draw_node(sim::story::actor_of(world, node), position_of(node), is_full_width ? 18 : 16);
   }
   return links + nodes;
 }
@@ -129,19 +130,20 @@ std::string draw_log(const Thumbnail::Log& log, Point start, long pitch) {
 
 /// Draws the logs centred in the area to the right of `left`.
 std::string draw_logs(const std::vector<Thumbnail::Log>& logs, long left) {
-  constexpr long kNames = 24;
+  constexpr long kLabelWidth = 24;
   constexpr long kPitchMax = 28;
   long longest = 1;
   for (const auto& log : logs) longest = std::max(longest, static_cast<long>(log.terms.size()));
   const long rows = static_cast<long>(logs.size());
-  const long available_width = kWidth - kMargin - left - kNames;
+  const long available_width = kWidth - kMargin - left - kLabelWidth;
   const long pitch =
       std::min({kPitchMax, available_width / longest, (kHeight - 2 * kMargin) / rows});
-  Point start{.x = left + kNames + (available_width - longest * pitch) / 2,
+  Point start{.x = left + kLabelWidth + (available_width - longest * pitch) / 2,
               .y = (kHeight - (rows - 1) * pitch) / 2};
   std::string svg;
   for (std::size_t at = 0; at < logs.size(); ++at, start.y += pitch) {
-    svg += label({.x = start.x - kNames / 2 - 2, .y = start.y}, "row", fmt::format("n{}", at + 1));
+    svg += label({.x = start.x - kLabelWidth / 2 - 2, .y = start.y}, "row",
+                 fmt::format("n{}", at + 1));
     svg += draw_log(logs[at], start, pitch);
   }
   return svg;
@@ -151,18 +153,19 @@ std::string draw_logs(const std::vector<Thumbnail::Log>& logs, long left) {
 
 Thumbnail::Thumbnail(const sim::scenario::Scenario& scenario, const ThumbnailSpec& thumbnail_spec)
     : spec_(thumbnail_spec), logs_(scenario.nodes) {
-  std::vector<const sim::scenario::Step*> noted;
+  std::vector<const sim::scenario::Step*> annotated_steps;
   for (const sim::scenario::Step& step : scenario.script) {
-    if (!step.note.empty()) noted.push_back(&step);
-    if (step.verb == sim::scenario::Verb::rot && noted.size() <= thumbnail_spec.note) {
+    if (!step.note.empty()) annotated_steps.push_back(&step);
+    if (step.verb == sim::scenario::Verb::rot && annotated_steps.size() <= thumbnail_spec.note) {
       logs_.at(step.nodes.front().number - 1).corrupt_index =
           step.args<sim::scenario::DamageArgs>().entry;
     }
   }
-  SNOWFLK_ASSERT(thumbnail_spec.note >= 1 && thumbnail_spec.note < noted.size());
-  const sim::scenario::Step& step = *noted[thumbnail_spec.note - 1];
+  SNOWFLK_ASSERT(thumbnail_spec.note >= 1 && thumbnail_spec.note < annotated_steps.size());
+  const sim::scenario::Step& step = *annotated_steps[thumbnail_spec.note - 1];
   note_ = step.note;
-  drawn_at_ = step.verb == sim::scenario::Verb::expect ? note_ : noted[thumbnail_spec.note]->note;
+  trigger_note_ =
+      step.verb == sim::scenario::Verb::expect ? note_ : annotated_steps[thumbnail_spec.note]->note;
 }
 
 void Thumbnail::event(const sim::World& world, const sim::StepRecord& record) {
@@ -179,7 +182,7 @@ void Thumbnail::event(const sim::World& world, const sim::StepRecord& record) {
 }
 
 void Thumbnail::say(const sim::World& world, std::string_view text) {
-  if (text != drawn_at_) return;
+  if (text != trigger_note_) return;
   constexpr long kRingWidth = 176;
   svg_ = fmt::format(R"(<svg viewBox="0 0 {} {}" role="img" aria-label="{}">)", kWidth, kHeight,
                      escape_html(note_));

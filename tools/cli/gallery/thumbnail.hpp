@@ -38,8 +38,8 @@ class Thumbnail final : public sim::scenario::Watcher {
  private:
   ThumbnailSpec spec_;
   std::string_view note_;
-  std::string_view drawn_at_;  // the note that triggers drawing: `note_` or the next one
-  std::vector<Log> logs_;      // by id - 1
+  std::string_view trigger_note_;  // the note that triggers drawing: `note_` or the next one
+  std::vector<Log> logs_;          // by id - 1
   std::string svg_;
 };
 

@@ -41,19 +41,19 @@ std::vector<std::string> optional_hunt_features() {
 }
 
 u64 default_hunt_seed(const HuntArguments& arguments) {
-  const auto job = unsharded_job(arguments.shard, arguments.shards);
+  const auto job = gnu_parallel_job_number(arguments.shard, arguments.shards);
   if (!job || !arguments.distil.empty()) return 1;
   print_error(fmt::format("job {0} of GNU parallel hunts with --seed {0}", *job));
   return *job;
 }
 
 void remove_duplicates(Corpus& worlds) {
-  std::set<std::string> known;
-  std::erase_if(worlds, [&](const auto& recipe) { return !known.insert(print(recipe)).second; });
+  std::set<std::string> seen;
+  std::erase_if(worlds, [&](const auto& recipe) { return !seen.insert(print(recipe)).second; });
 }
 
 OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArguments& arguments,
-                                            const sim::hunt::HuntTarget& subject,
+                                            const sim::hunt::HuntTarget& hunt_target,
                                             SearchOptions& search) {
   const auto seed =
       arguments.seed.empty() ? default_hunt_seed(arguments) : parse_seed(arguments.seed);
@@ -67,11 +67,11 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArgu
                                  .runs_max = runs,
                                  .keeps_going = arguments.keep_going,
                                  .without = {arguments.without.begin(), arguments.without.end()}};
-  const auto kinds = node_kinds(subject, options.without);
+  const auto kinds = node_kinds(hunt_target, options.without);
   if (kinds.empty()) return usage_error("--without: every kind of node is excluded");
-  const auto why =
-      sim::system_of(subject.user_code, kinds[0]->mode).unsupported_scope(subject.scope);
-  if (!why.empty()) return std::unexpected(fail_with(why));
+  const auto scope_error =
+      sim::system_of(hunt_target.user_code, kinds[0]->mode).unsupported_scope(hunt_target.scope);
+  if (!scope_error.empty()) return std::unexpected(fail_with(scope_error));
   std::optional<FileError> problem;
   if (!arguments.corpus.empty()) problem = read_corpora(arguments.corpus, options.corpus);
   // Depends on the kind of node: the shipped corpus gives its coverage only with the built-in
@@ -86,7 +86,7 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArgu
 }
 
 Exit run(const Target& target, const HuntArguments& arguments) {
-  sim::hunt::HuntTarget subject{target.service, target.user_code, arguments.scope};
+  sim::hunt::HuntTarget hunt_target{target.service, target.user_code, arguments.scope};
   const auto budget = parse_budget(arguments.budget);
   if (!budget) return budget.error();
   if (!*budget || (*budget)->count() == 0) {
@@ -94,18 +94,22 @@ Exit run(const Target& target, const HuntArguments& arguments) {
   }
   SearchOptions search = arguments.search;
   if (arguments.runs.empty()) search.budget = *budget;
-  auto options = hunt_options(target, arguments, subject, search);
+  auto options = hunt_options(target, arguments, hunt_target, search);
   if (!options) return options.error();
   remove_duplicates(options->corpus);
   if (!arguments.distil.empty()) {
-    return write_minimized_corpus(arguments.distil, subject, options->corpus, search.jobs);
+    return write_minimized_corpus(arguments.distil, hunt_target, options->corpus, search.jobs);
   }
-  subject.scope = with_time_scale(target, subject.scope, search.budget);
+  hunt_target.scope = with_time_scale(target, hunt_target.scope, search.budget);
   SearchDriver driver{kHuntPolicy, search};
-  if (driver.saves_failures() && !can_write_in(search.failures)) return Exit::environment;
-  if (!arguments.corpus.empty() && !can_write_in(arguments.corpus)) return Exit::environment;
+  if (driver.saves_failures() && !ensure_writable_directory(search.failures)) {
+    return Exit::environment;
+  }
+  if (!arguments.corpus.empty() && !ensure_writable_directory(arguments.corpus)) {
+    return Exit::environment;
+  }
   CorpusWriter corpus{arguments.corpus, options->corpus};
-  const sim::hunt::Tally tally = run_hunt(driver, subject, *options, corpus);
+  const sim::hunt::Tally tally = run_hunt(driver, hunt_target, *options, corpus);
   const bool is_saved = corpus.save(tally.kept);
   if (driver.failed_to_start()) return Exit::environment;
   if (tally.runs > 0 && tally.runs <= options->corpus.size() && tally.failures.empty() &&
@@ -115,7 +119,7 @@ Exit run(const Target& target, const HuntArguments& arguments) {
                     "budget, or use --without corpus",
                     options->corpus.size()));
   }
-  const Exit exit = report_hunt(target, subject, driver, tally, !arguments.no_shrink);
+  const Exit exit = report_hunt(target, hunt_target, driver, tally, !arguments.no_shrink);
   return !is_saved && exit == Exit::pass ? Exit::environment : exit;
 }
 

@@ -23,7 +23,8 @@ struct NewArguments {
 };
 
 /// The template files to write, keyed by destination path.
-std::map<std::filesystem::path, std::string_view> files_of(const NewArguments& arguments) {
+std::map<std::filesystem::path, std::string_view> project_template_files(
+    const NewArguments& arguments) {
   std::map<std::filesystem::path, std::string_view> files;
   const auto add = [&](const std::string& folder) {
     for (const auto& [path, text] : project_files()) {
@@ -31,9 +32,9 @@ std::map<std::filesystem::path, std::string_view> files_of(const NewArguments& a
       files[std::filesystem::path{arguments.directory} / path.substr(folder.size())] = text;
     }
   };
-  const std::string top = arguments.kind == "store" ? "store/" : "";
-  add(top + arguments.language + '/');
-  if (arguments.solved) add(top + "solved/");
+  const std::string template_prefix = arguments.kind == "store" ? "store/" : "";
+  add(template_prefix + arguments.language + '/');
+  if (arguments.solved) add(template_prefix + "solved/");
   return files;
 }
 
@@ -42,7 +43,7 @@ Exit write_project(const NewArguments& arguments) {
   if (arguments.solved && arguments.language != "python") {
     return fail_with("--solved: only the project for python has a solution");
   }
-  const auto files = files_of(arguments);
+  const auto files = project_template_files(arguments);
   std::error_code error;
   for (const auto& [path, text] : files) {
     if (!std::filesystem::exists(std::filesystem::symlink_status(path, error))) continue;

@@ -35,9 +35,9 @@ OrExit<int> run_replay(const BisectSide& side, std::vector<std::string> words,
   words.insert(words.end(), side.options.begin(), side.options.end());
   constexpr int kCannotRun = 127;
   constexpr int kStopPollIntervalMs = 100;
-  std::error_code absent;
-  for (const std::string& old : {file, stderr_path_for(file)}) {
-    std::filesystem::remove(old, absent);
+  std::error_code ignored;
+  for (const std::string& stale_path : {file, stderr_path_for(file)}) {
+    std::filesystem::remove(stale_path, ignored);
   }
   if (::access(words.front().c_str(), X_OK) != 0) {
     return environment_failure(
@@ -59,7 +59,7 @@ OrExit<int> run_replay(const BisectSide& side, std::vector<std::string> words,
 
 }  // namespace
 
-OrExit<ParsedRunFile> read_side(const std::string& file) {
+OrExit<ParsedRunFile> read_run_file(const std::string& file) {
   auto text = read_file(file);
   if (!text) return std::unexpected(fail_with(text.error()));
   ParsedRunFile read;
@@ -88,7 +88,7 @@ OrExit<ParsedRunFile> BisectSide::chain(const std::string& window) const {
     return environment_failure(
         fmt::format("{}: {} could not run it (exit code {})", file, build, *exit));
   }
-  if (std::error_code error; std::filesystem::exists(path, error)) return read_side(path);
+  if (std::error_code error; std::filesystem::exists(path, error)) return read_run_file(path);
   return usage_error(
       "{}: it wrote no chain file, so it is not a build of snowflk that can be compared", build);
 }

@@ -17,7 +17,7 @@ struct ParsedRunFile {
   sim::chain::RunFile recording;
 };
 /// Reads and parses `file`, or prints an error.
-OrExit<ParsedRunFile> read_side(const std::string& file);
+OrExit<ParsedRunFile> read_run_file(const std::string& file);
 
 /// Each method replays the run in a child process, and prints any error.
 struct BisectSide {

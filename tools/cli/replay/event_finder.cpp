@@ -26,7 +26,7 @@ struct EventFinder final : sim::scenario::Watcher {
     if (const std::string text = sim::page::event_text(world, record); !text.empty()) {
       line += ": " + text;
     }
-    const std::string lower = lowered(line);
+    const std::string lower = to_lower_ascii(line);
     if (!std::ranges::all_of(words, [&](const auto& word) { return lower.contains(word); })) return;
     found += 1;
     out.line(fmt::format("{:>8}  {}.{:06}  {}", number, record.at.value / 1'000'000'000,
@@ -38,7 +38,7 @@ struct EventFinder final : sim::scenario::Watcher {
 
 Exit find_events(std::string_view words, const std::function<void(sim::scenario::Watcher*)>& run) {
   EventFinder finder;
-  std::istringstream all{lowered(words)};
+  std::istringstream all{to_lower_ascii(words)};
   for (std::string word; all >> word;) finder.words.push_back(word);
   if (finder.words.empty()) return fail_with("--find: expected words, found none");
   run(&finder);

@@ -22,64 +22,66 @@ namespace {
 
 using sim::timeline::Timeline;
 
-/// Resolves `word` to an event number. It may be a number, a time, or an offset from `here`.
-std::expected<u64, std::string> resolve_event(std::string_view word, u64 here,
+/// Resolves `word` to an event number. It may be a number, a time, or an offset from
+/// `current_event`.
+std::expected<u64, std::string> resolve_event(std::string_view word, u64 current_event,
                                               const Timeline& timeline) {
-  const auto beyond = [&] {
+  const auto out_of_range_error = [&] {
     return std::unexpected(fmt::format("there is no event {}: the run has events 1 to {}",
                                        word.substr(0, 40), timeline.events()));
   };
   if (word.starts_with('+') || word.starts_with('-')) {
-    const auto by = parse_number(word.substr(1));
-    if (by) {
-      if (word[0] == '-') return *by < here ? here - *by : 1;
-      return *by < timeline.events() - here ? here + *by : timeline.events();
+    const auto offset = parse_number(word.substr(1));
+    if (offset) {
+      if (word[0] == '-') return *offset < current_event ? current_event - *offset : 1;
+      return *offset < timeline.events() - current_event ? current_event + *offset
+                                                         : timeline.events();
     }
   } else if (const auto event = parse_number(word)) {
-    if (*event < 1 || *event > timeline.events()) return beyond();
+    if (*event < 1 || *event > timeline.events()) return out_of_range_error();
     return *event;
   } else if (const auto at = sim::scenario::parse_duration(word)) {
-    const u64 event_then = timeline.event_at(sim::VirtualTime{at->value});
-    if (event_then == 0) return beyond();
-    return event_then;
+    const u64 event_at_time = timeline.event_at(sim::VirtualTime{at->value});
+    if (event_at_time == 0) return out_of_range_error();
+    return event_at_time;
   }
   return std::unexpected(
       fmt::format("expected an event (4711), a time (1.203s), or steps (+1, -10), found \"{}\"",
                   word.substr(0, 40)));
 }
 
-std::string shown(const sim::timeline::WorldAtEvent& moment,
-                  const ReplayArguments& replay_options) {
+std::string format_world_at_event(const sim::timeline::WorldAtEvent& moment,
+                                  const ReplayArguments& replay_options) {
   std::string text;
   if (replay_options.state) {
     sim::state::append_list(text, moment.world);
     return text;
   }
-  const sim::timeline::WorldSummary scene = sim::timeline::summarize_world(moment.world);
+  const sim::timeline::WorldSummary summary = sim::timeline::summarize_world(moment.world);
   if (replay_options.json) {
     trace::JsonWriter json{text};
     json.begin_object();
-    sim::timeline::append_json(json, scene);
+    sim::timeline::append_json(json, summary);
     json.key("line").raw(std::string_view{moment.line}.substr(0, moment.line.size() - 1));
     json.end_object();
     return text + "\n";
   }
-  return sim::trace_file::describe_event(moment.line) + "\n" + sim::timeline::print(scene);
+  return sim::trace_file::describe_event(moment.line) + "\n" + sim::timeline::print(summary);
 }
 
 struct EventNavigator {
   const Timeline* timeline;
   const ReplayArguments* replay_options;
   Output* out;
-  u64 here = 1;
+  u64 current_event = 1;
   bool diverged = false;
   std::chrono::microseconds slowest{0};
 
   /// Goes to the event that `word` names, and prints the world after it. Returns false, after
   /// printing why, if there is none.
-  bool go(std::string_view word) {
+  bool seek_to(std::string_view word) {
     const auto begin = std::chrono::steady_clock::now();
-    const auto event = resolve_event(word, here, *timeline);
+    const auto event = resolve_event(word, current_event, *timeline);
     if (!event) {
       print_error(event.error());
       return false;
@@ -90,18 +92,18 @@ struct EventNavigator {
       diverged = true;
       return false;
     }
-    here = *event;
+    current_event = *event;
     const bool by_time = sim::scenario::parse_duration(word) && !parse_number(word);
-    if (by_time && here == timeline->events()) {
-      print_error(fmt::format("{} is the last event: the run has none after it", here));
+    if (by_time && current_event == timeline->events()) {
+      print_error(fmt::format("{} is the last event: the run has none after it", current_event));
     }
-    out->write(shown(*moment, *replay_options));
-    const auto took = std::chrono::steady_clock::now() - begin;
-    slowest = std::max(slowest, std::chrono::duration_cast<std::chrono::microseconds>(took));
+    out->write(format_world_at_event(*moment, *replay_options));
+    const auto elapsed = std::chrono::steady_clock::now() - begin;
+    slowest = std::max(slowest, std::chrono::duration_cast<std::chrono::microseconds>(elapsed));
     return true;
   }
   /// Reads positions from standard input until EOF or "q".
-  void follow_input() {
+  void read_commands() {
     char line[256];
     for (;;) {
       if (stdout_is_terminal()) out->write("event, time, +n, -n or q> ");
@@ -110,7 +112,7 @@ struct EventNavigator {
       std::string_view word{line};
       while (!word.empty() && (word.back() == '\n' || word.back() == ' ')) word.remove_suffix(1);
       if (word == "q") return;
-      if (!word.empty()) static_cast<void>(go(word));
+      if (!word.empty()) static_cast<void>(seek_to(word));
     }
   }
 };
@@ -121,9 +123,9 @@ bool show_selected_events(const Timeline& timeline, const ReplayArguments& repla
                           Output& out, Exit& exit) {
   EventNavigator walk{&timeline, &replay_options, &out};
   for (const std::string& word : replay_options.at) {
-    if (!walk.go(word)) exit = Exit::usage;
+    if (!walk.seek_to(word)) exit = Exit::usage;
   }
-  if (replay_options.walk) walk.follow_input();
+  if (replay_options.walk) walk.read_commands();
   if (stderr_is_terminal()) {
     print_error(fmt::format("{} events, {} copies of the world; the slowest answer took {} us",
                             timeline.events(), timeline.copies(), walk.slowest.count()));
@@ -135,12 +137,12 @@ Exit replay_at(const LoadedRun& run, const ReplayArguments& replay_options) {
   Timeline timeline{run.loaded.scenario};
   CompletedRun finished;
   // In a thread, so that an assertion stops only the run, and the events before it can be shown.
-  const auto lost = worker_threads(1)(
+  const auto failed_assertions = worker_threads(1)(
       1, [&](u32) { finished = run_with_crash_guard(run.loaded, run.seed, &timeline); });
   if (timeline.events() == 0) return fail_with(run.origin() + " has no events");
-  if (!lost.empty()) {
+  if (!failed_assertions.empty()) {
     print_error(fmt::format("the run ends after event {}: assertion failed: {}", timeline.events(),
-                            lost.front().assertion));
+                            failed_assertions.front().assertion));
   }
   Output out;
   Exit exit = Exit::pass;
@@ -148,9 +150,10 @@ Exit replay_at(const LoadedRun& run, const ReplayArguments& replay_options) {
   if (!show_selected_events(timeline, replay_options, out, exit)) {
     return out.finish(Exit::nondeterminism);
   }
-  const bool as_recorded = !run.recorded || !lost.empty() ||
-                           run.recorded->digest == sim::trace_file::print(finished.result.digest);
-  if (!as_recorded) {
+  const bool matches_recording =
+      !run.recorded || !failed_assertions.empty() ||
+      run.recorded->digest == sim::trace_file::print(finished.result.digest);
+  if (!matches_recording) {
     print_error("this is not the run that was recorded: the digests differ");
     exit = Exit::diverged;
   }

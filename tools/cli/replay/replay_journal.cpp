@@ -52,7 +52,8 @@ std::expected<OpenedJournal, std::string> open_journal(const Target& target,
 }
 
 /// Replays the journal's inputs until they run out or the node diverges.
-CompletedRun repeat(sim::World& world, const std::string& file, sim::scenario::Watcher* watcher) {
+CompletedRun replay_inputs(sim::World& world, const std::string& file,
+                           sim::scenario::Watcher* watcher) {
   CompletedRun run;
   while (const auto record = world.step()) {
     if (watcher != nullptr) watcher->event(world, *record);
@@ -67,7 +68,8 @@ CompletedRun repeat(sim::World& world, const std::string& file, sim::scenario::W
 }
 
 /// Prints the replay's verdict. `is_intact` is false if the journal was corrupt or truncated.
-Exit verdict(const ReplayArguments& replay_options, const CompletedRun& run, bool is_intact) {
+Exit print_replay_verdict(const ReplayArguments& replay_options, const CompletedRun& run,
+                          bool is_intact) {
   const bool differs = run.result.violation.has_value();
   const std::string sentence =
       differs ? run.result.violation->sentence
@@ -85,34 +87,34 @@ Exit verdict(const ReplayArguments& replay_options, const CompletedRun& run, boo
 
 Exit write_page(const Target& target, const ReplayArguments& replay_options,
                 OpenedJournal& opened) {
-  if (const auto lost =
+  if (const auto conflict =
           find_path_conflict({{"--page", replay_options.page}}, replay_options.file)) {
-    return fail_with(*lost);
+    return fail_with(*conflict);
   }
   if (opened.world.replay().numbers.size() > UINT8_MAX) {
     return fail_with("--page: a report shows at most 255 nodes, and this journal names more");
   }
-  const auto loaded =
-      load_text(target, replay_options.file,
-                fmt::format(R"({{"story": "What a server did, from its journal.", "nodes": {}}})",
-                            opened.world.size()));
+  const auto loaded = load_scenario_text(
+      target, replay_options.file,
+      fmt::format(R"({{"story": "What a server did, from its journal.", "nodes": {}}})",
+                  opened.world.size()));
   if (!loaded) return loaded.error();
   const auto page = page_file(replay_options.page);
   if (page->failed()) return page->close() ? Exit::pass : Exit::environment;
   page->begin(*loaded, 1);
-  const CompletedRun run = repeat(opened.world, replay_options.file, page.get());
+  const CompletedRun run = replay_inputs(opened.world, replay_options.file, page.get());
   page->finish(run);
   if (!page->close()) return Exit::environment;
-  return verdict(replay_options, run, opened.is_intact);
+  return print_replay_verdict(replay_options, run, opened.is_intact);
 }
 
 }  // namespace
 
 bool is_journal(const std::string& file) {
-  std::string mark(sim::journal::kJournalMagic.size(), '\0');
+  std::string magic(sim::journal::kJournalMagic.size(), '\0');
   std::ifstream in{file, std::ios::binary};
-  in.read(mark.data(), static_cast<std::streamsize>(mark.size()));
-  return in && mark == sim::journal::kJournalMagic;
+  in.read(magic.data(), static_cast<std::streamsize>(magic.size()));
+  return in && magic == sim::journal::kJournalMagic;
 }
 
 Exit replay_journal(const Target& target, const ReplayArguments& replay_options) {
@@ -120,11 +122,11 @@ Exit replay_journal(const Target& target, const ReplayArguments& replay_options)
   if (!opened) return fail_with(opened.error());
   if (!replay_options.page.empty()) return write_page(target, replay_options, *opened);
   const auto replay = [&](sim::scenario::Watcher* watcher) {
-    return repeat(opened->world, replay_options.file, watcher);
+    return replay_inputs(opened->world, replay_options.file, watcher);
   };
   if (!replay_options.find.empty()) return find_events(replay_options.find, replay);
   if (replay_options.at.empty() && !replay_options.walk) {
-    return verdict(replay_options, replay(nullptr), opened->is_intact);
+    return print_replay_verdict(replay_options, replay(nullptr), opened->is_intact);
   }
   Output out;
   sim::timeline::Timeline timeline;

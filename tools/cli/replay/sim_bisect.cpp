@@ -34,13 +34,13 @@ struct BisectArguments {
   std::string a;
   std::string b;
   std::string seed;
-  std::string with;
+  std::string other_binary;
   bool json = false;
 };
 
 struct BisectResult {
   u64 events = 0;  // the number of recorded events in run A
-  std::optional<Divergence> parting;
+  std::optional<Divergence> divergence;
   std::optional<Difference> difference;
   std::string note;  // why the divergence could not be narrowed down further
 };
@@ -51,8 +51,9 @@ class Bisection {
       : target_(&target), arguments_(&arguments) {
     std::vector<std::string> options = target.node_arguments;
     if (!arguments.seed.empty()) options.insert(options.end(), {"--seed", arguments.seed});
-    const auto poll = [this] { return goes_on(); };
-    const std::string binary_b = arguments.with.empty() ? BisectSide::kThisBuild : arguments.with;
+    const auto poll = [this] { return poll_progress(); };
+    const std::string binary_b =
+        arguments.other_binary.empty() ? BisectSide::kThisBuild : arguments.other_binary;
     const std::string file_b = arguments.b.empty() ? arguments.a : arguments.b;
     a_ = {BisectSide::kThisBuild, arguments.a, options, scratch.file("a"), false, poll};
     b_ = {binary_b, file_b, options, scratch.file("b"), true, poll};
@@ -61,7 +62,7 @@ class Bisection {
   OrExit<BisectResult> find() {
     auto finding = search();
     if (finding && finding->difference && is_field_of_one_build(*finding->difference)) {
-      compared_ = CompareMode::effects;
+      compare_mode_ = CompareMode::effects;
       finding = search();
       if (finding && finding->note.empty()) {
         finding->note =
@@ -72,9 +73,9 @@ class Bisection {
   }
 
  private:
-  bool goes_on() {
+  bool poll_progress() {
     status_.show([&] { return stage_ + ", " + time_text(status_.elapsed()); });
-    return !StopSignals::asked();
+    return !StopSignals::was_requested();
   }
 
   OrExit<BisectResult> search() {
@@ -83,30 +84,30 @@ class Bisection {
 
   /// Whether the difference is a part of the state that only one of two builds has.
   [[nodiscard]] bool is_field_of_one_build(const Difference& difference) const {
-    return !arguments_->with.empty() && difference.state_only &&
+    return !arguments_->other_binary.empty() && difference.state_only &&
            difference.a.empty() != difference.b.empty();
   }
 
   /// Runs A in two processes and compares them, retrying until they diverge.
   OrExit<BisectResult> compare_reruns() {
     // Checks the file first, so that a mistake is reported once and not by both processes.
-    const auto named = load_run(*target_, a_.file, arguments_->seed);
-    if (!named) return std::unexpected(named.error());
+    const auto loaded_run = load_run(*target_, a_.file, arguments_->seed);
+    if (!loaded_run) return std::unexpected(loaded_run.error());
     BisectResult finding;
-    for (int pair = 0; pair < kPairsMax && !finding.parting; ++pair) {
+    for (int pair = 0; pair < kPairsMax && !finding.divergence; ++pair) {
       stage_ = fmt::format("pair {} of {}", pair + 1, kPairsMax);
-      const auto both = run_both("");
-      if (!both) return std::unexpected(both.error());
-      const auto& [a, b] = *both;
-      if (const auto why = not_comparable(a.recording, b.recording)) {
+      const auto run_pair = run_both("");
+      if (!run_pair) return std::unexpected(run_pair.error());
+      const auto& [a, b] = *run_pair;
+      if (const auto why = incomparable_reason(a.recording, b.recording)) {
         return std::unexpected(fail_with(*why));
       }
       finding.events = events_of(a.recording);
-      finding.parting = find_divergence(a.recording, b.recording, compared_);
+      finding.divergence = find_divergence(a.recording, b.recording, compare_mode_);
       if (!a.recording.ending && !b.recording.ending) {
-        auto in_all = compare_all_events();
-        if (!in_all || in_all->parting) return in_all;
-        finding = *std::move(in_all);
+        auto full_comparison = compare_all_events();
+        if (!full_comparison || full_comparison->divergence) return full_comparison;
+        finding = *std::move(full_comparison);
       }
     }
     return narrow_down(finding);
@@ -115,42 +116,42 @@ class Bisection {
   /// Compares every event. Needed if both runs end in an assertion failure, which may come long
   /// after their last checkpoint.
   OrExit<BisectResult> compare_all_events() const {
-    const auto both = run_both(fmt::format("1..{}", UINT64_MAX));
-    if (!both) return std::unexpected(both.error());
-    const auto& [a, b] = *both;
+    const auto run_pair = run_both(fmt::format("1..{}", UINT64_MAX));
+    if (!run_pair) return std::unexpected(run_pair.error());
+    const auto& [a, b] = *run_pair;
     BisectResult finding;
     finding.events = count_events(a.recording);
     finding.note = fmt::format("an assertion ends both runs: A after event {}, B after event {}",
                                finding.events, count_events(b.recording));
-    finding.difference = difference_of(a.recording, b.recording, compared_);
+    finding.difference = difference_of(a.recording, b.recording, compare_mode_);
     if (finding.difference) {
       const u64 event = finding.difference->event;
-      finding.parting = Divergence{.window = {.first = event, .last = event}, .effects = true};
+      finding.divergence = Divergence{.window = {.first = event, .last = event}, .effects = true};
     }
     return finding;
   }
 
   OrExit<BisectResult> compare_files() {
-    const auto a = read_side(a_.file);
+    const auto a = read_run_file(a_.file);
     if (!a) return std::unexpected(a.error());
-    const auto b = read_side(b_.file);
+    const auto b = read_run_file(b_.file);
     if (!b) return std::unexpected(b.error());
-    if (const auto why = not_comparable(a->recording, b->recording)) {
+    if (const auto why = incomparable_reason(a->recording, b->recording)) {
       return std::unexpected(fail_with(*why));
     }
     BisectResult finding;
     finding.events = events_of(a->recording);
     if (a->recording.is_chain) {
-      finding.parting = find_divergence(a->recording, b->recording, compared_);
-    } else if (const auto difference = difference_of(a->recording, b->recording, compared_)) {
-      finding.parting = Divergence{
+      finding.divergence = find_divergence(a->recording, b->recording, compare_mode_);
+    } else if (const auto difference = difference_of(a->recording, b->recording, compare_mode_)) {
+      finding.divergence = Divergence{
           .window = {.first = difference->event, .last = difference->event}, .effects = true};
       finding.difference = difference;
       // The digest covers more than a trace holds, so an unequal digest needs a closer look.
       if (difference->field != "d") return finding;
     }
     const bool two_builds = a->recording.identity.build != b->recording.identity.build;
-    if (finding.parting && two_builds && arguments_->with.empty()) {
+    if (finding.divergence && two_builds && arguments_->other_binary.empty()) {
       finding.note =
           fmt::format("B was recorded by build {}: give that build with --with to look closer",
                       b->recording.identity.build);
@@ -170,23 +171,23 @@ class Bisection {
   }
 
   OrExit<BisectResult> try_narrow_down(BisectResult& finding) {
-    if (!finding.parting) return finding;
-    for (int look = 0; look < kNarrowAttemptsMax; ++look) {
-      stage_ = fmt::format("attempt {} of {}", look + 1, kNarrowAttemptsMax);
-      Window& window = finding.parting->window;
-      const auto wide = difference_in(window);
-      if (!wide) return std::unexpected(wide.error());
-      if (!*wide) continue;
-      const Window block = block_before((*wide)->event, window);
-      Window moved = block;
-      const auto close = difference_in(moved);
-      if (!close) return std::unexpected(close.error());
-      if (!*close) continue;
-      if ((*close)->event == block.first && block.first > window.first) {
+    if (!finding.divergence) return finding;
+    for (int attempt = 0; attempt < kNarrowAttemptsMax; ++attempt) {
+      stage_ = fmt::format("attempt {} of {}", attempt + 1, kNarrowAttemptsMax);
+      Window& window = finding.divergence->window;
+      const auto coarse_difference = difference_in(window);
+      if (!coarse_difference) return std::unexpected(coarse_difference.error());
+      if (!*coarse_difference) continue;
+      const Window block = block_before((*coarse_difference)->event, window);
+      Window adjusted_block = block;
+      const auto fine_difference = difference_in(adjusted_block);
+      if (!fine_difference) return std::unexpected(fine_difference.error());
+      if (!*fine_difference) continue;
+      if ((*fine_difference)->event == block.first && block.first > window.first) {
         window.last = block.first;
         continue;
       }
-      finding.difference = *close;
+      finding.difference = *fine_difference;
       if (!finding.difference->state_only || find_differing_field(*finding.difference)) {
         return finding;
       }
@@ -199,21 +200,22 @@ class Bisection {
 
   /// The window from the last matching state digest up to `event`.
   static Window block_before(u64 event, const Window& window) {
-    const u64 first = (event - 1) / sim::chain::kEventsPerState * sim::chain::kEventsPerState;
+    const u64 first =
+        (event - 1) / sim::chain::kEventsPerStateDigest * sim::chain::kEventsPerStateDigest;
     return Window{.first = std::max(first, window.first), .last = event};
   }
 
   /// The first difference in `window`. If the runs diverge earlier, `window` is moved there.
   OrExit<std::optional<Difference>> difference_in(Window& window) const {
-    const auto both = run_both(fmt::format("{}..{}", window.first, window.last));
-    if (!both) return std::unexpected(both.error());
-    const auto& [a, b] = *both;
-    const auto parting = find_divergence(a.recording, b.recording, compared_);
-    if (parting && parting->window.last < window.first) {
-      window = parting->window;
+    const auto run_pair = run_both(fmt::format("{}..{}", window.first, window.last));
+    if (!run_pair) return std::unexpected(run_pair.error());
+    const auto& [a, b] = *run_pair;
+    const auto divergence = find_divergence(a.recording, b.recording, compare_mode_);
+    if (divergence && divergence->window.last < window.first) {
+      window = divergence->window;
       return std::nullopt;
     }
-    return difference_of(a.recording, b.recording, compared_);
+    return difference_of(a.recording, b.recording, compare_mode_);
   }
 
   OrExit<std::pair<ParsedRunFile, ParsedRunFile>> run_both(const std::string& window) const {
@@ -245,7 +247,7 @@ class Bisection {
   const BisectArguments* arguments_;
   BisectSide a_;
   BisectSide b_;
-  CompareMode compared_ = CompareMode::effects_and_state;
+  CompareMode compare_mode_ = CompareMode::effects_and_state;
   StatusLine status_;
   std::string stage_;  // for the status line
 };
@@ -253,10 +255,10 @@ class Bisection {
 std::string describe_finding(const Target& target, const BisectResult& finding, bool as_json) {
   std::string text = finding.note.empty() ? "" : finding.note + '\n';
   Summary line;
-  line.text("verdict", finding.parting ? "different" : "equal");
-  line.json().member("equal", !finding.parting).member("events", finding.events);
-  if (finding.parting) {
-    const auto [first, last] = finding.parting->window;
+  line.text("verdict", finding.divergence ? "different" : "equal");
+  line.json().member("equal", !finding.divergence).member("events", finding.events);
+  if (finding.divergence) {
+    const auto [first, last] = finding.divergence->window;
     text = fmt::format("equal before event {}, not after event {}\n{}", first, last, text);
     line.json().member("window_first", first).member("window_last", last);
     if (!finding.difference) line.text("between", fmt::format("{}..{}", first, last));
@@ -286,7 +288,7 @@ Exit run(const Target& target, const BisectArguments& arguments) {
     return finding.error();
   }
   return print_result(describe_finding(target, *finding, arguments.json),
-                      finding->parting ? Exit::nondeterminism : Exit::pass);
+                      finding->divergence ? Exit::nondeterminism : Exit::pass);
 }
 
 }  // namespace
@@ -302,7 +304,8 @@ void add_sim_bisect(CLI::App& sim, Action& action) {
       ->required();
   auto* b = command->add_option("B", arguments->b, "The chain file or trace of the other run");
   command->add_option("--seed", arguments->seed, "The seed, if A is a scenario")->excludes(b);
-  command->add_option("--with", arguments->with, "Another build of snowflk for the second run")
+  command
+      ->add_option("--with", arguments->other_binary, "Another build of snowflk for the second run")
       ->check(CLI::ExistingFile);
   command->add_flag("--json", arguments->json, "Print one JSON object instead of text");
   set_action(*command, action, arguments, run);

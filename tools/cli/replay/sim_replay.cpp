@@ -29,19 +29,19 @@ using RunIdentity = sim::trace_file::Identity;
 /// Compares the events of a run with the lines of a trace.
 class TraceComparer final : public sim::scenario::Watcher {
  public:
-  explicit TraceComparer(std::string_view events) : rest_(events) {}
+  explicit TraceComparer(std::string_view events) : unread_trace_(events) {}
 
   void event(const sim::World& world, const sim::StepRecord& record) override {
     if (!difference_.empty()) return;
     line_.clear();
     sim::trace_file::append_event(line_, record, world.digest());
     line_.pop_back();
-    const std::string_view recorded = take_line(rest_);
+    const std::string_view recorded = take_line(unread_trace_);
     if (recorded != line_) difference_ = describe(recorded);
   }
 
   /// The unread part of the trace: only the footer, if all events matched.
-  [[nodiscard]] std::string_view rest() const { return rest_; }
+  [[nodiscard]] std::string_view rest() const { return unread_trace_; }
   /// Describes the first event that differs; empty if none does.
   [[nodiscard]] const std::string& difference() const { return difference_; }
 
@@ -56,7 +56,7 @@ class TraceComparer final : public sim::scenario::Watcher {
         recorded.substr(at), std::string_view{line_}.substr(at));
   }
 
-  std::string_view rest_;
+  std::string_view unread_trace_;
   std::string line_;
   std::string difference_;
 };
@@ -77,7 +77,8 @@ std::optional<std::string> header_mismatch(const LoadedScenario& loaded,
   expected.pop_back();
   if (line == expected) return std::nullopt;
   if (identity.build != program_id(loaded.target)) {  // That build may have had fewer options.
-    return not_comparable(*sim::chain::parse_run_file(line), *sim::chain::parse_run_file(expected));
+    return incomparable_reason(*sim::chain::parse_run_file(line),
+                               *sim::chain::parse_run_file(expected));
   }
   std::size_t at = 0;
   while (at < line.size() && at < expected.size() && line[at] == expected[at]) at += 1;
@@ -90,15 +91,15 @@ std::optional<std::string> header_mismatch(const LoadedScenario& loaded,
 /// Whether the run ended as recorded. Another build may describe a failure in other words.
 bool has_same_outcome(const Target& target, const RunIdentity& identity, TraceFooter recorded,
                       const CompletedRun& run) {
-  const TraceFooter ending = ending_of(run);
+  const TraceFooter ending = trace_footer_of(run);
   if (identity.build != program_id(target)) recorded.sentence = ending.sentence;
   return recorded == ending;
 }
 
 /// Prints that a replay differs from its recording.
-Exit diverged(const Target& target, const RunIdentity& identity, const std::string& why) {
+Exit diverged(const Target& target, const RunIdentity& identity, const std::string& mismatch) {
   const std::string note = build_mismatch_note(target, identity);
-  std::string text = why + '\n';
+  std::string text = mismatch + '\n';
   if (!note.empty()) {
     text = fmt::format(
         "{}\n{}A trace replays exactly only on the code that recorded it, so this does not show "
@@ -145,23 +146,25 @@ Exit replay_chain(const Target& target, const std::string& file, std::string_vie
   const auto recorded = sim::chain::parse_run_file(text);
   if (!recorded) return fail_with(fmt::format("{}: {}", file, recorded.error()));
   const RunIdentity& identity = recorded->identity;
-  const auto loaded = load_recorded(target, file, identity);
+  const auto loaded = load_recorded_scenario(target, file, identity);
   if (!loaded) return loaded.error();
 
-  std::string again = std::string{recorded->header} + "\n";
-  sim::chain::Writer writer{again};
+  std::string replayed_chain = std::string{recorded->header} + "\n";
+  sim::chain::Writer writer{replayed_chain};
   const CompletedRun run = run_with_crash_guard(*loaded, identity.seed, &writer);
   using enum sim::chain::CompareMode;
-  const auto compared = identity.build == program_id(target) ? effects_and_state : effects;
-  std::string why;
-  if (const auto parting =
-          find_divergence(*recorded, *sim::chain::parse_run_file(again), compared)) {
-    why = fmt::format("equal before event {}, not after event {}: {} sim bisect names the event",
-                      parting->window.first, parting->window.last, program_name());
+  const auto compare_mode = identity.build == program_id(target) ? effects_and_state : effects;
+  std::string mismatch;
+  if (const auto divergence =
+          find_divergence(*recorded, *sim::chain::parse_run_file(replayed_chain), compare_mode)) {
+    mismatch =
+        fmt::format("equal before event {}, not after event {}: {} sim bisect names the event",
+                    divergence->window.first, divergence->window.last, program_name());
   } else if (recorded->ending && !has_same_outcome(target, identity, *recorded->ending, run)) {
-    why = "all digests are equal, but the recorded outcome is verdict=" + recorded->ending->verdict;
+    mismatch =
+        "all digests are equal, but the recorded outcome is verdict=" + recorded->ending->verdict;
   }
-  return report_replay(*loaded, identity, run, why, json);
+  return report_replay(*loaded, identity, run, mismatch, json);
 }
 
 Exit replay(const Target& target, const std::string& file, bool json) {
@@ -179,11 +182,13 @@ Exit replay(const Target& target, const std::string& file, bool json) {
                     "--walk or --chain, or sim run",
                     file, identity.error()));
   }
-  const auto loaded = load_recorded(target, file, *identity);
+  const auto loaded = load_recorded_scenario(target, file, *identity);
   if (!loaded) return loaded.error();
-  if (const auto why = header_mismatch(*loaded, *identity, header)) {
-    if (identity->build == program_id(target)) return fail_with(fmt::format("{}: {}", file, *why));
-    return diverged(target, *identity, *why);
+  if (const auto mismatch = header_mismatch(*loaded, *identity, header)) {
+    if (identity->build == program_id(target)) {
+      return fail_with(fmt::format("{}: {}", file, *mismatch));
+    }
+    return diverged(target, *identity, *mismatch);
   }
   TraceComparer comparer{rest};
   const CompletedRun run = run_with_crash_guard(*loaded, identity->seed, &comparer);
@@ -218,19 +223,21 @@ Exit write_files(const Target& target, const ReplayArguments& replay_options) {
     }
     events = {.first = range->first, .last = range->last};
   }
-  const auto lost = find_path_conflict(
+  const auto conflict = find_path_conflict(
       {{"--chain", replay_options.chain}, {"--page", replay_options.page}}, replay_options.file);
-  if (lost) return fail_with(*lost);
-  const auto named = load_run(target, replay_options.file, replay_options.seed);
-  if (!named) return named.error();
+  if (conflict) return fail_with(*conflict);
+  const auto loaded_run = load_run(target, replay_options.file, replay_options.seed);
+  if (!loaded_run) return loaded_run.error();
   RunFiles files;
   if (!replay_options.chain.empty()) files.push_back(chain_file(replay_options.chain, events));
   if (!replay_options.page.empty()) files.push_back(page_file(replay_options.page));
   CompletedRun run;
-  if (!run_into_files(named->loaded, named->seed, files, nullptr, run)) return Exit::environment;
+  if (!run_and_write_files(loaded_run->loaded, loaded_run->seed, files, nullptr, run)) {
+    return Exit::environment;
+  }
   warn_if_outcome_differs(target, replay_options.file, run);
   Output out;
-  return report_single_run(named->loaded, run, false, out);
+  return report_single_run(loaded_run->loaded, run, false, out);
 }
 
 Exit run(const Target& target, const ReplayArguments& replay_options) {
@@ -241,11 +248,11 @@ Exit run(const Target& target, const ReplayArguments& replay_options) {
     return fail_with("--seed and --chain are not for the journal of a real node");
   }
   if (!replay_options.find.empty() || !replay_options.at.empty() || replay_options.walk) {
-    const auto named = load_run(target, replay_options.file, replay_options.seed);
-    if (!named) return named.error();
-    if (replay_options.find.empty()) return replay_at(*named, replay_options);
+    const auto loaded_run = load_run(target, replay_options.file, replay_options.seed);
+    if (!loaded_run) return loaded_run.error();
+    if (replay_options.find.empty()) return replay_at(*loaded_run, replay_options);
     return find_events(replay_options.find,
-                       std::bind_front(run_with_crash_guard, named->loaded, named->seed));
+                       std::bind_front(run_with_crash_guard, loaded_run->loaded, loaded_run->seed));
   }
   if (!replay_options.chain.empty() || !replay_options.page.empty()) {
     return write_files(target, replay_options);

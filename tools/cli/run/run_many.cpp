@@ -16,7 +16,7 @@
 namespace snowflk::host::cli {
 namespace {
 
-Exit finish_seeds(const sim::Scope& scope, SearchDriver& driver) {
+Exit print_seeds_summary(const sim::Scope& scope, SearchDriver& driver) {
   const SearchSummary& totals = driver.summary();
   Summary line;
   line.add("seeds", totals.runs()).add("passed", totals.passed).add("failed", totals.failed);
@@ -30,15 +30,16 @@ Exit finish_seeds(const sim::Scope& scope, SearchDriver& driver) {
 }
 
 /// Prints reply counts for each command of a user's state machine, over the passing runs.
-void print_answers(const Target& target, const std::vector<sim::AnswerCount>& answers,
-                   Output& out) {
+void print_reply_counts(const Target& target, const std::vector<sim::CommandReplyCount>& answers,
+                        Output& out) {
   if (answers.empty()) return;
   const AnyType& type = *target.user_type();
   for (std::size_t at = 0; at < answers.size(); ++at) {
-    const auto [answered, good] = answers[at];
-    const u64 permille = answered == 0 ? 0 : good * 1000 / answered;
+    const auto [answered, successful] = answers[at];
+    const u64 permille = answered == 0 ? 0 : successful * 1000 / answered;
     out.line(fmt::format("command {}: answered={} without_error={} ({}.{}%)",
-                         type.commands()[at].name, answered, good, permille / 10, permille % 10));
+                         type.commands()[at].name, answered, successful, permille / 10,
+                         permille % 10));
   }
   if (type.has_check() || type.make()->records() != nullptr) return;
   out.line(
@@ -76,7 +77,8 @@ void add_swarm_options(CLI::App& command, SwarmArguments& arguments) {
       ->check(CLI::Range(1U, sim::kGeneratorVersion));
 }
 
-OrExit<LoadedScenario> swarm_of(const Target& target, const SwarmArguments& arguments) {
+OrExit<LoadedScenario> swarm_scenario_from_options(const Target& target,
+                                                   const SwarmArguments& arguments) {
   const sim::Mode requested = sim::mode_named(arguments.mode);
   const sim::Mode mode = target.swarm_mode(requested);
   if (requested != mode && requested != sim::Mode::swarm) {
@@ -85,7 +87,7 @@ OrExit<LoadedScenario> swarm_of(const Target& target, const SwarmArguments& argu
   if (!sim::system_of(target.user_code, mode).can_replicate(*target.service)) {
     return usage_error("--mode: Raft-only nodes cannot replicate {}", target.name());
   }
-  if (sim::draws(arguments.generator, mode)) {
+  if (sim::generator_supports(arguments.generator, mode)) {
     return swarm_scenario(target, mode, arguments.generator);
   }
   return usage_error("--generator: version {} has no mode \"{}\"", arguments.generator,
@@ -112,7 +114,7 @@ struct SwarmCoverage {
 
   void add(const LoadedScenario& loaded, const CompletedRun& run) {
     for (const auto& [name, count] : run.result.reached) reached[name] += count;
-    sim::scenario::add_fired(run.result.faults, fired);
+    sim::scenario::add_fault_counts(run.result.faults, fired);
     outcomes.add(outcomes_of(loaded, run));
     if (run.ledger) ledger.add(*run.ledger);
   }
@@ -131,11 +133,12 @@ void print_seed(const LoadedScenario& loaded, const CompletedRun& run,
 
 /// Prints which faults never occurred in which phases.
 void report_fault_coverage(const sim::scenario::FaultCoverageCounts& counts, Output& out) {
-  const std::vector<std::string> never = never_hit(counts);
-  for (const std::string& pair : never) out.line("never hit: " + pair);
-  const std::size_t pairs = sim::scenario::expected_pairs();
-  const std::size_t ways = 2 * counts.marks.size();
-  out.line(fmt::format("ledger: pairs={} ways_of_marks={} never={}", pairs, ways, never.size()));
+  const std::vector<std::string> unhit = coverage_gaps(counts);
+  for (const std::string& pair : unhit) out.line("never hit: " + pair);
+  const std::size_t pairs = sim::scenario::expected_pair_count();
+  const std::size_t outcome_count = 2 * counts.marks.size();
+  out.line(fmt::format("ledger: pairs={} ways_of_marks={} never={}", pairs, outcome_count,
+                       unhit.size()));
 }
 
 }  // namespace
@@ -171,13 +174,13 @@ Exit run_many(const LoadedScenario& loaded, const sim::SeedRange& seeds,
   if (driver.failed_to_start()) return out.finish(Exit::environment);
 
   if (records_fault_coverage) {
-    const std::string json = ledger_json(coverage.ledger, driver.summary().runs());
+    const std::string json = fault_coverage_json(coverage.ledger, driver.summary().runs());
     if (!save_file(arguments.ledger, json)) return Exit::environment;
     report_fault_coverage(coverage.ledger, out);
   }
   if (!arguments.json && loaded.scenario.swarm) {
-    print_answers(loaded.target, driver.summary().answers, out);
-    out.write(reached_lines(loaded.target, coverage.reached));
+    print_reply_counts(loaded.target, driver.summary().answers, out);
+    out.write(coverage_hit_lines(loaded.target, coverage.reached));
     if (arguments.report) {
       out.write(sim::story::wrapped("came: " + sim::scenario::format_fault_counts(coverage.fired)));
       out.write(coverage.outcomes.table());
@@ -185,7 +188,7 @@ Exit run_many(const LoadedScenario& loaded, const sim::SeedRange& seeds,
       out.line(coverage.outcomes.summary() + " (see sim swarm --report)");
     }
   }
-  return finish_seeds(loaded.scenario.scope, driver);
+  return print_seeds_summary(loaded.scenario.scope, driver);
 }
 
 }  // namespace snowflk::host::cli

@@ -41,7 +41,8 @@ struct SwarmArguments {
 };
 void add_swarm_options(CLI::App& command, SwarmArguments& arguments);
 /// Builds the swarm scenario, or prints a usage error.
-OrExit<LoadedScenario> swarm_of(const Target& target, const SwarmArguments& arguments);
+OrExit<LoadedScenario> swarm_scenario_from_options(const Target& target,
+                                                   const SwarmArguments& arguments);
 
 /// Parses --twice into parts per million, or prints a usage error.
 OrExit<u32> parse_rerun_ppm(const std::string& text);

@@ -10,7 +10,7 @@
 namespace snowflk::host::cli {
 
 void add_scope_options(CLI::App& command, sim::Scope& scope) {
-  const auto take_nodes = [&scope](const std::string& text) {
+  const auto set_nodes = [&scope](const std::string& text) {
     const auto range = parse_seeds(text);
     if (!range || range->first < 1 || range->last > sim::kNodesMax) {
       throw CLI::ValidationError{"--nodes", "expected a size from 1 to 9, or a range such as 3..5"};
@@ -18,8 +18,8 @@ void add_scope_options(CLI::App& command, sim::Scope& scope) {
     scope.nodes_min = static_cast<u32>(range->first);
     scope.nodes_max = static_cast<u32>(range->last);
   };
-  const auto take_stage = [&scope](const std::string& word) {
-    const auto& words = sim::kStageWords;
+  const auto set_stage = [&scope](const std::string& word) {
+    const auto& words = sim::kStageNames;
     const auto* const found = std::ranges::find(words, word);
     if (found == words.end()) {
       throw CLI::ValidationError{"--stage",
@@ -27,7 +27,7 @@ void add_scope_options(CLI::App& command, sim::Scope& scope) {
     }
     scope.stage = static_cast<sim::Stage>(found - words.begin());
   };
-  const auto take_waived = [&scope](const std::string& name) {
+  const auto add_waiver = [&scope](const std::string& name) {
     if (!sim::can_be_waived(name)) {
       throw CLI::ValidationError{"expected some of " + sim::waivable_properties()};
     }
@@ -37,27 +37,27 @@ void add_scope_options(CLI::App& command, sim::Scope& scope) {
   };
   command
       .add_option_function<std::string>(
-          "--nodes", take_nodes, "For your nodes: use only clusters of these sizes, such as 3..5")
+          "--nodes", set_nodes, "For your nodes: use only clusters of these sizes, such as 3..5")
       ->option_text("MIN..MAX");
   command.add_option_function<std::string>(
-      "--stage", take_stage,
+      "--stage", set_stage,
       "For your nodes: test elections, replication, crashes or everything [everything]");
   command.add_option("--waive", "For your nodes: ignore violations of these properties")
       ->delimiter(',')
       ->take_all()
-      ->each(take_waived);
+      ->each(add_waiver);
   add_time_scale_option(command, scope);
 }
 
 CLI::Option* add_time_scale_option(CLI::App& command, sim::Scope& scope) {
-  const auto take_time_scale = [&scope](const std::string& text) {
+  const auto set_time_scale = [&scope](const std::string& text) {
     scope.time_scale = sim::scenario::parse_duration(text).value_or(Duration{0});
     if (!sim::is_time_scale(scope.time_scale)) {
       throw CLI::ValidationError{"--time-scale", sim::kValidTimeScales};
     }
   };
   return command.add_option_function<std::string>(
-      "--time-scale", take_time_scale,
+      "--time-scale", set_time_scale,
       "For your nodes: their longest timeout, such as 5s; "
       "random worlds are scaled to it [measured]");
 }

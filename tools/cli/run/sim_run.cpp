@@ -74,16 +74,16 @@ class StoryPrinter final : public sim::scenario::Watcher {
   }
   void event(const sim::World& world, const sim::StepRecord& record) override {
     // Show every message in shrunk runs, which have no workload clients and few events.
-    constexpr u64 kEventsOfShortRun = 200;
+    constexpr u64 kShortRunEventsMax = 200;
     story_.set_every_message(!world.healed() && world.options().workload.clients == 0 &&
-                             world.counters().events <= kEventsOfShortRun);
+                             world.counters().events <= kShortRunEventsMax);
     story_.observe(record, sim::story::actor_of(world, record.node), world.history());
     print();
   }
   void say(const sim::World& world, std::string_view text) override {
     story_.say(world.now(), text);
     print();
-    if (text == sim::scenario::kWritesAgain) buffers_output_ = true;
+    if (text == sim::scenario::kWriteRetryMessage) buffers_output_ = true;
   }
   /// Prints the rest. If the cluster never converged, omits the buffered retries of the final
   /// write.
@@ -100,22 +100,22 @@ class StoryPrinter final : public sim::scenario::Watcher {
     text_.clear();
     // Flush periodically, so that a long or interrupted run still shows its output.
     const auto now = std::chrono::steady_clock::now();
-    if (now - flushed_ < kFlushEvery) return;
-    flushed_ = now;
+    if (now - last_flush_ < kFlushInterval) return;
+    last_flush_ = now;
     out_->flush();
   }
 
-  static constexpr std::chrono::milliseconds kFlushEvery{100};
+  static constexpr std::chrono::milliseconds kFlushInterval{100};
   std::string text_;
   sim::story::Story story_;
   Output* out_;
   bool buffers_output_ = false;
-  std::chrono::steady_clock::time_point flushed_ = std::chrono::steady_clock::now();
+  std::chrono::steady_clock::time_point last_flush_ = std::chrono::steady_clock::now();
 };
 
 sim::story::Style style_of(const LoadedScenario& loaded, u64 seed) {
   const auto options = sim::scenario::run_options(loaded.scenario, seed);
-  return sim::story::Style{.colour = colour_wanted(),
+  return sim::story::Style{.colour = should_use_colour(),
                            .every_operation = options.workload.operations <= kOperationsPrintedMax};
 }
 
@@ -144,7 +144,7 @@ bool run_with_outputs(const LoadedScenario& loaded, u64 seed, const SimRunArgume
     const std::string& path = arguments.files.at(option.name);
     if (!path.empty()) files.push_back(option.make(path));
   }
-  if (!run_into_files(loaded, seed, files, story, run)) return false;
+  if (!run_and_write_files(loaded, seed, files, story, run)) return false;
   if (exit_of(run) == Exit::pass) return true;
   if (!arguments.files.at("--trace").empty()) {
     run.failure_file = arguments.files.at("--trace");
@@ -157,11 +157,11 @@ bool run_with_outputs(const LoadedScenario& loaded, u64 seed, const SimRunArgume
 
 Exit run_one(const LoadedScenario& loaded, u64 seed, const SimRunArguments& arguments) {
   const bool wants_tla = !arguments.files.at("--tla").empty();
-  const auto changes = [](const sim::scenario::Step& step) {
+  const auto is_membership_change = [](const sim::scenario::Step& step) {
     return step.verb == sim::scenario::Verb::change;
   };
   if (wants_tla && (sim::members_may_change(sim::scenario::run_options(loaded.scenario, seed)) ||
-                    std::ranges::any_of(loaded.scenario.script, changes) ||
+                    std::ranges::any_of(loaded.scenario.script, is_membership_change) ||
                     std::ranges::any_of(loaded.scenario.start,
                                         [](const auto& log) { return !log.members.empty(); }))) {
     return fail_with(
@@ -189,7 +189,7 @@ Exit run_one(const LoadedScenario& loaded, u64 seed, const SimRunArguments& argu
   if (arguments.legend) out.line(sim::story::legend());
   print_title(loaded, seed, out);
   StoryPrinter printer{style_of(loaded, seed), out};
-  const CurrentStory story_so_far{&out};
+  const CurrentStory current_story{&out};
   if (!run_with_outputs(loaded, seed, arguments, &printer, run)) return Exit::environment;
   printer.finish(run);
   out.line("");
@@ -222,7 +222,7 @@ Exit run(const Target& target, const SimRunArguments& arguments) {
                  arguments.scope);
   if (!loaded) return loaded.error();
   if (const std::string why = validate_output_files(arguments); !why.empty()) return fail_with(why);
-  if (const auto note = sim::scenario::needs_newer_form(loaded->scenario)) {
+  if (const auto note = sim::scenario::find_feature_needing_newer_release(loaded->scenario)) {
     warn(sim::scenario::describe(loaded->name, *note));
   }
   if (arguments.seeds.empty()) {

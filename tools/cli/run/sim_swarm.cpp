@@ -20,8 +20,8 @@ Exit run(const Target& target, const SimSwarmArguments& arguments) {
   if (!seeds) return fail_with("--seeds: " + seeds.error());
   const auto budget = parse_budget(arguments.budget);
   if (!budget) return budget.error();
-  const auto loaded =
-      with_scope_and_time_scale(swarm_of(target, arguments.swarm), arguments.scope, *budget);
+  const auto loaded = with_scope_and_time_scale(
+      swarm_scenario_from_options(target, arguments.swarm), arguments.scope, *budget);
   return loaded ? run_many(*loaded, *seeds, arguments) : loaded.error();
 }
 

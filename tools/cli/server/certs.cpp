@@ -27,31 +27,31 @@ struct CertsOptions {
   std::vector<std::string> nodes;
   std::vector<std::string> clients;
   int days = CertificateRequest{}.days;
-  bool renews = false;
+  bool renew = false;
 };
-using HostsOfNodes = std::map<NodeId, std::vector<std::string>>;
+using HostsByNode = std::map<NodeId, std::vector<std::string>>;
 
 /// Reads "N" or "N=HOST,...".
-bool add_hosts(std::string_view text, HostsOfNodes& hosts) {
+bool add_hosts(std::string_view text, HostsByNode& hosts) {
   const NodeId id{real::parse_int<u32>(real::take_field(text, '=')).value_or(0)};
   if (id.nobody()) return false;
-  std::vector<std::string>& own = hosts[id];
-  while (!text.empty()) own.emplace_back(real::take_field(text, ','));
+  std::vector<std::string>& node_hosts = hosts[id];
+  while (!text.empty()) node_hosts.emplace_back(real::take_field(text, ','));
   return true;
 }
 
-real::Result<std::vector<CertificateRequest>> wanted_certificates(const CertsOptions& options) {
+real::Result<std::vector<CertificateRequest>> certificate_requests(const CertsOptions& options) {
   real::Config config;
   real::Result<void> read;
   if (!options.config.empty()) read = real::read_config_file(config, options.config);
   if (read && !options.cluster.empty()) {
-    read = real::set_named(config, "cluster_id", options.cluster, "--cluster-id");
+    read = real::set_by_name(config, "cluster_id", options.cluster, "--cluster-id");
   }
   if (!read) return std::unexpected{read.error()};
-  HostsOfNodes hosts;
+  HostsByNode hosts;
   for (const real::Member& member : config.peers) {
     hosts[member.id].push_back(member.address.host);
-    if (member.clients.given()) hosts[member.id].push_back(member.clients.host);
+    if (member.clients.is_set()) hosts[member.id].push_back(member.clients.host);
   }
   for (const std::string& text : options.nodes) {
     if (add_hosts(text, hosts)) continue;
@@ -62,8 +62,9 @@ real::Result<std::vector<CertificateRequest>> wanted_certificates(const CertsOpt
     return real::permanent_failure("a node's certificate names its cluster: give --cluster-id");
   }
   std::vector<CertificateRequest> requests;
-  for (const auto& [id, own] : hosts) {
-    requests.emplace_back(CertificateRequest::for_node({config.options.cluster, id})).hosts = own;
+  for (const auto& [id, node_hosts] : hosts) {
+    requests.emplace_back(CertificateRequest::for_node({config.options.cluster, id})).hosts =
+        node_hosts;
   }
   for (const std::string& name : options.clients) requests.push_back({.name = "client-" + name});
   for (CertificateRequest& request : requests) {
@@ -76,7 +77,7 @@ real::Result<std::vector<CertificateRequest>> wanted_certificates(const CertsOpt
 /// Warns if the certificate is corrupt, expired, or signed by another CA.
 void warn_if_unusable(const real::TlsFiles& files) {
   const auto context = real::TlsContext::load(files);
-  const std::string why = context ? context->why_untrusted() : context.error().text;
+  const std::string why = context ? context->verification_error() : context.error().text;
   if (!why.empty()) print_error(fmt::format("warning: {} cannot be used: {}", files.cert, why));
 }
 
@@ -84,24 +85,30 @@ void warn_if_unusable(const real::TlsFiles& files) {
 real::Result<std::string> ensure_certificate(CertificateRequest request,
                                              const CertsOptions& options) {
   const real::TlsFiles files = real::certificate_paths(options.directory, request.name);
-  const auto old = real::read_certificate_request(options.directory, request.name);
-  std::error_code unknown;
-  if (!old && std::filesystem::exists(files.cert, unknown)) {
+  const auto existing = real::read_certificate_request(options.directory, request.name);
+  std::error_code ignored;
+  if (!existing && std::filesystem::exists(files.cert, ignored)) {
     print_error(
         fmt::format("warning: {} cannot be read, so it is replaced without its hosts", files.cert));
   }
-  if (old && !options.renews) {
+  if (existing && !options.renew) {
     const auto mismatch_error = [&](const std::string& why) {
       return real::permanent_failure(fmt::format("{} {}: --renew replaces it", files.cert, why));
     };
-    if (old->peer != request.peer) return mismatch_error("names " + real::text_of(old->peer));
+    if (existing->peer != request.peer) {
+      return mismatch_error("names " + real::text_of(existing->peer));
+    }
     for (const std::string& host : request.hosts) {
-      if (std::ranges::count(old->hosts, host) == 0) return mismatch_error("does not name " + host);
+      if (std::ranges::count(existing->hosts, host) == 0) {
+        return mismatch_error("does not name " + host);
+      }
     }
     warn_if_unusable(files);
     return fmt::format("kept {} as it is; --renew replaces it", files.cert);
   }
-  if (old) request.hosts.insert(request.hosts.end(), old->hosts.begin(), old->hosts.end());
+  if (existing) {
+    request.hosts.insert(request.hosts.end(), existing->hosts.begin(), existing->hosts.end());
+  }
   const auto issued = real::issue_certificate(options.directory, request);
   if (!issued) return std::unexpected{issued.error()};
   warn_if_unusable(files);
@@ -110,7 +117,7 @@ real::Result<std::string> ensure_certificate(CertificateRequest request,
 }
 
 Exit make_certificates(const CertsOptions& options) {
-  const auto requests = wanted_certificates(options);
+  const auto requests = certificate_requests(options);
   if (!requests) return fail_with(requests.error().text);
   if (requests->empty()) {
     return fail_with("no certificate was requested: give --config, --node or --client");
@@ -124,9 +131,9 @@ Exit make_certificates(const CertsOptions& options) {
         fmt::format("made the certificate authority {}; keep {} off the nodes", ca.cert, ca.key));
   }
   for (const CertificateRequest& request : *requests) {
-    const auto done = ensure_certificate(request, options);
-    if (!done) return out.finish(report_failure(done.error()));
-    out.line(*done);
+    const auto message = ensure_certificate(request, options);
+    if (!message) return out.finish(report_failure(message.error()));
+    out.line(*message);
   }
   return out.finish(Exit::pass);
 }
@@ -157,7 +164,7 @@ void add_certs(CLI::App& root, Action& action) {
   command.add_option("--days", options->days, "How many days the certificates are valid")
       ->check(CLI::Range(1, 3650))
       ->capture_default_str();
-  command.add_flag("--renew", options->renews,
+  command.add_flag("--renew", options->renew,
                    "Replace existing certificates and keys, keeping their hosts and the CA");
   command.footer("Node certificates also cover loopback addresses. The CA is valid for ten years.");
   set_action(command, action, options, make_certificates);

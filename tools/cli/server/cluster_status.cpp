@@ -21,27 +21,27 @@ constexpr std::array kStatusColumns{"node", "seat",    "role", "term",  "commit"
                                     "lag",  "version", "keys", "bytes", "digest", "program"};
 constexpr std::array kMemberColumns{"node", "seat", "role", "address"};
 
-bool is_among(const std::vector<NodeId>& ids, NodeId id) {
+bool contains_node_id(const std::vector<NodeId>& ids, NodeId id) {
   return std::ranges::find(ids, id) != ids.end();
 }
 
 /// A leader that runs an old release sends no status report, so fall back on its followers' view.
 NodeId leader_of(const ClusterView& view) {
   if (const StatusReport* leader = view.leader()) return leader->id("id");
-  const NodeId named = view.most_up_to_date().id("leader");
-  const u64 minor = view.of(named).number("minor");
-  return minor != 0 && minor < wire::Report::kSince ? named : NodeId{};
+  const NodeId reported_leader = view.most_up_to_date().id("leader");
+  const u64 minor = view.of(reported_leader).number("minor");
+  return minor != 0 && minor < wire::Report::kSince ? reported_leader : NodeId{};
 }
 
 std::string_view membership_of(const ClusterView& view, NodeId id) {
-  if (!is_among(view.members(), id)) {
-    return is_among(view.joining_nodes(), id) ? "newcomer" : "none";
+  if (!contains_node_id(view.members(), id)) {
+    return contains_node_id(view.joining_nodes(), id) ? "newcomer" : "none";
   }
-  const StatusReport& known = view.most_up_to_date();
-  if (known.text("voters").empty()) return "member";
-  const bool is_outgoing = known.lists("outgoing", id);
-  if (!known.lists("voters", id)) return is_outgoing ? "leaving" : "learner";
-  return is_outgoing || known.text("outgoing").empty() ? "voter" : "joining";
+  const StatusReport& freshest = view.most_up_to_date();
+  if (freshest.text("voters").empty()) return "member";
+  const bool is_outgoing = freshest.field_contains("outgoing", id);
+  if (!freshest.field_contains("voters", id)) return is_outgoing ? "leaving" : "learner";
+  return is_outgoing || freshest.text("outgoing").empty() ? "voter" : "joining";
 }
 
 std::string_view role_of(const ClusterView& view, NodeId id) {
@@ -58,7 +58,7 @@ NodeId missing_link(const ClusterView& view, const StatusReport& node) {
   if (node.text("linked").empty() || node.text("state") != "running") return {};
   for (const NodeId other : view.members()) {
     if (other >= node.id("id") || view.of(other).text("state") != "running") continue;
-    if (!node.lists("linked", other)) return other;
+    if (!node.field_contains("linked", other)) return other;
   }
   return {};
 }
@@ -66,8 +66,8 @@ NodeId missing_link(const ClusterView& view, const StatusReport& node) {
 /// Describes the first problem found with member `id`. Empty if it is healthy.
 std::string problem_of_member(const ClusterView& view, NodeId id) {
   const StatusReport& node = view.of(id);
-  if (std::ranges::any_of(view.nodes,
-                          [&](const StatusReport& it) { return it.lists("contested", id); })) {
+  if (std::ranges::any_of(
+          view.nodes, [&](const StatusReport& it) { return it.field_contains("contested", id); })) {
     return "two nodes claim this id. The other members' logs show their addresses";
   }
   if (node.number("connected") == 0) {
@@ -82,7 +82,7 @@ std::string problem_of_member(const ClusterView& view, NodeId id) {
   const NodeId leader = leader_of(view);
   if (!leader.nobody() && node.id("leader") != leader) return "it does not follow the leader";
   const bool lags = node.number("applied") < view.of(leader).number("commit");
-  if (lags && view.of(leader).lists("slow", id)) return "it is far behind the leader";
+  if (lags && view.of(leader).field_contains("slow", id)) return "it is far behind the leader";
   const NodeId unreachable = missing_link(view, node);
   if (unreachable.nobody()) return {};
   return fmt::format("it has no link to member {}. If one has moved, run member address",
@@ -91,7 +91,7 @@ std::string problem_of_member(const ClusterView& view, NodeId id) {
 
 /// Conditions that do not make the cluster unhealthy, such as security settings that differ during
 /// a rolling change.
-std::vector<std::string> warnings_in(const ClusterView& view) {
+std::vector<std::string> cluster_warnings(const ClusterView& view) {
   std::vector<std::string> warnings;
   const std::vector<StatusReport> members = view.members_except({});
   for (const StatusReport& node : members) {
@@ -115,24 +115,24 @@ std::string problem_of_non_member(const ClusterView& view, NodeId id) {
   return std::string{node.text("problem")};
 }
 
-std::vector<NodeId> shown_nodes(const ClusterView& view) {
+std::vector<NodeId> displayed_nodes(const ClusterView& view) {
   std::vector<NodeId> ids = view.members();
   for (const StatusReport& node : view.nodes) {
     const NodeId id = node.id("id");
-    if (node.number("connected") != 0 && !is_among(ids, id)) ids.push_back(id);
+    if (node.number("connected") != 0 && !contains_node_id(ids, id)) ids.push_back(id);
   }
   std::ranges::sort(ids);
   return ids;
 }
 
 /// The status row of one node. Unknown fields are null.
-StatusJson row_of(const ClusterView& view, NodeId id) {
+StatusJson status_row(const ClusterView& view, NodeId id) {
   const StatusReport& node = view.of(id);
   const auto number = [&](std::string_view name) {
     return node.text(name).empty() ? StatusJson{} : StatusJson(node.number(name));
   };
   const auto text = [](std::string_view it) { return it.empty() ? StatusJson{} : StatusJson(it); };
-  const bool is_member = is_among(view.members(), id);
+  const bool is_member = contains_node_id(view.members(), id);
   const bool has_state = !node.text("applied").empty();
   const u64 commit = std::max(view.most_up_to_date().number("commit"), node.number("applied"));
   const auto addresses = view.addresses_of(id);
@@ -160,8 +160,8 @@ std::string table_of(const ClusterView& view, std::span<const char* const> colum
   std::vector<std::vector<std::string>> rows{{columns.begin(), columns.end()}};
   std::vector<std::size_t> widths;
   for (const std::string& heading : rows.front()) widths.push_back(heading.size());
-  for (const NodeId id : shown_nodes(view)) {
-    const StatusJson row = row_of(view, id);
+  for (const NodeId id : displayed_nodes(view)) {
+    const StatusJson row = status_row(view, id);
     std::vector<std::string>& cells = rows.emplace_back();
     for (std::size_t at = 0; at < columns.size(); ++at) {
       cells.push_back(cell_text(row[columns[at]]));
@@ -181,11 +181,12 @@ std::string table_of(const ClusterView& view, std::span<const char* const> colum
 
 }  // namespace
 
-std::vector<std::string> problems_of(const ClusterView& view) {
+std::vector<std::string> cluster_problems(const ClusterView& view) {
   std::vector<std::string> problems;
-  const NodeId asked = view.cluster.id("asked");
-  if (leader_of(view).nobody() && view.of(asked).text("state") == "removed") {
-    return {fmt::format("node {} was removed, and its view is stale: ask a member", asked.value)};
+  const NodeId queried_node = view.cluster.id("asked");
+  if (leader_of(view).nobody() && view.of(queried_node).text("state") == "removed") {
+    return {fmt::format("node {} was removed, and its view is stale: ask a member",
+                        queried_node.value)};
   }
   if (leader_of(view).nobody()) problems.emplace_back("there is no leader");
   if (!view.most_up_to_date().text("outgoing").empty()) {
@@ -207,7 +208,7 @@ std::vector<std::string> problems_of(const ClusterView& view) {
   return problems;
 }
 
-bool lacks_link(const ClusterView& view) {
+bool has_disconnected_members(const ClusterView& view) {
   return std::ranges::any_of(view.members(),
                              [&](NodeId id) { return !missing_link(view, view.of(id)).nobody(); });
 }
@@ -216,19 +217,20 @@ std::string status_as_text(const ClusterView& view) {
   std::vector<const char*> columns{kStatusColumns.begin(), kStatusColumns.end()};
   if (!view.type.empty()) columns.push_back("type_version");
   std::string text = table_of(view, columns) + "\n";
-  for (const std::string& warning : warnings_in(view)) text += "\nwarning: " + warning;
-  for (const NodeId id : shown_nodes(view)) {
-    const std::string note = is_among(view.members(), id) ? "" : problem_of_non_member(view, id);
+  for (const std::string& warning : cluster_warnings(view)) text += "\nwarning: " + warning;
+  for (const NodeId id : displayed_nodes(view)) {
+    const std::string note =
+        contains_node_id(view.members(), id) ? "" : problem_of_non_member(view, id);
     if (!note.empty()) text += fmt::format("\nnode {}: {}", id.value, note);
   }
-  const std::vector<std::string> problems = problems_of(view);
+  const std::vector<std::string> problems = cluster_problems(view);
   for (const std::string& problem : problems) text += "\n" + problem;
   return text + fmt::format("\ncluster {} is {}healthy", view.cluster.number("cluster"),
                             problems.empty() ? "" : "not ");
 }
 
 std::string status_as_json(const ClusterView& view) {
-  const std::vector<std::string> problems = problems_of(view);
+  const std::vector<std::string> problems = cluster_problems(view);
   const NodeId leader = leader_of(view);
   StatusJson json;
   json["cluster"] = view.cluster.number("cluster");
@@ -236,9 +238,9 @@ std::string status_as_json(const ClusterView& view) {
   json["asked"] = view.cluster.number("asked");
   json["leader"] = leader.nobody() ? StatusJson{} : StatusJson(leader.value);
   json["problems"] = problems;
-  json["warnings"] = warnings_in(view);
+  json["warnings"] = cluster_warnings(view);
   json["nodes"] = StatusJson::array();
-  for (const NodeId id : shown_nodes(view)) json["nodes"].push_back(row_of(view, id));
+  for (const NodeId id : displayed_nodes(view)) json["nodes"].push_back(status_row(view, id));
   return json.dump();
 }
 
@@ -246,8 +248,8 @@ std::string members_as_text(const ClusterView& view) { return table_of(view, kMe
 
 std::string members_as_json(const ClusterView& view) {
   StatusJson nodes = StatusJson::array();
-  for (const NodeId id : shown_nodes(view)) {
-    const StatusJson row = row_of(view, id);
+  for (const NodeId id : displayed_nodes(view)) {
+    const StatusJson row = status_row(view, id);
     StatusJson& shown = nodes.emplace_back();
     for (const char* column : kMemberColumns) shown[column] = row[column];
   }

@@ -12,9 +12,9 @@ using real::AdminClient;
 using real::ClusterView;
 
 /// One message per problem. Empty if the cluster is healthy.
-std::vector<std::string> problems_of(const ClusterView& view);
+std::vector<std::string> cluster_problems(const ClusterView& view);
 /// Whether any two running members are not connected to each other.
-bool lacks_link(const ClusterView& view);
+bool has_disconnected_members(const ClusterView& view);
 
 // The output of `snowflk status` and `snowflk member list`, without a trailing newline.
 std::string status_as_text(const ClusterView& view);

@@ -16,7 +16,7 @@ namespace {
 /// Whether the address may be reachable from other hosts. Does no DNS lookup, because the
 /// configuration may be meant for another machine.
 bool may_be_exposed(const real::Address& address) {
-  return address.given() && !address.is_loopback();
+  return address.is_set() && !address.is_loopback();
 }
 
 /// Fills in placeholders for the settings that a joining node would fetch from its cluster.
@@ -24,10 +24,10 @@ real::Result<void> fill_join_placeholders(real::Config& config) {
   if (auto prepared = real::prepare_to_join(config); !prepared) {
     return std::unexpected{prepared.error()};
   }
-  if (!config.given("cluster_id") && config.options.cluster.value == 0) {
+  if (!config.is_set("cluster_id") && config.options.cluster.value == 0) {
     config.options.cluster = {1};
   }
-  if (!config.given("node_id")) config.options.self = NodeId{INT32_MAX};
+  if (!config.is_set("node_id")) config.options.self = NodeId{INT32_MAX};
   config.founders = {NodeId{1}};
   return {};
 }
@@ -36,18 +36,19 @@ Exit check_config(const std::string& path) {
   real::Config config;
   real::Secrets secrets;
   auto checked = real::read_config_file(config, path);
-  if (checked && config.join.given()) checked = fill_join_placeholders(config);
+  if (checked && config.join.is_set()) checked = fill_join_placeholders(config);
   if (checked) checked = real::settle(config);
   if (checked) checked = secrets.read(config);
   if (!checked) return fail_with(checked.error().text);
-  const real::OpenPorts open{.clients = may_be_exposed(config.listen_clients),
-                             .peers = may_be_exposed(config.listen_peers),
-                             .metrics = may_be_exposed(config.listen_metrics)};
+  const real::ExposedPorts open{.clients = may_be_exposed(config.listen_clients),
+                                .peers = may_be_exposed(config.listen_peers),
+                                .metrics = may_be_exposed(config.listen_metrics)};
   for (const std::string& warning : real::exposure_warnings(open, config, secrets.users)) {
     print_error("warning: " + warning);
   }
-  const std::string has = secrets.summary(config);
-  return print_line(fmt::format("{} is valid{}{}", path, has.empty() ? "" : ": it has ", has));
+  const std::string contents = secrets.summary(config);
+  return print_line(
+      fmt::format("{} is valid{}{}", path, contents.empty() ? "" : ": it has ", contents));
 }
 
 }  // namespace

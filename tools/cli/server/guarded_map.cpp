@@ -16,7 +16,7 @@ struct MapGuard {
   std::atomic<void*> begin{nullptr};
   std::atomic<std::size_t> size{0};
   std::atomic<bool> lost{false};
-  struct sigaction before{};
+  struct sigaction previous_action{};
 };
 
 MapGuard& map_guard() {
@@ -30,13 +30,14 @@ void on_bus_error(int signal, siginfo_t* info, void* /*context*/) {
   const auto offset =
       reinterpret_cast<std::uintptr_t>(info->si_addr) - reinterpret_cast<std::uintptr_t>(begin);
   // A positive si_code means a memory fault, as opposed to kill().
-  const bool is_ours = info->si_code > 0 && offset < guard.size;
-  if (is_ours && ::mmap(begin, guard.size, PROT_READ | PROT_WRITE,
-                        MAP_FIXED | MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0) == begin) {
+  const bool is_in_mapping = info->si_code > 0 && offset < guard.size;
+  if (is_in_mapping &&
+      ::mmap(begin, guard.size, PROT_READ | PROT_WRITE,
+             MAP_FIXED | MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0) == begin) {
     guard.lost = true;
     return;
   }
-  ::sigaction(signal, &guard.before, nullptr);
+  ::sigaction(signal, &guard.previous_action, nullptr);
   std::raise(signal);
 }
 
@@ -57,12 +58,12 @@ GuardedMap::GuardedMap(MutableBytes bytes) : bytes_(bytes) {
   struct sigaction action{};
   action.sa_sigaction = on_bus_error;
   action.sa_flags = SA_SIGINFO;
-  ::sigaction(SIGBUS, &action, &guard.before);
+  ::sigaction(SIGBUS, &action, &guard.previous_action);
 }
 
 GuardedMap::~GuardedMap() {
   MapGuard& guard = map_guard();
-  ::sigaction(SIGBUS, &guard.before, nullptr);
+  ::sigaction(SIGBUS, &guard.previous_action, nullptr);
   guard.begin = nullptr;
   ::munmap(bytes_.data(), bytes_.size());
 }

@@ -21,7 +21,7 @@ namespace {
 
 namespace journal = sim::journal;
 
-std::vector<std::byte> head_of(const node::Options& options, bool starts_at_boot) {
+std::vector<std::byte> journal_header_record(const node::Options& options, bool starts_at_boot) {
   std::vector<std::byte> head;
   journal::append_head({.build = std::string{build_id()},
                         .type = kv::service_of(options.type).description(),
@@ -36,9 +36,9 @@ std::vector<std::byte> head_of(const node::Options& options, bool starts_at_boot
 std::expected<bool, int> looks_like_journal(int fd) {
   std::vector<std::byte> bytes(64U << 10);
   for (u64 at = 0;; at += bytes.size()) {
-    const auto got = real::read_whole(fd, bytes, at);
-    if (!got) return std::unexpected{got.error()};
-    const Bytes read = Bytes{bytes}.first(*got);
+    const auto bytes_read = real::pread_fully(fd, bytes, at);
+    if (!bytes_read) return std::unexpected{bytes_read.error()};
+    const Bytes read = Bytes{bytes}.first(*bytes_read);
     if (at == 0 && as_text(read).starts_with(journal::kJournalMagic)) return true;
     if (as_text(read).find_first_not_of('\0') != std::string_view::npos) return false;
     if (read.size() < bytes.size()) return true;
@@ -48,21 +48,23 @@ std::expected<bool, int> looks_like_journal(int fd) {
 /// Locks the journal against other servers. Succeeds if the file system does not support locks.
 real::Result<void> lock_journal(const real::Fd& file, const std::string& path) {
   constexpr Duration kLockTimeout = seconds(1);  // a killed server may still be exiting
-  if (real::take_lock(file.get(), kLockTimeout) || errno != EWOULDBLOCK) return {};
+  if (real::acquire_flock(file.get(), kLockTimeout) || errno != EWOULDBLOCK) return {};
   return real::fail("another server writes the journal " + path);
 }
 
 /// Succeeds only if `path` does not exist, or is the journal of a server that has exited.
 real::Result<void> check_existing_journal(const std::string& path) {
-  const real::Failure foreign{path + " exists already, and is not a journal", true};
+  const real::Failure not_a_journal{path + " exists already, and is not a journal", true};
   struct stat status{};
   if (::lstat(path.c_str(), &status) != 0 && errno == ENOENT) return {};
-  if (status.st_mode != 0 && !S_ISREG(status.st_mode)) return std::unexpected{foreign};
+  if (status.st_mode != 0 && !S_ISREG(status.st_mode)) return std::unexpected{not_a_journal};
   const real::Fd file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (!file.open()) return real::fail_errno("open the journal " + path);
-  const auto ours = looks_like_journal(file.get());
-  if (!ours) return real::fail_errno("read the journal " + path, ours.error());
-  if (!*ours) return std::unexpected{foreign};
+  const auto has_journal_format = looks_like_journal(file.get());
+  if (!has_journal_format) {
+    return real::fail_errno("read the journal " + path, has_journal_format.error());
+  }
+  if (!*has_journal_format) return std::unexpected{not_a_journal};
   return lock_journal(file, path);
 }
 
@@ -90,39 +92,40 @@ real::Result<void> rotate_old_journals(const std::string& path) {
 
 JournalFile::JournalFile(std::string path, u64 bytes, const node::Options& options)
     : path_(std::move(path)),
-      bytes_(bytes),
-      first_head_(head_of(options, true)),
-      head_(head_of(options, false)) {}
+      target_bytes_(bytes),
+      first_header_record_(journal_header_record(options, true)),
+      header_record_(journal_header_record(options, false)) {}
 
 JournalFile::~JournalFile() { close(); }
 
 real::Result<void> JournalFile::open() {
   if (auto checked = check_existing_journal(path_); !checked) return checked;
-  if (auto begun = begin(first_head_.size()); !begun) return begun;
-  put(first_head_);
+  if (auto created = create_file(first_header_record_.size()); !created) return created;
+  append_record(first_header_record_);
   return {};
 }
 
-real::Result<void> JournalFile::begin(u64 first) {
-  const std::string fresh = path_ + ".new";
-  real::Fd file{::open(fresh.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, real::kFileMode)};
-  if (!file.open()) return real::fail_errno("create the journal " + fresh);
-  if (auto locked = lock_journal(file, fresh); !locked) return locked;
+real::Result<void> JournalFile::create_file(u64 first) {
+  const std::string new_path = path_ + ".new";
+  real::Fd file{
+      ::open(new_path.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, real::kFileMode)};
+  if (!file.open()) return real::fail_errno("create the journal " + new_path);
+  if (auto locked = lock_journal(file, new_path); !locked) return locked;
   file_ = std::move(file);
   is_renamed_ = false;
   if (::lseek(file_.get(), 0, SEEK_END) != 0 && ::ftruncate(file_.get(), 0) != 0) {
-    return real::fail_errno("empty the journal " + fresh);
+    return real::fail_errno("empty the journal " + new_path);
   }
-  const u64 size = std::max(bytes_, first * 2 + bytes_ / 2);
+  const u64 size = std::max(target_bytes_, first * 2 + target_bytes_ / 2);
   const int reserved = ::posix_fallocate(file_.get(), 0, static_cast<off_t>(size));
   if (reserved != 0) return real::fail_errno("reserve space for the journal " + path_, reserved);
   map_ = GuardedMap::make(file_.get(), size);
   if (!map_) return real::fail_errno("map the journal " + path_);
-  effects_ = {};
+  effects_digest_ = {};
   std::memcpy(map_->bytes().data(), journal::kJournalMagic.data(), journal::kJournalMagic.size());
-  used_ = journal::kJournalMagic.size();
+  used_bytes_ = journal::kJournalMagic.size();
   // Start writeback of the magic bytes now, so that the file is recognized after a power loss.
-  ::sync_file_range(file_.get(), 0, static_cast<off_t>(used_), SYNC_FILE_RANGE_WRITE);
+  ::sync_file_range(file_.get(), 0, static_cast<off_t>(used_bytes_), SYNC_FILE_RANGE_WRITE);
   return {};
 }
 
@@ -144,18 +147,18 @@ real::Result<void> JournalFile::rotate(const node::Node& node) {
     real::log(real::LogLevel::warn, "the journal {} was truncated: starting a new one", path_);
   }
   close();
-  if (auto begun = begin(head_.size() + state.size()); !begun) return begun;
-  put(head_);
-  put(state);
+  if (auto created = create_file(header_record_.size() + state.size()); !created) return created;
+  append_record(header_record_);
+  append_record(state);
   if (GuardedMap::is_lost()) return std::unexpected{unwritable_journal(path_ + ".new")};
   if (!truncated) {
-    if (auto kept = rename_journal(path_, path_ + ".old"); !kept) return kept;
+    if (auto archived = rename_journal(path_, path_ + ".old"); !archived) return archived;
   }
   return rename_into_place();
 }
 
 bool JournalFile::fits(u64 payload) const {
-  return used_ + journal::kRecordHeadBytes + payload <= map_->bytes().size();
+  return used_bytes_ + journal::kJournalRecordHeaderBytes + payload <= map_->bytes().size();
 }
 
 bool JournalFile::was_truncated() const {
@@ -163,61 +166,64 @@ bool JournalFile::was_truncated() const {
 }
 
 /// Appends a record. Its size is written last, so a reader never sees a partial record.
-void JournalFile::put(Bytes payload) {
-  std::byte* const at = map_->bytes().data() + used_;
+void JournalFile::append_record(Bytes payload) {
+  std::byte* const at = map_->bytes().data() + used_bytes_;
   const auto size = static_cast<u32>(payload.size());
   const u32 check = journal::record_checksum(payload);
-  std::memcpy(at + journal::kRecordHeadBytes, payload.data(), payload.size());
+  std::memcpy(at + journal::kJournalRecordHeaderBytes, payload.data(), payload.size());
   std::memcpy(at + sizeof size, &check, sizeof check);
   std::atomic_signal_fence(std::memory_order_release);
   std::memcpy(at, &size, sizeof size);
-  used_ += journal::kRecordHeadBytes + payload.size();
+  used_bytes_ += journal::kJournalRecordHeaderBytes + payload.size();
 }
 
 void JournalFile::close() {
   if (!file_.open()) return;
-  const bool shortens = is_renamed_ && !was_truncated();
+  const bool should_truncate = is_renamed_ && !was_truncated();
   map_.reset();
   if (!is_renamed_) ::unlink((path_ + ".new").c_str());
   // The unused rest of the file is zeros, so a failed truncation does no harm.
-  if (shortens) static_cast<void>(::ftruncate(file_.get(), static_cast<off_t>(used_)) == 0);
+  if (should_truncate) {
+    static_cast<void>(::ftruncate(file_.get(), static_cast<off_t>(used_bytes_)) == 0);
+  }
   file_.reset();
 }
 
-void JournalFile::end(std::string_view why) {
+void JournalFile::stop_recording(std::string_view why) {
   real::log(real::LogLevel::warn, "journal recording stopped: {}", why);
   close();
 }
 
 void JournalFile::before(const node::Node& node, const node::Now& now, const node::Input& input) {
   if (!map_) return;
-  const bool recovers = node.is_recovering();
-  if (is_paused_ && recovers) return;
+  const bool in_recovery = node.is_recovering();
+  if (is_paused_ && in_recovery) return;
   const bool lost = GuardedMap::is_lost();
-  if (lost && !was_truncated()) return end(unwritable_journal(path_).text);
+  if (lost && !was_truncated()) return stop_recording(unwritable_journal(path_).text);
   record_.clear();
-  journal::append_step(journal::short_digest(effects_), now, input, record_);
+  journal::append_step(journal::short_digest(effects_digest_), now, input, record_);
   if (is_paused_ || lost || !fits(record_.size())) {
-    is_paused_ = recovers;
+    is_paused_ = in_recovery;
     if (is_paused_) return;
-    if (const auto begun = rotate(node); !begun) return end(begun.error().text);
+    if (const auto created = rotate(node); !created) return stop_recording(created.error().text);
     record_.clear();
-    journal::append_step(journal::short_digest(effects_), now, input, record_);
+    journal::append_step(journal::short_digest(effects_digest_), now, input, record_);
     if (!fits(record_.size())) {
-      return end(fmt::format("an input of {} bytes is too large for the journal", record_.size()));
+      return stop_recording(
+          fmt::format("an input of {} bytes is too large for the journal", record_.size()));
     }
   }
-  put(record_);
+  append_record(record_);
 }
 
 void JournalFile::after(const node::Node& node, const node::Effects& effects) {
   if (!map_) return;
-  sim::add_effects(effects_, effects);
+  sim::add_effects(effects_digest_, effects);
   if (is_renamed_) return;
   if (node.phase() == node::Phase::booting || node.phase() == node::Phase::stopped) return;
-  auto named = rotate_old_journals(path_);
-  if (named) named = rename_into_place();
-  if (!named) end(named.error().text);
+  auto renamed = rotate_old_journals(path_);
+  if (renamed) renamed = rename_into_place();
+  if (!renamed) stop_recording(renamed.error().text);
 }
 
 }  // namespace snowflk::host::cli

@@ -35,26 +35,26 @@ class JournalFile final : public real::StepObserver {
 
  private:
   /// Creates and maps FILE.new, with space for at least twice `first` bytes.
-  real::Result<void> begin(u64 first);
+  real::Result<void> create_file(u64 first);
   real::Result<void> rotate(const node::Node& node);
   real::Result<void> rename_into_place();
-  void put(Bytes payload);
+  void append_record(Bytes payload);
   void close();
-  void end(std::string_view why);
+  void stop_recording(std::string_view why);
   [[nodiscard]] bool fits(u64 payload) const;
   [[nodiscard]] bool was_truncated() const;
 
   std::string path_;
-  u64 bytes_;
+  u64 target_bytes_;
   real::Fd file_;
   std::unique_ptr<GuardedMap> map_;  // null once recording has stopped
-  u64 used_ = 0;
-  bool is_renamed_ = false;            // the file has been renamed from FILE.new to FILE
-  bool is_paused_ = false;             // paused: the file filled up during recovery
-  Digest effects_;                     // digest of the node's effects since this file began
-  std::vector<std::byte> first_head_;  // header record of the first file
-  std::vector<std::byte> head_;        // header record of later files
-  std::vector<std::byte> record_;      // scratch buffer
+  u64 used_bytes_ = 0;
+  bool is_renamed_ = false;  // the file has been renamed from FILE.new to FILE
+  bool is_paused_ = false;   // paused: the file filled up during recovery
+  Digest effects_digest_;    // digest of the node's effects since this file began
+  std::vector<std::byte> first_header_record_;  // header record of the first file
+  std::vector<std::byte> header_record_;        // header record of later files
+  std::vector<std::byte> record_;               // scratch buffer
 };
 
 }  // namespace snowflk::host::cli

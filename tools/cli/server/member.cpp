@@ -32,19 +32,19 @@ struct MemberOptions {
   NodeOptions node;
   std::string timeout = "30s";
   bool learner = false;
-  bool allows_weaker = false;
+  bool allow_weaker_security = false;
   bool json = false;
 };
 
-Exit give_up(const MemberOptions& options) {
-  auto contact = contact_for(options.node);
-  if (!contact) return contact.error();
-  if (const auto reached = contact->call({"PING"}); !reached) {
-    return report_failure(reached.error());
+Exit exclude_from_upgrade(const MemberOptions& options) {
+  auto client = make_admin_client(options.node);
+  if (!client) return client.error();
+  if (const auto ping_reply = client->call({"PING"}); !ping_reply) {
+    return report_failure(ping_reply.error());
   }
   std::vector<std::string> words{"RAFT.GIVEUP"};
   for (const unsigned member : options.members) words.push_back(std::to_string(member));
-  const auto answer = contact->call(words);
+  const auto answer = client->call(words);
   if (!answer && answer.error().permanent) return report_failure(answer.error());
   if (!answer || (answer->is_error() && answer->text.starts_with("TIMEOUT"))) {
     const std::string& why = answer ? answer->text : answer.error().text;
@@ -60,14 +60,14 @@ Exit give_up(const MemberOptions& options) {
 }
 
 Exit list_members(const MemberOptions& options) {
-  auto contact = contact_for(options.node);
-  if (!contact) return contact.error();
-  const auto view = contact->fetch_view();
+  auto client = make_admin_client(options.node);
+  if (!client) return client.error();
+  const auto view = client->fetch_view();
   if (!view) return report_failure(view.error());
   return print_line(options.json ? members_as_json(*view) : members_as_text(*view));
 }
 
-std::vector<NodeId> ascending(const std::vector<unsigned>& numbers) {
+std::vector<NodeId> sorted_node_ids(const std::vector<unsigned>& numbers) {
   std::set<NodeId> ids;
   for (const unsigned number : numbers) ids.insert(NodeId{number});
   return {ids.begin(), ids.end()};
@@ -75,36 +75,36 @@ std::vector<NodeId> ascending(const std::vector<unsigned>& numbers) {
 
 /// Validates the connection and timeout options, then calls run(contact, timeout, wanted).
 template <class Run, class Wanted>
-Exit wait_for(Run run, const MemberOptions& options, const Wanted& wanted) {
-  auto contact = contact_for(options.node);
-  if (!contact) return contact.error();
+Exit run_with_admin_client(Run run, const MemberOptions& options, const Wanted& wanted) {
+  auto client = make_admin_client(options.node);
+  if (!client) return client.error();
   const auto timeout = parse_duration(options.timeout, seconds(24 * 3600));
   if (!timeout) return fail_with("--timeout: expected a time up to 24h such as 30s or 10m");
-  return run(*contact, *timeout, wanted);
+  return run(*client, *timeout, wanted);
 }
 
-Exit change_members(const MemberOptions& options, const real::WantedMembers& wanted) {
-  return wait_for(execute_plan, options, real::plan_members(wanted));
+Exit change_members(const MemberOptions& options, const real::RequestedMembership& wanted) {
+  return run_with_admin_client(execute_plan, options, real::plan_members(wanted));
 }
 
 Exit add_and_remove(const MemberOptions& options) {
-  real::WantedMembers wanted{.added = ascending(options.members),
-                             .removed = ascending(options.removed),
-                             .allows_weaker = options.allows_weaker};
+  real::RequestedMembership wanted{.added = sorted_node_ids(options.members),
+                                   .removed = sorted_node_ids(options.removed),
+                                   .allow_weaker_security = options.allow_weaker_security};
   if (!options.learner) wanted.promoted = wanted.added;
-  const auto both = std::ranges::find_first_of(wanted.added, wanted.removed);
-  if (both != wanted.added.end()) {
-    return fail_with(fmt::format("member {} cannot be both added and removed", both->value));
+  const auto overlap = std::ranges::find_first_of(wanted.added, wanted.removed);
+  if (overlap != wanted.added.end()) {
+    return fail_with(fmt::format("member {} cannot be both added and removed", overlap->value));
   }
   return change_members(options, wanted);
 }
 
 Exit promote_members(const MemberOptions& options) {
-  return change_members(options, {.promoted = ascending(options.members)});
+  return change_members(options, {.promoted = sorted_node_ids(options.members)});
 }
 
 Exit remove_members(const MemberOptions& options) {
-  return change_members(options, {.removed = ascending(options.members)});
+  return change_members(options, {.removed = sorted_node_ids(options.members)});
 }
 
 Exit move_member(const MemberOptions& options) {
@@ -117,13 +117,13 @@ Exit move_member(const MemberOptions& options) {
   return change_members(options, {.moved = *moved});
 }
 
-Exit replace_at(AdminClient& contact, Duration timeout, const MemberOptions& options) {
+Exit replace_member_via(AdminClient& client, Duration timeout, const MemberOptions& options) {
   const NodeId id{options.members.front()};
-  const auto info = contact.call({"INFO", "raft"});
+  const auto info = client.call({"INFO", "raft"});
   if (!info) return report_failure(info.error());
   const std::string member = std::to_string(id.value);
   const std::string directory{real::info_fields(*info).text("raft_refused_" + member)};
-  const auto view = contact.fetch_view();
+  const auto view = client.fetch_view();
   const bool can_wait = view && view->most_up_to_date().number("uses") >= raft::kWholeRaftSince;
   if (directory.empty()) {
     return fail_with(
@@ -133,9 +133,9 @@ Exit replace_at(AdminClient& contact, Duration timeout, const MemberOptions& opt
                     "and --node-id {}, and give --at the address of another member",
                     options.node.at, member, member));
   }
-  const auto weak = view ? real::weak_security_error(id, *view) : std::nullopt;
-  if (weak && !options.allows_weaker) return fail_with(*weak);
-  const auto answer = contact.call({"RAFT.REPLACE", member, directory});
+  const auto security_error = view ? real::weak_security_error(id, *view) : std::nullopt;
+  if (security_error && !options.allow_weaker_security) return fail_with(*security_error);
+  const auto answer = client.call({"RAFT.REPLACE", member, directory});
   if (!answer && answer.error().permanent) return report_failure(answer.error());
   if (!answer) {
     return report_error(Exit::environment,
@@ -148,16 +148,19 @@ Exit replace_at(AdminClient& contact, Duration timeout, const MemberOptions& opt
         fmt::format("member {} {}: {}. Is a majority of the others up?", member,
                     unknown ? "may or may not be replaced" : "is not replaced", answer->text));
   }
-  const std::string done = "member " + member + " has rejoined with its new data directory";
-  if (can_wait) return await_member(contact, timeout, id, done);
-  return print_line(done);
+  const std::string success_message =
+      "member " + member + " has rejoined with its new data directory";
+  if (can_wait) return await_member(client, timeout, id, success_message);
+  return print_line(success_message);
 }
 
-Exit replace(const MemberOptions& options) { return wait_for(replace_at, options, options); }
+Exit replace(const MemberOptions& options) {
+  return run_with_admin_client(replace_member_via, options, options);
+}
 
 Exit transfer_leadership(const MemberOptions& options) {
   const NodeId target{options.members.empty() ? 0 : options.members.front()};
-  return wait_for(execute_plan, options, real::plan_transfer(target));
+  return run_with_admin_client(execute_plan, options, real::plan_transfer(target));
 }
 
 /// Adds the subcommands of `snowflk member`. Only one is chosen, so they share their options.
@@ -183,53 +186,57 @@ struct MemberCommands {
     return command;
   }
 
-  static CLI::Option* take(CLI::App& command, const char* name, std::vector<unsigned>& numbers,
-                           int max_count) {
+  static CLI::Option* add_id_list_option(CLI::App& command, const char* name,
+                                         std::vector<unsigned>& numbers, int max_count) {
     CLI::Option* option = command.add_option(
         name, numbers, max_count == 1 ? "The id of the member" : "The ids of the members");
     return option->required()->expected(1, max_count)->check(CLI::Range(1, INT_MAX));
   }
   void add_allow_weaker_flag(CLI::App& command) const {
-    command.add_flag("--allow-weaker", options->allows_weaker,
+    command.add_flag("--allow-weaker", options->allow_weaker_security,
                      "Admit a node with weaker authentication or TLS settings than the members");
   }
   CLI::Option* add_members_option(CLI::App& command, int max_count) const {
-    return take(command, "MEMBER", options->members, max_count);
+    return add_id_list_option(command, "MEMBER", options->members, max_count);
   }
 };
 
-void add_changes(const MemberCommands& commands) {
+void add_change_commands(const MemberCommands& commands) {
   MemberOptions& options = *commands.options;
-  auto& adds =
+  auto& add_command =
       commands.add_blocking("add", "Add nodes that were started with --join", add_and_remove,
                             "Each becomes a learner, and then a voter once it has caught up.");
-  commands.add_members_option(adds, kChangedMembersMax);
-  adds.add_flag("--learner", options.learner, "Keep the new members as non-voting learners");
-  commands.add_allow_weaker_flag(adds);
-  auto& promotes = commands.add_blocking("promote", "Turn learners into voters", promote_members,
-                                         "Waits until the learners have caught up.");
-  commands.add_members_option(promotes, kChangedMembersMax);
-  auto& removes = commands.add_blocking(
+  commands.add_members_option(add_command, kChangedMembersMax);
+  add_command.add_flag("--learner", options.learner, "Keep the new members as non-voting learners");
+  commands.add_allow_weaker_flag(add_command);
+  auto& promote_command =
+      commands.add_blocking("promote", "Turn learners into voters", promote_members,
+                            "Waits until the learners have caught up.");
+  commands.add_members_option(promote_command, kChangedMembersMax);
+  auto& remove_command = commands.add_blocking(
       "remove", "Remove members permanently", remove_members,
       "The members need not be running. A removed leader transfers leadership "
       "to another voter. Node ids are never reused.");
-  commands.add_members_option(removes, kChangedMembersMax);
-  auto& swaps = commands.add_blocking(
+  commands.add_members_option(remove_command, kChangedMembersMax);
+  auto& swap_command = commands.add_blocking(
       "swap", "Add some members and remove others, in one change", add_and_remove,
       "Start the new nodes with --join first. The voters change once all have caught up.");
-  MemberCommands::take(swaps, "--add", options.members, kChangedMembersMax)->delimiter(',');
-  MemberCommands::take(swaps, "--remove", options.removed, kChangedMembersMax)->delimiter(',');
-  commands.add_allow_weaker_flag(swaps);
-  auto& moves = commands.add_blocking(
+  MemberCommands::add_id_list_option(swap_command, "--add", options.members, kChangedMembersMax)
+      ->delimiter(',');
+  MemberCommands::add_id_list_option(swap_command, "--remove", options.removed, kChangedMembersMax)
+      ->delimiter(',');
+  commands.add_allow_weaker_flag(swap_command);
+  auto& address_command = commands.add_blocking(
       "address", "Announce the new address of a member", move_member,
       "A node that lists the member in its peers setting keeps using the address given there.");
-  commands.add_members_option(moves, 1)->allow_extra_args(false);
-  moves.add_option("ADDRESS", options.address, "HOST:PORT for peers, and @HOST:PORT for clients")
+  commands.add_members_option(address_command, 1)->allow_extra_args(false);
+  address_command
+      .add_option("ADDRESS", options.address, "HOST:PORT for peers, and @HOST:PORT for clients")
       ->required();
-  auto& transfers = commands.add_blocking(
+  auto& transfer_command = commands.add_blocking(
       "transfer", "Transfer leadership to another voter", transfer_leadership,
       "Without MEMBER, the leader chooses its successor. Writes wait during the transfer.");
-  commands.add_members_option(transfers, 1)->required(false);
+  commands.add_members_option(transfer_command, 1)->required(false);
 }
 
 }  // namespace
@@ -239,21 +246,21 @@ void add_member(CLI::App& root, Action& action) {
       *root.add_subcommand("member", "List, add and remove the members of a running cluster");
   members.require_subcommand(1);
   const MemberCommands commands{.parent = members, .action = action};
-  auto& lists =
+  auto& list_command =
       commands.add("list", "Show the members, and the nodes waiting to be added", list_members);
-  lists.add_flag("--json", commands.options->json, "Print one JSON object instead of text");
-  add_changes(commands);
-  auto& replaces = commands.add_blocking(
+  list_command.add_flag("--json", commands.options->json, "Print one JSON object instead of text");
+  add_change_commands(commands);
+  auto& replace_command = commands.add_blocking(
       "replace", "Readmit a member whose disk was lost or rolled back to an older copy", replace,
       "Start the member with --join and --node-id on its new disk first. A majority of the others "
       "must be up. The command waits until the member has caught up, and fails if the member is "
       "already active.");
-  commands.add_members_option(replaces, 1);
-  commands.add_allow_weaker_flag(replaces);
-  auto& gives_up =
-      commands.add("give-up", "Finish a rolling upgrade without waiting for some members", give_up);
-  commands.add_members_option(gives_up, kExcludedMembersMax);
-  gives_up.footer(
+  commands.add_members_option(replace_command, 1);
+  commands.add_allow_weaker_flag(replace_command);
+  auto& give_up_command = commands.add(
+      "give-up", "Finish a rolling upgrade without waiting for some members", exclude_from_upgrade);
+  commands.add_members_option(give_up_command, kExcludedMembersMax);
+  give_up_command.footer(
       "New commands are enabled only when all members support them. Name all members that "
       "will not be upgraded soon. Each can rejoin once it is upgraded.");
 }

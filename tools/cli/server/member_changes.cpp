@@ -15,10 +15,10 @@ namespace snowflk::host::cli {
 using real::PlanStep;
 using StepKind = PlanStep::Kind;
 
-Exit execute_plan(real::AdminClient& contact, Duration timeout, const real::Planner& plan) {
+Exit execute_plan(real::AdminClient& client, Duration timeout, const real::Planner& plan) {
   Output out;
   StatusLine status;
-  const auto done = real::execute_plan(contact, timeout, plan, [&](const PlanStep& step) {
+  const auto done = real::execute_plan(client, timeout, plan, [&](const PlanStep& step) {
     if (step.kind != StepKind::send) return status.show([&] { return real::printable(step.text); });
     status.clear();
     if (!step.text.empty()) out.line(step.text);
@@ -30,25 +30,24 @@ Exit execute_plan(real::AdminClient& contact, Duration timeout, const real::Plan
   return out.finish(Exit::pass);
 }
 
-Exit await_member(real::AdminClient& contact, Duration timeout, NodeId id,
-                  const std::string& done) {
+Exit await_member(real::AdminClient& client, Duration timeout, NodeId id, const std::string& done) {
   u64 committed = 0;
-  Instant caught_up = kNever;
+  Instant caught_up_at = kNever;
   const auto plan = [&](const ClusterView& view, const real::StatusReport& leader,
                         u64) -> PlanStep {
     if (committed == 0) committed = leader.number("commit");
     if (auto wait = real::wait_for_member(id, committed, view, leader)) return *std::move(wait);
-    const std::vector<std::string> problems = problems_of(view);
+    const std::vector<std::string> problems = cluster_problems(view);
     if (problems.empty()) return {StepKind::done, done};
     // Give the other members a moment to learn of the leader. Report problems that outlast this.
     const Instant now = real::monotonic_now();
-    caught_up = std::min(caught_up, now);
-    if (now - caught_up < std::min(timeout / 2, real::kRejectionGracePeriod)) {
+    caught_up_at = std::min(caught_up_at, now);
+    if (now - caught_up_at < std::min(timeout / 2, real::kRejectionGracePeriod)) {
       return {StepKind::wait, problems.front(), {}, view.of(id).number("applied")};
     }
     return {StepKind::done, done + "\nthe cluster is not healthy: " + problems.front()};
   };
-  return execute_plan(contact, timeout, plan);
+  return execute_plan(client, timeout, plan);
 }
 
 }  // namespace snowflk::host::cli

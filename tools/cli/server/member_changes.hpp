@@ -9,8 +9,8 @@
 namespace snowflk::host::cli {
 
 /// Executes `plan`, and prints its steps and its outcome. Fails after `timeout` without progress.
-Exit execute_plan(real::AdminClient& contact, Duration timeout, const real::Planner& plan);
+Exit execute_plan(real::AdminClient& client, Duration timeout, const real::Planner& plan);
 /// Waits until the replaced member `id` has caught up, and prints `done`.
-Exit await_member(real::AdminClient& contact, Duration timeout, NodeId id, const std::string& done);
+Exit await_member(real::AdminClient& client, Duration timeout, NodeId id, const std::string& done);
 
 }  // namespace snowflk::host::cli

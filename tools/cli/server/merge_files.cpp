@@ -30,7 +30,7 @@ real::Result<NodeDiskUsage> query_disk_usage(real::AdminClient& client, const st
 }
 
 Exit run(const NodeOptions& node) {
-  auto client = contact_for(node);
+  auto client = make_admin_client(node);
   if (!client) return client.error();
   const auto before = query_disk_usage(*client, node.at);
   if (!before) return report_failure(before.error());

@@ -5,12 +5,12 @@
 
 namespace snowflk::host::cli {
 
-OrExit<real::AdminClient> contact_for(const NodeOptions& options) {
+OrExit<real::AdminClient> make_admin_client(const NodeOptions& options) {
   const auto address = real::parse_address(options.at);
   if (!address) return std::unexpected{fail_with("--at: " + address.error().text)};
   real::ClientAccess access;
-  if (auto used = access.use_tls(options.tls, options.files); !used) {
-    return std::unexpected{report_failure(used.error())};
+  if (auto tls_result = access.use_tls(options.tls, options.files); !tls_result) {
+    return std::unexpected{report_failure(tls_result.error())};
   }
   if (!options.user.empty()) access.user = options.user;
   if (!options.user.empty() || !options.password_file.empty()) {

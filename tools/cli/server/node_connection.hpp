@@ -17,11 +17,11 @@ struct NodeOptions {
   bool tls = false;
   real::TlsFiles files;
 };
-/// Adds the connection flags to `command`. `about` is the help text of --at.
-void add_node_options(CLI::App& command, NodeOptions& options, const std::string& about);
+/// Adds the connection flags to `command`. `address_help` is the help text of --at.
+void add_node_options(CLI::App& command, NodeOptions& options, const std::string& address_help);
 
 /// Loads the TLS files and the password, prompting if necessary. Prints any error.
-OrExit<real::AdminClient> contact_for(const NodeOptions& options);
+OrExit<real::AdminClient> make_admin_client(const NodeOptions& options);
 /// Prints `failure`, and returns its exit code.
 Exit report_failure(const real::Failure& failure);
 

@@ -5,8 +5,8 @@
 
 namespace snowflk::host::cli {
 
-void add_node_options(CLI::App& command, NodeOptions& options, const std::string& about) {
-  command.add_option("--at", options.at, about)->capture_default_str();
+void add_node_options(CLI::App& command, NodeOptions& options, const std::string& address_help) {
+  command.add_option("--at", options.at, address_help)->capture_default_str();
   command.add_option(
       "--user", options.user,
       "Log in as this user; the password is prompted for, or read from standard input");

@@ -22,7 +22,7 @@ struct PasswordOptions {
 };
 
 Exit print_user(const PasswordOptions& options) {
-  if (!real::is_user_name(options.name)) {
+  if (!real::is_valid_user_name(options.name)) {
     return fail_with(fmt::format("USER: {}", real::kUserNameRule));
   }
   const auto rights = real::parse_rights(options.rights);

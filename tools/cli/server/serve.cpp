@@ -40,7 +40,7 @@ struct ServeOptions {
   std::string file;
   bool bootstrap = false;
   bool trusts_state = false;
-  int samples = -1;                             // the socket passed with --samples-fd, or -1
+  int sample_fd = -1;                           // the socket passed with --samples-fd, or -1
   std::map<std::size_t, std::string> settings;  // the given flags, by their index in real::keys()
 };
 
@@ -70,18 +70,25 @@ bool is_service_variable(std::string_view name, std::string_view value) {
 /// ones may belong to other tools, so they are only logged.
 real::Result<void> check_unknown_variables(const real::Config& config, ServingProcess& process) {
   constexpr std::string_view kPrefix = "SNOWFLK_";
-  std::vector<std::string> known;
-  for (const auto& key : real::keys()) known.push_back(real::variable_of(key));
+  std::vector<std::string> known_variables;
+  for (const auto& key : real::keys()) known_variables.push_back(real::env_variable_of(key));
   for (char** at = environ; *at != nullptr; ++at) {
     const std::string_view line = *at;
     const std::string_view name = line.substr(0, line.find('='));
-    if (!name.starts_with(kPrefix) || std::ranges::find(known, name) != known.end()) continue;
+    if (!name.starts_with(kPrefix) ||
+        std::ranges::find(known_variables, name) != known_variables.end()) {
+      continue;
+    }
     if (is_service_variable(name, line.substr(name.size()))) continue;
     std::vector<std::string_view> words;
-    for (const std::string_view variable : known) words.push_back(variable.substr(kPrefix.size()));
-    const auto near = nearest(name.substr(kPrefix.size()), words);
+    for (const std::string_view variable : known_variables) {
+      words.push_back(variable.substr(kPrefix.size()));
+    }
+    const auto closest = nearest(name.substr(kPrefix.size()), words);
     const std::string what = fmt::format("unknown variable {}", name.substr(0, 60));
-    if (near) return real::fail(fmt::format("{}; did you mean '{}{}'?", what, kPrefix, *near));
+    if (closest) {
+      return real::fail(fmt::format("{}; did you mean '{}{}'?", what, kPrefix, *closest));
+    }
     process.log_message(config, real::LogLevel::info, what + ": it is ignored");
   }
   return {};
@@ -90,18 +97,20 @@ real::Result<void> check_unknown_variables(const real::Config& config, ServingPr
 real::Result<void> configure(real::Config& config, const ServeOptions& options,
                              ServingProcess& process) {
   if (!options.file.empty()) {
-    if (auto done = read_config_file(config, options.file); !done) return done;
+    if (auto result = read_config_file(config, options.file); !result) return result;
   }
   for (const auto& key : real::keys()) {
-    const std::string variable = real::variable_of(key);
+    const std::string variable = real::env_variable_of(key);
     // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing here sets the environment.
     const char* text = std::getenv(variable.c_str());
     if (text == nullptr) continue;
-    if (auto done = real::set_from(config, key, text, variable); !done) return done;
+    if (auto result = real::set_with_origin(config, key, text, variable); !result) return result;
   }
   for (const auto& [index, text] : options.settings) {
     const real::Key& key = real::keys()[index];
-    if (auto done = real::set_from(config, key, text, real::flag_of(key)); !done) return done;
+    if (auto result = real::set_with_origin(config, key, text, real::flag_of(key)); !result) {
+      return result;
+    }
   }
   config.options.bootstrap = options.bootstrap;
   config.options.trusts_state = options.trusts_state;
@@ -109,21 +118,24 @@ real::Result<void> configure(real::Config& config, const ServeOptions& options,
 }
 
 real::Result<std::unique_ptr<real::Server>> start_server(real::Config config,
-                                                         ServerSignals& signals, int samples) {
+                                                         ServerSignals& signals, int sample_fd) {
   const auto descriptors = real::reserve_descriptors(config);
   if (!descriptors) return std::unexpected{descriptors.error()};
-  std::unique_ptr<real::StepObserver> watcher;
+  std::unique_ptr<real::StepObserver> step_observer;
   if (!config.journal.empty()) {
-    watcher = std::make_unique<JournalFile>(config.journal, config.journal_bytes, config.options);
+    step_observer =
+        std::make_unique<JournalFile>(config.journal, config.journal_bytes, config.options);
   }
-  if (samples >= 0) watcher = std::make_unique<StepSampler>(samples, std::move(watcher));
-  const auto on_signal = [&signals, may_cut = config.cut_signals](real::Server& server) {
-    signals.dispatch_pending(server, may_cut);
+  if (sample_fd >= 0) {
+    step_observer = std::make_unique<StepSampler>(sample_fd, std::move(step_observer));
+  }
+  const auto on_signal = [&signals, allows_partition = config.cut_signals](real::Server& server) {
+    signals.dispatch_pending(server, allows_partition);
   };
   return real::Server::start(std::move(config), {.descriptors = *descriptors,
                                                  .control = signals.descriptor(),
                                                  .on_control = on_signal,
-                                                 .watcher = std::move(watcher),
+                                                 .step_observer = std::move(step_observer),
                                                  .on_loaded = [] { notify_systemd("READY=1"); }});
 }
 
@@ -134,11 +146,11 @@ real::Result<void> run_node(real::Config& config, const ServeOptions& options,
   const auto read = configure(config, options, process);
   if (!read) return permanent_failure(read.error().text);
   std::string warning;
-  if (auto learned = real::discover_cluster(config, warning); !learned) return learned;
+  if (auto discovered = real::discover_cluster(config, warning); !discovered) return discovered;
   if (!warning.empty()) process.log_message(config, real::LogLevel::warn, warning);
   if (auto settled = real::settle(config); !settled) return permanent_failure(settled.error().text);
-  std::error_code missing;  // ignored: access errors are reported when the directory is opened
-  const auto dir_status = std::filesystem::status(config.data_dir, missing);
+  std::error_code ignored;  // ignored: access errors are reported when the directory is opened
+  const auto dir_status = std::filesystem::status(config.data_dir, ignored);
   if (std::filesystem::exists(dir_status) && !std::filesystem::is_directory(dir_status)) {
     return permanent_failure(fmt::format("{} is not a directory", config.data_dir));
   }
@@ -149,7 +161,7 @@ real::Result<void> run_node(real::Config& config, const ServeOptions& options,
   real::start_log(config.log_level, config.options.self, config.log_format == "json",
                   [&process](std::string_view line) { return process.errors.write(line); });
   process.signals.set_shutdown_timeout(node::shutdown_timeout(config.options) + seconds(1));
-  const auto server = start_server(config, process.signals, options.samples);
+  const auto server = start_server(config, process.signals, options.sample_fd);
   if (!server) return std::unexpected{server.error()};
   start_user_code_watchdog();
   node::Halt end = (*server)->run();
@@ -167,12 +179,12 @@ Exit serve(const Target& target, const ServeOptions& options) {
   auto started = process.signals.start();
   if (started) started = process.errors.start();
   if (!started) return report_error(Exit::environment, started.error().text);
-  const auto ended = run_node(config, options, process);
+  const auto outcome = run_node(config, options, process);
   real::end_log();
-  if (!ended) process.log_message(config, real::LogLevel::error, ended.error().text);
+  if (!outcome) process.log_message(config, real::LogLevel::error, outcome.error().text);
   process.errors.flush(seconds(1));
-  if (ended) return Exit::pass;
-  return ended.error().permanent ? Exit::usage : Exit::environment;
+  if (outcome) return Exit::pass;
+  return outcome.error().permanent ? Exit::usage : Exit::environment;
 }
 
 /// The value placeholder for --help. String settings get theirs from tools/cli/base/help_table.cpp.
@@ -189,8 +201,8 @@ std::string value_name_of(const real::Slot& slot) {
 /// A setting's help text: its description, its default if any, and its environment variable.
 std::string help_of_setting(const real::Key& key, const real::Config& defaults) {
   const std::string value = real::show(defaults, key);
-  const std::string shown = value.empty() || value == "0" ? "" : " [" + value + "]";
-  return fmt::format("{}{} [{}]", key.meaning, shown, real::variable_of(key));
+  const std::string default_text = value.empty() || value == "0" ? "" : " [" + value + "]";
+  return fmt::format("{}{} [{}]", key.help_text, default_text, real::env_variable_of(key));
 }
 
 }  // namespace
@@ -205,7 +217,7 @@ void add_serve(CLI::App& root, Action& action) {
   command.add_flag("--trust-state", options->trusts_state,
                    "Trust this node's state although no majority has confirmed it, so that the "
                    "node sends its snapshot to others");
-  command.add_option(kSamplesFlag, options->samples)->group("");  // hidden; used by the demo
+  command.add_option(kSamplesFlag, options->sample_fd)->group("");  // hidden; used by the demo
   real::Config defaults;
   for (std::size_t i = 0; i < real::keys().size(); ++i) {
     const auto& key = real::keys()[i];

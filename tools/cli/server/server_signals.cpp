@@ -30,12 +30,12 @@ sigset_t signals_of_server() {
 }
 
 /// Waits for a signal and returns its number, or -1 on timeout or interruption.
-int next_signal(Instant until) {
+int next_signal(Instant deadline) {
   const sigset_t set = signals_of_server();
-  if (until == kNever) return ::sigwaitinfo(&set, nullptr);
-  const i64 left = std::max<i64>((until - real::monotonic_now()).value, 0);
-  const timespec span{.tv_sec = left / seconds(1).value, .tv_nsec = left % seconds(1).value};
-  return ::sigtimedwait(&set, nullptr, &span);
+  if (deadline == kNever) return ::sigwaitinfo(&set, nullptr);
+  const i64 left = std::max<i64>((deadline - real::monotonic_now()).value, 0);
+  const timespec timeout{.tv_sec = left / seconds(1).value, .tv_nsec = left % seconds(1).value};
+  return ::sigtimedwait(&set, nullptr, &timeout);
 }
 
 }  // namespace
@@ -44,9 +44,9 @@ real::Result<void> ServerSignals::start() {
   const sigset_t set = signals_of_server();
   ::pthread_sigmask(SIG_BLOCK, &set, nullptr);
   ::signal(SIGXFSZ, SIG_IGN);  // Exceeding `ulimit -f` then gives an ordinary I/O error.
-  ready_ = real::Fd{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
-  if (!ready_.open()) return real::fail_errno("make an eventfd");
-  return real::start_thread(thread_, [this] { watch(); });
+  event_fd_ = real::Fd{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+  if (!event_fd_.open()) return real::fail_errno("make an eventfd");
+  return real::start_thread(thread_, [this] { signal_loop(); });
 }
 
 ServerSignals::~ServerSignals() {
@@ -57,37 +57,39 @@ ServerSignals::~ServerSignals() {
 }
 
 // An abrupt exit is safe, because every acknowledged write is already durable.
-void ServerSignals::watch() {
-  for (Instant end = kNever; real::monotonic_now() < end;) {
-    const int signal = next_signal(end);
+void ServerSignals::signal_loop() {
+  for (Instant exit_deadline = kNever; real::monotonic_now() < exit_deadline;) {
+    const int signal = next_signal(exit_deadline);
     if (is_shutting_down_) return;
     if (signal == SIGTERM || signal == SIGINT) {
-      const Duration span{stop_ns_};
-      if (span == Duration{}) std::_Exit(0);
-      end = std::min(end, real::monotonic_now() + (end == kNever ? span : kExitGracePeriod));
-      stops_ += 1;
+      const Duration timeout{shutdown_timeout_ns_};
+      if (timeout == Duration{}) std::_Exit(0);
+      exit_deadline =
+          std::min(exit_deadline,
+                   real::monotonic_now() + (exit_deadline == kNever ? timeout : kExitGracePeriod));
+      pending_stops_ += 1;
     }
-    if (signal == SIGHUP) reloads_ = true;
-    if (signal == SIGUSR1 || signal == SIGUSR2) cut_ = signal;
-    ::eventfd_write(ready_.get(), 1);
+    if (signal == SIGHUP) reload_pending_ = true;
+    if (signal == SIGUSR1 || signal == SIGUSR2) partition_signal_ = signal;
+    ::eventfd_write(event_fd_.get(), 1);
   }
   real::log(LogLevel::warn, "the node has not stopped in time, so the process exits now");
   real::sleep_for(kExitGracePeriod);  // Let the log writer flush the warning.
   std::_Exit(0);
 }
 
-void ServerSignals::dispatch_pending(real::Server& server, bool may_cut) {
+void ServerSignals::dispatch_pending(real::Server& server, bool allows_partition) {
   eventfd_t count = 0;
-  ::eventfd_read(ready_.get(), &count);
-  if (reloads_.exchange(false)) std::ignore = server.reload();  // reload() logs its result.
-  for (u32 left = stops_.exchange(0); left > 0; --left) {
+  ::eventfd_read(event_fd_.get(), &count);
+  if (reload_pending_.exchange(false)) std::ignore = server.reload();  // reload() logs its result.
+  for (u32 left = pending_stops_.exchange(0); left > 0; --left) {
     notify_systemd("STOPPING=1");
     server.stop();
   }
-  const int signal = cut_.exchange(0);
+  const int signal = partition_signal_.exchange(0);
   if (signal == 0) return;
   const bool cut = signal == SIGUSR1;
-  if (!may_cut) {
+  if (!allows_partition) {
     return real::log(LogLevel::info, "{} is ignored: cut_signals is off",
                      cut ? "SIGUSR1" : "SIGUSR2");
   }

@@ -25,24 +25,24 @@ class ServerSignals {
   /// Starts the signal thread, and blocks the signals in this thread and all that it creates later.
   real::Result<void> start();
   /// Sets the shutdown timeout. Until this is called, SIGTERM and SIGINT exit immediately.
-  void set_shutdown_timeout(Duration span) { stop_ns_ = span.value; }
+  void set_shutdown_timeout(Duration timeout) { shutdown_timeout_ns_ = timeout.value; }
 
   /// An eventfd that is readable while signals are pending.
-  [[nodiscard]] int descriptor() const { return ready_.get(); }
-  /// Handles the pending signals. `may_cut` (the cut_signals setting) lets SIGUSR1 partition the
-  /// node from its peers, and SIGUSR2 heal the partition.
-  void dispatch_pending(real::Server& server, bool may_cut);
+  [[nodiscard]] int descriptor() const { return event_fd_.get(); }
+  /// Handles the pending signals. `allows_partition` (the cut_signals setting) lets SIGUSR1
+  /// partition the node from its peers, and SIGUSR2 heal the partition.
+  void dispatch_pending(real::Server& server, bool allows_partition);
 
  private:
-  void watch();
+  void signal_loop();
 
-  real::Fd ready_;
-  std::atomic<i64> stop_ns_ = 0;
+  real::Fd event_fd_;
+  std::atomic<i64> shutdown_timeout_ns_ = 0;
   std::atomic<bool> is_shutting_down_ = false;
   // Pending signals.
-  std::atomic<u32> stops_ = 0;
-  std::atomic<bool> reloads_ = false;
-  std::atomic<int> cut_ = 0;  // SIGUSR1 or SIGUSR2, whichever came last
+  std::atomic<u32> pending_stops_ = 0;
+  std::atomic<bool> reload_pending_ = false;
+  std::atomic<int> partition_signal_ = 0;  // SIGUSR1 or SIGUSR2, whichever came last
   std::thread thread_;
 };
 

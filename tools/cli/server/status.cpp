@@ -19,41 +19,42 @@ struct StatusOptions {
   bool watch = false;
 };
 
-Exit show_cluster(AdminClient& contact, const StatusOptions& options, Output& out) {
-  auto view = contact.fetch_view();
+Exit show_cluster(AdminClient& client, const StatusOptions& options, Output& out) {
+  auto view = client.fetch_view();
   // A member that has just started or joined may need a second to reach all others.
   constexpr int kLinkRetries = 6;
-  for (int retries = 0; retries < kLinkRetries && view && lacks_link(*view) && !options.watch;
+  for (int retries = 0;
+       retries < kLinkRetries && view && has_disconnected_members(*view) && !options.watch;
        ++retries) {
     real::sleep_for(milliseconds(250));
-    view = contact.fetch_view();
+    view = client.fetch_view();
   }
   if (!view) return report_failure(view.error());
   if (options.watch && !options.json) out.write(stdout_is_terminal() ? "\x1b[H\x1b[2J" : "\n");
   out.line(options.json ? status_as_json(*view) : status_as_text(*view));
   out.flush();
-  return problems_of(*view).empty() ? Exit::pass : Exit::liveness;
+  return cluster_problems(*view).empty() ? Exit::pass : Exit::liveness;
 }
 
-Exit watch_cluster(AdminClient& contact, const StatusOptions& options, Output& out) {
+Exit watch_cluster(AdminClient& client, const StatusOptions& options, Output& out) {
   constexpr int kSleepsPerRefresh = 10;
   const StopSignals signals;
   for (;;) {
-    const Exit last = show_cluster(contact, options, out);
-    if (last == Exit::environment) contact.try_next_node();
+    const Exit last = show_cluster(client, options, out);
+    if (last == Exit::environment) client.try_next_node();
     for (int pause = 0; pause < kSleepsPerRefresh; ++pause) {
-      if (StopSignals::asked() || out.pipe_closed() || out.failed()) return last;
+      if (StopSignals::was_requested() || out.pipe_closed() || out.failed()) return last;
       real::sleep_for(seconds(1) / kSleepsPerRefresh);
     }
   }
 }
 
 Exit run(const StatusOptions& options) {
-  auto contact = contact_for(options.node);
-  if (!contact) return contact.error();
+  auto client = make_admin_client(options.node);
+  if (!client) return client.error();
   Output out;
-  if (options.watch) return out.finish(watch_cluster(*contact, options, out));
-  return out.finish(show_cluster(*contact, options, out));
+  if (options.watch) return out.finish(watch_cluster(*client, options, out));
+  return out.finish(show_cluster(*client, options, out));
 }
 
 }  // namespace

@@ -20,8 +20,8 @@ namespace {
 using sim::page::Weight;
 
 constexpr Duration kFrameSampleInterval = milliseconds(700);
-constexpr Duration kStateBudgetTime = milliseconds(100);
-constexpr u32 kStateBudget = 100;
+constexpr Duration kStateBudgetInterval = milliseconds(100);
+constexpr u32 kStateSamplesPerInterval = 100;
 /// State-only samples may fill this much of the socket buffer. The rest is reserved for events.
 constexpr int kStateQueueBytes = 100'000;
 
@@ -32,11 +32,11 @@ void add_clause(std::string& text, std::string_view more) {
 
 template <class Module, class... Wanted>
 bool is_one_of(const node::Event& event) {
-  const auto* of_module = std::get_if<Module>(&event);
-  return of_module != nullptr && (std::holds_alternative<Wanted>(*of_module) || ...);
+  const auto* module_event = std::get_if<Module>(&event);
+  return module_event != nullptr && (std::holds_alternative<Wanted>(*module_event) || ...);
 }
 
-bool is_headline(const node::Event& event) {
+bool is_banner_event(const node::Event& event) {
   return is_one_of<bitcask::Event, bitcask::CorruptionFound>(event) ||
          is_one_of<node::NodeEvent, node::RepairDataReceived, node::SnapshotWanted, node::Repaired,
                    node::SnapshotReceived>(event);
@@ -62,7 +62,7 @@ StepDescription describe_step_events(const node::Node& node, const node::Effects
     } else if (node.raft() != nullptr || !is_one_of<node::NodeEvent, node::Started>(event)) {
       const std::string phrase = sim::story::phrase(event, actor, effects.events);
       add_clause(description.text, phrase);
-      if (is_headline(event)) add_clause(description.headline, phrase);
+      if (is_banner_event(event)) add_clause(description.headline, phrase);
     }
   }
   return description;
@@ -122,9 +122,9 @@ bool StepSampler::should_sample_frame(const sim::page::Event& event, bool had_ef
 }
 
 bool StepSampler::should_sample_state() {
-  if (now_ >= budget_ends_) {
-    budget_ends_ = now_ + kStateBudgetTime;
-    budget_ = kStateBudget;
+  if (now_ >= budget_resets_at_) {
+    budget_resets_at_ = now_ + kStateBudgetInterval;
+    budget_ = kStateSamplesPerInterval;
   }
   if (budget_ == 0) return false;
   budget_ -= 1;
@@ -150,13 +150,15 @@ void StepSampler::after(const node::Node& node, const node::Effects& effects) {
   const bool has_election_timer = raft != nullptr && raft->role() != raft::Role::leader;
   const Instant election = has_election_timer ? raft->deadline() : kNever;
   const bool refuses = node.phase() == node::Phase::refusing;
-  const sim::page::NodeFacts row =
-      sim::page::facts_of(raft, sim::status_of(node),
-                          refuses ? sim::story::DisplayRole::refusing : sim::standing_of(node));
-  const bool role_changed = last_.node == 0 || row.standing != last_.row.standing;
+  const sim::page::NodeDisplayState row = sim::page::facts_of(
+      raft, sim::status_of(node),
+      refuses ? sim::story::DisplayRole::refusing : sim::display_role_of_node(node));
+  const bool role_changed = last_sample_.node == 0 || row.standing != last_sample_.row.standing;
   const Instant lease = sim::page::lease_end(raft, now_);
-  const bool differs = row != last_.row || lease != last_.lease || election != last_.election;
-  if (event.weight == Weight::routine && !role_changed && !(differs && should_sample_state())) {
+  const bool state_changed =
+      row != last_sample_.row || lease != last_sample_.lease || election != last_sample_.election;
+  if (event.weight == Weight::routine && !role_changed &&
+      !(state_changed && should_sample_state())) {
     return;
   }
 
@@ -164,23 +166,23 @@ void StepSampler::after(const node::Node& node, const node::Effects& effects) {
   if (description.appends && raft != nullptr) {
     add_clause(event.text, describe_last_entry(node, raft->log()));
   }
-  last_ = {.at = now_,
-           .election = election,
-           .lease = lease,
-           .row = row,
-           .node = static_cast<u8>(node.options().self.value),
-           .peer = event.peer,
-           .message = event.message,
-           .answer = event.answer,
-           .entries = event.entries,
-           .weight = event.weight};
-  event.text.copy(last_.text.data(), last_.text.size() - 1);
-  description.headline.copy(last_.headline.data(), last_.headline.size() - 1);
+  last_sample_ = {.at = now_,
+                  .election = election,
+                  .lease = lease,
+                  .row = row,
+                  .node = static_cast<u8>(node.options().self.value),
+                  .peer = event.peer,
+                  .message = event.message,
+                  .answer = event.answer,
+                  .entries = event.entries,
+                  .weight = event.weight};
+  event.text.copy(last_sample_.text.data(), last_sample_.text.size() - 1);
+  description.headline.copy(last_sample_.headline.data(), last_sample_.headline.size() - 1);
   if (raft != nullptr) {
-    add_terms(raft->log(), last_);
-    add_files(node, last_);
+    add_terms(raft->log(), last_sample_);
+    add_files(node, last_sample_);
   }
-  ::send(socket_, &last_, sizeof last_, MSG_DONTWAIT | MSG_NOSIGNAL);
+  ::send(socket_, &last_sample_, sizeof last_sample_, MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
 }  // namespace snowflk::host::cli

@@ -36,7 +36,7 @@ struct Sample {
   Instant at;
   Instant election = kNever;  // election deadline
   Instant lease = kLongAgo;   // when the leader lease expires
-  sim::page::NodeFacts row;
+  sim::page::NodeDisplayState row;
   u8 node = 0;
   // Copied from sim::page::Event.
   u8 peer = 0;
@@ -76,9 +76,9 @@ class StepSampler final : public real::StepObserver {
   /// The earliest time of the next sample, keyed by peer, message type, response type, whether it
   /// carries entries, and whether the response had an effect.
   std::map<std::tuple<u8, u8, sim::page::Answer, bool, bool>, Instant> next_frame_at_;
-  Instant budget_ends_ = kLongAgo;
+  Instant budget_resets_at_ = kLongAgo;
   u32 budget_ = 0;  // state-only samples left in the current interval
-  Sample last_;
+  Sample last_sample_;
 };
 
 }  // namespace snowflk::host::cli

@@ -28,11 +28,11 @@ using sim::search::Explanation;
 using sim::search::Failure;
 using sim::search::SeedExplanation;
 
-constexpr std::string_view kStopped = "stopped: by a signal";
+constexpr std::string_view kInterruptedMessage = "stopped: by a signal";
 
 /// Returns the table of fault classes, and adds them to `line`.
-std::string describe_classes(const Failure& failure, const SeedExplanation& explanation,
-                             bool is_complete, Summary& line) {
+std::string describe_fault_classes(const Failure& failure, const SeedExplanation& explanation,
+                                   bool is_complete, Summary& line) {
   std::string text = fmt::format("{:<20} {}\n", "class of faults", "without it");
   trace::JsonWriter& json = line.json().key("classes").begin_array();
   u64 needed = 0;
@@ -73,12 +73,12 @@ std::string describe_steps(const LoadedScenario& loaded, const Failure& failure,
     const std::string step = step_text(loaded, at);
     const std::string_view outcome = outcome_without(without, failure);
     const bool is_fault = sim::search::is_fault(script[at]);
-    const bool decides = at == explanation.decided_at;
+    const bool is_decisive = at == explanation.decided_at;
     text += fmt::format("{:>4}  {:<16} {}{}{}\n", at + 1, outcome, truncate_step_text(step),
                         is_fault ? "   a fault" : "",
-                        decides ? "   decides: fails even if all faults stop here" : "");
+                        is_decisive ? "   decides: fails even if all faults stop here" : "");
     json.begin_object().key("step").raw(step).member("without", outcome);
-    json.member("fault", is_fault).member("decides", decides).end_object();
+    json.member("fault", is_fault).member("decides", is_decisive).end_object();
     if (is_script_error(without)) {
       supporting += 1;
     } else if (!without.is_same_failure(failure)) {
@@ -95,7 +95,7 @@ std::string describe_steps(const LoadedScenario& loaded, const Failure& failure,
 }
 
 /// Explains a schedule step by step, and a run with random faults class by class.
-Exit explain_failure(LoadedRun failed, const Failure& failure, InteractiveSearchContext& effort,
+Exit explain_failure(LoadedRun failed, const Failure& failure, InteractiveSearchContext& context,
                      const FailureArguments& arguments) {
   sim::scenario::Scenario& scenario = failed.loaded.scenario;
   const sim::WorldOptions options = sim::scenario::run_options(scenario, failed.seed);
@@ -105,41 +105,42 @@ Exit explain_failure(LoadedRun failed, const Failure& failure, InteractiveSearch
   Explanation steps;
   if (scenario.script.empty()) {
     const SeedExplanation classes =
-        sim::search::explain_seed_failure(scenario, options, failure, effort);
-    text += describe_classes(failure, classes, !effort.stopped(), line);
+        sim::search::explain_seed_failure(scenario, options, failure, context);
+    text += describe_fault_classes(failure, classes, !context.stopped(), line);
     scenario.story += fmt::format("\nThese faults alone reproduce the failure: {}.",
                                   fmt::join(classes.enough, ", "));
   } else {
-    steps = sim::search::explain({.scenario = scenario, .options = options}, failure, effort);
+    steps = sim::search::explain({.scenario = scenario, .options = options}, failure, context);
     text += describe_steps(failed.loaded, failure, steps, line);
   }
-  effort.clear();
-  if (!arguments.page.empty() && !effort.stopped() &&
+  context.clear();
+  if (!arguments.page.empty() && !context.stopped() &&
       !write_explained_report(arguments.page, failed, failure, steps, nullptr)) {
     return Exit::environment;
   }
-  text += effort.stopped() ? std::string{kStopped} : line.text("runs", effort.runs).line(false);
+  text += context.stopped() ? std::string{kInterruptedMessage}
+                            : line.text("runs", context.runs).line(false);
   return print_result((arguments.json ? line.line(true) : text) + '\n',
-                      effort.stopped() ? Exit::unfinished : Exit::pass);
+                      context.stopped() ? Exit::unfinished : Exit::pass);
 }
 
 Exit run(const Target& target, const FailureArguments& arguments) {
   const auto failed = arguments.load(target);
   if (!failed) return failed.error();
   const auto& scenario = failed->loaded.scenario;
-  InteractiveSearchContext effort{target, arguments.jobs};
+  InteractiveSearchContext context{target, arguments.jobs};
   const Failure failure = sim::search::require_same_message(
-      sim::search::first_failure(scenario, failed->seed, effort), scenario);
-  effort.clear();
-  if (effort.stopped()) {
-    print_error(kStopped);
+      sim::search::first_failure(scenario, failed->seed, context), scenario);
+  context.clear();
+  if (context.stopped()) {
+    print_error(kInterruptedMessage);
     return Exit::unfinished;
   }
   if (failure.none()) return fail_with(failed->origin() + " passes");
   if (is_script_error(failure)) {
     return fail_with("this is an error in the scenario: " + failure.sentence);
   }
-  return explain_failure(*failed, failure, effort, arguments);
+  return explain_failure(*failed, failure, context, arguments);
 }
 
 }  // namespace

@@ -46,27 +46,27 @@ std::string shrink_summary(const ShrunkFile& file, const Failure& failure, bool 
 /// Advice for a failure of the scenario's own expectation, as opposed to a built-in check.
 std::string advice_on_expectation(const sim::scenario::Scenario& shrunk,
                                   const LoadedScenario& original, const Failure& failure) {
-  const bool acts = std::ranges::any_of(shrunk.script, [](const sim::scenario::Step& step) {
+  const bool has_actions = std::ranges::any_of(shrunk.script, [](const sim::scenario::Step& step) {
     return step.claims().empty() || step.after.value != 0;
   });
-  const std::string place =
+  const std::string location =
       fmt::format("{} in {}", sim::search::expectation_location(failure), original.name);
-  if (acts || original.scenario.script.empty()) {
+  if (has_actions || original.scenario.script.empty()) {
     return "this is an expectation of the scenario, not a built-in check: if it is wrong, "
            "correct " +
-           place;
+           location;
   }
   return fmt::format(
       "the expectation also fails without any step before it, so shrinking cannot show a "
       "cause: correct {}, or read in the story of that run why its steps do "
       "not make it true",
-      place);
+      location);
 }
 
 /// Prints the result. After a signal the file is complete too, and can be shrunk further.
 Exit print_shrunk(const ShrunkFile& file, const LoadedRun& original, const Failure& failure,
                   bool minimal, u64 runs, bool json) {
-  const Exit code = StopSignals::asked() && !minimal ? Exit::unfinished : Exit::pass;
+  const Exit code = StopSignals::was_requested() && !minimal ? Exit::unfinished : Exit::pass;
   const std::string summary = shrink_summary(file, failure, minimal, runs, json);
   if (json) return print_result(summary, code);
   if (!file.last()) {
@@ -85,10 +85,10 @@ Exit print_shrunk(const ShrunkFile& file, const LoadedRun& original, const Failu
   } else if (!scenario.recorded) {
     out.line("no recorded schedule reproduces the failure, so the result is an ordinary scenario");
   }
-  const std::string twice = fmt::format(" --seeds {0}..{0} --twice 100%", scenario.seed);
+  const std::string rerun_flags = fmt::format(" --seeds {0}..{0} --twice 100%", scenario.seed);
   out.line(fmt::format("the smallest scenario with the same failure: {} ({}{})", file.path(),
                        sim_command_line(original.loaded.target, "run " + shell_quote(file.path())),
-                       sim::scenario::needs_two_runs(failure.property) ? twice : ""));
+                       sim::scenario::needs_two_runs(failure.property) ? rerun_flags : ""));
   out.write("shrunk " + summary);
   return out.finish(code);
 }
@@ -96,37 +96,37 @@ Exit print_shrunk(const ShrunkFile& file, const LoadedRun& original, const Failu
 Exit run(const Target& target, const ShrinkArguments& arguments) {
   const auto failed = arguments.load(target, arguments.out);
   if (!failed) return failed.error();
-  InteractiveSearchContext effort{target, arguments.jobs};
+  InteractiveSearchContext context{target, arguments.jobs};
   const Failure failure = sim::search::require_same_message(
-      sim::search::first_failure(failed->loaded.scenario, failed->seed, effort),
+      sim::search::first_failure(failed->loaded.scenario, failed->seed, context),
       failed->loaded.scenario);
   ShrunkFile file{arguments.out.empty() ? shrunk_file_name(*failed) : arguments.out, failure,
                   *failed};
-  effort.clear();
-  if (effort.stopped()) {
+  context.clear();
+  if (context.stopped()) {
     if (!arguments.page.empty()) {
       print_error("no HTML report was written, because the original run had not finished");
     }
-    return print_shrunk(file, *failed, failure, false, effort.runs, arguments.json);
+    return print_shrunk(file, *failed, failure, false, context.runs, arguments.json);
   }
   if (failure.none()) {
-    const bool is_control = failed->loaded.scenario.verdict.has_value();
+    const bool expects_failure = failed->loaded.scenario.verdict.has_value();
     return fail_with(
         fmt::format("{} passes{}", failed->origin(),
-                    is_control ? ": remove its \"verdict\" to shrink that failure" : ""));
+                    expects_failure ? ": remove its \"verdict\" to shrink that failure" : ""));
   }
   if (failure.kind == sim::ViolationKind::mistake) {
     return fail_with(fmt::format("{}: {}", failed->loaded.name, failure.sentence));
   }
-  const auto minimal = shrink_into(file, *failed, failure, arguments.runs, effort);
-  effort.clear();
+  const auto minimal = shrink_to_file(file, *failed, failure, arguments.runs, context);
+  context.clear();
   if (!minimal) return fail_with(minimal.error());
   if (!arguments.page.empty() &&
-      !write_shrunk_report(arguments.page, *failed, file, failure, *minimal, effort)) {
+      !write_shrunk_report(arguments.page, *failed, file, failure, *minimal, context)) {
     return Exit::environment;
   }
-  effort.clear();
-  return print_shrunk(file, *failed, failure, *minimal, effort.runs, arguments.json);
+  context.clear();
+  return print_shrunk(file, *failed, failure, *minimal, context.runs, arguments.json);
 }
 
 }  // namespace

@@ -19,14 +19,14 @@ struct TlcArguments {
   std::string jar;
 };
 
-Exit print_verdict(const TlcLines& lines, const TraceLineError& wrong) {
-  if (wrong.sentence.empty()) {
-    return print_line(fmt::format("verdict=accepted lines={}", lines.last));
+Exit print_verdict(const TlcLines& lines, const TraceLineError& line_error) {
+  if (line_error.description.empty()) {
+    return print_line(fmt::format("verdict=accepted lines={}", lines.last_line_number));
   }
   Output out;
-  out.line(fmt::format("line {}: {}", wrong.line, wrong.sentence));
-  out.line(fmt::format("verdict=refused line={}{}{}", wrong.line,
-                       wrong.variable.empty() ? "" : " variable=", wrong.variable));
+  out.line(fmt::format("line {}: {}", line_error.line, line_error.description));
+  out.line(fmt::format("verdict=refused line={}{}{}", line_error.line,
+                       line_error.variable.empty() ? "" : " variable=", line_error.variable));
   return out.finish(Exit::safety);
 }
 
@@ -35,8 +35,9 @@ Exit run(const TlcArguments& arguments) {
   if (!trace) return fail_with(trace.error());
   const auto lines = tlc_lines(*trace);
   if (!lines) {
-    const TraceLineError& wrong = lines.error();
-    return fail_with(fmt::format("{}:{}: {}", arguments.trace, wrong.line, wrong.sentence));
+    const TraceLineError& line_error = lines.error();
+    return fail_with(
+        fmt::format("{}:{}: {}", arguments.trace, line_error.line, line_error.description));
   }
   const auto raft = read_file(arguments.raft);
   if (!raft) return fail_with(raft.error());
@@ -49,11 +50,11 @@ Exit run(const TlcArguments& arguments) {
     return fail_with(fmt::format("{}: it is not a jar file", arguments.jar));
   }
 
-  const auto printed = run_tlc(*lines, {.raft = *raft, .jar = arguments.jar});
-  if (!printed) return printed.error();
-  const auto report = tlc_report(*printed);
-  if (!report) return report_error(Exit::environment, "TLC failed: " + tlc_error(*printed));
-  return print_verdict(*lines, report->variable.empty() ? lines->after : *report);
+  const auto tlc_output = run_tlc(*lines, {.raft = *raft, .jar = arguments.jar});
+  if (!tlc_output) return tlc_output.error();
+  const auto report = tlc_report(*tlc_output);
+  if (!report) return report_error(Exit::environment, "TLC failed: " + tlc_error(*tlc_output));
+  return print_verdict(*lines, report->variable.empty() ? lines->violation : *report);
 }
 
 }  // namespace

@@ -27,7 +27,7 @@ constexpr u64 kNumberMax = std::numeric_limits<i32>::max();
 enum class TlaFieldType : u8 { number, boolean, numbers };
 struct Member {
   std::string_view name;
-  TlaFieldType form = TlaFieldType::number;
+  TlaFieldType field_type = TlaFieldType::number;
 };
 struct MessageType {
   std::string_view name;
@@ -50,7 +50,7 @@ constexpr std::string_view kActions[] = {
     "Init",          "Restart",  "UpdateTerm",         "Timeout", "BecomeLeader",
     "ClientRequest", "StepDown", "AdvanceCommitIndex", "Send"};
 /// An action that receives a message is named "Handle" plus the message type.
-constexpr std::string_view kHandle = "Handle";
+constexpr std::string_view kHandlerPrefix = "Handle";
 constexpr std::string_view kStates[] = {"Follower", "Candidate", "Leader"};
 
 /// `value` for an error message, shortened if it is long.
@@ -107,12 +107,12 @@ std::string tla_numbers(const json& value, std::string_view name) {
 
 /// Formats a member of `object` as a TLA+ record field, with a leading comma.
 std::string tla_field(const json& object, std::string_view name,
-                      TlaFieldType form = TlaFieldType::number) {
+                      TlaFieldType field_type = TlaFieldType::number) {
   const json& value = required_member(object, name);
-  if (form == TlaFieldType::number) {
+  if (field_type == TlaFieldType::number) {
     return fmt::format(", {} |-> {}", name, checked_number(value, name));
   }
-  if (form == TlaFieldType::numbers) {
+  if (field_type == TlaFieldType::numbers) {
     return fmt::format(", {} |-> <<{}>>", name, tla_numbers(value, name));
   }
   if (value.is_boolean()) return fmt::format(", {} |-> {}", name, value == true ? "TRUE" : "FALSE");
@@ -136,7 +136,7 @@ std::string tla_message(const json& line, u64 from, u64 to, std::string_view exp
   // `mlog` is a history variable that only the proof uses.
   if (type->name == "RequestVoteResponse") text += ", mlog |-> <<>>";
   for (const Member& member : type->members) {
-    if (!member.name.empty()) text += tla_field(message, member.name, member.form);
+    if (!member.name.empty()) text += tla_field(message, member.name, member.field_type);
   }
   return text + "]";
 }
@@ -168,19 +168,20 @@ std::string tla_variables(const json& line, u64 servers) {
 std::string tla_record(const json& line, u64 servers) {
   const u64 self = server_member(line, "server", servers);
   const std::string action = name_member(line, "action");
-  const bool handles = action.starts_with(kHandle);
-  const std::string type = handles ? action.substr(kHandle.size()) : "";
-  const bool is_known = handles ? std::ranges::count(kMessageTypes, type, &MessageType::name) != 0
-                                : std::ranges::count(kActions, action) != 0;
+  const bool is_handler = action.starts_with(kHandlerPrefix);
+  const std::string type = is_handler ? action.substr(kHandlerPrefix.size()) : "";
+  const bool is_known = is_handler
+                            ? std::ranges::count(kMessageTypes, type, &MessageType::name) != 0
+                            : std::ranges::count(kActions, action) != 0;
   if (!is_known) reject_line("the action {} is unknown", json_text(action));
   std::string text = fmt::format("[action |-> \"{}\", server |-> {}", action, self);
   if (action == "Send") {
     return text + tla_message(line, self, server_member(line, "to", servers), "") + "]";
   }
-  if (handles || action == "UpdateTerm") {
+  if (is_handler || action == "UpdateTerm") {
     const u64 from = server_member(line, "from", servers);
     text += fmt::format(", from |-> {}", from);
-    if (handles || line.contains("message")) {
+    if (is_handler || line.contains("message")) {
       text += tla_message(line, from, self, type);
     } else {
       // The specification has no such message. Earlier versions did not write its term.
@@ -228,29 +229,30 @@ bool track_message(const json& line, std::set<std::string>& sent) {
     sent.insert(key(line.value("event", json{}), "server", "to"));
     sent.insert(key(json{}, "server", "to"));
   }
-  const bool receives = action.starts_with(kHandle) || action == "UpdateTerm";
+  const bool receives = action.starts_with(kHandlerPrefix) || action == "UpdateTerm";
   if (!receives || !line.contains("message")) return true;
   return sent.contains(key(line.value("sent", json{}), "from", "server"));
 }
 
-/// Advances `out.last` with each accepted line. Returns the first violation, if any.
+/// Advances `out.last_line_number` with each accepted line. Returns the first violation, if any.
 TraceLineError translate_trace(std::string_view trace, TlcLines& out) {
   const json servers = servers_in_header(take_trace_line(trace));
   out.module = "---- MODULE snowflk_lines ----\nServers == {" + tla_numbers(servers, "Server") +
                "}\nLines == <<";
   std::set<std::string> sent;
-  for (out.last = 1; !trace.empty(); ++out.last) {
+  for (out.last_line_number = 1; !trace.empty(); ++out.last_line_number) {
     const json line = take_trace_line(trace);
     if (const auto found = line.find("violation"); found != line.end()) {
-      return {out.last + 1, "", found->is_string() ? found->get<std::string>() : "a violation"};
+      return {out.last_line_number + 1, "",
+              found->is_string() ? found->get<std::string>() : "a violation"};
     }
     const std::string record = tla_record(line, servers.size());
     if (!track_message(line, sent)) {
-      return {out.last + 1, "messages",
+      return {out.last_line_number + 1, "messages",
               fmt::format("server {} receives a message that server {} has not sent to it",
                           line["server"].get<u64>(), line["from"].get<u64>())};
     }
-    out.module += (out.last == 1 ? "\n" : ",\n") + record;
+    out.module += (out.last_line_number == 1 ? "\n" : ",\n") + record;
   }
   return {};
 }
@@ -260,9 +262,9 @@ TraceLineError translate_trace(std::string_view trace, TlcLines& out) {
 std::expected<TlcLines, TraceLineError> tlc_lines(std::string_view trace) {
   TlcLines lines;
   try {
-    lines.after = translate_trace(trace, lines);
+    lines.violation = translate_trace(trace, lines);
   } catch (const std::invalid_argument& error) {
-    return std::unexpected{TraceLineError{lines.last + 1, "", error.what()}};
+    return std::unexpected{TraceLineError{lines.last_line_number + 1, "", error.what()}};
   }
   lines.module += "\n>>\n====\n";
   return lines;

@@ -17,13 +17,14 @@ namespace snowflk::host::cli {
 struct TraceLineError {
   u64 line = 0;
   std::string variable;  // the offending TLA+ variable, if there is one
-  std::string sentence;
+  std::string description;
 };
 
 struct TlcLines {
   std::string module;
-  u64 last = 0;          // the last line that the module has
-  TraceLineError after;  // the violation in line `last` + 1; empty if the trace ends at `last`
+  u64 last_line_number = 0;  // the last line that the module has
+  TraceLineError violation;  // the violation in line `last_line_number` + 1; empty if the trace
+                             // ends at `last_line_number`
 };
 
 /// Returns an error if `trace` is malformed.

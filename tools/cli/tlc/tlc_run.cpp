@@ -20,8 +20,8 @@
 namespace snowflk::host::cli {
 namespace {
 
-std::unexpected<Exit> cannot_check(const std::string& sentence) {
-  return std::unexpected(report_error(Exit::environment, sentence));
+std::unexpected<Exit> tlc_environment_error(const std::string& description) {
+  return std::unexpected(report_error(Exit::environment, description));
 }
 
 /// The first executable file `name` in the directories of PATH; empty: there is none.
@@ -39,13 +39,13 @@ std::string find_program(std::string_view name) {
 }
 
 /// Writes the modules, and symlinks the jar so that no user-supplied path appears in the classpath.
-OrExit<void> prepare(const ScratchDirectory& scratch, const TlcLines& lines,
-                     const TlcFiles& files) {
+OrExit<void> write_tlc_inputs(const ScratchDirectory& scratch, const TlcLines& lines,
+                              const TlcFiles& files) {
   std::error_code error;
   const auto jar = std::filesystem::absolute(files.jar, error);
   if (!error) std::filesystem::create_symlink(jar, scratch.file("tla2tools.jar"), error);
   if (!error) std::filesystem::create_directory(scratch.file(".tlaplus"), error);
-  if (error) return cannot_check(fmt::format("{}: {}", scratch.file(""), error.message()));
+  if (error) return tlc_environment_error(fmt::format("{}: {}", scratch.file(""), error.message()));
   const std::pair<std::string_view, std::string_view> texts[] = {
       {"raft.tla", files.raft},
       {"snowflk_trace.tla", tlc_module()},
@@ -65,11 +65,11 @@ OrExit<void> prepare(const ScratchDirectory& scratch, const TlcLines& lines,
 
 OrExit<std::string> run_tlc(const TlcLines& lines, const TlcFiles& files) {
   const std::string java = find_program("java");
-  if (java.empty()) return cannot_check("java: not found in PATH; TLC needs it");
+  if (java.empty()) return tlc_environment_error("java: not found in PATH; TLC needs it");
   const StopSignals signals;
   ScratchDirectory scratch;
   if (!scratch.make()) return std::unexpected(Exit::environment);
-  if (const auto prepared = prepare(scratch, lines, files); !prepared) {
+  if (const auto prepared = write_tlc_inputs(scratch, lines, files); !prepared) {
     return std::unexpected(prepared.error());
   }
   // A trace is a single behaviour, so one worker suffices. -deadlock stops TLC from reporting its
@@ -91,40 +91,40 @@ OrExit<std::string> run_tlc(const TlcLines& lines, const TlcFiles& files) {
                                        scratch.file("snowflk_trace.tla")};
   const std::string log = scratch.file("log");
   auto process = real::Process::start(words, log);
-  if (!process) return cannot_check(process.error().text);
+  if (!process) return tlc_environment_error(process.error().text);
   constexpr int kPollMs = 100;
   while (!process->wait(kPollMs)) {
-    if (!StopSignals::asked()) continue;
+    if (!StopSignals::was_requested()) continue;
     print_error("stopped before TLC had read the whole trace");
     return std::unexpected(Exit::unfinished);
   }
-  auto printed = read_file(log);
-  if (!printed) return cannot_check(printed.error().message);
-  return *std::move(printed);
+  auto tlc_output = read_file(log);
+  if (!tlc_output) return tlc_environment_error(tlc_output.error().message);
+  return *std::move(tlc_output);
 }
 
-std::optional<TraceLineError> tlc_report(std::string_view printed) {
-  constexpr std::string_view kMark = "\"snowflk: ";
-  const std::size_t start = printed.find(kMark);
+std::optional<TraceLineError> tlc_report(std::string_view tlc_output) {
+  constexpr std::string_view kReportPrefix = "\"snowflk: ";
+  const std::size_t start = tlc_output.find(kReportPrefix);
   if (start == std::string_view::npos) return std::nullopt;
-  std::string_view text = printed.substr(start + kMark.size());
+  std::string_view text = tlc_output.substr(start + kReportPrefix.size());
   text = text.substr(0, text.find("\"\n"));
   TraceLineError report;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), report.line);
   if (error != std::errc{} || end == text.data() + text.size()) return std::nullopt;
   text.remove_prefix(static_cast<std::size_t>(end - text.data()) + 1);
   report.variable = real::take_field(text, ' ');
-  report.sentence = text;
+  report.description = text;
   return report;
 }
 
-std::string tlc_error(std::string_view printed) {
-  constexpr std::string_view kMarks[] = {"Error: ", "rror", "xception"};
-  for (const std::string_view mark : kMarks) {
-    const std::size_t at = printed.find(mark);
+std::string tlc_error(std::string_view tlc_output) {
+  constexpr std::string_view kErrorMarkers[] = {"Error: ", "rror", "xception"};
+  for (const std::string_view mark : kErrorMarkers) {
+    const std::size_t at = tlc_output.find(mark);
     if (at == std::string_view::npos) continue;
-    const std::size_t start = printed.rfind('\n', at) + 1;  // npos + 1 is 0.
-    return std::string{printed.substr(start, printed.find('\n', at) - start)};
+    const std::size_t start = tlc_output.rfind('\n', at) + 1;  // npos + 1 is 0.
+    return std::string{tlc_output.substr(start, tlc_output.find('\n', at) - start)};
   }
   return "it gave no reason";
 }

@@ -21,8 +21,8 @@ OrExit<std::string> run_tlc(const TlcLines& lines, const TlcFiles& files);
 
 /// Extracts the rejected line from TLC's output. An empty message means that all lines were
 /// accepted; nullopt means that TLC failed.
-std::optional<TraceLineError> tlc_report(std::string_view printed);
+std::optional<TraceLineError> tlc_report(std::string_view tlc_output);
 /// The first error in what TLC printed.
-std::string tlc_error(std::string_view printed);
+std::string tlc_error(std::string_view tlc_output);
 
 }  // namespace snowflk::host::cli

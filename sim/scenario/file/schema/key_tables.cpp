@@ -13,7 +13,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-std::string type_of(const ValueShape& shape) {
+std::string value_type_name(const ValueShape& shape) {
   switch (shape.kind) {
     case Kind::text: return "string";
     case Kind::file: return "name of a file";
@@ -23,32 +23,33 @@ std::string type_of(const ValueShape& shape) {
       if (shape.high >= kIndexMax) return "integer";
       return fmt::format("integer, {} to {}", shape.low, shape.high);
     case Kind::duration: return "duration";
-    case Kind::share: return "fraction";
+    case Kind::fraction: return "fraction";
     case Kind::word: return fmt::format("`{}`", fmt::join(shape.words, "`, `"));
     case Kind::scalar: return "string, integer or null";
     case Kind::any: return "any value";
     case Kind::node: return "node";
     case Kind::voter: return "node or 0";
     case Kind::member: return "node or `all`";
-    case Kind::place: return "node, link or `all`";
+    case Kind::node_or_link: return "node, link or `all`";
     case Kind::link: return "link";
     case Kind::form: return fmt::format("object: {}", shape.form->name);
-    case Kind::list: return fmt::format("list of: {}", type_of(*shape.element));
-    case Kind::some: return fmt::format("{}, or a list", type_of(*shape.element));
-    case Kind::by_node: return fmt::format("node to {}", type_of(*shape.element));
-    case Kind::of_all: return fmt::format("{0}, or node to {0}", type_of(*shape.element));
-    case Kind::by_name: return fmt::format("key to {}", type_of(*shape.element));
-    case Kind::by_field: return fmt::format("field to {}", type_of(*shape.element));
-    case Kind::by_reply: return fmt::format("proposal to {}", type_of(*shape.element));
+    case Kind::list: return fmt::format("list of: {}", value_type_name(*shape.element));
+    case Kind::one_or_list: return fmt::format("{}, or a list", value_type_name(*shape.element));
+    case Kind::by_node: return fmt::format("node to {}", value_type_name(*shape.element));
+    case Kind::all_or_by_node:
+      return fmt::format("{0}, or node to {0}", value_type_name(*shape.element));
+    case Kind::by_name: return fmt::format("key to {}", value_type_name(*shape.element));
+    case Kind::by_field: return fmt::format("field to {}", value_type_name(*shape.element));
+    case Kind::by_proposal: return fmt::format("proposal to {}", value_type_name(*shape.element));
     case Kind::condition:
       return fmt::format("`{}`, or {}", fmt::join(shape.words, "`, `"), shape.form->name);
   }
   return "?";
 }
 
-std::string meaning_of(const Key& key) {
-  std::string meaning{key.means};
-  if (!key.otherwise.empty()) meaning += fmt::format("; {} by default", key.otherwise);
+std::string key_description(const Key& key) {
+  std::string meaning{key.help_text};
+  if (!key.default_value.empty()) meaning += fmt::format("; {} by default", key.default_value);
   if (key.required) meaning += "; required";
   return meaning;
 }
@@ -58,29 +59,31 @@ std::string describe_verb_arguments(std::string_view verb) {
   std::string text;
   for (const VerbRow& row : verb_rows()) {
     if (row.key.name != verb) continue;
-    for (const auto& [how, keys] : {std::pair{"needs", row.needs}, {"may have", row.may_have}}) {
+    for (const auto& [label, keys] :
+         {std::pair{"needs", row.needs}, {"may have", row.optional_keys}}) {
       if (keys.begin() == keys.end()) continue;
-      text += fmt::format(". It {} `{}`", how, fmt::join(keys, "`, `"));
+      text += fmt::format(". It {} `{}`", label, fmt::join(keys, "`, `"));
     }
   }
   return text;
 }
 
-std::string table_of(const ObjectSchema& form) {
+std::string markdown_table(const ObjectSchema& form) {
   std::string table = fmt::format("## {}\n\n| key | value | meaning |\n| --- | --- | --- |\n",
                                   definition_name(form.name));
   for (const Key& key : form.keys) {
-    table += fmt::format("| `{}` | {} | {}{} |\n", key.name, type_of(key.shape), meaning_of(key),
-                         &form == &step_form() ? describe_verb_arguments(key.name) : "");
+    table += fmt::format("| `{}` | {} | {}{} |\n", key.name, value_type_name(key.shape),
+                         key_description(key),
+                         &form == &step_schema() ? describe_verb_arguments(key.name) : "");
   }
   return table + "\n";
 }
 
-void add_forms(const ValueShape& shape, std::vector<const ObjectSchema*>& forms) {
-  if (shape.element != nullptr) add_forms(*shape.element, forms);
-  if (shape.form == nullptr || std::ranges::count(forms, shape.form) != 0) return;
-  forms.push_back(shape.form);
-  for (const Key& key : shape.form->keys) add_forms(key.shape, forms);
+void collect_object_schemas(const ValueShape& shape, std::vector<const ObjectSchema*>& schemas) {
+  if (shape.element != nullptr) collect_object_schemas(*shape.element, schemas);
+  if (shape.form == nullptr || std::ranges::count(schemas, shape.form) != 0) return;
+  schemas.push_back(shape.form);
+  for (const Key& key : shape.form->keys) collect_object_schemas(key.shape, schemas);
 }
 
 }  // namespace
@@ -95,10 +98,10 @@ std::string definition_name(std::string_view form) {
 }
 
 std::string reference_tables() {
-  std::vector<const ObjectSchema*> forms;
-  add_forms(form_shape(scenario_form()), forms);
+  std::vector<const ObjectSchema*> schemas;
+  collect_object_schemas(object_shape(scenario_schema()), schemas);
   std::string tables;
-  for (const ObjectSchema* form : forms) tables += table_of(*form);
+  for (const ObjectSchema* form : schemas) tables += markdown_table(*form);
   tables.pop_back();
   return tables;
 }

@@ -45,7 +45,7 @@ Json object_of(const ObjectSchema& form, Definitions& definitions) {
   Json required = Json::array();
   for (const Key& key : form.keys) {
     Json property = schema_of(key.shape, definitions);
-    property["description"] = key.means;
+    property["description"] = key.help_text;
     properties[std::string{key.name}] = std::move(property);
     if (key.required) required.push_back(key.name);
   }
@@ -57,19 +57,21 @@ Json object_of(const ObjectSchema& form, Definitions& definitions) {
 Json needs(std::string_view key) { return Json{{"required", Json::array({key})}}; }
 
 /// A step has at least one key and at most one verb, and only the arguments that its verb takes.
-void restrict_step(Json& step) {
+void add_step_constraints(Json& step) {
   Json verbs = Json::array();
   for (const VerbRow& row : verb_rows()) verbs.push_back(needs(row.key.name));
-  Json one = verbs;
-  one.push_back(Json{{"not", Json{{"anyOf", verbs}}}});
+  Json alternatives = verbs;
+  alternatives.push_back(Json{{"not", Json{{"anyOf", verbs}}}});
   step["minProperties"] = 1;
-  step["oneOf"] = std::move(one);
+  step["oneOf"] = std::move(alternatives);
   for (const StepKey& key : argument_keys()) {
-    Json may = Json::array();
+    Json allowed_verbs = Json::array();
     for (const VerbRow& row : verb_rows()) {
-      if (row.needs.has(key.name) || row.may_have.has(key.name)) may.push_back(needs(row.key.name));
+      if (row.needs.has(key.name) || row.optional_keys.has(key.name)) {
+        allowed_verbs.push_back(needs(row.key.name));
+      }
     }
-    step["dependentSchemas"][std::string{key.name}] = Json{{"anyOf", std::move(may)}};
+    step["dependentSchemas"][std::string{key.name}] = Json{{"anyOf", std::move(allowed_verbs)}};
   }
 }
 
@@ -78,13 +80,13 @@ Json reference_to(const ObjectSchema& form, Definitions& definitions) {
   if (!definitions.contains(name)) {
     definitions[name] = nullptr;  // Insert it before the definitions that it refers to.
     Json object = object_of(form, definitions);
-    if (&form == &step_form()) restrict_step(object);
+    if (&form == &step_schema()) add_step_constraints(object);
     definitions[name] = std::move(object);
   }
   return Json{{"$ref", "#/$defs/" + name}};
 }
 
-Json words_of(const ValueShape& shape) { return Json{{"enum", shape.words}}; }
+Json enum_schema(const ValueShape& shape) { return Json{{"enum", shape.words}}; }
 
 Json schema_of(const ValueShape& shape, Definitions& definitions) {
   switch (shape.kind) {
@@ -95,10 +97,10 @@ Json schema_of(const ValueShape& shape, Definitions& definitions) {
     case Kind::integer:
       return Json{{"type", "integer"}, {"minimum", shape.low}, {"maximum", shape.high}};
     case Kind::duration: return pattern("^[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)$");
-    case Kind::share:
+    case Kind::fraction:
       return pattern(
           "^([0-9]+/[0-9]+|0(\\.[0-9]+)?|1(\\.0+)?|(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)%)$");
-    case Kind::word: return words_of(shape);
+    case Kind::word: return enum_schema(shape);
     case Kind::scalar:
       return Json{{"type", {"string", "integer", "null", "object"}},
                   {"anyOf", Json::array({Json{{"required", Json::array({"hex"})}},
@@ -107,19 +109,19 @@ Json schema_of(const ValueShape& shape, Definitions& definitions) {
     case Kind::voter: return node_number_or_name(0);
     case Kind::node:
     case Kind::member:
-    case Kind::place: return node_number_or_name(1);
+    case Kind::node_or_link: return node_number_or_name(1);
     case Kind::link: return pattern("^[^ ].*->.*[^ ]$");
     case Kind::form: return reference_to(*shape.form, definitions);
     case Kind::list: return list_of(shape, definitions);
-    case Kind::some:
+    case Kind::one_or_list:
       return one_of(schema_of(*shape.element, definitions), list_of(shape, definitions));
-    case Kind::of_all:
+    case Kind::all_or_by_node:
       return one_of(schema_of(*shape.element, definitions), map_of(shape, definitions));
     case Kind::by_node:
     case Kind::by_name:
     case Kind::by_field:
-    case Kind::by_reply: return map_of(shape, definitions);
-    case Kind::condition: return one_of(words_of(shape), reference_to(*shape.form, definitions));
+    case Kind::by_proposal: return map_of(shape, definitions);
+    case Kind::condition: return one_of(enum_schema(shape), reference_to(*shape.form, definitions));
   }
   SNOWFLK_ASSERT(false);
   return {};
@@ -131,7 +133,7 @@ std::string schema() {
   Definitions definitions;
   Json root{{"$schema", "https://json-schema.org/draft/2020-12/schema"},
             {"title", "A snowflk scenario"}};
-  root.update(object_of(scenario_form(), definitions));
+  root.update(object_of(scenario_schema(), definitions));
   root["$defs"] = std::move(definitions);
   return root.dump(2) + "\n";
 }

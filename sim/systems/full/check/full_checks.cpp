@@ -47,26 +47,28 @@ class FullChecks final : public CoreRaftChecks {
       : CoreRaftChecks(options),
         bounded_steps_(options.node),
         clean_stops_(options),
-        power_probes_ppm_(options.node.power_trials_ppm) {}
+        power_cut_probes_ppm_(options.node.power_trials_ppm) {}
   [[nodiscard]] std::unique_ptr<Checks> clone() const override {
     return std::make_unique<FullChecks>(*this);
   }
 
-  void look(const World& world) override;
+  void check_full_state(const World& world) override;
   void probe_nodes(const World& world) override;
-  void stop_probing() override { power_probes_ppm_ = 0; }
+  void stop_probing() override { power_cut_probes_ppm_ = 0; }
   [[nodiscard]] bool exceeds_fault_model(const World& world, const Finding& found) const override;
 
  protected:
   void check_step(const World& world, const StepView& view) override;
-  void check_host(const World& world, const StepRecord& record, const StepView& view) override;
-  void check_replies(const World& world, const SessionlessRun& plain, bool searches) override;
+  void run_costly_checks(const World& world, const StepRecord& record,
+                         const StepView& view) override;
+  void check_replies(const World& world, const SessionlessRun& sessionless_run,
+                     bool force_search) override;
 
  private:
   void check_events(const StepView& view);
-  void probe_power_cut(const World& world, NodeId id, u64 draw);
-  void compare_states(const World& world, const SessionlessRun& plain);
-  Finding compare_keydirs(const World& world, const SessionlessRun& plain);
+  void probe_power_cut(const World& world, NodeId id, u64 variant);
+  void compare_states(const World& world, const SessionlessRun& sessionless_run);
+  Finding compare_keydirs(const World& world, const SessionlessRun& sessionless_run);
 
   BoundedSteps bounded_steps_;
   OrderlyTransfers orderly_transfers_;
@@ -82,114 +84,122 @@ class FullChecks final : public CoreRaftChecks {
   NoFalseAlarms no_false_alarms_;
   NoFalseRemoval no_false_removal_;
   Leases leases_;
-  ModelAgrees model_agrees_;
+  ReferenceModelChecker reference_model_checker_;
   LogEndRecorded log_end_recorded_;
   ProbeSampler probe_sampler_;
   std::set<NodeId> sole_voters_;  // nodes that have ever been the only voter
-  u32 power_probes_ppm_;
+  u32 power_cut_probes_ppm_;
 };
 
 void FullChecks::check_step(const World& /*world*/, const StepView& view) {
-  keep(bounded_steps_.observe(view));
+  record_finding(bounded_steps_.observe(view));
   check_votes(view);
   if (!view.sends.empty() || !view.events.empty()) {
-    keep(orderly_transfers_.observe(view));
-    keep(removed_stays_out(view));
+    record_finding(orderly_transfers_.observe(view));
+    record_finding(check_only_voters_campaign(view));
   }
   check_leadership(view);
-  keep(leader_has_space_.observe(view));
-  keep(pre_vote_rules_.observe(view));
-  keep(clean_stops_.observe(view));
-  keep(snapshot_rules_.observe(view));
-  keep(retention_limits_.observe(view));
-  keep(retention_limits_.check_drop_permissions(view));
-  keep(timestamp_pace_.observe(view));
+  record_finding(leader_has_space_.observe(view));
+  record_finding(pre_vote_rules_.observe(view));
+  record_finding(clean_stops_.observe(view));
+  record_finding(snapshot_rules_.observe(view));
+  record_finding(retention_limits_.observe(view));
+  record_finding(retention_limits_.check_drop_permissions(view));
+  record_finding(timestamp_pace_.observe(view));
   no_early_expiry_.observe(view);
   if (!view.events.empty()) check_events(view);
-  if (!view.events.empty() || !view.reads.empty()) keep(no_false_alarms_.observe(view));
-  keep(refinement_.observe(view));
+  if (!view.events.empty() || !view.reads.empty()) record_finding(no_false_alarms_.observe(view));
+  record_finding(refinement_.observe(view));
 }
 
 void FullChecks::check_events(const StepView& view) {
-  keep(commit_restriction_.observe(view));
-  check_figure3(view);
+  record_finding(commit_restriction_.observe(view));
+  check_raft_safety_properties(view);
   if (view.raft != nullptr && view.raft->configuration().is_only_voter(view.node)) {
     sole_voters_.insert(view.node);
   }
-  keep(typed_states_.observe(view));
-  keep(state_digest_.observe(view));
-  keep(monotonic_timestamps_.observe(view));
-  keep(contradictions(view));
+  record_finding(typed_states_.observe(view));
+  record_finding(state_digest_.observe(view));
+  record_finding(monotonic_timestamps_.observe(view));
+  record_finding(check_contradictions(view));
   committed_log_.observe(view);
 }
 
-void FullChecks::check_host(const World& world, const StepRecord& record, const StepView& view) {
+void FullChecks::run_costly_checks(const World& world, const StepRecord& record,
+                                   const StepView& view) {
   const Host& host = world.host(record.node);
-  keep(disk_rules(host, *record.effects, checked()));
-  keep(hint_copy_is_used(view, host.disk));
-  keep(no_false_removal_.observe(world, record.node, checked()));
-  if (world.options().node.leases) keep(leases_.observe(world, record.node, checked()));
-  if (!view.events.empty()) model_agrees_.observe(view, host.disk);
-  if (host.node->options().records_log_end) keep(log_end_recorded_.observe(host, view));
-  if (record.stopped) keep(check_halt_justified(host, record));
+  record_finding(check_disk_rules(host, *record.effects, checked()));
+  record_finding(check_hint_copy_fallback(view, host.disk));
+  record_finding(no_false_removal_.observe(world, record.node, checked()));
+  if (world.options().node.leases) record_finding(leases_.observe(world, record.node, checked()));
+  if (!view.events.empty()) reference_model_checker_.observe(view, host.disk);
+  if (host.node->options().records_log_end) record_finding(log_end_recorded_.observe(host, view));
+  if (record.stopped) record_finding(check_halt_justified(host, record));
   if (record.stopped || violation()) return;
-  keep(vote_is_durable(host, view));
-  keep(bounded_steps_.observe_work(view));
-  keep(probe_missed_wakeup(view));
-  keep(fresh_reads(world, view, {committed_log_.entries().size()}));
-  if (power_probes_ppm_ != 0 && probe_sampler_.is_due(view, *record.effects, power_probes_ppm_)) {
+  record_finding(check_vote_is_durable(host, view));
+  record_finding(bounded_steps_.observe_work(view));
+  record_finding(probe_missed_wakeup(view));
+  record_finding(probe_stale_read(world, view, {committed_log_.entries().size()}));
+  if (power_cut_probes_ppm_ != 0 &&
+      probe_sampler_.is_due(view, *record.effects, power_cut_probes_ppm_)) {
     probe_power_cut(world, record.node, mix64(view.event) % kPowerCutVariants);
   }
-  if (!violation()) CoreRaftChecks::check_host(world, record, view);
+  if (!violation()) CoreRaftChecks::run_costly_checks(world, record, view);
 }
 
-void FullChecks::probe_power_cut(const World& world, NodeId id, u64 draw) {
+void FullChecks::probe_power_cut(const World& world, NodeId id, u64 variant) {
   if (violation()) return;
   const LogIndex applied{committed_log_.entries().size()};
-  if (draw % 3 == 2) keep(probe_timeouts(world.host(id), world.now(), draw % 2 == 0, checked()));
-  keep(probe_crash_recovery(
-      world, id, world.options().seed * kPowerCutVariants + draw,
-      {vote_once_, acknowledged_entries_, state_digest_, model_agrees_, applied, checked()}));
+  if (variant % 3 == 2) {
+    record_finding(probe_timeouts(world.host(id), world.now(), variant % 2 == 0, checked()));
+  }
+  record_finding(probe_crash_recovery(world, id, world.options().seed * kPowerCutVariants + variant,
+                                      {vote_once_, acknowledged_entries_, state_digest_,
+                                       reference_model_checker_, applied, checked()}));
 }
 
 void FullChecks::probe_nodes(const World& world) {
-  if (power_probes_ppm_ == 0) return;
+  if (power_cut_probes_ppm_ == 0) return;
   for (const NodeId id : world.nodes()) {
-    for (u64 draw = 0; draw < kPowerCutVariants; ++draw) probe_power_cut(world, id, draw);
+    for (u64 variant = 0; variant < kPowerCutVariants; ++variant) {
+      probe_power_cut(world, id, variant);
+    }
   }
 }
 
-void FullChecks::compare_states(const World& world, const SessionlessRun& plain) {
+void FullChecks::compare_states(const World& world, const SessionlessRun& sessionless_run) {
   checked().note("refusal_without_rot");
-  keep(
-      unexplained_refusal(world, any_has_diverged(world) || no_false_alarms_.learner_may_differ()));
+  record_finding(find_unexplained_refusal(
+      world, any_has_diverged(world) || no_false_alarms_.learner_may_differ()));
   if (violation()) return;
   const kv::Service& service = kv::service_of(world.options().type);
   if (service.type() == nullptr) {
-    keep(compare_keydirs(world, plain));
-    return keep(model_agrees_.check(plain, starting_entries_, checked()));
+    record_finding(compare_keydirs(world, sessionless_run));
+    return record_finding(
+        reference_model_checker_.check(sessionless_run, starting_entries_, checked()));
   }
   checked().note("equal_states");
-  keep(compare_typed_states(world, plain));
+  record_finding(compare_typed_states(world, sessionless_run));
   if (service.type()->has_check()) checked().note("invariant");
-  if (!violation()) keep(check_user_invariant(plain, service));
+  if (!violation()) record_finding(check_user_invariant(sessionless_run, service));
 }
 
 /// Compares each running node's keydir with the reference model. Visits the nodes in order of
 /// applied index, so that the log is replayed only once.
-Finding FullChecks::compare_keydirs(const World& world, const SessionlessRun& plain) {
+Finding FullChecks::compare_keydirs(const World& world, const SessionlessRun& sessionless_run) {
   std::vector<NodeId> nodes;
   for (u32 id = 1; id <= world.size(); ++id) {
-    const bool runs = world.is_up(NodeId{id}) && full_node(world, NodeId{id}).raft() != nullptr;
-    if (runs) nodes.push_back(NodeId{id});
+    const bool is_running =
+        world.is_up(NodeId{id}) && full_node(world, NodeId{id}).raft() != nullptr;
+    if (is_running) nodes.push_back(NodeId{id});
   }
   std::ranges::sort(nodes, {},
                     [&](NodeId id) { return std::pair{full_node(world, id).applied_index(), id}; });
-  LogReplay replay{plain.history(), starting_entries_};
+  LogReplay replay{sessionless_run.history(), starting_entries_};
   for (const NodeId id : nodes) {
     const u64 applied = full_node(world, id).applied_index().value;
     SNOWFLK_ASSERT(applied <= committed_log_.entries().size());
-    if (!replay.advance_to(plain.log(), applied)) {
+    if (!replay.advance_to(sessionless_run.log(), applied)) {
       return std::nullopt;  // check_replies() reports the unknown entry.
     }
     checked().note("keydir_matches_map");
@@ -209,35 +219,39 @@ Finding FullChecks::compare_keydirs(const World& world, const SessionlessRun& pl
   return std::nullopt;
 }
 
-void FullChecks::look(const World& world) {
+void FullChecks::check_full_state(const World& world) {
   if (violation()) return;
   compare_states(
       world, SessionlessRun{world.history(), committed_log_, world.options(), starting_entries_});
 }
 
-void FullChecks::check_replies(const World& world, const SessionlessRun& plain, bool searches) {
+void FullChecks::check_replies(const World& world, const SessionlessRun& sessionless_run,
+                               bool force_search) {
   const kv::Service& service = kv::service_of(world.options().type);
   if (service.type() != nullptr) {
     checked().note("rebuilt_state");
-    keep(check_against_user_type(plain.history(), plain.log(), service));
-    return compare_states(world, plain);
+    record_finding(
+        check_against_user_type(sessionless_run.history(), sessionless_run.log(), service));
+    return compare_states(world, sessionless_run);
   }
-  CoreRaftChecks::check_replies(world, plain, searches);
-  keep(no_early_expiry_.check(plain, world.options().node, timestamp_pace_.clock_jumps(),
-                              checked()));
-  if (!violation()) compare_states(world, plain);
+  CoreRaftChecks::check_replies(world, sessionless_run, force_search);
+  record_finding(no_early_expiry_.check(sessionless_run, world.options().node,
+                                        timestamp_pace_.clock_jumps(), checked()));
+  if (!violation()) compare_states(world, sessionless_run);
 }
 
 bool FullChecks::exceeds_fault_model(const World& world, const Finding& found) const {
   if (divergence_is_unrepairable(world)) return true;
   if (!found || found->property != "convergence") return false;
   // A new cluster needs all its initial members, so it need not converge if one is lost too early.
-  const auto initial = world.supervisor().hosts().first(initial_member_count(world.options()));
-  const auto is_faulty = [](const Host& at) {
-    return at.lasting != PermanentFault::none || !at.disk.damages().empty();
+  const auto initial_hosts =
+      world.supervisor().hosts().first(initial_member_count(world.options()));
+  const auto is_faulty = [](const Host& member_host) {
+    return member_host.lasting != PermanentFault::none || !member_host.disk.damages().empty();
   };
-  return world.options().node.introductions && !std::ranges::all_of(initial, &Host::has_started) &&
-         std::ranges::any_of(initial, is_faulty);
+  return world.options().node.introductions &&
+         !std::ranges::all_of(initial_hosts, &Host::has_started) &&
+         std::ranges::any_of(initial_hosts, is_faulty);
 }
 
 }  // namespace

@@ -44,15 +44,15 @@ std::optional<SkipReason> reason_to_skip_probes(const RunState& run) {
   if (participant_count(world) != world.member_ids().size()) return SkipReason::members_missing;
   if (!why_not_converged(run).empty()) return SkipReason::not_at_rest;
   if (no_state_has_majority(world)) return SkipReason::tampered;
-  if (world.options().node.compacts_on_request || !run.manner.runs_probes) {
+  if (world.options().node.compacts_on_request || !run.settings.runs_probes) {
     return SkipReason::no_feature;
   }
   return std::nullopt;
 }
 
-bool lacks_majority(RunState& run) {
+bool finish_without_majority(RunState& run) {
   skip_quiescent_probes(SkipReason::no_majority, run.checks->checked());
-  return has_certificate(run);
+  return check_quorum_loss_certificate(run);
 }
 
 bool passes_quiescent_probes(RunState& run) {
@@ -61,7 +61,7 @@ bool passes_quiescent_probes(RunState& run) {
     skip_quiescent_probes(*why, run.checks->checked());
     return true;
   }
-  return run.take_probe_result(probe_quiescent_cluster(world, *run.checks));
+  return run.record_probe_result(probe_quiescent_cluster(world, *run.checks));
 }
 
 }  // namespace
@@ -70,19 +70,20 @@ bool full_nodes_converge(RunState& run, VirtualTime limit) {
   if (!admit_new_directories(run, limit)) return false;
   if (!await_quiescence(run, limit)) return false;
   const auto awaits_readmission = [&](NodeId node) {
-    const bool is_new = run.world.host(node).rolled_back || run.world.host(node).lost_id ||
-                        node.value > initial_member_count(run.world.options());
-    return is_new && waits_for_replacement(run.world, node);
+    const bool has_new_directory = run.world.host(node).rolled_back ||
+                                   run.world.host(node).lost_id ||
+                                   node.value > initial_member_count(run.world.options());
+    return has_new_directory && waits_for_replacement(run.world, node);
   };
   // Repeat for nodes that only just detected a rolled-back directory or were only just added.
   if (std::ranges::any_of(run.world.nodes(), awaits_readmission)) {
     if (!admit_new_directories(run, limit) || !await_quiescence(run, limit)) return false;
   }
   if (!majority_is_possible(run.world)) {
-    return lacks_majority(run);
+    return finish_without_majority(run);
   }
   if (!await_type_switch(run, limit) || !serves_writes(run, limit)) return false;
-  if (!majority_is_possible(run.world)) return lacks_majority(run);
+  if (!majority_is_possible(run.world)) return finish_without_majority(run);
   if (run.world.options().workload.clients > 0) {
     if (!final_reads(run, limit)) return false;
   }

@@ -32,13 +32,16 @@ std::vector<NodeId> nodes_to_stop(const World& world, NodeId leader) {
       [&](NodeId node) { return node != leader && !needs_snapshot(world, node, leader); });
   std::vector<NodeId> diverged_nodes;
   for (const NodeId node : world.member_ids()) {
-    const bool is_wrong = planted_key_state(world.host(node)) != PlantedKeyState::right;
-    if (has_minority_state(world, node) && ((node == leader && may_be_outvoted) || is_wrong)) {
+    const bool has_corrupted_key = planted_key_state(world.host(node)) != PlantedKeyState::right;
+    if (has_minority_state(world, node) &&
+        ((node == leader && may_be_outvoted) || has_corrupted_key)) {
       diverged_nodes.push_back(node);
     }
   }
-  const auto stays = [&](NodeId node) { return std::ranges::count(diverged_nodes, node) == 0; };
-  while (!world.members().holds_for_majority(stays)) diverged_nodes.pop_back();
+  const auto keeps_running = [&](NodeId node) {
+    return std::ranges::count(diverged_nodes, node) == 0;
+  };
+  while (!world.members().holds_for_majority(keeps_running)) diverged_nodes.pop_back();
   return diverged_nodes;
 }
 

@@ -21,9 +21,10 @@ bool is_unaware_of_removal(const World& world, NodeId node) {
   if (world.members().has(node) || !can_participate(world, node) || !world.is_up(node)) {
     return false;
   }
-  const node::Node& former = full_node(world, node);
-  return former.phase() == node::Phase::running && !former.directories().is_removed() &&
-         former.options().introduces && former.options().version >= raft::kWholeRaftSince;
+  const node::Node& former_member = full_node(world, node);
+  return former_member.phase() == node::Phase::running &&
+         !former_member.directories().is_removed() && former_member.options().introduces &&
+         former_member.options().version >= raft::kWholeRaftSince;
 }
 
 /// Returns true if the node is awaiting repair and `leader` is able to provide it.
@@ -39,7 +40,7 @@ bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
 }
 
 /// A node with a corrupt value abstains from state comparison, unless it is the only member.
-bool abstains(const World& world, NodeId node) {
+bool abstains_from_comparison(const World& world, NodeId node) {
   if (world.members().ids().size() == 1) return false;
   return world.host(node).disk.was_faulted() &&
          full_node(world, node).comparison().last_hash_failed();
@@ -47,10 +48,10 @@ bool abstains(const World& world, NodeId node) {
 
 /// Returns true if a majority has `state`. Nodes with an unusable directory do not count, nor do
 /// wiped nodes that are down.
-bool has_majority(const World& world, PlantedKeyState state) {
+bool majority_has_state(const World& world, PlantedKeyState state) {
   return world.members().holds_for_majority([&](NodeId node) {
     const Host& host = world.host(node);
-    if (host.given_up || abstains(world, node)) return false;
+    if (host.given_up || abstains_from_comparison(world, node)) return false;
     return (world.is_up(node) || !host.wiped) && planted_key_state(host) == state;
   });
 }
@@ -73,7 +74,7 @@ class FullRules final : public ConvergenceRules {
   // A snapshot can spread a corrupted state, so the outvoted node may be the correct one.
   [[nodiscard]] RefusalCause refusal(const World& world, NodeId node) const override {
     return {.reason = refusal_reason(world, node),
-            .damages = explaining_damage(world, node),
+            .damages = damage_explaining_refusal(world, node),
             .is_divergence = diverges_from_majority(world, node) && any_has_diverged(world)};
   }
 
@@ -89,15 +90,20 @@ class FullRules final : public ConvergenceRules {
   [[nodiscard]] std::string state_difference(const World& world, NodeId node,
                                              NodeId leader) const override {
     if (no_state_has_majority(world)) {
-      const node::Comparison& compared = full_node(world, node).comparison();
-      if (compared.is_state_suspect()) return {};
-      if (compared.has_unresolved_divergence() && seems_to_have_majority(world, node)) return {};
+      const node::Comparison& state_comparison = full_node(world, node).comparison();
+      if (state_comparison.is_state_suspect()) return {};
+      if (state_comparison.has_unresolved_divergence() && seems_to_have_majority(world, node)) {
+        return {};
+      }
       return fmt::format("no state has a majority, but n{} does not say so", node.value);
     }
     if (planted_key_state(world.host(node)) == planted_key_state(world.host(leader))) return {};
     // The scrub that would find the corrupt value runs only while all members participate.
-    const bool scrubs = participant_count(world) == world.member_ids().size();
-    if (!scrubs && abstains(world, has_minority_state(world, leader) ? leader : node)) return {};
+    const bool is_scrubbing = participant_count(world) == world.member_ids().size();
+    if (!is_scrubbing &&
+        abstains_from_comparison(world, has_minority_state(world, leader) ? leader : node)) {
+      return {};
+    }
     return fmt::format("n{} and the leader have different states", node.value);
   }
 
@@ -142,14 +148,14 @@ const ConvergenceRules& full_convergence_rules() {
 }
 
 bool has_minority_state(const World& world, NodeId node) {
-  return !has_majority(world, planted_key_state(world.host(node)));
+  return !majority_has_state(world, planted_key_state(world.host(node)));
 }
 
 bool no_state_has_majority(const World& world) {
   constexpr std::array kStates{PlantedKeyState::right, PlantedKeyState::wrong,
                                PlantedKeyState::absent};
   return any_has_diverged(world) && std::ranges::none_of(kStates, [&](PlantedKeyState state) {
-           return has_majority(world, state);
+           return majority_has_state(world, state);
          });
 }
 

@@ -20,39 +20,41 @@ bool starts_with_new_directory(const World& world, NodeId node) {
 
 bool upgrade_abandoned_members(RunState& run) {
   if (!run.world.healing().may_have_outdated_members()) return true;
-  i64 newest = -kVersionOffsetMax;
+  i64 target_version = -kVersionOffsetMax;
   for (const NodeId id : run.world.nodes()) {
-    newest = std::max(newest, run.world.host(id).newest_version);
+    target_version = std::max(target_version, run.world.host(id).newest_version);
   }
   for (const NodeId id : run.world.nodes()) {
-    const bool is_older = run.world.host(id).next_version < newest;
-    if (is_older && !run.world.has_permanent_fault(id)) run.controls().upgrade(id, newest);
+    const bool is_older = run.world.host(id).next_version < target_version;
+    if (is_older && !run.world.has_permanent_fault(id)) run.controls().upgrade(id, target_version);
   }
   return run.settle();
 }
 
 bool stop_outdated_state_machines(RunState& run) {
-  bool any = false;
+  bool stopped_any = false;
   for (const NodeId id : run.world.nodes()) {
-    if (!run.world.is_up(id) || !run.world.host(id).runs_older_type(run.world.options())) continue;
+    if (!run.world.is_up(id) || !run.world.host(id).runs_older_state_machine(run.world.options())) {
+      continue;
+    }
     if (run.world.has_permanent_fault(id)) continue;
     run.controls().upgrade(id, run.world.host(id).next_version);
-    any = true;
+    stopped_any = true;
   }
-  return !any || run.settle();
+  return !stopped_any || run.settle();
 }
 
 bool admit_new_directories(RunState& run, VirtualTime limit) {
-  constexpr Duration kPause = milliseconds(500);
+  constexpr Duration kRetryInterval = milliseconds(500);
   for (const NodeId node : run.world.nodes()) {
     if (run.world.has_permanent_fault(node) || !run.world.members().has(node)) continue;
     while (starts_with_new_directory(run.world, node) && run.world.now() < limit) {
-      if (!run.run_for(kPause)) return false;
+      if (!run.run_for(kRetryInterval)) return false;
     }
     while (waits_for_replacement(run.world, node) && majority_is_possible(run.world)) {
       if (run.world.now() >= limit) return true;  // await_quiescence() reports the failure.
-      ask_to_replace(run.world, run.controls(), node, directory_of(run.world, node));
-      if (!run.run_for(kPause)) return false;
+      request_member_replace(run.world, run.controls(), node, directory_of(run.world, node));
+      if (!run.run_for(kRetryInterval)) return false;
       // Committing the replacement may require sending a snapshot, which a leader does not do while
       // it suspects divergence.
       if (waits_for_replacement(run.world, node) && !resolve_divergence(run)) return false;

@@ -12,18 +12,18 @@ Finding missing_type_switch(const World& world) {
   const u32 newest = world.options().type->newest_version();
   const NodeId leader = world.leader();
   if (leader.nobody() || world.options().node.minor < wire::TypeVersion::kSince) return {};
-  const u32 used = full_node(world, leader).replica().machine().type_version();
-  if (used == newest) return {};
-  std::string sentence =
+  const u32 active_version = full_node(world, leader).replica().machine().type_version();
+  if (active_version == newest) return {};
+  std::string message =
       fmt::format("all members have version {} of {}, but the cluster stays in version {}", newest,
-                  kv::service_of(world.options().type).name(), used);
+                  kv::service_of(world.options().type).name(), active_version);
   for (const NodeId member : world.member_ids()) {
     const std::string& failure = full_node(world, member).type_versions().failure();
     if (failure.empty()) continue;
-    sentence += ": " + failure;
+    message += ": " + failure;
     break;
   }
-  return violation_of("type_switch", sentence);
+  return violation_of("type_switch", message);
 }
 
 }  // namespace snowflk::sim

@@ -8,16 +8,16 @@ namespace snowflk::sim {
 namespace {
 
 /// Makes a random page of a hint file or merged file stale. Returns nullopt if there is none.
-std::optional<SectorFaultInjected> make_snapshot_page_stale(Host& at, Prng& prng) {
-  const bitcask::Manifest& manifest = full_node(at).store().durable_manifest();
+std::optional<SectorFaultInjected> make_snapshot_page_stale(Host& node_host, Prng& prng) {
+  const bitcask::Manifest& manifest = full_node(node_host).store().durable_manifest();
   const bool targets_hint = prng.chance({1, 2});
   const auto& files = targets_hint ? manifest.hints : manifest.merged;
   if (files.empty()) return std::nullopt;
   const bitcask::ManifestFile& file = files[prng.below(files.size())];
   const auto kind = targets_hint ? bitcask::FileKind::hint : bitcask::FileKind::merged;
   const u64 offset = prng.below(file.bytes) / kPageBytes * kPageBytes;
-  return at.disk.inject_sector_fault_at(SectorFaultKind::stale_read, {kind, file.number}, offset,
-                                        0xff, false);
+  return node_host.disk.inject_sector_fault_at(SectorFaultKind::stale_read, {kind, file.number},
+                                               offset, 0xff, false);
 }
 
 bool stall_lane(World& world, const Fault& fault, StepRecord& record) {
@@ -26,8 +26,8 @@ bool stall_lane(World& world, const Fault& fault, StepRecord& record) {
   if (lane < bitcask::kLaneCount) {
     disk.stall_lane(static_cast<bitcask::Lane>(lane), world.now() + fault.length);
   } else {  // Healing cannot cancel a read stall, so end it with the fault phase.
-    const VirtualTime healing{world.options().chaos.value};
-    disk.stall_reads(std::min(world.now() + fault.length, healing));
+    const VirtualTime heal_time{world.options().chaos.value};
+    disk.stall_reads(std::min(world.now() + fault.length, heal_time));
   }
   record.what = LaneStalled{.part = static_cast<DiskPart>(lane), .length = fault.length};
   return true;
@@ -38,9 +38,9 @@ bool inject_io_error(World& world, const Fault& fault, StepRecord& /*record*/) {
   Disk& disk = world.host(fault.node).disk;
   const auto action =
       static_cast<DiskActionKind>(prng.below(std::variant_size_v<bitcask::DiskAction>));
-  const u64 times = 1 + prng.below(4);
+  const u64 repeat_count = 1 + prng.below(4);
   if (prng.chance({2, 3})) {
-    disk.fail_read_repeatedly(times);
+    disk.fail_read_repeatedly(repeat_count);
   } else {
     disk.fail_next(action);
   }
@@ -49,11 +49,11 @@ bool inject_io_error(World& world, const Fault& fault, StepRecord& /*record*/) {
 }
 
 bool fill_disk(World& world, const Fault& fault, StepRecord& record) {
-  Host& at = target_of(world, fault, record);
-  if (at.disk_full) return false;
-  at.set_disk_full(true);
+  Host& node_host = target_of(world, fault, record);
+  if (node_host.disk_full) return false;
+  node_host.set_disk_full(true);
   record.what = DiskFilled{};
-  world.ongoing().add({.fault = fault}, fault.length, world.present());
+  world.ongoing().add({.fault = fault}, fault.length, world.event_context());
   return true;
 }
 
@@ -72,64 +72,67 @@ bool flip_bit(World& world, const Fault& fault, StepRecord& record) {
 
 template <SectorFaultKind kKind>
 bool damage_sector(World& world, const Fault& fault, StepRecord& record) {
-  Host& at = target_of(world, fault, record);
+  Host& node_host = target_of(world, fault, record);
   Prng& prng = world.faults().target_stream(fault.kind);
   const FaultOptions& options = world.faults().options();
-  const auto damaged = [&] {
-    if (kKind == SectorFaultKind::bad_sector && happens(prng, options.bad_sector_meta_ppm)) {
-      return at.disk.bad_meta_sector(prng);
+  const auto injected_fault = [&] {
+    if (kKind == SectorFaultKind::bad_sector && chance_ppm(prng, options.bad_sector_meta_ppm)) {
+      return node_host.disk.inject_bad_metadata_sector(prng);
     }
-    if (kKind == SectorFaultKind::stale_read && happens(prng, options.stale_last_ppm)) {
-      return had_time_for_sync_marker(at, world.now()) ? at.disk.make_last_page_stale()
-                                                       : std::nullopt;
+    if (kKind == SectorFaultKind::stale_read && chance_ppm(prng, options.stale_last_ppm)) {
+      return had_time_for_sync_marker(node_host, world.now())
+                 ? node_host.disk.make_last_page_stale()
+                 : std::nullopt;
     }
     const NodeSettings& node = world.options().node;
     if (kKind == SectorFaultKind::stale_read && node.repairs && node.compacts &&
         prng.chance({1, 2})) {
-      return make_snapshot_page_stale(at, prng);
+      return make_snapshot_page_stale(node_host, prng);
     }
-    const bool wrong_bytes = kKind != SectorFaultKind::bad_sector;
-    const bool recent = wrong_bytes && happens(prng, options.recent_pages_ppm);
-    return at.disk.inject_sector_fault(kKind, prng, recent, options.stale_once);
+    const bool returns_wrong_bytes = kKind != SectorFaultKind::bad_sector;
+    const bool targets_recent_page =
+        returns_wrong_bytes && chance_ppm(prng, options.recent_pages_ppm);
+    return node_host.disk.inject_sector_fault(kKind, prng, targets_recent_page, options.stale_once);
   }();
-  if (damaged) record.what = *damaged;
-  return damaged.has_value();
+  if (injected_fault) record.what = *injected_fault;
+  return injected_fault.has_value();
 }
 
 // Cuts the power first, so that the file is not open when it disappears.
 bool lose_file(World& world, const Fault& fault, StepRecord& record) {
-  Host& at = target_of(world, fault, record);
-  if (at.disk.used_bytes() == 0) return false;
-  if (at.running) {
+  Host& node_host = target_of(world, fault, record);
+  if (node_host.disk.used_bytes() == 0) return false;
+  if (node_host.running) {
     record.what = NodeCrashed{.kind = CrashKind::machine};
-    crash_and_restart(world, at, CrashKind::machine, record);
+    crash_and_restart(world, node_host, CrashKind::machine, record);
   }
   Prng& prng = world.faults().target_stream(fault.kind);
-  const bool ids = happens(prng, world.faults().options().lost_ids_ppm);
-  const auto lost = ids ? at.disk.lose_ids(prng) : at.disk.lose_file(prng);
+  const bool targets_id_files = chance_ppm(prng, world.faults().options().lost_ids_ppm);
+  const auto lost = targets_id_files ? node_host.disk.lose_directory_id_file(prng)
+                                     : node_host.disk.lose_file(prng);
   if (lost) record.what = *lost;
   return lost || record.stopped;
 }
 
 bool damage_range(World& world, const Fault& fault, StepRecord& record) {
-  Host& at = target_of(world, fault, record);
-  if (!at.running || !at.has_started) return false;
+  Host& node_host = target_of(world, fault, record);
+  if (!node_host.running || !node_host.has_started) return false;
   record.what = NodeCrashed{.kind = CrashKind::machine};
-  crash_and_restart(world, at, CrashKind::machine, record);
-  const auto range = at.disk.draw_range(world.faults().target_stream(fault.kind));
-  if (!range || !is_in_fault_model(at, *range)) return true;
+  crash_and_restart(world, node_host, CrashKind::machine, record);
+  const auto range = node_host.disk.draw_range(world.faults().target_stream(fault.kind));
+  if (!range || !is_in_fault_model(node_host, *range)) return true;
   if (world.faults().options().rot_spares_metadata && is_metadata(range->file)) return true;
-  if (at.disk.damage_range(*range)) record.what = *range;
+  if (node_host.disk.damage_range(*range)) record.what = *range;
   return true;
 }
 
 }  // namespace
 
 bool had_time_for_sync_marker(const Host& host, VirtualTime now) {
-  const VirtualTime since = now - seconds(1);
+  const VirtualTime idle_start = now - seconds(1);
   const bool participates = host.running && host.node->phase() == node::Phase::running;
-  return participates && !host.paused && host.awake_since <= since &&
-         host.disk.is_idle_since(since);
+  return participates && !host.paused && host.awake_since <= idle_start &&
+         host.disk.is_idle_since(idle_start);
 }
 
 bool is_in_fault_model(const Host& host, const RangeDamaged& range) {

@@ -11,54 +11,56 @@ constexpr u32 kFileLost = 2;
 }  // namespace
 
 bool await_vote(World& world, const Fault& fault, StepRecord& /*record*/) {
-  constexpr Duration kWait = seconds(4);
-  world.supervisor().traps().arm(CrashTrigger{.node = fault.node,
-                                              .effect = std::string{raft::RequestVoteReply::kName},
-                                              .crash = CrashKind::machine,
-                                              .comes_back = true,
-                                              .until = world.now() + kWait,
-                                              .loses_vote = true});
+  constexpr Duration kTriggerLifetime = seconds(4);
+  world.supervisor().crash_triggers().arm(
+      CrashTrigger{.node = fault.node,
+                   .effect = std::string{raft::RequestVoteReply::kName},
+                   .crash = CrashKind::machine,
+                   .comes_back = true,
+                   .until = world.now() + kTriggerLifetime,
+                   .loses_vote = true});
   return false;
 }
 
 void lose_vote(World& world, NodeId node) {
   Faults& faults = world.faults();
-  const bool unreadable = happens(faults.target_stream(FaultClass::lost_vote),
-                                  faults.options().lost_vote_unreadable_ppm);
-  const bool with_file =
-      happens(faults.target_stream(FaultClass::lost_vote), faults.options().lost_vote_file_ppm);
+  const bool unreadable = chance_ppm(faults.target_stream(FaultClass::lost_vote),
+                                     faults.options().lost_vote_unreadable_ppm);
+  const bool loses_file =
+      chance_ppm(faults.target_stream(FaultClass::lost_vote), faults.options().lost_vote_file_ppm);
   for (u32 copy = 0; copy < bitcask::kMetaFiles; ++copy) {
     Fault copy_fault;
     copy_fault.kind = FaultClass::lost_vote;
     copy_fault.node = node;
     copy_fault.part = copy;
     copy_fault.nth = unreadable ? kUnreadable : kBitFlipped;
-    if (with_file && copy + 1 == bitcask::kMetaFiles) copy_fault.nth = kFileLost;
-    world.ongoing().add({.fault = copy_fault, .begins = Duration{0}}, Duration{0}, world.present());
+    if (loses_file && copy + 1 == bitcask::kMetaFiles) copy_fault.nth = kFileLost;
+    world.ongoing().add({.fault = copy_fault, .begins = Duration{0}}, Duration{0},
+                        world.event_context());
   }
 }
 
 bool lose_vote_copy(World& world, const OngoingFault& ongoing, u64 /*place*/, StepRecord& record) {
   const Fault& copy_fault = ongoing.fault;
-  Host& at = world.host(copy_fault.node);
-  record.node = at.id;
-  const auto slot = at.disk.vote_slot();
+  Host& node_host = world.host(copy_fault.node);
+  record.node = node_host.id;
+  const auto slot = node_host.disk.vote_slot();
   if (!slot) return false;
   const u64 byte = *slot + world.faults().target_stream(FaultClass::lost_vote).below(64);
   const bitcask::FileId file{bitcask::FileKind::meta, copy_fault.part};
   if (copy_fault.nth == kFileLost) {
     // With priority scheduling the node may already have restarted and listed its files.
-    if (at.running || !at.disk.lose_file(file)) return false;
+    if (node_host.running || !node_host.disk.lose_file(file)) return false;
     record.what = FileLost{.file = file};
     return true;
   }
   if (copy_fault.nth == kUnreadable) {
-    const auto damaged =
-        at.disk.inject_sector_fault_at(SectorFaultKind::bad_sector, file, *slot, 1, false);
-    if (damaged) record.what = *damaged;
-    return damaged.has_value();
+    const auto injected_fault =
+        node_host.disk.inject_sector_fault_at(SectorFaultKind::bad_sector, file, *slot, 1, false);
+    if (injected_fault) record.what = *injected_fault;
+    return injected_fault.has_value();
   }
-  if (!at.disk.flip_bit_at(file, byte)) return false;
+  if (!node_host.disk.flip_bit_at(file, byte)) return false;
   record.what = DiskBitFlipped{.file = file, .offset = byte};
   return true;
 }

@@ -29,9 +29,9 @@ class ChangeBuilder {
   /// Returns true if the voters whose disks may be corrupted remain a minority. An empty voter set
   /// passes, because the leader rejects that change anyway.
   [[nodiscard]] bool is_within_fault_model() const {
-    const auto damaged =
+    const auto damageable_count =
         std::ranges::count_if(voters_, [&](NodeId id) { return world_.faults().may_damage(id); });
-    return damaged == 0 || static_cast<std::size_t>(damaged) * 2 < voters_.size();
+    return damageable_count == 0 || static_cast<std::size_t>(damageable_count) * 2 < voters_.size();
   }
 
  private:
@@ -52,9 +52,9 @@ void add_random_nodes(const World& world, const raft::Configuration& members, Pr
 void remove_random_members(NodeId first, const raft::Configuration& members, Prng& prng,
                            ChangeBuilder& change) {
   change.add_step("remove", first);
-  const Ratio others = prng.chance({1, 3}) ? Ratio{4, 5} : Ratio{1, 5};
+  const Ratio removal_probability = prng.chance({1, 3}) ? Ratio{4, 5} : Ratio{1, 5};
   for (const NodeId other : members.ids()) {
-    if (other != first && prng.chance(others)) change.add_step("remove", other);
+    if (other != first && prng.chance(removal_probability)) change.add_step("remove", other);
   }
 }
 
@@ -62,17 +62,19 @@ void remove_random_members(NodeId first, const raft::Configuration& members, Prn
 
 void Operator::send_command(Prng& prng, const std::vector<std::string>& words) {
   const std::vector<NodeId>& members = world_.members().ids();
-  const NodeId any = members[prng.below(members.size())];
-  const NodeId asked = prng.chance({1, 2}) || world_.leader().nobody() ? any : world_.leader();
-  ScriptControls{world_}.propose(asked, std::vector<std::string_view>(words.begin(), words.end()),
-                                 kOperatorTimeout);
+  const NodeId random_member = members[prng.below(members.size())];
+  const NodeId recipient =
+      prng.chance({1, 2}) || world_.leader().nobody() ? random_member : world_.leader();
+  ScriptControls{world_}.propose(
+      recipient, std::vector<std::string_view>(words.begin(), words.end()), kOperatorTimeout);
 }
 
-void Operator::change_members(NodeId drawn) {
+void Operator::change_members(NodeId preferred_node) {
   Prng& prng = world_.faults().target_stream(FaultClass::change);
   const raft::Configuration members = world_.members().after_joint();
-  const bool keeps_drawn = members.has(drawn) || prng.chance({1, 8});
-  const NodeId member = keeps_drawn ? drawn : world_.membership().after(drawn);
+  const bool uses_preferred_node = members.has(preferred_node) || prng.chance({1, 8});
+  const NodeId member =
+      uses_preferred_node ? preferred_node : world_.membership().after(preferred_node);
   ChangeBuilder change{world_, members};
   const bool was_within_fault_model = change.is_within_fault_model();
   for (const raft::Member& learner : members.members()) {
@@ -103,14 +105,16 @@ void Operator::transfer(NodeId member) {
   send_command(prng, words);
 }
 
-void Operator::give_command(NodeId member) {
+void Operator::issue_random_command(NodeId member) {
   Prng& prng = world_.faults().target_stream(FaultClass::command);
   world_.faults().count(FaultClass::command);
   // BGREWRITEAOF is the only admin command that the core receives as a dedicated input.
-  if (prng.chance({1, 3})) return ScriptControls{world_}.give(member, ScriptedInput::compact);
+  if (prng.chance({1, 3})) {
+    return ScriptControls{world_}.inject_input(member, ScriptedInput::compact);
+  }
 
   std::vector<std::string> words;
-  const auto word_for = [&](std::string_view name) {
+  const auto argument_for = [&](std::string_view name) {
     const bool is_first_argument = words.size() == 1;  // Later member arguments are random.
     const bool mistyped = prng.chance({1, 4});
     if (name == "directory") {
@@ -119,19 +123,19 @@ void Operator::give_command(NodeId member) {
     return std::to_string(is_first_argument && !mistyped ? member.value
                                                          : prng.below(world_.size() + 2));
   };
-  draw_call(prng, 3, word_for, words, Caller::admin);
+  draw_call(prng, 3, argument_for, words, Caller::admin);
   if (words.front() == "raft.giveup") {
     // Abandoned members are later restarted on the newer version, even in mid-boot. Versions
     // without directory ids cannot handle that: they mark the directory only after the first boot.
-    const auto lacks_ids = [](const Host& at) {
-      return !supports_directory_ids(at.node->options());
+    const auto lacks_ids = [](const Host& node_host) {
+      return !supports_directory_ids(node_host.node->options());
     };
     if (std::ranges::any_of(world_.supervisor().hosts(), lacks_ids)) return;
     world_.healing().record_outdated_members();
   }
-  const NodeId asked{static_cast<u32>(1 + prng.below(world_.size()))};
+  const NodeId recipient{static_cast<u32>(1 + prng.below(world_.size()))};
   const std::vector<std::string_view> call{words.begin(), words.end()};
-  ScriptControls{world_}.propose(asked, call, kOperatorTimeout);
+  ScriptControls{world_}.propose(recipient, call, kOperatorTimeout);
 }
 
 }  // namespace snowflk::sim

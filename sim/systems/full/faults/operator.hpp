@@ -10,9 +10,10 @@ class Operator {
  public:
   explicit Operator(World& world) : world_(world) {}
   /// Issues a random admin command, usually about `member` and usually with valid arguments.
-  void give_command(NodeId member);
-  /// Requests a random, usually valid, membership change. `drawn` is the preferred node to remove.
-  void change_members(NodeId drawn);
+  void issue_random_command(NodeId member);
+  /// Requests a random, usually valid, membership change. `preferred_node` is the preferred node to
+  /// remove.
+  void change_members(NodeId preferred_node);
   /// Requests a leadership transfer to `member`, or to any voter if `member` is the leader.
   void transfer(NodeId member);
 

@@ -19,18 +19,20 @@ u64 directory_of(const World& world, NodeId node) {
   return full_node(world, node).directories().own();
 }
 
-bool ask_to_replace(const World& world, ScriptControls controls, NodeId node, u64 directory) {
+bool request_member_replace(const World& world, ScriptControls controls, NodeId node,
+                            u64 directory) {
   constexpr Duration kTimeout = seconds(3);
   const std::string member = std::to_string(node.value);
-  const std::string shown = std::to_string(directory);
+  const std::string directory_text = std::to_string(directory);
   for (const NodeId other : world.nodes()) {
-    const bool serves =
+    const bool is_serving =
         world.is_up(other) && full_node(world, other).phase() == node::Phase::running;
-    if (other == node || !serves || world.is_paused(other) || world.has_permanent_fault(other)) {
+    if (other == node || !is_serving || world.is_paused(other) ||
+        world.has_permanent_fault(other)) {
       continue;
     }
     if (!world.members().has(other)) continue;
-    const std::array<std::string_view, 3> words{"RAFT.REPLACE", member, shown};
+    const std::array<std::string_view, 3> words{"RAFT.REPLACE", member, directory_text};
     controls.propose(other, words, kTimeout);
     return true;
   }
@@ -56,11 +58,11 @@ void append_change(const World& world, std::string_view verb, NodeId node,
 bool adds_wrong_directory(const World& world, std::span<const std::string_view> words) {
   if (words.front() != "RAFT.CHANGE") return false;
   for (std::size_t at = 1; at + 2 < words.size(); ++at) {
-    const auto is_named = [&](NodeId node) {
+    const auto matches_clause = [&](NodeId node) {
       return words[at + 1] == std::to_string(node.value) &&
              words[at + 2] == std::to_string(directory_of(world, node));
     };
-    if (words[at] == "add" && std::ranges::none_of(world.nodes(), is_named)) return true;
+    if (words[at] == "add" && std::ranges::none_of(world.nodes(), matches_clause)) return true;
   }
   return false;
 }

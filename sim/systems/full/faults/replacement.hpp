@@ -14,7 +14,8 @@ u64 directory_of(const World& world, NodeId node);
 
 /// Sends RAFT.REPLACE for `node` and `directory` to another member. Returns false if none is
 /// available.
-bool ask_to_replace(const World& world, ScriptControls controls, NodeId node, u64 directory);
+bool request_member_replace(const World& world, ScriptControls controls, NodeId node,
+                            u64 directory);
 
 /// Returns true if `node` is waiting to join and has persisted its directory id.
 bool can_be_added(const World& world, NodeId node);

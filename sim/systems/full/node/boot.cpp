@@ -19,16 +19,16 @@ void misconfigure_members(node::Options& options) {
 /// Randomizes a node's settings within the world's limits, which the checkers' bounds rely on.
 void vary_settings(Prng prng, u32 ppm, node::Options& options) {
   const auto vary_time = [&](Duration& time, Duration low, Duration high) {
-    if (happens(prng, ppm)) time = prng.between(low, high);
+    if (chance_ppm(prng, ppm)) time = prng.between(low, high);
   };
-  const auto lower_size = [&](u64& size, u64 least) {
-    if (happens(prng, ppm)) size = std::max(least, size >> prng.below(8));
+  const auto lower_size = [&](u64& size, u64 minimum) {
+    if (chance_ppm(prng, ppm)) size = std::max(minimum, size >> prng.below(8));
   };
-  Duration& shortest = options.election_timeout_min;
-  Duration& longest = options.election_timeout_max;
-  const Duration third = (longest - shortest) / 3;
-  vary_time(shortest, shortest, shortest + third);
-  vary_time(longest, longest - third, longest);
+  Duration& timeout_min = options.election_timeout_min;
+  Duration& timeout_max = options.election_timeout_max;
+  const Duration third_of_range = (timeout_max - timeout_min) / 3;
+  vary_time(timeout_min, timeout_min, timeout_min + third_of_range);
+  vary_time(timeout_max, timeout_max - third_of_range, timeout_max);
   for (Duration* time : {&options.heartbeat_interval, &options.park_timeout,
                          &options.request_timeout, &options.scrub_interval}) {
     vary_time(*time, *time - *time / 4, *time);
@@ -38,33 +38,35 @@ void vary_settings(Prng prng, u32 ppm, node::Options& options) {
   lower_size(options.value_cache_bytes, 0);
   options.segment_bytes -= options.segment_bytes % bitcask::kBlockBytes;
   options.batch_bytes_max = std::min(options.batch_bytes_max, options.segment_bytes / 4);
-  if (happens(prng, ppm / 2)) options.leases = false;
-  if (happens(prng, ppm)) {
+  if (chance_ppm(prng, ppm / 2)) options.leases = false;
+  if (chance_ppm(prng, ppm)) {
     options.drift_ppm_max +=
         static_cast<u32>(prng.below(node::kDriftPpmMax + 1 - options.drift_ppm_max));
   }
 }
 
-node::Options next_options(Host& at, const LifecycleContext& world) {
-  node::Options options = node_options(world.options, at.id);
-  vary_settings(stream_of(world.options.seed, u64{at.starts} << 8 | at.id.value, Stream::settings),
+node::Options options_for_next_boot(Host& node_host, const LifecycleContext& world) {
+  node::Options options = node_options(world.options, node_host.id);
+  vary_settings(stream_of(world.options.seed, u64{node_host.starts} << 8 | node_host.id.value,
+                          Stream::settings),
                 world.options.node.varied_ppm, options);
   // Once a node has been part of the cluster, an empty directory means data loss.
-  options.bootstrap = !at.has_started || at.bootstraps;
+  options.bootstrap = !node_host.has_started || node_host.bootstraps;
   // After a membership change, the operator starts a wiped node in join mode.
-  if (at.wiped && world.membership.index() != LogIndex{}) options.joins = true;
-  options.trusts_state = std::exchange(at.trusted, false);
-  options.version = minor_of(world.options.node.minor, at.next_version);
+  if (node_host.wiped && world.membership.index() != LogIndex{}) options.joins = true;
+  options.trusts_state = std::exchange(node_host.trusted, false);
+  options.version = protocol_version_at(world.options.node.minor, node_host.next_version);
   if (options.version < raft::kWholeRaftSince) options.joins = false;
-  if (!has_ids(options.version)) {
+  if (!has_directory_ids(options.version)) {
     options.repairs = options.reserves = options.records_log_end = false;
   }
-  if (at.knows_members() && world.faults.draw_wrong_member_list(at.id)) {
-    at.misled = at.comes_back = true;
+  if (node_host.knows_members() && world.faults.draw_wrong_member_list(node_host.id)) {
+    node_host.misled = node_host.comes_back = true;
   }
-  if (at.misled) misconfigure_members(options);
-  for (u32 turn = at.starts / 2;
-       at.starts % 2 == 0 && !world.healed && turn < world.options.node.older_starts; ++turn) {
+  if (node_host.misled) misconfigure_members(options);
+  for (u32 downgrade_step = node_host.starts / 2; node_host.starts % 2 == 0 && !world.healed &&
+                                                  downgrade_step < world.options.node.older_starts;
+       ++downgrade_step) {
     if (const kv::Service* older = kv::service_of(options.type).older()) options.type = older;
   }
   return options;
@@ -78,27 +80,28 @@ void FullNode::prepare_disk(Disk& disk, const WorldOptions& world) const {
   preload_directory(id, world.start[id.value - 1], world, disk);
 }
 
-void FullNode::boot(Host& at, const LifecycleContext& world, BootBuffers& found) {
-  node_ = node::Node{next_options(at, world)};
-  world.streams.schedule_reconnects(at.id, world.present.schedule, world.present.event);
-  at.disk.list(found.files);
+void FullNode::boot(Host& node_host, const LifecycleContext& world, BootBuffers& found) {
+  node_ = node::Node{options_for_next_boot(node_host, world)};
+  world.streams.schedule_reconnects(node_host.id, world.event_context.schedule,
+                                    world.event_context.event);
+  node_host.disk.list(found.files);
   // Round-trip each id through its file name, which is all that a real driver sees.
-  for (bitcask::FoundFile& each : found.files) {
-    const auto parsed = bitcask::parse_file_name(bitcask::file_name(each.file));
+  for (bitcask::FoundFile& listed_file : found.files) {
+    const auto parsed = bitcask::parse_file_name(bitcask::file_name(listed_file.file));
     SNOWFLK_ASSERT(parsed.has_value());
-    each.file = *parsed;
+    listed_file.file = *parsed;
   }
-  found.ids = read_ids(at, at.disk, world.options);
-  if (has_damaged_ids(at.disk) && !bitcask::decode_ids(found.ids)) at.lost_id = true;
+  found.ids = read_ids(node_host, node_host.disk, world.options);
+  if (has_damaged_ids(node_host.disk) && !bitcask::decode_ids(found.ids)) node_host.lost_id = true;
 }
 
 std::vector<std::byte> stored_ids(const Disk& disk) {
   std::vector<std::byte> ids;
   for (u64 file = 0; file < bitcask::kIdsFiles; ++file) {
-    const std::size_t before = ids.size();
-    ids.resize(before + bitcask::kIdsFileBytes);
+    const std::size_t offset = ids.size();
+    ids.resize(offset + bitcask::kIdsFileBytes);
     const bitcask::FileId name{bitcask::FileKind::ids, file};
-    disk.peek(name, 0, MutableBytes{ids}.subspan(before));
+    disk.peek(name, 0, MutableBytes{ids}.subspan(offset));
   }
   return ids;
 }
@@ -111,25 +114,26 @@ bool has_damaged_ids(const Disk& disk) {
   return is_damaged(0) && is_damaged(1);
 }
 
-std::vector<std::byte> read_ids(const Host& at, const Disk& disk, const WorldOptions& world) {
+std::vector<std::byte> read_ids(const Host& node_host, const Disk& disk,
+                                const WorldOptions& world) {
   std::vector<std::byte> ids = stored_ids(disk);
-  if (bitcask::decode_ids(ids) || at.wiped || world.node.introductions) return ids;
-  if (at.id.value > initial_member_count(world)) return ids;
-  const std::size_t place = at.id.value - 1;
-  const i64 version = place < world.versions.size() ? world.versions[place] : 0;
-  if (!has_ids(minor_of(world.node.minor, version))) return ids;
-  const node::Options& options = at.node->options();
-  bitcask::DirectoryIds known =
-      bitcask::bootstrapped_ids({.cluster = options.cluster, .node = at.id}, options.voters);
-  if (!has_ids(minor_of(world.node.minor, first_version(world)))) {
+  if (bitcask::decode_ids(ids) || node_host.wiped || world.node.introductions) return ids;
+  if (node_host.id.value > initial_member_count(world)) return ids;
+  const std::size_t member_index = node_host.id.value - 1;
+  const i64 version = member_index < world.versions.size() ? world.versions[member_index] : 0;
+  if (!has_directory_ids(protocol_version_at(world.node.minor, version))) return ids;
+  const node::Options& options = node_host.node->options();
+  bitcask::DirectoryIds preassigned_ids =
+      bitcask::bootstrapped_ids({.cluster = options.cluster, .node = node_host.id}, options.voters);
+  if (!has_directory_ids(protocol_version_at(world.node.minor, first_version(world)))) {
     // An older version created the cluster, so each node has yet to learn its peers' ids.
-    known.early = true;
-    for (std::size_t other = 0; other < known.ids.size(); ++other) {
-      if (other != place) known.ids[other] = 0;
+    preassigned_ids.early = true;
+    for (std::size_t other = 0; other < preassigned_ids.ids.size(); ++other) {
+      if (other != member_index) preassigned_ids.ids[other] = 0;
     }
   }
   ids.resize(bitcask::kIdsFileBytes);
-  bitcask::encode_ids(known, ids);
+  bitcask::encode_ids(preassigned_ids, ids);
   return ids;
 }
 

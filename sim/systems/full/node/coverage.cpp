@@ -16,7 +16,7 @@ constexpr std::size_t kFirstFrame = kFirstInput + 256;
 constexpr std::size_t kFirstDiskResult = kFirstFrame + 256;
 constexpr std::size_t kFirstCommand = kFirstDiskResult + 1024;
 
-std::size_t cause_of(const StepRecord& record) {
+std::size_t input_id_of(const StepRecord& record) {
   const auto disk_cause = [](DiskActionKind action, bitcask::FileId file, bool failed) {
     return kFirstDiskResult + static_cast<std::size_t>(action) * 64 +
            static_cast<std::size_t>(file.kind) * 2 + (failed ? 1 : 0);
@@ -25,8 +25,8 @@ std::size_t cause_of(const StepRecord& record) {
     const auto* frame = std::get_if<FrameDelivered>(&record.what);
     if (frame != nullptr && !frame->damaged) return kFirstFrame + static_cast<std::size_t>(*kind);
   }
-  if (const auto* done = std::get_if<DiskOpFinished>(&record.what)) {
-    return disk_cause(done->action, done->file, done->refused);
+  if (const auto* finished_op = std::get_if<DiskOpFinished>(&record.what)) {
+    return disk_cause(finished_op->action, finished_op->file, finished_op->refused);
   }
   if (const auto* read = std::get_if<ReadFinished>(&record.what)) {
     return disk_cause(DiskActionKind::read, read->file, read->failed);
@@ -36,15 +36,15 @@ std::size_t cause_of(const StepRecord& record) {
 
 class FullCoverage final : public Coverage {
  public:
-  void observe(const World& world, const StepRecord& record, CoverageMap& reached,
+  void observe(const World& world, const StepRecord& record, CoverageMap& coverage_map,
                CoverageReport& report) override {
     const node::Node& node = full_node(world, record.node);
-    Flags& before = flags_[record.node.value - 1];
-    if (record.booted) before = flags_of(node);
+    Flags& flags_before = flags_[record.node.value - 1];
+    if (record.booted) flags_before = flags_of(node);
     const auto record_input = [&](std::size_t cause) {
-      reached.add(Signal::inputs, cause, before, report.states);
+      coverage_map.add(Signal::inputs, cause, flags_before, report.states);
     };
-    if (record.stepped || record.stopped) record_input(cause_of(record));
+    if (record.stepped || record.stopped) record_input(input_id_of(record));
     if (!record.stepped || record.stopped) return;
     for_each_trigger(record.node, node.phase(), node.raft(), *record.effects, record_input);
     for (const node::Event& event : record.effects->events) {
@@ -56,17 +56,18 @@ class FullCoverage final : public Coverage {
       // byte 1 is the opcode
       if (command.size() > 1) record_input(kFirstCommand + static_cast<std::size_t>(command[1]));
     }
-    const Flags after = flags_of(node);
+    const Flags flags_after = flags_of(node);
     // Ignore phase changes: they flip most flags at once, and triggers already cover them.
     const bool same_phase =
         std::exchange(phases_[record.node.value - 1], node.phase()) == node.phase();
     for (std::size_t word = 0; same_phase && word < kFlagWords; ++word) {
-      for (u64 bits = after[word] & ~before[word]; bits != 0; bits &= bits - 1) {
-        reached.add(Signal::changes, 64 * word + static_cast<std::size_t>(std::countr_zero(bits)),
-                    before, report.states);
+      for (u64 bits = flags_after[word] & ~flags_before[word]; bits != 0; bits &= bits - 1) {
+        coverage_map.add(Signal::changes,
+                         64 * word + static_cast<std::size_t>(std::countr_zero(bits)), flags_before,
+                         report.states);
       }
     }
-    before = after;
+    flags_before = flags_after;
   }
 
  private:

@@ -35,9 +35,9 @@ void FullNode::complete_view(StepView& view) const {
                          keydir.tables() / bounds.tables_per_step_max);
 }
 
-bool FullNode::takes_frame(NodeId from, Bytes frame) const {
+bool FullNode::accepts_frame(NodeId from, Bytes frame) const {
   // Since protocol version 5, a peer must send its directory id before any other frame.
-  const u16 minor = std::min(wire::frame_minor(frame).value_or(0), options().version);
+  const u16 minor = std::min(wire::frame_protocol_version(frame).value_or(0), options().version);
   const bool must_introduce = options().introduces && minor >= wire::Directories::kSince;
   if (must_introduce && node_.directories().announced_id_of(from) == 0) return false;
   return !ignores(from);

@@ -18,7 +18,7 @@ class FullNode final : public SimNode {
   void walk(state::Visitor& visitor) const override;
   // Defined in boot.cpp.
   void prepare_disk(Disk& disk, const WorldOptions& world) const override;
-  void boot(Host& at, const LifecycleContext& world, BootBuffers& found) override;
+  void boot(Host& node_host, const LifecycleContext& world, BootBuffers& found) override;
 
   void step(const node::Now& now, const node::Input& input, node::Effects& effects) override {
     node_.step(now, input, effects);
@@ -40,17 +40,17 @@ class FullNode final : public SimNode {
   [[nodiscard]] LogIndex applied_index() const override { return node_.applied_index(); }
   [[nodiscard]] LogIndex durable_index() const override { return node_.durable_index(); }
   [[nodiscard]] u64 state_digest() const override { return node_.state_digest(); }
-  [[nodiscard]] const AnyMachine* typed_state() const override {
+  [[nodiscard]] const AnyMachine* user_state_machine() const override {
     return node_.replica().machine().typed();
   }
-  [[nodiscard]] bool takes_frame(NodeId from, Bytes frame) const override;
+  [[nodiscard]] bool accepts_frame(NodeId from, Bytes frame) const override;
   [[nodiscard]] bool yields_between_tasks() const override { return true; }
 
   // Defined in description.cpp.
   [[nodiscard]] NodeActivity activity() const override;
   [[nodiscard]] NodeStatus status() const override;
   void describe_role(story::Actor& actor) const override;
-  [[nodiscard]] std::vector<PrintableKey> keys(const Disk& disk, u32 most) const override;
+  [[nodiscard]] std::vector<PrintableKey> keys(const Disk& disk, u32 max_keys) const override;
   [[nodiscard]] std::optional<std::optional<std::string>> value_of(
       const Disk& disk, std::string_view key) const override;
   [[nodiscard]] std::vector<std::byte> command_at(const Disk& disk, LogIndex index) const override;
@@ -72,6 +72,6 @@ inline const node::Node& full_node(const World& world, NodeId id) {
 // The next two functions are also used by the live view of a real cluster.
 NodeStatus status_of(const node::Node& node);
 /// The node's role for display. REQUIRES: it is up and not in Phase::refusing.
-story::DisplayRole standing_of(const node::Node& node);
+story::DisplayRole display_role_of_node(const node::Node& node);
 
 }  // namespace snowflk::sim

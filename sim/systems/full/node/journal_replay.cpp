@@ -46,7 +46,8 @@ WorldOptions world_options_for(const node::Options& node, u32 hosts) {
   options.node.segment_bytes = node.segment_bytes;
   options.node.batch_bytes_max = node.batch_bytes_max;
   options.node.value_cache_bytes = node.value_cache_bytes;
-  options.node.minor = std::clamp<u32>(node.version, kOldestProtocolVersion, wire::kFrameMinor);
+  options.node.minor =
+      std::clamp<u32>(node.version, kOldestProtocolVersion, wire::kProtocolVersion);
   options.node.compacts = node.compacts;
   options.node.repairs = node.repairs;
   options.node.reserves = node.reserves;
@@ -58,7 +59,7 @@ WorldOptions world_options_for(const node::Options& node, u32 hosts) {
 }
 
 /// Converts a node input to a simulator event. The caller fills in details of boots and requests.
-EventPayload happening_of(const node::Input& input) {
+EventPayload event_payload_of(const node::Input& input) {
   return std::visit(
       Overloaded{
           [](const node::Booted&) -> EventPayload { return NodeBooted{}; },
@@ -76,7 +77,7 @@ EventPayload happening_of(const node::Input& input) {
           },
           [](const node::ClientRequest&) -> EventPayload { return RequestArrived{}; },
           [](const node::ClientGone& gone) -> EventPayload {
-            return ClientLeft{.client = static_cast<u32>(gone.client.value)};
+            return ClientDisconnected{.client = static_cast<u32>(gone.client.value)};
           },
           [](const node::DiskDone& done) -> EventPayload {
             return DiskOpFinished{.lane = done.lane, .sequence = done.up_to, .file = {}};
@@ -92,13 +93,13 @@ EventPayload happening_of(const node::Input& input) {
             return ReadFinished{.file = {}, .failed = !read.bytes.has_value()};
           },
           [](const node::Stop&) -> EventPayload {
-            return InputGiven{.input = ScriptedInput::stop};
+            return ScriptedInputInjected{.input = ScriptedInput::stop};
           },
           [](const node::Compact&) -> EventPayload {
-            return InputGiven{.input = ScriptedInput::compact};
+            return ScriptedInputInjected{.input = ScriptedInput::compact};
           },
           [](const node::Campaign&) -> EventPayload {
-            return InputGiven{.input = ScriptedInput::campaign};
+            return ScriptedInputInjected{.input = ScriptedInput::campaign};
           },
       },
       input);
@@ -107,10 +108,11 @@ EventPayload happening_of(const node::Input& input) {
 /// Records the delivery of a reply to a client.
 bool on_recorded_reply(const World& world, const Pending& pending, StepRecord& record) {
   const OperationId operation{static_cast<u32>(pending.argument)};
-  const Operation& ended = world.clients().history().operation(operation);
+  const Operation& completed_op = world.clients().history().operation(operation);
   record.node = {};
-  record.what = Returned{
-      .client = static_cast<u32>(ended.process), .operation = operation, .outcome = ended.outcome};
+  record.what = Returned{.client = static_cast<u32>(completed_op.process),
+                         .operation = operation,
+                         .outcome = completed_op.outcome};
   return true;
 }
 
@@ -137,11 +139,12 @@ std::expected<World, std::string> replay_world(
   const node::Options& options = journal->head().options;
   if (auto why = node::invalid(options)) return std::unexpected{"its node's options: " + *why};
   std::vector<NodeId> nodes = nodes_in(*journal);
-  const bool all_fit = nodes.back().value <= kNodesMax;
-  const WorldOptions world_options = world_options_for(options, all_fit ? nodes.back().value : 1);
+  const bool all_ids_fit = nodes.back().value <= kNodesMax;
+  const WorldOptions world_options =
+      world_options_for(options, all_ids_fit ? nodes.back().value : 1);
   if (auto why = invalid(world_options)) return std::unexpected{"its node's options: " + *why};
   World world{world_options};
-  if (!all_fit) {
+  if (!all_ids_fit) {
     world.host(NodeId{1}).id = options.self;
     world.replay().numbers = std::move(nodes);
   }
@@ -197,20 +200,21 @@ bool JournalReplay::operator()(World& world, const Pending& pending, StepRecord&
         fmt::format("at or before input {}, the effects of node {} differ from the recorded ones",
                     pending.argument, at.id.value)));
   }
-  record.what = happening_of(step.input);
+  record.what = event_payload_of(step.input);
   if (std::holds_alternative<node::Booted>(step.input)) {
     at.starts += 1;
     at.running = at.has_started = record.booted = true;
     record.what = NodeBooted{.start = at.starts};
   } else if (const auto* frame = std::get_if<node::FrameReceived>(&step.input)) {
     record.bytes = frame->frame;
-    std::get<FrameDelivered>(record.what).is_taken =
-        at.node->phase() == node::Phase::running && at.node->takes_frame(frame->from, frame->frame);
+    std::get<FrameDelivered>(record.what).sender_accepted =
+        at.node->phase() == node::Phase::running &&
+        at.node->accepts_frame(frame->from, frame->frame);
   } else if (const auto* read = std::get_if<node::ReadDone>(&step.input)) {
     if (read->bytes) record.bytes_returned = read->bytes->size();
   } else if (const auto* request = std::get_if<node::ClientRequest>(&step.input)) {
     const u64 client = request->client.value;
-    const OperationId operation = world.clients().note_request(
+    const OperationId operation = world.clients().record_real_request(
         client, request->request.value, format_payload(world.options().type, request->command),
         world.now());
     record.what = RequestArrived{
@@ -228,10 +232,10 @@ bool JournalReplay::operator()(World& world, const Pending& pending, StepRecord&
     const auto returned = world.clients().note_reply(reply.client.value, reply.request.value,
                                                      reply.reply, world.now());
     if (!returned) continue;
-    world.schedule().push_first(Pending{.at = world.now(),
-                                        .cause = world.current(),
-                                        .argument = returned->operation.value,
-                                        .kind = EventKind::recorded});
+    world.schedule().push_immediate(Pending{.at = world.now(),
+                                            .cause = world.current(),
+                                            .argument = returned->operation.value,
+                                            .kind = EventKind::recorded});
   }
   schedule_step(world, pending.argument + 1);
   return true;

@@ -30,9 +30,9 @@ constexpr u32 kLastEnumValue = [] {
 class FlagWriter {
  public:
   void add(bool is_set) {
-    SNOWFLK_ASSERT(at_ < kFlagCount);
-    flags_[at_ / 64] |= u64{is_set} << (at_ % 64);
-    at_ += 1;
+    SNOWFLK_ASSERT(next_bit_ < kFlagCount);
+    flags_[next_bit_ / 64] |= u64{is_set} << (next_bit_ % 64);
+    next_bit_ += 1;
   }
 
   template <class T>
@@ -42,10 +42,10 @@ class FlagWriter {
     } else if constexpr (std::is_same_v<T, Instant>) {
       add(value != kNever && value > Instant{});
     } else if constexpr (std::is_enum_v<T>) {
-      const u32 at = at_ + std::min(static_cast<u32>(value), kLastEnumValue<T>);
-      at_ += kLastEnumValue<T> + 1;
-      SNOWFLK_ASSERT(at_ < kFlagCount);
-      flags_[at / 64] |= u64{1} << (at % 64);
+      const u32 bit_index = next_bit_ + std::min(static_cast<u32>(value), kLastEnumValue<T>);
+      next_bit_ += kLastEnumValue<T> + 1;
+      SNOWFLK_ASSERT(next_bit_ < kFlagCount);
+      flags_[bit_index / 64] |= u64{1} << (bit_index % 64);
     } else if constexpr (state::Number<T>) {
       add(value != T{});
     } else if constexpr (requires { value.has_value(); }) {
@@ -56,8 +56,8 @@ class FlagWriter {
     } else if constexpr (StateAccess::kHasList<T>) {
       StateAccess::visit(value, [&]<class... Members>(const Members&... members) {
         static constexpr const auto& kList = StateAccess::kList<T, sizeof...(Members)>;
-        [&]<std::size_t... kAt>(std::index_sequence<kAt...>) {
-          (this->encode_if<kList[kAt].is_state>(members), ...);
+        [&]<std::size_t... kMemberIndex>(std::index_sequence<kMemberIndex...>) {
+          (this->encode_if<kList[kMemberIndex].is_state>(members), ...);
         }(std::index_sequence_for<Members...>{});
       });
     } else if constexpr (requires { value.size(); }) {
@@ -73,7 +73,7 @@ class FlagWriter {
   }
 
   Flags flags_{};
-  u32 at_ = 0;
+  u32 next_bit_ = 0;
 };
 
 }  // namespace
@@ -87,10 +87,10 @@ class FlagWriter {
   const std::array indexes{node.store().snapshot(), raft->configuration_index(),
                            node.applied_index(),    raft->commit_index(),
                            node.durable_index(),    raft->log().last_index()};
-  for (std::size_t one = 0; one < indexes.size(); ++one) {
-    for (std::size_t other = 0; other < one; ++other) {
-      writer.add(indexes[other] < indexes[one]);
-      writer.add(indexes[other] > indexes[one]);
+  for (std::size_t later_index = 0; later_index < indexes.size(); ++later_index) {
+    for (std::size_t earlier_index = 0; earlier_index < later_index; ++earlier_index) {
+      writer.add(indexes[earlier_index] < indexes[later_index]);
+      writer.add(indexes[earlier_index] > indexes[later_index]);
     }
   }
   writer.add(raft->configuration().is_joint());

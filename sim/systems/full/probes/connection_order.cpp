@@ -12,7 +12,7 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr const char* kCountedKey = "counted";
+constexpr const char* kProbeCounterKey = "counted";
 
 /// The number at the end of a reply in RESP2; 0 for nil.
 i64 last_number(std::string_view reply) {
@@ -24,7 +24,9 @@ i64 last_number(std::string_view reply) {
 bool may_flush(const History& history) {
   return std::ranges::any_of(history.operations(), [&](const Operation& operation) {
     for (u32 at = 0; operation.outcome != Outcome::ok && at < operation.word_count; ++at) {
-      if (kv::is_word(as_bytes(history.word(operation, at).substr(0, 5)), "flush")) return true;
+      if (kv::equals_ignore_case(as_bytes(history.word(operation, at).substr(0, 5)), "flush")) {
+        return true;
+      }
     }
     return false;
   });
@@ -33,8 +35,8 @@ bool may_flush(const History& history) {
 /// State shared by the probe's connections.
 struct CounterProbeState {
   ProbeWorld probe;
-  std::set<i64> counts{};  // counter values written by committed transactions
-  u64 writers = 0;         // number of transactions that may have committed
+  std::set<i64> committed_values{};  // counter values written by committed transactions
+  u64 possible_commits = 0;          // number of transactions that may have committed
   std::string failure{};
 };
 
@@ -54,8 +56,9 @@ class CountingConnection {
     if (in_flight_.empty() && pipeline_.empty()) write_pipeline();
     for (; !pipeline_.empty(); pipeline_.pop_front()) {
       const kv::CommandSpec& spec = *kv::command_table().find(as_bytes(pipeline_.front()[0]));
-      const std::string_view last = in_flight_.empty() ? "" : in_flight_.back().first;
-      if (!last.empty() && !multi_.queues(spec) && !kv::can_pipeline(last, last != "exec", spec)) {
+      const std::string_view last_command = in_flight_.empty() ? "" : in_flight_.back().first;
+      if (!last_command.empty() && !multi_.should_queue(spec) &&
+          !kv::can_pipeline(last_command, last_command != "exec", spec)) {
         return;
       }
       execute(spec, pipeline_.front());
@@ -66,26 +69,26 @@ class CountingConnection {
   using Words = std::vector<std::string>;
 
   void write_pipeline() {
-    if (std::exchange(watches_, false) && seen_) {
-      attempted_value_ = *seen_ + 1;
+    if (std::exchange(sent_watch_, false) && last_read_value_) {
+      attempted_value_ = *last_read_value_ + 1;
       pipeline_ = {{"multi"},
-                   {"set", kCountedKey, std::to_string(attempted_value_)},
+                   {"set", kProbeCounterKey, std::to_string(attempted_value_)},
                    {"exec"},
-                   {"get", kCountedKey},
+                   {"get", kProbeCounterKey},
                    {"wait"}};
       return;
     }
-    watches_ = true;
+    sent_watch_ = true;
     multi_ = {};
     exec_words_ = {"snowflk.exec"};
-    pipeline_ = {{"watch", kCountedKey}, {"get", kCountedKey}};
+    pipeline_ = {{"watch", kProbeCounterKey}, {"get", kProbeCounterKey}};
   }
 
   void execute(const kv::CommandSpec& spec, const Words& words) {
     std::vector<Bytes> args;
     for (const std::string& word : words) args.push_back(as_bytes(word));
     std::vector<std::byte> command;
-    if (multi_.queues(spec)) {
+    if (multi_.should_queue(spec)) {
       const bool is_valid = multi_.queue(args).has_value();
       SNOWFLK_ASSERT(is_valid);
       exec_words_.push_back(std::to_string(words.size()));
@@ -99,7 +102,7 @@ class CountingConnection {
     } else if (spec.name == "exec") {
       multi_.encoder.finish(kv::Op::exec, command);
       if (std::exchange(multi_, {}).watch_failed) return;
-      shared_.writers += 1;
+      shared_.possible_commits += 1;
       send(spec, exec_words_, command);
     } else if (spec.name == "wait") {
       check_wait();
@@ -121,8 +124,8 @@ class CountingConnection {
     if (expected_bytes != command) {
       fail(fmt::format("sends other bytes for {} than its client meant", spec.name));
     }
-    sent_ = shared_.probe.controls().propose(node_, views, seconds(1), sent_);
-    in_flight_.emplace_back(spec.name, *sent_);
+    last_operation_ = shared_.probe.controls().propose(node_, views, seconds(1), last_operation_);
+    in_flight_.emplace_back(spec.name, *last_operation_);
   }
 
   /// `reply` is empty if the request failed.
@@ -130,19 +133,23 @@ class CountingConnection {
     if (name == "watch") {
       const std::vector<i64> tokens =
           reply.starts_with("*1") ? std::vector{last_number(reply)} : std::vector<i64>{};
-      if (!multi_.take_tokens(tokens)) return;
+      if (!multi_.record_watch_tokens(tokens)) return;
       exec_words_.insert(exec_words_.end(),
-                         {"3", "UNCHANGED", kCountedKey, std::to_string(tokens[0])});
+                         {"3", "UNCHANGED", kProbeCounterKey, std::to_string(tokens[0])});
     } else if (name == "get") {
-      seen_ = reply.starts_with('$') ? std::optional{last_number(reply)} : std::nullopt;
-      if (seen_ && *seen_ < written_) fail("does not read its own write");
+      last_read_value_ = reply.starts_with('$') ? std::optional{last_number(reply)} : std::nullopt;
+      if (last_read_value_ && *last_read_value_ < last_written_value_) {
+        fail("does not read its own write");
+      }
     } else if (reply.starts_with("*1")) {
       shared_.probe.checked().note("connection_order");
-      written_ = attempted_value_;
-      if (!shared_.counts.insert(written_).second) fail("overwrites an update in spite of WATCH");
+      last_written_value_ = attempted_value_;
+      if (!shared_.committed_values.insert(last_written_value_).second) {
+        fail("overwrites an update in spite of WATCH");
+      }
     } else if (reply.ends_with("-1\r\n")) {
       constexpr u64 kSpuriousAbortsMax = 2;  // Another key may hash to the same watch slot.
-      if (++aborts_ > --shared_.writers + kSpuriousAbortsMax) {
+      if (++aborts_ > --shared_.possible_commits + kSpuriousAbortsMax) {
         fail("is aborted though nobody else writes");
       }
     }
@@ -164,8 +171,8 @@ class CountingConnection {
         holders += 1;
       }
     }
-    if (kv::followers_with(index, raft::majority(raft->configuration().ids().size()), matches) >
-        holders) {
+    if (kv::count_followers_with_entry(index, raft::majority(raft->configuration().ids().size()),
+                                       matches) > holders) {
       fail("counts too many followers for WAIT");
     }
   }
@@ -176,23 +183,23 @@ class CountingConnection {
 
   CounterProbeState& shared_;
   NodeId node_;
-  kv::Multi multi_;
+  kv::TransactionState multi_;
   Words exec_words_;
   std::deque<Words> pipeline_;
   std::deque<std::pair<std::string_view, OperationId>> in_flight_;
-  std::optional<OperationId> sent_;
-  bool watches_ = false;     // the last pipeline was WATCH GET
-  std::optional<i64> seen_;  // result of the last GET
+  std::optional<OperationId> last_operation_;
+  bool sent_watch_ = false;             // the last pipeline was WATCH GET
+  std::optional<i64> last_read_value_;  // result of the last GET
   u64 aborts_ = 0;
   i64 attempted_value_ = 0;
-  i64 written_ = 0;
+  i64 last_written_value_ = 0;
 };
 
 }  // namespace
 
 Finding check_connections(const World& world, Checks& checks) {
   constexpr u64 kEventsMax = 1'000;
-  constexpr Duration kLengthMax = seconds(3600);
+  constexpr Duration kProbeDurationMax = seconds(3600);
   constexpr std::size_t kConnections = 4;
   if (may_flush(world.history())) {
     return checks.checked().skip("connection_order", SkipReason::other_faults);
@@ -206,7 +213,7 @@ Finding check_connections(const World& world, Checks& checks) {
   }
   for (u64 events = 0; events < kEventsMax && shared.failure.empty(); ++events) {
     for (CountingConnection& connection : connections) connection.advance();
-    if (!shared.probe.step(world.now() + kLengthMax)) break;
+    if (!shared.probe.step(world.now() + kProbeDurationMax)) break;
   }
   checks.checked().skip("connection_order", SkipReason::no_answer);
   if (shared.failure.empty()) return shared.probe.violation();

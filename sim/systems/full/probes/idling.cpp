@@ -15,11 +15,12 @@ constexpr i64 kIdleHeartbeats = 20;
 
 /// The node's disk operation count. Excludes reads for state comparison, and all reads if scrubbing
 /// is enabled.
-u64 disk_work(const QuiescentProbe& probe, NodeId node) {
+u64 disk_operation_count(const QuiescentProbe& probe, NodeId node) {
   const World& world = probe.world();
-  const bool scrubs = probe.options().repairs && probe.options().scrub_interval != Duration{0};
+  const bool is_scrubbing =
+      probe.options().repairs && probe.options().scrub_interval != Duration{0};
   const u64 reads = probe.disk(node).reads - full_node(world, node).comparison().hash().reads();
-  return probe.disk(node).writes + probe.disk(node).syncs + (scrubs ? 0 : reads);
+  return probe.disk(node).writes + probe.disk(node).syncs + (is_scrubbing ? 0 : reads);
 }
 
 /// Checks one idle period. Returns false if a delayed write or TimeoutNow message disturbed it, in
@@ -27,10 +28,13 @@ u64 disk_work(const QuiescentProbe& probe, NodeId node) {
 bool observe_idle_period(QuiescentProbe& probe, bool expects_write) {
   const World& world = probe.world();
   const NodeId leader = world.leader();
-  const LogIndex last = full_node(world, world.member_ids().front()).store().last_index();
+  const LogIndex last_index_before =
+      full_node(world, world.member_ids().front()).store().last_index();
   const u64 sent_before = world.links().network().counters().sent;
-  std::vector<u64> work;
-  for (const NodeId node : world.member_ids()) work.push_back(disk_work(probe, node));
+  std::vector<u64> disk_ops_before;
+  for (const NodeId node : world.member_ids()) {
+    disk_ops_before.push_back(disk_operation_count(probe, node));
+  }
   const u64 timeout_now_count = probe.timeout_now_count();
   probe.run_for(probe.heartbeat() * kIdleHeartbeats);
   if (expects_write && probe.timeout_now_count() != timeout_now_count) {
@@ -39,21 +43,25 @@ bool observe_idle_period(QuiescentProbe& probe, bool expects_write) {
   }
   probe.expect(world.leader() == leader,
                fmt::format("n{} lost its leadership to n{}", leader.value, world.leader().value));
-  if (expects_write && full_node(world, world.member_ids().front()).store().last_index() != last) {
+  if (expects_write &&
+      full_node(world, world.member_ids().front()).store().last_index() != last_index_before) {
     probe.run_for(probe.heartbeat() * 2 + kDiskSettleTime);
     return false;
   }
   for (const NodeId node : world.member_ids()) {
-    const u64 done = disk_work(probe, node) - work[world.members().position(node)];
-    probe.expect(done == 0, fmt::format("the disk of n{} did {} operations", node.value, done));
+    const u64 disk_ops =
+        disk_operation_count(probe, node) - disk_ops_before[world.members().position(node)];
+    probe.expect(disk_ops == 0,
+                 fmt::format("the disk of n{} did {} operations", node.value, disk_ops));
   }
   const u64 messages = world.links().network().counters().sent - sent_before;
   const u64 messages_per_heartbeat = probe.options().leases ? 4 : 2;
   // Even a single-node cluster may receive delayed messages from former members.
   const u64 peers = std::max<u64>(world.member_ids().size(), std::min(world.size(), 2U)) - 1;
-  const u64 needed = static_cast<u64>(kIdleHeartbeats) * messages_per_heartbeat * peers;
-  probe.expect(messages <= needed * 2,
-               fmt::format("the nodes sent {} messages, and heartbeats need {}", messages, needed));
+  const u64 heartbeat_messages = static_cast<u64>(kIdleHeartbeats) * messages_per_heartbeat * peers;
+  probe.expect(messages <= heartbeat_messages * 2,
+               fmt::format("the nodes sent {} messages, and heartbeats need {}", messages,
+                           heartbeat_messages));
   return true;
 }
 

@@ -12,17 +12,17 @@ namespace snowflk::sim {
 namespace {
 
 /// Files other than data and hints: two each of metadata, ids and manifests.
-constexpr u64 kFilesMax = 6;
+constexpr u64 kMetadataFilesMax = 6;
 constexpr u64 kSmallHintsBytes = 144 << 10;  // fixed allowance for hint files and their copies
 
 /// The on-disk size of the record in keydir `slot`, or 0 if there is no valid record.
 u64 record_size_on_disk(const QuiescentProbe& probe, NodeId id, u64 slot) {
   const World& world = probe.world();
   if (!bitcask::Records::is_on_disk(slot)) return 0;
-  const auto place = bitcask::RecordLocation::unpack(slot);
-  if (place == bitcask::kCorruptValueLocation) return 0;
-  std::vector<std::byte> bytes = world.host(id).disk.bytes_at(place);
-  const auto record = full_node(world, id).store().check_record(place, bytes);
+  const auto location = bitcask::RecordLocation::unpack(slot);
+  if (location == bitcask::kCorruptValueLocation) return 0;
+  std::vector<std::byte> bytes = world.host(id).disk.bytes_at(location);
+  const auto record = full_node(world, id).store().check_record(location, bytes);
   return record ? record->bytes : 0;
 }
 
@@ -30,11 +30,11 @@ void check_space_amplification(QuiescentProbe& probe, NodeId id) {
   const World& world = probe.world();
   const node::Node& node = full_node(world, id);
   const bitcask::Manifest& manifest = node.store().durable_manifest();
-  u64 live = 0;
-  u64 keys = 0;
+  u64 live_bytes = 0;
+  u64 key_bytes = 0;
   node.replica().records().keydir().for_each([&](Bytes key, u64 slot) {
-    live += record_size_on_disk(probe, id, slot);
-    keys += key.size();
+    live_bytes += record_size_on_disk(probe, id, slot);
+    key_bytes += key.size();
   });
   u64 retained_bytes = 0;
   // The simulator may limit merged files to a few records. Their two blocks of header and padding
@@ -47,18 +47,18 @@ void check_space_amplification(QuiescentProbe& probe, NodeId id) {
   for (const auto& row : manifest.segments) {
     retained_bytes += row.compacted && !row.doomed ? row.bytes : 0;
   }
-  probe.expect(retained_bytes <= 3 * live + probe.options().segment_bytes,
+  probe.expect(retained_bytes <= 3 * live_bytes + probe.options().segment_bytes,
                fmt::format("n{} keeps {} bytes besides its log for {} live bytes", id.value,
-                           retained_bytes, live));
+                           retained_bytes, live_bytes));
   if (node.is_full()) return;  // A node with a full disk may be unable to rewrite its hint files.
   for (const auto& hint : manifest.hints) retained_bytes += 2 * hint.bytes;
   std::vector<std::byte> state;
   node.replica().machine().save(state);
   node.replica().sessions().save(state);
-  live += keys + state.size();
-  probe.expect(retained_bytes <= 3 * live + probe.options().segment_bytes + kSmallHintsBytes,
+  live_bytes += key_bytes + state.size();
+  probe.expect(retained_bytes <= 3 * live_bytes + probe.options().segment_bytes + kSmallHintsBytes,
                fmt::format("n{} keeps {} bytes with its hints and their copies for {} live bytes",
-                           id.value, retained_bytes, live));
+                           id.value, retained_bytes, live_bytes));
 }
 
 void check_hint_copies(QuiescentProbe& probe, NodeId id,
@@ -83,19 +83,20 @@ void check_hint_copies(QuiescentProbe& probe, NodeId id,
 void check_no_leftovers(QuiescentProbe& probe) {
   const World& world = probe.world();
   for (const NodeId node : world.member_ids()) {
-    const std::size_t held = full_node(world, node).unanswered();
-    probe.expect(held == 0, fmt::format("n{} still keeps {} requests", node.value, held));
+    const std::size_t pending_requests = full_node(world, node).unanswered();
+    probe.expect(pending_requests == 0,
+                 fmt::format("n{} still keeps {} requests", node.value, pending_requests));
     std::vector<bitcask::FoundFile> files;
     world.host(node).disk.list(files);
-    const auto others = static_cast<u64>(std::ranges::count_if(files, [](const auto& found) {
+    const auto other_files = static_cast<u64>(std::ranges::count_if(files, [](const auto& found) {
       const bitcask::FileKind kind = found.file.kind;
       return !bitcask::is_numbered(kind) && kind != bitcask::FileKind::reserve &&
              found.file != bitcask::kLogEndFile;
     }));
     // A failed unlink is retried only at the next restart.
-    probe.expect(others <= kFilesMax + probe.disk(node).ordered_errors,
+    probe.expect(other_files <= kMetadataFilesMax + probe.disk(node).ordered_errors,
                  fmt::format("the directory of n{} has {} files besides data and hints", node.value,
-                             others));
+                             other_files));
   }
 }
 
@@ -105,23 +106,25 @@ void check_disk_usage(QuiescentProbe& probe, NodeId id) {
   // An I/O error may have aborted a merge or an unlink until the next snapshot or restart.
   const DiskCounters& errors = probe.disk(id);
   const u64 failed_reads = errors.read_errors + errors.short_reads + errors.bad_sector_reads;
-  const bool failed = failed_reads + errors.no_space + errors.ordered_errors != 0;
-  if (!node.can_compact() || !probe.bounds_apply()) return;
-  if (failed || !world.host(id).disk.damages().empty()) {
+  const bool had_io_errors = failed_reads + errors.no_space + errors.ordered_errors != 0;
+  if (!node.can_compact() || !probe.resource_bounds_apply()) return;
+  if (had_io_errors || !world.host(id).disk.damages().empty()) {
     probe.checked().skip("space_at_rest",
-                         failed ? SkipReason::disk_errors : SkipReason::damaged_disk);
+                         had_io_errors ? SkipReason::disk_errors : SkipReason::damaged_disk);
     return;
   }
   probe.checked().note("space_at_rest");
   const bitcask::Manifest& manifest = node.store().durable_manifest();
   std::vector<bitcask::FoundFile> files;
   world.host(id).disk.list(files);
-  const auto found = static_cast<std::size_t>(std::ranges::count_if(files, [](const auto& one) {
-    return one.file.kind == bitcask::FileKind::merged || one.file.kind == bitcask::FileKind::hint;
-  }));
-  const std::size_t listed = manifest.merged.size() + manifest.hints.size();
-  probe.expect(found == listed, fmt::format("n{} has {} merged files and hints, and lists {}",
-                                            id.value, found, listed));
+  const auto found =
+      static_cast<std::size_t>(std::ranges::count_if(files, [](const auto& candidate) {
+        return candidate.file.kind == bitcask::FileKind::merged ||
+               candidate.file.kind == bitcask::FileKind::hint;
+      }));
+  const std::size_t listed_count = manifest.merged.size() + manifest.hints.size();
+  probe.expect(found == listed_count, fmt::format("n{} has {} merged files and hints, and lists {}",
+                                                  id.value, found, listed_count));
   if (probe.options().copies_hints && !node.is_full()) check_hint_copies(probe, id, files);
   check_space_amplification(probe, id);
 }
@@ -129,13 +132,14 @@ void check_disk_usage(QuiescentProbe& probe, NodeId id) {
 void check_space_reclaimed(QuiescentProbe& probe) {
   const World& world = probe.world();
   constexpr std::size_t kDeletedMax = 256;
-  const NodeId asked = world.member_ids().front();
-  std::vector<std::string> call{"DEL"};
-  full_node(world, asked).replica().records().keydir().for_each([&](Bytes key, u64) {
-    if (call.size() <= kDeletedMax) call.emplace_back(as_text(key));
+  const NodeId recipient = world.member_ids().front();
+  std::vector<std::string> command{"DEL"};
+  full_node(world, recipient).replica().records().keydir().for_each([&](Bytes key, u64) {
+    if (command.size() <= kDeletedMax) command.emplace_back(as_text(key));
   });
-  if (call.size() == 1 ||
-      !probe.ask(asked, std::vector<std::string_view>(call.begin(), call.end()))) {
+  if (command.size() == 1 ||
+      !probe.request_succeeds(recipient,
+                              std::vector<std::string_view>(command.begin(), command.end()))) {
     return;
   }
   probe.run_for(probe.heartbeat() * 2 + kDiskSettleTime);

@@ -28,7 +28,7 @@ u64 reserve_of(const node::Node& node) {
 }
 
 /// The newest segment that has been or is being compacted out of the Raft log, or 0.
-u64 last_compacted(const node::Node& node) {
+u64 last_compacted_segment(const node::Node& node) {
   u64 last = 0;
   for (const auto& row : node.store().manifest().segments) {
     if (row.compacted) last = row.segment;
@@ -51,48 +51,52 @@ class FullDiskProbe {
   /// Fills one follower's disk so that it falls behind, then deletes most of the data. The follower
   /// must catch up, even though the remaining data is larger than its space reserve.
   Finding check_follower_catches_up() {
-    const NodeId behind = world_.membership().after(world_.leader());
+    const NodeId lagging_follower = world_.membership().after(world_.leader());
     const std::string value(50'000, 'v');
     std::vector<std::string> deletion{"DEL"};
     const auto write = [&](u64 bytes) {
-      for (u64 sent = 0; sent < bytes; sent += value.size()) {
+      for (u64 sent_bytes = 0; sent_bytes < bytes; sent_bytes += value.size()) {
         deletion.push_back("filler" + std::to_string(deletion.size()));
         send_command({"SET", deletion.back(), value}, milliseconds(5));
       }
     };
-    const u64 reserve = reserve_of(full_node(world_, behind));
+    const u64 reserve = reserve_of(full_node(world_, lagging_follower));
     write(reserve + reserve / 4);
     const auto kept_keys = std::ssize(deletion) - 1;
     write(2 * (reserve + world_.options().node.segment_bytes) +
-          full_node(world_, behind).file_bytes() / 4);
+          full_node(world_, lagging_follower).file_bytes() / 4);
     run_for(milliseconds(200));
-    probe_.controls().limit_free_space(behind, 0);
+    probe_.controls().limit_free_space(lagging_follower, 0);
     write(2 * reserve);
     deletion.erase(deletion.begin() + 1, deletion.begin() + 1 + kept_keys);
     if (!send_command(deletion, seconds(1))) {
       return make_violation("one full follower has stopped a deletion");
     }
-    const LogIndex deleted = full_node(world_, world_.leader()).applied_index();
-    for (int waited = 0; waited < 30; ++waited) {
-      if (full_node(world_, behind).applied_index() >= deleted) return probe_.violation();
+    const LogIndex deletion_index = full_node(world_, world_.leader()).applied_index();
+    for (int poll_count = 0; poll_count < 30; ++poll_count) {
+      if (full_node(world_, lagging_follower).applied_index() >= deletion_index) {
+        return probe_.violation();
+      }
       for (const NodeId id : world_.member_ids()) {
-        probe_.controls().give(id, ScriptedInput::compact);
+        probe_.controls().inject_input(id, ScriptedInput::compact);
       }
       run_for(world_.options().node.election_timeout_max * 3);
     }
     return make_violation(
-        fmt::format("n{} stays behind, though its keys were deleted", behind.value));
+        fmt::format("n{} stays behind, though its keys were deleted", lagging_follower.value));
   }
 
   Finding check_merge() {
-    std::vector<std::string> call{"DEL", "rest"};
-    u64 seen = 0;
+    std::vector<std::string> command{"DEL", "rest"};
+    u64 keys_visited = 0;
     full_node(world_, world_.leader()).replica().records().keydir().for_each([&](Bytes key, u64) {
-      seen += 1;
-      if (seen % 4 == 0 && seen <= 1024) call.emplace_back(as_text(key));
+      keys_visited += 1;
+      if (keys_visited % 4 == 0 && keys_visited <= 1024) command.emplace_back(as_text(key));
     });
-    send_command(call, seconds(1));
-    for (const NodeId id : world_.member_ids()) probe_.controls().give(id, ScriptedInput::compact);
+    send_command(command, seconds(1));
+    for (const NodeId id : world_.member_ids()) {
+      probe_.controls().inject_input(id, ScriptedInput::compact);
+    }
     // A segment that leaves the log after the compaction need not be merged.
     std::map<NodeId, u64> last_segment;
     const auto all_are_done = [&] {
@@ -100,7 +104,7 @@ class FullDiskProbe {
       for (const NodeId id : world_.member_ids()) {
         const node::Node& node = full_node(world_, id);
         if (node.manual_compaction_pending() || !last_segment.contains(id)) {
-          last_segment[id] = last_compacted(node);
+          last_segment[id] = last_compacted_segment(node);
         }
         done = done && !node.is_compacting();
       }
@@ -121,12 +125,12 @@ class FullDiskProbe {
   /// Deletes a nonexistent key until the log entries exceed the space reserve. Deletions must still
   /// succeed afterwards.
   Finding check_deletions() {
-    const std::vector<std::string> call{"DEL", std::string(3'000, '-')};
-    for (u64 sent = 0; sent < 2 * reserve_; sent += call.back().size()) {
-      send_command(call, microseconds(10));
+    const std::vector<std::string> command{"DEL", std::string(3'000, '-')};
+    for (u64 sent_bytes = 0; sent_bytes < 2 * reserve_; sent_bytes += command.back().size()) {
+      send_command(command, microseconds(10));
     }
     run_for(world_.options().node.request_timeout + seconds(2));
-    for (int tried = 0; tried < 10; ++tried) {
+    for (int attempt = 0; attempt < 10; ++attempt) {
       if (send_command({"DEL", "rest"}, seconds(1))) return probe_.violation();
     }
     return make_violation("deletions have stopped the cluster");
@@ -141,29 +145,29 @@ class FullDiskProbe {
   /// Returns true if merging some segment would fit in the free space and reclaim at least a third
   /// of its size.
   [[nodiscard]] bool has_cheap_merge(const node::Node& node, u64 last_segment) const {
-    std::map<u64, u64> live;
+    std::map<u64, u64> live_bytes_by_segment;
     node.replica().records().keydir().for_each([&](Bytes, u64 slot) {
       if (!bitcask::Records::is_on_disk(slot)) return;
-      const auto place = bitcask::RecordLocation::unpack(slot);
-      live[place.segment] += place.length;
+      const auto location = bitcask::RecordLocation::unpack(slot);
+      live_bytes_by_segment[location.segment] += location.length;
     });
     return std::ranges::any_of(node.store().durable_manifest().segments, [&](const auto& row) {
-      const u64 copied = bitcask::merged_file_size(live[row.segment]);
+      const u64 merged_bytes = bitcask::merged_file_size(live_bytes_by_segment[row.segment]);
       if (!row.compacted || row.doomed || row.segment > last_segment) return false;
-      return copied <= reserve_ / 2 && 3 * copied <= 2 * row.bytes;
+      return merged_bytes <= reserve_ / 2 && 3 * merged_bytes <= 2 * row.bytes;
     });
   }
 
-  void run_for(Duration span) { probe_.run_for(span); }
+  void run_for(Duration duration) { probe_.run_for(duration); }
 
-  /// Sends a command, runs for `span`, and returns true if the command succeeded.
-  bool send_command(const std::vector<std::string>& call, Duration span) {
-    const std::vector<std::string_view> words{call.begin(), call.end()};
+  /// Sends a command, runs for `duration`, and returns true if the command succeeded.
+  bool send_command(const std::vector<std::string>& command, Duration duration) {
+    const std::vector<std::string_view> words{command.begin(), command.end()};
     const NodeId to = world_.leader().nobody() ? world_.member_ids().front() : world_.leader();
-    const OperationId asked =
+    const OperationId operation_id =
         probe_.controls().propose(to, words, world_.options().node.request_timeout);
-    run_for(span);
-    return world_.history().operation(asked).outcome == Outcome::ok;
+    run_for(duration);
+    return world_.history().operation(operation_id).outcome == Outcome::ok;
   }
 
   ProbeWorld probe_;
@@ -176,8 +180,8 @@ class FullDiskProbe {
 Finding check_low_disk_space(const ProbeWorld& probe) {
   const World& world = probe.world();
   const DiskOptions& disk = world.options().disk;
-  const bool were_small = disk.capacity_bytes != 0 || disk.weak_capacity_bytes != 0;
-  if (!were_small || world.leader().nobody()) return std::nullopt;
+  const bool has_limited_capacity = disk.capacity_bytes != 0 || disk.weak_capacity_bytes != 0;
+  if (!has_limited_capacity || world.leader().nobody()) return std::nullopt;
   const bool all_are_healthy = std::ranges::all_of(world.member_ids(), [&](NodeId id) {
     return full_node(world, id).can_compact() && reserve_of(full_node(world, id)) != 0 &&
            world.host(id).disk.damages().empty();
@@ -190,7 +194,7 @@ Finding check_low_disk_space(const ProbeWorld& probe) {
   const bool can_drop =
       world.members().can_spare(world.membership().after(world.leader())) &&
       world.member_ids().size() >= 3 && world.options().node.repairs &&
-      leader.versions().in_use(leader.applied_index()) >= wire::kSinceOf<wire::FollowerBehind>;
+      leader.versions().in_use(leader.applied_index()) >= wire::kMinVersionOf<wire::FollowerBehind>;
   // The probe does not wait for its writes, so a low limit on uncommitted bytes would reject most.
   const bool accepts_all_writes =
       world.options().node.uncommitted_bytes_max == kDefaultNodeLimits.uncommitted_bytes_max;

@@ -29,30 +29,31 @@ constexpr u64 kStateMachineAllowanceFactor = 2;
 constexpr u64 kQueueSlotScalarBytesMin = 16;
 
 /// The memory limit for the part of the node's state at `path`.
-Size allowance(std::string_view path, const Size& actual, const World& world, NodeId id) {
+Size memory_limit_for(std::string_view path, const Size& actual, const World& world, NodeId id) {
   const WorkloadOptions& workload = world.options().workload;
   const node::Node& node = full_node(world, id);
   // Queues keep their peak capacity, which includes requests from clients that timed out.
   const u64 operations = world.history().operations().size();
   const u64 slots = actual.numbers / kQueueSlotScalarBytesMin;
   // Estimate the largest record over all nodes: one received in a snapshot is written in chunks.
-  u64 record = 0;
-  for (const NodeId any : world.nodes()) {
-    record = std::max(record, world.host(any).disk.counters().largest_write);
+  u64 largest_record_bytes = 0;
+  for (const NodeId other_id : world.nodes()) {
+    largest_record_bytes =
+        std::max(largest_record_bytes, world.host(other_id).disk.counters().largest_write);
   }
-  const u64 cache = world.options().node.value_cache_bytes;
+  const u64 cache_bytes = world.options().node.value_cache_bytes;
   Size size{.numbers = kBaseScalarAllowance,
-            .buffers = kBaseBufferAllowance + kLargestRecordAllowanceFactor * record};
+            .buffers = kBaseBufferAllowance + kLargestRecordAllowanceFactor * largest_record_bytes};
   if (path.starts_with("raft.log") || path.starts_with("store.entries")) {
     const raft::Log& log = node.raft()->log();
     size.numbers += kAllowancePerLogEntry * (log.last_index().next() - log.first_index());
   } else if (path.starts_with("store.cache")) {
     size.numbers += kAllowancePerLogEntry * operations;
     size.buffers +=
-        kLogCacheAllowanceFactor * (cache + world.host(id).disk.counters().bytes_written);
+        kLogCacheAllowanceFactor * (cache_bytes + world.host(id).disk.counters().bytes_written);
   } else if (path.contains("records.cache")) {
-    size.numbers += cache;
-    size.buffers += cache;
+    size.numbers += cache_bytes;
+    size.buffers += cache_bytes;
   } else if (path.contains("records.keydir") || path.contains("records.changes") ||
              path.contains("records.frozen") || path.contains("deadlines")) {
     const u64 keys = workload.keys + operations;
@@ -82,7 +83,7 @@ Finding check_memory(const World& world) {
   for (const NodeId id : world.member_ids()) {
     if (full_node(world, id).raft() == nullptr) continue;
     for (const auto& [path, size] : state::sizes_of(full_node(world, id))) {
-      const Size limit = allowance(path, size, world, id);
+      const Size limit = memory_limit_for(path, size, world, id);
       const bool numbers_exceeded = size.numbers > limit.numbers;
       if (!numbers_exceeded && size.buffers <= limit.buffers) continue;
       return violation_of(

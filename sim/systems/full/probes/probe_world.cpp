@@ -12,18 +12,21 @@ bool ProbeWorld::step(VirtualTime end) {
   const StepView view = checks_->observe(world_, *record);
   if (violation()) save_failed_world(*violation());
   if (peek_kind(view.heard) == wire::kKindOf<raft::TimeoutNow>) timeout_now_count_ += 1;
-  const auto note = [&] { found_damage_ |= !world_.host(view.node).disk.damages().empty(); };
+  const auto check_for_damage = [&] {
+    found_damage_ |= !world_.host(view.node).disk.damages().empty();
+  };
   for_each_event(
-      view, [&](const node::Refusing&) { note(); }, [&](const node::SnapshotDamaged&) { note(); });
+      view, [&](const node::Refusing&) { check_for_damage(); },
+      [&](const node::SnapshotDamaged&) { check_for_damage(); });
   return true;
 }
 
 void ProbeWorld::save_failed_world(const Violation& violation) const {
-  run_checks_->failed_copy() = {std::make_shared<World>(world_), violation.sentence};
+  run_checks_->failed_probe_world() = {std::make_shared<World>(world_), violation.sentence};
 }
 
-void ProbeWorld::run_for(Duration span) {
-  const VirtualTime end = world_.now() + span;
+void ProbeWorld::run_for(Duration duration) {
+  const VirtualTime end = world_.now() + duration;
   while (step(end)) {
   }
 }

@@ -20,7 +20,7 @@ class ProbeWorld {
   ProbeWorld(const World& world, Checks& checks)
       : world_(world), checks_(checks.clone()), run_checks_(&checks) {
     checks_->stop_probing();
-    world_.end_digest();
+    world_.disable_digest();
   }
 
   [[nodiscard]] const World& world() const { return world_; }
@@ -31,18 +31,18 @@ class ProbeWorld {
 
   /// Runs one event. Returns false if none is due by `end` or a violation has been found.
   bool step(VirtualTime end);
-  void run_for(Duration span);
-  /// Runs until `ready` returns true. Returns false if that does not happen within `span`.
+  void run_for(Duration duration);
+  /// Runs until `ready` returns true. Returns false if that does not happen within `duration`.
   template <class Ready>
-  bool wait(Duration span, Ready&& ready) {
-    const VirtualTime end = world_.now() + span;
+  bool wait(Duration duration, Ready&& ready) {
+    const VirtualTime end = world_.now() + duration;
     while (!ready()) {
       if (!step(end)) return ready();
     }
     return true;
   }
   /// Compares the keys and values of all nodes with the committed log.
-  void look() { checks_->look(world_); }
+  void check_full_state() { checks_->check_full_state(world_); }
 
   /// The first violation found in this copy, if any.
   [[nodiscard]] const Finding& violation() const { return checks_->violation(); }

@@ -25,12 +25,12 @@ constexpr Duration kReconnectTimeMax = seconds(30);
 
 /// Waits until `node` accepts a write. It may take a while to notice that a peer lost power and to
 /// reconnect.
-bool serves_again(QuiescentProbe& probe, NodeId node) {
+bool await_write_accepted(QuiescentProbe& probe, NodeId node) {
   const World& world = probe.world();
   const VirtualTime end = world.now() + kReconnectTimeMax;
   while (world.now() < end && !probe.violation()) {
     // A user-defined state machine rejects this write locally, so also check for a leader.
-    if (probe.ask(node, kProbeWrite)) {
+    if (probe.request_succeeds(node, kProbeWrite)) {
       const raft::Raft* const raft = world.host(node).node->raft();
       if (raft != nullptr && !raft->leader().nobody()) return true;
     }
@@ -53,7 +53,8 @@ void drain_requests(QuiescentProbe& probe) {
     }
   }
   for (const NodeId node : world.member_ids()) {
-    probe.expect(serves_again(probe, node), fmt::format("n{} accepts no write", node.value));
+    probe.expect(await_write_accepted(probe, node),
+                 fmt::format("n{} accepts no write", node.value));
   }
   // Wait until every request has been answered or rejected and the last batch has a sync marker.
   const i64 repair_timeouts = probe.options().repairs ? limits::kRepairWaitTimeouts + 1 : 0;
@@ -66,11 +67,11 @@ void drain_requests(QuiescentProbe& probe) {
 void drain_old_messages(QuiescentProbe& probe) {
   const World& world = probe.world();
   if (world.options().faults.upgrade_every == Duration{0}) return;
-  VirtualTime last = world.now();
+  VirtualTime last_arrival = world.now();
   for (const Pending& pending : world.schedule().in_order()) {
-    if (pending.kind == EventKind::datagram) last = pending.at;
+    if (pending.kind == EventKind::datagram) last_arrival = pending.at;
   }
-  probe.run_for(last - world.now() + probe.heartbeat() * 2);
+  probe.run_for(last_arrival - world.now() + probe.heartbeat() * 2);
 }
 
 void await_state_comparison(QuiescentProbe& probe) {
@@ -89,16 +90,17 @@ void await_state_comparison(QuiescentProbe& probe) {
 }  // namespace
 
 void skip_quiescent_probes(SkipReason why, CheckedProperties& checked) {
-  constexpr Property kProbed[] = {"rest",   "space_at_rest", "same_knowledge", "repair_in_place",
-                                  "memory", "little_room",   "timely_expiry",  "whole_scan"};
-  for (const Property property : kProbed) checked.skip(property, why);
+  constexpr Property kProbedProperties[] = {
+      "rest",   "space_at_rest", "same_knowledge", "repair_in_place",
+      "memory", "little_room",   "timely_expiry",  "whole_scan"};
+  for (const Property property : kProbedProperties) checked.skip(property, why);
 }
 
 Finding probe_quiescent_cluster(const World& world, Checks& checks) {
   QuiescentProbe probe{world, checks};
   drain_old_messages(probe);
   drain_requests(probe);
-  if (!probe.finding()) probe.keep(check_expiry(probe));
+  if (!probe.finding()) probe.record_finding(check_expiry(probe));
   await_state_comparison(probe);
   check_no_leftovers(probe);
   check_downgrade_rejected(probe);
@@ -106,15 +108,15 @@ Finding probe_quiescent_cluster(const World& world, Checks& checks) {
   check_idle_cost(probe);
   check_request_cost(probe);
   check_no_leftovers(probe);
-  if (probe.bounds_apply()) probe.keep(check_scan(probe));
-  if (probe.bounds_apply()) {
+  if (probe.resource_bounds_apply()) probe.record_finding(check_scan(probe));
+  if (probe.resource_bounds_apply()) {
     probe.checked().note("rest");
     probe.checked().note("memory");
-    probe.keep(check_memory(probe.world()));
+    probe.record_finding(check_memory(probe.world()));
   }
-  if (probe.bounds_apply()) probe.keep(check_low_disk_space(probe));
-  if (probe.bounds_apply()) probe.keep(check_restart(probe));
-  if (probe.bounds_apply()) probe.keep(check_repair_in_place(probe));
+  if (probe.resource_bounds_apply()) probe.record_finding(check_low_disk_space(probe));
+  if (probe.resource_bounds_apply()) probe.record_finding(check_restart(probe));
+  if (probe.resource_bounds_apply()) probe.record_finding(check_repair_in_place(probe));
   if (probe.options().compacts) check_space_reclaimed(probe);
   if (probe.found_damage()) skip_quiescent_probes(SkipReason::damaged_disk, probe.checked());
   return probe.finding() ? probe.finding() : probe.violation();

@@ -4,15 +4,16 @@
 
 namespace snowflk::sim {
 
-bool QuiescentProbe::ask(NodeId node, std::span<const std::string_view> words) {
-  const OperationId asked = controls().propose(node, words, options().request_timeout);
+bool QuiescentProbe::request_succeeds(NodeId node, std::span<const std::string_view> words) {
+  const OperationId operation_id = controls().propose(node, words, options().request_timeout);
   return wait(kReplyLatencyMax,
-              [&] { return world().history().operation(asked).outcome == Outcome::ok; });
+              [&] { return world().history().operation(operation_id).outcome == Outcome::ok; });
 }
 
-void QuiescentProbe::expect(bool holds, std::string_view otherwise) {
-  if (holds || !bounds_apply()) return;
-  finding_ = violation_of("rest", fmt::format("the cluster was quiescent, but {}", otherwise));
+void QuiescentProbe::expect(bool condition, std::string_view failure_message) {
+  if (condition || !resource_bounds_apply()) return;
+  finding_ =
+      violation_of("rest", fmt::format("the cluster was quiescent, but {}", failure_message));
   save_failed_world(*finding_);
 }
 

@@ -28,14 +28,17 @@ class QuiescentProbe : public ProbeWorld {
     return world().host(node).disk.counters();
   }
   /// Sends a command. Returns false if it does not succeed within `kReplyLatencyMax`.
-  bool ask(NodeId node, std::span<const std::string_view> words);
+  bool request_succeeds(NodeId node, std::span<const std::string_view> words);
 
   /// Returns false after a violation, or once a node has found corruption and started a repair.
-  [[nodiscard]] bool bounds_apply() const { return !finding_ && !violation() && !found_damage(); }
-  /// Reports a violation with the message `otherwise` if the bounds apply and `holds` is false.
-  void expect(bool holds, std::string_view otherwise);
+  [[nodiscard]] bool resource_bounds_apply() const {
+    return !finding_ && !violation() && !found_damage();
+  }
+  /// Reports a violation with the message `failure_message` if the bounds apply and `condition` is
+  /// false.
+  void expect(bool condition, std::string_view failure_message);
   /// Records `found` unless there is an earlier violation.
-  void keep(const Finding& found) {
+  void record_finding(const Finding& found) {
     if (!finding_) finding_ = found;
   }
   [[nodiscard]] const Finding& finding() const { return finding_; }

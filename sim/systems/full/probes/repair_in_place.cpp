@@ -12,7 +12,7 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr Duration kRepairMax = seconds(10);
+constexpr Duration kRepairTimeMax = seconds(10);
 
 /// A byte to corrupt, for which some peer has an intact copy.
 struct CorruptionTarget {
@@ -26,12 +26,15 @@ std::optional<CorruptionTarget> random_entry_byte(const World& world, NodeId id,
   const bitcask::Store& store = full_node(world, id).store();
   const u64 last = store.last_index().value;
   const LogIndex index{last - prng.below(std::min<u64>(last, 32))};
-  const auto has_it = [&](NodeId any) { return index > full_node(world, any).store().floor(); };
-  if (!std::ranges::all_of(world.member_ids(), has_it)) return std::nullopt;
+  const auto has_entry_in_log = [&](NodeId member) {
+    return index > full_node(world, member).store().floor();
+  };
+  if (!std::ranges::all_of(world.member_ids(), has_entry_in_log)) return std::nullopt;
   const u64 size = full_node(world, id).raft()->log().entry(index).size;
   if (size == 0) return std::nullopt;
-  const bitcask::RecordLocation place = store.record_location(index, 0, 1);
-  return CorruptionTarget{bitcask::data_file(place.segment), place.offset + prng.below(size), {}};
+  const bitcask::RecordLocation location = store.record_location(index, 0, 1);
+  return CorruptionTarget{
+      bitcask::data_file(location.segment), location.offset + prng.below(size), {}};
 }
 
 /// Picks a byte of a live value whose entry has been compacted out of the log.
@@ -42,49 +45,49 @@ std::optional<CorruptionTarget> random_value_byte(const World& world, NodeId id,
       return row.segment == segment && !row.compacted;
     });
   };
-  std::vector<bitcask::RecordLocation> places;
+  std::vector<bitcask::RecordLocation> locations;
   full_node(world, id).replica().records().keydir().for_each([&](Bytes, u64 slot) {
     if (!bitcask::Records::is_on_disk(slot) || slot == bitcask::kCorruptValueLocation.pack()) {
       return;
     }
-    const auto place = bitcask::RecordLocation::unpack(slot);
-    if (!is_in_log(place.segment)) places.push_back(place);
+    const auto location = bitcask::RecordLocation::unpack(slot);
+    if (!is_in_log(location.segment)) locations.push_back(location);
   });
-  if (places.empty()) return std::nullopt;
-  const bitcask::RecordLocation place = places[prng.below(places.size())];
-  const bitcask::FileId file = bitcask::data_file(place.segment);
-  std::vector<std::byte> bytes = world.host(id).disk.bytes_at(place);
-  const auto record = store.check_record(place, bytes);
+  if (locations.empty()) return std::nullopt;
+  const bitcask::RecordLocation location = locations[prng.below(locations.size())];
+  const bitcask::FileId file = bitcask::data_file(location.segment);
+  std::vector<std::byte> bytes = world.host(id).disk.bytes_at(location);
+  const auto record = store.check_record(location, bytes);
   if (!record || record->value.empty() || record->key.empty()) return std::nullopt;
-  const auto within = static_cast<u64>(record->value.data() - bytes.data());
-  return CorruptionTarget{file, place.offset + within + prng.below(record->value.size()),
+  const auto value_offset = static_cast<u64>(record->value.data() - bytes.data());
+  return CorruptionTarget{file, location.offset + value_offset + prng.below(record->value.size()),
                           std::string{as_text(record->key)}};
 }
 
-Finding check(ProbeWorld probe, NodeId id, const CorruptionTarget& target) {
+Finding corrupt_and_await_repair(ProbeWorld probe, NodeId id, const CorruptionTarget& target) {
   const World& world = probe.world();
-  const auto stored = [&] {
+  const auto byte_on_disk = [&] {
     std::byte byte{};
     return world.host(id).disk.peek(target.file, target.offset, {&byte, 1}) == 1
                ? std::optional{byte}
                : std::nullopt;
   };
-  const auto runs = [&] { return world.is_up(id) && full_node(world, id).raft() != nullptr; };
-  const auto original = stored();
+  const auto is_running = [&] { return world.is_up(id) && full_node(world, id).raft() != nullptr; };
+  const auto original = byte_on_disk();
   probe.controls().crash(id, CrashKind::process);
   probe.wait(seconds(1), [&] { return !world.is_up(id); });
   if (!probe.controls().corrupt_byte(id, target.file, target.offset)) return std::nullopt;
   probe.controls().restart(id);
-  probe.wait(kRepairMax, [&] { return probe.found_damage() || runs(); });
+  probe.wait(kRepairTimeMax, [&] { return probe.found_damage() || is_running(); });
   if (!target.key.empty() && !probe.found_damage()) {
     const std::vector<std::string_view> read{"GET", target.key};
-    probe.controls().propose(id, read, kRepairMax);
+    probe.controls().propose(id, read, kRepairTimeMax);
     probe.wait(seconds(1), [&] { return probe.found_damage(); });
   }
   if (!probe.found_damage()) return probe.violation();  // The node never read the corrupt byte.
   probe.checked().note("repair_in_place");
-  const bool is_repaired =
-      probe.wait(kRepairMax, [&] { return stored() == original; }) && probe.wait(kRepairMax, runs);
+  const bool is_repaired = probe.wait(kRepairTimeMax, [&] { return byte_on_disk() == original; }) &&
+                           probe.wait(kRepairTimeMax, is_running);
   if (is_repaired || probe.violation()) return probe.violation();
   return violation_of(
       "repair_in_place",
@@ -112,7 +115,7 @@ Finding check_repair_in_place(const ProbeWorld& probe) {
   }
   auto target = prng.chance({1, 2}) ? random_value_byte(world, id, prng) : std::nullopt;
   if (!target) target = random_entry_byte(world, id, prng);
-  return target ? check(probe, id, *target) : std::nullopt;
+  return target ? corrupt_and_await_repair(probe, id, *target) : std::nullopt;
 }
 
 }  // namespace snowflk::sim

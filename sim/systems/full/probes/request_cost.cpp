@@ -28,45 +28,48 @@ bool all_have_applied(const QuiescentProbe& probe) {
   });
 }
 
-void check_one_read(QuiescentProbe& probe, NodeId asked) {
-  probe.expect(probe.ask(asked, kProbeRead), fmt::format("n{} did not answer a read within {}",
-                                                         asked.value, print(kReplyLatencyMax)));
+void check_one_read(QuiescentProbe& probe, NodeId recipient) {
+  probe.expect(
+      probe.request_succeeds(recipient, kProbeRead),
+      fmt::format("n{} did not answer a read within {}", recipient.value, print(kReplyLatencyMax)));
 }
 
-void check_one_write(QuiescentProbe& probe, NodeId asked) {
+void check_one_write(QuiescentProbe& probe, NodeId recipient) {
   const World& world = probe.world();
-  std::vector<DiskCounters> before;
+  std::vector<DiskCounters> counters_before;
   std::vector<u64> snapshots;
   for (const NodeId node : world.member_ids()) {
-    before.push_back(probe.disk(node));
+    counters_before.push_back(probe.disk(node));
     snapshots.push_back(full_node(world, node).store().snapshots());
   }
-  probe.expect(probe.ask(asked, kProbeWrite), fmt::format("n{} did not answer a write within {}",
-                                                          asked.value, print(kReplyLatencyMax)));
+  probe.expect(probe.request_succeeds(recipient, kProbeWrite),
+               fmt::format("n{} did not answer a write within {}", recipient.value,
+                           print(kReplyLatencyMax)));
   check_one_read(probe,
                  // This member may not have applied the write yet.
-                 world.membership().after(asked));
+                 world.membership().after(recipient));
   const Duration timeout = probe.heartbeat() * 2 + kReplyLatencyMax;
   probe.expect(probe.wait(timeout, [&] { return all_have_applied(probe); }),
                fmt::format("not all nodes applied a write within {}", print(timeout)));
   probe.run_for(kDiskSettleTime);
   for (const NodeId node : world.member_ids()) {
-    const DiskCounters& old = before[world.members().position(node)];
-    const u64 writes = probe.disk(node).writes - old.writes;
-    const u64 syncs = probe.disk(node).syncs - old.syncs;
+    const DiskCounters& old_counters = counters_before[world.members().position(node)];
+    const u64 writes = probe.disk(node).writes - old_counters.writes;
+    const u64 syncs = probe.disk(node).syncs - old_counters.syncs;
     probe.expect(full_node(world, node).store().is_quiet(),
                  fmt::format("the last batch of n{} has no sync marker after {}", node.value,
                              print(kDiskSettleTime)));
     // A snapshot's write count depends on how much has changed, so only syncs are bounded. Each
     // snapshot may trigger a merge, which triggers another snapshot.
-    const u64 taken =
+    const u64 snapshots_taken =
         full_node(world, node).store().snapshots() - snapshots[world.members().position(node)];
-    const u64 allowed =
-        std::clamp(kSyncsPerSnapshotMax * taken, kSyncsWithSnapshotMax, kSyncsWithMergesMax);
-    const u64 log_end = probe.options().records_log_end ? 1 : 0;
-    const bool within_limit = probe.options().compacts
-                                  ? syncs <= allowed + log_end
-                                  : std::max(writes, syncs) <= kOperationsPerWriteMax + log_end;
+    const u64 syncs_allowed = std::clamp(kSyncsPerSnapshotMax * snapshots_taken,
+                                         kSyncsWithSnapshotMax, kSyncsWithMergesMax);
+    const u64 log_end_writes = probe.options().records_log_end ? 1 : 0;
+    const bool within_limit =
+        probe.options().compacts
+            ? syncs <= syncs_allowed + log_end_writes
+            : std::max(writes, syncs) <= kOperationsPerWriteMax + log_end_writes;
     probe.expect(within_limit,
                  fmt::format("n{} needed {} writes and {} syncs of its disk for one SET",
                              node.value, writes, syncs));

@@ -9,7 +9,7 @@
 namespace snowflk::sim {
 namespace {
 
-Finding compare_with_first(const World& world, NodeId id) {
+Finding compare_with_first_member(const World& world, NodeId id) {
   const NodeId first_id = world.members().ids().front();
   const node::Node& first = full_node(world, first_id);
   const node::Node& other = full_node(world, id);
@@ -30,7 +30,7 @@ Finding compare_with_first(const World& world, NodeId id) {
 Finding check_restart(const ProbeWorld& probe) {
   const World& world = probe.world();
   for (const NodeId id : world.member_ids()) {
-    if (Finding finding = compare_with_first(world, id)) return finding;
+    if (Finding finding = compare_with_first_member(world, id)) return finding;
   }
   // Restart only one node per seed, because recovery time grows with the data.
   const NodeId id = world.members().ids()[world.options().seed % world.members().ids().size()];
@@ -39,8 +39,8 @@ Finding check_restart(const ProbeWorld& probe) {
   }
   if (any_has_diverged(world)) return probe.checked().skip("same_knowledge", SkipReason::tampered);
   probe.checked().note("same_knowledge");
-  const std::string before = state::dump_persistent_state(full_node(world, id));
-  const std::string shared_before = state::dump_replicated_state(full_node(world, id));
+  const std::string persistent_before = state::dump_persistent_state(full_node(world, id));
+  const std::string replicated_before = state::dump_replicated_state(full_node(world, id));
   const LogIndex applied = full_node(world, id).applied_index();
 
   // Isolate the node so that it cannot relearn lost state from its peers.
@@ -49,29 +49,31 @@ Finding check_restart(const ProbeWorld& probe) {
   isolated.controls().crash(id, CrashKind::machine);
   isolated.wait(seconds(1), [&] { return !isolated.world().is_up(id); });
   isolated.controls().restart(id);
-  std::optional<LogIndex> started_from;  // The node may take another snapshot while it applies.
+  std::optional<LogIndex>
+      restored_snapshot;  // The node may take another snapshot while it applies.
   const bool has_recovered = isolated.wait(seconds(1), [&] {
     const node::Node& node = full_node(isolated.world(), id);
     if (!isolated.world().is_up(id) || node.raft() == nullptr) return false;
-    if (!started_from) started_from = node.store().snapshot();
+    if (!restored_snapshot) restored_snapshot = node.store().snapshot();
     return node.applied_index() >= node.raft()->commit_index();
   });
-  isolated.look();
+  isolated.check_full_state();
   if (isolated.violation()) return isolated.violation();
   if (!has_recovered) {
     return violation_of("same_knowledge",
                         fmt::format("n{} does not start after a power cut while idle", id.value));
   }
-  if (const LogIndex snapshot = full_node(world, id).store().snapshot(); started_from != snapshot) {
+  if (const LogIndex snapshot = full_node(world, id).store().snapshot();
+      restored_snapshot != snapshot) {
     return violation_of(
         "same_knowledge",
         fmt::format("n{} had a snapshot up to entry {} while idle, but starts from entry {}",
-                    id.value, snapshot.value, started_from.value_or(LogIndex{}).value));
+                    id.value, snapshot.value, restored_snapshot.value_or(LogIndex{}).value));
   }
   const node::Node& node = full_node(isolated.world(), id);
-  auto difference = state::first_difference(before, state::dump_persistent_state(node));
+  auto difference = state::first_difference(persistent_before, state::dump_persistent_state(node));
   if (!difference && node.applied_index() == applied) {
-    difference = state::first_difference(shared_before, state::dump_replicated_state(node));
+    difference = state::first_difference(replicated_before, state::dump_replicated_state(node));
   }
   if (!difference) return std::nullopt;
   return violation_of("same_knowledge",

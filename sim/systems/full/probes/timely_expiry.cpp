@@ -13,7 +13,8 @@
 namespace snowflk::sim {
 namespace {
 
-std::string reply_at(ProbeWorld& probe, NodeId node, const std::vector<std::string_view>& words) {
+std::string reply_text_from(ProbeWorld& probe, NodeId node,
+                            const std::vector<std::string_view>& words) {
   return reply_text(probe.reply_to(node, words));
 }
 
@@ -30,7 +31,7 @@ std::string ttl_failure_after_restart(ProbeWorld probe) {
   constexpr i64 kLogClockLagMsMax = 1000;       // relative to a majority's wall clocks
   const World& world = probe.world();
   const NodeId node = world.member_ids().back();
-  if (reply_at(probe, node, {"SET", "lasting", "1", "PX", "60000"}) != "OK") return "";
+  if (reply_text_from(probe, node, {"SET", "lasting", "1", "PX", "60000"}) != "OK") return "";
   probe.run_for(kIdleBeforeRestart);
   for (const NodeId id : world.member_ids()) probe.controls().crash(id, CrashKind::process);
   probe.run_for(kClusterDowntime);
@@ -47,23 +48,25 @@ std::string ttl_failure_after_restart(ProbeWorld probe) {
   probe.run_for(clock_poll_time);
   // A node under repair reports no time, so there may be no majority to advance the log's clock.
   if (probe.found_damage()) return "";
-  const i64 counted_ms = (kIdleBeforeRestart + clock_poll_time).value / milliseconds(1).value *
-                         kSlowestClockPercent / 100;
-  const i64 left = parse_integer(reply_at(probe, node, {"PTTL", "lasting"})).value_or(0);
-  if (const i64 gained = left + counted_ms - kLongProbeTtlMs;
-      left > 0 && gained > kRestartTtlGainMsMax) {
-    return fmt::format("a restart gave a key {} ms more", gained);
+  const i64 min_elapsed_ms = (kIdleBeforeRestart + clock_poll_time).value / milliseconds(1).value *
+                             kSlowestClockPercent / 100;
+  const i64 remaining_ttl_ms =
+      parse_integer(reply_text_from(probe, node, {"PTTL", "lasting"})).value_or(0);
+  if (const i64 gained_ms = remaining_ttl_ms + min_elapsed_ms - kLongProbeTtlMs;
+      remaining_ttl_ms > 0 && gained_ms > kRestartTtlGainMsMax) {
+    return fmt::format("a restart gave a key {} ms more", gained_ms);
   }
-  const WallTime reached = world.members().majority_reached(
+  const WallTime majority_wall_time = world.members().majority_reached(
       [&](NodeId id) { return world.host(id).clock.wall(world.now()); });
-  if (reply_at(probe, node, {"DEL", "lasting"}).empty() ||
-      reply_at(probe, node, {"EXISTS", "lasting"}) != "0" || probe.found_damage()) {
+  if (reply_text_from(probe, node, {"DEL", "lasting"}).empty() ||
+      reply_text_from(probe, node, {"EXISTS", "lasting"}) != "0" || probe.found_damage()) {
     return "";
   }
-  const i64 lag =
-      reached.value - full_node(world, node).replica().records().deadlines().time().value;
-  return lag > kLogClockLagMsMax ? fmt::format("after a restart, its time stayed {} ms behind", lag)
-                                 : "";
+  const i64 lag_ms = majority_wall_time.value -
+                     full_node(world, node).replica().records().deadlines().time().value;
+  return lag_ms > kLogClockLagMsMax
+             ? fmt::format("after a restart, its time stayed {} ms behind", lag_ms)
+             : "";
 }
 
 std::string expiry_failure(ProbeWorld& probe) {
@@ -79,24 +82,26 @@ std::string expiry_failure(ProbeWorld& probe) {
   std::vector<std::string> keys;
   expiring_keys_of(node).for_each([&](Bytes key, u64) { keys.emplace_back(as_text(key)); });
   if (keys.empty() && world.options().workload.keyspace_ppm == 0) return "";
-  for (const std::string& key : keys) reply_at(probe, node, {"PEXPIRE", key, "20"});
-  if (reply_at(probe, node, {"SET", "brief", "1", "PX", "400"}) != "OK") {
+  for (const std::string& key : keys) reply_text_from(probe, node, {"PEXPIRE", key, "20"});
+  if (reply_text_from(probe, node, {"SET", "brief", "1", "PX", "400"}) != "OK") {
     probe.checked().skip("timely_expiry", SkipReason::no_answer);
     return "";
   }
   probe.run_for(milliseconds(kHalfShortTtlMs));
-  const auto left = parse_integer(reply_at(probe, node, {"PTTL", "brief"}));
+  const auto remaining_ttl_ms = parse_integer(reply_text_from(probe, node, {"PTTL", "brief"}));
   // Without `agrees_on_time`, log time stands still under a leader whose clock is behind.
   if (!world.options().node.agrees_on_time) {
-    for (const std::string& key : keys) reply_at(probe, node, {"PERSIST", key});
-    reply_at(probe, node, {"DEL", "brief"});
+    for (const std::string& key : keys) reply_text_from(probe, node, {"PERSIST", key});
+    reply_text_from(probe, node, {"DEL", "brief"});
     return "";
   }
-  if (left && *left > kHalfShortTtlMs + kTtlCountdownSlackMs) {
-    return fmt::format("a key had {} of 400 ms left after 200 ms", *left);
+  if (remaining_ttl_ms && *remaining_ttl_ms > kHalfShortTtlMs + kTtlCountdownSlackMs) {
+    return fmt::format("a key had {} of 400 ms left after 200 ms", *remaining_ttl_ms);
   }
   probe.run_for(milliseconds(kHalfShortTtlMs + kExpiryLatenessMsMax));
-  if (reply_at(probe, node, {"EXISTS", "brief"}) == "1") return "a key outlived its expiry time";
+  if (reply_text_from(probe, node, {"EXISTS", "brief"}) == "1") {
+    return "a key outlived its expiry time";
+  }
   const bool is_reaped = probe.wait(kExpiredKeyReclaimTimeout, [&] {
     return std::ranges::all_of(world.member_ids(),
                                [&](NodeId id) { return expiring_keys_of(id).size() == 0; });

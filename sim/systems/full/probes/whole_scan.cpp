@@ -20,7 +20,7 @@ Finding check_scan(ProbeWorld& probe) {
   full_node(world, node).replica().records().for_each([&](Bytes key, const auto&) {
     keys.emplace(as_text(key));
   });
-  std::multiset<std::string> listed;
+  std::multiset<std::string> scanned_keys;
   std::string cursor = "0";
   do {
     node = world.membership().after(node);
@@ -33,13 +33,13 @@ Finding check_scan(ProbeWorld& probe) {
     const std::vector<wire::RespValue>& items = parser.reply().items;
     if (items.size() != 2) break;
     cursor = items[0].text;
-    for (const wire::RespValue& key : items[1].items) listed.insert(key.text);
+    for (const wire::RespValue& key : items[1].items) scanned_keys.insert(key.text);
   } while (cursor != "0");
   probe.checked().note("whole_scan");
-  if (listed == keys) return std::nullopt;
+  if (scanned_keys == keys) return std::nullopt;
   return violation_of("whole_scan", fmt::format("in a quiescent cluster, a scan has listed {} "
                                                 "keys, which differ from the {} in the store",
-                                                listed.size(), keys.size()));
+                                                scanned_keys.size(), keys.size()));
 }
 
 }  // namespace snowflk::sim

@@ -14,8 +14,9 @@ std::string_view why_no_compaction(const RunState& run, const CompactArgs& compa
   if (!node.can_compact()) return "takes no snapshot until the cluster uses snowflk 0.2";
   if (node.applied_index() == LogIndex{}) return "has applied no entry";
   if (compact.up_to > node.applied_index().value) return "has not applied that entry";
-  const bool is_gone = compact.up_to != 0 && compact.up_to <= node.store().floor().value;
-  return is_gone ? "no longer has that entry in its log" : "";
+  const bool is_already_compacted =
+      compact.up_to != 0 && compact.up_to <= node.store().floor().value;
+  return is_already_compacted ? "no longer has that entry in its log" : "";
 }
 
 bool compact_starting_logs(RunState& run) {
@@ -23,7 +24,7 @@ bool compact_starting_logs(RunState& run) {
   std::vector<std::string> manual_controls = run.scenario->by_hand;
   std::erase(manual_controls, "disks");
   std::erase(manual_controls, "reads");
-  take_over(run, manual_controls);
+  set_manual_scheduling(run, manual_controls);
   for (const NodeId node : run.world.nodes()) run.controls().hold_timers(node, true);
   for (const Step& step : run.scenario->compacted) {
     const NodeId id = node_of(run, step);
@@ -35,14 +36,14 @@ bool compact_starting_logs(RunState& run) {
     };
     const LogIndex commit = run.scenario->start[id.value - 1].commit_index;
     if (!wait([&](const node::Node& node) { return node.applied_index() >= commit; })) return false;
-    if (!row_of(step.verb).act(run, step)) return false;
-    const auto has_ended = [&](const node::Node& node) {
+    if (!row_of(step.verb).execute(run, step)) return false;
+    const auto compaction_finished = [&](const node::Node& node) {
       return node.store().floor().value == step.args<CompactArgs>().up_to && !node.is_compacting();
     };
-    if (!wait(has_ended)) return false;
+    if (!wait(compaction_finished)) return false;
   }
   run.tally = {};
-  take_over(run, run.scenario->by_hand);
+  set_manual_scheduling(run, run.scenario->by_hand);
   return true;
 }
 

@@ -54,7 +54,7 @@ bool do_replace(RunState& run, const Step& step) {
       return run.mistake(step, fmt::format("{} is not waiting for a new directory to be admitted",
                                            run.bindings.print(node)));
     }
-    if (!ask_to_replace(run.world, run.controls(), node, directory_of(run.world, node))) {
+    if (!request_member_replace(run.world, run.controls(), node, directory_of(run.world, node))) {
       return run.mistake(step, "no other node is available");
     }
   }
@@ -83,6 +83,6 @@ constexpr std::array kVerbsOfDirectories{
 
 }  // namespace
 
-std::span<const VerbRow> verbs_of_directories() { return kVerbsOfDirectories; }
+std::span<const VerbRow> directory_verb_rows() { return kVerbsOfDirectories; }
 
 }  // namespace snowflk::sim::scenario

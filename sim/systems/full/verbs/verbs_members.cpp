@@ -23,9 +23,9 @@ std::optional<Changes> parse_member_changes(const std::string& text, u32 nodes) 
   std::istringstream words{text};
   for (std::string verb, node; words >> verb;) {
     const i64 number = words >> node ? wire::parse_integer(node).value_or(0) : 0;
-    const bool is_known =
+    const bool is_known_verb =
         verb == "add" || verb == "promote" || verb == "remove" || verb == "address";
-    if (!is_known || number < 1 || number > nodes) return std::nullopt;
+    if (!is_known_verb || number < 1 || number > nodes) return std::nullopt;
     changes.emplace_back(verb, NodeId{static_cast<u32>(number)});
   }
   if (changes.empty() || changes.size() > machine::MemberChange::kChangesPerCommandMax) {
@@ -34,13 +34,13 @@ std::optional<Changes> parse_member_changes(const std::string& text, u32 nodes) 
   return changes;
 }
 
-bool propose_as(RunState& run, const Step& step, std::vector<std::string> words) {
+bool propose_for_step(RunState& run, const Step& step, std::vector<std::string> words) {
   Step proposal = step;
   proposal.args<RequestArgs>().command = std::move(words);
-  return row_of(Verb::propose).act(run, proposal);
+  return row_of(Verb::propose).execute(run, proposal);
 }
 
-std::optional<ParseError> validate_change_step(const StepText& text) {
+std::optional<ParseError> validate_change_step(const StepParseContext& text) {
   if (parse_member_changes(text.step.args<RequestArgs>().membership_change, text.names.nodes)) {
     return std::nullopt;
   }
@@ -60,13 +60,14 @@ bool do_change(RunState& run, const Step& step) {
     }
     append_change(run.world, verb, node, words);
   }
-  return propose_as(run, step, std::move(words));
+  return propose_for_step(run, step, std::move(words));
 }
 
 bool do_transfer(RunState& run, const Step& step) {
-  Step asking = step;
-  asking.nodes = step.args<RequestArgs>().transfer_via;
-  return propose_as(run, asking, {"RAFT.TRANSFER", std::to_string(node_of(run, step).value)});
+  Step request_step = step;
+  request_step.nodes = step.args<RequestArgs>().transfer_via;
+  return propose_for_step(run, request_step,
+                          {"RAFT.TRANSFER", std::to_string(node_of(run, step).value)});
 }
 
 std::vector<std::string> session_call_words(const RequestArgs& request, std::string_view session) {
@@ -75,7 +76,7 @@ std::vector<std::string> session_call_words(const RequestArgs& request, std::str
   return words;
 }
 
-std::optional<ParseError> validate_call_step(const StepText& text) {
+std::optional<ParseError> validate_call_step(const StepParseContext& text) {
   const auto& request = text.step.args<RequestArgs>();
   if (request.command.empty() || !is_proposal(text.names, request.command.front())) {
     return text.error("call", "expected the name of the proposal that has opened the session");
@@ -98,7 +99,7 @@ bool do_call(RunState& run, const Step& step) {
   if (session < 1) {
     return run.mistake(step, fmt::format("\"{}\" has opened no session", request.command.front()));
   }
-  return propose_as(run, step, session_call_words(request, std::to_string(session)));
+  return propose_for_step(run, step, session_call_words(request, std::to_string(session)));
 }
 
 constexpr std::array kVerbsOfMembers{
@@ -106,22 +107,22 @@ constexpr std::array kVerbsOfMembers{
         Verb::change, "change", kText, do_change,
         "An operator requests a membership change: \"add 4\", or \"promote 4 remove 1\"",
         {.value = field<&RequestArgs::membership_change>,
-         .may_have = {"to", "as"},
-         .wrong = validate_change_step}),
+         .optional_keys = {"to", "as"},
+         .validate = validate_change_step}),
     verb_row<RequestArgs>(Verb::transfer, "transfer", kNode, do_transfer,
                           "An operator requests a leadership transfer to this node",
-                          {.may_have = {"ask", "as"}}),
+                          {.optional_keys = {"ask", "as"}}),
     verb_row<RequestArgs>(
         Verb::call, "call", kScalars, do_call,
         "A client sends a command in a session. Give the name of the proposal that opened the "
         "session, the call's sequence number, and the command: [\"s\", 1, \"INCR\", \"x\"]",
         {.value = field<&RequestArgs::command>,
-         .may_have = {"to", "as"},
-         .wrong = validate_call_step}),
+         .optional_keys = {"to", "as"},
+         .validate = validate_call_step}),
 };
 
 }  // namespace
 
-std::span<const VerbRow> verbs_of_members() { return kVerbsOfMembers; }
+std::span<const VerbRow> membership_verb_rows() { return kVerbsOfMembers; }
 
 }  // namespace snowflk::sim::scenario

@@ -17,7 +17,7 @@ bool is_misdirected(Verb verb) {
   return verb == Verb::misdirected_read || verb == Verb::misdirected_write;
 }
 
-std::optional<ParseError> validate_file_target(const StepText& text) {
+std::optional<ParseError> validate_file_target(const StepParseContext& text) {
   if (text.has("entry")) {
     return text.error("entry", fmt::format("\"{}\" takes \"entry\" or \"file\", not both",
                                            name_of(text.step.verb)));
@@ -26,12 +26,12 @@ std::optional<ParseError> validate_file_target(const StepText& text) {
     return text.error("other", "with \"file\", \"other_file\" names the other page");
   }
   if (!is_misdirected(text.step.verb) || text.has("other_file")) return std::nullopt;
-  return text.lacks("other_file");
+  return text.missing_key_error("other_file");
 }
 
-std::optional<ParseError> validate_entry_target(const StepText& text) {
-  if (!text.has("entry")) return text.lacks("entry", "file");
-  if (is_misdirected(text.step.verb) && !text.has("other")) return text.lacks("other");
+std::optional<ParseError> validate_entry_target(const StepParseContext& text) {
+  if (!text.has("entry")) return text.missing_key_error("entry", "file");
+  if (is_misdirected(text.step.verb) && !text.has("other")) return text.missing_key_error("other");
   // Only the "rot" verb can target a byte within an entry; the others affect its whole page.
   for (const std::string_view key : {"byte", "other_file", "other_byte"}) {
     if (!text.has(key) || text.step.verb == Verb::rot) continue;
@@ -41,7 +41,7 @@ std::optional<ParseError> validate_entry_target(const StepText& text) {
   return std::nullopt;
 }
 
-std::optional<ParseError> validate_page_target(const StepText& text) {
+std::optional<ParseError> validate_page_target(const StepParseContext& text) {
   return text.has("file") ? validate_file_target(text) : validate_entry_target(text);
 }
 
@@ -68,7 +68,7 @@ bitcask::FileId file_named(std::string_view name) {
   return *file;
 }
 
-bool no_such_byte(RunState& run, const Step& step) {
+bool report_no_such_byte(RunState& run, const Step& step) {
   const auto& damage = step.args<DamageArgs>();
   const std::string other =
       damage.other_file.empty()
@@ -83,7 +83,7 @@ bool do_flip_bit(RunState& run, const Step& step) {
   const NodeId node = node_of(run, step);
   if (!damage.file.empty()) {
     return run.controls().corrupt_byte(node, file_named(damage.file), damage.offset) ||
-           no_such_byte(run, step);
+           report_no_such_byte(run, step);
   }
   if (run.controls().corrupt_entry(node, LogIndex{damage.entry}, damage.offset)) return true;
   return run.mistake(
@@ -122,7 +122,8 @@ bool do_sector_fault_by_file(RunState& run, const Step& step) {
   fault.other_offset = damage.other_offset;
   const Host& host = run.world.host(node_of(run, step));
   if (may_lack_sync_marker(host, fault, run.world.now())) run.exceeds_model = true;
-  return run.controls().replay_page_fault(node_of(run, step), fault) || no_such_byte(run, step);
+  return run.controls().replay_page_fault(node_of(run, step), fault) ||
+         report_no_such_byte(run, step);
 }
 
 bool do_sector_fault(RunState& run, const Step& step) {
@@ -167,10 +168,10 @@ bool do_damage_range(RunState& run, const Step& step) {
   if (!run.settle()) return false;
   const RangeDamaged range = range_of(step);
   const Host& host = run.world.host(node);
-  if (!host.disk.has(range.file)) return no_such_byte(run, step);
-  const bool is_modelled = is_in_fault_model(host, range);
-  if (!run.controls().damage_range(node, range)) return no_such_byte(run, step);
-  if (!is_modelled) run.exceeds_model = true;
+  if (!host.disk.has(range.file)) return report_no_such_byte(run, step);
+  const bool within_fault_model = is_in_fault_model(host, range);
+  if (!run.controls().damage_range(node, range)) return report_no_such_byte(run, step);
+  if (!within_fault_model) run.exceeds_model = true;
   return true;
 }
 
@@ -187,59 +188,63 @@ bool do_clear_disk_faults(RunState& run, const Step& step) {
 constexpr std::array kVerbsOfPages{
     verb_row<DamageArgs>(Verb::rot, "rot", kNode, do_flip_bit,
                          "Flips one bit on this node's disk, in a log entry or at a file offset",
-                         {.may_have = {"file", "entry", "byte"},
-                          .wrong = validate_page_target,
+                         {.optional_keys = {"file", "entry", "byte"},
+                          .validate = validate_page_target,
                           .is_fault = always,
-                          .tell = describe_page_step}),
+                          .describe_step = describe_page_step}),
     verb_row<DamageArgs>(
         Verb::bad_sector, "bad_sector", kNode, do_sector_fault,
         "Reads fail on the disk page that holds a log entry, or on the sector at a file offset",
-        {.may_have = {"file", "entry", "byte"},
-         .wrong = validate_page_target,
+        {.optional_keys = {"file", "entry", "byte"},
+         .validate = validate_page_target,
          .is_fault = always,
-         .tell = describe_page_step}),
+         .describe_step = describe_page_step}),
     verb_row<DamageArgs>(
         Verb::stale_read, "stale_read", kNode, do_sector_fault,
         "Reads of the disk page at a log entry or file offset return its old contents",
-        {.may_have = {"file", "entry", "byte", "once"},
-         .wrong = validate_page_target,
+        {.optional_keys = {"file", "entry", "byte", "once"},
+         .validate = validate_page_target,
          .is_fault = always,
-         .tell = describe_page_step}),
+         .describe_step = describe_page_step}),
     verb_row<DamageArgs>(
         Verb::misdirected_read, "misdirected_read", kNode, do_sector_fault,
         "Reads of the disk page at a log entry or file offset return another page",
-        {.may_have = {"file", "entry", "byte", "other", "other_file", "other_byte"},
-         .wrong = validate_page_target,
+        {.optional_keys = {"file", "entry", "byte", "other", "other_file", "other_byte"},
+         .validate = validate_page_target,
          .is_fault = always,
-         .tell = describe_page_step}),
+         .describe_step = describe_page_step}),
     verb_row<DamageArgs>(
         Verb::misdirected_write, "misdirected_write", kNode, do_sector_fault,
         "The write of the disk page at a log entry or file offset lands on another page",
-        {.may_have = {"file", "entry", "byte", "other", "other_file", "other_byte"},
-         .wrong = validate_page_target,
+        {.optional_keys = {"file", "entry", "byte", "other", "other_file", "other_byte"},
+         .validate = validate_page_target,
          .is_fault = always,
-         .tell = describe_page_step}),
-    verb_row<DamageArgs>(Verb::lose_file, "lose_file", kNode, do_lose_file,
-                         "Cuts the power of this machine if it runs, and removes one of its files",
-                         {.needs = {"file"}, .is_fault = always, .tell = describe_lost_file}),
+         .describe_step = describe_page_step}),
+    verb_row<DamageArgs>(
+        Verb::lose_file, "lose_file", kNode, do_lose_file,
+        "Cuts the power of this machine if it runs, and removes one of its files",
+        {.needs = {"file"}, .is_fault = always, .describe_step = describe_lost_file}),
     verb_row<DamageArgs>(
         Verb::zero_range, "zero_range", kNode, do_damage_range,
         "Cuts the power of this machine if it runs, and fills a range of a file with zeros",
         {.needs = {"file"},
-         .may_have = {"byte", "bytes"},
+         .optional_keys = {"byte", "bytes"},
          .is_fault = always,
-         .tell = describe_range_step}),
+         .describe_step = describe_range_step}),
     verb_row<DamageArgs>(Verb::stale_range, "stale_range", kNode, do_damage_range,
                          "Cuts the power of this machine if it runs, and reverts a range of a file "
                          "to the previous contents of its blocks",
                          {.needs = {"file"},
-                          .may_have = {"byte", "bytes"},
+                          .optional_keys = {"byte", "bytes"},
                           .is_fault = always,
-                          .tell = describe_range_step}),
+                          .describe_step = describe_range_step}),
     verb_row<DamageArgs>(
         Verb::truncate_file, "truncate_file", kNode, do_damage_range,
         "Cuts the power of this machine if it runs, and truncates a file at a byte offset",
-        {.needs = {"file"}, .may_have = {"byte"}, .is_fault = always, .tell = describe_range_step}),
+        {.needs = {"file"},
+         .optional_keys = {"byte"},
+         .is_fault = always,
+         .describe_step = describe_range_step}),
     verb_row(Verb::mend, "mend", kNodes, do_clear_disk_faults,
              "Clears bad sectors and stale or misdirected pages on these nodes, and restores lost "
              "files; bit flips, damaged ranges and wipes are permanent",
@@ -248,6 +253,6 @@ constexpr std::array kVerbsOfPages{
 
 }  // namespace
 
-std::span<const VerbRow> verbs_of_pages() { return kVerbsOfPages; }
+std::span<const VerbRow> disk_page_verb_rows() { return kVerbsOfPages; }
 
 }  // namespace snowflk::sim::scenario

@@ -57,7 +57,7 @@ TEST_CASE("a location has the exact size of a small record, unless an earlier fo
   for (u32 bytes = kRecordHeaderBytes; bytes < 128; bytes += kRecordAlign) {
     const auto location = RecordLocation::of(5, 4096, bytes);
     CHECK(RecordLocation::unpack(location.pack()).length == bytes);
-    const u64 earlier = without_small_length(location.pack());
+    const u64 earlier = to_legacy_location(location.pack());
     CHECK(earlier == (5ULL << 35 | 512 << 8));
     CHECK(RecordLocation::unpack(earlier) == RecordLocation{5, 4096, 128});
     CHECK(RecordLocation::unpack(earlier).pack() == earlier);
@@ -65,7 +65,7 @@ TEST_CASE("a location has the exact size of a small record, unless an earlier fo
   }
   const u64 larger = RecordLocation::of(5, 4096, 1000).pack();
   CHECK(larger == (5ULL << 35 | 512 << 8 | 0x30));
-  CHECK(without_small_length(larger) == larger);
+  CHECK(to_legacy_location(larger) == larger);
 }
 
 // An empty value is distinct from a missing one.
@@ -306,7 +306,7 @@ TEST_CASE("contradictory batches under valid checksums are checked without a cra
         RC_ASSERT(at == segment.bytes);
         const LogAnalysis judgement = analyze_log({&scan, 1});
         BuiltLog built;
-        if (!judgement.rot) static_cast<void>(build_log({&scan, 1}, judgement, built));
+        if (!judgement.corruption) static_cast<void>(build_log({&scan, 1}, judgement, built));
       },
       400);
 }

@@ -31,7 +31,7 @@ TEST_CASE("a merge does not replace a value that was written meanwhile") {
   CHECK(records.find(as_bytes("b")).location == place_at(10));
   records.erase(as_bytes("b"));
   CHECK(!records.relocate(as_bytes("b"), place_at(10), place_at(11)));
-  CHECK(records.find(as_bytes("b")).where == Found::Where::absent);
+  CHECK(records.find(as_bytes("b")).where == KeyLookup::Where::absent);
 }
 
 TEST_CASE("a snapshot holds the keys that have changed since the one before, and no later change") {

@@ -72,7 +72,7 @@ TEST_CASE("a copy of a cache has the same values and is independent of it") {
 }
 
 TEST_CASE("operands are found by their location until they are cleared") {
-  Operands operands;
+  FetchedValues operands;
   CHECK(!operands.find(location_of(1)));
   for (u64 i = 0; i < 500; ++i) operands.add(location_of(i), as_bytes(std::to_string(i)));
   operands.add(location_of(7), as_bytes("7"));  // Adding a record again changes nothing.

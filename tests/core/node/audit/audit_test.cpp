@@ -236,13 +236,13 @@ TEST_CASE("a divergence revealed by a reply persists after an election") {
 
 TEST_CASE("a sweep passes each position once, wherever it begins and as slices shrink") {
   node::Slice slice = node::Slice::around(0xC000'0000, 4 * kShippedBounds.slice_keys);
-  const node::Slice stored = node::Slice::with_middle(slice.middle());
+  const node::Slice stored = node::Slice::from_midpoint(slice.midpoint());
   CHECK((stored.begin() == slice.begin() && stored.end() == slice.end()));
   node::Sweep sweep;
   sweep.begin(slice);
   u32 rounds = 0;
   for (; !sweep.is_done(); ++rounds) {
-    sweep.pass(slice);
+    sweep.advance_past(slice);
     slice = node::Slice::around(sweep.position(), 8 * kShippedBounds.slice_keys);
   }
   CHECK(rounds == 1 + 6);
@@ -323,7 +323,7 @@ TEST_CASE("a member that has applied later entries gives no hash for an earlier 
   std::vector<bitcask::Event> events;
   comparison.on_hash_request(NodeId{at.leader}, {.index = follower.applied_index().previous()});
   comparison.on_applied(follower.replica(), follower.store(), {requests, events});
-  const auto answer = comparison.take_answer();
+  const auto answer = comparison.take_hash_reply();
   CHECK((answer && answer->hash == 0));
 }
 
@@ -402,7 +402,7 @@ TEST_CASE("a late message from a former leader does not mark a directory as stal
   at.cluster.run(seconds(1));
   REQUIRE(raft.hard_state().current_term > former);
   // A later leader may have removed such an entry.
-  const wire::Acknowledged late{
+  const wire::LastAcknowledged late{
       .term = former, .index = raft.log().last_index().next(), .entry_term = former};
   std::vector<std::byte> frame;
   wire::encode({.cluster = at.cluster.host(1).options.cluster, .self = NodeId{at.leader}}, late,

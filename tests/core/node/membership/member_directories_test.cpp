@@ -30,9 +30,9 @@ struct Members {
     store(id);
   }
   void store(u32 id) {
-    while (const auto ids = members.at(id).unwritten()) {
+    while (const auto ids = members.at(id).begin_persist()) {
       disks[id] = *ids;
-      members.at(id).written();
+      members.at(id).on_persisted();
     }
   }
   void tell(u32 from, u32 to) {
@@ -40,7 +40,7 @@ struct Members {
     const auto said =
         PeerHandshake::of(NodeId{from}, members.at(from).directories(Term{5}, scratch));
     REQUIRE(said.has_value());
-    members.at(to).hear(*said);
+    members.at(to).on_handshake(*said);
     store(to);
   }
   /// Runs a few rounds of all-to-all exchange.
@@ -215,8 +215,8 @@ TEST_CASE("a single member needs nobody") {
   MemberDirectories directories{{.cluster = ClusterId{7}, .node = NodeId{4}}, {NodeId{4}}};
   directories.open(std::nullopt, 1);
   CHECK(!directories.begun());
-  REQUIRE(directories.unwritten().has_value());
-  directories.written();
+  REQUIRE(directories.begin_persist().has_value());
+  directories.on_persisted();
   CHECK(directories.begun());
 }
 

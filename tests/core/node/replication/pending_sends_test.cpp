@@ -78,9 +78,9 @@ TEST_CASE(
     CHECK(waits.sent == std::vector{std::string(2000, 'x')});
   }
   SECTION("every read is wrong: it is corruption, and its place is known") {
-    CHECK(waits.answer(true) == bitcask::ReadStatus::rot);
+    CHECK(waits.answer(true) == bitcask::ReadStatus::corruption);
     CHECK(waits.sent.empty());
-    CHECK(waits.sends.rotten() == waits.rig.store.payload_location(LogIndex{1}));
+    CHECK(waits.sends.corrupt_location() == waits.rig.store.payload_location(LogIndex{1}));
   }
   SECTION("the last read fails: it is an error, not corruption") {
     CHECK(waits.refuse() == bitcask::ReadStatus::failed);

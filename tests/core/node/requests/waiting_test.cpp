@@ -1,7 +1,7 @@
 // A node's pending proposals, forwarded requests, parked requests and reads.
 #include "core/node/outbox/peers.hpp"
 #include "core/node/requests/forwards.hpp"
-#include "core/node/requests/parking.hpp"
+#include "core/node/requests/parked_requests.hpp"
 #include "core/node/requests/proposals.hpp"
 #include "core/node/requests/reads.hpp"
 #include "tests/catch.hpp"
@@ -20,15 +20,15 @@ struct Answers {
   std::vector<u64> executed;
   std::vector<u64> overridden;
   auto into() {
-    return [this](const Proposal& answered, bool was_executed) {
-      (was_executed ? executed : overridden).push_back(answered.origin.client.value);
+    return [this](const Proposal& on_answered, bool was_executed) {
+      (was_executed ? executed : overridden).push_back(on_answered.origin.client.value);
     };
   }
 };
 
-bool takes_answer(Forwards& forwards, NodeId from, ForwardId id) {
+bool takes_answer(ForwardedCommands& forwards, NodeId from, ForwardId id) {
   if (forwards.find(from, id) == nullptr) return false;
-  forwards.answered(id, [](const Forwarded&) {});
+  forwards.on_answered(id, [](const ForwardedCommand&) {});
   return true;
 }
 
@@ -85,12 +85,12 @@ TEST_CASE("a proposal that times out has an unknown outcome, which is reported o
 }
 
 TEST_CASE("if a stream breaks, only the commands that were sent on it have an unknown outcome") {
-  Forwards forwards;
+  ForwardedCommands forwards;
   const ForwardId old = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
   const ForwardId young = forwards.add(NodeId{2}, 2, client(20), {}, Instant{100});
   forwards.add(NodeId{3}, 1, client(30), {}, Instant{100});
   std::vector<u64> unknown;
-  forwards.broken(NodeId{2}, 1, [&](const Forwarded& forwarded) {
+  forwards.on_stream_broken(NodeId{2}, 1, [&](const ForwardedCommand& forwarded) {
     unknown.push_back(forwarded.origin.client.value);
   });
   CHECK(unknown == std::vector<u64>{10});
@@ -101,12 +101,12 @@ TEST_CASE("if a stream breaks, only the commands that were sent on it have an un
 }
 
 TEST_CASE("refused commands of a client are sent again in order, once all later ones are refused") {
-  Forwards forwards;
+  ForwardedCommands forwards;
   const ForwardId first = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
   forwards.add(NodeId{2}, 1, client(20), {}, Instant{100});
   const ForwardId later = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
   std::vector<ForwardId> again;
-  const auto into = [&](const Forwarded& it) { again.push_back(it.id); };
+  const auto into = [&](const ForwardedCommand& it) { again.push_back(it.id); };
   CHECK_FALSE(forwards.would_reorder(client(10), NodeId{2}, 1));
   forwards.refused(first, into);
   CHECK(again.empty());
@@ -118,12 +118,12 @@ TEST_CASE("refused commands of a client are sent again in order, once all later 
 }
 
 TEST_CASE("a refused command stays while any later one of its client is unanswered") {
-  Forwards forwards;
+  ForwardedCommands forwards;
   const ForwardId first = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
   const ForwardId middle = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
   const ForwardId last = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
   std::vector<ForwardId> again;
-  const auto into = [&](const Forwarded& it) { again.push_back(it.id); };
+  const auto into = [&](const ForwardedCommand& it) { again.push_back(it.id); };
   forwards.refused(first, into);
   forwards.refused(last, into);
   CHECK(again == std::vector{last});
@@ -133,21 +133,21 @@ TEST_CASE("a refused command stays while any later one of its client is unanswer
 }
 
 TEST_CASE("a command is not sent again if a later one of its client may have been executed") {
-  Forwards forwards;
+  ForwardedCommands forwards;
   const ForwardId refused = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
   const ForwardId open = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
   const ForwardId other = forwards.add(NodeId{2}, 1, client(20), {}, Instant{100});
   const ForwardId done = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
-  forwards.refused(refused, [](const Forwarded&) { FAIL("a later command is unanswered"); });
+  forwards.refused(refused, [](const ForwardedCommand&) { FAIL("a later command is unanswered"); });
   std::vector<ForwardId> given_up;
-  forwards.answered(done, [&](const Forwarded& it) { given_up.push_back(it.id); });
+  forwards.on_answered(done, [&](const ForwardedCommand& it) { given_up.push_back(it.id); });
   CHECK(given_up == std::vector{refused});
   CHECK(forwards.find(NodeId{2}, open)->overtaken);
   CHECK_FALSE(forwards.find(NodeId{2}, other)->overtaken);
 }
 
 TEST_CASE("a client's command goes to another leader only when its earlier ones are answered") {
-  Forwards forwards;
+  ForwardedCommands forwards;
   const ForwardId first = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
   CHECK(forwards.would_reorder(client(10), NodeId{3}, 1));
   CHECK(forwards.would_reorder(client(10), NodeId{2}, 2));
@@ -160,12 +160,12 @@ TEST_CASE("a client's command goes to another leader only when its earlier ones 
 
 TEST_CASE("a command that was refused twice waits before the later ones of its client") {
   const auto request = [](u64 number) { return Origin::of_client(ClientId{1}, RequestId{number}); };
-  Parking parking;
+  ParkedRequests parking;
   parking.add(request(3), {}, {}, Instant{100}, 5);
-  parking.add_again(request(1), {}, {}, Instant{100}, 8);
-  parking.add_again(request(2), {}, {}, Instant{100}, 10);
+  parking.requeue(request(1), {}, {}, Instant{100}, 8);
+  parking.requeue(request(2), {}, {}, Instant{100}, 10);
   std::vector<u64> order;
-  parking.retry([&](const Parked& parked) {
+  parking.retry([&](const ParkedRequest& parked) {
     order.push_back(parked.origin.request.value);
     return true;
   });
@@ -173,20 +173,20 @@ TEST_CASE("a command that was refused twice waits before the later ones of its c
 }
 
 TEST_CASE("a command that was refused waits before those that came after it") {
-  Forwards forwards;
-  Parking parking;
-  std::vector<Forwarded> sent;
+  ForwardedCommands forwards;
+  ParkedRequests parking;
+  std::vector<ForwardedCommand> sent;
   for (const u64 id : {1U, 2U}) {
     const ForwardId forward = forwards.add(NodeId{2}, 1, client(id), {}, Instant{100});
-    forwards.refused(forward, [&](const Forwarded& it) { sent.push_back(it); });
+    forwards.refused(forward, [&](const ForwardedCommand& it) { sent.push_back(it); });
   }
   parking.add(client(3), {}, {}, Instant{100}, forwards.next_rank());
-  for (const Forwarded& forwarded : sent) {
-    parking.add(forwarded.origin, {}, {}, Instant{100}, Forwards::rank_of(forwarded));
+  for (const ForwardedCommand& forwarded : sent) {
+    parking.add(forwarded.origin, {}, {}, Instant{100}, ForwardedCommands::rank_of(forwarded));
   }
   parking.add(client(4), {}, {}, Instant{100}, forwards.next_rank());
   std::vector<u64> order;
-  parking.retry([&](const Parked& parked) {
+  parking.retry([&](const ParkedRequest& parked) {
     order.push_back(parked.origin.client.value);
     return true;
   });
@@ -194,16 +194,16 @@ TEST_CASE("a command that was refused waits before those that came after it") {
 }
 
 TEST_CASE("after a change of leader, commands that were sent to the old one time out sooner") {
-  Forwards forwards;
-  forwards.followed(NodeId{2}, Instant{5});
+  ForwardedCommands forwards;
+  forwards.set_leader(NodeId{2}, Instant{5});
   forwards.add(NodeId{2}, 1, client(10), {}, Instant{1000});
-  forwards.followed(NodeId{2}, Instant{50});  // It led before.
+  forwards.set_leader(NodeId{2}, Instant{50});  // It led before.
   CHECK(forwards.deadline() > Instant{50});
-  forwards.followed(NodeId{3}, Instant{60});
+  forwards.set_leader(NodeId{3}, Instant{60});
   forwards.add(NodeId{3}, 1, client(20), {}, Instant{1000});
   CHECK(forwards.deadline() == Instant{60});
   std::vector<u64> unknown;
-  const auto into = [&](const Forwarded& forwarded) {
+  const auto into = [&](const ForwardedCommand& forwarded) {
     unknown.push_back(forwarded.origin.client.value);
   };
   forwards.expire(Instant{59}, into);
@@ -229,17 +229,17 @@ TEST_CASE("the end of an older stream does not end a newer one") {
 }
 
 TEST_CASE("parked requests are admitted in their order until one must wait") {
-  Parking parking;
+  ParkedRequests parking;
   for (u64 id = 1; id <= 3; ++id) parking.add(client(id), {}, {}, Instant{100});
   std::vector<u64> admitted;
-  parking.retry([&](const Parked& parked) {
+  parking.retry([&](const ParkedRequest& parked) {
     if (admitted.size() == 2) return false;
     admitted.push_back(parked.origin.client.value);
     return true;
   });
   CHECK(admitted == std::vector<u64>{1, 2});
   u32 refused = 0;
-  parking.expire(Instant{100}, [&](const Parked&) { refused += 1; });
+  parking.expire(Instant{100}, [&](const ParkedRequest&) { refused += 1; });
   CHECK(refused == 1);
   CHECK(parking.empty());
   CHECK(parking.deadline() == kNever);

@@ -139,7 +139,7 @@ TEST_CASE("a hint that has lost its last chunks hides no keys") {
   cluster.restart(1);
   cluster.run(seconds(1));
   auto& bytes = disk.at(first_hint(bitcask::FileKind::hint));
-  const MutableBytes rest = MutableBytes{bytes}.subspan(bitcask::kChunkHeadBytes +
+  const MutableBytes rest = MutableBytes{bytes}.subspan(bitcask::kChunkHeaderBytes +
                                                         bitcask::load_le<u32>(bytes.data() + 4));
   REQUIRE_FALSE(bitcask::all_zero(rest));
   std::ranges::fill(rest, std::byte{0});

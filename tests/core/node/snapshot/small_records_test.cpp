@@ -14,7 +14,7 @@ constexpr u64 kTinySegment = 64ULL << 10;
 /// A single node whose keys and values all have the same sizes.
 class SmallRecords {
  public:
-  SmallRecords(u32 key_bytes, u32 value_bytes, u16 version = wire::kFrameMinor)
+  SmallRecords(u32 key_bytes, u32 value_bytes, u16 version = wire::kProtocolVersion)
       : cluster{1, kTinySegment, [&](Host& host) { host.options.version = version; }},
         key_bytes_(key_bytes),
         value_(value_bytes, 'v') {

@@ -108,7 +108,7 @@ class Shops {
     REQUIRE(cluster.node(leader).store().floor() > cluster.node(other).applied_index());
   }
   template <class State>
-  void restart_as(u32 node, u16 version = wire::kFrameMinor) {
+  void restart_as(u32 node, u16 version = wire::kProtocolVersion) {
     cluster.host(node).cut_off = false;
     cluster.host(node).options.type = service_of<State>();
     cluster.host(node).options.version = version;
@@ -132,7 +132,7 @@ class Shops {
 };
 
 TEST_CASE("a replica whose fields differ is rebuilt, although it has given the same replies") {
-  Shops shops{3, wire::kFrameMinor};
+  Shops shops{3, wire::kProtocolVersion};
   shops.restart_as<shop_swapped::Shop>(shops.other);  // Its apply() fills no shelves.
   REQUIRE(shops.stock(1, 10) == 1);
   shops.cluster.run(seconds(5));
@@ -160,7 +160,9 @@ TEST_CASE(
   shops.force_snapshot_transfers(9, 1'000'000);
   shops.restart_as<shop_first::Shop>(shops.other, 4);
   const std::string member = "member " + std::to_string(shops.other);
-  CHECK(shops.cluster.node(shops.leader).refused_install().starts_with(member + " needs a snap"));
+  CHECK(shops.cluster.node(shops.leader)
+            .snapshot_refusal_reason()
+            .starts_with(member + " needs a snap"));
   CHECK(!shops.cluster.node(shops.leader).is_installing());
   CHECK(shops.ask(shops.leader, "stock", "more") == ":10");
 
@@ -168,7 +170,7 @@ TEST_CASE(
   shops.cluster.run(seconds(3));
   for (u32 node = 1; node <= 3; ++node) {
     CHECK(shops.ask(node, "tally") == ":10");
-    CHECK(shops.cluster.node(node).refused_install().empty());
+    CHECK(shops.cluster.node(node).snapshot_refusal_reason().empty());
   }
 }
 
@@ -260,7 +262,8 @@ TEST_CASE("a snapshot install of other fields is refused, and the follower keeps
   shops.force_snapshot_transfers(8, 200'000);
   shops.restart_as<shop_narrowed::Shop>(shops.other);
   const node::Node& follower = shops.cluster.node(shops.other);
-  CHECK(follower.refused_install().contains("is refused: its Shop has the field 'deliveries'"));
+  CHECK(follower.snapshot_refusal_reason().contains(
+      "is refused: its Shop has the field 'deliveries'"));
   CHECK(follower.phase() == node::Phase::running);
   CHECK(events_of<node::SnapshotReceived>(shops.cluster.host(shops.other)) == 0);
 

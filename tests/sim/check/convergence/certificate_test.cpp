@@ -53,17 +53,17 @@ TEST_CASE("corruption exempts a node that refuses to serve, and enough of them a
   REQUIRE(run.run_for(seconds(3)));
   const auto why = [&] {
     const CommittedLog& committed = committed_log_of(*run.checks);
-    return why_invalid(certify(run.world, committed), run.world, committed);
+    return why_invalid(certify_quorum_loss(run.world, committed), run.world, committed);
   };
   CHECK(why() == "the other 3 of 3 nodes are a majority");
   REQUIRE(ScriptControls{run.world}.corrupt_entry(NodeId{1}, LogIndex{2}));
   restart_after_power_cut(run, NodeId{1});
   CHECK(refuses(run.world, NodeId{1}));
-  CHECK_FALSE(unexplained_refusal(run.world, false));
+  CHECK_FALSE(find_unexplained_refusal(run.world, false));
   CHECK(why() == "the other 2 of 3 nodes are a majority");
 
   const CheckedRun stuck = two_of_three_refuse();
-  const Certificate certificate = certify(stuck.world, committed_log_of(*stuck.checks));
+  const Certificate certificate = certify_quorum_loss(stuck.world, committed_log_of(*stuck.checks));
   CHECK_FALSE(why_invalid(certificate, stuck.world, committed_log_of(*stuck.checks)));
   CHECK(certificate.holders == std::vector<NodeId>{NodeId{3}});
   CHECK(certificate.entry == full_node(stuck.world, NodeId{3}).applied_index());
@@ -74,7 +74,7 @@ TEST_CASE("corruption exempts a node that refuses to serve, and enough of them a
 
 TEST_CASE("damage elsewhere on the disk gives no exemption") {
   CheckedRun run = two_of_three_refuse();
-  Certificate certificate = certify(run.world, committed_log_of(*run.checks));
+  Certificate certificate = certify_quorum_loss(run.world, committed_log_of(*run.checks));
   // Corruption in another file, or that was never injected, does not justify the node's report.
   const DiskDamage real = certificate.refusals[0].damages[0];
   DiskDamage& claimed = certificate.refusals[0].damages[0];
@@ -92,12 +92,12 @@ TEST_CASE("damage elsewhere on the disk gives no exemption") {
   // The location must match, not just the disk: corrupt metadata does not explain a corrupt log.
   REQUIRE(ScriptControls{run.world}.corrupt_byte(NodeId{1},
                                                  bitcask::FileId{bitcask::FileKind::meta, 0}, 0));
-  CHECK(explaining_damage(run.world, NodeId{1}) == std::vector<DiskDamage>{real});
+  CHECK(damage_explaining_refusal(run.world, NodeId{1}) == std::vector<DiskDamage>{real});
 }
 
 TEST_CASE("every claim of a certificate is checked against the world") {
   const CheckedRun run = two_of_three_refuse();
-  const Certificate certificate = certify(run.world, committed_log_of(*run.checks));
+  const Certificate certificate = certify_quorum_loss(run.world, committed_log_of(*run.checks));
   const auto why = [&](auto change) {
     Certificate changed = certificate;
     change(changed);
@@ -139,7 +139,7 @@ TEST_CASE("a certificate also claims which nodes are left out, and that is check
   corrupt_all_but(run, NodeId{3});
   ScriptControls{run.world}.leave_out(NodeId{3}, PermanentFault::deaf);
   REQUIRE(run.run_for(Duration{0}));
-  const Certificate certificate = certify(run.world, committed_log_of(*run.checks));
+  const Certificate certificate = certify_quorum_loss(run.world, committed_log_of(*run.checks));
   const auto why = [&](auto change) {
     Certificate changed = certificate;
     change(changed);
@@ -169,7 +169,7 @@ TEST_CASE("a certificate names the first committed entry that no participating n
   corrupt_all_but(run, behind);
   const CommittedLog& committed = committed_log_of(*run.checks);
   const LogIndex held = full_node(run.world, behind).raft()->log().last_index();
-  Certificate certificate = certify(run.world, committed);
+  Certificate certificate = certify_quorum_loss(run.world, committed);
   REQUIRE(held.next() < certificate.entry);
   CHECK(certificate.missing == held.next());
   CHECK(certificate.holders.empty());

@@ -23,9 +23,9 @@ class ShutdownFixture {
     view_.undisturbed = true;
   }
   ShutdownFixture& is_told_to_stop() {
-    view_.told_to_stop = true;
+    view_.stop_requested = true;
     static_cast<void>(check_.observe(view_));
-    view_.told_to_stop = false;
+    view_.stop_requested = false;
     return *this;
   }
   std::string ends(Duration later, u64 given_up) {

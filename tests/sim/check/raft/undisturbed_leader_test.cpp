@@ -13,28 +13,28 @@ class Watched {
     view_.node = NodeId{2};
     view_.term = Term{3};
     view_.log = &log_;
-    check_.observe(view_, sim::hears_leader(view_));
+    check_.observe(view_, sim::received_leader_append(view_));
   }
   Watched& leads() {
     view_.role = raft::Role::leader;
-    check_.observe(view_, sim::hears_leader(view_));
+    check_.observe(view_, sim::received_leader_append(view_));
     return *this;
   }
   Watched& starts() {
     const std::vector<node::Event> events{node::NodeEvent{node::Started{}}};
     view_.events = events;
-    check_.observe(view_, sim::hears_leader(view_));
+    check_.observe(view_, sim::received_leader_append(view_));
     view_.events = {};
     return *this;
   }
-  Watched& hears_leader(std::vector<node::Event> events = {}) {
+  Watched& received_leader_append(std::vector<node::Event> events = {}) {
     raft::AppendEntries message{};
     message.term = view_.term;
     std::vector<std::byte> frame;
     wire::encode(kSender, message, std::span<const wire::Entry>{}, frame);
     view_.heard = frame;
     view_.events = events;
-    check_.observe(view_, sim::hears_leader(view_));
+    check_.observe(view_, sim::received_leader_append(view_));
     view_.heard = {};
     view_.events = {};
     return *this;
@@ -50,7 +50,7 @@ class Watched {
     view_.clock = view_.clock + later;
     view_.term = after;
     if (after == term) view_.role = raft::Role::follower;
-    const Finding found = check_.observe(view_, sim::hears_leader(view_));
+    const Finding found = check_.observe(view_, sim::received_leader_append(view_));
     view_.heard = {};
     return found ? found->property + ": " + found->sentence : "";
   }
@@ -59,13 +59,13 @@ class Watched {
   static constexpr wire::Sender kSender{.cluster = ClusterId{1}, .self = NodeId{1}};
   raft::Log log_;
   StepView view_;
-  UndisturbedLeader check_{milliseconds(150)};
+  LeaderStickinessChecker check_{milliseconds(150)};
 };
 
 }  // namespace
 
 TEST_CASE("a leader, or a node that has just heard from one, ignores requests of a newer term") {
-  CHECK(Watched{}.hears_leader().is_asked(milliseconds(149), Term{4}, Term{4}) ==
+  CHECK(Watched{}.received_leader_append().is_asked(milliseconds(149), Term{4}, Term{4}) ==
         "undisturbed_leader: node 2 left term 3 for term 4 because node 1 asked for its vote, "
         "though it had heard its leader 149000 us before, by its own clock (at 0.000000 s)");
   CHECK(Watched{}.leads().is_asked(seconds(9), Term{4}, Term{4}) ==
@@ -74,19 +74,19 @@ TEST_CASE("a leader, or a node that has just heard from one, ignores requests of
 }
 
 TEST_CASE("a node that has not heard its leader for an election timeout may follow a request") {
-  CHECK(Watched{}.hears_leader().is_asked(milliseconds(150), Term{4}, Term{4}).empty());
+  CHECK(Watched{}.received_leader_append().is_asked(milliseconds(150), Term{4}, Term{4}).empty());
   CHECK(Watched{}.is_asked({}, Term{4}, Term{4}).empty());
-  CHECK(Watched{}.hears_leader().starts().is_asked({}, Term{4}, Term{4}).empty());
+  CHECK(Watched{}.received_leader_append().starts().is_asked({}, Term{4}, Term{4}).empty());
   CHECK(Watched{}
-            .hears_leader({raft::Event{raft::MessageRefused{}}})
+            .received_leader_append({raft::Event{raft::MessageRefused{}}})
             .is_asked({}, Term{4}, Term{4})
             .empty());
 }
 
 TEST_CASE("a node that stays in its term, or has left it before, disturbs no leader") {
-  CHECK(Watched{}.hears_leader().is_asked({}, Term{4}, Term{3}).empty());
+  CHECK(Watched{}.received_leader_append().is_asked({}, Term{4}, Term{3}).empty());
   Watched node;
-  node.hears_leader();
+  node.received_leader_append();
   CHECK_FALSE(node.is_asked({}, Term{4}, Term{4}).empty());
   CHECK(node.is_asked({}, Term{5}, Term{5}).empty());
 }

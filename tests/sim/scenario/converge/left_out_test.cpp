@@ -48,7 +48,7 @@ NodeId left_out(const World& world) {
 }
 
 TEST_CASE("whatever lasting fault the leader has, the other nodes agree and serve") {
-  for (const std::string_view how : kLastingWords) {
+  for (const std::string_view how : kPermanentFaultNames) {
     CAPTURE(how);
     Last last;
     CHECK_FALSE(run_of(leader_left_out(how), last).violation);

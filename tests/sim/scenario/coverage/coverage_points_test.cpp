@@ -12,7 +12,7 @@ namespace {
 bool went_both(bool condition) {
   const CoveragePointRecorder notes;
   SNOWFLK_MAYBE(condition);
-  return std::ranges::count(notes.ways(), kWentTrue | kWentFalse) != 0;
+  return std::ranges::count(notes.outcomes(), kSeenTrue | kSeenFalse) != 0;
 }
 
 std::size_t mentions(const std::vector<std::string>& lines, std::string_view text) {
@@ -21,11 +21,11 @@ std::size_t mentions(const std::vector<std::string>& lines, std::string_view tex
 }
 
 TEST_CASE("every coverage point of the core is known, even if no run has reached it") {
-  const auto never = missing_outcomes(PointOutcomes(all_marks().size()));
-  CHECK(never.size() == 2 * all_marks().size());
+  const auto never = missing_outcomes(PointOutcomes(all_coverage_points().size()));
+  CHECK(never.size() == 2 * all_coverage_points().size());
   CHECK(mentions(never, "core/raft/election.cpp:") >= 2);
   CHECK(mentions(never, "core/bitcask/recovery/recovery.cpp:") >= 2);
-  CHECK(mentions(never, "never holds: ") == all_marks().size());
+  CHECK(mentions(never, "never holds: ") == all_coverage_points().size());
 }
 
 TEST_CASE("a coverage point records its condition, and evaluates it only with a handler") {
@@ -37,9 +37,10 @@ TEST_CASE("a coverage point records its condition, and evaluates it only with a 
   for (const bool way : {true, false}) {
     const CoveragePointRecorder notes;
     for (int twice = 0; twice < 2; ++twice) SNOWFLK_MAYBE(looks(way));
-    const u8 expected = way ? kWentTrue : kWentFalse;
-    CHECK(std::ranges::count(notes.ways(), expected) == 1);
-    CHECK(std::ranges::count(notes.ways(), 0) + 1 == static_cast<long>(all_marks().size()));
+    const u8 expected = way ? kSeenTrue : kSeenFalse;
+    CHECK(std::ranges::count(notes.outcomes(), expected) == 1);
+    CHECK(std::ranges::count(notes.outcomes(), 0) + 1 ==
+          static_cast<long>(all_coverage_points().size()));
   }
   CHECK(looked == 4);
   CHECK(!went_both(true));
@@ -56,10 +57,10 @@ TEST_CASE("a fault-free election reaches only some coverage points") {
   if (!scenario) FAIL(describe("s", scenario.error()));
   const CoveragePointRecorder notes;
   CHECK(!run(*scenario, 1, nullptr).violation);
-  const auto never = missing_outcomes(notes.ways());
+  const auto never = missing_outcomes(notes.outcomes());
   CHECK(mentions(never, "never holds: free_to_vote") == 0);
   CHECK(mentions(never, "always holds: free_to_vote") == 1);  // there was one candidate
-  CHECK(never.size() < 2 * all_marks().size());
+  CHECK(never.size() < 2 * all_coverage_points().size());
 }
 
 }  // namespace

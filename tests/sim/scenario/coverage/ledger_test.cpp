@@ -11,19 +11,20 @@ namespace {
 FaultCoverageCounts counts_of(const std::string& members) {
   const auto scenario = parse(R"({"story": "s", )" + members + "}");
   if (!scenario) FAIL(describe("s", scenario.error()));
-  Ledger ledger;
+  FaultCoverageCollector ledger;
   const RunResult result = run(*scenario, 1, &ledger);
   CHECK(!result.violation);
   return ledger.counts();
 }
 
 bool lacks(const FaultCoverageCounts& counts, const std::string& pair) {
-  const auto never = never_hit(counts);
+  const auto never = coverage_gaps(counts);
   return std::ranges::find(never, pair) != never.end();
 }
 
 TEST_CASE("empty fault coverage lacks every pair that a swarm can generate") {
-  CHECK(never_hit(FaultCoverageCounts{}).size() == expected_pairs() + 2 * all_marks().size());
+  CHECK(coverage_gaps(FaultCoverageCounts{}).size() ==
+        expected_pair_count() + 2 * all_coverage_points().size());
   CHECK(lacks(FaultCoverageCounts{}, "wipe x rotation"));
   CHECK(!lacks(FaultCoverageCounts{}, "lying_sync x rest"));  // never generated randomly
 }
@@ -50,19 +51,19 @@ TEST_CASE("fault coverage includes the faults that links count themselves") {
 TEST_CASE("fault coverage has zeros for what was never hit, and can be summed") {
   FaultCoverageCounts counts = counts_of(R"("script": [{"crash": 1}, {"run": "10ms"}])");
   const FaultCoverageCounts copy = counts;
-  const auto row = ledger_row(counts);
-  const auto ways = coverage_case_names();
-  REQUIRE(row.size() == ways.size());
+  const auto row = coverage_case_counts(counts);
+  const auto outcomes = coverage_case_names();
+  REQUIRE(row.size() == outcomes.size());
   std::vector<std::string> zeros;
-  for (std::size_t at = 0; at < ways.size(); ++at) {
-    if (row[at] == 0) zeros.push_back(ways[at]);
+  for (std::size_t at = 0; at < outcomes.size(); ++at) {
+    if (row[at] == 0) zeros.push_back(outcomes[at]);
   }
-  CHECK(zeros == never_hit(counts));
-  CHECK(zeros.size() < ways.size());
+  CHECK(zeros == coverage_gaps(counts));
+  CHECK(zeros.size() < outcomes.size());
   counts.add(copy);
   CHECK(counts.pairs != copy.pairs);
-  CHECK(never_hit(counts) == never_hit(copy));
-  CHECK(ledger_json(counts, 2).starts_with(R"({"seeds":2,"pairs":{"loss":{"election":)"));
+  CHECK(coverage_gaps(counts) == coverage_gaps(copy));
+  CHECK(fault_coverage_json(counts, 2).starts_with(R"({"seeds":2,"pairs":{"loss":{"election":)"));
 }
 
 }  // namespace

@@ -21,7 +21,7 @@ const std::string kExpiringKey = R"("script": [{"until": "leader"},
 std::string remark_on(const std::string& members) {
   const auto scenario = parse(R"({"story": "s", )" + members + "}");
   if (!scenario) return describe("refused", scenario.error());
-  const auto note = needs_newer_form(*scenario);
+  const auto note = find_feature_needing_newer_release(*scenario);
   return note ? describe("noted", *note) : "";
 }
 
@@ -29,7 +29,7 @@ std::string remark_on(const std::string& members) {
 std::string spelled_out(const Scenario& scenario) {
   WorldOptions options = run_options(scenario, scenario.seed);
   options.safety_only = false;
-  return write_world(Scenario{}, options);
+  return write_with_options(Scenario{}, options);
 }
 
 TEST_CASE("keys expire in format 2, and an unversioned file runs as format 1") {
@@ -118,7 +118,7 @@ TEST_CASE("a release is another name for a protocol version") {
   CHECK(remark_on(R"("node": {"release": "0.2", "minor": 5})")
             .starts_with("refused:1: $.node.minor: "));
   CHECK(release_text(5) == "snowflk 0.2");
-  CHECK(release_text(wire::kFrameMinor + 1) == "a future snowflk");
+  CHECK(release_text(wire::kProtocolVersion + 1) == "a future snowflk");
 }
 
 TEST_CASE("a format 2 scenario keeps its meaning when written") {
@@ -131,8 +131,8 @@ TEST_CASE("a format 2 scenario keeps its meaning when written") {
     for (scenario.seed = 1; scenario.seed <= (scenario.swarm ? 40U : 1U); ++scenario.seed) {
       CAPTURE(members, scenario.seed);
       const WorldOptions options = run_options(scenario, scenario.seed);
-      const Scenario again = parse(write_world(scenario, options)).value();
-      CHECK(form_of(again) == 2);
+      const Scenario again = parse(write_with_options(scenario, options)).value();
+      CHECK(format_version_of(again) == 2);
       CHECK(spelled_out(again) == spelled_out(scenario));
       if (scenario.swarm) continue;
       CHECK(spelled_out(parse(write(scenario, options, "{}")).value()) == spelled_out(scenario));

@@ -51,7 +51,7 @@ TEST_CASE("a small scenario is read as it is written") {
   CHECK(scenario->start[1].entry_terms == std::vector{Term{1}, Term{1}, Term{4}});
   CHECK(scenario->start[1].term == Term{4});
   CHECK(scenario->start[1].voted_for == NodeId{3});
-  const WorldOptions options = options_of(*scenario, quiet_options(*scenario));
+  const WorldOptions options = options_of(*scenario, fault_free_options(*scenario));
   CHECK(options.network.loss_ppm == 2500);
   CHECK(options.network.delay_min == milliseconds(2));
   CHECK(options.workload.operations == 0);

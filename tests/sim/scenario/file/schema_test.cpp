@@ -48,21 +48,21 @@ TEST_CASE("the tables of docs/reference/SCENARIO_KEYS.md are made from the parse
 void check_meanings(const ObjectSchema& form) {
   for (const Key& key : form.keys) {
     INFO(form.name << " " << key.name);
-    CHECK(!key.means.empty());
+    CHECK(!key.help_text.empty());
     if (key.shape.kind == Kind::form) check_meanings(*key.shape.form);
   }
 }
 
 TEST_CASE("every key of a scenario says what it means") {
-  check_meanings(scenario_form());
-  check_meanings(step_form());
+  check_meanings(scenario_schema());
+  check_meanings(step_schema());
 }
 
 TEST_CASE("every verb has one row, which does something") {
   for (u8 verb = 1; verb <= static_cast<u8>(Verb::honest); ++verb) {
     INFO(static_cast<int>(verb));
     REQUIRE(std::ranges::count(verb_rows(), static_cast<Verb>(verb), &VerbRow::verb) == 1);
-    CHECK(row_of(static_cast<Verb>(verb)).act != nullptr);
+    CHECK(row_of(static_cast<Verb>(verb)).execute != nullptr);
   }
 }
 
@@ -71,7 +71,7 @@ TEST_CASE("the keys of a verb are different members of a step") {
     INFO(row.key.name);
     Step step{row.verb};
     std::vector<StepMember> members{row.key.member(step)};
-    for (const auto& names : {row.needs, row.may_have}) {
+    for (const auto& names : {row.needs, row.optional_keys}) {
       for (const std::string_view name : names) {
         const StepMember member = argument_key(name).member(step);
         INFO(name);
@@ -85,9 +85,9 @@ TEST_CASE("the keys of a verb are different members of a step") {
 TEST_CASE("every subject of a claim is a key of an expectation") {
   for (u8 subject = 0; subject <= static_cast<u8>(Subject::events_max_at); ++subject) {
     INFO(name_of(static_cast<Subject>(subject)));
-    CHECK(expectation_form().find(name_of(static_cast<Subject>(subject))) != nullptr);
+    CHECK(expect_schema().find(name_of(static_cast<Subject>(subject))) != nullptr);
   }
-  CHECK(expectation_form().keys.size() == static_cast<u8>(Subject::events_max_at) + 1UL);
+  CHECK(expect_schema().keys.size() == static_cast<u8>(Subject::events_max_at) + 1UL);
 }
 
 }  // namespace

@@ -15,7 +15,7 @@ struct AimedHits {
 AimedHits hits_with(u32 loaded) {
   constexpr i64 kSteps = 3'000;
   FaultTargeter aim{1};
-  for (u32 fault = 0; fault < loaded; ++fault) aim.load();
+  for (u32 fault = 0; fault < loaded; ++fault) aim.arm_fault();
   AimedHits hits;
   for (i64 step = 1; step <= 100 * kSteps; ++step) {
     node::Effects effects;

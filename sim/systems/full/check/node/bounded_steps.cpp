@@ -16,13 +16,13 @@ bool is_error(Bytes reply) {
 /// and a node that loses leadership sends them all at once.
 struct ReplyBytes {
   u64 bytes = 0;
-  u64 before_last = 0;
+  u64 bytes_before_last_reply = 0;
 };
 ReplyBytes count_reply_bytes(const StepView& view) {
   ReplyBytes sum;
   for (const node::Reply& reply : view.replies) {
     if (is_error(reply.reply)) continue;
-    sum.before_last = sum.bytes;
+    sum.bytes_before_last_reply = sum.bytes;
     sum.bytes += reply.reply.size();
   }
   return sum;
@@ -33,48 +33,48 @@ ReplyBytes count_reply_bytes(const StepView& view) {
 Finding BoundedSteps::observe(const StepView& view) const {
   if (view.events.empty() && view.replies.empty()) return std::nullopt;
   view.note_checked("bounded_steps");
-  u32 applies = 0;
-  for_each_event(view, [&](const node::Applied&) { applies += 1; });
+  u32 applied_count = 0;
+  for_each_event(view, [&](const node::Applied&) { applied_count += 1; });
   const ReplyBytes replies = count_reply_bytes(view);
-  if (applies > applies_max_) {
+  if (applied_count > applies_max_) {
     return violation_in(view, "bounded_steps",
                         fmt::format("applied {} entries in one step, more than its bound of {}",
-                                    applies, applies_max_));
+                                    applied_count, applies_max_));
   }
   // Only the step's last reply may cross the byte limit (core/node/api/options.hpp).
-  if (replies.before_last >= reply_bytes_max_) {
+  if (replies.bytes_before_last_reply >= reply_bytes_max_) {
     return violation_in(
         view, "bounded_steps",
         fmt::format("wrote {} bytes of replies in one step, though the first {} had "
                     "already reached its bound of {}",
-                    replies.bytes, replies.before_last, reply_bytes_max_));
+                    replies.bytes, replies.bytes_before_last_reply, reply_bytes_max_));
   }
-  const bool reached = applies == applies_max_ || replies.bytes >= reply_bytes_max_;
-  const bool runs = view.state != nullptr && view.state->phase() == node::Phase::running;
-  if (!reached || !runs || view.deadline <= view.clock) return std::nullopt;
+  const bool limit_reached = applied_count == applies_max_ || replies.bytes >= reply_bytes_max_;
+  const bool is_running = view.state != nullptr && view.state->phase() == node::Phase::running;
+  if (!limit_reached || !is_running || view.deadline <= view.clock) return std::nullopt;
   return violation_in(view, {"bounded_steps", ViolationKind::liveness},
                       "reached a bound in one step, but does not ask for the next one at once");
 }
 
 Finding BoundedSteps::observe_work(const StepView& view) {
-  BudgetUsage& spent = spent_[view.node.value - 1];
-  if (view.heard.empty()) spent = {};
+  BudgetUsage& usage = budget_usage_[view.node.value - 1];
+  if (view.heard.empty()) usage = {};
   const node::Options& options = view.state->options();
   if (view.log == nullptr || options.version < 6) return std::nullopt;
-  const char* reached = nullptr;
-  const auto count = [&](const node::Applied& applied) {
-    if (spent.applied_bytes >= options.bounds.work_per_wake_max) reached = "work";
-    if (spent.derived_bytes > options.bounds.derived_bytes_max) reached = "computed values";
+  const char* limit_reached = nullptr;
+  const auto account_applied_entry = [&](const node::Applied& applied) {
+    if (usage.applied_bytes >= options.bounds.work_per_wake_max) limit_reached = "work";
+    if (usage.derived_bytes > options.bounds.derived_bytes_max) limit_reached = "computed values";
     if (applied.index < view.log->first_index()) return;
     const raft::EntryInfo& entry = view.log->entry(applied.index);
-    if (entry.kind == raft::EntryKind::command) spent.applied_bytes += entry.size;
+    if (entry.kind == raft::EntryKind::command) usage.applied_bytes += entry.size;
   };
-  for_each_event(view, count);
-  spent.derived_bytes = view.state->store().buffered_derived_bytes();
-  if (reached == nullptr) return std::nullopt;
+  for_each_event(view, account_applied_entry);
+  usage.derived_bytes = view.state->store().buffered_derived_bytes();
+  if (limit_reached == nullptr) return std::nullopt;
   return violation_in(
       view, "bounded_steps",
-      fmt::format("applied an entry after it had reached its bound on {}", reached));
+      fmt::format("applied an entry after it had reached its bound on {}", limit_reached));
 }
 
 }  // namespace snowflk::sim

@@ -26,7 +26,7 @@ class BoundedSteps {
     u64 applied_bytes = 0;  // bytes applied since the last non-message input
     u64 derived_bytes = 0;
   };
-  std::array<BudgetUsage, kNodesMax> spent_{};
+  std::array<BudgetUsage, kNodesMax> budget_usage_{};
   u64 applies_max_;
   u64 reply_bytes_max_;
 };

@@ -15,7 +15,7 @@ namespace {
 constexpr i64 kDelayTailFactorMax = 44;
 
 /// Returns true if the world's only faults are rolling restarts and short message delays.
-bool has_only_stops(const WorldOptions& options) {
+bool has_only_graceful_stops(const WorldOptions& options) {
   if (!options.faults.stop_one_by_one || options.faults.stop_every == Duration{0}) return false;
   bool has_other_faults = false;
   for (const FaultRow& row : kFaultRows) {
@@ -24,64 +24,66 @@ bool has_only_stops(const WorldOptions& options) {
   has_other_faults |= options.faults.left_out_max != 0;
   const NetworkOptions& network = options.network;
   const DiskOptions& disk = options.disk;
-  for (const u32 share :
+  for (const u32 fault_setting :
        {network.loss_ppm, network.flip_ppm, network.tail_ppm, network.impossible_ppm,
         network.queue_max, disk.write_error_ppm, disk.sync_error_ppm, disk.read_error_ppm}) {
-    has_other_faults |= share != 0;
+    has_other_faults |= fault_setting != 0;
   }
   // The request timeout must outlast the elections that the restarts cause.
-  const Duration elections = options.node.election_timeout_max * 8;
+  const Duration election_time = options.node.election_timeout_max * 8;
   // A stopping leader lingers for one heartbeat after learning of its successor. That must be
   // enough for the other nodes to learn of it too, and for their forwarded requests to arrive.
-  const Duration slowest = network.delay_min + network.delay_mean * kDelayTailFactorMax;
-  const bool network_is_fast = slowest * 2 <= options.node.heartbeat_interval;
+  const Duration max_message_delay = network.delay_min + network.delay_mean * kDelayTailFactorMax;
+  const bool network_is_fast = max_message_delay * 2 <= options.node.heartbeat_interval;
   // A node that cannot queue a request until there is a new leader returns an error instead.
   const u64 requests = u64{options.workload.clients} * options.workload.pipeline;
   has_other_faults |= options.node.parked_requests_max < requests;
   return !has_other_faults && network_is_fast && disk.capacity_bytes == 0 &&
-         options.node.request_timeout >= elections;
+         options.node.request_timeout >= election_time;
 }
 
-Violation shutdown_violation(const std::string& sentence) {
-  return violation_of("clean_stops", sentence);
+Violation shutdown_violation(const std::string& message) {
+  return violation_of("clean_stops", message);
 }
 
 }  // namespace
 
 CleanStops::CleanStops(const WorldOptions& options)
-    : grace_(options.node.election_timeout_max * 4),
-      only_stops_(has_only_stops(options)),
+    : grace_period_(options.node.election_timeout_max * 4),
+      only_graceful_stops_(has_only_graceful_stops(options)),
       stop_requested_at_(options.nodes),
       stepped_down_at_(options.nodes) {}
 
 Finding CleanStops::observe(const StepView& view) {
   if (view.booted) stop_requested_at_[view.node.value - 1].reset();
-  if (view.told_to_stop) stop_requested_at_[view.node.value - 1] = view.clock;
-  only_stops_ &= view.undisturbed;
+  if (view.stop_requested) stop_requested_at_[view.node.value - 1] = view.clock;
+  only_graceful_stops_ &= view.undisturbed;
   // A binary that is too old for its log exits unprompted, which looks like a crash to its peers.
-  only_stops_ &= view.halt.empty() || stop_requested_at_[view.node.value - 1].has_value();
-  if (only_stops_ && !view.replies.empty()) {
+  only_graceful_stops_ &= view.halt.empty() || stop_requested_at_[view.node.value - 1].has_value();
+  if (only_graceful_stops_ && !view.replies.empty()) {
     if (Finding finding = check_client_errors(view)) return finding;
   }
   if (!stop_requested_at_[view.node.value - 1]) return std::nullopt;
   view.note_checked("clean_stops");
-  if (view.state != nullptr) grace_ = view.state->options().election_timeout_max * 4;
+  if (view.state != nullptr) grace_period_ = view.state->options().election_timeout_max * 4;
   if (Finding finding = check_step_down(view)) return finding;
   if (view.halt.empty()) return check_stop_deadline(view);
   Finding finding = check_exit(view);
-  if (!finding && only_stops_) finding = check_lingers_after_transfer(view);
+  if (!finding && only_graceful_stops_) finding = check_lingers_after_transfer(view);
   stepped_down_at_[view.node.value - 1].reset();
   stop_requested_at_[view.node.value - 1].reset();
   return finding;
 }
 
 Finding CleanStops::check_step_down(const StepView& view) {
-  bool stops = false;
+  bool stepped_down_to_stop = false;
   for_each_event(view, [&](const raft::SteppedDown& event) {
-    stops = event.reason == raft::StepDownReason::stopping;
+    stepped_down_to_stop = event.reason == raft::StepDownReason::stopping;
   });
-  if (stops) stepped_down_at_[view.node.value - 1] = view.clock;
-  if (!stops || view.state == nullptr || view.state->proposed() == 0) return std::nullopt;
+  if (stepped_down_to_stop) stepped_down_at_[view.node.value - 1] = view.clock;
+  if (!stepped_down_to_stop || view.state == nullptr || view.state->proposed() == 0) {
+    return std::nullopt;
+  }
   return shutdown_violation(fmt::format(
       "node {} was told to stop, and gave up its leadership at {} before it had committed {} "
       "accepted commands",
@@ -89,7 +91,9 @@ Finding CleanStops::check_step_down(const StepView& view) {
 }
 
 Finding CleanStops::check_stop_deadline(const StepView& view) const {
-  if (view.deadline <= *stop_requested_at_[view.node.value - 1] + grace_) return std::nullopt;
+  if (view.deadline <= *stop_requested_at_[view.node.value - 1] + grace_period_) {
+    return std::nullopt;
+  }
   return shutdown_violation(
       fmt::format("node {} was told to stop, but at {} it plans to run on past its deadline",
                   view.node.value, text_of(view.at)));
@@ -97,8 +101,11 @@ Finding CleanStops::check_stop_deadline(const StepView& view) const {
 
 Finding CleanStops::check_exit(const StepView& view) const {
   const node::Halt& halt = view.halt.front();
-  const bool in_time = view.clock - *stop_requested_at_[view.node.value - 1] < grace_;
-  if (halt.kind != node::HaltKind::stopped || halt.given_up == 0 || !in_time) return std::nullopt;
+  const bool within_grace_period =
+      view.clock - *stop_requested_at_[view.node.value - 1] < grace_period_;
+  if (halt.kind != node::HaltKind::stopped || halt.given_up == 0 || !within_grace_period) {
+    return std::nullopt;
+  }
   return shutdown_violation(
       fmt::format("node {} was told to stop, and exited at {} without an answer to {} accepted "
                   "requests, though "
@@ -110,7 +117,7 @@ Finding CleanStops::check_exit(const StepView& view) const {
 /// forwarding requests to it.
 Finding CleanStops::check_lingers_after_transfer(const StepView& view) const {
   const std::size_t at = view.node.value - 1;
-  if (!stepped_down_at_[at] || view.clock - *stop_requested_at_[at] >= grace_ / 2) {
+  if (!stepped_down_at_[at] || view.clock - *stop_requested_at_[at] >= grace_period_ / 2) {
     return std::nullopt;
   }
   if (!has_event<raft::LeaderFollowed>(view.events)) return std::nullopt;

@@ -24,8 +24,8 @@ class CleanStops {
   [[nodiscard]] Finding check_exit(const StepView& view) const;
   [[nodiscard]] Finding check_client_errors(const StepView& view) const;
 
-  Duration grace_;
-  bool only_stops_ = false;  // true if graceful stops are the only faults
+  Duration grace_period_;
+  bool only_graceful_stops_ = false;  // true if graceful stops are the only faults
   // When each node was asked to stop, on its own clock. Indexed by id - 1.
   std::vector<std::optional<Instant>> stop_requested_at_;
   std::vector<std::optional<Instant>> stepped_down_at_;  // when each stopping leader stepped down

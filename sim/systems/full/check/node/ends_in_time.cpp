@@ -10,39 +10,42 @@ namespace {
 
 /// Returns the failure message for the node's pending work (an unanswered request or a required
 /// step-down), in case it never completes. Returns null if nothing is pending.
-const char* unfinished_work(const node::Node& node, bool reads) {
+const char* unfinished_work(const node::Node& node, bool has_pending_reads) {
   if (node.unanswered() != 0) return "never answer a request";
   const raft::Raft* raft = node.raft();
   if (raft == nullptr || raft->role() != raft::Role::leader) return nullptr;
   if (node.members().is_only_voter(node.options().self)) return nullptr;
-  const bool writes = node.store().durable_ticket() < node.store().ticket();
-  return node.options().check_quorum || reads || writes ? "never step down" : nullptr;
+  const bool has_pending_writes = node.store().durable_ticket() < node.store().ticket();
+  return node.options().check_quorum || has_pending_reads || has_pending_writes ? "never step down"
+                                                                                : nullptr;
 }
 
 /// Steps an isolated copy of the node. Returns a failure description, or null if it finishes.
-const char* run_on_timers_only(const Host& host, node::Now now, bool stops,
+const char* run_on_timers_only(const Host& host, node::Now now, bool requests_shutdown,
                                CheckedProperties& checked) {
   constexpr u64 kStepsMax = 100'000;
   node::Node copy = full_node(host);
   const node::Options& options = copy.options();
-  const Duration waits =
+  const Duration total_timeout =
       options.park_timeout + options.request_timeout * 2 + options.election_timeout_max * 4;
-  const Instant limit = now.monotonic + (stops ? shutdown_timeout(options) : waits);
+  const Instant limit =
+      now.monotonic + (requests_shutdown ? shutdown_timeout(options) : total_timeout);
   node::Effects effects;
   const auto step = [&](const node::Input& input) {
     copy.step(now, input, effects);
     checked.add_work(work_of(effects));
   };
-  step(stops ? node::Input{node::Stop{}} : node::DeadlinePassed{});
+  step(requests_shutdown ? node::Input{node::Stop{}} : node::DeadlinePassed{});
   for (u64 steps = 0; effects.halt.empty(); ++steps) {
-    const char* open = stops ? "not stop in time" : unfinished_work(copy, host.disk.is_reading());
+    const char* unfinished =
+        requests_shutdown ? "not stop in time" : unfinished_work(copy, host.disk.is_reading());
     const Instant wake_at = effects.deadline;
-    if (open == nullptr || wake_at > limit || steps == kStepsMax) return open;
+    if (unfinished == nullptr || wake_at > limit || steps == kStepsMax) return unfinished;
     // Wake the node early to detect a timeout that fires before its requested deadline. Allow one
     // heartbeat of slack, because a leader checks some timeouts only when it sends heartbeats.
-    const Instant early = wake_at - options.heartbeat_interval;
+    const Instant early_wake_at = wake_at - options.heartbeat_interval;
     const bool is_early = wake_at > now.monotonic + options.heartbeat_interval;
-    now.monotonic = is_early ? early : std::max(now.monotonic, wake_at);
+    now.monotonic = is_early ? early_wake_at : std::max(now.monotonic, wake_at);
     step(node::DeadlinePassed{});
     if (is_early && effects.replies.size() + effects.halt.size() != 0) {
       return "sleep past a timeout";
@@ -53,11 +56,12 @@ const char* run_on_timers_only(const Host& host, node::Now now, bool stops,
 
 }  // namespace
 
-Finding probe_timeouts(const Host& host, VirtualTime at, bool stops, CheckedProperties& checked) {
+Finding probe_timeouts(const Host& host, VirtualTime at, bool requests_shutdown,
+                       CheckedProperties& checked) {
   if (!host.running || host.paused) return std::nullopt;
   if (unfinished_work(full_node(host), host.disk.is_reading()) == nullptr) return std::nullopt;
   checked.note("ends_in_time");
-  const char* failure = run_on_timers_only(host, host.clock.now(at), stops, checked);
+  const char* failure = run_on_timers_only(host, host.clock.now(at), requests_shutdown, checked);
   if (failure == nullptr) return std::nullopt;
   return violation_of("ends_in_time",
                       fmt::format("node {} would {}, if its peers and its disk fell silent at {}",

@@ -8,7 +8,9 @@
 
 namespace snowflk::sim {
 
-/// If `stops` is set, the copy is asked to shut down and must exit in time. REQUIRES: a full node.
-Finding probe_timeouts(const Host& host, VirtualTime at, bool stops, CheckedProperties& checked);
+/// If `requests_shutdown` is set, the copy is asked to shut down and must exit in time. REQUIRES: a
+/// full node.
+Finding probe_timeouts(const Host& host, VirtualTime at, bool requests_shutdown,
+                       CheckedProperties& checked);
 
 }  // namespace snowflk::sim

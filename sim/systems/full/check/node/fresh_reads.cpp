@@ -11,7 +11,7 @@ namespace {
 
 constexpr node::ClientId kProbeClient{UINT32_MAX};
 
-void add_frames_to(NodeId to, const World& world, std::vector<node::Input>& inputs) {
+void append_in_flight_frames(NodeId to, const World& world, std::vector<node::Input>& inputs) {
   for (const Pending& pending : world.schedule().in_order()) {
     if (pending.kind != EventKind::datagram || pending.node != to.value) continue;
     const Message& message = world.links().network().message(pending.argument);
@@ -23,18 +23,18 @@ void add_frames_to(NodeId to, const World& world, std::vector<node::Input>& inpu
   }
 }
 
-bool serves_probe(const node::Reply& reply) {
+bool is_probe_read_success(const node::Reply& reply) {
   return reply.client == kProbeClient &&
          reply.reply.front() != static_cast<std::byte>(machine::ReplyKind::error);
 }
 
 }  // namespace
 
-Finding fresh_reads(const World& world, const StepView& view, LogIndex applied) {
+Finding probe_stale_read(const World& world, const StepView& view, LogIndex applied) {
   if (view.raft == nullptr || view.applied >= applied || !view.halt.empty()) return std::nullopt;
   if (view.raft->leader().nobody() || world.options().type != &kv::key_value_type()) return {};
-  const bool is_suspect = view.role == raft::Role::leader || view.state->unanswered() != 0;
-  const u64 steps_per_probe = is_suspect ? 32 : 256;
+  const bool is_likely_stale = view.role == raft::Role::leader || view.state->unanswered() != 0;
+  const u64 steps_per_probe = is_likely_stale ? 32 : 256;
   if (!is_sampled_for_probe(view, steps_per_probe)) return std::nullopt;
   view.note_checked("fresh_reads");
   std::vector<std::byte> read;
@@ -43,14 +43,14 @@ Finding fresh_reads(const World& world, const StepView& view, LogIndex applied) 
   SNOWFLK_ASSERT(is_valid);
   std::vector<node::Input> inputs{node::ClientRequest{kProbeClient, {1}, read},
                                   node::DeadlinePassed{}};
-  add_frames_to(view.node, world, inputs);
+  append_in_flight_frames(view.node, world, inputs);
   node::Node copy = *view.state;
   node::Now now{.monotonic = view.clock, .wall = view.wall};
   node::Effects effects;
   for (const node::Input& input : inputs) {
     copy.step(now, input, effects);
     if (!effects.halt.empty() || copy.applied_index() >= applied) break;
-    if (std::ranges::any_of(effects.replies, serves_probe)) {
+    if (std::ranges::any_of(effects.replies, is_probe_read_success)) {
       return violation_of(
           "fresh_reads",
           fmt::format(

@@ -12,6 +12,6 @@ namespace snowflk::sim {
 class World;
 
 /// `applied` is the highest index that any node has applied. REQUIRES: a full node.
-Finding fresh_reads(const World& world, const StepView& view, LogIndex applied);
+Finding probe_stale_read(const World& world, const StepView& view, LogIndex applied);
 
 }  // namespace snowflk::sim

@@ -29,25 +29,26 @@ Finding OrderlyTransfers::observe(const StepView& view) {
         "transfers leadership to node " + text_of(target) + ", which lacks entries of its log");
   }
   Instant& started_at = transfer_started_at_[view.node.value - 1];
-  bool appends = false;
+  bool appends_command = false;
   for_each_event(
       view,
       [&](const raft::EntriesAppended& entries) {
-        appends = appends || view.log->entry(entries.first).kind == raft::EntryKind::command;
+        appends_command =
+            appends_command || view.log->entry(entries.first).kind == raft::EntryKind::command;
       },
       [&](const raft::TransferBegun&) {
-        appends = false;
+        appends_command = false;
         started_at = view.clock;
       });
   if (view.deadline > started_at + raft.options().election_timeout_max) {
     return violation_in(view, "orderly_transfers",
                         "does not abort its leadership transfer in time");
   }
-  if (!appends) return std::nullopt;
+  if (!appends_command) return std::nullopt;
   return violation_in(view, "orderly_transfers", "accepts a write during a leadership transfer");
 }
 
-Finding removed_stays_out(const StepView& view) {
+Finding check_only_voters_campaign(const StepView& view) {
   if (view.log == nullptr) return std::nullopt;
   if (!has_event<raft::PreVoteStarted>(view.events)) return std::nullopt;
   view.note_checked("removed_stays_out");
@@ -70,14 +71,14 @@ Finding removed_stays_out(const StepView& view) {
 // one more step to react.
 Finding LeaderHasSpace::observe(const StepView& view) {
   const raft::Raft* raft = view.raft;
-  const bool leads = raft != nullptr && raft->role() == raft::Role::leader;
-  const bool full = leads && view.state->store().out_of_space(kFreeBytesMin) &&
-                    !raft->configuration().is_only_voter(view.node);
-  const bool before = std::exchange(was_full_[view.node.value - 1], full);
-  if (full || (leads && view.state->store().lacks_space())) {
+  const bool is_leader = raft != nullptr && raft->role() == raft::Role::leader;
+  const bool is_out_of_space = is_leader && view.state->store().out_of_space(kFreeBytesMin) &&
+                               !raft->configuration().is_only_voter(view.node);
+  const bool was_full = std::exchange(was_full_[view.node.value - 1], is_out_of_space);
+  if (is_out_of_space || (is_leader && view.state->store().lacks_space())) {
     view.note_checked("leader_has_room");
   }
-  if (!full || !before) return std::nullopt;
+  if (!is_out_of_space || !was_full) return std::nullopt;
   return violation_of(
       "leader_has_room",
       fmt::format("node {} still leads, but has no disk space for another entry at {}, in term {}",

@@ -20,7 +20,7 @@ class OrderlyTransfers {
 };
 
 /// Checks that neither a learner nor a node that knows it was removed requests votes.
-Finding removed_stays_out(const StepView& view);
+Finding check_only_voters_campaign(const StepView& view);
 
 /// Checks that a leader steps down when its disk is full, unless it is the only voter.
 class LeaderHasSpace {

@@ -36,11 +36,11 @@ Finding check_lease(const Host& holder, const Host& other, VirtualTime now, i64 
   checked.note("exclusive_lease");
   const raft::Raft& holder_raft = *holder.node->raft();
   const raft::Raft& raft = *other.node->raft();
-  const auto lease_violation = [&](ViolatedProperty property, const std::string& what) {
+  const auto lease_violation = [&](ViolatedProperty property, const std::string& description) {
     return violation_of(
         property,
         fmt::format("node {} {}, while node {} has a lease in term {} (at {})", other.id.value,
-                    what, holder.id.value, holder_raft.hard_state().current_term.value,
+                    description, holder.id.value, holder_raft.hard_state().current_term.value,
                     text_of(Instant{now.value})));
   };
   const Term term = raft.hard_state().current_term;
@@ -69,24 +69,30 @@ bool breaks_a_lease(const World& world, const Host& voter, const raft::Raft& vot
          !honors_lease_grant(voter, voter_raft, leader, world.now());
 }
 
-Finding Leases::observe(const World& world, NodeId stepped, CheckedProperties& checked) {
-  const Host& at = world.host(stepped);
-  const raft::Raft* raft = at.node->raft();
-  const bool leads = raft != nullptr && raft->role() == raft::Role::leader;
-  may_lead_ = leads ? may_lead_ | set_of(at.id) : may_lead_ & ~set_of(at.id);
+Finding Leases::observe(const World& world, NodeId stepped_node, CheckedProperties& checked) {
+  const Host& stepped_host = world.host(stepped_node);
+  const raft::Raft* raft = stepped_host.node->raft();
+  const bool is_leader = raft != nullptr && raft->role() == raft::Role::leader;
+  possible_leaders_ = is_leader ? possible_leaders_ | node_mask_of(stepped_host.id)
+                                : possible_leaders_ & ~node_mask_of(stepped_host.id);
   if (raft == nullptr) return std::nullopt;
-  const bool holds = leads && raft->has_lease(at.clock.monotonic(world.now()));
+  const bool holds_lease = is_leader && raft->has_lease(stepped_host.clock.monotonic(world.now()));
   for (u32 id = 1; id <= world.size(); ++id) {
-    const bool may_hold = (may_lead_ & set_of(NodeId{id})) != 0;
-    if (id == at.id.value || (!holds && !may_hold)) continue;
+    const bool other_may_hold_lease = (possible_leaders_ & node_mask_of(NodeId{id})) != 0;
+    if (id == stepped_host.id.value || (!holds_lease && !other_may_hold_lease)) continue;
     const Host& other = world.host(NodeId{id});
     if (!other.running || other.node->raft() == nullptr) continue;
-    const i64 bound = world.options().node.lease_drift_ppm;
-    if (may_hold && other.node->raft()->has_lease(other.clock.monotonic(world.now()))) {
-      if (Finding finding = check_lease(other, at, world.now(), bound, checked)) return finding;
+    const i64 drift_bound_ppm = world.options().node.lease_drift_ppm;
+    if (other_may_hold_lease && other.node->raft()->has_lease(other.clock.monotonic(world.now()))) {
+      if (Finding finding =
+              check_lease(other, stepped_host, world.now(), drift_bound_ppm, checked)) {
+        return finding;
+      }
     }
-    if (!holds) continue;
-    if (Finding finding = check_lease(at, other, world.now(), bound, checked)) return finding;
+    if (!holds_lease) continue;
+    if (Finding finding = check_lease(stepped_host, other, world.now(), drift_bound_ppm, checked)) {
+      return finding;
+    }
   }
   return std::nullopt;
 }

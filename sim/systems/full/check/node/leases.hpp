@@ -16,10 +16,10 @@ bool breaks_a_lease(const World& world, const Host& voter, const raft::Raft& vot
 class Leases {
  public:
   /// Call after every node step. REQUIRES: leases are enabled.
-  Finding observe(const World& world, NodeId stepped, CheckedProperties& checked);
+  Finding observe(const World& world, NodeId stepped_node, CheckedProperties& checked);
 
  private:
-  u32 may_lead_ = 0;  // bitmask of the nodes that were leader after their last step
+  u32 possible_leaders_ = 0;  // bitmask of the nodes that were leader after their last step
 };
 
 }  // namespace snowflk::sim

@@ -8,18 +8,18 @@ namespace snowflk::sim {
 Finding MonotonicTimestamps::observe(const StepView& view) {
   Finding finding;
   const auto check = [&](const node::Applied& applied) {
-    if (finding || view.state == nullptr || applied.index != checked_.next()) return;
+    if (finding || view.state == nullptr || applied.index != last_checked_index_.next()) return;
     view.note_checked("stamps_never_fall");
     const WallTime timestamp = view.state->store().time_at(applied.index);
-    if (timestamp < last_) {
+    if (timestamp < last_timestamp_) {
       finding =
           violation_of("stamps_never_fall",
                        entry_text(applied.index, applied.term) + " has the timestamp " +
                            std::to_string(timestamp.value) + " ms, but the entry before it has " +
-                           std::to_string(last_.value) + " ms");
+                           std::to_string(last_timestamp_.value) + " ms");
     }
-    checked_ = applied.index;
-    last_ = timestamp;
+    last_checked_index_ = applied.index;
+    last_timestamp_ = timestamp;
   };
   for_each_event(view, check);
   return finding;

@@ -12,8 +12,8 @@ class MonotonicTimestamps {
   Finding observe(const StepView& view);
 
  private:
-  LogIndex checked_;  // the last entry that any node has applied
-  WallTime last_;     // timestamp of the last applied entry
+  LogIndex last_checked_index_;  // the last entry that any node has applied
+  WallTime last_timestamp_;      // timestamp of the last applied entry
 };
 
 }  // namespace snowflk::sim

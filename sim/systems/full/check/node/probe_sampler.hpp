@@ -17,13 +17,13 @@ class ProbeSampler {
   /// Call after every step. Limits probing to `work_ppm` millionths of the run's own work.
   bool is_due(const StepView& view, const node::Effects& effects, u32 work_ppm) {
     budget_ += work_of(effects) * work_ppm;
-    u32 rarest = UINT32_MAX;
+    u32 rarest_trigger_count = UINT32_MAX;
     for_each_trigger(view.node, view.state->phase(), view.raft, effects, [&](std::size_t trigger) {
       if (trigger_counts_.size() <= trigger) trigger_counts_.resize(trigger + 1);
-      rarest = std::min(rarest, ++trigger_counts_[trigger]);
+      rarest_trigger_count = std::min(rarest_trigger_count, ++trigger_counts_[trigger]);
     });
     return budget_ > view.checked->work() * kMillion &&
-           mix64(view.event ^ static_cast<u64>(view.at.value)) % rarest < 2;
+           mix64(view.event ^ static_cast<u64>(view.at.value)) % rarest_trigger_count < 2;
   }
 
  private:

@@ -23,7 +23,7 @@ class TimestampPace {
     i64 wall_lead_ms = 0;
     Term term;  // term of the node's last entry as leader
     LogIndex index;
-    i64 base = 0;  // max of (entry timestamp - monotonic clock) in `term`
+    i64 timestamp_offset_ms = 0;  // max of (entry timestamp - monotonic clock) in `term`
   };
   struct ClockSample {
     Instant at;
@@ -37,7 +37,7 @@ class TimestampPace {
   Duration clock_jumps_;  // total of the scripted monotonic clock jumps
   i64 majority_lead_ms_ = 0;
   i64 earliest_wall_ = INT64_MAX;
-  bool applies_ = true;
+  bool is_applicable_ = true;
 };
 
 }  // namespace snowflk::sim

@@ -8,21 +8,22 @@
 
 namespace snowflk::sim {
 
-Finding NoFalseRemoval::observe(const World& world, NodeId stepped, CheckedProperties& checked) {
+Finding NoFalseRemoval::observe(const World& world, NodeId stepped_node,
+                                CheckedProperties& checked) {
   // Node ids are never reused, so a node listed in a later configuration was not removed.
-  const node::MemberDirectories& directories = full_node(world, stepped).directories();
+  const node::MemberDirectories& directories = full_node(world, stepped_node).directories();
   if (directories.is_removed()) checked.note("true_removal");
-  if (directories.is_removed() && directories.as_of() <= index_ &&
-      (members_ & set_of(stepped)) != 0) {
+  if (directories.is_removed() && directories.as_of() <= config_index_ &&
+      (members_ & node_mask_of(stepped_node)) != 0) {
     return violation_of(
         "true_removal",
         fmt::format(
             "node {} believes it was removed, but the configuration of entry {} lists it (at {})",
-            stepped.value, index_.value, text_of(Instant{world.now().value})));
+            stepped_node.value, config_index_.value, text_of(Instant{world.now().value})));
   }
-  if (members_ == 0 || index_ != world.membership().index()) {
-    members_ = ~world.membership().outsiders(world.supervisor().hosts());
-    index_ = world.membership().index();
+  if (members_ == 0 || config_index_ != world.membership().index()) {
+    members_ = ~world.membership().non_member_mask(world.supervisor().hosts());
+    config_index_ = world.membership().index();
   }
   return std::nullopt;
 }

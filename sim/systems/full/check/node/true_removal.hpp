@@ -11,12 +11,12 @@ class World;
 class NoFalseRemoval {
  public:
   /// Call after every step of a full node.
-  Finding observe(const World& world, NodeId stepped, CheckedProperties& checked);
+  Finding observe(const World& world, NodeId stepped_node, CheckedProperties& checked);
 
  private:
   // Bitmask of the members before the step, and the index of their configuration entry.
   u32 members_ = 0;
-  LogIndex index_;
+  LogIndex config_index_;
 };
 
 }  // namespace snowflk::sim

@@ -18,13 +18,13 @@ class KeydirComparison {
 
   Finding run() {
     const bitcask::Records& records = full_node(host_).replica().records();
-    records.for_each([&](Bytes key, const bitcask::Found& found) {
+    records.for_each([&](Bytes key, const bitcask::KeyLookup& found) {
       if (!finding_ && is_compared(as_text(key))) check(as_text(key), found);
     });
     if (finding_) return finding_;
     for (const auto& [key, value] : map_) {
       const auto found = records.find(as_bytes(key));
-      if (found.where == bitcask::Found::Where::absent && is_compared(key)) {
+      if (found.where == bitcask::KeyLookup::Where::absent && is_compared(key)) {
         return key_violation(key, "has no value");
       }
     }
@@ -36,11 +36,11 @@ class KeydirComparison {
     return ignored_key_.empty() || key != ignored_key_;
   }
 
-  void check(std::string_view key, const bitcask::Found& found) {
+  void check(std::string_view key, const bitcask::KeyLookup& found) {
     const auto expected = map_.find(key);
     if (expected == map_.end()) {
       finding_ = key_violation(key, "has a value");
-    } else if (found.where == bitcask::Found::Where::memory) {
+    } else if (found.where == bitcask::KeyLookup::Where::memory) {
       if (as_text(found.value) != expected->second) {
         finding_ = key_violation(key, "has another value");
       }
@@ -62,31 +62,32 @@ class KeydirComparison {
     bytes_.resize(read.length);
     bytes_.resize(host_.disk.peek(read.file, read.offset, bytes_));
     const auto record = store.check_record(location, bytes_);
-    const bool good = record && as_text(record->key) == key;
+    const bool is_valid_record = record && as_text(record->key) == key;
     // Injected corruption explains a bad record, but not a pointer into a file that was merged.
     const DiskCounters& counters = host_.disk.counters();
-    if (!good && counters.rotted + counters.damaged_ranges > 0 && !store.was_merged(location)) {
+    if (!is_valid_record && counters.rotted + counters.damaged_ranges > 0 &&
+        !store.was_merged(location)) {
       return;
     }
-    if (!good) {
+    if (!is_valid_record) {
       finding_ =
           key_violation(key, "points to byte " + std::to_string(location.offset) + " of " +
                                  bitcask::file_name(read.file) + ", which is not its record");
     }
-    if (good && as_text(record->value) != expected) {
+    if (is_valid_record && as_text(record->value) != expected) {
       finding_ = key_violation(key, "has another value");
     }
   }
 
-  [[nodiscard]] Violation key_violation(std::string_view key, std::string_view what) const {
+  [[nodiscard]] Violation key_violation(std::string_view key, std::string_view description) const {
     const auto expected = map_.find(key);
-    std::string sentence = "node " + text_of(host_.id) + ": key " + quoted(key, 40) + " ";
-    sentence += what;
-    sentence += " after entry " + std::to_string(host_.node->applied_index().value);
-    sentence += ", but according to the log it has ";
-    sentence += expected == map_.end() ? "none" : quoted(expected->second, 40);
-    sentence += " (seen at " + text_of(at_) + ")";
-    return violation_of("keydir_matches_map", std::move(sentence));
+    std::string message = "node " + text_of(host_.id) + ": key " + quoted(key, 40) + " ";
+    message += description;
+    message += " after entry " + std::to_string(host_.node->applied_index().value);
+    message += ", but according to the log it has ";
+    message += expected == map_.end() ? "none" : quoted(expected->second, 40);
+    message += " (seen at " + text_of(at_) + ")";
+    return violation_of("keydir_matches_map", std::move(message));
   }
 
   const Host& host_;
@@ -125,12 +126,12 @@ bool was_corrupted(const Host& host) {
 }
 
 bool has_lost_value(const Host& host, std::string_view key) {
-  const bitcask::Found found = full_node(host).replica().records().find(as_bytes(key));
-  if (found.where != bitcask::Found::Where::file) return false;
-  const bitcask::RecordLocation& place = found.location;
-  if (place == bitcask::kCorruptValueLocation) return true;
-  std::vector<std::byte> bytes = host.disk.bytes_at(place);
-  return !full_node(host).store().check_record(place, bytes);
+  const bitcask::KeyLookup found = full_node(host).replica().records().find(as_bytes(key));
+  if (found.where != bitcask::KeyLookup::Where::file) return false;
+  const bitcask::RecordLocation& record_location = found.location;
+  if (record_location == bitcask::kCorruptValueLocation) return true;
+  std::vector<std::byte> bytes = host.disk.bytes_at(record_location);
+  return !full_node(host).store().check_record(record_location, bytes);
 }
 
 }  // namespace snowflk::sim

@@ -12,7 +12,7 @@
 namespace snowflk::sim {
 namespace {
 
-using Sample = ModelAgrees::Sample;
+using Sample = ReferenceModelChecker::Sample;
 
 u64 key_checksum(Bytes key, i64 deadline) { return hash64(key, static_cast<u64>(deadline)); }
 u64 value_checksum(Bytes key, Bytes value) { return hash64(value, hash64(key, 0)); }
@@ -22,8 +22,8 @@ std::optional<u64> values_checksum(const node::Node& node, const Disk& disk) {
   u64 sum = 0;
   bool all_readable = true;
   std::vector<std::byte> bytes;
-  node.replica().records().for_each([&](Bytes key, const bitcask::Found& found) {
-    if (found.where == bitcask::Found::Where::memory) {
+  node.replica().records().for_each([&](Bytes key, const bitcask::KeyLookup& found) {
+    if (found.where == bitcask::KeyLookup::Where::memory) {
       sum += value_checksum(key, found.value);
     } else if (const auto& value_location = found.location;
                value_location == bitcask::kCorruptValueLocation) {
@@ -59,7 +59,7 @@ class ModelChecksums {
  public:
   void update(const Model& model) {
     for (const std::string& key : model.changed()) {
-      auto& [key_sum, value_sum] = parts_[key];
+      auto& [key_sum, value_sum] = checksums_by_key_[key];
       const auto value = model.find(key);
       keys_ -= std::exchange(key_sum, value ? key_checksum(as_bytes(key), model.deadline(key)) : 0);
       values_ -=
@@ -72,7 +72,7 @@ class ModelChecksums {
   [[nodiscard]] u64 values() const { return values_; }
 
  private:
-  std::map<std::string, std::pair<u64, u64>> parts_;
+  std::map<std::string, std::pair<u64, u64>> checksums_by_key_;
   u64 keys_ = 0;
   u64 values_ = 0;
 };
@@ -87,8 +87,8 @@ bool watches_agree(const Sample& sample, const Model& model) {
   u64 key_counter = sample.index;
   for (const auto& [key, value] : model.map()) {
     if (key_counter++ % (1 + model.size() / kWatchKeysSampled) != 0) continue;
-    for (u64 back = 1; back < sample.index; back *= 2) {
-      const LogIndex since{sample.index - back};
+    for (u64 entries_back = 1; entries_back < sample.index; entries_back *= 2) {
+      const LogIndex since{sample.index - entries_back};
       const bool changed = table.since(since, as_bytes(key)) != kv::WatchTable::Changed::no;
       if (changed != model.has_changed(key, since.value)) return false;
     }
@@ -97,57 +97,62 @@ bool watches_agree(const Sample& sample, const Model& model) {
 }
 
 /// Names the part of the state that differs from the model, or returns null.
-const char* differing_part(const Sample& sample, const ModelChecksums& sums, const Model& model,
-                           const SessionlessRun& run) {
-  if (sample.keys != sums.keys()) return "keys or deadlines";
-  if (sample.values && sample.values != sums.values()) return "values";
+const char* differing_part(const Sample& sample, const ModelChecksums& checksums,
+                           const Model& model, const SessionlessRun& run) {
+  if (sample.keys != checksums.keys()) return "keys or deadlines";
+  if (sample.values && sample.values != checksums.values()) return "values";
   if (sample.sessions != run.sessions_after(sample.index)) return "sessions";
   return watches_agree(sample, model) ? nullptr : "watches";
 }
 
 }  // namespace
 
-void ModelAgrees::observe(const StepView& view, const Disk& disk) {
+void ReferenceModelChecker::observe(const StepView& view, const Disk& disk) {
   if (view.state->options().type != &kv::key_value_type()) return;
-  bool applies = false;
-  bool restores = false;
+  bool applied_entries = false;
+  bool restored_snapshot = false;
   for_each_event(
-      view, [&](const node::Applied&) { applies = true; },
-      [&](const node::Restored&) { restores = true; },
+      view, [&](const node::Applied&) { applied_entries = true; },
+      [&](const node::Restored&) { restored_snapshot = true; },
       [&](const node::CorruptValueSkipped&) { skip_reason_ = SkipReason::lost_value; });
   if (view.any_diverged) skip_reason_ = SkipReason::tampered;
-  if (skip_reason_ || view.raft == nullptr || !view.halt.empty() || (!applies && !restores)) return;
+  if (skip_reason_ || view.raft == nullptr || !view.halt.empty() ||
+      (!applied_entries && !restored_snapshot)) {
+    return;
+  }
   constexpr u64 kKeysPerSample = 8;
   constexpr u64 kSamplesPerFullSample = 32;
-  const u64 one_in = 1 + view.state->replica().records().keydir().size() / kKeysPerSample;
-  const u64 drawn = mix64(view.applied.value << 8 | view.node.value);
-  if (!restores && drawn % one_in != 0) return;
-  samples_.push_back(sample_of(*view.state, disk, view.at,
-                               restores || drawn / one_in % kSamplesPerFullSample == 0));
+  const u64 sample_period = 1 + view.state->replica().records().keydir().size() / kKeysPerSample;
+  const u64 sample_hash = mix64(view.applied.value << 8 | view.node.value);
+  if (!restored_snapshot && sample_hash % sample_period != 0) return;
+  samples_.push_back(
+      sample_of(*view.state, disk, view.at,
+                restored_snapshot || sample_hash / sample_period % kSamplesPerFullSample == 0));
 }
 
-void ModelAgrees::observe_probe(const node::Node& node, const Disk& disk, Instant at) {
+void ReferenceModelChecker::observe_probe(const node::Node& node, const Disk& disk, Instant at) {
   if (skip_reason_ || node.options().type != &kv::key_value_type()) return;
   samples_.emplace_back(sample_of(node, disk, at, true)).from_probe = true;
 }
 
-Finding ModelAgrees::check(const SessionlessRun& run, u64 starting_entries,
-                           CheckedProperties& checked) {
+Finding ReferenceModelChecker::check(const SessionlessRun& run, u64 starting_entries,
+                                     CheckedProperties& checked) {
   std::vector<Sample> samples = std::exchange(samples_, {});
   if (skip_reason_) checked.skip("model_agrees", *skip_reason_);
   if (samples.empty()) return std::nullopt;
-  std::ranges::sort(samples, {}, [](const Sample& one) {
-    return std::tuple{one.index, one.at, one.node, one.from_probe};
+  std::ranges::sort(samples, {}, [](const Sample& sorted_sample) {
+    return std::tuple{sorted_sample.index, sorted_sample.at, sorted_sample.node,
+                      sorted_sample.from_probe};
   });
   LogReplay replay{run.history(), starting_entries};
-  ModelChecksums sums;
+  ModelChecksums checksums;
   for (const Sample& sample : samples) {
-    for (; replay.size() < sample.index; sums.update(replay.model())) {
+    for (; replay.size() < sample.index; checksums.update(replay.model())) {
       // The history checker reports an entry that no client has sent.
       if (!replay.advance_to(run.log(), replay.size() + 1)) return std::nullopt;
     }
     checked.note("model_agrees");
-    const char* part = differing_part(sample, sums, replay.model(), run);
+    const char* part = differing_part(sample, checksums, replay.model(), run);
     if (part == nullptr) continue;
     return violation_of(
         "model_agrees",

@@ -15,7 +15,7 @@ namespace snowflk::sim {
 
 class Disk;
 
-class ModelAgrees {
+class ReferenceModelChecker {
  public:
   /// Samples the state after each snapshot restore and after some applies (fewer as it grows).
   void observe(const StepView& view, const Disk& disk);

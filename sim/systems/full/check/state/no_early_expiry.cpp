@@ -14,9 +14,11 @@ namespace snowflk::sim {
 namespace {
 
 i64 whole_ms(Duration span) { return span.value / milliseconds(1).value; }
-i64 drift_over(Duration span) { return whole_ms(span) * kDriftPpmMax / 1'000'000; }
+i64 max_drift_ms_over(Duration span) { return whole_ms(span) * kDriftPpmMax / 1'000'000; }
 /// The reading of a clock with maximum drift at simulator time `at`.
-i64 fastest_ms(Instant at) { return whole_ms(at - Instant{}) + drift_over(at - Instant{}); }
+i64 fastest_clock_reading_ms(Instant at) {
+  return whole_ms(at - Instant{}) + max_drift_ms_over(at - Instant{});
+}
 
 struct RequestedTtl {
   Instant at;  // invocation time of the first request with this payload
@@ -33,7 +35,7 @@ std::map<u64, RequestedTtl> requested_ttls(const History& history) {
     payload.clear();
     if (!kv::encode_command(words, payload)) continue;
     for (const kv::CommandView& part : kv::decode_command(payload)->parts()) {
-      if (is_read_only(part) || !part.has(kv::kFromNow) || part.operand() <= 0) continue;
+      if (is_read_only(part) || !part.has(kv::kRelativeExpiry) || part.operand() <= 0) continue;
       RequestedTtl& ttl =
           ttls.emplace(hash64(payload, 0), RequestedTtl{operation.invoked_at}).first->second;
       ttl.ms = std::min(ttl.ms, part.operand());
@@ -47,34 +49,36 @@ std::map<u64, RequestedTtl> requested_ttls(const History& history) {
 void NoEarlyExpiry::observe(const StepView& view) {
   if (view.state == nullptr || view.node.value > kNodesMax) return;
   const i64 true_time = kWorldEpochMs + whole_ms(view.at - Instant{});
-  i64& error = errors_[view.node.value - 1];
+  i64& error = clock_errors_ms_[view.node.value - 1];
   error = std::max(error, std::abs(view.wall.value - true_time));
   if (view.role != raft::Role::leader) return;
   has_expiring_keys_ |= view.state->replica().records().deadlines().keys().size() != 0;
   const auto negated_error = [&](NodeId id) {
-    return id.value > kNodesMax ? 0 : -errors_[id.value - 1];
+    return id.value > kNodesMax ? 0 : -clock_errors_ms_[id.value - 1];
   };
-  majority_error_ =
-      std::max(majority_error_, -view.state->members().majority_reached(negated_error));
+  majority_clock_error_ms_ =
+      std::max(majority_clock_error_ms_, -view.state->members().majority_reached(negated_error));
 }
 
 Finding NoEarlyExpiry::check(const SessionlessRun& run, const NodeSettings& options,
                              Duration clock_jumps, CheckedProperties& checked) const {
   if (!has_expiring_keys_ || !options.agrees_on_time) return std::nullopt;
   constexpr i64 kToleranceMs = 10 + 5;  // documented tolerance plus rounding
-  const i64 allowed = kToleranceMs + 2 * majority_error_ +
-                      drift_over(options.heartbeat_interval * 80) + whole_ms(clock_jumps);
+  const i64 allowance_ms = kToleranceMs + 2 * majority_clock_error_ms_ +
+                           max_drift_ms_over(options.heartbeat_interval * 80) +
+                           whole_ms(clock_jumps);
   const std::map<u64, RequestedTtl> ttls = requested_ttls(run.history());
-  i64 lead_max = INT64_MAX;  // how far a timestamp may lead the fastest clock
+  i64 lead_max_ms = INT64_MAX;  // how far a timestamp may lead the fastest clock
   u64 ttl_entry_index = 0;
   u64 index = 0;
   for (const CommittedEntry& entry : run.log().entries()) {
     index += 1;
-    if (const i64 lead = entry.time.value - fastest_ms(entry.applied_at); lead > lead_max) {
+    if (const i64 lead_ms = entry.time.value - fastest_clock_reading_ms(entry.applied_at);
+        lead_ms > lead_max_ms) {
       return violation_of(
           "no_early_expiry",
           fmt::format("entry {} set a TTL, and by entry {} the log's clock has run {} ms too far",
-                      ttl_entry_index, index, lead - lead_max));
+                      ttl_entry_index, index, lead_ms - lead_max_ms));
     }
     const auto ttl = ttls.find(entry.payload_hash);
     if (ttl == ttls.end()) continue;
@@ -84,9 +88,10 @@ Finding NoEarlyExpiry::check(const SessionlessRun& run, const NodeSettings& opti
     }
     checked.note("no_early_expiry");
     // The tolerance also includes 1% of the TTL.
-    const i64 lead = entry.time.value - fastest_ms(ttl->second.at) + ttl->second.ms / 100 + allowed;
-    if (lead < lead_max) ttl_entry_index = index;
-    lead_max = std::min(lead_max, lead);
+    const i64 lead_ms = entry.time.value - fastest_clock_reading_ms(ttl->second.at) +
+                        ttl->second.ms / 100 + allowance_ms;
+    if (lead_ms < lead_max_ms) ttl_entry_index = index;
+    lead_max_ms = std::min(lead_max_ms, lead_ms);
   }
   return std::nullopt;
 }

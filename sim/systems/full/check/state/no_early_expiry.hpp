@@ -20,8 +20,8 @@ class NoEarlyExpiry {
                               Duration clock_jumps, CheckedProperties& checked) const;
 
  private:
-  std::array<i64, kNodesMax> errors_{};  // max wall clock error in ms, indexed by id - 1
-  i64 majority_error_ = 0;
+  std::array<i64, kNodesMax> clock_errors_ms_{};  // max wall clock error in ms, indexed by id - 1
+  i64 majority_clock_error_ms_ = 0;
   bool has_expiring_keys_ = false;
 };
 

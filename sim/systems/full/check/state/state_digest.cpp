@@ -30,18 +30,18 @@ Finding StateDigest::observe(const StepView& view) {
       },
       [&](const node::CorruptValueSkipped&) {
         if (view.state != nullptr && view.state->members().is_only_voter(view.node)) {
-          lacked_value_ = true;
+          skipped_corrupt_value_ = true;
         }
       });
   return finding;
 }
 
 Finding StateDigest::compare(const StepView& view, LogIndex index, u64 digest) {
-  if (lacked_value_) return view.skip("state_digest", SkipReason::lost_value);
+  if (skipped_corrupt_value_) return view.skip("state_digest", SkipReason::lost_value);
   if (states_.size() <= index.value) states_.resize(index.value + 1);
-  State& known = states_[index.value];
-  if (!known.node.nobody()) view.note_checked("state_digest");
-  if (known.node.nobody()) known = State{.digest = digest, .node = view.node};
+  State& recorded = states_[index.value];
+  if (!recorded.node.nobody()) view.note_checked("state_digest");
+  if (recorded.node.nobody()) recorded = State{.digest = digest, .node = view.node};
   // Every entry must change the digest; a constant digest would pass the comparison trivially.
   if (view.state != nullptr && index.value > 1 && !states_[index.value - 1].node.nobody() &&
       states_[index.value - 1].digest == digest) {
@@ -49,10 +49,11 @@ Finding StateDigest::compare(const StepView& view, LogIndex index, u64 digest) {
                                             " has not changed the digest of node " +
                                             text_of(view.node));
   }
-  if (known.digest == digest) return std::nullopt;
-  const std::string who =
-      known.node == view.node ? "two starts of node " : "nodes " + text_of(known.node) + " and ";
-  return violation_of("state_digest", who + text_of(view.node) +
+  if (recorded.digest == digest) return std::nullopt;
+  const std::string subject_text = recorded.node == view.node
+                                       ? "two starts of node "
+                                       : "nodes " + text_of(recorded.node) + " and ";
+  return violation_of("state_digest", subject_text + text_of(view.node) +
                                           " have different states after entry " +
                                           std::to_string(index.value) + term_text(view, index) +
                                           " (seen at " + text_of(view.at) + ")");

@@ -1,5 +1,5 @@
 // Checks that all replicas report the same state digest at each index, across restarts too. Does
-// not detect a bug that affects all replicas alike; ModelAgrees does.
+// not detect a bug that affects all replicas alike; ReferenceModelChecker does.
 #pragma once
 
 #include <vector>
@@ -22,7 +22,7 @@ class StateDigest {
   std::vector<State> states_;  // indexed by log index
   /// Set once a sole voter has applied an entry that needed a corrupt value. Replies are part of
   /// the digest, so digests may legitimately differ from then on.
-  bool lacked_value_ = false;
+  bool skipped_corrupt_value_ = false;
 };
 
 }  // namespace snowflk::sim

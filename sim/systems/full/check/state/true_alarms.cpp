@@ -55,9 +55,11 @@ Finding NoFalseAlarms::observe(const StepView& view) {
         if (!may_find_damage) alarm = "that its snapshot is damaged";
       });
   for (const bitcask::DiskRead& read : view.reads) {
-    const bool falls_back =
+    const bool reads_backup_hint =
         read.file.kind == bitcask::FileKind::hint_copy && is_still_recovering(view);
-    if (falls_back && !may_find_damage) alarm = "that it needs the backup copy of a hint file";
+    if (reads_backup_hint && !may_find_damage) {
+      alarm = "that it needs the backup copy of a hint file";
+    }
   }
   if (alarm.empty()) return std::nullopt;
   return violation_of("true_alarms", "node " + text_of(view.node) + " reported at " +
@@ -72,9 +74,9 @@ Finding check_halt_justified(const Host& host, const StepRecord& record) {
   if (!disk.damages().empty() || disk.counters().blemished_reads != 0) return std::nullopt;
   // Recovery tries every copy of the metadata first, so the failure may be from an earlier step.
   if (full_node(host).store().disk_failed() && disk.was_faulted()) return std::nullopt;
-  const auto* done = std::get_if<DiskOpFinished>(&record.what);
+  const auto* finished_op = std::get_if<DiskOpFinished>(&record.what);
   const auto* read = std::get_if<ReadFinished>(&record.what);
-  if (done != nullptr && done->refused) return std::nullopt;
+  if (finished_op != nullptr && finished_op->refused) return std::nullopt;
   if (read != nullptr && disk.has(read->file) && record.bytes_returned < read->length) {
     return std::nullopt;
   }

@@ -15,17 +15,19 @@ namespace {
 
 /// Describes the first differing field, e.g. ": field total is 5 on node 1, and 6 on node 2".
 /// `reference_label` and `actual_label` label the two states.
-std::string difference(const AnyMachine& reference, const std::string& reference_label,
-                       const AnyMachine& actual, const std::string& actual_label) {
-  constexpr std::size_t kShown = 60;
-  std::vector<std::string> a;
-  std::vector<std::string> b;
-  reference.show(a);
-  actual.show(b);
-  for (std::size_t at = 0; at + 1 < a.size(); at += 2) {
-    if (a[at + 1] == b[at + 1]) continue;
-    return fmt::format(": field {} is {} {}, and {} {}", a[at], a[at + 1].substr(0, kShown),
-                       reference_label, b[at + 1].substr(0, kShown), actual_label);
+std::string describe_state_difference(const AnyMachine& reference,
+                                      const std::string& reference_label, const AnyMachine& actual,
+                                      const std::string& actual_label) {
+  constexpr std::size_t kFieldBytesShown = 60;
+  std::vector<std::string> reference_fields;
+  std::vector<std::string> actual_fields;
+  reference.show(reference_fields);
+  actual.show(actual_fields);
+  for (std::size_t at = 0; at + 1 < reference_fields.size(); at += 2) {
+    if (reference_fields[at + 1] == actual_fields[at + 1]) continue;
+    return fmt::format(": field {} is {} {}, and {} {}", reference_fields[at],
+                       reference_fields[at + 1].substr(0, kFieldBytesShown), reference_label,
+                       actual_fields[at + 1].substr(0, kFieldBytesShown), actual_label);
   }
   return ": the fields look equal, but their elements are stored in another order";
 }
@@ -35,7 +37,7 @@ std::string entry_text(const node::Node& node, LogIndex index) {
   std::string text = "entry " + std::to_string(index.value);
   const AnyType& type = *kv::service_of(node.options().type).type();
   const auto payload = node.store().payload(index);
-  const auto call = payload ? typed::read_call(type, *payload) : std::nullopt;
+  const auto call = payload ? typed::decode_call(type, *payload) : std::nullopt;
   if (!call) return text;
   return text + ", " + typed::phrase(type, *call);
 }
@@ -48,35 +50,37 @@ Finding TypedStates::observe(const StepView& view) {
   const AnyMachine* const machine = view.state->replica().machine().typed();
   const u64 index = view.applied.value;
   if (machine == nullptr || index == 0) return std::nullopt;
-  seen_.resize(kSeenMax);
-  SavedState& seen = seen_[index % kSeenMax];
-  if (seen.index > index) return std::nullopt;
+  recent_states_.resize(kRecentStatesMax);
+  SavedState& earlier_state = recent_states_[index % kRecentStatesMax];
+  if (earlier_state.index > index) return std::nullopt;
   std::string saved;
   machine->save(saved);
-  if (seen.index < index) {
-    seen = {.index = index, .node = view.node, .saved = std::move(saved)};
+  if (earlier_state.index < index) {
+    earlier_state = {.index = index, .node = view.node, .saved = std::move(saved)};
     return std::nullopt;
   }
-  if (seen.saved == saved) return std::nullopt;
+  if (earlier_state.saved == saved) return std::nullopt;
   const auto reference = machine->clone();
-  const bool loaded = reference->load(seen.saved);
+  const bool loaded = reference->load(earlier_state.saved);
   // A node applies an entry again when it has restarted.
-  const bool same_node = seen.node == view.node;
-  const std::string first =
-      "on node " + text_of(seen.node) + (same_node ? " before its restart" : "");
-  const std::string second = same_node ? "after the restart" : "on node " + text_of(view.node);
+  const bool same_node = earlier_state.node == view.node;
+  const std::string first_label =
+      "on node " + text_of(earlier_state.node) + (same_node ? " before its restart" : "");
+  const std::string second_label =
+      same_node ? "after the restart" : "on node " + text_of(view.node);
   const std::string subject =
       same_node ? fmt::format("the states of node {} before and after a restart", view.node.value)
-                : fmt::format("replicas {} and {}", seen.node.value, view.node.value);
+                : fmt::format("replicas {} and {}", earlier_state.node.value, view.node.value);
   return violation_of(
       "equal_states",
       subject + " differ after " + entry_text(*view.state, view.applied) +
-          (loaded ? difference(*reference, first, *machine, second) : std::string{}));
+          (loaded ? describe_state_difference(*reference, first_label, *machine, second_label)
+                  : std::string{}));
 }
 
-Finding compare_typed_states(const World& world, const SessionlessRun& plain) {
-  const CommittedLog& log = plain.log();
-  TypedReplay replay{plain.history(), kv::service_of(world.options().type),
+Finding compare_typed_states(const World& world, const SessionlessRun& sessionless_run) {
+  const CommittedLog& log = sessionless_run.log();
+  TypedReplay replay{sessionless_run.history(), kv::service_of(world.options().type),
                      TypedReplay::States::kept};
   for (u32 id = 1; id <= world.size(); ++id) {
     const node::Node& node = full_node(world, NodeId{id});
@@ -97,12 +101,12 @@ Finding compare_typed_states(const World& world, const SessionlessRun& plain) {
     reference.save(expected);
     actual.save(saved);
     if (expected == saved) continue;
-    return violation_of("equal_states",
-                        "replica " + std::to_string(id) +
-                            " differs from a replay of its log after " +
-                            entry_text(node, node.applied_index()) +
-                            difference(reference, "in the replay", actual, "on the replica") +
-                            ". Does apply() depend on an address, a clock or a random number?");
+    return violation_of(
+        "equal_states",
+        "replica " + std::to_string(id) + " differs from a replay of its log after " +
+            entry_text(node, node.applied_index()) +
+            describe_state_difference(reference, "in the replay", actual, "on the replica") +
+            ". Does apply() depend on an address, a clock or a random number?");
   }
   return std::nullopt;
 }

@@ -24,11 +24,11 @@ class TypedStates {
     NodeId node;    // first node to end a step at this index
     std::string saved;
   };
-  static constexpr std::size_t kSeenMax = 256;  // number of recent indexes remembered
-  std::vector<SavedState> seen_;
+  static constexpr std::size_t kRecentStatesMax = 256;  // number of recent indexes remembered
+  std::vector<SavedState> recent_states_;
 };
 
 /// Compares each node with a replay of the log.
-Finding compare_typed_states(const World& world, const SessionlessRun& plain);
+Finding compare_typed_states(const World& world, const SessionlessRun& sessionless_run);
 
 }  // namespace snowflk::sim

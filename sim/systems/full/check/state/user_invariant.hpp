@@ -9,6 +9,6 @@ namespace snowflk::sim {
 
 /// Runs on a replay of the log rather than on the replicas, which apply several entries per step.
 /// REQUIRES: the service runs a user-defined state machine.
-Finding check_user_invariant(const SessionlessRun& plain, const kv::Service& service);
+Finding check_user_invariant(const SessionlessRun& sessionless_run, const kv::Service& service);
 
 }  // namespace snowflk::sim

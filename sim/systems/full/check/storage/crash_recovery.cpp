@@ -21,9 +21,9 @@ std::optional<SkipReason> reason_to_skip_host(const World& world, const Host& ho
   if (!host.has_started || host.forgot || host.misled || !host.running || !participates) {
     return SkipReason::no_case;
   }
-  if (host.runs_older_type(world.options())) return SkipReason::older_release;
+  if (host.runs_older_state_machine(world.options())) return SkipReason::older_release;
   if (host.rolled_back || any_has_diverged(world)) return SkipReason::tampered;
-  if (host.disk.is_lying() || host.disk.counters().lies != 0) return SkipReason::beyond_bounds;
+  if (host.disk.ignores_syncs() || host.disk.counters().lies != 0) return SkipReason::beyond_bounds;
   if (!host.disk.damages().empty()) return SkipReason::damaged_disk;
   return std::nullopt;
 }
@@ -35,7 +35,7 @@ u64 crash_and_start(Prng prng, IsolatedNode& isolated) {
                                             Unsynced::kept};
   constexpr u64 kRecoveryOperationsMax = 24;
   const u64 extra_crashes = prng.chance({1, 2}) ? 0 : 1 + prng.below(2);
-  for (u64 left = extra_crashes; left > 0; --left) {
+  for (u64 crashes_left = extra_crashes; crashes_left > 0; --crashes_left) {
     const CrashKind kind = prng.chance({1, 2}) ? CrashKind::machine : CrashKind::process;
     const Unsynced unsynced_outcome = kUnsyncedOutcomes[prng.below(std::size(kUnsyncedOutcomes))];
     isolated.disk().crash(kind, unsynced_outcome);
@@ -51,9 +51,9 @@ u64 crash_and_start(Prng prng, IsolatedNode& isolated) {
 /// space. `was_damaged` is needed because recovery may already have deleted the corrupt file.
 std::string recovery_failure(const IsolatedNode& isolated, bool was_damaged = false) {
   const node::Node& node = isolated.node();
-  const bitcask::Corruption* corruption = node.store().rot();
+  const bitcask::Corruption* corruption = node.store().corruption();
   if (!isolated.halt().empty()) return "it halts: " + isolated.halt();
-  if (corruption != nullptr && corruption->rule == bitcask::rules::kDropped) return "";
+  if (corruption != nullptr && corruption->rule == bitcask::rules::kDataDropped) return "";
   if (corruption != nullptr) return fmt::format("it refuses: {}", node.refusing_reason());
   if (node.raft() == nullptr) return "it does not start";
   if (has_event<node::SnapshotDamaged>(isolated.events()) && !was_damaged &&
@@ -99,21 +99,21 @@ std::string lost_durable_state(const World& world, const Host& host, const Isola
 /// If the node had no pending disk operations, its recovered state must equal its state before the
 /// crash. Describes the first difference, if any.
 std::string changed_node_state(const node::Node& before, const node::Node& after) {
-  if (before.raft() == nullptr || after.raft() == nullptr || !before.disk_is_settled() ||
+  if (before.raft() == nullptr || after.raft() == nullptr || !before.disk_is_idle() ||
       before.store().durable_ticket() < before.store().ticket() ||
       before.applied_index() != after.applied_index()) {
     return "";
   }
-  const auto knowledge = [](const node::Node& node) {
+  const auto dump_state = [](const node::Node& node) {
     return state::dump_persistent_state(node) + state::dump_replicated_state(node);
   };
-  const auto difference = state::first_difference(knowledge(before), knowledge(after));
+  const auto difference = state::first_difference(dump_state(before), dump_state(after));
   if (!difference) return "";
   return fmt::format("{} changes from {} to {}", difference->part, difference->a, difference->b);
 }
 
-Finding unnoticed_damage(const World& world, const Host& host, const std::string& failure,
-                         const std::string& damage) {
+Finding unnoticed_damage_violation(const World& world, const Host& host, const std::string& failure,
+                                   const std::string& damage) {
   if (failure.empty()) return std::nullopt;
   return violation_of(
       "damage_is_noticed",
@@ -124,14 +124,14 @@ Finding unnoticed_damage(const World& world, const Host& host, const std::string
 // Corrupts one file. If it has a redundant copy, the node must start and repair it, so that it also
 // survives losing the copy next. Otherwise the node may refuse to run, but must not run with
 // acknowledged state missing.
-Finding probe_damaged_file(const World& world, const Host& host, u64 draw,
+Finding probe_damaged_file(const World& world, const Host& host, u64 probe_seed,
                            const RecoveryExpectations& expectations) {
   expectations.checked.note("damage_is_noticed");
-  IsolatedNode isolated{host, world.options(), world.now(), draw};
-  Prng prng{draw, 2, 0};
+  IsolatedNode isolated{host, world.options(), world.now(), probe_seed};
+  Prng prng{probe_seed, 2, 0};
   Disk& disk = isolated.disk();
   disk.crash(CrashKind::machine, Unsynced::drawn);
-  const bitcask::FileId file = draw_file(disk, prng);
+  const bitcask::FileId file = pick_random_file(disk, prng);
   auto redundant_copy = redundant_copy_of(disk, file);
   std::string damage = damage_file(file, prng, disk);
   if (redundant_copy && prng.chance({1, 4})) {
@@ -150,15 +150,15 @@ Finding probe_damaged_file(const World& world, const Host& host, u64 draw,
     failure = failure_after_restart();
   }
   expectations.checked.add_work(isolated.work());
-  return unnoticed_damage(world, host, failure, damage);
+  return unnoticed_damage_violation(world, host, failure, damage);
 }
 
 // Like `probe_damaged_file`, but corrupts a byte range. Corruption of LOG_END or the space reserve
 // file must not prevent the node from starting.
-Finding probe_damaged_range(const World& world, const Host& host, u64 draw,
+Finding probe_damaged_range(const World& world, const Host& host, u64 probe_seed,
                             const RecoveryExpectations& expectations) {
-  IsolatedNode isolated{host, world.options(), world.now(), draw};
-  Prng prng{draw, 3, 0};
+  IsolatedNode isolated{host, world.options(), world.now(), probe_seed};
+  Prng prng{probe_seed, 3, 0};
   Disk& disk = isolated.disk();
   disk.crash(CrashKind::machine, Unsynced::drawn);
   const auto range = disk.draw_range(prng);
@@ -174,12 +174,12 @@ Finding probe_damaged_range(const World& world, const Host& host, u64 draw,
   expectations.checked.add_work(isolated.work());
   std::string failure = must_start ? recovery_failure(isolated, true) : "";
   if (failure.empty()) failure = lost_durable_state(world, host, isolated, expectations);
-  return unnoticed_damage(world, host, failure, describe_range(*range));
+  return unnoticed_damage_violation(world, host, failure, describe_range(*range));
 }
 
 }  // namespace
 
-Finding probe_crash_recovery(const World& world, NodeId id, u64 draw,
+Finding probe_crash_recovery(const World& world, NodeId id, u64 probe_seed,
                              const RecoveryExpectations& expectations) {
   const Host& host = world.host(id);
   if (const auto why = reason_to_skip_host(world, host)) {
@@ -187,19 +187,19 @@ Finding probe_crash_recovery(const World& world, NodeId id, u64 draw,
     return expectations.checked.skip("comes_back", *why);
   }
   expectations.checked.note("comes_back");
-  IsolatedNode isolated{host, world.options(), world.now(), draw};
+  IsolatedNode isolated{host, world.options(), world.now(), probe_seed};
   // Sometimes finish a snapshot or merge first, which persists any incorrect in-memory state.
-  const bool compacts_first = draw % 3 == 0 && full_node(host).can_compact() && !host.paused &&
-                              !full_node(host).is_installing() &&
+  const bool compacts_first = probe_seed % 3 == 0 && full_node(host).can_compact() &&
+                              !host.paused && !full_node(host).is_installing() &&
                               !world.supervisor().crash_is_triggered();
-  if (compacts_first && !isolated.finish_work(world.schedule(), draw % 2 == 0)) {
+  if (compacts_first && !isolated.finish_work(world.schedule(), probe_seed % 2 == 0)) {
     return violation_of(
         {"comes_back", ViolationKind::liveness},
         fmt::format(
             "node {} would never finish a snapshot or a merge, with a healthy disk from {} on",
             id.value, text_of(Instant{world.now().value})));
   }
-  const u64 extra_crashes = crash_and_start(Prng{draw, 1, 0}, isolated);
+  const u64 extra_crashes = crash_and_start(Prng{probe_seed, 1, 0}, isolated);
   expectations.checked.add_work(isolated.work());
   std::string failure = recovery_failure(isolated);
   if (failure.empty()) failure = lost_durable_state(world, host, isolated, expectations);
@@ -207,11 +207,13 @@ Finding probe_crash_recovery(const World& world, NodeId id, u64 draw,
     failure = changed_node_state(full_node(host), isolated.node());
   }
   if (failure.empty()) {
-    if (draw % 3 == 2 && host.node->raft() != nullptr && host.node->options().records_log_end) {
-      return probe_damaged_range(world, host, draw, expectations);
+    if (probe_seed % 3 == 2 && host.node->raft() != nullptr &&
+        host.node->options().records_log_end) {
+      return probe_damaged_range(world, host, probe_seed, expectations);
     }
-    const bool injects_damage = draw % 3 == 1 && host.node->raft() != nullptr;
-    return injects_damage ? probe_damaged_file(world, host, draw, expectations) : std::nullopt;
+    const bool injects_damage = probe_seed % 3 == 1 && host.node->raft() != nullptr;
+    return injects_damage ? probe_damaged_file(world, host, probe_seed, expectations)
+                          : std::nullopt;
   }
   return violation_of("comes_back",
                       fmt::format("if node {} {} at {}{}, {}", id.value,

@@ -19,12 +19,12 @@ struct RecoveryExpectations {
   const VoteOnce& votes;
   const AcknowledgedEntries& entries;
   const StateDigest& digests;
-  ModelAgrees& model;
+  ReferenceModelChecker& model;
   LogIndex applied;  // the last entry that any node has applied
   CheckedProperties& checked;
 };
 
-Finding probe_crash_recovery(const World& world, NodeId id, u64 draw,
+Finding probe_crash_recovery(const World& world, NodeId id, u64 probe_seed,
                              const RecoveryExpectations& expectations);
 
 }  // namespace snowflk::sim

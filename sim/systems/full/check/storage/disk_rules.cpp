@@ -6,12 +6,14 @@
 
 namespace snowflk::sim {
 
-Finding disk_rules(const Host& host, const node::Effects& effects, CheckedProperties& checked) {
+Finding check_disk_rules(const Host& host, const node::Effects& effects,
+                         CheckedProperties& checked) {
   if (has_event<node::SnapshotTaken>(effects.events)) {
-    if (Finding finding = whole_snapshot(host, checked)) return finding;
+    if (Finding finding = check_snapshot_complete(host, checked)) return finding;
   }
   for (const bitcask::DiskOp& op : effects.disk) {
-    for (const auto check : {check_metadata_write_order, id_stored_twice, check_repair_write}) {
+    for (const auto check :
+         {check_metadata_write_order, check_id_stored_twice, check_repair_write}) {
       if (Finding finding = check(host, op, checked)) return finding;
     }
   }

@@ -7,6 +7,7 @@
 namespace snowflk::sim {
 
 /// REQUIRES: `effects` come from the most recent event.
-Finding disk_rules(const Host& host, const node::Effects& effects, CheckedProperties& checked);
+Finding check_disk_rules(const Host& host, const node::Effects& effects,
+                         CheckedProperties& checked);
 
 }  // namespace snowflk::sim

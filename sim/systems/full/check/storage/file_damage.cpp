@@ -14,7 +14,7 @@ using bitcask::FileKind;
 std::vector<bitcask::FoundFile> files_of_kind(const Disk& disk, FileKind kind) {
   std::vector<bitcask::FoundFile> files;
   disk.list(files);
-  std::erase_if(files, [&](const auto& one) { return one.file.kind != kind; });
+  std::erase_if(files, [&](const auto& listed) { return listed.file.kind != kind; });
   return files;
 }
 
@@ -29,13 +29,13 @@ std::vector<std::byte> read_entire_file(const Disk& disk, FileId file) {
 u64 draw_used_offset(Bytes bytes, Prng& prng) {
   const Bytes rest = bytes.subspan(prng.below(bytes.size()) >> prng.below(4));
   const auto found = std::ranges::adjacent_find(rest, std::ranges::not_equal_to{});
-  const u64 edge = found == rest.end() ? 0 : static_cast<u64>(&*found - bytes.data());
-  return std::min<u64>(edge + prng.below(128), bytes.size() - 1);
+  const u64 change_offset = found == rest.end() ? 0 : static_cast<u64>(&*found - bytes.data());
+  return std::min<u64>(change_offset + prng.below(128), bytes.size() - 1);
 }
 
 }  // namespace
 
-FileId draw_file(const Disk& disk, Prng& prng) {
+FileId pick_random_file(const Disk& disk, Prng& prng) {
   for (;;) {
     const auto kind = static_cast<FileKind>(prng.below(static_cast<u64>(FileKind::hint_copy) + 1));
     const auto files = files_of_kind(disk, kind);
@@ -63,27 +63,27 @@ std::string damage_file(FileId file, Prng& prng, Disk& disk) {
     return name + " is lost";
   }
   const u64 offset = draw_used_offset(bytes, prng);
-  const auto others = files_of_kind(disk, file.kind);
-  const FileId other = others[prng.below(others.size())].file;
-  std::string how;
+  const auto same_kind_files = files_of_kind(disk, file.kind);
+  const FileId other = same_kind_files[prng.below(same_kind_files.size())].file;
+  std::string description;
   if (damage_choice == 1) {
     bytes.resize(prng.chance({1, 2}) ? offset : offset / kPageBytes * kPageBytes);
-    how = fmt::format("is truncated to {} bytes", bytes.size());
+    description = fmt::format("is truncated to {} bytes", bytes.size());
   } else if (damage_choice == 2 && other != file) {
     bytes = read_entire_file(disk, other);
-    how = "gets the bytes of " + bitcask::file_name(other);
+    description = "gets the bytes of " + bitcask::file_name(other);
   } else if (damage_choice == 3 && file.kind != FileKind::segment) {
     // Excludes segments: a zeroed log tail looks as if it was never written
     // (docs/build-on/FORMAT.md).
     std::ranges::fill(MutableBytes{bytes}.subspan(offset), std::byte{0});
-    how = fmt::format("is zeroed from byte {} on", offset);
+    description = fmt::format("is zeroed from byte {} on", offset);
   } else {
     bytes[offset] ^= std::byte{1} << prng.below(8);
-    how = fmt::format("has a wrong bit in byte {}", offset);
+    description = fmt::format("has a wrong bit in byte {}", offset);
   }
   disk.lose_file(file);
   disk.put(file, bytes);
-  return name + ' ' + how;
+  return name + ' ' + description;
 }
 
 }  // namespace snowflk::sim

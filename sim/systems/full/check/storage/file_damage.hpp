@@ -9,7 +9,7 @@
 namespace snowflk::sim {
 
 /// Picks a random file, giving each file kind equal weight. REQUIRES: the disk has a file.
-bitcask::FileId draw_file(const Disk& disk, Prng& prng);
+bitcask::FileId pick_random_file(const Disk& disk, Prng& prng);
 
 /// Returns the node's redundant copy of `file`, if it exists and is identical.
 std::optional<bitcask::FileId> redundant_copy_of(const Disk& disk, bitcask::FileId file);

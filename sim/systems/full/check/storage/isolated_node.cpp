@@ -12,16 +12,16 @@ constexpr u64 kIsolatedStepsMax = 1'000'000;  // guards against livelock
 
 }  // namespace
 
-IsolatedNode::IsolatedNode(const Host& host, const WorldOptions& world, VirtualTime now, u64 draw)
+IsolatedNode::IsolatedNode(const Host& host, const WorldOptions& world, VirtualTime now, u64 seed)
     : host_(host),
       world_(world),
       now_(host.clock.now(now)),
-      prng_(draw, 0, 0),
+      prng_(seed, 0, 0),
       disk_(host.disk),
       options_(host.node->options()),
       node_(options_) {
   options_.bootstrap = false;
-  disk_.fork(draw);
+  disk_.fork(seed);
   disk_.set_options({.queued_counts_as_in_flight = disk_.options().queued_counts_as_in_flight});
   disk_.set_full(false);
   disk_.clear_scripted_faults();
@@ -35,7 +35,7 @@ void IsolatedNode::step(const node::Input& input) {
   events_.insert(events_.end(), effects_.events.begin(), effects_.events.end());
   for (const bitcask::DiskOp& op : effects_.disk) disk_.issue(op, schedule_, 0, {});
   for (const bitcask::DiskRead& read : effects_.reads) disk_.issue(read, schedule_, 0, {});
-  if (!effects_.halt.empty()) halt_ = effects_.halt.front().reason;
+  if (!effects_.halt.empty()) halt_reason_ = effects_.halt.front().reason;
 }
 
 void IsolatedNode::release_disk() {
@@ -51,40 +51,43 @@ bool IsolatedNode::step_disk() {
     step(node::ReadDone{read.asked.id, read.bytes});
     return false;
   }
-  const auto done = disk_.finish(static_cast<bitcask::Lane>(next.argument), schedule_, 0);
-  if (!done) return false;
-  step(done->refused ? node::Input{node::DiskRefused{done->lane, done->sequence, done->error}}
-                     : node::DiskDone{done->lane, done->sequence});
+  const auto completion = disk_.finish(static_cast<bitcask::Lane>(next.argument), schedule_, 0);
+  if (!completion) return false;
+  step(completion->refused ? node::Input{node::DiskRefused{completion->lane, completion->sequence,
+                                                           completion->error}}
+                           : node::DiskDone{completion->lane, completion->sequence});
   return true;
 }
 
-bool IsolatedNode::finish_work(const Schedule& schedule, bool compacts) {
+bool IsolatedNode::finish_work(const Schedule& schedule, bool requests_compaction) {
   node_ = full_node(host_);
   for (Pending pending : schedule.in_order()) {
-    const bool is_own = pending.node == host_.id.value && pending.incarnation == host_.starts;
+    const bool is_for_this_node =
+        pending.node == host_.id.value && pending.incarnation == host_.starts;
     pending.at = {};
-    if (is_own && (pending.kind == EventKind::disk_done || pending.kind == EventKind::read_done)) {
+    if (is_for_this_node &&
+        (pending.kind == EventKind::disk_done || pending.kind == EventKind::read_done)) {
       schedule_.push(pending);
     }
   }
   release_disk();
-  step(compacts ? node::Input{node::Compact{}} : node::DeadlinePassed{});
+  step(requests_compaction ? node::Input{node::Compact{}} : node::DeadlinePassed{});
   return run_background_work();
 }
 
 bool IsolatedNode::run_background_work() {
   constexpr Duration kIdleMax = seconds(2);
-  Instant worked_at = now_.monotonic;
+  Instant last_progress_at = now_.monotonic;
   for (u64 steps = 0; steps < kIsolatedStepsMax; ++steps) {
     // A halt is acceptable: a shutdown request or disk error may predate the copy.
-    if (!std::exchange(halt_, {}).empty() || node_.raft() == nullptr) return true;
+    if (!std::exchange(halt_reason_, {}).empty() || node_.raft() == nullptr) return true;
     if (!schedule_.empty()) {
-      if (step_disk()) worked_at = now_.monotonic;
+      if (step_disk()) last_progress_at = now_.monotonic;
       continue;
     }
     if (effects_.deadline > now_.monotonic) {
       if (!node_.is_compacting()) return true;
-      if (effects_.deadline > worked_at + kIdleMax) return false;
+      if (effects_.deadline > last_progress_at + kIdleMax) return false;
       now_.monotonic = effects_.deadline;
     }
     step(node::DeadlinePassed{});
@@ -93,7 +96,7 @@ bool IsolatedNode::run_background_work() {
 }
 
 bool IsolatedNode::recovery_finished() const {
-  if (!halt_.empty() || node_.phase() == node::Phase::refusing) return true;
+  if (!halt_reason_.empty() || node_.phase() == node::Phase::refusing) return true;
   return node_.raft() != nullptr && node_.applied_index() >= node_.raft()->commit_index();
 }
 

@@ -11,14 +11,14 @@ namespace snowflk::sim {
 /// The host and the options must outlive this object.
 class IsolatedNode {
  public:
-  /// `draw` seeds the choice of which unsynced data survives a crash.
-  IsolatedNode(const Host& host, const WorldOptions& world, VirtualTime now, u64 draw);
+  /// `seed` seeds the choice of which unsynced data survives a crash.
+  IsolatedNode(const Host& host, const WorldOptions& world, VirtualTime now, u64 seed);
 
   /// Runs from the node's current state until no snapshot or merge is in progress, first requesting
-  /// both if `compacts` is set. Pending disk events are copied from the world's `schedule`. Returns
-  /// false if the work is stuck.
-  /// REQUIRES: the node is running, and no other method has been called.
-  bool finish_work(const Schedule& schedule, bool compacts);
+  /// both if `requests_compaction` is set. Pending disk events are copied from the world's
+  /// `schedule`. Returns false if the work is stuck. REQUIRES: the node is running, and no other
+  /// method has been called.
+  bool finish_work(const Schedule& schedule, bool requests_compaction);
   /// Boots the node and runs it until it has applied all entries known to be committed, or until
   /// `operations_max` disk operations have completed. REQUIRES: the disk has just crashed.
   void start(u64 operations_max = UINT64_MAX);
@@ -31,7 +31,7 @@ class IsolatedNode {
   /// The events emitted since the last start().
   [[nodiscard]] const std::vector<node::Event>& events() const { return events_; }
   /// The reason the node halted, or an empty string.
-  [[nodiscard]] const std::string& halt() const { return halt_; }
+  [[nodiscard]] const std::string& halt() const { return halt_reason_; }
   [[nodiscard]] u64 work() const { return work_; }
 
  private:
@@ -51,7 +51,7 @@ class IsolatedNode {
   Schedule schedule_;
   node::Effects effects_;
   std::vector<node::Event> events_;
-  std::string halt_;
+  std::string halt_reason_;
   u64 work_ = 0;
 };
 

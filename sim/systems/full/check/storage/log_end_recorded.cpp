@@ -29,18 +29,18 @@ std::optional<SkipReason> log_end_skip_reason(const Disk& disk) {
 
 }  // namespace
 
-void LogEndRecorded::Progress::follow(const StepView& view) {
+void LogEndRecorded::Progress::track_batches(const StepView& view) {
   for_each_event(
       view,
       [&](const bitcask::BatchWritten& batch) {
-        if (batch.count != 0) written = batch.sequence;
+        if (batch.count != 0) written_batch = batch.sequence;
       },
       [&](const bitcask::BatchDurable& batch) {
-        if (batch.sequence != written) return;
-        durable = written;
-        if (awaited != 0) return;
-        awaited = written;
-        awaited_since = view.clock;
+        if (batch.sequence != written_batch) return;
+        durable_batch = written_batch;
+        if (unrecorded_batch != 0) return;
+        unrecorded_batch = written_batch;
+        unrecorded_since = view.clock;
       });
 }
 
@@ -48,27 +48,30 @@ Finding LogEndRecorded::observe(const Host& host, const StepView& view) {
   const node::Node& node = full_node(host);
   Progress& progress = nodes_[host.id];
   if (view.booted) progress = {};
-  if (view.told_to_stop) {
+  if (view.stop_requested) {
     progress.stop_deadline = view.clock + node::shutdown_timeout(node.options());
   }
   const bool shuts_down = !view.halt.empty() && view.halt.front().kind == node::HaltKind::stopped &&
                           view.clock < progress.stop_deadline && node.refusing_reason().empty();
   if (node.phase() != node::Phase::running && !shuts_down) {
-    progress.written = progress.durable = progress.awaited = 0;
+    progress.written_batch = progress.durable_batch = progress.unrecorded_batch = 0;
     return std::nullopt;
   }
-  progress.follow(view);
-  if (progress.awaited == 0) return std::nullopt;
-  const bool needs_all = shuts_down || node.store().is_quiet();
-  if (!needs_all && view.clock < progress.awaited_since + kLogEndLagMax) return std::nullopt;
-  if (!shuts_down && (!node.disk_is_settled() || view.deadline <= view.clock)) return std::nullopt;
+  progress.track_batches(view);
+  if (progress.unrecorded_batch == 0) return std::nullopt;
+  const bool must_be_current = shuts_down || node.store().is_quiet();
+  if (!must_be_current && view.clock < progress.unrecorded_since + kLogEndLagMax) {
+    return std::nullopt;
+  }
+  if (!shuts_down && (!node.disk_is_idle() || view.deadline <= view.clock)) return std::nullopt;
 
-  const bitcask::BatchId needed{node.incarnation(),
-                                needs_all ? progress.durable : progress.awaited};
-  progress.awaited = needed.sequence == progress.durable ? 0 : progress.durable;
-  progress.awaited_since = view.clock;
+  const bitcask::BatchId required_batch{
+      node.incarnation(), must_be_current ? progress.durable_batch : progress.unrecorded_batch};
+  progress.unrecorded_batch =
+      required_batch.sequence == progress.durable_batch ? 0 : progress.durable_batch;
+  progress.unrecorded_since = view.clock;
   const auto recorded = host.disk.recorded_log_end(node.directories().own());
-  if (recorded && recorded->batch >= needed) {
+  if (recorded && recorded->batch >= required_batch) {
     view.note_checked("log_end_recorded");
     return std::nullopt;
   }
@@ -78,10 +81,10 @@ Finding LogEndRecorded::observe(const Host& host, const StepView& view) {
   return violation_of(
       "log_end_recorded",
       fmt::format("node {} has not recorded at {} that its batch {} is durable, although {}",
-                  host.id.value, text_of(view.at), needed.sequence,
-                  shuts_down  ? "it has shut down"
-                  : needs_all ? "it is idle"
-                              : "a second has passed"));
+                  host.id.value, text_of(view.at), required_batch.sequence,
+                  shuts_down        ? "it has shut down"
+                  : must_be_current ? "it is idle"
+                                    : "a second has passed"));
 }
 
 }  // namespace snowflk::sim

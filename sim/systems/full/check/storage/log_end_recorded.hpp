@@ -22,13 +22,13 @@ class LogEndRecorded {
  private:
   /// Sequence numbers of non-empty batches since the node's last restart.
   struct Progress {
-    u64 written = 0;
-    u64 durable = 0;
-    u64 awaited = 0;  // durable but not yet seen in LOG_END, or 0
-    Instant awaited_since;
+    u64 written_batch = 0;
+    u64 durable_batch = 0;
+    u64 unrecorded_batch = 0;  // durable but not yet seen in LOG_END, or 0
+    Instant unrecorded_since;
     Instant stop_deadline = kNever;
 
-    void follow(const StepView& view);
+    void track_batches(const StepView& view);
   };
   std::map<NodeId, Progress> nodes_;
 };

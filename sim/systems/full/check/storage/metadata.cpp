@@ -12,17 +12,17 @@ namespace {
 
 bool is_intact(const Disk& disk) { return disk.counters().lies == 0 && disk.damages().empty(); }
 
-auto meta_in(const Disk& disk, bitcask::FileId file, u64 slot, u16 format) {
+auto read_meta_slot(const Disk& disk, bitcask::FileId file, u64 slot, u16 format) {
   std::array<std::byte, bitcask::kDiskSectorBytes> bytes{};
   disk.peek(file, slot * bitcask::kMetaSlotBytes, bytes);
   return bitcask::decode_meta(bytes, slot, format);
 }
 
 bool has_durable_vote(const Disk& disk, Term term, NodeId candidate) {
-  for (u64 place = 0; place < 2 * bitcask::kMetaFiles; ++place) {
-    const bitcask::FileId file{bitcask::FileKind::meta, place / 2};
-    const auto meta = meta_in(disk, file, place % 2, UINT16_MAX);
-    if (!meta || disk.is_unsynced(file, place % 2 * bitcask::kMetaSlotBytes)) continue;
+  for (u64 slot_number = 0; slot_number < 2 * bitcask::kMetaFiles; ++slot_number) {
+    const bitcask::FileId file{bitcask::FileKind::meta, slot_number / 2};
+    const auto meta = read_meta_slot(disk, file, slot_number % 2, UINT16_MAX);
+    if (!meta || disk.is_unsynced(file, slot_number % 2 * bitcask::kMetaSlotBytes)) continue;
     if (meta->term > term || (meta->term == term && meta->vote == candidate)) return true;
   }
   return false;
@@ -30,9 +30,9 @@ bool has_durable_vote(const Disk& disk, Term term, NodeId candidate) {
 
 }  // namespace
 
-Finding vote_is_durable(const Host& host, const StepView& view) {
+Finding check_vote_is_durable(const Host& host, const StepView& view) {
   for (const node::Send& send : view.sends) {
-    const auto vote = vote_in(send, view.node);
+    const auto vote = vote_in_message(send, view.node);
     if (!vote || has_durable_vote(host.disk, vote->first, vote->second)) continue;
     if (!is_intact(host.disk)) return std::nullopt;
     return violation_of("vote_once", "node " + text_of(host.id) + " sent its vote of term " +
@@ -48,20 +48,23 @@ Finding check_metadata_write_order(const Host& host, const bitcask::DiskOp& op,
   if (write == nullptr || write->file.kind != bitcask::FileKind::meta) return std::nullopt;
   const Disk& disk = host.disk;
   const u64 slot = write->offset / bitcask::kMetaSlotBytes;
-  const u64 other = 1 - slot;
+  const u64 other_slot = 1 - slot;
   if (!is_intact(disk)) return checked.skip("metadata_in_turn", SkipReason::damaged_disk);
   checked.note("metadata_in_turn");
-  if (!disk.is_unsynced(write->file, other * bitcask::kMetaSlotBytes)) return std::nullopt;
-  const auto next = bitcask::decode_meta(write->bytes, slot, UINT16_MAX);
-  const auto before = meta_in(disk, write->file, other, UINT16_MAX);
-  if (!next || !before || before->generation + 1 != next->generation) return std::nullopt;
+  if (!disk.is_unsynced(write->file, other_slot * bitcask::kMetaSlotBytes)) return std::nullopt;
+  const auto new_meta = bitcask::decode_meta(write->bytes, slot, UINT16_MAX);
+  const auto previous_meta = read_meta_slot(disk, write->file, other_slot, UINT16_MAX);
+  if (!new_meta || !previous_meta || previous_meta->generation + 1 != new_meta->generation) {
+    return std::nullopt;
+  }
   return violation_of("metadata_in_turn", "node " + text_of(host.id) + " wrote generation " +
-                                              std::to_string(next->generation) + " to " +
+                                              std::to_string(new_meta->generation) + " to " +
                                               bitcask::file_name(write->file) +
                                               " before the previous one was durable");
 }
 
-Finding id_stored_twice(const Host& host, const bitcask::DiskOp& op, CheckedProperties& checked) {
+Finding check_id_stored_twice(const Host& host, const bitcask::DiskOp& op,
+                              CheckedProperties& checked) {
   const auto* write = std::get_if<bitcask::Write>(&op.action);
   if (write == nullptr || write->file.kind != bitcask::FileKind::meta) return std::nullopt;
   const Disk& disk = host.disk;
@@ -88,8 +91,8 @@ Finding id_stored_twice(const Host& host, const bitcask::DiskOp& op, CheckedProp
 bool is_too_new_for(const Host& host, u16 version) {
   for (u64 file = 0; file < bitcask::kMetaFiles; ++file) {
     for (u64 slot = 0; slot < 2; ++slot) {
-      const auto meta =
-          meta_in(host.disk, {bitcask::FileKind::meta, file}, slot, node::meta_format_of(version));
+      const auto meta = read_meta_slot(host.disk, {bitcask::FileKind::meta, file}, slot,
+                                       node::meta_format_of(version));
       if (!meta && meta.error() == bitcask::HeaderError::newer) return true;
     }
   }

@@ -7,7 +7,7 @@ namespace snowflk::sim {
 
 Finding check_repair_write(const Host& host, const bitcask::DiskOp& op,
                            CheckedProperties& checked) {
-  if (full_node(host).store().survey() == nullptr || op.lane != bitcask::Lane::log) {
+  if (full_node(host).store().damage_scan() == nullptr || op.lane != bitcask::Lane::log) {
     return std::nullopt;
   }
   const auto* write = std::get_if<bitcask::Write>(&op.action);
@@ -21,13 +21,14 @@ Finding check_repair_write(const Host& host, const bitcask::DiskOp& op,
       continue;  // A torn write leaves zeros.
     }
     const u64 offset = write->offset + at;
-    const auto covers = [&](const DiskDamage& damage) {
-      const bool changed = damage.kind == DamageKind::flipped_bit ||
-                           damage.kind == DamageKind::garbage || damage.kind == DamageKind::range;
-      return changed && damage.file == write->file && damage.offset <= offset &&
+    const auto covers_offset = [&](const DiskDamage& damage) {
+      const bool alters_bytes = damage.kind == DamageKind::flipped_bit ||
+                                damage.kind == DamageKind::garbage ||
+                                damage.kind == DamageKind::range;
+      return alters_bytes && damage.file == write->file && damage.offset <= offset &&
              offset < damage.offset + damage.bytes;
     };
-    if (std::ranges::any_of(damages, covers)) continue;
+    if (std::ranges::any_of(damages, covers_offset)) continue;
     return violation_of("patch_restores", "a repair of node " + text_of(host.id) +
                                               " changed byte " + std::to_string(offset) + " of " +
                                               bitcask::file_name(write->file) +

@@ -20,8 +20,9 @@ using bitcask::FileKind;
 /// before the reported one.
 bool reports_missing_data(std::string_view rule) {
   namespace rules = bitcask::rules;
-  constexpr std::array kRules{rules::kSequence, rules::kChain, rules::kRetainedBatchMissing,
-                              rules::kGap, rules::kCommittedEntryMissing};
+  constexpr std::array kRules{rules::kBatchOutOfSequence, rules::kHashChainBroken,
+                              rules::kRetainedBatchMissing, rules::kLogGap,
+                              rules::kCommittedEntryMissing};
   return std::ranges::find(kRules, rule) != kRules.end();
 }
 
@@ -34,7 +35,7 @@ bool is_next_segment(bitcask::FileId file, bitcask::FileId previous, const Disk&
   std::vector<bitcask::FoundFile> files;
   disk.list(files);
   return std::ranges::none_of(
-      files, [&](const auto& one) { return previous < one.file && one.file < file; });
+      files, [&](const auto& listed) { return previous < listed.file && listed.file < file; });
 }
 
 /// A power cut in the first start can leave one valid metadata file. If its manifest is `lost` and
@@ -63,7 +64,8 @@ bool was_stale_twice(const bitcask::Corruption& corruption, const Disk& disk) {
 /// Returns true if `damage` can explain the reported corruption, or a metadata failure if that
 /// report is null. Compares files rather than offsets, because a lost or misplaced batch header
 /// changes how the rest of its segment is parsed.
-bool explains(const DiskDamage& damage, const bitcask::Corruption* corruption, const Disk& disk) {
+bool damage_explains(const DiskDamage& damage, const bitcask::Corruption* corruption,
+                     const Disk& disk) {
   if (damage.kind == DamageKind::wiped) return true;
   if (damage.kind == DamageKind::rolled_back) return corruption == nullptr;
   if (corruption == nullptr) {
@@ -71,7 +73,7 @@ bool explains(const DiskDamage& damage, const bitcask::Corruption* corruption, c
            (damage.kind == DamageKind::lost_file && makes_meta_look_old(damage.file, disk));
   }
   // A single stale read is no justification for a running node, which must retry the read.
-  const bool found_on_read = corruption->rule == bitcask::rules::kReadBack;
+  const bool found_on_read = corruption->rule == bitcask::rules::kReadBackMismatch;
   if (found_on_read && damage.kind == DamageKind::stale_once &&
       !was_stale_twice(*corruption, disk)) {
     return false;
@@ -79,7 +81,7 @@ bool explains(const DiskDamage& damage, const bitcask::Corruption* corruption, c
   if (damage.file == corruption->file) return true;
   if (damage.kind == DamageKind::lost_file && damage.file == bitcask::kDroppedManifest) {
     // The lost file is the reported manifest under the name that it got when data was dropped.
-    return corruption->rule == bitcask::rules::kManifest && !disk.has(corruption->file);
+    return corruption->rule == bitcask::rules::kManifestLost && !disk.has(corruption->file);
   }
   if (corruption->rule == bitcask::rules::kDurableBatchLost &&
       is_next_segment(damage.file, corruption->file, disk)) {
@@ -95,20 +97,20 @@ bool refuses_over_single_value(const node::Node& node) {
   if (!node.members().is_only_voter(node.options().self) || node.options().version < 5) {
     return false;
   }
-  const bitcask::DamageScan* damage_scan = node.store().survey();
+  const bitcask::DamageScan* damage_scan = node.store().damage_scan();
   return damage_scan != nullptr && damage_scan->log_is_intact && !damage_scan->rot_is_in_log &&
-         node.store().rot()->bytes != 0;
+         node.store().corruption()->bytes != 0;
 }
 
 /// The pre-repair scan deletes merged files that no snapshot lists yet. Returns the scan's result
 /// if it deleted the file that the node reported as corrupt, otherwise null.
-const bitcask::DamageScan* survey_after_removal(const Host& host) {
+const bitcask::DamageScan* scan_after_file_removal(const Host& host) {
   const bitcask::Store& store = full_node(host).store();
-  const bitcask::Corruption* corruption = store.rot();
-  const bool is_removed = corruption != nullptr && corruption->rule == bitcask::rules::kReadBack &&
-                          corruption->file.kind == FileKind::merged &&
-                          !host.disk.has(corruption->file);
-  return is_removed ? store.survey() : nullptr;
+  const bitcask::Corruption* corruption = store.corruption();
+  const bool is_removed =
+      corruption != nullptr && corruption->rule == bitcask::rules::kReadBackMismatch &&
+      corruption->file.kind == FileKind::merged && !host.disk.has(corruption->file);
+  return is_removed ? store.damage_scan() : nullptr;
 }
 
 }  // namespace
@@ -130,15 +132,15 @@ std::string refusal_reason(const World& world, NodeId node) {
   return reason.empty() ? full_node(world, node).store().reason() : std::string{reason};
 }
 
-std::vector<DiskDamage> explaining_damage(const World& world, NodeId node) {
+std::vector<DiskDamage> damage_explaining_refusal(const World& world, NodeId node) {
   const Host& host = world.host(node);
-  const bitcask::Corruption* corruption = full_node(host).store().rot();
-  if (corruption != nullptr && corruption->rule == bitcask::rules::kDropped) {
+  const bitcask::Corruption* corruption = full_node(host).store().corruption();
+  if (corruption != nullptr && corruption->rule == bitcask::rules::kDataDropped) {
     return {DiskDamage{.kind = DamageKind::dropped, .file = corruption->file}};
   }
   if (refuses_over_single_value(full_node(host))) return {};
   std::vector<DiskDamage> damages = host.disk.damages();
-  const bitcask::DamageScan* damage_scan = survey_after_removal(host);
+  const bitcask::DamageScan* damage_scan = scan_after_file_removal(host);
   std::erase_if(damages, [&](const DiskDamage& damage) {
     if (damage_scan != nullptr && !damage_scan->log_is_intact &&
         damage.file.kind == FileKind::segment) {
@@ -146,22 +148,24 @@ std::vector<DiskDamage> explaining_damage(const World& world, NodeId node) {
     }
     const bool caused_id_loss =
         host.lost_id && corruption == nullptr && damage.file.kind == FileKind::ids;
-    return !caused_id_loss && !explains(damage, corruption, host.disk);
+    return !caused_id_loss && !damage_explains(damage, corruption, host.disk);
   });
   return damages;
 }
 
 bool diverges_from_majority(const World& world, NodeId node) {
-  const bitcask::Corruption* corruption = full_node(world, node).store().rot();
+  const bitcask::Corruption* corruption = full_node(world, node).store().corruption();
   return corruption != nullptr && corruption->rule == bitcask::rules::kStateDiffers;
 }
 
-Finding unexplained_refusal(const World& world, bool states_may_differ) {
+Finding find_unexplained_refusal(const World& world, bool states_may_differ) {
   for (u32 id = 1; id <= world.size(); ++id) {
-    if (!refuses(world, NodeId{id}) || !explaining_damage(world, NodeId{id}).empty()) continue;
-    const bitcask::Corruption* corruption = full_node(world, NodeId{id}).store().rot();
+    if (!refuses(world, NodeId{id}) || !damage_explaining_refusal(world, NodeId{id}).empty()) {
+      continue;
+    }
+    const bitcask::Corruption* corruption = full_node(world, NodeId{id}).store().corruption();
     // With an intact log the node restarts soon; if not, the convergence check fails.
-    const bitcask::DamageScan* damage_scan = survey_after_removal(world.host(NodeId{id}));
+    const bitcask::DamageScan* damage_scan = scan_after_file_removal(world.host(NodeId{id}));
     if (damage_scan != nullptr && damage_scan->log_is_intact) continue;
     if (diverges_from_majority(world, NodeId{id}) && states_may_differ) continue;
     return violation_of(

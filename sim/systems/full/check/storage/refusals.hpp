@@ -22,9 +22,9 @@ bool diverges_from_majority(const World& world, NodeId node);
 
 /// The injected damage that could have caused the node's refusal. Empty if the refusal is
 /// unjustified. REQUIRES: refuses(world, node).
-std::vector<DiskDamage> explaining_damage(const World& world, NodeId node);
+std::vector<DiskDamage> damage_explaining_refusal(const World& world, NodeId node);
 
 /// Reports a node whose refusal no injected damage explains.
-Finding unexplained_refusal(const World& world, bool states_may_differ);
+Finding find_unexplained_refusal(const World& world, bool states_may_differ);
 
 }  // namespace snowflk::sim

@@ -16,9 +16,10 @@ constexpr std::size_t kRetainedSegmentsMax = 8;
 /// Slack: one sealed segment does not trigger a snapshot, and this step may have sealed another.
 constexpr std::size_t kSealedBeforeSnapshot = 2;
 
-Violation retention_violation(const StepView& view, std::string_view what) {
-  return violation_of("kept_for_others", fmt::format("node {} keeps {} (seen at {})",
-                                                     view.node.value, what, text_of(view.at)));
+Violation retention_violation(const StepView& view, std::string_view description) {
+  return violation_of(
+      "kept_for_others",
+      fmt::format("node {} keeps {} (seen at {})", view.node.value, description, text_of(view.at)));
 }
 
 bool is_listed_in(const bitcask::Manifest& manifest, bitcask::FileId file) {
@@ -38,48 +39,50 @@ Finding RetentionLimits::observe(const StepView& view) {
   const node::Node& node = *view.state;
   members_.resize(std::max<std::size_t>(members_.size(), view.node.value));
   Member& member = members_[view.node.value - 1];
-  bool drops = false;
-  bool writes = false;
+  bool dropped_data = false;
+  bool wrote_batch = false;
   for_each_event(
       view,
       [&](const node::Started&) {
-        member.sent = {};
+        member.sent_snapshot = {};
         member.has_dropped = false;
       },
-      [&](const node::DataDropped&) { drops = true; },
-      [&](const bitcask::BatchWritten&) { writes = true; });
-  if (drops) {
+      [&](const node::DataDropped&) { dropped_data = true; },
+      [&](const bitcask::BatchWritten&) { wrote_batch = true; });
+  if (dropped_data) {
     member.has_dropped = true;
     view.note_checked("drop_leaves_majority");
     return check_drop(view);
   }
   member.durable = std::max(member.durable, node.durable_index());
   if (node.raft() == nullptr) return std::nullopt;
-  if (view.role == raft::Role::leader && (newest_.configuration.ids().empty() ||
-                                          newest_.index != node.raft()->configuration_index())) {
-    newest_ = {.index = node.raft()->configuration_index(), .configuration = node.members()};
+  if (view.role == raft::Role::leader &&
+      (latest_config_.configuration.ids().empty() ||
+       latest_config_.index != node.raft()->configuration_index())) {
+    latest_config_ = {.index = node.raft()->configuration_index(), .configuration = node.members()};
   }
   member.committed = std::max(member.committed, view.commit);
 
   const bitcask::Store& store = node.store();
   const LogIndex sends = node.snapshot_sender().index();
   if (sends != member.sends && sends != LogIndex{}) {
-    u64 older = 0;
+    u64 non_log_bytes = 0;
     u64 log = 0;
     for (const auto& row : store.durable_manifest().segments) {
-      if (!row.doomed) (row.compacted ? older : log) += row.bytes;
+      if (!row.doomed) (row.compacted ? non_log_bytes : log) += row.bytes;
     }
-    for (const auto& file : store.durable_manifest().merged) older += file.bytes;
-    for (const auto& hint : store.durable_manifest().hints) older += hint.bytes;
-    member.sent = {.segments = std::max(member.sent.segments, older / store.segment_bytes()),
-                   .bytes = std::max(member.sent.bytes, older + log)};
+    for (const auto& file : store.durable_manifest().merged) non_log_bytes += file.bytes;
+    for (const auto& hint : store.durable_manifest().hints) non_log_bytes += hint.bytes;
+    member.sent_snapshot = {
+        .segments = std::max(member.sent_snapshot.segments, non_log_bytes / store.segment_bytes()),
+        .bytes = std::max(member.sent_snapshot.bytes, non_log_bytes + log)};
   }
   member.sends = sends;
   // Skip while a snapshot or merge is in progress, since it is about to free space.
   if (!node.can_compact() || node.is_compacting() || !store.can_edit()) return std::nullopt;
   // A batch written at the end of a step may start a new segment and so allow compaction. The node
   // notices that in a later step, at the latest when the batch is durable.
-  if (Finding finding = writes ? std::nullopt : check_log(view, member)) return finding;
+  if (Finding finding = wrote_batch ? std::nullopt : check_log(view, member)) return finding;
   return check_files(view, member);
 }
 
@@ -90,8 +93,8 @@ Finding RetentionLimits::check_log(const StepView& view, const Member& member) {
   if (node.options().repairs && node.raft()->leader().nobody()) return std::nullopt;
   view.note_checked("kept_for_others");
   const std::size_t applied = node.store().compactable_segments(view.applied, 0);
-  const u64 for_install = node.is_low_on_space() ? 0 : member.sent.segments;
-  const u64 bound = kRetainedSegmentsMax + for_install + kSealedBeforeSnapshot;
+  const u64 segments_for_install = node.is_low_on_space() ? 0 : member.sent_snapshot.segments;
+  const u64 bound = kRetainedSegmentsMax + segments_for_install + kSealedBeforeSnapshot;
   // Each restart seals a segment, and no snapshot is possible before an entry is applied.
   if (applied <= bound || view.applied == LogIndex{}) return std::nullopt;
   return retention_violation(
@@ -102,8 +105,7 @@ Finding RetentionLimits::check_log(const StepView& view, const Member& member) {
 Finding RetentionLimits::check_files(const StepView& view, Member& member) {
   const node::Node& node = *view.state;
   const bitcask::Manifest& manifest = node.store().durable_manifest();
-  if (member.sends == LogIndex{} || !node.disk_is_settled() ||
-      node.files().size() == member.files) {
+  if (member.sends == LogIndex{} || !node.disk_is_idle() || node.files().size() == member.files) {
     return std::nullopt;
   }
   member.files = node.files().size();
@@ -115,9 +117,9 @@ Finding RetentionLimits::check_files(const StepView& view, Member& member) {
         bitcask::is_numbered(file.kind) && file.kind != bitcask::FileKind::hint_copy;
     if (has_data && is_older && !is_listed_in(manifest, file)) obsolete_bytes += size;
   }
-  if (obsolete_bytes <= member.sent.bytes) return std::nullopt;
+  if (obsolete_bytes <= member.sent_snapshot.bytes) return std::nullopt;
   return retention_violation(view, fmt::format("{} obsolete bytes, for a snapshot of {} bytes",
-                                               obsolete_bytes, member.sent.bytes));
+                                               obsolete_bytes, member.sent_snapshot.bytes));
 }
 
 /// A wire::FollowerBehind message with `held_index` set permits the follower to drop its data.
@@ -125,17 +127,17 @@ Finding RetentionLimits::check_drop_permissions(const StepView& view) const {
   if (view.role != raft::Role::leader) return std::nullopt;
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<wire::FollowerBehind>) continue;
-    const auto permission = fields_in<wire::FollowerBehind>(send.frame);
+    const auto permission = peek_fields<wire::FollowerBehind>(send.frame);
     if (!permission || permission->held_index == LogIndex{}) continue;
     view.note_checked("drop_leaves_majority");
-    const auto holds = [&](NodeId id) {
+    const auto has_entry = [&](NodeId id) {
       if (id == send.to || id.value > members_.size()) return false;
-      const Duration silence = view.clock - view.raft->progress(id).last_contact;
+      const Duration time_since_contact = view.clock - view.raft->progress(id).last_contact;
       const bool is_responsive =
-          id == view.node || silence < view.state->options().election_timeout_min;
+          id == view.node || time_since_contact < view.state->options().election_timeout_min;
       return is_responsive && members_[id.value - 1].durable >= permission->held_index;
     };
-    if (view.state->members().holds_for_majority(holds)) continue;
+    if (view.state->members().holds_for_majority(has_entry)) continue;
     return violation_of("drop_leaves_majority",
                         fmt::format("node {} lets node {} drop its data at {}, but no "
                                     "majority of others answers and has entry {}",
@@ -147,14 +149,14 @@ Finding RetentionLimits::check_drop_permissions(const StepView& view) const {
 
 Finding RetentionLimits::check_drop(const StepView& view) const {
   const LogIndex committed = members_[view.node.value - 1].committed;
-  const auto holds = [&](const Member& other) {
+  const auto has_entry = [&](const Member& other) {
     return !other.has_dropped && other.durable >= committed;
   };
-  const auto holders = std::ranges::count_if(members_, holds);
+  const auto holders = std::ranges::count_if(members_, has_entry);
   // Use the leader's configuration, which the lagging node may not have received yet.
-  if (newest_.configuration.ids().empty() ||
-      newest_.configuration.holds_for_majority([&](NodeId id) {
-        return id.value <= members_.size() && holds(members_[id.value - 1]);
+  if (latest_config_.configuration.ids().empty() ||
+      latest_config_.configuration.holds_for_majority([&](NodeId id) {
+        return id.value <= members_.size() && has_entry(members_[id.value - 1]);
       })) {
     return std::nullopt;
   }

@@ -22,7 +22,7 @@ class RetentionLimits {
     u64 bytes = 0;     // size of all files in the manifest
   };
   struct Member {
-    SnapshotSize sent;
+    SnapshotSize sent_snapshot;
     LogIndex sends;            // index of the snapshot being sent, or 0
     std::size_t files = 0;     // file count at the last check
     LogIndex committed;        // highest commit index so far
@@ -33,7 +33,7 @@ class RetentionLimits {
   static Finding check_files(const StepView& view, Member& member);
   [[nodiscard]] Finding check_drop(const StepView& view) const;
 
-  raft::Configured newest_;  // configuration of the most recent leader
+  raft::Configured latest_config_;  // configuration of the most recent leader
   std::vector<Member> members_;
 };
 

@@ -17,36 +17,37 @@ namespace {
 constexpr std::size_t kSealedForRepairs = 3;
 constexpr std::size_t kSealedForFollower = 8;
 
-Violation broken_rule(const StepView& view, ViolatedProperty property, std::string_view what) {
-  return violation_of(
-      property, fmt::format("node {} {} (seen at {})", view.node.value, what, text_of(view.at)));
+Violation snapshot_rule_violation(const StepView& view, ViolatedProperty property,
+                                  std::string_view description) {
+  return violation_of(property, fmt::format("node {} {} (seen at {})", view.node.value, description,
+                                            text_of(view.at)));
 }
 
 template <class T>
-std::optional<T> message_if(Bytes frame) {
+std::optional<T> decode_if_kind(Bytes frame) {
   const bool kind_matches = peek_kind(frame) == static_cast<wire::FrameKind>(T::kFrameKind);
   return kind_matches ? message_in<T>(frame) : std::nullopt;
 }
 
 Finding check_snapshot_reply(const StepView& view, Bytes frame) {
-  if (const auto reply = message_if<wire::InstallSnapshotReply>(frame);
+  if (const auto reply = decode_if_kind<wire::InstallSnapshotReply>(frame);
       reply && !reply->installed) {
-    const auto part = message_if<wire::InstallSnapshot>(view.heard);
-    const bool is_reply_to_chunk =
-        part && part->term == view.term && part->last_included_index == reply->last_included_index;
+    const auto chunk = decode_if_kind<wire::InstallSnapshot>(view.heard);
+    const bool is_reply_to_chunk = chunk && chunk->term == view.term &&
+                                   chunk->last_included_index == reply->last_included_index;
     if (is_reply_to_chunk) view.note_checked("install_keeps_log");
     if (is_reply_to_chunk &&
-        view.log->contains(part->last_included_index, part->last_included_term)) {
-      return broken_rule(view, "install_keeps_log",
-                         "asks for more of a snapshot whose last entry it has");
+        view.log->contains(chunk->last_included_index, chunk->last_included_term)) {
+      return snapshot_rule_violation(view, "install_keeps_log",
+                                     "asks for more of a snapshot whose last entry it has");
     }
   }
-  if (const auto reply = message_if<wire::RebuildReply>(frame)) {
-    const auto request = message_if<wire::Rebuild>(view.heard);
+  if (const auto reply = decode_if_kind<wire::RebuildReply>(frame)) {
+    const auto request = decode_if_kind<wire::Rebuild>(view.heard);
     if (request) view.note_checked("rebuilt_up_to_date");
     if (request && request->last_term > reply->last_log_term) {
-      return broken_rule(view, "rebuilt_up_to_date",
-                         "offers its log to a damaged node of a later term");
+      return snapshot_rule_violation(view, "rebuilt_up_to_date",
+                                     "offers its log to a damaged node of a later term");
     }
   }
   return std::nullopt;
@@ -54,18 +55,19 @@ Finding check_snapshot_reply(const StepView& view, Bytes frame) {
 
 }  // namespace
 
-Finding hint_copy_is_used(const StepView& view, const Disk& disk) {
+Finding check_hint_copy_fallback(const StepView& view, const Disk& disk) {
   if (view.state == nullptr || view.state->raft() != nullptr) return std::nullopt;
   for (const bitcask::DiskRead& read : view.reads) {
     if (read.file.kind == bitcask::FileKind::hint_copy) view.note_checked("hint_copy_is_used");
   }
-  const bitcask::Corruption* corruption = view.state->store().rot();
+  const bitcask::Corruption* corruption = view.state->store().corruption();
   if (corruption == nullptr || corruption->file.kind != bitcask::FileKind::hint) {
     return std::nullopt;
   }
-  const bool begins = has_event<node::Refusing>(view.events);
+  const bool starts_refusing = has_event<node::Refusing>(view.events);
   const bitcask::FileId copy{bitcask::FileKind::hint_copy, corruption->file.number};
-  if (!begins || std::ranges::count(view.state->files(), copy, &bitcask::FoundFile::file) == 0) {
+  if (!starts_refusing ||
+      std::ranges::count(view.state->files(), copy, &bitcask::FoundFile::file) == 0) {
     return std::nullopt;
   }
   const auto truncates_copy = [&](const DiskDamage& damage) {
@@ -75,8 +77,8 @@ Finding hint_copy_is_used(const StepView& view, const Disk& disk) {
   if (std::ranges::any_of(disk.damages(), truncates_copy)) {
     return std::nullopt;  // The node detects a truncated copy from its size alone.
   }
-  return broken_rule(view, "hint_copy_is_used",
-                     "reports a corrupt hint file without trying its backup copy");
+  return snapshot_rule_violation(view, "hint_copy_is_used",
+                                 "reports a corrupt hint file without trying its backup copy");
 }
 
 Finding SnapshotRules::observe(const StepView& view) {
@@ -88,78 +90,85 @@ Finding SnapshotRules::observe(const StepView& view) {
   }
   if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
   RetentionState& retention = nodes_[view.node.value - 1];
-  if (Finding found = view.events.empty() ? std::nullopt : after_events(view, retention)) {
+  if (Finding found = view.events.empty() ? std::nullopt : check_snapshot_events(view, retention)) {
     return found;
   }
-  Finding finding = keeps_log_for_followers(view, retention);
+  Finding finding = check_log_kept_for_followers(view, retention);
   if (!node.raft()->leader().nobody() || node.is_full() || node.manual_compaction_pending()) {
-    retention.may_drop = true;
+    retention.may_drop_log = true;
   }
   return finding;
 }
 
-Finding SnapshotRules::after_events(const StepView& view, RetentionState& retention) {
+Finding SnapshotRules::check_snapshot_events(const StepView& view, RetentionState& retention) {
   const bitcask::Store& store = view.state->store();
   const node::Options& options = view.state->options();
-  bool taken = false;
+  bool snapshot_taken = false;
   for_each_event(
       view, [&](const node::Started&) { retention = {.floor = store.floor()}; },
-      [&](const node::SnapshotTaken&) { taken = true; });
-  if (!taken) return std::nullopt;
+      [&](const node::SnapshotTaken&) { snapshot_taken = true; });
+  if (!snapshot_taken) return std::nullopt;
   view.note_checked("log_as_listed");
-  const auto in_log = std::ranges::count_if(
+  const auto listed_log_segments = std::ranges::count_if(
       store.manifest().segments, [](const auto& row) { return !row.compacted && !row.doomed; });
-  if (store.sealed_segments() >= static_cast<std::size_t>(in_log)) {
-    return broken_rule(view, "log_as_listed",
-                       "counts more segments in its log than its manifest lists");
+  if (store.sealed_segments() >= static_cast<std::size_t>(listed_log_segments)) {
+    return snapshot_rule_violation(view, "log_as_listed",
+                                   "counts more segments in its log than its manifest lists");
   }
   const bool must_keep =
-      options.repairs && view.state->members().ids().size() > 1 && !retention.may_drop;
+      options.repairs && view.state->members().ids().size() > 1 && !retention.may_drop_log;
   if (must_keep) view.note_checked("log_kept_for_repairs");
   if (must_keep && store.floor() > retention.floor && store.sealed_segments() < kSealedForRepairs) {
-    return broken_rule(view, "log_kept_for_repairs", "has dropped entries before it knew a leader");
+    return snapshot_rule_violation(view, "log_kept_for_repairs",
+                                   "has dropped entries before it knew a leader");
   }
   return std::nullopt;
 }
 
-Finding SnapshotRules::keeps_log_for_followers(const StepView& view, RetentionState& retention) {
+Finding SnapshotRules::check_log_kept_for_followers(const StepView& view,
+                                                    RetentionState& retention) {
   const node::Node& node = *view.state;
   const std::size_t sealed = node.store().sealed_segments();
   const bool sends_chunk = std::ranges::any_of(view.sends, [](const node::Send& send) {
-    return message_if<wire::InstallSnapshot>(send.frame).has_value() ||
-           message_if<wire::InstallState>(send.frame).has_value();
+    return decode_if_kind<wire::InstallSnapshot>(send.frame).has_value() ||
+           decode_if_kind<wire::InstallState>(send.frame).has_value();
   });
   if (sends_chunk || sealed < retention.sealed_for_install) retention.sealed_for_install = sealed;
   if (node.snapshot_sender().active()) {
-    const u64 filled = node.snapshot_sender().bytes() / node.store().segment_bytes();
-    retention.sealed_for_install = std::min<std::size_t>(retention.sealed_for_install, filled);
+    const u64 snapshot_segments = node.snapshot_sender().bytes() / node.store().segment_bytes();
+    retention.sealed_for_install =
+        std::min<std::size_t>(retention.sealed_for_install, snapshot_segments);
   }
-  if (message_if<wire::NoDiskSpace>(view.heard)) {
+  if (decode_if_kind<wire::NoDiskSpace>(view.heard)) {
     retention.disk_full_at[view.received_from] = view.clock;
   }
   const LogIndex floor = node.store().manifest().start.last_index;
-  const LogIndex before = std::exchange(retention.next_floor, floor);
+  const LogIndex previous_floor = std::exchange(retention.next_floor, floor);
   // A leader that already retains enough sealed segments may drop entries. The count may include a
   // segment sealed in this step.
-  const bool is_long = sealed >= kSealedForFollower + retention.sealed_for_install;
-  if (floor == before || is_long || view.role != raft::Role::leader) return std::nullopt;
+  const bool retains_enough = sealed >= kSealedForFollower + retention.sealed_for_install;
+  if (floor == previous_floor || retains_enough || view.role != raft::Role::leader) {
+    return std::nullopt;
+  }
   if (node.options().compacts_on_request) return std::nullopt;
   if (node.is_low_on_space()) return view.skip("log_kept_for_followers", SkipReason::little_room);
   view.note_checked("log_kept_for_followers");
   for (const NodeId voter : node.members().ids()) {
-    const auto reported = retention.disk_full_at.find(voter);
-    if (reported != retention.disk_full_at.end() &&
-        view.clock - reported->second < node.options().election_timeout_max) {
+    const auto disk_full_report = retention.disk_full_at.find(voter);
+    if (disk_full_report != retention.disk_full_at.end() &&
+        view.clock - disk_full_report->second < node.options().election_timeout_max) {
       continue;
     }
     const raft::Progress& progress = node.raft()->progress(voter);
     const bool is_responsive =
         view.clock - progress.last_contact < node.options().election_timeout_max;
-    const bool needs = progress.match_index >= before && progress.match_index < floor;
-    if (voter != view.node && is_responsive && needs &&
+    const bool needs_dropped_entries =
+        progress.match_index >= previous_floor && progress.match_index < floor;
+    if (voter != view.node && is_responsive && needs_dropped_entries &&
         progress.state != raft::ProgressState::snapshot) {
-      return broken_rule(view, "log_kept_for_followers",
-                         "drops entries that node " + text_of(voter) + " is about to get");
+      return snapshot_rule_violation(
+          view, "log_kept_for_followers",
+          "drops entries that node " + text_of(voter) + " is about to get");
     }
   }
   return std::nullopt;

@@ -20,19 +20,19 @@ class SnapshotRules {
     LogIndex floor;
     // Set once the node has seen a leader, a manual compaction or a full disk. Until then it must
     // keep its log for repairs.
-    bool may_drop = false;
+    bool may_drop_log = false;
     LogIndex next_floor{};  // log floor in the manifest being written
     // fewest sealed segments since the last snapshot chunk was sent
     std::size_t sealed_for_install = 0;
     std::map<NodeId, Instant> disk_full_at{};  // when each follower last reported a full disk
   };
-  static Finding after_events(const StepView& view, RetentionState& retention);
-  static Finding keeps_log_for_followers(const StepView& view, RetentionState& retention);
+  static Finding check_snapshot_events(const StepView& view, RetentionState& retention);
+  static Finding check_log_kept_for_followers(const StepView& view, RetentionState& retention);
 
   std::vector<RetentionState> nodes_;
 };
 
 /// Checks that a node reports a corrupt hint file only if the backup copy is unusable too.
-Finding hint_copy_is_used(const StepView& view, const Disk& disk);
+Finding check_hint_copy_fallback(const StepView& view, const Disk& disk);
 
 }  // namespace snowflk::sim

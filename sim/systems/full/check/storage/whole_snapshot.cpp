@@ -11,7 +11,7 @@
 namespace snowflk::sim {
 namespace {
 
-bool lists_data(const bitcask::Manifest& manifest, bitcask::FileId file) {
+bool manifest_lists_file(const bitcask::Manifest& manifest, bitcask::FileId file) {
   if (file.kind == bitcask::FileKind::merged) {
     return std::ranges::count(manifest.merged, file.number, &bitcask::ManifestFile::number) != 0;
   }
@@ -22,27 +22,30 @@ bool lists_data(const bitcask::Manifest& manifest, bitcask::FileId file) {
 
 /// Only large records are checked for duplicate hint rows. A small record's row is legitimately
 /// written again once the node has learned its size.
-bool is_large(u64 slot) {
-  const auto place = bitcask::RecordLocation::unpack(slot);
-  return place != bitcask::kCorruptValueLocation &&
-         place.length > bitcask::RecordLocation::kUnsizedLength;
+bool is_large_record(u64 slot) {
+  const auto location = bitcask::RecordLocation::unpack(slot);
+  return location != bitcask::kCorruptValueLocation &&
+         location.length > bitcask::RecordLocation::kUnsizedLength;
 }
 
 /// Describes what is wrong with the snapshot, or returns an empty string.
 std::string snapshot_defect(const bitcask::Manifest& manifest, const Disk& disk) {
   bitcask::Keydir keys;
-  std::optional<bitcask::FileId> repeated_in;
+  std::optional<bitcask::FileId> file_with_duplicate;
   for (const bitcask::ManifestFile& hint : manifest.hints) {
     const bitcask::FileId file{bitcask::FileKind::hint, hint.number};
     const std::vector<std::byte> bytes = disk.bytes_at(file, 0, hint.bytes);
     bitcask::HintDecoder decoder{hint.number};
-    const auto take = [&](Bytes key, u64 place) {
-      const auto before =
-          place == bitcask::HintEncoder::kErased ? keys.erase(key) : keys.put(key, place);
+    const auto apply_hint_row = [&](Bytes key, u64 location) {
+      const auto previous_location =
+          location == bitcask::HintEncoder::kErased ? keys.erase(key) : keys.put(key, location);
       // The first hint file may repeat a row if a keydir table was split while it was written.
-      if (before == place && is_large(place) && hint != manifest.hints.front()) repeated_in = file;
+      if (previous_location == location && is_large_record(location) &&
+          hint != manifest.hints.front()) {
+        file_with_duplicate = file;
+      }
     };
-    const bool is_complete = decoder.feed(bytes, take, [](Bytes) {}) && decoder.at_end();
+    const bool is_complete = decoder.feed(bytes, apply_hint_row, [](Bytes) {}) && decoder.at_end();
     if (!is_complete || disk.is_unsynced(file, 0)) {
       return file_name(file) + " is incomplete or not durable";
     }
@@ -50,16 +53,18 @@ std::string snapshot_defect(const bitcask::Manifest& manifest, const Disk& disk)
   if (manifest.key_count.keys != 0 && keys.size() != manifest.key_count.keys) {
     return fmt::format("its hints have {} of {} keys", keys.size(), manifest.key_count.keys);
   }
-  if (repeated_in) return file_name(*repeated_in) + " repeats a row, so an install sends it twice";
+  if (file_with_duplicate) {
+    return file_name(*file_with_duplicate) + " repeats a row, so an install sends it twice";
+  }
   std::string defect;
   keys.for_each([&](Bytes, u64 slot) {
-    const auto place = bitcask::RecordLocation::unpack(slot);
-    const bitcask::FileId file = bitcask::data_file(place.segment);
-    if (place == bitcask::kCorruptValueLocation) return;
-    if (!lists_data(manifest, file)) {
+    const auto location = bitcask::RecordLocation::unpack(slot);
+    const bitcask::FileId file = bitcask::data_file(location.segment);
+    if (location == bitcask::kCorruptValueLocation) return;
+    if (!manifest_lists_file(manifest, file)) {
       defect = "a key points into " + file_name(file) + ", which it does not list";
     }
-    if (disk.is_unsynced(file, place.offset)) {
+    if (disk.is_unsynced(file, location.offset)) {
       defect = "a value in " + file_name(file) + " is not durable";
     }
   });
@@ -68,7 +73,7 @@ std::string snapshot_defect(const bitcask::Manifest& manifest, const Disk& disk)
 
 }  // namespace
 
-Finding whole_snapshot(const Host& host, CheckedProperties& checked) {
+Finding check_snapshot_complete(const Host& host, CheckedProperties& checked) {
   if (host.disk.counters().lies != 0 || !host.disk.damages().empty()) {
     return checked.skip("whole_snapshot", SkipReason::damaged_disk);
   }

@@ -9,6 +9,6 @@
 namespace snowflk::sim {
 
 /// REQUIRES: the node has just reported SnapshotTaken.
-Finding whole_snapshot(const Host& host, CheckedProperties& checked);
+Finding check_snapshot_complete(const Host& host, CheckedProperties& checked);
 
 }  // namespace snowflk::sim

@@ -1,4 +1,4 @@
-#include "core/node/snapshot/snapshot_parts.hpp"
+#include "core/node/snapshot/snapshot_chunks.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -26,7 +26,7 @@ u64 OutgoingState::parts(u64 piece_bytes) const {
   return bytes_.empty() ? 1 : (bytes_.size() - 1) / piece_bytes + 1;
 }
 
-SnapshotPart OutgoingState::part(u64 number, u64 first, u64 piece_bytes) const {
+SnapshotChunk OutgoingState::part(u64 number, u64 first, u64 piece_bytes) const {
   if (parts(piece_bytes) == 1) return {.number = number, .done = true, .data = bytes_};
   const u64 offset = (number - first) * piece_bytes;
   const Bytes rest = Bytes{bytes_}.subspan(offset);
@@ -36,7 +36,7 @@ SnapshotPart OutgoingState::part(u64 number, u64 first, u64 piece_bytes) const {
           .piece = StatePiece{.offset = offset, .hash = hash_}};
 }
 
-bool IncomingState::add(const SnapshotPart& part) {
+bool IncomingState::add(const SnapshotChunk& part) {
   SNOWFLK_ASSERT(part.done || part.piece);
   const StatePiece piece = part.piece.value_or(StatePiece{});
   if (piece.offset != bytes_.size()) return false;
@@ -63,7 +63,7 @@ void encode(const SnapshotRow& row, std::vector<std::byte>& out) {
   bitcask::store_le<u64>(out.data() + out.size() - sizeof(u64), *row.deadline);
 }
 
-std::optional<SnapshotRow> take_row(Bytes& part) {
+std::optional<SnapshotRow> consume_row(Bytes& part) {
   if (part.size() < kSnapshotRowHeadBytes) return std::nullopt;
   const u64 key_bytes = bitcask::load_le<u32>(part.data());
   const u32 value_bytes = bitcask::load_le<u32>(part.data() + 4);

@@ -10,7 +10,7 @@
 
 namespace snowflk::node {
 
-struct Parked {
+struct ParkedRequest {
   Origin origin;
   std::vector<std::byte> command;
   Instant came;  // arrival time
@@ -20,7 +20,7 @@ struct Parked {
   SNOWFLK_STATE(origin, command, came, deadline, rank);
 };
 
-class Parking {
+class ParkedRequests {
  public:
   [[nodiscard]] bool empty() const { return parked_.empty(); }
   [[nodiscard]] std::size_t size() const { return parked_.size(); }
@@ -32,7 +32,7 @@ class Parking {
 
   /// Queues a copy of `command` behind all requests with the same or a lower rank.
   void add(const Origin& origin, Bytes command, Instant now, Instant deadline, u64 rank = 0) {
-    Parked& parked = parked_.extend();
+    ParkedRequest& parked = parked_.extend();
     parked.origin = origin;
     parked.command.assign(command.begin(), command.end());
     parked.came = now;
@@ -44,20 +44,20 @@ class Parking {
   }
 
   /// Requeues a rejected command, ahead of later commands from the same client.
-  void add_again(const Origin& origin, Bytes command, Instant now, Instant deadline, u64 rank) {
+  void requeue(const Origin& origin, Bytes command, Instant now, Instant deadline, u64 rank) {
     add(origin, command, now, deadline, rank);
     for (std::size_t at = 0; at < parked_.size() && parked_[at].rank <= rank; ++at) {
       const Origin& other = parked_[at].origin;
       if (!other.is_client(origin.client) || other.request <= origin.request) continue;
       // A later command from this client is ahead in the queue. Move in front of it and take its
       // rank.
-      std::size_t own = at;
-      while (!parked_[own].origin.is_client(origin.client) ||
-             parked_[own].origin.request != origin.request) {
-        own += 1;
+      std::size_t position = at;
+      while (!parked_[position].origin.is_client(origin.client) ||
+             parked_[position].origin.request != origin.request) {
+        position += 1;
       }
-      parked_[own].rank = parked_[at].rank;
-      for (; own > at; --own) std::swap(parked_[own - 1], parked_[own]);
+      parked_[position].rank = parked_[at].rank;
+      for (; position > at; --position) std::swap(parked_[position - 1], parked_[position]);
       return;
     }
   }
@@ -71,7 +71,7 @@ class Parking {
   /// Removes timed-out requests, calling refuse(parked) for each.
   template <class Refuse>
   void expire(Instant now, Refuse refuse) {
-    parked_.remove_if([&](const Parked& parked) {
+    parked_.remove_if([&](const ParkedRequest& parked) {
       if (parked.deadline > now) return false;
       refuse(parked);
       return true;
@@ -79,7 +79,7 @@ class Parking {
   }
 
   void forget(ClientId client) {
-    parked_.remove_if([&](const Parked& parked) { return parked.origin.is_client(client); });
+    parked_.remove_if([&](const ParkedRequest& parked) { return parked.origin.is_client(client); });
   }
 
   [[nodiscard]] Instant deadline() const {
@@ -91,7 +91,7 @@ class Parking {
   }
 
  private:
-  Ring<Parked> parked_;
+  Ring<ParkedRequest> parked_;
   SNOWFLK_STATE(parked_);
 };
 

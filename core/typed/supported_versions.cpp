@@ -1,4 +1,4 @@
-#include "core/typed/program.hpp"
+#include "core/typed/supported_versions.hpp"
 
 #include <algorithm>
 
@@ -8,9 +8,9 @@ namespace snowflk::typed {
 namespace {
 
 /// Whether `newer` is `older`, perhaps with more fields at its end.
-bool extends(const CommandShape& newer, const CommandShape& older) {
-  const auto is_same = [](const FieldShape& one, const FieldShape& other) {
-    return one.name == other.name && one.full == other.full;
+bool is_extension_of(const CommandShape& newer, const CommandShape& older) {
+  const auto is_same = [](const FieldShape& current, const FieldShape& other) {
+    return current.name == other.name && current.full == other.full;
   };
   return newer.name == older.name && newer.reads == older.reads &&
          std::ranges::mismatch(older.fields, newer.fields, is_same).in1 == older.fields.end();
@@ -20,8 +20,8 @@ bool extends(const CommandShape& newer, const CommandShape& older) {
 
 SupportedVersions::SupportedVersions(const AnyType& type, u32 newest)
     : type_(&type), newest_(newest) {
-  for (const AnyType* one = type_; one != nullptr; one = one->previous()) {
-    oldest_ = one->version().since;
+  for (const AnyType* current = type_; current != nullptr; current = current->previous()) {
+    oldest_ = current->version().since;
   }
   SNOWFLK_ASSERT(oldest_ <= newest && newest <= type.version().number);
 }
@@ -37,10 +37,10 @@ const AnyType& SupportedVersions::type(u32 version) const {
 }
 
 std::string SupportedVersions::unsupported_version_text(u32 version) const {
-  const std::string own =
+  const std::string supported_prefix =
       oldest_ == newest_ ? "version " : "versions " + std::to_string(oldest_) + " to ";
   return "version " + std::to_string(version) + " of " + std::string{type_->name()} +
-         ", and this program has only " + own + std::to_string(newest_);
+         ", and this program has only " + supported_prefix + std::to_string(newest_);
 }
 
 std::optional<std::string> SupportedVersions::invalid() const {
@@ -49,9 +49,10 @@ std::optional<std::string> SupportedVersions::invalid() const {
     return name + " has more than " + std::to_string(kVersionsMax) + " versions: remove the oldest";
   }
   for (u32 version = oldest_ + 1; has(version); ++version) {
-    const std::vector<CommandShape>& before = type(version - 1).commands();
-    const auto changed = std::ranges::mismatch(type(version).commands(), before, extends).in2;
-    if (changed == before.end()) continue;
+    const std::vector<CommandShape>& previous_commands = type(version - 1).commands();
+    const auto changed =
+        std::ranges::mismatch(type(version).commands(), previous_commands, is_extension_of).in2;
+    if (changed == previous_commands.end()) continue;
     return "version " + std::to_string(version) + " of " + name + " must keep the command " +
            changed->name +
            " in its place, with its fields. It may only add commands and fields at the end";

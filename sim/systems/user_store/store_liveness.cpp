@@ -1,4 +1,4 @@
-#include "sim/systems/user_store/store_serves.hpp"
+#include "sim/systems/user_store/store_liveness.hpp"
 
 #include <set>
 
@@ -12,19 +12,19 @@ namespace {
 /// Retries one read or write until some node completes it.
 class FinalOperation {
  public:
-  FinalOperation(RunState& run, VirtualTime limit, std::string key, bool writes)
-      : run_(run), limit_(limit), key_(std::move(key)), writes_(writes) {}
+  FinalOperation(RunState& run, VirtualTime limit, std::string key, bool is_write)
+      : run_(run), limit_(limit), key_(std::move(key)), is_write_(is_write) {}
 
   /// Reads go to every node, because any of them may have a stale value. The timeout doubles each
   /// round, so that competing attempts cannot livelock. Returns false on a violation.
-  bool is_served() {
+  bool retry_until_served() {
     const Duration timeout_max = run_.world.options().converge_within / 8 / i64{run_.world.size()};
     for (Duration timeout = milliseconds(10); !is_done();
          timeout = std::min(timeout * 2, timeout_max)) {
-      if (run_.world.now() >= limit_) return fails();
+      if (run_.world.now() >= limit_) return report_not_served();
       const VirtualTime end = run_.world.now() + timeout * i64{run_.world.size()};
       for (const NodeId node : run_.world.nodes()) {
-        if (!(writes_ && is_done()) && !run_.violation) ask(node, timeout);
+        if (!(is_write_ && is_done()) && !run_.violation) send_attempt(node, timeout);
       }
       while (!is_done() && !run_.violation && run_.advance(end)) {
       }
@@ -38,36 +38,37 @@ class FinalOperation {
     return run_.world.history().operation(id);
   }
   [[nodiscard]] std::ptrdiff_t count(Outcome outcome) const {
-    return std::ranges::count(asked_, outcome,
+    return std::ranges::count(attempts_, outcome,
                               [&](OperationId id) { return operation(id).outcome; });
   }
   [[nodiscard]] bool is_done() const { return count(Outcome::ok) != 0; }
 
-  void ask(NodeId node, Duration timeout) {
+  void send_attempt(NodeId node, Duration timeout) {
     if (!run_.world.is_up(node) || run_.world.has_permanent_fault(node)) return;
-    const std::string value = fmt::format("last.{}", asked_.size() + 1);
-    std::vector<std::string_view> words{writes_ ? "SET" : "GET", key_};
-    if (writes_) words.emplace_back(value);
-    asked_.push_back(run_.controls().propose(node, words, run_.world.options().converge_within));
+    const std::string value = fmt::format("last.{}", attempts_.size() + 1);
+    std::vector<std::string_view> words{is_write_ ? "SET" : "GET", key_};
+    if (is_write_) words.emplace_back(value);
+    attempts_.push_back(run_.controls().propose(node, words, run_.world.options().converge_within));
     const VirtualTime end = run_.world.now() + timeout;
-    while (operation(asked_.back()).outcome == Outcome::pending && run_.advance(end)) {
+    while (operation(attempts_.back()).outcome == Outcome::pending && run_.advance(end)) {
     }
   }
 
-  bool fails() {
-    const auto refused = count(Outcome::failed);
-    return fails_to_converge(
+  bool report_not_served() {
+    const auto refused_count = count(Outcome::failed);
+    return report_convergence_failure(
         run_,
         fmt::format(
             "no node has served a {} of {}: {} requests got \"not done\", and {} got no answer",
-            writes_ ? "write" : "read", key_, refused, std::ssize(asked_) - refused));
+            is_write_ ? "write" : "read", key_, refused_count,
+            std::ssize(attempts_) - refused_count));
   }
 
   RunState& run_;
   VirtualTime limit_;
   std::string key_;
-  bool writes_;
-  std::vector<OperationId> asked_;
+  bool is_write_;
+  std::vector<OperationId> attempts_;
 };
 
 /// A node that never finishes recovering counts as down, which could suppress all further crashes.
@@ -77,14 +78,14 @@ bool recovers_in_time(RunState& run, NodeId node, VirtualTime limit) {
          observed_state_of(world.host(node)).recovers) {
     if (run.advance(limit)) continue;
     return !run.violation &&
-           fails_to_converge(run, fmt::format("n{} is still recovering", node.value));
+           report_convergence_failure(run, fmt::format("n{} is still recovering", node.value));
   }
   return true;
 }
 
 }  // namespace
 
-bool store_serves(RunState& run, VirtualTime limit) {
+bool check_store_liveness(RunState& run, VirtualTime limit) {
   constexpr std::size_t kFinalKeysMax = 8;
   minimize_latency(run.change());
   run.change().limit_operations(0);
@@ -94,11 +95,11 @@ bool store_serves(RunState& run, VirtualTime limit) {
   }
   if (keys.empty()) keys.emplace("k0");
   bool all_were_read = true;
-  for (const bool writes : {false, true}) {
+  for (const bool is_write : {false, true}) {
     for (const std::string& key : keys) {
-      if (FinalOperation{run, limit, key, writes}.is_served()) continue;
+      if (FinalOperation{run, limit, key, is_write}.retry_until_served()) continue;
       // If the liveness violation is waived, keep reading the other keys to detect lost writes.
-      if (writes || key == *keys.rbegin() || !run.apply_waiver()) return false;
+      if (is_write || key == *keys.rbegin() || !run.apply_waiver()) return false;
       all_were_read = false;
       limit = run.world.now() + run.world.options().converge_within / i64{kFinalKeysMax};
     }

@@ -1,4 +1,4 @@
-#include "sim/systems/user_raft/any_raft_steps.hpp"
+#include "sim/systems/user_raft/step_checker.hpp"
 
 #include <bit>
 
@@ -15,10 +15,12 @@ const StableStorage& storage_of(const World& world, NodeId node) {
   return world.host(node).node->as<UserRaftNode>().storage();
 }
 
-template <class Holds>
-u32 nodes_where(const World& world, const Holds& holds) {
+template <class Predicate>
+u32 nodes_where(const World& world, const Predicate& predicate) {
   u32 set = 0;
-  for (u32 id = 1; id <= world.size(); ++id) set |= holds(NodeId{id}) ? set_of(NodeId{id}) : 0;
+  for (u32 id = 1; id <= world.size(); ++id) {
+    set |= predicate(NodeId{id}) ? node_mask_of(NodeId{id}) : 0;
+  }
   return set;
 }
 
@@ -26,22 +28,22 @@ u32 nodes_where(const World& world, const Holds& holds) {
 std::string node_subset_text(const World& world, u32 set) {
   std::vector<std::string> names;
   for (const NodeId node : world.nodes()) {
-    if ((set & set_of(node)) != 0) names.push_back('n' + text_of(node));
+    if ((set & node_mask_of(node)) != 0) names.push_back('n' + text_of(node));
   }
   if (names.empty()) return "no node";
   return fmt::format("only {} of {} nodes ({})", names.size(), world.size(),
                      fmt::join(names, ", "));
 }
 
-u32 storing(const World& world, LogIndex index, Term term) {
+u32 nodes_storing_entry(const World& world, LogIndex index, Term term) {
   return nodes_where(world, [&](NodeId node) {
     const auto log = storage_of(world, node).log();
     return index.value <= log.size() && log[index.value - 1].term == term;
   });
 }
 
-u32 holding(const World& world, LogIndex index, Term term) {
-  return storing(world, index, term) | nodes_where(world, [&](NodeId node) {
+u32 nodes_holding_entry(const World& world, LogIndex index, Term term) {
+  return nodes_storing_entry(world, index, term) | nodes_where(world, [&](NodeId node) {
            const auto raft = world.host(node).node->view();
            return raft && raft->log->contains(index, term);
          });
@@ -49,36 +51,36 @@ u32 holding(const World& world, LogIndex index, Term term) {
 
 }  // namespace
 
-std::vector<Violation> AnyRaftSteps::observe(const World& world, const StepView& view) {
-  std::vector<Violation> found;
+std::vector<Violation> UserRaftStepChecker::observe(const World& world, const StepView& view) {
+  std::vector<Violation> violations;
   const auto add = [&](Finding finding) {
-    if (finding) found.push_back(*std::move(finding));
+    if (finding) violations.push_back(*std::move(finding));
   };
-  if (!view.voted_for.nobody()) add(voted(world, view));
+  if (!view.voted_for.nobody()) add(check_vote(world, view));
   std::vector<Term>& log = logs_[view.node.value - 1];
   for_each_event(
       view, [&](const node::Started&) { log.clear(); },
-      [&](const raft::BecameLeader&) { add(elected(world, view)); },
-      [&](const raft::CommitAdvanced&) { add(committed(world, view)); },
-      [&](const raft::LogTruncated& cut) {
-        if (cut.from.value > log.size()) return;
-        add(truncated(world, view, cut.from));
-        log.resize(cut.from.value - 1);
+      [&](const raft::BecameLeader&) { add(check_election(world, view)); },
+      [&](const raft::CommitAdvanced&) { add(check_commit(world, view)); },
+      [&](const raft::LogTruncated& truncation) {
+        if (truncation.from.value > log.size()) return;
+        add(check_truncation(world, view, truncation.from));
+        log.resize(truncation.from.value - 1);
       });
   while (log.size() < view.log->last_index().value) {
     log.push_back(view.log->term_at(LogIndex{log.size() + 1}));
   }
-  commit_ = std::max(commit_, view.commit);
+  highest_commit_ = std::max(highest_commit_, view.commit);
   Term& highest = highest_terms_[view.node.value - 1];
   highest = std::max(highest, view.term);
   add(check_progress(world, view));
-  return found;
+  return violations;
 }
 
-Finding AnyRaftSteps::voted(const World& world, const StepView& view) {
+Finding UserRaftStepChecker::check_vote(const World& world, const StepView& view) {
   Candidacy& candidacy = candidacies_[{view.term, view.voted_for}];
-  if ((candidacy.voters & set_of(view.node)) != 0) return std::nullopt;
-  candidacy.voters |= set_of(view.node);
+  if ((candidacy.voters & node_mask_of(view.node)) != 0) return std::nullopt;
+  candidacy.voters |= node_mask_of(view.node);
   LogIndex last = view.log->last_index();
   if (view.voted_for == view.node) candidacy.log_end = Position{view.log->last_term(), last};
   // Skip votes that were not granted in an election: some Rafts record the term's leader as their
@@ -101,51 +103,53 @@ Finding AnyRaftSteps::voted(const World& world, const StepView& view) {
                   index == LogIndex{} ? "is empty" : "ends with " + entry_text(index, term)));
 }
 
-Finding AnyRaftSteps::elected(const World& world, const StepView& view) {
+Finding UserRaftStepChecker::check_election(const World& world, const StepView& view) {
   Candidacy& candidacy = candidacies_[{view.term, view.node}];
   if (std::exchange(candidacy.has_won, true) || !candidacy.log_end || view.booted) {
     return std::nullopt;
   }
   view.note_checked("elected_by_majority");
-  const std::string leads = fmt::format("leads term {}, but", view.term.value);
+  const std::string message_prefix = fmt::format("leads term {}, but", view.term.value);
   if (!world.is_majority(candidacy.voters)) {
     return violation_in(view, "elected_by_majority",
-                        fmt::format("{} {} voted for it in that term", leads,
+                        fmt::format("{} {} voted for it in that term", message_prefix,
                                     node_subset_text(world, candidacy.voters)));
   }
   if (storage_of(world, view.node).hard_state().current_term == Term{}) return std::nullopt;
   // The leader may count its own vote before it is durable: later entries are persisted after it.
-  const u32 bound = candidacy.voters & nodes_where(world, [&](NodeId voter) {
-                      const auto& [term, vote] = storage_of(world, voter).hard_state();
-                      return term > view.term || (term == view.term && !vote.nobody()) ||
-                             (voter == view.node && view.writes_pending);
-                    });
-  if (world.is_majority(bound)) return std::nullopt;
+  const u32 durable_voters = candidacy.voters & nodes_where(world, [&](NodeId voter) {
+                               const auto& [term, vote] = storage_of(world, voter).hard_state();
+                               return term > view.term || (term == view.term && !vote.nobody()) ||
+                                      (voter == view.node && view.writes_pending);
+                             });
+  if (world.is_majority(durable_voters)) return std::nullopt;
   return violation_in(view, "vote_once",
                       fmt::format("{} {} stored a vote for it, so after a crash node {} could vote "
                                   "again in that term",
-                                  leads, node_subset_text(world, bound),
-                                  std::countr_zero(candidacy.voters & ~bound) + 1),
+                                  message_prefix, node_subset_text(world, durable_voters),
+                                  std::countr_zero(candidacy.voters & ~durable_voters) + 1),
                       "not-stored");
 }
 
-Finding AnyRaftSteps::committed(const World& world, const StepView& view) const {
-  if (view.role != raft::Role::leader || view.commit <= commit_) return std::nullopt;
+Finding UserRaftStepChecker::check_commit(const World& world, const StepView& view) const {
+  if (view.role != raft::Role::leader || view.commit <= highest_commit_) return std::nullopt;
   const Term term = view.log->term_at(view.commit);
-  const auto commits = [&](const std::string& but) {
+  const auto commit_message = [&](const std::string& objection) {
     return fmt::format("leads term {} and commits {}, but {}", view.term.value,
-                       entry_text(view.commit, term), but);
+                       entry_text(view.commit, term), objection);
   };
-  const bool stores = nodes_where(world, [&](NodeId node) {
-                        return storage_of(world, node).last_written() != LogIndex{};
-                      }) != 0;
-  const u32 holders = holding(world, view.commit, term);
-  const u32 keepers = stores ? storing(world, view.commit, term) : holders;
+  const bool any_node_stores_log = nodes_where(world, [&](NodeId node) {
+                                     return storage_of(world, node).last_written() != LogIndex{};
+                                   }) != 0;
+  const u32 holders = nodes_holding_entry(world, view.commit, term);
+  const u32 durable_holders =
+      any_node_stores_log ? nodes_storing_entry(world, view.commit, term) : holders;
   view.note_checked("committed_is_stored");
-  if (!world.is_majority(keepers)) {
-    return violation_in(view, "committed_is_stored",
-                        commits((stores ? "it is stored on " : "it is in the log of ") +
-                                node_subset_text(world, keepers)));
+  if (!world.is_majority(durable_holders)) {
+    return violation_in(
+        view, "committed_is_stored",
+        commit_message((any_node_stores_log ? "it is stored on " : "it is in the log of ") +
+                       node_subset_text(world, durable_holders)));
   }
   view.note_checked("commit_restriction");
   if (term == view.term || std::cmp_equal(std::popcount(holders), world.size())) {
@@ -157,14 +161,15 @@ Finding AnyRaftSteps::committed(const World& world, const StepView& view) const 
          view.log->term_at(own_term_index) != view.term) {
     own_term_index = own_term_index.next();
   }
-  if (world.is_majority(holding(world, own_term_index, view.term))) return std::nullopt;
+  if (world.is_majority(nodes_holding_entry(world, own_term_index, view.term))) return std::nullopt;
   return violation_in(
       view, "commit_restriction",
-      commits(fmt::format("node {} lacks it, and no majority has an entry of term {}",
-                          std::countr_one(holders) + 1, view.term.value)));
+      commit_message(fmt::format("node {} lacks it, and no majority has an entry of term {}",
+                                 std::countr_one(holders) + 1, view.term.value)));
 }
 
-Finding AnyRaftSteps::truncated(const World& world, const StepView& view, LogIndex from) const {
+Finding UserRaftStepChecker::check_truncation(const World& world, const StepView& view,
+                                              LogIndex from) const {
   if (view.received_from.nobody()) return std::nullopt;
   const auto leader = world.host(view.received_from).node->view();
   if (!leader || leader->role != raft::Role::leader || leader->term != view.term) {
@@ -180,7 +185,7 @@ Finding AnyRaftSteps::truncated(const World& world, const StepView& view, LogInd
 
 // A late reply may lower either index in the TLA+ specification, even the next index below the
 // match index. So neither their order nor their monotonicity is checked.
-Finding AnyRaftSteps::check_progress(const World& world, const StepView& view) const {
+Finding UserRaftStepChecker::check_progress(const World& world, const StepView& view) const {
   const u64 last = view.log->last_index().value;
   for (const auto& [peer, progress] :
        world.host(view.node).node->as<UserRaftNode>().mirror().progress()) {
@@ -191,7 +196,8 @@ Finding AnyRaftSteps::check_progress(const World& world, const StepView& view) c
     } else if (progress.next_index > last + 1 || match.value > last) {
       problem = fmt::format("its own log ends at {}", last);
     } else if (match != LogIndex{} && highest_terms_[peer.value - 1] <= view.term &&
-               (holding(world, match, view.log->term_at(match)) & set_of(peer)) == 0) {
+               (nodes_holding_entry(world, match, view.log->term_at(match)) & node_mask_of(peer)) ==
+                   0) {
       problem = "that node lacks " + entry_text(match, view.log->term_at(match));
     } else {
       continue;

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t kActionBytesShown = 200;
 
-std::string phrase_store_action(const StoreAction& action) {
+std::string describe_store_action(const StoreAction& action) {
   using enum StoreAction::Kind;
   const std::string name = printable(action.name);
   const std::string value = printable(action.value, kActionBytesShown);
@@ -33,22 +33,22 @@ std::string phrase_store_action(const StoreAction& action) {
   return fmt::format("becomes {}{}{}", name, value.empty() ? "" : ": ", value);
 }
 
-std::string phrase_start(const StoreNode& node) {
-  if (node.front().starts == 1) return "is up";
-  std::string found;
+std::string describe_store_start(const StoreNode& node) {
+  if (node.observed().starts == 1) return "is up";
+  std::string disk_contents;
   for (const auto& [name, value] : node.storage().values()) {
-    found += fmt::format("{}{} {}", found.empty() ? "" : ", ", name, value);
+    disk_contents += fmt::format("{}{} {}", disk_contents.empty() ? "" : ", ", name, value);
   }
   return "is up again, and its disk has " +
-         (found.empty() ? "nothing" : printable(found, kActionBytesShown));
+         (disk_contents.empty() ? "nothing" : printable(disk_contents, kActionBytesShown));
 }
 
-std::string phrase_sends(const node::Effects& effects) {
+std::string describe_store_sends(const node::Effects& effects) {
   std::string text;
-  std::string_view last;
+  std::string_view previous_name;
   for (const node::Send& send : effects.sends) {
     const std::string_view name = frame_name(send.frame);
-    if (std::exchange(last, name) != name) {
+    if (std::exchange(previous_name, name) != name) {
       text += fmt::format("{} {} to", text.empty() ? "sends" : ",", name);
     }
     text += ' ' + story::n(send.to);
@@ -60,45 +60,49 @@ std::string phrase_sends(const node::Effects& effects) {
 
 void StoreNode::describe_role(story::Actor& actor) const {
   constexpr std::size_t kLabelBytesShown = 13;
-  actor.label = printable(front_.label, kLabelBytesShown);
+  actor.label = printable(observed_.label, kLabelBytesShown);
 }
 
 std::vector<PrintableKey> StoreNode::keys(const Disk& /*disk*/, u32 /*most*/) const {
   constexpr std::size_t kBytesShown = 120;
-  std::vector<PrintableKey> shown;
-  if (!front_.label.empty()) shown.push_back({"label", printable(front_.label, kBytesShown)});
-  for (const auto& [name, value] : front_.fields) {
-    shown.push_back({'.' + printable(name, kBytesShown),
-                     value.empty() ? "\"\"" : printable(value, kBytesShown)});
+  std::vector<PrintableKey> printable_keys;
+  if (!observed_.label.empty()) {
+    printable_keys.push_back({"label", printable(observed_.label, kBytesShown)});
   }
-  return shown;
+  for (const auto& [name, value] : observed_.fields) {
+    printable_keys.push_back({'.' + printable(name, kBytesShown),
+                              value.empty() ? "\"\"" : printable(value, kBytesShown)});
+  }
+  return printable_keys;
 }
 
 StepNotes StoreNode::notes(const StepRecord& record) const {
-  const auto is_act = [](const StoreAction& action) {
+  const auto is_notable_action = [](const StoreAction& action) {
     return action.kind != StoreAction::Kind::timer && action.kind != StoreAction::Kind::own_message;
   };
   StepNotes notes = UserNode::notes(record);
-  notes.is_notable = record.stepped && (record.booted || std::ranges::any_of(front_.deeds, is_act));
+  notes.is_notable = record.stepped &&
+                     (record.booted || std::ranges::any_of(observed_.actions, is_notable_action));
   return notes;
 }
 
-std::vector<std::string> StoreNode::describe_actions(const StepRecord& record, bool all) const {
+std::vector<std::string> StoreNode::describe_actions(const StepRecord& record,
+                                                     bool include_all) const {
   constexpr std::size_t kActionsShown = 40;
-  std::vector<std::string> told;
-  if (!record.stepped) return told;
-  if (record.booted) told.push_back(phrase_start(*this));
-  for (const StoreAction& action : front_.deeds) {
-    if (all || (action.kind == StoreAction::Kind::show && !action.name.empty())) {
-      told.push_back(phrase_store_action(action));
+  std::vector<std::string> descriptions;
+  if (!record.stepped) return descriptions;
+  if (record.booted) descriptions.push_back(describe_store_start(*this));
+  for (const StoreAction& action : observed_.actions) {
+    if (include_all || (action.kind == StoreAction::Kind::show && !action.name.empty())) {
+      descriptions.push_back(describe_store_action(action));
     }
   }
-  if (const std::size_t count = told.size(); count > kActionsShown + 1) {
-    told.resize(kActionsShown);
-    told.push_back(fmt::format("makes {} more calls", count - kActionsShown));
+  if (const std::size_t count = descriptions.size(); count > kActionsShown + 1) {
+    descriptions.resize(kActionsShown);
+    descriptions.push_back(fmt::format("makes {} more calls", count - kActionsShown));
   }
-  if (all) told.push_back(phrase_sends(*record.effects));
-  return told;
+  if (include_all) descriptions.push_back(describe_store_sends(*record.effects));
+  return descriptions;
 }
 
 std::optional<std::string> StoreNode::describe_fault(const EventPayload& what) const {

@@ -20,7 +20,7 @@ namespace snowflk::node {
 /// A chunk number has a series id in its upper 32 bits and a counter in its lower 32 bits. While a
 /// sender only adds hint files, its snapshots share a series and start with identical chunks, so a
 /// transfer can resume with a newer snapshot. Series 0 does not guarantee this.
-constexpr u64 first_of_series(u64 part) { return part >> 32 << 32; }
+constexpr u64 first_chunk_of_series(u64 part) { return part >> 32 << 32; }
 
 /// Identifies one piece of a snapshot state that is split across chunks.
 struct StatePiece {
@@ -29,7 +29,7 @@ struct StatePiece {
   SNOWFLK_STATE(offset, hash);
 };
 
-struct SnapshotPart {
+struct SnapshotChunk {
   u64 number = 0;
   bool done = false;
   Bytes data;
@@ -44,7 +44,7 @@ class OutgoingState {
   [[nodiscard]] u64 parts(u64 piece_bytes) const;
   /// Returns chunk `number`, where `first` is the number of the state's first chunk.
   /// REQUIRES: the chunk exists.
-  [[nodiscard]] SnapshotPart part(u64 number, u64 first, u64 piece_bytes) const;
+  [[nodiscard]] SnapshotChunk part(u64 number, u64 first, u64 piece_bytes) const;
 
  private:
   std::vector<std::byte> bytes_;
@@ -59,12 +59,12 @@ class OutgoingState {
 class IncomingState {
  public:
   /// Whether `part` is a piece of the same state.
-  [[nodiscard]] bool includes(const SnapshotPart& part) const {
+  [[nodiscard]] bool includes(const SnapshotChunk& part) const {
     return part.piece && part.piece->hash == hash_;
   }
   /// Appends a piece or an unsplit state. Returns false if it is not contiguous with earlier
   /// pieces.
-  [[nodiscard]] bool add(const SnapshotPart& part);
+  [[nodiscard]] bool add(const SnapshotChunk& part);
   [[nodiscard]] Bytes bytes() const { return bytes_; }
   /// Discards all pieces and returns their count.
   u64 forget();
@@ -87,6 +87,6 @@ inline constexpr std::size_t kSnapshotRowHeadBytes = 8;
 
 void encode(const SnapshotRow& row, std::vector<std::byte>& out);
 /// Consumes and returns the first row of `part`, or returns nullopt if it is malformed.
-std::optional<SnapshotRow> take_row(Bytes& part);
+std::optional<SnapshotRow> consume_row(Bytes& part);
 
 }  // namespace snowflk::node

@@ -1,4 +1,4 @@
-#include "real/server/roster.hpp"
+#include "real/server/member_address_book.hpp"
 
 #include <algorithm>
 #include <set>
@@ -11,64 +11,66 @@ namespace snowflk::real {
 namespace {
 
 /// Releases without membership changes accept connections only from higher node ids.
-DialPolicy dialling_of(const node::Node& node) {
+DialPolicy dial_policy_of(const node::Node& node) {
   if (node.directories().is_removed()) return DialPolicy::none;
-  const bool may_change = node.options().joins || node.versions().needed() >= raft::kWholeRaftSince;
-  return may_change ? DialPolicy::all : DialPolicy::lower_ids;
+  const bool supports_membership_changes =
+      node.options().joins || node.versions().needed() >= raft::kWholeRaftSince;
+  return supports_membership_changes ? DialPolicy::all : DialPolicy::lower_ids;
 }
 
 /// Fills in the addresses that `member` lacks.
-void complete(Member& member, std::span<const Member> source) {
+void fill_missing_addresses(Member& member, std::span<const Member> source) {
   const auto found = std::ranges::find(source, member.id, &Member::id);
   if (found == source.end()) return;
-  if (!member.address.given()) member.address = found->address;
-  if (!member.clients.given()) member.clients = found->clients;
+  if (!member.address.is_set()) member.address = found->address;
+  if (!member.clients.is_set()) member.clients = found->clients;
 }
 
 }  // namespace
 
-bool Roster::follow(const node::Node& node) {
-  const DialPolicy dialling = dialling_of(node);
+bool MemberAddressBook::update(const node::Node& node) {
+  const DialPolicy dial_policy = dial_policy_of(node);
   if (!std::exchange(discovered_changed_, false) && node.phase() == phase_ &&
-      dialling == dialling_ && node.members() == configuration_ &&
-      node.directories().table() == table_) {
+      dial_policy == dial_policy_ && node.members() == configuration_ &&
+      node.directories().table() == directory_table_) {
     return false;
   }
   phase_ = node.phase();
-  dialling_ = dialling;
+  dial_policy_ = dial_policy;
   configuration_ = node.members();
-  table_ = node.directories().table();
+  directory_table_ = node.directories().table();
   std::vector<NodeId> ids = current_member_ids(node);
   members_ = with_addresses(ids);
   if (node.directories().begun()) {
-    for (const bitcask::KnownDirectory& row : table_.rows) ids.push_back(row.member);
+    for (const bitcask::KnownDirectory& row : directory_table_.rows) ids.push_back(row.member);
   }
   listed_ = with_addresses(ids);
   return true;
 }
 
-void Roster::set_discovered_members(std::vector<Member> discovered_members) {
+void MemberAddressBook::set_discovered_members(std::vector<Member> discovered_members) {
   if (discovered_members == discovered_) return;
   discovered_ = std::move(discovered_members);
   discovered_changed_ = true;
   // Overwrite the cached addresses, which would otherwise take precedence over the new ones.
   for (Member& member : listed_) {
     const auto found = std::ranges::find(discovered_, member.id, &Member::id);
-    if (found != discovered_.end() && found->address.given()) member = *found;
+    if (found != discovered_.end() && found->address.is_set()) member = *found;
   }
 }
 
-bool Roster::lacks_address() const {
+bool MemberAddressBook::lacks_address() const {
   return std::ranges::any_of(members_, [&](const Member& member) {
-    return member.id != config_.options.self && !member.address.given();
+    return member.id != config_.options.self && !member.address.is_set();
   });
 }
 
 /// The current member ids. The Raft configuration cannot be used while the log is unreadable, or
 /// while a joining node is still replaying it.
-std::vector<NodeId> Roster::current_member_ids(const node::Node& node) const {
+std::vector<NodeId> MemberAddressBook::current_member_ids(const node::Node& node) const {
   const raft::Raft* raft = node.raft();
-  if (raft != nullptr && (!table_.has_changed() || raft->configuration_index() >= table_.as_of)) {
+  if (raft != nullptr &&
+      (!directory_table_.has_changed() || raft->configuration_index() >= directory_table_.as_of)) {
     return configuration_.ids();
   }
   std::vector<NodeId> ids;
@@ -78,21 +80,21 @@ std::vector<NodeId> Roster::current_member_ids(const node::Node& node) const {
     }
     if (!ids.empty()) return ids;
   }
-  for (const bitcask::KnownDirectory& row : table_.rows) ids.push_back(row.member);
+  for (const bitcask::KnownDirectory& row : directory_table_.rows) ids.push_back(row.member);
   return ids;
 }
 
-std::vector<Member> Roster::with_addresses(std::span<const NodeId> ids) const {
+std::vector<Member> MemberAddressBook::with_addresses(std::span<const NodeId> ids) const {
   std::vector<Member> members;
   for (const NodeId id : std::set<NodeId>(ids.begin(), ids.end())) {
     Member& member = members.emplace_back(Member{.id = id, .address = {}});
-    complete(member, config_.peers);
+    fill_missing_addresses(member, config_.peers);
     const raft::Member* row = configuration_.find(id);
-    if (const auto logged = parse_addresses(id, row != nullptr ? row->address : "")) {
-      complete(member, std::span{&*logged, 1});
+    if (const auto from_log = parse_addresses(id, row != nullptr ? row->address : "")) {
+      fill_missing_addresses(member, std::span{&*from_log, 1});
     } else {
-      complete(member, listed_);  // Keep the known address of a member being removed.
-      complete(member, discovered_);
+      fill_missing_addresses(member, listed_);  // Keep the known address of a member being removed.
+      fill_missing_addresses(member, discovered_);
     }
   }
   return members;

@@ -14,13 +14,14 @@
 
 namespace snowflk::real {
 
-class Roster {
+class MemberAddressBook {
  public:
   /// `config` must outlive this object.
-  explicit Roster(const Config& config) : config_(config), discovered_(config.discovered_members) {}
+  explicit MemberAddressBook(const Config& config)
+      : config_(config), discovered_(config.discovered_members) {}
 
   /// Updates the lists from `node`. Returns whether anything may have changed.
-  bool follow(const node::Node& node);
+  bool update(const node::Node& node);
   /// Stores the members from a newer join reply, for the next update.
   void set_discovered_members(std::vector<Member> discovered_members);
   /// Whether the address of another member is unknown.
@@ -30,7 +31,7 @@ class Roster {
   [[nodiscard]] std::span<const Member> members() const { return members_; }
   /// members(), plus those whose removal is not known to be committed.
   [[nodiscard]] std::span<const Member> listed() const { return listed_; }
-  [[nodiscard]] DialPolicy dialling() const { return dialling_; }
+  [[nodiscard]] DialPolicy dial_policy() const { return dial_policy_; }
 
  private:
   [[nodiscard]] std::vector<NodeId> current_member_ids(const node::Node& node) const;
@@ -41,9 +42,9 @@ class Roster {
   bool discovered_changed_ = false;
   // The node's state at the last update, for detecting changes.
   raft::Configuration configuration_;
-  node::DirectoryTable table_;
+  node::DirectoryTable directory_table_;
   node::Phase phase_ = node::Phase::stopped;
-  DialPolicy dialling_ = DialPolicy::lower_ids;
+  DialPolicy dial_policy_ = DialPolicy::lower_ids;
   std::vector<Member> members_;
   std::vector<Member> listed_;
 };

@@ -7,6 +7,6 @@
 namespace snowflk::sim::scenario {
 
 /// Runs this liveness check. Returns false on a violation.
-bool store_serves(RunState& run, VirtualTime limit);
+bool check_store_liveness(RunState& run, VirtualTime limit);
 
 }  // namespace snowflk::sim::scenario

@@ -13,7 +13,7 @@ namespace snowflk::sim {
 
 class World;
 
-class AnyRaftSteps {
+class UserRaftStepChecker {
  public:
   /// Returns all of the step's violations, because some may be waived.
   std::vector<Violation> observe(const World& world, const StepView& view);
@@ -30,15 +30,16 @@ class AnyRaftSteps {
     bool has_won = false;
   };
 
-  Finding voted(const World& world, const StepView& view);
-  Finding elected(const World& world, const StepView& view);
-  [[nodiscard]] Finding committed(const World& world, const StepView& view) const;
-  [[nodiscard]] Finding truncated(const World& world, const StepView& view, LogIndex from) const;
+  Finding check_vote(const World& world, const StepView& view);
+  Finding check_election(const World& world, const StepView& view);
+  [[nodiscard]] Finding check_commit(const World& world, const StepView& view) const;
+  [[nodiscard]] Finding check_truncation(const World& world, const StepView& view,
+                                         LogIndex from) const;
   [[nodiscard]] Finding check_progress(const World& world, const StepView& view) const;
 
   std::map<std::pair<Term, NodeId>, Candidacy> candidacies_;
   std::array<std::vector<Term>, kNodesMax> logs_;  // each node's log before the step
-  LogIndex commit_;                                // highest commit index of any node
+  LogIndex highest_commit_;                        // highest commit index of any node
   std::array<Term, kNodesMax> highest_terms_{};    // per node, across restarts
 };
 

@@ -27,13 +27,13 @@ struct StoreAction {
 };
 
 /// Returns nullopt unless `command` is a GET, a SET or a SET with IFEQ.
-std::optional<stores::Request> store_request_in(Bytes command);
+std::optional<stores::Request> parse_store_request(Bytes command);
 
 struct StoreObservedState {
   /// Returns the request's id: 10 times a counter, plus the node id.
-  u64 add_request(NodeId self, Registers::Requester asker);
+  u64 add_request(NodeId self, Registers::Requester requester);
   void reply(const LightStep& step, u64 request, const stores::Result& result);
-  void refuse(const LightStep& step, u64 request, NodeId other);
+  void refuse(const LightStep& step, u64 request, NodeId suggested_node);
 
   u64 starts = 0;
   u64 requests = 0;
@@ -42,9 +42,9 @@ struct StoreObservedState {
   std::string label{};
   stores::Fields fields{};
   bool recovers = false;
-  std::vector<StoreAction> deeds{};  // actions taken in the last step
+  std::vector<StoreAction> actions{};  // actions taken in the last step
   SNOWFLK_STATE(starts, requests, askers, label, SNOWFLK_NOT_STATE(fields), recovers,
-                SNOWFLK_NOT_STATE(deeds));
+                SNOWFLK_NOT_STATE(actions));
 };
 
 }  // namespace snowflk::sim

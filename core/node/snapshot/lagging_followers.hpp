@@ -11,7 +11,7 @@
 
 namespace snowflk::node {
 
-class Laggards {
+class LaggingFollowers {
  public:
   struct Follower {
     NodeId id;
@@ -32,35 +32,37 @@ class Laggards {
   }
 
   /// Whether the periodic check of followers is due. Clears the followers when the term changes.
-  bool is_due(Instant now, Duration every, Term term) {
+  bool is_due(Instant now, Duration interval, Term term) {
     if (term != term_) {
       followers_.clear();
     } else if (now < look_at_) {
       return false;
     }
     term_ = term;
-    look_at_ = now + every;
+    look_at_ = now + interval;
     return true;
   }
 
-  /// Records an aborted transfer. No new one starts before merged(), because it would pin the same
-  /// obsolete files. The merges are expected to finish by `merged_by`.
-  void give_up(NodeId voter, Instant paused_until, Instant merged_by) {
+  /// Records an aborted transfer. No new one starts before on_merges_done(), because it would pin
+  /// the same obsolete files. The merges are expected to finish by `merge_deadline`.
+  void on_transfer_aborted(NodeId voter, Instant paused_until, Instant merge_deadline) {
     of(voter).paused_until = paused_until;
-    merged_by_ = merged_by;
+    merged_by_ = merge_deadline;
   }
   /// Called when compaction is idle. Allows new transfers.
-  void merged() { merged_by_ = kNever; }
+  void on_merges_done() { merged_by_ = kNever; }
   /// Whether an idle leader should stop waiting for compaction, which may never finish on a full
   /// disk, and send its existing snapshot.
-  [[nodiscard]] bool is_stuck(Instant now, bool quiet) const { return quiet && now >= merged_by_; }
-  /// Whether a transfer may start. `quiet` means that the leader is idle, so pinning files costs
+  [[nodiscard]] bool is_stuck(Instant now, bool is_idle) const {
+    return is_idle && now >= merged_by_;
+  }
+  /// Whether a transfer may start. `is_idle` means that the leader is idle, so pinning files costs
   /// nothing.
-  [[nodiscard]] bool may_begin(NodeId voter, Instant now, bool quiet) const {
+  [[nodiscard]] bool may_start_transfer(NodeId voter, Instant now, bool is_idle) const {
     const Follower follower = of(voter);
-    const bool awaits_merges = merged_by_ != kNever && !is_stuck(now, quiet);
+    const bool awaits_merges = merged_by_ != kNever && !is_stuck(now, is_idle);
     if (awaits_merges || now < follower.no_snapshot_until) return false;
-    return quiet || now >= follower.paused_until;
+    return is_idle || now >= follower.paused_until;
   }
 
  private:

@@ -1,0 +1,49 @@
+#include "sim/systems/user_store/store_observed_state.hpp"
+
+#include "core/kv/command.hpp"
+#include "sim/clients/not_done.hpp"
+
+namespace snowflk::sim {
+
+std::optional<stores::Request> parse_store_request(Bytes command) {
+  if (const auto register_call = parse_register_call(command)) {
+    return stores::Request{
+        .operation = register_call->value ? stores::Operation::write : stores::Operation::read,
+        .key = std::string{register_call->key},
+        .value = std::string{register_call->value.value_or("")}};
+  }
+  const auto view = kv::decode_command(command);
+  if (!view || view->op() != kv::Op::set || view->flags() != kv::kIfEqual) return std::nullopt;
+  return stores::Request{.operation = stores::Operation::cas,
+                         .key = std::string{as_text(view->first().key)},
+                         .value = std::string{as_text(view->first().value)},
+                         .expected = std::string{as_text(view->second().value)}};
+}
+
+u64 StoreObservedState::add_request(NodeId self, Registers::Requester requester) {
+  static_assert(kNodesMax < 10);
+  const u64 id = ++requests * 10 + self.value;
+  askers[id] = requester;
+  return id;
+}
+
+void StoreObservedState::reply(const LightStep& step, u64 request, const stores::Result& result) {
+  const auto requester = askers.extract(request);
+  if (!requester) return;
+  step.writer.reply(step.effects, requester.mapped().client, requester.mapped().request,
+                    [&](std::vector<std::byte>& out) {
+                      machine::ReplyWriter reply_writer{out};
+                      if (const auto* value = std::get_if<std::string>(&result)) {
+                        return reply_writer.bulk(as_bytes(*value));
+                      }
+                      result == stores::Result{true} ? reply_writer.ok() : reply_writer.nil();
+                    });
+}
+
+void StoreObservedState::refuse(const LightStep& step, u64 request, NodeId suggested_node) {
+  if (const auto requester = askers.extract(request)) {
+    Registers::refuse(step, requester.mapped(), not_done_text(suggested_node));
+  }
+}
+
+}  // namespace snowflk::sim
