@@ -126,12 +126,8 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
       [&](const wire::NoDiskSpace& notice) {
         catch_up_.on_follower_out_of_space(context, from, notice);
       },
-      [&](const wire::ClockReading& clock_message) {
-        clock.voters().on_reading(context, from, clock_message);
-      },
-      [&](const wire::ClockProbe& clock_message) {
-        clock.voters().on_probe(context, from, clock_message);
-      },
+      [&](const wire::ClockReading& time) { clock.voters().on_reading(context, from, time); },
+      [&](const wire::ClockProbe& probe) { clock.voters().on_probe(context, from, probe); },
       kIgnoredWhileRunning,
       [&]<class Message>(const Message& message) {
         if constexpr (std::is_same_v<Message, raft::TimeoutNow>) {

@@ -199,7 +199,8 @@ for i in 1 2 3; do
   ! exceeds "$old_minor" raft_version "$i" || fail "node $i uses the new version too early"
 done
 change 3 "$new"
-new_minor=$(sed -n 's/.*kProtocolVersion = \([0-9]*\);/\1/p' "$(dirname "$0")/../../core/wire/frame.hpp")
+new_minor=$(sed -n 's/.*kProtocolVersion = \([0-9]*\);/\1/p' \
+  "$(dirname "$0")/../../core/wire/frame.hpp")
 for i in 1 2 3; do
   wait_for 20 exceeds $((${new_minor:?} - 1)) raft_version "$i" ||
     fail "node $i does not use the new version"

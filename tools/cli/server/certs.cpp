@@ -88,8 +88,9 @@ real::Result<std::string> ensure_certificate(CertificateRequest request,
   const auto existing = real::read_certificate_request(options.directory, request.name);
   std::error_code ignored;
   if (!existing && std::filesystem::exists(files.cert, ignored)) {
-    print_error(
-        fmt::format("warning: {} cannot be read, so it is replaced without its hosts", files.cert));
+    print_error(fmt::format(
+        "warning: {} cannot be read, so the new certificate will not keep its host names",
+        files.cert));
   }
   if (existing && !options.renew) {
     const auto mismatch_error = [&](const std::string& why) {
