@@ -1,4 +1,4 @@
-// A stub that replaces libraft_peer.cpp if libraft-dev is not installed.
+// Replaces libraft_peer.cpp if libraft-dev is not installed.
 #include "tests/bench/peer.hpp"
 
 namespace snowflk::bench {

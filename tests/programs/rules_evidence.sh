@@ -81,7 +81,7 @@ prints_json() {  # CODE EXPRESSION
 
 is_inconclusive() {  # CODE
   exits "$1" sim "${@:2}" --junit report.xml
-  says 'snowflk: inconclusive: '
+  says "${program:-snowflk}: inconclusive: "
   says inconclusive=yes
   green python3 check_junit.py report.xml 0 1
   says inconclusive
@@ -163,6 +163,7 @@ prints 0 skipped_steps=2                                            run stale.js
 
 is_inconclusive 8  run unanswered.json
 is_inconclusive 8  run unanswered.json --seeds 1..2 "${raft[@]}"
+prints 8 verdict=inconclusive  run unanswered.json
 is_inconclusive 8  replay unanswered.trace
 is_inconclusive 8  swarm --seeds 1..2 "${refusing[@]}"
 is_inconclusive 8  hunt --runs 2 "${refusing[@]}"

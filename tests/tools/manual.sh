@@ -29,8 +29,8 @@ quoted() { grep -oP '`[^`]+`' | tr -d '`'; }
 # Patterns for the ways in which checkers name a property. A new way needs a pattern here, and a new
 # property needs a row in sim/base/properties.hpp.
 reported_properties() {
-  local before='(property|Differ) =|ViolationKind::\w+,'
-  before+='|(efficiency_violation|violation_in|broken_rule)\(\s*view,'
+  local before='(property|MismatchProperty) =|ViolationKind::\w+,'
+  before+='|(efficiency_violation|violation_in|snapshot_rule_violation)\(\s*view,'
   before+='|wrong_at\(now\(\),|\b(wrong|lease_violation|violation_of)\('
   {
     grep -rhzoP "($before)\s*\K\"\w+\"|\"\w+\"(?=,\s*ViolationKind::)" sim tools/cli

@@ -16,7 +16,7 @@ struct ProgramOptions {
   bool process_per_start = false;
 };
 
-/// snowflk_runner does not link this folder; it has a stub that prints an error.
+/// snowflk_runner does not link this folder; its own definition rejects --node.
 Exit run_with_program(const Target& target, ProgramOptions& arguments, const Action& action);
 
 }  // namespace snowflk::host

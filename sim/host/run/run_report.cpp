@@ -318,12 +318,14 @@ Exit report_single_run(const LoadedScenario& loaded, const CompletedRun& run, bo
       exit_of(run) == Exit::pass ? report_assessment(assess(run.result.evidence)) : exit_of(run);
   Summary evidence_line;
   add_evidence(run.result.evidence, evidence_line.words(" tested:"));
-  log_summary(evidence_line.line(false) + '\n' + verdict_line(run));
+  std::string verdict = verdict_line(run);
+  if (exit != exit_of(run)) verdict.replace(0, verdict.find(' '), "verdict=inconclusive");
+  log_summary(evidence_line.line(false) + '\n' + verdict);
   if (!json && run.crash.empty()) out.line(evidence_line.line(false));
   if (!json && !run.result.missed.empty()) {
     out.line("the run did not reach the situation under test: " + run.result.missed);
   }
-  out.write(result_lines(loaded, run, json));
+  out.line(json ? json_object(loaded, run) : failure_lines(loaded, run) + verdict);
   return out.finish(exit);
 }
 

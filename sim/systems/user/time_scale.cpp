@@ -30,7 +30,10 @@ class Calibration final : private scenario::Watcher {
       for (const NodeId node : run_.world.nodes()) run_.controls().split(node_mask_of(node));
     }
     probe(kEventsWhileCutMax, false);
-    longest_timeout = std::max(longest_timeout, last_new_action_at_);
+    // Writes are spaced, so they reveal a timeout up to a quarter late. A timer gives it exactly.
+    const auto cause = timers_.lower_bound(last_new_action_at_ * 3 / 4);
+    const bool has_timer = cause != timers_.end() && *cause <= last_new_action_at_;
+    longest_timeout = std::max(longest_timeout, has_timer ? *cause : last_new_action_at_);
 
     MeasuredTimeScale measured;
     for (const Duration timer : timers) {

@@ -180,8 +180,7 @@ TEST_CASE("log truncation rolls back a configuration") {
   CHECK(cluster.server(n1).configuration() == configuration_of({1, 2, 3}, {4}));
 }
 
-TEST_CASE(
-    "a leader that removes itself leads without counting itself, and then transfers leadership") {
+TEST_CASE("a leader that removes itself stops counting itself, then transfers leadership") {
   RaftCluster cluster{3, {.self = {}, .voters = {}, .joint_changes = false}};
   cluster.elect(n1);
   REQUIRE_FALSE(cluster.change(n1, configuration_of({2, 3})));

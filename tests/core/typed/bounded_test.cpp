@@ -181,8 +181,7 @@ TEST_CASE("a state that was saved and loaded after any command decides like the 
   CHECK(refused > 10);
 }
 
-TEST_CASE(
-    "replicas that have lost their count agree from the entry that begins protocol version 5") {
+TEST_CASE("replicas that have lost their count agree once protocol version 5 begins") {
   BoundedState original = full_pile(4);
   std::string by_place;
   original.save_positional(by_place);

@@ -93,8 +93,7 @@ TEST_CASE_METHOD(SingleNodeFixture, "commands that need a damaged value fail, an
   }
 }
 
-TEST_CASE_METHOD(SingleNodeFixture,
-                 "pipelined writes to a damaged key take effect in their order") {
+TEST_CASE_METHOD(SingleNodeFixture, "pipelined writes to a damaged key keep their order") {
   age();
   damage(place());
   cluster.host(1).disk_stopped = true;

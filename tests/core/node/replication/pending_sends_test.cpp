@@ -66,8 +66,7 @@ TEST_CASE("an append is sent once, when its entry has been read") {
   CHECK(waits.rig.requests.reads().empty());
 }
 
-TEST_CASE(
-    "an entry that reads wrong is read again, and counts as corruption only if it stays wrong") {
+TEST_CASE("a misread entry is read again, and counts as corrupt only if it stays wrong") {
   Waits waits;
   for (u32 attempt = 1; attempt < bitcask::kReadAttemptsMax; ++attempt) {
     CHECK(waits.answer(true) == bitcask::ReadStatus::taken);

@@ -150,8 +150,7 @@ TEST_CASE("a transaction that only reads appends no entry") {
   CHECK(cluster.ask(cluster.follower, {"SNOWFLK.EXEC_RO", "2", "PTTL", "k"}) == "*1:8000");
 }
 
-TEST_CASE(
-    "from the entry of protocol version 6 on, WATCH tells apart the keys that have changed last") {
+TEST_CASE("from protocol version 6 on, WATCH distinguishes the most recently changed keys") {
   BenchCluster cluster{3, 64 << 10, [](Host& host) {
                          host.options.bounds.changed_keys_max = 3;
                          if (host.options.self.value == 3) host.options.version = 5;

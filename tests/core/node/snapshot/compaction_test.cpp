@@ -226,8 +226,7 @@ TEST_CASE_METHOD(HalfInstalled, "a snapshot install restarts if a file of its ch
   CHECK(events_of<node::Refusing>(cluster.host(away)) == 0);
 }
 
-TEST_CASE_METHOD(HalfInstalled,
-                 "what was written during a snapshot install needs no second snapshot") {
+TEST_CASE_METHOD(HalfInstalled, "writes during a snapshot install need no second snapshot") {
   stall();
   for (int i = 0; i < 120; ++i) overwrite(i);
   REQUIRE(cluster.node(leader).store().sealed_segments() > 16);

@@ -154,8 +154,7 @@ TEST_CASE("a replica that has started from a snapshot meets the bound where the 
   }
 }
 
-TEST_CASE(
-    "a state above 8 MiB is refused before protocol version 5, and sent in parts from then on") {
+TEST_CASE("a state above 8 MiB is refused before protocol version 5, then sent in parts") {
   Shops shops{3, 4};
   shops.force_snapshot_transfers(9, 1'000'000);
   shops.restart_as<shop_first::Shop>(shops.other, 4);
