@@ -121,7 +121,7 @@ class Clients {
                            std::span<const Bytes> args);
   void update_command_rate(Instant now);
   void update_memory_use(Client& client);
-  void set_memory_use(Client& client, const MemoryUse& use);
+  void set_memory_use(Client& client, const MemoryUse& usage);
   [[nodiscard]] bool exceeds_half_memory_limit() const;
   [[nodiscard]] bool has_memory_pressure() const;
   [[nodiscard]] bool exceeds_hard_memory_limit() const;

@@ -150,7 +150,7 @@ class LinearSearch {
 
   [[nodiscard]] bool needs_bounded_passes() const;
   [[nodiscard]] bool excludes_repeatable(const LinearOperation& op) const;
-  void run_pass(u64 steps_max, LinearSearchResult& found);
+  void run_pass(u64 steps_max, LinearSearchResult& search_result);
   bool record_progress(u64 earliest_return, u64 furthest_limit);
   [[nodiscard]] bool is_dead_end(ValueId overwritten) const;
   void set_up(std::span<const u32> op_indexes, std::span<const Participation> participations);

@@ -28,7 +28,7 @@ struct Solo {
   }
   Solo(const Solo&) = delete;
   Solo& operator=(const Solo&) = delete;
-  ~Solo() = default;
+  virtual ~Solo() = default;
 
   static void on_message(Host&, std::uint32_t, std::string_view, std::string_view) {}
   void on_timeout(Host& host) {
@@ -37,7 +37,7 @@ struct Solo {
     host.store_vote(++state.term, state.vote);
     inherited = log.size();
   }
-  void on_proposal(Host& host, std::string_view command) {
+  virtual void on_proposal(Host& host, std::string_view command) {
     log.push_back({state.term, std::string{command}});
     host.write_entries(++state.last_index, {&log.back(), 1});
     if (slip != nullptr) slip(*this, host);
@@ -138,7 +138,7 @@ struct SoloWithStaticState : Solo {
   SoloWithStaticState(Host& host, const protocol::Stored& stored) : Solo(host, stored) {
     if (stored.term == 0) proposals = 0;
   }
-  void on_proposal(Host& host, std::string_view command) {
+  void on_proposal(Host& host, std::string_view command) override {
     Solo::on_proposal(host, command);
     host.wake_at(host.now() + std::chrono::hours{1} + std::chrono::milliseconds{++proposals});
   }

@@ -17,8 +17,8 @@ struct Subcommand {
   RequiredTarget needs = RequiredTarget::our_raft;
   bool is_in_sim = false;
   bool needs_all_commands = false;  // whether it reads the options of the other commands
+  bool has_verdict = false;         // It takes --strict and --junit.
   AddOptions* add_options = nullptr;
-  bool has_verdict = false;  // It takes --strict and --junit.
 };
 /// The subcommands, in the order in which --help lists them.
 using Subcommands = std::span<const Subcommand>;
