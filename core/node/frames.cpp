@@ -58,7 +58,7 @@ void Parts::on_directory_handshake(const Context& context, const PeerHandshake& 
       return halt(context, HaltKind::refused,
                   "the cluster of member " + std::to_string(peer_message.from.value) +
                       " expects a different data directory for this node, and has changed its "
-                      "membership without this one. " +
+                      "membership without this node's participation. " +
                       std::string{kRejoinAdvice});
     }
     return discard_directory_id(context, peer_message.from);

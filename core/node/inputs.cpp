@@ -89,7 +89,7 @@ void Parts::on(const Context& context, const Stop&) {
   stop_deadline_ = context.now + shutdown_timeout(options_);
   // A node that is restarting from a snapshot may still have pending requests.
   if (phase_ == Phase::booting && requests_.in_flight() + requests_.parked() > 0) return;
-  if (phase_ != Phase::running) halt(context, HaltKind::stopped, "stopped as asked");
+  if (phase_ != Phase::running) halt(context, HaltKind::stopped, "shutdown requested");
 }
 
 void Parts::on(const Context& context, const Campaign&) {
@@ -134,12 +134,12 @@ void Parts::on(const Context& context, const DiskOpFailed& input) {
   const bool in_background = input.lane == bitcask::Lane::background;
   if (in_background && disk_.on_disk_error(input.sequence)) return;
   const bool is_out_of_space = in_background && input.error == bitcask::DiskError::no_space;
-  // In this state the store ignores disk errors, so halt here.
+  // Until its corruption scan has finished, a corrupt store ignores disk errors, so halt here.
   if (is_repairing() && store_.damage_scan() == nullptr && !is_out_of_space) {
-    return fail("the disk failed before a repair could begin");
+    return fail("a disk operation failed before the node could start repairing its corrupt data");
   }
   if (in_background && membership_.owns(input.sequence)) {
-    return fail("the members' data directory ids could not be stored");
+    return fail("disk error while writing the file that stores the members' data directory ids");
   }
   if (is_out_of_space && compactor_.on_hint_copy_error(input)) return;
   if (in_background && (compactor_.on_disk_error(input) || installer_.on_disk_error(input))) {
@@ -168,7 +168,7 @@ void Parts::on_read_while_running(const Context& context, const ReadDone& input)
   ReadResult read =
       ReadResult::of(applier_.on_read(input.id, input.bytes, store_, context.out()), applier_);
   if (read.status == bitcask::ReadStatus::failed) {
-    return halt(context, HaltKind::disk_failed, "the disk could not read a log entry");
+    return halt(context, HaltKind::disk_failed, "disk error while reading a log entry");
   }
   if (read.place && !applier_.corruption_is_in_value()) {
     return store_.enter_corrupt_state(*read.place, context.out());
@@ -195,7 +195,7 @@ void Parts::on_read_while_not_running(const Context& context, const ReadDone& in
   if (const ReadResult read = logged_configurations_.on_read(context, input); read.was_handled()) {
     if (read.place) store_.enter_corrupt_state(*read.place, context.out());
     if (read.status != bitcask::ReadStatus::failed) return;
-    return halt(context, HaltKind::disk_failed, "the disk could not read a log entry");
+    return halt(context, HaltKind::disk_failed, "disk error while reading a log entry");
   }
   const bitcask::ReadStatus status =
       restore_.on_read(input.id, input.bytes, applier_.replica(), context.out());
@@ -204,9 +204,9 @@ void Parts::on_read_while_not_running(const Context& context, const ReadDone& in
   }
   if (status != bitcask::ReadStatus::failed) return;
   if (restore_.refusal().empty()) {
-    return halt(context, HaltKind::disk_failed, "the disk could not read the snapshot");
+    return halt(context, HaltKind::disk_failed, "disk error while reading the snapshot");
   }
-  halt(context, HaltKind::refused, "the snapshot is refused: " + restore_.refusal());
+  halt(context, HaltKind::refused, "cannot load the snapshot: " + restore_.refusal());
 }
 
 void Parts::on_corrupt_value(const Context& context, const bitcask::RecordLocation& location) {
@@ -214,8 +214,8 @@ void Parts::on_corrupt_value(const Context& context, const bitcask::RecordLocati
     return store_.enter_corrupt_state(location, context.out());
   }
   store_.report_corrupt_record(location, context.out());
-  // Retire the corrupt segment, or the next recovery would reject the log. Skip this on a full
-  // disk, where a new segment may not fit.
+  // Have the corrupt segment compacted out of the log soon, or the next recovery would reject the
+  // log. Skip this on a full disk, where a new segment may not fit.
   if (!disk_.is_full()) store_.retire_segment(location.segment);
 }
 

@@ -89,7 +89,7 @@ class Node {
   /// Why the node refuses to send or install a snapshot. Empty if it does not.
   [[nodiscard]] const std::string& snapshot_refusal_reason() const;
 
-  /// Whether the disk is full, apart from the reserve.
+  /// Whether the disk is full, except for the emergency space that the node had set aside.
   [[nodiscard]] bool is_full() const;
   /// Whether the disk is full, or nearly full given the files retained for followers.
   [[nodiscard]] bool is_low_on_space() const;
@@ -107,8 +107,8 @@ class Node {
   [[nodiscard]] u64 scrub_pass_count() const;
   /// Number of expired keys erased since the node started.
   [[nodiscard]] u64 reaped_key_count() const;
-  /// Whether the node is scanning its data directory. SNOWFLK_STATE omits some state during the
-  /// scan.
+  /// Whether the node is scanning its data directory. Its state cannot be saved meanwhile, because
+  /// the SNOWFLK_STATE member lists omit the scan.
   [[nodiscard]] bool is_recovering() const {
     return phase() == Phase::booting || store().is_scanning_damage();
   }

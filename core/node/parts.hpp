@@ -33,7 +33,7 @@ class Parts {
  private:
   friend class Node;
 
-  // inputs.cpp: dispatches inputs to components. Entry point for the groups below.
+  // inputs.cpp: dispatches inputs to components. step() calls these first.
   void on(const Context& context, const Booted& input);
   void on(const Context& context, const DeadlinePassed& input);
   void on(const Context& context, const PeerUp& input);
@@ -76,7 +76,7 @@ class Parts {
   [[nodiscard]] Instant deadline(const Context& context) const;
   void check_invariants(const Context& context);
 
-  // phases.cpp: lifecycle transitions. Does not call the groups above.
+  // phases.cpp: lifecycle transitions. These never call the methods above.
   void reopen(const Context& context);
   void cancel_background_work();
   void update_phase(const Context& context);
@@ -111,8 +111,8 @@ class Parts {
            !membership_.directories().is_removed();
   }
   [[nodiscard]] bool disk_is_idle() const { return listing_.has_no_pending_io(outbox_.disk()); }
-  /// Whether a compaction or snapshot install needs the released reserve, so that it must not be
-  /// reallocated yet.
+  /// Whether a compaction or snapshot install needs the space that was freed by emptying the
+  /// reserve file, so that the file must not be reallocated yet.
   [[nodiscard]] bool needs_reserve() const {
     return disk_.is_full() && (compactor_.is_active() || installer_.lacks_space());
   }
@@ -121,8 +121,8 @@ class Parts {
   Phase phase_ = Phase::booting;
   bool reopen_pending_ = false;  // the directory id was discarded, and a reopen is pending
   bool stopping_ = false;
-  bool draining_proposals_ =
-      false;                // stopping, with proposals still pending from its time as leader
+  // The node is stopping and has stepped down, but clients still wait for entries that it proposed.
+  bool draining_proposals_ = false;
   bool more_work_ = false;  // more work is ready: request an immediate wake-up
   std::string refusing_reason_;
   Instant stop_deadline_ = kNever;

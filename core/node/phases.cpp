@@ -163,7 +163,8 @@ void Parts::start(const Context& context) {
   for (LogIndex index = store_.floor().next(); index <= store_.last_index(); index = index.next()) {
     versions.on_entry_appended(index, raft_->log().entry(index).kind);
   }
-  // The metadata may lag: the version arrived in a snapshot, or a crash preceded the update.
+  // The on-disk format version may be behind the protocol version, if that arrived in a snapshot or
+  // the node crashed before it updated its metadata file.
   store_.require_format(meta_format_of(versions.last_activation_at(store_.last_index()).second));
   auditor_.start(membership_);
   installer_.start(context);
@@ -250,7 +251,7 @@ void Parts::fail_requests_and_halt(const Context& context) {
   SNOWFLK_ASSERT(stopping_);
   const u64 failed_request_count = requests_.in_flight();
   requests_.expire(request_dependencies(context), kNever);
-  halt(context, HaltKind::stopped, "stopped as asked");
+  halt(context, HaltKind::stopped, "shutdown requested");
   context.effects.halt.back().failed_request_count = failed_request_count;
 }
 

@@ -15,16 +15,16 @@ void activate_version_if_due(const Requests::Dependencies& deps, Requests& reque
   }
 }
 
-/// Whether applying must pause until derived values are flushed. A small entry can compute a large
-/// value, which stays in memory until it is written.
+/// Whether applying must pause until derived values (results of commands such as APPEND) are
+/// flushed. A small entry can compute a large value, which stays in memory until it is written.
 bool awaits_derived_flush(const Context& context) {
   constexpr u16 kSince = 6;
   return context.options.version >= kSince &&
          context.store.buffered_derived_bytes() > context.options.bounds.derived_bytes_max;
 }
 
-/// Whether the leader may need to append entries on its own: ticks for key expiry, or type
-/// upgrades.
+/// Whether the leader may need to append entries that no client asked for: no-ops that advance log
+/// time so that keys expire, or an upgrade of the user-defined state machine.
 bool may_append_internal_entry(const Context& context, const Membership& membership) {
   return context.is_leader() && (context.records().expiries().next() != bitcask::kNoExpiry ||
                                  membership.type_versions().is_upgrade_due(context));
@@ -101,9 +101,9 @@ void Parts::send_batched_proposals(const Context& context) {
   handle_raft_output(context);
 }
 
-/// A follower reports an installed snapshot only in reply to a chunk, and a leader with suspect
-/// state sends none. Before each consistency check, such a leader therefore probes whether the
-/// followers that await a snapshot can now catch up from the log.
+/// A leader whose state may have diverged sends no snapshot chunks, so it would never hear that a
+/// follower has finished installing one. Before each consistency check, it therefore probes whether
+/// the followers that await a snapshot can now catch up from the log.
 void Parts::probe_followers_while_suspect(const Context& context) {
   if (context.now < auditor_.deadline() || !auditor_.comparison().is_state_suspect()) return;
   const LogIndex compacted = raft_->log().first_index().previous();
@@ -229,7 +229,7 @@ void Parts::compact(const Context& context) {
   const bool was_sending = catch_up_.sender().active();
   if (!options_.compacts_on_request) catch_up_.enforce_retention_limit(context, disk_space);
   if (was_sending && !catch_up_.sender().active()) {
-    more_work_ = true;  // The next transfer must be checked against the limit too.
+    more_work_ = true;  // The next transfer may exceed the log retention limit too.
   }
   const Compactor::Outcome outcome =
       compactor_.make_progress(context, membership_,
@@ -283,7 +283,7 @@ void Parts::repair(const Context& context) {
   SNOWFLK_ASSERT(phase_ == Phase::refusing);
   if (installer_.is_installing()) return;
   if (repairer_.is_discarding_data()) {
-    // After the deletion, recovery finds the data missing and requests a snapshot.
+    // Once the files are deleted, recovery finds the data missing and requests a snapshot.
     if (!disk_is_idle()) return;
     cancel_background_work();
     if (!repairer_.data_drop().make_progress(listing_.files(), context.out().disk)) return;

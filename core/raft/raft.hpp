@@ -357,7 +357,7 @@ class Raft {
   Instant election_deadline_;
   Instant leader_heard_at_;
   u64 uncommitted_bytes_ = 0;
-  TermRun required_;                   // see require_entry()
+  TermRun required_;                   // a candidate's log must reach this; see require_entry()
   Instant promised_until_ = kLongAgo;  // expiry of the lease that this server granted
   Duration promise_max_;               // the longest lease that this server may grant
 

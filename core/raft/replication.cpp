@@ -35,9 +35,9 @@ void Raft::acknowledge_own_log(Output& out) {
 // at nextIndex"
 void Raft::replicate(NodeId to, Output& out) {
   SNOWFLK_ASSERT(to != options_.self);
-  // Send a learner no entries until one from this term has committed. A voter may hold an
-  // uncommitted promotion of the learner from an earlier term, and so need its vote. A learner with
-  // a newer log than all voters would deny that vote, yet never campaign itself.
+  // Send a learner no entries until one from this term has committed, or elections could deadlock.
+  // A voter may hold an uncommitted promotion of the learner from an earlier term, and so need its
+  // vote. A learner with a newer log than all voters would deny that vote, yet never campaign.
   if (!configuration().votes(to) && !committed_in_current_term()) return;
   Progress& progress = progress_[position(to)];
   const bool compacted = progress.next_index < log_.first_index();

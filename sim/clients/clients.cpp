@@ -9,7 +9,7 @@
 namespace snowflk::sim {
 namespace {
 
-// History keeps virtual time as an Instant of the world's own clock.
+// The history stores global virtual time in the `Instant` type.
 Instant to_history_instant(VirtualTime at) { return Instant{at.value}; }
 
 Outcome outcome_of(const machine::ReplyView& reply) {
@@ -144,8 +144,8 @@ bool Clients::done() const {
                               [](const Client& client) { return !client.outstanding.empty(); });
 }
 
-/// Draws the next command of a client's pipeline. False: the pipeline ends, because reads and
-/// writes would mix, the connection broke, or no operations are left.
+/// Generates the next command of a client's pipeline. Returns false if the pipeline ends, because
+/// reads and writes would mix, the connection broke, or no operations are left.
 bool Clients::draw_pipelined_command(Client& client, u32 number, const AnyMachine* user_state) {
   client.pipeline_remaining -= 1;
   if (client.connection == 0 || operations_left_ == 0) return false;
@@ -172,8 +172,8 @@ std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* user_stat
   if (client.pipeline_remaining > 0) {
     if (!draw_pipelined_command(client, number, user_state)) {
       client.pipeline_remaining = 0;
-      schedule_next_if_idle(number, schedule,
-                            {});  // No event is recorded here, so there is no cause.
+      // This event is not recorded in the trace, so it cannot be the cause of the next one.
+      schedule_next_if_idle(number, schedule, {});
       return std::nullopt;
     }
   } else if (operations_left_ > 0) {

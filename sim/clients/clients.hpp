@@ -40,8 +40,8 @@ class Clients {
   void begin_final_reads(Duration time_budget, Schedule& schedule);
   /// Caps the mean think time at `mean`, including for clients that are already waiting.
   void cap_think_time(Duration mean, Schedule& schedule);
-  /// Makes all clients, even pinned ones, avoid the nodes in this bitmask (bit id - 1). A mask of
-  /// all nodes is treated as empty.
+  /// Makes all clients avoid the nodes in this bitmask (bit 0 is node 1), even clients that
+  /// otherwise never switch nodes. A mask of all nodes is treated as empty.
   void set_avoided_nodes(u32 nodes) {
     avoided_node_mask_ = nodes == (1U << nodes_) - 1 ? 0 : nodes;
   }
@@ -62,7 +62,8 @@ class Clients {
 
   // ---- Client events; nullopt means nothing to record -----------------------------------------
 
-  /// Handles `client_think` by starting an operation. See `Workload::draw()` for `user_state`.
+  /// Starts the client's next operation once its think time has passed. See `Workload::draw()` for
+  /// `user_state`.
   std::optional<Invoked> think(u64 client_id, const AnyMachine* user_state, Schedule& schedule,
                                EventId event);
   std::optional<Returned> on_reply_arrived(u64 slot, Schedule& schedule, EventId event);

@@ -105,7 +105,8 @@ std::string Workload::unique_value(u32 client, std::size_t key, Prng& values) {
   values_generated_ += 1;
   std::string value = "c" + std::to_string(client) + "." + std::to_string(values_generated_);
   u64 bytes = options_.value_bytes;
-  if (chance_ppm(values, options_.edge_ppm)) {  // Mostly undershoot, to allow for key and header.
+  if (chance_ppm(values, options_.edge_ppm)) {
+    // Pick a size near a threshold. Most are a little below it, to allow for key and header.
     bytes = size_thresholds_[values.below(size_thresholds_.size())] + 2;
     bytes -= std::min(bytes, log_uniform(values, 1, 255));
   }

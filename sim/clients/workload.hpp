@@ -62,7 +62,7 @@ class Workload {
   std::vector<std::string> keys_;         // string keys, then counters, then edge-case keys
   std::size_t string_keys_ = 0;           // number of keys that hold strings
   std::size_t counter_keys_ = 0;          // number of keys that hold counters
-  std::vector<std::string> last_values_;  // by key: the last value of any command, for IFEQ
+  std::vector<std::string> last_values_;  // by key: the last value generated, used for IFEQ
   u64 values_generated_ = 0;
   std::map<u32, std::vector<std::string>> watch_conditions_;  // by client: WATCH preconditions
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(type_, commands_, size_thresholds_), options_, keys_,

@@ -49,7 +49,7 @@ class Content {
   /// sector, in offset order, plus one for the file length if it changed.
   [[nodiscard]] u64 choices() const;
   /// Simulates a power loss with a given outcome: the n-th change counted by choices() survives if
-  /// kept[n] is '1'. Returns the unused suffix of `survival_bits`.
+  /// survival_bits[n] is '1'. Returns the unused suffix of `survival_bits`.
   std::string_view lose_power(std::string_view survival_bits);
   /// Flips one bit of the platter at `offset`, and of the cache unless the sector is dirty or
   /// stale. REQUIRES: offset < size(), bit < 8.
@@ -58,7 +58,8 @@ class Content {
   void corrupt(u64 offset, Bytes bytes);
   /// Durably shortens the file. REQUIRES: size < size().
   void truncate(u64 size);
-  /// Saves the durable contents before an in-place overwrite, for use by stale-range faults.
+  /// Saves the durable contents before an in-place overwrite, so that a later fault can revert part
+  /// of the file to them.
   void save_previous_version();
   /// The pages at the last save_previous_version(); empty if there was none.
   [[nodiscard]] const std::vector<PageBytes>& previous() const { return previous_version_pages_; }

@@ -304,7 +304,8 @@ void Disk::write_random_prefix(DiskTask& task) {
 void Disk::execute_partly(DiskTask& task) {
   switch (task.action) {
     case DiskActionKind::write: {
-      // If re-creating the file failed for lack of space, the old file cannot grow either.
+      // The write may be meant for a larger file whose creation failed for lack of space. Skip it
+      // if it does not fit in the old file of that name.
       const Content* content = find(task.file);
       if (content == nullptr || task.offset + task.bytes.size() <= content->size()) {
         write_random_prefix(task);
@@ -326,7 +327,7 @@ void Disk::execute_partly(DiskTask& task) {
   }
 }
 
-// ---- Names ----------------------------------------------------------------------------------
+// ---- Directory entries ----------------------------------------------------------------------
 
 void Disk::apply(const DirectoryChange& change, Directory& directory) {
   const auto old = directory.find(change.name);

@@ -41,9 +41,8 @@ struct DiskTask {
   u64 offset = 0;      // write: the file offset
   u64 size = 0;        // create: the file size
   std::vector<std::byte> bytes;
-  u64 done = 0;  // write: bytes written so far
-  u64 chunk_bytes_in_flight =
-      0;  // write: size of the chunk in flight (less than the rest in a short write)
+  u64 done = 0;                   // write: bytes written so far
+  u64 chunk_bytes_in_flight = 0;  // write: all remaining bytes, or fewer in a short write
   EventId cause;
   SNOWFLK_STATE(sequence, action, file, to, offset, size, bytes, done, chunk_bytes_in_flight,
                 cause);
@@ -66,15 +65,14 @@ struct DiskCounters {
   u64 sectors_at_risk = 0;  // sectors that were dirty at a power loss
   u64 bits_flipped = 0;
   u64 damaged_ranges = 0;
-  u64 garbage = 0;  // sectors garbled by a power loss
-  u64 sector_faults_injected =
-      0;                       // sector faults injected since the last `undo_transient_faults()`
-  u64 bad_sector_reads = 0;    // reads that hit a bad sector
-  u64 sector_fault_reads = 0;  // reads that hit any sector fault
-  u64 lost_files = 0;          // files lost since the last `undo_transient_faults()`
+  u64 garbage = 0;                 // sectors garbled by a power loss
+  u64 sector_faults_injected = 0;  // since the last `undo_transient_faults()`
+  u64 bad_sector_reads = 0;        // reads that hit a bad sector
+  u64 sector_fault_reads = 0;      // reads that hit any sector fault
+  u64 lost_files = 0;              // files lost since the last `undo_transient_faults()`
   u64 wipes = 0;
   u64 ignored_syncs = 0;  // syncs that reported success and made nothing durable
-  u64 choices = 0;        // Disk::choices() at the last power cut with Unsynced::chosen
+  u64 choices = 0;        // unsynced changes at the last power loss with a scripted outcome
   SNOWFLK_STATE(bytes_written, largest_write, writes, syncs, reads, write_errors, sync_errors,
                 scripted_errors, read_errors, short_writes, short_reads, writebacks, no_space,
                 sectors_at_risk, bits_flipped, damaged_ranges, garbage, sector_faults_injected,
@@ -126,8 +124,8 @@ class Disk {
   /// Discards all pending operations; those in flight may be partially applied. A machine crash may
   /// also lose unsynced data.
   void crash(CrashKind kind, Unsynced unsynced);
-  /// Sets the bitmask of lanes whose held operation the next crash treats as in flight. Has an
-  /// effect only with DiskOptions::queued_counts_as_in_flight.
+  /// Selects, as a bitmask, the paused lanes (operation queues) whose first operation the next
+  /// crash may partially apply. Has an effect only with DiskOptions::queued_counts_as_in_flight.
   void set_in_flight_lanes(u8 lanes) { in_flight_lanes_ = lanes; }
   [[nodiscard]] bool is_reading() const { return reads_.in_use() != 0 || !held_reads_.empty(); }
   /// Bitmask of the lanes that had an operation in flight at the last crash.
@@ -155,10 +153,10 @@ class Disk {
   /// Flips a random bit in durable data. Returns nullopt if there is no durable data or the chosen
   /// file is exempt.
   std::optional<DiskBitFlipped> rot(Prng& prng, bool skip_metadata = false);
-  /// Injects a sector fault into a random segment page among `Content::provably_durable_pages`, or
-  /// into one of the last three if `recent` is set. `only_once` limits a stale page to one read.
-  /// Returns nullopt if there is no such page, or if this would be the disk's second misdirection
-  /// and `recent` is not set.
+  /// Injects a sector fault into a random log page that later writes prove durable, or into one of
+  /// the last three such pages if `recent` is set. With `only_once`, a stale page affects only one
+  /// read. Returns nullopt if there is no such page. Unless `recent` is set, a disk gets at most
+  /// one misdirected read or write.
   std::optional<SectorFaultInjected> inject_sector_fault(SectorFaultKind kind, Prng& prng,
                                                          bool recent = false,
                                                          bool only_once = false);
@@ -182,7 +180,7 @@ class Disk {
   [[nodiscard]] bool is_detectable(const RangeDamaged& range, u64 directory) const;
   /// Permanently corrupts `range`. Returns false if it does not exist. REQUIRES: the node is down.
   bool damage_range(const RangeDamaged& range);
-  /// The newest synced record in LOG_END.
+  /// The newest synced record in LOG_END, the file that records how far the log reaches.
   [[nodiscard]] std::optional<bitcask::LogEndRecord> recorded_log_end(u64 directory) const;
   /// Returns true if `file` is LOG_END and may be the only evidence that a segment lost its tail.
   [[nodiscard]] bool is_only_proof_of_lost_tail(bitcask::FileId file) const;
@@ -288,8 +286,7 @@ class Disk {
     bool executing = false;
     bool held = false;
     std::optional<bitcask::DiskError> scripted_error;  // scripted error for the front operation
-    bool completed_by_script =
-        false;  // a script is completing the front operation, ignoring stalls
+    bool completed_by_script = false;  // a script completes the front operation, despite stalls
     VirtualTime stalled_until;
     SNOWFLK_STATE(queue, SNOWFLK_NOT_STATE(spare_buffers), executing, held, scripted_error,
                   completed_by_script, stalled_until);
@@ -316,8 +313,8 @@ class Disk {
   /// A file, copy-on-write between copies of a world. Most of a node's files never change again.
   struct Inode {
     std::shared_ptr<Content> content;
-    u32 inode_ref_count =
-        0;  // reference count: both directories, unsynced changes and `restorable_files_`
+    // References from the cached and durable directories, unsynced changes and `restorable_files_`.
+    u32 inode_ref_count = 0;
     SNOWFLK_STATE(content, inode_ref_count);
   };
 

@@ -26,17 +26,17 @@ enum class DamageKind : u8 {
 constexpr std::string_view fault_phrase(DamageKind kind) {
   switch (kind) {
     case DamageKind::flipped_bit: return "a flipped bit";
-    case DamageKind::garbage: return "a power cut left garbage";
+    case DamageKind::garbage: return "a sector was garbled by a power loss";
     case DamageKind::bad_sector: return "a bad sector";
     case DamageKind::stale_read: return "reads return stale data";
     case DamageKind::stale_once: return "one read returns stale data";
-    case DamageKind::misdirected_read: return "reads are misdirected";
-    case DamageKind::misdirected_write: return "was hit by a misdirected write";
+    case DamageKind::misdirected_read: return "reads return data from the wrong disk page";
+    case DamageKind::misdirected_write: return "corrupted by a misdirected write";
     case DamageKind::lost_file: return "the file is lost";
-    case DamageKind::wiped: return "all files are gone";
-    case DamageKind::rolled_back: return "all files are an older copy";
-    case DamageKind::dropped: return "the node has dropped its data to free space";
-    case DamageKind::range: return "a range is zeroed, stale or cut off";
+    case DamageKind::wiped: return "the data directory was wiped";
+    case DamageKind::rolled_back: return "the data directory was rolled back to an older copy";
+    case DamageKind::dropped: return "the node deleted its data to free disk space";
+    case DamageKind::range: return "a byte range was zeroed, made stale or truncated";
   }
   return "";
 }

@@ -66,7 +66,7 @@ bool Disk::is_only_proof_of_lost_tail(bitcask::FileId file) const {
          });
 }
 
-// This trusts LOG_END to be recent. The checker log_end_recorded verifies that.
+// Assumes that the LOG_END file is up to date, which the `log_end_recorded` property checks.
 bool Disk::is_detectable(const RangeDamaged& range, u64 directory) const {
   if (range.file.kind != bitcask::FileKind::segment) return !is_only_proof_of_lost_tail(range.file);
   if (range.fault == RangeFault::truncated) return true;  // The segment header stores the size.

@@ -42,8 +42,8 @@ Disk::Read Disk::finish_read(u64 slot) {
   PendingRead& pending_read = reads_[slot];
   Read read{.read_request = pending_read.read_request, .bytes = std::unexpected(DiskError::io)};
   counters_.reads += 1;
-  const auto name = cached_directory_.find(
-      pending_read.read_request.file);  // find() would trigger a copy-on-write.
+  // Avoid Disk::find(), which would copy a shared file.
+  const auto name = cached_directory_.find(pending_read.read_request.file);
   const Content* content =
       name == cached_directory_.end() ? nullptr : inodes_.at(name->second).content.get();
   const auto failure = take_scripted_read_fault(pending_read.read_request);

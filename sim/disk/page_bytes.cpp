@@ -130,8 +130,8 @@ std::byte* PageBytes::open() {
     read(0, MutableBytes{opened.get() + sizeof(WordBitmap), kPageBytes});
     words_ = opened;
   }
-  return const_cast<std::byte*>(words_.get()) +
-         sizeof(WordBitmap);  // safe: the buffer is not shared
+  // The cast is safe, because the buffer is not shared.
+  return const_cast<std::byte*>(words_.get()) + sizeof(WordBitmap);
 }
 
 void PageBytes::pack() {

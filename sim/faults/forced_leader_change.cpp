@@ -67,7 +67,7 @@ std::vector<Cut> ForcedLeaderChange::cuts() const {
   std::vector<Cut> cuts{Cut{.from = delayed_follower,
                             .to = first,
                             .state = can_hold_messages ? LinkState::jam : LinkState::drop}};
-  if (part() == deposed) {  // a minority with the leader on one side
+  if (part() == deposed) {  // Partition a minority that includes the leader.
     u32 side = 0;
     for (const u8 id : fault_.order.all().first((world_.size() - 1) / 2)) {
       side |= node_mask_of(NodeId{id});

@@ -1,9 +1,9 @@
-// The `forced_leader_change` fault, a forced leader change: a leader is deposed and later
-// re-elected, so that logs diverge and it receives stale replies from its earlier term.
+// A fault that deposes a leader and later gets it re-elected, so that logs diverge and it receives
+// stale replies from its earlier term.
 //
 // 1. Partition a minority that includes the leader, until another node is elected.
 // 2. Reconnect all but one follower of that minority. The old leader's entries that reached only
-// this follower are overwritten.
+//    this follower are overwritten.
 // 3. Once both leaders' logs end in the same term, isolate the new leader so that the old one wins.
 //
 // The follower's replies to the old leader are delayed until the end. With fewer than five nodes,
@@ -30,12 +30,8 @@ class ForcedLeaderChange {
   /// Starts the next phase if the current one is complete. Returns true if any link changed.
   bool advance(StepRecord& record);
 
-  enum Phase : u8 {
-    awaiting_entries,
-    deposed,
-    rejoined,
-    successor_isolated
-  };  // stored in fault_.part
+  /// The current phase is stored in `fault_.part`.
+  enum Phase : u8 { awaiting_entries, deposed, rejoined, successor_isolated };
   static u32 poll_budget(Phase part);
   [[nodiscard]] Phase part() const { return static_cast<Phase>(fault_.part); }
   [[nodiscard]] bool is_phase_complete() const;

@@ -96,8 +96,8 @@ void end_client_partition(World& world, const Fault& fault, StepRecord& record) 
   record.what = ClientPartition{.over = true};
 }
 
-/// Nodes are cut off one by one in the first half of the time, and are reconnected in another order
-/// in the second half. So the partition keeps changing.
+/// Isolates the nodes one by one during the first half of the fault, and reconnects them in another
+/// order during the second half, so that the partition keeps changing.
 bool begin_rolling_partition(World& world, const Fault& fault, StepRecord& /*record*/) {
   if (world.size() < 2) return false;
   const std::span<const u8> reconnect_order = fault.reconnect_order.all();

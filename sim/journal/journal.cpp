@@ -148,7 +148,7 @@ std::expected<std::shared_ptr<const ParsedJournal>, std::string> ParsedJournal::
   auto read = std::make_shared<ParsedJournal>();
   read->file_ = std::move(file);
   Bytes rest = as_bytes(std::string_view{read->file_});
-  if (!read->file_.starts_with(kJournalMagic)) return std::unexpected{"it is not a journal file"};
+  if (!read->file_.starts_with(kJournalMagic)) return std::unexpected{"not a snowflk journal file"};
   rest = rest.subspan(kJournalMagic.size());
   std::vector<Bytes> records;
   while (rest.size() >= kJournalRecordHeaderBytes) {
@@ -163,7 +163,7 @@ std::expected<std::shared_ptr<const ParsedJournal>, std::string> ParsedJournal::
     records.push_back(after.first(size));
     rest = after.subspan(size);
   }
-  if (records.empty()) return std::unexpected{"its first record is damaged"};
+  if (records.empty()) return std::unexpected{"the journal's header is corrupt or truncated"};
   const node::Options default_options;
   Loader head{records.front(), default_options};
   serialize_header(head, read->head_);
@@ -171,7 +171,7 @@ std::expected<std::shared_ptr<const ParsedJournal>, std::string> ParsedJournal::
   std::size_t first = 1;
   if (!read->head_.starts_at_boot && records.size() > 1) read->state_ = records[first++];
   if (head.failed() || (!read->head_.starts_at_boot && read->state_.empty())) {
-    return std::unexpected{"its first record is damaged"};
+    return std::unexpected{"the journal's header is corrupt or truncated"};
   }
   read->steps_.assign(records.begin() + static_cast<std::ptrdiff_t>(first), records.end());
   std::vector<bitcask::FoundFile> files;
@@ -179,7 +179,8 @@ std::expected<std::shared_ptr<const ParsedJournal>, std::string> ParsedJournal::
     Loader step{read->steps_[at], default_options};
     JournalInput parsed_input;
     serialize_input(step, parsed_input, files);
-    if (step.failed()) return std::unexpected{fmt::format("its input {} is damaged", at + 1)};
+    if (step.failed())
+      return std::unexpected{fmt::format("input record {} of the journal is corrupt", at + 1)};
   }
   return read;
 }

@@ -14,7 +14,7 @@
 
 namespace snowflk::sim {
 
-/// A node bitmask (bit id - 1) that contains only `node`.
+/// A node bitmask that contains only `node`. Bit 0 is node 1.
 constexpr u32 node_mask_of(NodeId node) { return 1U << (node.value - 1); }
 
 /// Drops or holds back messages from the nodes in bitmask `from` to those in bitmask `to`.

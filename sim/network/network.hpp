@@ -26,7 +26,8 @@ SNOWFLK_ENUM(LinkState, open,
              jam    // arriving messages are held until the link reopens
 );
 
-/// The order in which a jammed link delivers its held messages when it reopens.
+/// The order in which a link that has been buffering messages (LinkState::jam) delivers them when
+/// it reopens: randomly chosen, as sent, or reversed.
 enum class ReleaseOrder : u8 { drawn, kept, reversed };
 
 /// A frame in flight.
@@ -117,11 +118,10 @@ class Network {
  private:
   struct Link {
     LinkState state = LinkState::open;
-    VirtualTime busy_until;    // when the bandwidth backlog drains
-    VirtualTime last_arrival;  // arrival time of the last in-order datagram
-    std::vector<u64>
-        in_flight_slots;    // in-flight slots, oldest first; tracked only for a bounded queue
-    std::vector<u64> held;  // slots held back by LinkState::jam, in arrival order
+    VirtualTime busy_until;            // when the bandwidth backlog drains
+    VirtualTime last_arrival;          // arrival time of the last in-order datagram
+    std::vector<u64> in_flight_slots;  // oldest first; tracked only for a bounded queue
+    std::vector<u64> held;             // slots held back by LinkState::jam, in arrival order
     Prng loss, duplicate, reorder, delay, queue, flip, shuffle, straggler, late_answer, impossible;
     SNOWFLK_STATE(state, busy_until, last_arrival, in_flight_slots, held, loss, duplicate, reorder,
                   delay, queue, flip, shuffle, straggler, late_answer, impossible);

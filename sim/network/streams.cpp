@@ -103,7 +103,7 @@ bool Streams::up(NodeId node, u64 token, StreamUp& event) {
   if (!pair.stream_is_up) return false;
   if (pair.epoch != token_epoch(token)) return false;
   Endpoint& end = endpoint_of(pair, node);
-  if (end.notified_up && end.notified_epoch == pair.epoch) return false;  // A script was faster.
+  if (end.notified_up && end.notified_epoch == pair.epoch) return false;  // Already notified.
   SNOWFLK_ASSERT(!end.notified_up);
   SNOWFLK_ASSERT(end.notified_epoch < pair.epoch);
   end.notified_epoch = pair.epoch;

@@ -61,8 +61,8 @@ class Streams {
 
   // ---- Manual scheduling ----------------------------------------------------------------------
 
-  /// While held, connects and notifications happen only through `notify_now()`. Releasing the hold
-  /// sends the outstanding notifications.
+  /// Turns manual scheduling on or off. While it is on, streams connect and endpoints are notified
+  /// only through `notify_now()`. Turning it off sends the outstanding notifications.
   void hold(bool held, Schedule& schedule, EventId cause);
   /// Makes the next event notify `node` that its stream to `peer` is up or down, connecting or
   /// breaking the stream first if necessary. See connect() for `can_connect`. Returns false if

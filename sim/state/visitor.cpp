@@ -9,8 +9,8 @@ namespace snowflk::sim::state {
 namespace {
 
 constexpr u64 kHashKey = 0x7374617465;  // ASCII "state"
-constexpr std::string_view kHostsMemberName =
-    "hosts";  // elements of this member are printed as n1, n2, ...
+/// The elements of this member are printed as n1, n2, ...
+constexpr std::string_view kHostsMemberName = "hosts";
 
 }  // namespace
 

@@ -47,8 +47,8 @@ struct RequestId {
 // ---- Inputs --------------------------------------------------------------------------------
 
 /// Must be the first input after a start, and is not repeated. `files` lists the data directory.
-/// `ids` holds the contents of ids.0 and ids.1, each padded with zeros to 4096 bytes. Ids that the
-/// driver supplies without a backing file are treated as durable.
+/// `ids` holds the files ids.0 and ids.1, which store the members' data directory ids, each padded
+/// with zeros to 4096 bytes. If the driver supplies ids without these files, they count as durable.
 struct Booted {
   u64 entropy = 0;
   std::span<const bitcask::FoundFile> files;
@@ -109,8 +109,8 @@ struct Campaign {};
 /// Takes a snapshot and merges every file that has dead records. Ignored if the node is not
 /// running, or if a member's version does not support snapshots.
 struct Compact {
-  /// With `Options::compacts_on_request`, the last entry to compact. 0 means the last applied
-  /// entry.
+  /// The last entry to compact; 0 means the last applied entry. Used only with
+  /// `Options::compacts_on_request`.
   LogIndex up_to = {};
 };
 

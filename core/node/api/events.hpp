@@ -43,8 +43,8 @@ struct WithdrewFromRaft {
   static constexpr auto fields() { return field_list(); }
 };
 
-/// `member` presented a different directory id than the cluster has on record. Its messages are
-/// ignored.
+/// `member` presented a different data directory id than the cluster has on record, so it has lost
+/// its disk. Its messages are ignored.
 struct MemberRefused {
   static constexpr std::string_view kName = "member_refused";
   NodeId member;
@@ -56,8 +56,8 @@ struct AwaitingAdmission {
   static constexpr std::string_view kName = "waiting";
   static constexpr auto fields() { return field_list(); }
 };
-/// Member `by` has a different directory id on record for this node, so this node has lost its
-/// disk.
+/// Member `by` has a different data directory id on record for this node, which means that this
+/// node's disk was wiped or replaced.
 struct DirectoryRejected {
   static constexpr std::string_view kName = "not_known";
   NodeId by;

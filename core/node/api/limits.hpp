@@ -13,7 +13,8 @@ namespace snowflk::limits {
 static_assert(machine::kCommandBytesMax <= wire::kEntryBytesMax);
 static_assert(wire::kEntryBytesMax <= bitcask::kBatchBytesMax);
 
-/// How long a node retains extra log for repair requests from peers, in maximum election timeouts.
+/// How long a node delays log compaction in case a corrupt peer asks for copies of old entries, as
+/// a multiple of the maximum election timeout.
 inline constexpr i64 kRepairWaitTimeouts = 4;
 
 }  // namespace snowflk::limits

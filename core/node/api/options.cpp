@@ -17,42 +17,45 @@ std::optional<std::string> validate_members(const Options& options) {
   if (options.self.nobody()) return "the node's own id is 0; ids start at 1";
   if (options.voters.empty()) return "the cluster has no members";
   if (options.voters.size() > raft::kVotersMax) return "the cluster has more than 9 members";
-  if (!std::ranges::is_sorted(options.voters)) return "the members are not in ascending order";
+  if (!std::ranges::is_sorted(options.voters)) return "member ids must be in ascending order";
   if (std::ranges::adjacent_find(options.voters) != options.voters.end()) {
-    return "a member is named twice";
+    return "the member list contains a duplicate id";
   }
   if (options.voters.front().nobody()) return "a member has the id 0; ids start at 1";
   if (options.joins && options.version < raft::kWholeRaftSince) {
-    return "a node of this version cannot join a cluster";
+    return "this node's protocol version is too old to join an existing cluster";
   }
   if (!options.joins && !std::ranges::binary_search(options.voters, options.self)) {
-    return "the node is not a member of its own cluster";
+    return "the node's id is not among the initial members, and the node is not set to join";
   }
   return std::nullopt;
 }
 
 std::optional<std::string> validate_timeouts(const Options& options) {
-  if (options.heartbeat_interval <= Duration{0}) return "the heartbeat interval is not positive";
+  if (options.heartbeat_interval <= Duration{0}) return "the heartbeat interval must be positive";
   if (options.election_timeout_min <= options.heartbeat_interval) {
     return "the election timeout is not longer than the heartbeat interval";
   }
   if (options.election_timeout_max < options.election_timeout_min) {
     return "the maximum election timeout is less than the minimum";
   }
-  if (options.park_timeout <= Duration{0}) return "the park timeout is not positive";
-  if (options.request_timeout <= Duration{0}) return "the request timeout is not positive";
+  if (options.park_timeout <= Duration{0})
+    return "park_timeout (how long a request waits for a leader) must be positive";
+  if (options.request_timeout <= Duration{0}) return "the request timeout must be positive";
   if (options.drift_ppm_max > kDriftPpmMax) return "the clock drift bound exceeds 50 %";
   return std::nullopt;
 }
 
 std::optional<std::string> validate_sizes(const Options& options) {
   if (options.segment_bytes < kSegmentBytesMin || options.segment_bytes % kBlockBytes != 0) {
-    return "the segment size is below 65536 bytes, or not a multiple of 4096";
+    return "the log segment size must be a multiple of 4096 and at least 65536 bytes";
   }
-  if (options.segment_bytes > bitcask::kSegmentBytesMax) return "a segment is larger than 1 GiB";
-  if (options.batch_bytes_max > bitcask::kBatchBytesMax) return "a batch is larger than 4 MiB";
+  if (options.segment_bytes > bitcask::kSegmentBytesMax)
+    return "the log segment size must be at most 1 GiB";
+  if (options.batch_bytes_max > bitcask::kBatchBytesMax)
+    return "the write batch size must be at most 4 MiB";
   if (options.batch_bytes_max == 0 || options.batch_bytes_max > options.segment_bytes / 4) {
-    return "the batch size is 0, or more than a quarter of a segment";
+    return "the write batch size must be positive and at most a quarter of the log segment size";
   }
   return std::nullopt;
 }

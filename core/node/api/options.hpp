@@ -25,14 +25,15 @@ struct Options {
   std::vector<NodeId> voters;
   bool joins = false;      // if the data directory is new, join an existing cluster
   bool bootstrap = false;  // allow starting from an empty directory
-  bool clears_suspected_divergence =
-      false;  // clear a suspected divergence at startup (comparison.hpp)
+  /// At startup, trust this node's state even if a consistency check left it suspect
+  /// (comparison.hpp).
+  bool clears_suspected_divergence = false;
   Duration election_timeout_min = milliseconds(150);  // range recommended in §9.3
   Duration election_timeout_max = milliseconds(300);
   Duration heartbeat_interval = milliseconds(50);
   Duration park_timeout = milliseconds(600);  // how long a queued request waits for a leader
   Duration scrub_interval = seconds(3600);    // pause between scrubs; 0 disables them
-  // a write that takes longer has an unknown outcome
+  /// After this long, a write is answered with "outcome unknown".
   Duration request_timeout = milliseconds(5000);
   /// A multiple of 4096, at least 64 KiB; a batch that needs a larger segment gets one.
   u64 segment_bytes = 64ULL << 20;
@@ -70,8 +71,8 @@ struct Options {
   /// Keep a redundant copy of each hint file (core/bitcask/compaction/hint_copies.hpp). Disabled in
   /// some simulations.
   bool copies_hints = true;
-  /// Record the durable end of the log (core/bitcask/format/log_end.hpp). Disabled in simulations
-  /// of older releases.
+  /// Record the durable end of the log in a separate file, so that recovery notices a lost tail
+  /// (core/bitcask/format/log_end.hpp). Disabled in simulations of older releases.
   bool records_log_end = true;
   /// Derive entry timestamps from the wall clocks of a majority instead of the leader's alone.
   /// Disabled in some simulations.
@@ -83,8 +84,8 @@ struct Options {
   bool check_expensive_invariants = false;  // O(n) checks, enabled in the simulator
 };
 
-/// Whether the protocol version supports directory ids
-/// (core/node/membership/member_directories.hpp).
+/// Whether the protocol version gives each data directory a random id, which exposes a member that
+/// has lost its disk (core/node/membership/member_directories.hpp).
 constexpr bool supports_directory_ids(const Options& options) {
   return options.version >= wire::kMinVersionOf<wire::Introduction>;
 }

@@ -50,8 +50,8 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
   SNOWFLK_ASSERT(last <= log.last_index());
   const LogIndex index = replica_.applied().next();
   if (!recovered_derived_records_.empty() && recovered_derived_records_.back().index < index) {
-    recovered_derived_records_ =
-        std::vector<bitcask::DurableDerivedRecord>{};  // Unlike clear(), this frees the memory.
+    // Unlike clear(), assignment frees the memory.
+    recovered_derived_records_ = std::vector<bitcask::DurableDerivedRecord>{};
     next_recovered_record_index_ = 0;
   }
   if (index > last || value_loader_.has_multiple_reads_pending()) return std::nullopt;

@@ -31,7 +31,7 @@ struct AppliedEntry {
   u64 payload_hash = 0;  // hash64(payload, 0)
   Bytes reply;  // for commands and configurations; valid until the applier's next non-const call
   std::optional<DirectoryReplacement> replacement = std::nullopt;
-  bool needed_corrupt_value = false;  // the command needed a corrupt value
+  bool needed_corrupt_value = false;  // the command was applied without a value that is corrupt
   bool fatal = false;  // this binary can never apply the entry; `reply` holds the reason
 };
 
@@ -83,7 +83,7 @@ class Applier {
   ValueLoader value_loader_;
   bitcask::RecordLocation corrupt_record_location_;
   std::vector<bitcask::DurableDerivedRecord>
-      recovered_derived_records_;  // sorted by index; for unapplied entries
+      recovered_derived_records_;  // see start(); sorted by log index
   std::size_t next_recovered_record_index_ = 0;
   bool has_peers_ = false;
 

@@ -35,7 +35,8 @@ class PayloadReadAhead {
   bitcask::ReadStatus complete_read(std::size_t at, std::expected<Bytes, bitcask::DiskError> bytes,
                                     const bitcask::Store& store, bitcask::Output out);
 
-  /// Larger buffers are freed after use. Log replay fills every slot, and slots are never freed.
+  /// Larger buffers are freed after use. The ring never shrinks, so it would otherwise keep all the
+  /// memory that log replay needed.
   static constexpr std::size_t kRetainedBufferBytesMax = 256;
   struct BufferedPayload {
     LogIndex index;

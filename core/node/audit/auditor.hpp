@@ -16,7 +16,8 @@ class Auditor {
   }
   [[nodiscard]] const Comparison& comparison() const { return comparison_; }
 
-  /// Starts a round, sends this node's hash or publishes the results, whichever is due.
+  /// Starts a round of the check, sends this node's state hash to the leader, or broadcasts the
+  /// collected hashes, whichever is due.
   void make_progress(const Context& context, Membership& membership);
   /// Schedules the next round early. Called when a member has started.
   void schedule_early_round(Instant now) { comparison_.schedule_early_round(now); }

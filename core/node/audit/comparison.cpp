@@ -11,11 +11,11 @@ namespace {
 
 // Delay before an early round, and timeout of a round, in maximum election timeouts.
 constexpr i64 kEarlyRoundDelayInElectionTimeouts = 1;
-constexpr i64 kRoundDeadlineInElectionTimeouts =
-    4;  // the timer restarts when the leader's own hash is ready
+// The round's timer restarts when the leader's own hash is ready.
+constexpr i64 kRoundDeadlineInElectionTimeouts = 4;
 /// Rounds per maximum election timeout while all keys are being swept.
 constexpr i64 kSweepRoundsPerTimeout = 64;
-/// Each multiple of this many hashed bytes adds one base delay to the time between rounds.
+/// Expensive rounds run less often: delays are multiplied by 1 + hashed bytes / this constant.
 constexpr u64 kHashedBytesPerDelayUnit = 1U << 20;
 
 /// `hashes` is indexed by member position. 0 means that the member did not reply.
@@ -106,7 +106,7 @@ std::optional<wire::CompareRequest> Comparison::maybe_start_round(Instant now, T
   round_log_index_ = last_index;
   KeySlice slice = KeySlice::around(
       has_unresolved_divergence() ? divergence_sweep_.position() : cursor_, keys, keys_per_slice_);
-  // Routine rounds skip slices large enough to stall the members. A sweep must cover every key.
+  // Skip slices that would take too long to hash, unless a mismatch requires checking every key.
   while (!has_unresolved_divergence() && suspect_members_ == 0 && slice.is_oversized(keys)) {
     slice = KeySlice::around(static_cast<u32>(slice.end()), keys, keys_per_slice_);
   }
@@ -238,8 +238,9 @@ void Comparison::advance_sweep(KeySlice slice, const ComparisonResult& round_res
     suspect_sweep_.begin(slice);
     swept_suspects_ = suspect_members_;
   } else if (responding_suspects != 0 && slice.has(suspect_sweep_.position())) {
-    if ((swept_suspects_ & responding_suspects) ==
-        0) {  // Other suspects respond now: restart the sweep for them.
+    if ((swept_suspects_ & responding_suspects) == 0) {
+      // None of the members being rechecked replied, but other diverged members did. Start over
+      // for those.
       suspect_sweep_.begin(slice);
       swept_suspects_ = responding_suspects;
     }
@@ -255,7 +256,8 @@ void Comparison::advance_sweep(KeySlice slice, const ComparisonResult& round_res
 bool Comparison::track_divergence(KeySlice slice, const ComparisonResult& round_result,
                                   bool confirmed) {
   if (!round_result.is_unresolved_divergence()) {
-    if (std::ranges::binary_search(round_result.differing, self_)) return false;  // Outvoted.
+    // A majority disagrees with this node, which will therefore be rebuilt.
+    if (std::ranges::binary_search(round_result.differing, self_)) return false;
     if (confirmed && slice.has(divergence_sweep_.position())) divergence_sweep_.advance_past(slice);
     return has_unresolved_divergence() && !divergence_sweep_.is_done();
   }

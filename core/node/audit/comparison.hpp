@@ -108,7 +108,8 @@ class Comparison {
   /// Whether this node's state is suspect: a divergence is unresolved, and no majority has agreed
   /// with this node.
   [[nodiscard]] bool is_state_suspect() const;
-  /// If this node's state is suspect, `KeySlice::midpoint()` of the mismatching slice. Otherwise 0.
+  /// If this node's state is suspect, identifies the key range whose hashes differed, encoded by
+  /// `KeySlice::midpoint()`. Otherwise 0.
   [[nodiscard]] u32 suspect_slice_midpoint() const {
     return is_state_suspect() ? divergent_slice_ : 0;
   }
@@ -140,8 +141,8 @@ class Comparison {
   void begin_hash(const machine::Replica& replica, const bitcask::Store& store,
                   bitcask::Output out);
   void advance_sweep(KeySlice slice, const ComparisonResult& round_result, u32 answered);
-  /// Tracks an unresolved divergence. Returns true if the previous result must be kept instead of
-  /// `round_result`, the result for `slice`.
+  /// Updates the progress towards resolving a divergence with `round_result`, the result for
+  /// `slice`. Returns true if that result must not replace `result_`.
   bool track_divergence(KeySlice slice, const ComparisonResult& round_result, bool confirmed);
   [[nodiscard]] std::size_t position_of(NodeId member) const { return members_.position(member); }
   [[nodiscard]] u32 bit_of(NodeId member) const { return 1U << position_of(member); }
@@ -167,8 +168,8 @@ class Comparison {
   HashRequest hash_request_;
   StateHash hash_;
   u64 cursor_ = 0;  // key space position of the next round, unless a divergence is unresolved
-  u32 suspect_members_ =
-      0;  // bit mask of members that diverged and have not matched on all keys since
+  // Bit mask of the members that diverged and have not matched on all keys since.
+  u32 suspect_members_ = 0;
   u32 swept_suspects_ = 0;   // the suspects that have replied in every round of the current sweep
   Sweep suspect_sweep_;      // keys on which `suspect_members_` must still match
   u32 divergent_slice_ = 0;  // `KeySlice::midpoint()` of the slice with the unresolved divergence

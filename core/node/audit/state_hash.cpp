@@ -12,8 +12,8 @@ namespace {
 constexpr unsigned kPositionBits = bitcask::kPrimaryHashBits;
 constexpr u64 kSliceKeyBytesMax = 32U << 20;
 constexpr u64 kSliceKeysMax = 65536;
-constexpr u64 kSliceOversizeFactor =
-    8;  // narrow a slice that exceeds its target size by this factor
+/// A slice is narrowed if it has this many times more keys than intended.
+constexpr u64 kSliceOversizeFactor = 8;
 
 }  // namespace
 

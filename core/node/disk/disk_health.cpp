@@ -50,8 +50,8 @@ void DiskHealth::update_segment_sizes(const Context& context) const {
 
 void DiskHealth::on_done(const Context& context, u64 up_to) {
   reserve_.on_done(up_to, context.out());
-  // Recovery has accepted the directory, so verify the reserve now. That takes fewer background
-  // operations than opening the store, so the node knows whether its disk is full before it runs.
+  // Recovery has accepted the directory, so try to allocate the reserve file now. That finishes
+  // before the store has opened, so the node knows whether its disk is full before it serves.
   if (reserve_.is_disk_full_unconfirmed() &&
       context.store.state() == bitcask::StoreState::opening) {
     reallocate_reserve(context);
@@ -188,8 +188,8 @@ bool DiskHealth::uncommitted_exceeds_quota(const Context& context) const {
 bool DiskHealth::has_space(const Context& context, u64 bytes) {
   const bool fits = has_append_capacity(context, bytes);
   if (!fits) {
-    rejected_append_bytes_ =
-        std::max({rejected_append_bytes_, bytes, u64{1}});  // No-ops have size 0.
+    // At least 1, so that a rejected no-op, which has size 0, is remembered too.
+    rejected_append_bytes_ = std::max({rejected_append_bytes_, bytes, u64{1}});
   }
   return fits;
 }

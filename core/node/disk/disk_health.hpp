@@ -90,7 +90,8 @@ class DiskHealth {
   [[nodiscard]] bool expects_other_leader(const Context& context) const {
     return is_newly_full(context) || can_yield_leadership(context);
   }
-  /// Whether a leader must wait for commits before it appends more.
+  /// Whether the uncommitted entries take more than a quarter of the disk space reserve, so that a
+  /// leader must wait for commits before it appends more.
   [[nodiscard]] bool uncommitted_exceeds_quota(const Context& context) const;
   /// Whether a leader can append `bytes` bytes now. Records the size of an append that does not
   /// fit.
@@ -99,7 +100,8 @@ class DiskHealth {
   [[nodiscard]] bool awaits_space() const { return rejected_append_bytes_ != 0; }
   /// Whether a follower can accept `count` entries totalling `bytes` bytes.
   bool accepts_entries(const Context& context, u32 count, u64 bytes);
-  /// Whether a follower with a full disk has used up its reserve quota for new entries.
+  /// Whether a follower with a full disk has spent the share of its reserved space that new entries
+  /// may use.
   [[nodiscard]] bool reserve_quota_exhausted(const Context& context) const;
 
   void check_invariants(const Context& context) const {

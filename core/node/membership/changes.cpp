@@ -51,7 +51,8 @@ class ConfigurationBuilder {
            std::ranges::all_of(as_text(address), [](char c) { return c > ' ' && c <= '~'; });
   }
 
-  /// Node ids are never reused, because a removed node may still be running.
+  /// Adds a joining node, which must name its data directory id. Node ids are never reused, because
+  /// a removed node may still be running.
   std::optional<std::string> add(const MemberChange& change) {
     if (change.directory == 0) return "ERR a newcomer needs a directory";
     if (change.member <= highest_member_id_) {

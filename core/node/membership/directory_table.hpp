@@ -39,10 +39,10 @@ struct PeerHandshake {
   NodeId from{};
   Term term{};
   u64 own = 0;           // the sender's directory id
-  bool begun = false;    // the sender's directory has been admitted
-  bool early = false;    // the sender's directory predates directory ids
+  bool begun = false;    // the cluster has admitted the sender's directory
+  bool early = false;    // the sender's directory was created before directories had ids
   bool damaged = false;  // the sender is out of service until repaired
-  LogIndex restored{};   // see `MemberDirectories::restored()`
+  LogIndex restored{};   // last log index of the backup that the sender was restored from, or 0
   DirectoryTable table{};
   SNOWFLK_STATE(from, term, own, begun, early, damaged, restored, table);
 

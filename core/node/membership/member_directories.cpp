@@ -50,8 +50,8 @@ void MemberDirectories::open(std::optional<bitcask::DirectoryIds> found, u64 ent
   if (latest_state_.own == 0) {
     latest_state_ = durable_state_;
     set_own_id(bitcask::directory_id(entropy));
-    latest_state_.begun = initial_members_.size() == 1 &&
-                          !joins_existing_cluster_;  // A single member needs no confirmation.
+    // A single member has no peers that must confirm its id.
+    latest_state_.begun = initial_members_.size() == 1 && !joins_existing_cluster_;
     return;
   }
   generation_ = found->generation;
@@ -171,17 +171,17 @@ bool MemberDirectories::refuses(NodeId member) const {
   const PeerHandshake* handshake = handshake_of(member);
   if (handshake == nullptr) return false;
   if (handshake->begun && handshake->restored != restored()) {
-    return true;  // Different backup lineage.
+    return true;  // The two nodes were not restored from the same backup.
   }
   // A node that is not listed has been admitted by an entry that this node has not applied yet.
   const KnownDirectory* recorded = latest_state_.table.find(member);
   return recorded != nullptr && handshake->own != recorded->id && !is_confirmed_by_peer(*handshake);
 }
 
-/// Whether a trusted peer with a newer table confirms the directory id in `unconfirmed`. This is
-/// needed when the replaced member is the leader, since only it can send the replacement entry.
-/// Unlisted peers are trusted too, because all the members that this node knows may have been
-/// removed.
+/// Whether a trusted peer with a newer table confirms the directory id in `unconfirmed`. Otherwise,
+/// if a member with a new disk became leader, this node would reject it and so never receive the
+/// entry that admits it. Peers missing from this node's table are trusted too, because all the
+/// members that it knows may have been removed.
 bool MemberDirectories::is_confirmed_by_peer(const PeerHandshake& unconfirmed) const {
   return std::ranges::any_of(peer_handshakes_, [&](const PeerHandshake& other) {
     if (!other.begun || other.table.as_of <= as_of()) return false;
@@ -287,11 +287,14 @@ bool MemberDirectories::on_handshake(const PeerHandshake& peer_handshake) {
     latest_state_.table = peer_handshake.table;
     latest_state_.restored = peer_handshake.restored;
     latest_state_.begun = true;
-    // The lost directory may have voted in any term up to the one in which it was replaced. In
-    // later terms its vote cannot elect anyone, because a majority of the others has the
-    // replacement entry. Adding one term deposes a leader that still relies on the lost log. A
-    // newly added member has no lost votes, and adopts the term only to pass it on. The sender may
-    // be a removed node whose own term is far behind the table it relays, hence the maximum.
+    // This node's previous directory may have voted in any term up to the one in which it was
+    // replaced. Its later votes cannot elect anyone, because a majority of the others has the
+    // replacement entry. Starting one term higher also deposes a leader that still counts the
+    // entries of the lost log.
+    //
+    // A newly added member (`is_first`) has lost no votes, and adopts the term only to pass it on.
+    //
+    // The sender may be a removed node whose term is older than its table, hence the maximum.
     const Term term = std::max(peer_handshake.term, peer_handshake.table.as_of_term);
     if (as_of() != LogIndex{}) {
       latest_state_.lost_votes_up_to_term = own_row->is_first ? term : term.next();
@@ -307,8 +310,8 @@ void MemberDirectories::on_bootstrap_handshake(const PeerHandshake& peer_handsha
   if (!same_log || joins_existing_cluster_ || !is_initial_member(peer_handshake.from)) {
     return forget(peer_handshake.from);
   }
-  set_id(peer_handshake.from,
-         peer_handshake.own);  // The id may change if the peer loses its disk during bootstrap.
+  // The id may change if the peer loses its disk during bootstrap.
+  set_id(peer_handshake.from, peer_handshake.own);
   bootstrap_if_all_agree();
 }
 

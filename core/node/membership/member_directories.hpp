@@ -43,9 +43,11 @@ class MemberDirectories {
   /// Loads the persisted ids. If there are none, generates a new id from `entropy`. Peers then see
   /// a new directory, even if only the id files were lost.
   void open(std::optional<bitcask::DirectoryIds> found, u64 entropy);
-  /// Marks the directory as predating directory ids. No effect if open() found ids.
+  /// Records that a release without directory ids created this directory, so that it may
+  /// participate immediately. No effect if open() found ids.
   void mark_predates_directory_ids();
-  /// Marks the directory as having a term but no id files. No effect if open() found ids.
+  /// Records that the directory has Raft state but has lost its id files. No effect if open() found
+  /// ids.
   void mark_directory_ids_lost();
   /// Gives a rolled-back directory a new id, generated from `entropy`. It must be admitted again.
   void discard_own_id(u64 entropy);
@@ -58,7 +60,8 @@ class MemberDirectories {
   void set_diverged(bool state_has_diverged) {
     latest_state_.state_has_diverged = state_has_diverged;
   }
-  /// The persisted marker of a suspected divergence; see `Comparison::suspect_slice_midpoint()`.
+  /// Nonzero if this node's state is suspected to have diverged. It then identifies the key range
+  /// that differed; see `Comparison::suspect_slice_midpoint()`. Persisted.
   [[nodiscard]] u32 suspect_slice_midpoint() const { return latest_state_.suspect_slice_midpoint; }
   void set_suspect_slice(u32 suspect_slice_midpoint) {
     latest_state_.suspect_slice_midpoint = suspect_slice_midpoint;
@@ -71,7 +74,8 @@ class MemberDirectories {
   [[nodiscard]] Duration durable_lease_duration() const {
     return std::min({durable_state_.promise, state_being_written_.promise, latest_state_.promise});
   }
-  /// Whether a rollback or divergence still has to be persisted. That write happens in any phase.
+  /// Whether a detected rollback or divergence is not yet durable. It is written even while the
+  /// node is out of service.
   [[nodiscard]] bool must_persist_rollback_or_divergence() const {
     return (durable_state_.begun && !latest_state_.begun) ||
            (latest_state_.state_has_diverged && !durable_state_.state_has_diverged);

@@ -59,7 +59,8 @@ class Membership {
   // ---- Directories (handshake.cpp) -------------------------------------------------------
 
   void open(const Options& options, const Booted& input);
-  /// Whether the ids that open() has found are durable.
+  /// Returns whether the directory ids that open() loaded are known to be durable. If not, starts
+  /// making them so.
   bool ensure_directory_ids_durable(const Context& context) {
     return ids_writer_.confirm(context.out());
   }
@@ -92,8 +93,8 @@ class Membership {
   /// Whether `peer_message` proves that this node's directory was rolled back to a stale copy.
   [[nodiscard]] static bool proves_rollback(const Context& context,
                                             const wire::LastAcknowledged& peer_message);
-  /// Whether `command` names the directory id announced by a currently rejected member. This keeps
-  /// an operator from locking out a healthy member.
+  /// Whether the `member replace` in `command` is allowed: the member must have lost its disk and
+  /// announced the given directory id. This keeps an operator from locking out a healthy member.
   [[nodiscard]] bool can_replace(const machine::AdminCommand& command) const;
   /// Starts persisting the directory ids if they have changed.
   void persist_directory_ids(const Context& context);
@@ -157,9 +158,8 @@ class Membership {
   TypeVersions type_versions_;
   bitcask::DirectoryIdsWriter ids_writer_;
   Instant resend_handshake_at_ = kNever;
-  Instant next_handshake_request_at_ =
-      kLongAgo;  // rate limit: earliest time to request a handshake again
-  std::vector<std::byte> handshake_buffer_;  // scratch buffer
+  Instant next_handshake_request_at_ = kLongAgo;  // rate-limits requests for a peer's handshake
+  std::vector<std::byte> handshake_buffer_;       // scratch buffer
   SNOWFLK_STATE(self_, initial_members_, members_, config_index_, directories_, versions_,
                 type_versions_, ids_writer_, resend_handshake_at_, next_handshake_request_at_,
                 SNOWFLK_NOT_STATE(handshake_buffer_));

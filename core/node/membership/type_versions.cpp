@@ -59,7 +59,7 @@ std::vector<NodeId> TypeVersions::members_without_version(const Options& options
   return members_without_version;
 }
 
-/// The newest version that all members have, if the cluster does not use it yet; else 0.
+/// The newest type version that all members support, or 0 if it is already active or proposed.
 u32 TypeVersions::upgrade_target(const Context& context) const {
   if (!context.is_leader()) return 0;
   u32 common_version = offered_version_;

@@ -48,6 +48,7 @@ std::optional<std::string> Membership::validate_forced_upgrade(
     u16 own_version, const machine::AdminCommand& admin_command) const {
   SNOWFLK_ASSERT(admin_command.kind == machine::AdminCommand::Kind::give_up);
   if (versions_.needed() >= own_version) return "ERR the cluster uses its newest version";
+  // The operator must name every outdated member, and the upgraded ones must form a majority.
   std::vector<NodeId> members_below_version = versions_.members_below_version(own_version);
   const auto is_upgraded = [&](NodeId member) { return versions_.of(member) >= own_version; };
   for (const i64 number : admin_command.operands) {

@@ -50,10 +50,11 @@ struct Context {
   /// Whether this node is the only member, counting learners.
   [[nodiscard]] bool is_only_member() const { return members.ids().size() == 1 && is_only_voter(); }
   /// Whether a corrupt value fails only the commands that read it, instead of taking the node out
-  /// of service. This applies to a sole voter, which has no other voter to repair from. A merge
-  /// that skips such a value points its key at `bitcask::kCorruptValueLocation`. A larger cluster
-  /// can only inherit these markers from a backup or from its time as a single voter, so all its
-  /// replicas have the same ones.
+  /// of service. This applies to a sole voter, which has no other voter to repair from.
+  ///
+  /// A merge that skips such a value points its key at `bitcask::kCorruptValueLocation`. A larger
+  /// cluster has such keys only if it inherited them from a backup or from its time as a single
+  /// voter, so its replicas agree on them.
   [[nodiscard]] bool tolerates_corrupt_values() const {
     constexpr u16 kCorruptValueMarkersMinVersion = 5;
     static_assert(meta_format_of(kCorruptValueMarkersMinVersion) == bitcask::kSmallLengthsFormat);

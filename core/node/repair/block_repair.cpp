@@ -71,8 +71,8 @@ std::optional<BlockRepair::PeerRequest> BlockRepair::make_progress(
   }
   if (repair_stage_ == RepairStage::failed) {
     failed_rounds_ += 1;
-    no_peer_has_copy_ =
-        peer_poll_.all_answered() || failed_rounds_ > 1;  // A silent peer may have been starting.
+    // Give a peer that did not answer a second chance: it may have been starting up.
+    no_peer_has_copy_ = peer_poll_.all_answered() || failed_rounds_ > 1;
     repair_stage_ = RepairStage::awaiting_attempt;
     next_attempt_at_ = peer_poll_.size() == 0 ? kNever : now + options.election_timeout_max;
   }
@@ -116,8 +116,9 @@ bool BlockRepair::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::
   return true;
 }
 
-/// The first attempt trusts the batch's local entry table. Each further attempt takes the corrupt
-/// rows from a different peer, because peers may have different entries at the same index.
+/// The first attempt trusts the entry metadata stored in the local batch. Each further attempt
+/// fetches the corrupt metadata from a different peer, because peers may have different entries at
+/// the same index.
 void BlockRepair::try_repair_batch(bitcask::Output out) {
   SNOWFLK_ASSERT(!record_to_repair_);
   SNOWFLK_ASSERT(!reader_.busy());

@@ -64,7 +64,8 @@ void Repairer::request_rebuild(const Context& context, const Membership& members
   rebuild_.next_rebuild_request_at = context.now + context.options.election_timeout_min;
   const bitcask::DamageScan* damage_scan = context.store.damage_scan();
   SNOWFLK_ASSERT(damage_scan != nullptr);
-  // A replacement directory may not yet have persisted the term from lost_votes_up_to_term().
+  // A node that has replaced a lost disk may not have persisted its starting term yet, so the term
+  // on disk can be too low.
   const bool term_not_persisted = damage_scan->meta.term == Term{} ||
                                   (directories.had_log_before_directory_id() &&
                                    damage_scan->meta.term < directories.lost_votes_up_to_term());

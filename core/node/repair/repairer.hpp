@@ -81,8 +81,7 @@ class Repairer {
 
   BlockRepair block_repair_;
   Rebuild rebuild_;
-  std::optional<bitcask::Corruption>
-      last_corruption_;  // the corruption that triggered the last repair
+  std::optional<bitcask::Corruption> last_corruption_;  // what triggered the last repair
   bitcask::DataDiscarder data_drop_;
   RepairSource repair_source_;
   bitcask::Scrubber scrubber_;

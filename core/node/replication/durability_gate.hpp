@@ -29,7 +29,7 @@ class DurabilityGate {
     return !gated_messages_.empty() && gated_messages_.front().ticket <= durable_ticket;
   }
 
-  /// REQUIRES: open().
+  /// Removes and returns the first message. REQUIRES: it may be sent.
   raft::Outgoing release() {
     SNOWFLK_ASSERT(!gated_messages_.empty());
     const raft::Outgoing message = gated_messages_.front().message;

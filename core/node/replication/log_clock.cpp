@@ -10,7 +10,8 @@ namespace {
 /// Smaller differences between log time and the majority's time may be due to message delays.
 constexpr i64 kClockToleranceMs = 1000;
 
-/// The largest clock lag that a command waits out. Bounded because it blocks later requests.
+/// The longest that a command is delayed to compensate for clock lag. It is bounded because later
+/// requests queue behind that command.
 i64 lag_ms_max(const Context& context) {
   return context.options.election_timeout_min.value / milliseconds(1).value;
 }
@@ -65,7 +66,8 @@ void LogClock::advance_to_majority_time(const Context& context, const Versions& 
   }
 }
 
-// A client measures a TTL from its request, so delaying the command by the lag cancels the lag.
+// A client measures a TTL from when it sent the request. If the log's clock is 20 ms behind,
+// timestamping the command 20 ms later therefore yields the expiry time that the client expects.
 std::optional<Duration> LogClock::ttl_admission_delay(const Context& context,
                                                       const Versions& versions, Instant arrived_at,
                                                       i64 tolerance_ms) {

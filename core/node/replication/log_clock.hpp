@@ -45,13 +45,13 @@ class LogClock {
   [[nodiscard]] WallTime applied_timestamp(const Context& context) const {
     return std::max(start_timestamp_, context.records().expiries().time());
   }
-  /// Whether log time is ahead of the majority's wall clocks, so a new leader could not derive it
-  /// from them.
+  /// Whether this clock is ahead of the majority's wall clocks. A new leader could then learn the
+  /// time only from the last entry's timestamp.
   [[nodiscard]] bool is_ahead_of_wall_clocks() const { return is_ahead_of_wall_clocks_; }
 
-  /// Log time may lag, and catching up would shorten a TTL that starts now. Returns how much longer
-  /// a command that arrived at `arrived_at` must wait so that its TTL loses at most `tolerance_ms`.
-  /// Returns nullopt if the clocks have been too far apart for too long.
+  /// If this clock is behind the voters' wall clocks, it will jump forward and cut short a TTL that
+  /// starts now. Returns how much longer a command that arrived at `arrived_at` must wait so that
+  /// its TTL loses at most `tolerance_ms`, or nullopt if a large lag has persisted.
   [[nodiscard]] std::optional<Duration> ttl_admission_delay(const Context& context,
                                                             const Versions& versions,
                                                             Instant arrived_at, i64 tolerance_ms);

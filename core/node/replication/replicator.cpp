@@ -25,7 +25,7 @@ std::span<const raft::ReadOutcome> Replicator::process_raft_output(
     const Context& context, Membership& membership, const wire::AppendEntriesView* view) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   bitcask::Store& store = context.store;
-  // Issue the writes first, in this order, so that gated messages wait for all of them.
+  // Issue the writes first, so that messages that require durability wait for all of them.
   store_hard_state(context);
   if (raft_output_.truncated_from != LogIndex{}) {
     store.truncate(raft_output_.truncated_from);
@@ -56,7 +56,7 @@ std::span<const raft::ReadOutcome> Replicator::process_raft_output(
   }
   for (const raft::Outgoing& message : raft_output_.messages) {
     if (message.gate == raft::Gate::durable) {
-      // Drop replies if too many are held. The peer retries, as after a lost message.
+      // Drop replies if too many are waiting for the disk. The peer retries, as after packet loss.
       const bool is_reply = std::holds_alternative<raft::AppendEntriesReply>(message.message) ||
                             std::holds_alternative<raft::RequestVoteReply>(message.message);
       const bool too_many_held_replies =

@@ -51,11 +51,11 @@ class Replicator {
     return std::exchange(has_unsent_proposals_, false);
   }
 
-  /// Whether a held message can be sent because the writes that it depends on are durable.
+  /// Whether a queued message can now be sent, because the writes that it depends on are durable.
   [[nodiscard]] bool has_durable_message(const bitcask::Store& store) const {
     return gate_.open(store.durable_ticket());
   }
-  /// Sends the first held message. Returns true if it was addressed to this node (its own vote or
+  /// Sends the first such message. Returns true if it was addressed to this node (its own vote or
   /// match index) and was delivered directly to Raft.
   [[nodiscard]] bool release_message(const Context& context, raft::Raft& raft,
                                      const Membership& membership);

@@ -61,6 +61,7 @@ Requests::AdmitResult Requests::admit(const Dependencies& deps, const Origin& or
                                              : refuse(machine::kRemovedText);
   }
   if (deps.membership.is_refused()) {
+    // A majority ignores this node, because it has lost its disk and has not been readmitted.
     return refuse("CLUSTERDOWN this node does not count: see INFO raft");
   }
   SNOWFLK_ASSERT(context.phase == Phase::running);
@@ -139,6 +140,7 @@ Requests::AdmitResult Requests::admit_as_leader(const Dependencies& deps, const 
   const bool replaces_member =
       command_info.admin_command && command_info.admin_command->kind == Kind::replace_member;
   if (replaces_member && !membership.can_replace(*command_info.admin_command)) {
+    // The member is healthy, or has announced a different data directory id than the one given.
     return refuse("ERR no refused member shows this directory");
   }
   // The lost directory may have granted a lease that its replacement would not honour.

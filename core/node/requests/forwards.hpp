@@ -25,8 +25,8 @@ struct ForwardedCommand {
   std::vector<std::byte> command;
   Instant deadline;
   bool refused = false;  // rejected; waits for the replies to the client's later commands
-  bool later_command_may_have_run =
-      false;  // a later command from the same client may have been executed
+  // If set, a retry could reorder this command after a later one from the same client.
+  bool later_command_may_have_run = false;
   void release() { release_if_large(command); }
   SNOWFLK_STATE(id, leader, epoch, origin, command, deadline, refused, later_command_may_have_run);
 };
@@ -89,9 +89,9 @@ class ForwardedCommands {
     });
   }
 
-  /// Records the current leader. After a change, previous leaders have until `until` to reply, so
-  /// that a crashed or partitioned one does not keep clients waiting. Pass kNever while they cannot
-  /// know the outcomes yet; a later call then sets the deadline.
+  /// Records the current leader. Commands sent to previous leaders fail at `until`, so that a
+  /// crashed or partitioned one does not keep clients waiting. Pass kNever until the new leader has
+  /// committed an entry, since their outcomes are undecided before that.
   void set_leader(NodeId leader, Instant until) {
     if (leader == leader_ && old_leader_deadline_set_) return;
     leader_ = leader;
@@ -143,9 +143,8 @@ class ForwardedCommands {
   Instant old_leader_reply_deadline_ = kNever;  // deadline for replies from previous leaders
   bool old_leader_deadline_set_ = false;
   ForwardId last_forward_id_;
-  ForwardId first_id_on_stream_;  // all commands from this one on went to the same stream
-  bool has_rejected_forward_ =
-      false;  // false guarantees that no pending command is marked as rejected
+  ForwardId first_id_on_stream_;       // all commands from this one on went to the same stream
+  bool has_rejected_forward_ = false;  // if false, no pending command is marked as rejected
   SNOWFLK_STATE(pending_forwards_, leader_, old_leader_reply_deadline_, old_leader_deadline_set_,
                 last_forward_id_, first_id_on_stream_, has_rejected_forward_);
 };

@@ -15,7 +15,7 @@ struct ParkedRequest {
   std::vector<std::byte> command;
   Instant request_arrived_at;
   Instant deadline;
-  u64 rank = 0;
+  u64 rank = 0;  // sort key: lower ranks are retried first
   void release() { release_if_large(command); }
   SNOWFLK_STATE(origin, command, request_arrived_at, deadline, rank);
 };

@@ -108,7 +108,8 @@ std::size_t Reads::prefetch(const bitcask::Records& records) const {
   return count;
 }
 
-/// Each read that waits for the disk costs CPU time in every step, so it is charged a minimum size.
+/// The memory charged to reads that wait for the disk. Each counts as at least 64 KiB, which also
+/// bounds their number, because every step iterates over them.
 u64 Reads::fetched_bytes() const {
   constexpr u64 kMinChargedBytes = 64 << 10;
   u64 bytes = 0;

@@ -25,8 +25,8 @@ struct WaitingRead {
   u64 round = 0;
   LogIndex index;  // the read index, once confirmed
   bool confirmed = false;
-  LogIndex
-      awaited_entry_index;  // an additional entry of this leader that must be applied first, or 0
+  // For a read that needs the current time: the leader's entry that must be applied first, or 0.
+  LogIndex awaited_entry_index;
   void release() { release_if_large(command); }
   SNOWFLK_STATE(origin, command, deadline, round, index, confirmed, awaited_entry_index);
 };
@@ -135,8 +135,7 @@ class Reads {
   // Scratch buffers, reused across reads.
   ValueLoader value_loader_;
   std::vector<std::byte> reply_;
-  std::size_t prefetched_read_count_ =
-      0;  // number of upcoming reads whose keys have been prefetched
+  std::size_t prefetched_read_count_ = 0;  // upcoming reads whose keys have been prefetched
   SNOWFLK_STATE(waiting_reads_, fetching_reads_, next_read_round_, in_flight_round_,
                 is_round_in_flight_, first_round_request_, last_round_request_, resend_round_at_,
                 any_read_awaits_entry_, attempts_, corrupt_record_location_,

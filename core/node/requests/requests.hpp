@@ -59,7 +59,7 @@ class Requests {
   void expire(const Dependencies& deps, Instant time);
   /// Replies "outcome unknown" to the proposals whose deadline is at or before `time`.
   void fail_proposals(const Context& context, Instant time = kNever);
-  /// When the next request times out. Replaces deadline() while the node is not running.
+  /// When the next request times out. Used instead of deadline() while the node is not running.
   [[nodiscard]] Instant expiry() const {
     return std::min({parked_requests_.deadline(), forwards_.deadline(), reads_.expiry()});
   }

@@ -8,7 +8,7 @@
 namespace snowflk::node {
 namespace {
 
-/// Minimum interval between any entry and a following tick.
+/// The minimum time from the last log entry to a no-op that only advances the clock (a tick).
 constexpr i64 kTickMs = 10;
 /// Clocks may jump, so the leader rechecks a distant key expiry this often.
 constexpr i64 kExpiryRecheckMs = 1000;

@@ -7,7 +7,7 @@
 namespace snowflk::node {
 namespace {
 
-/// A state machine's state is split into this many chunks when it has the maximum size.
+/// Sets the chunk size: a state machine's state of the maximum allowed size takes this many chunks.
 constexpr u64 kChunkCountAtMaxStateSize = 64;
 constexpr u64 kStateChunkBytesMin = 48;
 /// A chunk is resent after this many heartbeat intervals without a reply.
@@ -122,8 +122,8 @@ void CatchUp::send_chunk(const Context& context, bool split_state) {
   refused_install_ = {
       .peer = to,
       .index = index,
-      .reason = text_of(std::vector{to}) + " needs a snapshot, and gets none: a state of more " +
-                "than 8 MiB can be sent only when all members run snowflk 0.2. Upgrade them"};
+      .reason = text_of(std::vector{to}) + " needs a snapshot, but a state machine state over " +
+                "8 MiB cannot be sent until all members are upgraded to snowflk 0.2 or later"};
   sender_.end(context.store);
 }
 
@@ -169,8 +169,8 @@ void CatchUp::check_lagging_followers(const Context& context, const Membership& 
     } else if (!since || progress.match_index >= store.floor()) {
       since = first_missing <= commit ? store.time_at(first_missing) : context.wall;
     }
-    // A follower that cannot persist the entries it accepted never replies, so its progress is
-    // unknown.
+    // A follower with a full disk never acknowledges the entries that it cannot persist, so its
+    // progress does not show whether it needs a snapshot.
     const bool is_stuck =
         progress.match_index < commit && context.peers().is_full(voter, context.now);
     const bool may_lack_space =

@@ -18,7 +18,7 @@ constexpr std::size_t kSegmentsRetainedForRepairs = 3;
 /// No extra segments are retained if that would pin more than this many segments in total.
 constexpr std::size_t kPinnedSegmentsMax = 8;
 
-/// Encodes the snapshot's non-key state, as of the last applied entry.
+/// Encodes everything in a snapshot other than its keys, as of the last applied entry.
 std::vector<std::byte> snapshot_state(const Context& context, const Membership& membership,
                                       WallTime last_timestamp) {
   const LogIndex applied = context.replica.applied();
@@ -48,8 +48,8 @@ std::vector<std::byte> snapshot_state(const Context& context, const Membership& 
   return encoded;
 }
 
-/// Whether a user-defined type's snapshot still uses the positional encoding from before
-/// `kFullStateMinVersion`. The type's fields can be reordered only after it has been replaced.
+/// Whether the snapshot of a user-defined type still identifies fields by position, as it did
+/// before `kFullStateMinVersion`. Users can reorder the fields only once a newer snapshot exists.
 bool snapshot_uses_positional_format(const Context& context, const Versions& versions) {
   const LogIndex snapshot = context.store.snapshot();
   if (context.replica.machine().typed() == nullptr || snapshot == LogIndex{}) return false;
@@ -143,8 +143,8 @@ bitcask::Snapshotter::LogRetention Compactor::log_retention(const Context& conte
       .after = node_status.retain_log_after,
       .segments =
           retains_log_for_repairs ? kSegmentsRetainedForRepairs : kSegmentsRetainedForFollowers};
-  // The log can only be cut at a segment boundary that no retained entry precedes. After a
-  // truncation, the nearest such boundary may be far before the retained segments.
+  // The log can be compacted only up to a segment boundary with no retained entry before it. After
+  // a truncation, retaining a few segments may therefore pin many more. Limit that number.
   const bitcask::Store& store = context.store;
   if (expects_repairs_until_ == kNever) {
     return retention;  // No leader yet: retain the log for repairs.

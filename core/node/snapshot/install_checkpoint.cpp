@@ -10,7 +10,8 @@
 namespace snowflk::node {
 namespace {
 
-// All are u64: 0 | from | index | term | next part | count of merged files | {number, bytes}*
+// A checkpoint is a sequence of u64 fields:
+//   0 | sender | index | term | next chunk | number of merged files | {file number, size}*
 // The leading 0 distinguishes it from a snapshot's state, which begins with a nonzero index.
 constexpr std::size_t kCheckpointHeaderFields = 6;
 /// Size limit of a checkpoint file; enough to list 500,000 merged files.
@@ -78,8 +79,8 @@ std::optional<InstallCheckpoint> CheckpointSearch::make_progress(bitcask::Store&
       candidate_file_index_ < unlisted_files_.size() ? validate_checkpoint() : std::nullopt;
   if (!found && read_next(out)) return std::nullopt;
   if (found) {
-    // Sync the checkpoint: it may be only in the page cache, and the previous one is removed next,
-    // in the same lane.
+    // Sync the checkpoint before the previous one is removed below: it may be only in the page
+    // cache. Background disk operations run in order.
     const bitcask::FileId file{bitcask::FileKind::hint, found->file};
     out.disk.issue(bitcask::Lane::background, bitcask::Sync{.file = file});
   }

@@ -1,7 +1,7 @@
 // Records how much of a leader's snapshot is durable here, so that the transfer can resume after a
 // restart.
 //
-// A checkpoint is stored as the state section of a hint file without rows. The manifest lists
+// A checkpoint is stored as the state section of a hint file that has no keys. The manifest lists
 // neither that file nor the files that the checkpoint refers to.
 //
 //   checkpoint = 0 | sender | index | term | next_part | count of merged files | file*

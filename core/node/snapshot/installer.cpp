@@ -55,7 +55,7 @@ void Installer::store_chunk(const Context& context, NodeId from,
   if (!rejection) return;
   refused_install_ = {.peer = from,
                       .index = index,
-                      .reason = "this node stays behind, because the snapshot of " +
+                      .reason = "this node cannot catch up, because the snapshot of " +
                                 text_of(std::vector{from}) + " is refused: " + *rejection};
 }
 
@@ -74,7 +74,8 @@ bool Installer::on_follower_behind(const Context& context, NodeId from,
   const Duration stalled_for = out_of_space_timer_.stall_duration(
       context.now, {.last = context.store.last_index(), .part = receiver_.next_part()}, timeout);
   if (stalled_for < timeout) return false;
-  // The leader's data may have shrunk enough to fit in the space of the chunks received so far.
+  // The leader's data may have shrunk. If it now fits in the space that the partial snapshot takes,
+  // discard that and start over.
   const u64 received = receiver_.bytes();
   if (for_snapshot && notice.bytes <= received && receiver_.can_discard_transfer() &&
       out_of_space_timer_.should_restart_transfer(notice.bytes)) {

@@ -4,12 +4,13 @@
 // snapshot's last entry, no snapshot would be needed; if it has a conflicting entry there, the
 // entries after it are uncommitted.
 //
-// A follower without space for the snapshot may delete its data first, provided that a majority
-// excluding it stores a committed entry E that it lacks. This is safe. Every committed entry in its
-// log precedes E, so that majority has them all. Members of that majority never delete their data
-// on account of E or an earlier entry, because they do not lack it. If several followers delete
-// their data, the majority behind the latest such E therefore still has its data. The follower is
-// part of no quorum until it is rebuilt (rebuild.hpp).
+// A follower without space for the snapshot may delete its data first, provided that a majority of
+// the voters, not counting the follower, stores a committed entry E that the follower lacks. It is
+// then part of no quorum until it is rebuilt (rebuild.hpp). No committed entry is lost:
+//
+// - Every committed entry in the follower's log precedes E, so that majority has them all.
+// - If several followers delete their data, take the latest such E. The majority that stores it
+//   lacks neither E nor any earlier entry, so none of its members has deleted anything.
 #pragma once
 
 #include <optional>

@@ -78,7 +78,7 @@ void CatchUp::enforce_retention_limit(const Context& context, const DiskSpace& d
   if (!sender_.active()) return;
   const bool is_stuck = lagging_followers_.is_stuck(context.now, context.store.is_log_idle());
   if (is_stuck && !context.store.has_pinned_obsolete_files()) {
-    return;  // Giving up would free nothing.
+    return;  // Aborting the transfer would free no disk space.
   }
   if (!may_keep_log_after(context, disk_space, sender_.index()) ||
       (disk_space.is_low && context.store.has_pinned_obsolete_files())) {

@@ -19,8 +19,9 @@ class OutOfSpaceTimer {
     friend bool operator==(const CatchUpProgress&, const CatchUpProgress&) = default;
   };
 
-  /// Called when a leader's message finds the node out of space. Returns how long it has been stuck
-  /// at `position`. A silence longer than `gap` resets the timer, because the message may be stale.
+  /// Called when the leader reports that this node, which is out of space, is behind. Returns how
+  /// long the node has been stuck at `position`. The timer restarts if the previous report is older
+  /// than `gap`, because this one may then be stale.
   Duration stall_duration(Instant now, const CatchUpProgress& position, Duration gap) {
     if (out_of_space_since_ == kNever || position != position_ || now - last_notice_at_ > gap) {
       out_of_space_since_ = now;

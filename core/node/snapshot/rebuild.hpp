@@ -28,14 +28,12 @@ struct LogEnd {
 /// Rebuild state on the corrupt node.
 struct Rebuild {
   u64 token = 0;
-  Instant next_rebuild_request_at =
-      kNever;  // time of the next request; kNever if no rebuild is needed yet
-  std::optional<LogEnd>
-      required_log_end{};  // position that the snapshot must reach, according to a leader
-  Term sender_term{};      // term of the leader that is sending the snapshot
+  Instant next_rebuild_request_at = kNever;  // kNever if no rebuild is needed yet
+  std::optional<LogEnd> required_log_end{};  // what the snapshot must reach, according to a leader
+  Term sender_term{};                        // term of the leader that is sending the snapshot
   SNOWFLK_STATE(token, next_rebuild_request_at, required_log_end, sender_term);
 
-  /// The position from any one reply is sufficient, so keep the lowest.
+  /// A snapshot is safe if it reaches the log position in any leader's reply, so keep the lowest.
   void record_reply(const wire::RebuildReply& reply) {
     const LogEnd end{reply.last_log_term, reply.last_log_index};
     if (reply.token == token) required_log_end = std::min(required_log_end.value_or(end), end);

@@ -46,8 +46,9 @@ bool Restore::fall_back_to_copy(Hint& hint) {
   return true;
 }
 
-/// Retries with the copies after a count mismatch, which means that some hint file has lost
-/// trailing chunks. Files written before snowflk 0.3 do not reveal which.
+/// Starts over with the redundant copies of the hint files, after the wrong number of keys was
+/// loaded. Some hint file has then lost its tail, and files from before snowflk 0.3 do not show
+/// which one.
 bitcask::ReadStatus Restore::read_all_copies(bitcask::Output out) {
   SNOWFLK_ASSERT(current_hint_ + 1 == hints_.size());
   bool has_any_hint_copy = false;
@@ -58,7 +59,7 @@ bitcask::ReadStatus Restore::read_all_copies(bitcask::Output out) {
   return bitcask::ReadStatus::handled;
 }
 
-/// Reads the current file from the start. Loading rows twice is harmless: the last one wins.
+/// Reads the current file from the start. Loading a key twice is harmless: the last one wins.
 void Restore::read_file(bitcask::Output out) {
   SNOWFLK_ASSERT(current_hint_ < hints_.size());
   const u64 number = hints_[current_hint_].number;

@@ -66,13 +66,12 @@ class Restore {
 
   bool restore_started_ = false;
   bool used_hint_copy_ = false;
-  bool has_rows_ = false;  // the current hint file has at least one row
+  bool has_rows_ = false;  // the current hint file lists at least one key
   u16 first_version_ = 0;
   std::vector<NodeId> initial_members_;
   std::string load_error_;
-  u32 expected_key_count_ = 0;  // expected key count, from the manifest
-  u64 expected_expiry_count_ =
-      0;  // expected number of keys with an expiry, from the snapshot state
+  u32 expected_key_count_ = 0;        // expected key count, from the manifest
+  u64 expected_expiry_count_ = 0;     // number of keys with an expiry, from the snapshot state
   LogIndex expected_snapshot_index_;  // expected snapshot index, from the manifest
   std::vector<Hint> hints_;
   std::size_t current_hint_ = 0;  // index of the hint file being read

@@ -1,11 +1,11 @@
-// The payload of a snapshot chunk ("part") on the wire: key-value rows, to be applied in order. A
+// The payload of a snapshot chunk ("part") on the wire: key records, to be applied in order. A
 // key may occur several times; its last value wins.
 //
-//   row = key_bytes u32 | value_bytes u32 (UINT32_MAX: the key was deleted) | key | value
+//   record = key_bytes u32 | value_bytes u32 (UINT32_MAX: the key was deleted) | key | value
 //
 // Since protocol version 5, value_bytes = UINT32_MAX - 1 marks a corrupt value. With UINT32_MAX -
 // 2, the key is followed by its expiry time, a u64 (0 for none).
-// The last chunk holds an encoded SnapshotState instead of rows. A large state is split into
+// The last chunk holds an encoded SnapshotState instead of records. A large state is split into
 // pieces, which occupy the last few chunks.
 #pragma once
 
@@ -17,9 +17,9 @@
 
 namespace snowflk::node {
 
-/// A chunk number has a series id in its upper 32 bits and a counter in its lower 32 bits. While a
-/// sender only adds hint files, its snapshots share a series and start with identical chunks, so a
-/// transfer can resume with a newer snapshot. Series 0 does not guarantee this.
+/// A chunk number has a series id in its upper 32 bits and a counter in its lower 32 bits.
+/// Incremental snapshots, which only add hint files, share a series and start with identical
+/// chunks, so a transfer can resume with a newer one. Series 0 does not guarantee this.
 constexpr u64 first_chunk_of_series(u64 part) { return part >> 32 << 32; }
 
 /// Identifies one piece of a snapshot state that is split across chunks.
@@ -33,8 +33,8 @@ struct SnapshotChunk {
   u64 number = 0;
   bool done = false;
   Bytes data;
-  std::optional<SnapshotStatePiece> piece =
-      std::nullopt;  // unset for rows and for an unsplit state
+  // Set only if `data` is part of a state that is split across chunks.
+  std::optional<SnapshotStatePiece> piece = std::nullopt;
 };
 
 /// Splits an encoded `SnapshotState` into chunks on the sender.
@@ -55,7 +55,7 @@ class SnapshotStateSplitter {
 
 /// Reassembles an encoded `SnapshotState` on the receiver.
 ///
-/// A later snapshot in the same series starts with the same rows, but has a different state at
+/// A later snapshot in the same series starts with the same keys, but has a different state at
 /// different chunk numbers. The pieces are therefore discarded if any other chunk intervenes.
 class SnapshotStateAssembler {
  public:
@@ -81,13 +81,13 @@ struct SnapshotRow {
   Bytes key;
   std::optional<Bytes> value;  // unset if the key was deleted or its value is corrupt
   bool damaged = false;
-  std::optional<u64> deadline = std::nullopt;  // if set, the row carries only the key's expiry
+  std::optional<u64> deadline = std::nullopt;  // if set, the record has only the key's expiry
 };
 
 inline constexpr std::size_t kSnapshotRowHeadBytes = 8;
 
 void encode(const SnapshotRow& row, std::vector<std::byte>& out);
-/// Consumes and returns the first row of `part`, or returns nullopt if it is malformed.
+/// Consumes and returns the first key record of `part`, or returns nullopt if it is malformed.
 std::optional<SnapshotRow> consume_row(Bytes& part);
 
 }  // namespace snowflk::node

@@ -71,7 +71,7 @@ std::optional<std::string> SnapshotReceiver::load_state(const SnapshotChunk& chu
                                                         const Options& options,
                                                         bitcask::Store& store) {
   SNOWFLK_ASSERT(chunk.number == next_chunk_number_);
-  SNOWFLK_ASSERT(chunk_data_.empty());  // The state comes after all rows.
+  SNOWFLK_ASSERT(chunk_data_.empty());  // The state comes after all key records.
   std::optional<std::string> refusal;
   if (state_pieces_.add(chunk)) {
     next_chunk_number_ += 1;
@@ -91,7 +91,7 @@ std::optional<std::string> SnapshotReceiver::load_state(const SnapshotChunk& chu
   return refusal;
 }
 
-/// Moves rows into the write buffer until the buffer or the file is full.
+/// Moves key records into the write buffer until the buffer or the file is full.
 void SnapshotReceiver::add_rows(bitcask::Store& store) {
   SNOWFLK_ASSERT(file_.step() == bitcask::FileWriterState::open);
   SNOWFLK_ASSERT(chunk_bytes_consumed_ <= chunk_data_.size());
@@ -195,7 +195,7 @@ bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::O
     receive_stage_ = ReceiveStage::complete;
     return false;
   }
-  // The file filled up mid-chunk, so resume with that chunk. Replaying rows in order is harmless.
+  // The file filled up mid-chunk, so resume with that chunk. Replaying its keys is harmless.
   install_progress_.next_part = next_chunk_number_ - 1;
   state_ = encode_checkpoint(install_progress_);
   write_stage_ = WriteStage::checkpoint;

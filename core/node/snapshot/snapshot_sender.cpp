@@ -40,7 +40,7 @@ void SnapshotSender::end(bitcask::Store& store) {
   *this = SnapshotSender{};
 }
 
-/// Rewinds to the first hint file. Rows that precede chunk `part` are then skipped.
+/// Rewinds to the first hint file. Keys that belong to chunks before `part` are then skipped.
 void SnapshotSender::seek_to_chunk(u64 part) {
   current_hint_index_ = 0;
   read_ = {};
@@ -88,7 +88,7 @@ std::optional<SnapshotChunk> SnapshotSender::make_progress(Instant now, Duration
   if (chunk_stage_ == ChunkStage::loading && rows_added_ == rows_.size() && !hint_read_pending_) {
     const bool is_past_last_chunk = next_row_chunk_ + state_.parts(piece_bytes) <= current_chunk_;
     if (current_hint_index_ == hints_.size() && is_past_last_chunk) {
-      seek_to_chunk(0);  // There is no such part.
+      seek_to_chunk(0);  // The follower asked for a chunk that does not exist.
     }
     if (current_hint_index_ < hints_.size()) {
       last_follower_contact_ = now;
@@ -114,7 +114,7 @@ std::optional<SnapshotChunk> SnapshotSender::make_progress(Instant now, Duration
 void SnapshotSender::read_hint(const bitcask::Store& store, bitcask::Output out) {
   SNOWFLK_ASSERT(!hint_read_pending_);
   SNOWFLK_ASSERT(current_hint_index_ < hints_.size());
-  SNOWFLK_ASSERT(rows_added_ == rows_.size());  // The read replaces the rows.
+  SNOWFLK_ASSERT(rows_added_ == rows_.size());  // The read replaces them.
   const bitcask::ManifestFile& hint = hints_[current_hint_index_];
   const bitcask::FileId file{bitcask::FileKind::hint, hint.number};
   if (read_.file != file || read_.offset == 0) {
@@ -189,7 +189,7 @@ void SnapshotSender::start_value_reads(const bitcask::Store& store, bitcask::Out
                     row.packed_value_location == bitcask::kCorruptValueLocation.pack();
     if (row.is_loaded) continue;
     const auto location = bitcask::RecordLocation::unpack(row.packed_value_location);
-    // A merge has removed the file, so a later row supersedes this one.
+    // A merge has removed the file, so a later hint file has a newer location for this key.
     if (!std::ranges::binary_search(data_file_numbers_, location.segment)) {
       row.is_loaded = true;
       row.key_bytes = SIZE_MAX;

@@ -1,7 +1,7 @@
 // Sends the leader's snapshot to one follower that needs compacted entries.
 //
-// The sender reads the snapshot's hint files in order, and the record that each row points to.
-// Chunks ("parts") are sent stop-and-wait: the follower names the next one it wants. During the
+// The sender reads the snapshot's hint files in order, and the record that each hint entry points
+// to. Chunks ("parts") are sent stop-and-wait: the follower names the next one it wants. During the
 // transfer, the snapshot's files are pinned and the log after it is retained (see log_retention.cpp
 // for the limit).
 //
@@ -62,13 +62,13 @@ class SnapshotSender {
   /// The stage of the current chunk.
   enum class ChunkStage : u8 { loading, ready, sent };
 
-  /// A hint file row and the read of its value.
+  /// One key from a hint file, and the read of its value.
   struct Row {
     std::size_t row_key_offset = 0;  // offset in `keys_`
     std::size_t key_bytes = 0;
     u64 packed_value_location = 0;
     u64 part = 0;
-    std::optional<u64> deadline{};  // set for expiry rows, which have no location
+    std::optional<u64> deadline{};  // set for an expiry entry, which has no value location
     bitcask::DiskReadId id{};
     bitcask::ReadRetries read_retries{};
     bool is_loaded = false;
@@ -103,7 +103,7 @@ class SnapshotSender {
   SnapshotStateSplitter state_;
   std::vector<std::byte> chunk_data_;
   std::optional<SnapshotStatePiece> piece_;  // set if the current chunk is a piece of the state
-  u64 next_row_chunk_ = 0;                   // chunk to which the next hint row is assigned
+  u64 next_row_chunk_ = 0;                   // chunk to which the next hint entry is assigned
   u64 next_row_chunk_bytes_ = 0;             // bytes assigned to that chunk so far
   u64 current_chunk_ = 0;                    // number of the current chunk
   ChunkStage chunk_stage_ = ChunkStage::loading;

@@ -1,5 +1,5 @@
-// The non-key state in a snapshot: its log position, and the metadata that the node derived from
-// compacted entries.
+// Everything in a snapshot other than its keys: its log position, and the metadata that the node
+// derived from compacted entries.
 //
 //   state    = SnapshotState | rest    rest: only with membership changes, sessions or expiries
 //   rest     = configured u64          the index of the last configuration; 0: there is none

@@ -36,8 +36,8 @@ struct Context {
 /// snowflk::Version version{2};`
 struct Version {
   std::uint32_t number = 1;
-  /// The first version of the range. 0 means the version after those of the struct's `previous`, or
-  /// `number` if it has no `previous`.
+  /// The oldest version that the struct implements. If 0, it is one more than the version of the
+  /// struct's `previous`, or `number` if there is no `previous`.
   std::uint32_t since = 0;
 };
 

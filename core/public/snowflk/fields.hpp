@@ -339,7 +339,7 @@ constexpr void visit_fields(T& value, Visit&& visit) {
 }
 
 namespace detail {
-// g++ 12 cannot expand calls of field_name() in a list.
+// Works around g++ 12, which rejects a pack expansion of field_name() calls in an initializer list.
 template <class T, std::size_t at>
 inline constexpr std::string_view kFieldName = field_name<T, at>();
 

@@ -42,7 +42,8 @@ struct NodeConfig {
   bool bootstrap = false;                         // create a new cluster, as `serve --bootstrap`
   bool trust_state = false;                       // as `serve --trust-state`
 
-  /// The timeout of a call. At `pending_max`, a call may first block this long for a free slot.
+  /// The timeout of a call. If `pending_max` calls are pending, a new one may first block for this
+  /// long until one of them completes.
   std::chrono::milliseconds patience = std::chrono::seconds{5};
   /// The maximum number of submits in flight, 1 to 512. With 1, submits are applied in order.
   std::size_t sessions = 256;
@@ -89,7 +90,7 @@ struct NodeStatus {
   std::string callback_error{};  // the message of the last exception thrown by a callback
   // For versioned types (docs/build-on/VERSIONS.md):
   std::uint32_t type_version = 1;  // version in use; if not the newest, `problem` says why
-  bool needs_older_type = false;   // The older versions cannot be removed from the program yet.
+  bool needs_older_type = false;   // true while the program must keep its older type versions
 };
 
 namespace detail {
@@ -269,14 +270,16 @@ class Node : public AnyNode {
   /// Otherwise the future throws CommandError, Unavailable or OutcomeUnknown (client.hpp).
   template <class Command>
   std::future<Result<Command>> submit(const Command& command) {
-    static_assert(detail::Applies<T, Command>, "this command changes nothing: use read()");
+    static_assert(detail::Applies<T, Command>,
+                  "this command is read-only: call read(), not submit()");
     return with_future(command);
   }
   /// Performs a linearizable read: it reflects every submit that completed earlier, on any node.
   /// Errors are delivered through the future, as for submit().
   template <class Command>
   std::future<Result<Command>> read(const Command& command) {
-    static_assert(!detail::Applies<T, Command>, "this command changes the state: use submit()");
+    static_assert(!detail::Applies<T, Command>,
+                  "this command is a write: call submit(), not read()");
     return with_future(command);
   }
 
@@ -284,12 +287,14 @@ class Node : public AnyNode {
   // does not accept the call, they throw and the callback never runs.
   template <class Command, class Callback>
   void submit(const Command& command, Callback callback) {
-    static_assert(detail::Applies<T, Command>, "this command changes nothing: use read()");
+    static_assert(detail::Applies<T, Command>,
+                  "this command is read-only: call read(), not submit()");
     with_callback(command, std::move(callback));
   }
   template <class Command, class Callback>
   void read(const Command& command, Callback callback) {
-    static_assert(!detail::Applies<T, Command>, "this command changes the state: use submit()");
+    static_assert(!detail::Applies<T, Command>,
+                  "this command is a write: call submit(), not read()");
     with_callback(command, std::move(callback));
   }
 

@@ -23,6 +23,7 @@
 namespace snowflk {
 namespace stores {
 
+/// Special node counts for `Survives`: all nodes, or any minority of them.
 inline constexpr std::uint32_t kAll = 100;
 inline constexpr std::uint32_t kMinority = 101;
 
@@ -40,7 +41,8 @@ struct Survives {
   std::uint32_t drift_ppm = 50'000;
   /// The maximum message delay, which also rules out pauses. 0: unbounded.
   std::chrono::nanoseconds delay{};
-  /// How soon clients must be served after the faults stop. The default grows with the time scale.
+  /// How soon clients must be served after the faults stop. The default is scaled up for systems
+  /// with long timeouts (`SimOptions::time_scale`).
   std::chrono::nanoseconds served_within = std::chrono::seconds{10};
 };
 

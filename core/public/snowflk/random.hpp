@@ -20,7 +20,7 @@ class Random {
     mixed = (mixed ^ (mixed >> 27)) * 0x94d049bb133111eb;
     return mixed ^ (mixed >> 31);
   }
-  /// A number below `bound`. REQUIRES: bound > 0.
+  /// Returns a random number in [0, bound). REQUIRES: bound > 0.
   std::uint64_t below(std::uint64_t bound) { return next() % bound; }
   /// Returns true with probability 1 / `times`. REQUIRES: times > 0.
   bool one_in(std::uint64_t times) { return below(times) == 0; }

@@ -79,11 +79,13 @@ constexpr Version version_of() {
     constexpr Version kOwn = State::version;
     constexpr std::uint32_t kFirst = version_of<typename State::previous>().number + 1;
     static_assert(kOwn.number >= kFirst, "the version must be higher than that of `previous`");
-    static_assert(kOwn.since == 0 || kOwn.since == kFirst, "`since` must follow `previous`");
+    static_assert(kOwn.since == 0 || kOwn.since == kFirst,
+                  "Version::since must be 0, or one more than the version of `previous`");
     return {.number = kOwn.number, .since = kFirst};
   } else if constexpr (HasVersion<State>) {
     constexpr Version kOwn = State::version;
-    static_assert(kOwn.number >= 1 && kOwn.since <= kOwn.number, "need 1 <= since <= number");
+    static_assert(kOwn.number >= 1 && kOwn.since <= kOwn.number,
+                  "Version::number must be at least 1 and at least Version::since");
     return {.number = kOwn.number, .since = kOwn.since == 0 ? kOwn.number : kOwn.since};
   } else {
     static_assert(
@@ -115,7 +117,8 @@ std::optional<std::string> text_thrown_by(const Call& call) {
   } catch (const char* text) {
     return text;
   } catch (...) {
-    return exception_translator()().value_or("it throws something that is not a std::exception");
+    return exception_translator()().value_or(
+        "an exception that is not a std::exception was thrown");
   }
 }
 
@@ -212,8 +215,11 @@ template <class State, class Command>
 CommandShape shape_of() {
   constexpr bool kApplies = Applies<State, Command>;
   constexpr bool kReads = Reads<State, Command>;
-  static_assert(kApplies || kReads, "the type has neither apply(command) nor read(command) const");
-  static_assert(!kApplies || !kReads, "the type has apply() and read() for one command");
+  static_assert(
+      kApplies || kReads,
+      "the type must define apply(command) or read(command) const for each of its commands");
+  static_assert(!kApplies || !kReads,
+                "the type must not define both apply() and read() for the same command");
   CommandShape shape;
   shape.name = command_name<Command>();
   if constexpr (HasHelp<Command>) shape.help = Command::help;

@@ -170,7 +170,7 @@ class StoreNodeOf final : public AnyStoreNode {
   }
   void on_timer(stores::Host& host, std::string_view name) override {
     if constexpr (requires { &Node::on_timer; }) return node_.on_timer(host, name);
-    host.fail("it has set a timer, but has no public on_timer(Host&, std::string_view)");
+    host.fail("the node set a timer, but has no public on_timer(Host&, std::string_view)");
   }
   void on_written(stores::Host& host, std::uint64_t number) override {
     if constexpr (requires { &Node::on_written; }) node_.on_written(host, number);

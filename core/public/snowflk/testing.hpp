@@ -60,9 +60,10 @@ struct SimOptions {
   std::uint64_t shrink_runs = 20'000;
   /// The CPU time after which one call into your code counts as a hang; at most 10 seconds.
   std::chrono::milliseconds endless_after{2000};
-  /// The longest timeout of your Raft or store, to which random worlds are scaled. 0: measured.
+  /// The longest timeout of your Raft or store. Fault durations are scaled to it. If 0, the
+  /// simulator measures it.
   std::chrono::milliseconds time_scale{0};
-  /// A pass with a warning becomes "inconclusive".
+  /// If set, a pass that has warnings gets the verdict "inconclusive".
   bool strict = false;
 };
 
@@ -91,7 +92,7 @@ struct SimResult {
   std::string page_file;
   std::string remark;  // why shrinking was skipped, or why the report or a file is missing
 
-  std::string evidence;  // of a pass: the operations that were answered and the faults injected
+  std::string evidence;               // for a pass: the operations answered and the faults injected
   std::vector<std::string> warnings;  // about weak test coverage; also printed to standard error
 
   /// Returns true if the verdict is "pass".
@@ -171,7 +172,7 @@ using SimProperty = std::function<void(const RunView&)>;
 // Type-erased overloads, called by the templates below.
 SimResult simulate(const AnyType& type, const SimOptions& options);
 SimResult replay(const AnyType& type, const std::string& file, const SimOptions& options);
-/// `type`: null for the key-value store.
+/// Pass a null `type` to run the built-in key-value store.
 SimResult watch(const AnyType* type, const SimWorld& world, const SimProperty& property,
                 const SimOptions& options);
 
