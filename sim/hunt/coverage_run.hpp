@@ -30,7 +30,7 @@ struct CoverageReport {
   SNOWFLK_STATE(violation, work, digest, states, fork_candidates, user_coverage_hits, evidence);
 };
 
-/// A system's own coverage signal. It lives for one run.
+/// Collects coverage that is specific to one kind of node. Each run has its own instance.
 class Coverage : public Polymorphic {
  public:
   /// Called after each node event. Adds new coverage states to `reached` and to the report.

@@ -55,8 +55,8 @@ void hunt(const Executor& executor, const HuntOptions& options, HuntStatistics& 
                                                  : planner.plan());
       recipes.push_back(plans.back().recipe);
     }
-    CoverageMap coverage_snapshot =
-        reached;  // Snapshot, so that a restarted worker sees the same coverage.
+    // Workers get a copy, so that one that is restarted in mid-round sees the same coverage.
+    CoverageMap coverage_snapshot = reached;
     const auto on_report = [&](std::size_t at, const CoverageReport& report) {
       hunt_stats.runs += 1;
       for (const auto& [name, count] : report.user_coverage_hits) {

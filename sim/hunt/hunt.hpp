@@ -15,8 +15,9 @@ struct Executor {
   using ReportCallback = std::function<bool(std::size_t index, CoverageReport& report)>;
 
   HuntTarget hunt_target;
-  /// Calls `on_report` for each recipe in order, until it returns false. An assertion or a crash is
-  /// the violation "assertion". Returns false if the search must stop.
+  /// Calls `on_report` for each recipe in order, until it returns false. A failed assertion or a
+  /// crash is reported as a violation of the property "assertion". Returns false if the search must
+  /// stop.
   std::function<bool(std::span<const Recipe> recipes, CoverageMap& reached,
                      const ReportCallback& on_report)>
       run;
@@ -26,8 +27,8 @@ struct HuntOptions {
   u64 seed = 1;
   u64 runs_max = UINT64_MAX;
   bool continues_after_failure = false;
-  std::set<std::string, std::less<>>
-      disabled_features{};       // disabled methods, node kinds and signals
+  /// Names of generation methods, node kinds and coverage signals to disable.
+  std::set<std::string, std::less<>> disabled_features{};
   std::vector<Recipe> corpus{};  // initial corpus, run before any new world
 };
 

@@ -66,8 +66,8 @@ void greedy_set_cover(std::span<const Recipe> worlds, const std::vector<Candidat
 std::optional<MinimizedCorpus> minimize_corpus(const Executor& executor,
                                                std::span<const Recipe> worlds) {
   MinimizedCorpus result;
-  std::vector<u32> dense_ids(kCoverageSignals.size() *
-                             CoverageMap::kStatesPerSignal);  // dense ids, from 1
+  // Renumbers each signal's states consecutively from 1, to keep the bitsets small.
+  std::vector<u32> dense_ids(kCoverageSignals.size() * CoverageMap::kStatesPerSignal);
   std::vector<Candidate> candidates;
   const auto on_report = [&](std::size_t world_index, const CoverageReport& report) {
     Candidate& candidate = candidates.emplace_back();

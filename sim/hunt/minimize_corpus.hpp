@@ -13,9 +13,8 @@ struct MinimizedCorpus {
   std::vector<Recipe> corpus;  // failing worlds first, then by coverage per cost
   u64 work = 0;
   std::vector<Violation> failures;
-  std::array<u64, kCoverageSignals.size()> states{};  // coverage of `corpus`, by signal
-  std::array<u64, kCoverageSignals.size()>
-      input_states{};  // coverage of all input worlds, by signal
+  std::array<u64, kCoverageSignals.size()> states{};        // coverage of `corpus`, by signal
+  std::array<u64, kCoverageSignals.size()> input_states{};  // the same for all input worlds
 };
 
 /// Runs each world once. Failing worlds are always kept and do not count towards the limits.

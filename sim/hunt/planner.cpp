@@ -29,7 +29,7 @@ constexpr int kTournamentSize = 3;
 // A fork is fewer than this many events away from the step that found new coverage.
 constexpr u64 kFaultForkEventsMax = 15;
 constexpr u64 kPlainForkEventsMax = 255;
-/// Forks after the new coverage stay this many times closer to it than forks before it.
+/// Divides that distance if the fork comes after the step that found new coverage.
 constexpr u64 kLaterForkDistanceDivisor = 4;
 /// Small fork seeds keep corpus lines short.
 constexpr u32 kForkSeedCount = 1000;

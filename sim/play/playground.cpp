@@ -81,7 +81,7 @@ std::string display_error(const ReportedRun& run, std::optional<std::size_t> fir
                        kEventsMax);
   }
   if (first_new_step && run.step_boundaries.size() <= *first_new_step) {
-    return "a property is already violated here, so rewind first";
+    return "a property is already violated at this point; rewind to before the violation first";
   }
   if (violation->kind != ViolationKind::mistake) return {};
   // Strip the file position, which means nothing to a user who acted through the UI.

@@ -46,7 +46,7 @@ std::vector<std::string> scenario_parts_of(const scenario::Scenario& source) {
 
 }  // namespace
 
-// The checkers see an event after the watcher does.
+// The checkers run after this callback, so `waived()` is still empty for the violating event.
 void ReportedRun::Page::event(const World& world, const StepRecord& record) {
   ReportCollector::event(world, record);
   if (checks->waived().empty()) first_waived_event = data().events();

@@ -24,8 +24,8 @@ struct Failure {
   ViolationKind kind = ViolationKind::safety;  // `safety` for assertions and crashes
   std::string sentence;                        // the error message
   std::string rule = {};                       // the violated rule, if the property has several
-  std::string required_message_suffix =
-      {};                               // if set, a matching failure's message must end with this
+  /// If not empty, a matching failure's message must end with this.
+  std::string required_message_suffix = {};
   bool is_outside_fault_model = false;  // the run exceeded the fault model; see RunResult
 
   [[nodiscard]] bool none() const { return property.empty(); }
@@ -59,7 +59,8 @@ class SearchContext {
   bool is_quiet = false;  // Discard the standard error output of user code in workers.
   u64 runs = 0;           // runs so far; independent of the number of jobs
   u64 events = 0;         // total events of the runs made by `first_reproducing_candidate()`
-  /// Set while a run takes longer than starting an external program does. It affects no result.
+  /// Whether a run takes longer than starting an external program, so that using worker processes
+  /// pays off. Affects only speed, not results.
   bool has_slow_runs = false;
   std::string_view pass = {};  // name of the current pass, such as "fewer steps"
   std::size_t steps = 0;       // length of the smallest schedule so far; 0 if none

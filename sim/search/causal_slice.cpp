@@ -11,7 +11,7 @@
 namespace snowflk::sim::search {
 namespace {
 
-/// An input that changed nothing visible. Each level includes the ones before it.
+/// Classifies inputs that changed nothing visible. Ignoring one kind also ignores the earlier ones.
 enum class IdleInput : u8 { repeated_message, timer, none };
 
 class CauseGraph final : public scenario::Watcher {
@@ -77,8 +77,8 @@ class CauseGraph final : public scenario::Watcher {
 
 using StepCuts = std::vector<std::vector<std::size_t>>;
 
-/// The boldest cut comes first. A checker may compare nodes that never communicated, so each cut is
-/// also tried with all nodes observed.
+/// Returns sets of steps to try removing, the most aggressive first. A checker may compare nodes
+/// that never communicated, so each cut is also tried with all nodes observed.
 StepCuts cuts_of(const RecordedRun& recording) {
   const CauseGraph graph{recording};
   StepCuts cuts;
@@ -95,7 +95,7 @@ StepCuts cuts_of(const RecordedRun& recording) {
 }  // namespace
 
 void slice_by_causes(ShrinkState& best) {
-  best.begin("only the causes of the failure");
+  best.begin("removing steps unrelated to the failure");
   StepCuts cuts;
   best.context().run_each(
       1, [&](u64) { return pack(cuts_of(*best)); },

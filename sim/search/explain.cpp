@@ -17,7 +17,7 @@ RecordedRun healed_after(const RecordedRun& recording, std::size_t steps) {
 
 Explanation explain(const RecordedRun& recording, const Failure& failure, SearchContext& context) {
   Explanation explanation;
-  context.pass = "without each step";
+  context.pass = "rerunning without each step";
   const std::size_t steps = recording.scenario.script.size();
   for (std::size_t at = 0; at < steps; ++at) {
     const AttemptResult attempt_result =
@@ -25,7 +25,7 @@ Explanation explain(const RecordedRun& recording, const Failure& failure, Search
     if (context.stopped()) return explanation;
     explanation.without.push_back({.step = at, .failure = attempt_result.failure});
   }
-  context.pass = "healed after each step";
+  context.pass = "healing faults after each step";
   for (std::size_t at = 0; at < steps && explanation.failure_inevitable_from == SIZE_MAX; ++at) {
     const AttemptResult attempt_result = run_candidate(healed_after(recording, at + 1), context);
     if (attempt_result.failure.is_same_failure(failure)) explanation.failure_inevitable_from = at;

@@ -30,7 +30,7 @@ SeedExplanation explain_seed_failure(const scenario::Scenario& scenario,
                                      const WorldOptions& options, const Failure& failure,
                                      SearchContext& context) {
   SeedExplanation explanation;
-  context.pass = "without each fault class";
+  context.pass = "rerunning without each fault class";
   for (const FaultSource& source : fault_sources()) {
     const auto reduced = without(options, source);
     if (!reduced) continue;

@@ -17,8 +17,8 @@ struct FaultRemovalResult {
 
 struct SeedExplanation {
   std::vector<FaultRemovalResult> without;  // one result per enabled fault class
-  std::vector<std::string_view>
-      sufficient_faults;  // fault classes that suffice to reproduce the failure
+  /// Fault classes that together suffice to reproduce the failure.
+  std::vector<std::string_view> sufficient_faults;
   /// The failure occurs if faults are injected for this long, but not for a millisecond less. 0 if
   /// it occurs even without a fault injection phase.
   Duration failure_inevitable_from;

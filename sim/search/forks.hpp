@@ -24,7 +24,7 @@ u64 feature_of(const World& world);
 
 struct ForkLimits {
   u32 forks = 32;  // maximum forks per seed
-  u32 kept = 32;   // how many states are kept at a time to fork from
+  u32 kept = 32;   // size of the pool of saved states to fork from
 };
 
 struct ForkFinding {

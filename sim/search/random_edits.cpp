@@ -48,8 +48,8 @@ class RandomEdit {
     replace([node = random_node()](const Step& step) { return involves_node(step, node); },
             std::nullopt);
   }
-  /// Replaces deliveries with one `exchange` step, in which all nodes but at most two exchange
-  /// messages until idle.
+  /// Replaces deliveries with one `exchange` step, which delivers messages among its nodes until
+  /// none is left. Up to two random nodes are excluded.
   void exchange() {
     std::vector<u32> excluded;
     for (i64 remaining = below(3); remaining > 0; --remaining) excluded.push_back(random_node());

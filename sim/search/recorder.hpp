@@ -86,8 +86,8 @@ class Recorder final : public scenario::Watcher {
 
   ReadScheduling reads_;
   std::vector<RecordedStep> steps_;
-  std::map<MessageKey, std::size_t>
-      delivery_step_by_message_;        // the last step that delivered each message
+  /// The index of the last step that delivered each message.
+  std::map<MessageKey, std::size_t> delivery_step_by_message_;
   std::map<MessageKey, u64> ordinals_;  // each message's sequence number, per link and type
   /// The receivers and bytes of the frames that each event sent, to identify bit flips in transit.
   std::map<EventId, std::vector<std::pair<NodeId, std::vector<std::byte>>>> frames_;

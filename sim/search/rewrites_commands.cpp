@@ -48,7 +48,7 @@ void for_each_argument(Script& script, const Visit& visit) {
 
 RecordedRun with_short_arguments(RecordedRun recording, std::size_t from, std::size_t to,
                                  std::size_t bytes) {
-  // shorter words may be options, numbers or command names
+  // Words up to this length may be options, numbers or command names, which must stay intact.
   constexpr std::size_t kNameBytesMax = 20;
   const kv::Service& service = kv::service_of(recording.options.type);
   for (scenario::Step& step : std::span{recording.scenario.script}.subspan(from, to - from)) {

@@ -23,8 +23,8 @@ std::vector<RecordedRun> default_option_candidates(const RecordedRun& recording)
 
 std::vector<RecordedRun> default_node_option_candidates(const RecordedRun& recording) {
   const WorldOptions defaults = scenario::fault_free_options(recording.scenario);
-  std::vector<RecordedRun> candidates{
-      recording};  // election and heartbeat timing must change together
+  // The first candidate resets election and heartbeat timing, which must change together.
+  std::vector<RecordedRun> candidates{recording};
   NodeSettings& node_settings = candidates[0].options.node;
   node_settings.election_timeout_min = defaults.node.election_timeout_min;
   node_settings.election_timeout_max = defaults.node.election_timeout_max;

@@ -314,7 +314,7 @@ class Shrinker {
   }
 
   void shrink_caches() {
-    best_.begin("small caches");
+    best_.begin("shrinking value caches");
     if (try_adopt(with_small_cache(*best_))) shorten_arguments();
   }
 
@@ -352,7 +352,7 @@ class Shrinker {
 
   /// Sends all requests to the current leader, or else as many as possible.
   void send_to_leaders() {
-    best_.begin("requests to the leader");
+    best_.begin("sending requests to the leader");
     rewrite_all_or_each(with_requests_to_leader, [](const Step& step) {
       return step.verb == Verb::propose && !step.nodes.empty();
     });
@@ -360,14 +360,14 @@ class Shrinker {
 
   /// Removes all waits, or else as many as possible.
   void drop_waits() {
-    best_.begin("less waiting");
+    best_.begin("removing waits");
     const auto has_wait = [](const Step& step) { return step.not_before != VirtualTime{}; };
     rewrite_all_or_each(without_waits, has_wait);
   }
 
   /// Simplifies the script in ways that need not remove steps. Returns true if anything changed.
   bool simplify_steps() {
-    best_.begin("exchanges");
+    best_.begin("simplifying steps");
     const std::size_t before = size();
     bool changed = false;
     for (std::size_t at = 0; at < size() && !is_budget_exhausted(); ++at) {

@@ -96,8 +96,7 @@ WorldOptions simpler_options(const scenario::Scenario& scenario, const WorldOpti
   WorldOptions best = options;
   const std::span<const FaultSource> sources = fault_sources();
   for (std::size_t next = 0; next < sources.size();) {
-    std::vector<std::size_t>
-        enabled;  // indexes into `sources` of the remaining enabled fault sources
+    std::vector<std::size_t> enabled;  // indexes into `sources`
     std::vector<WorldOptions> simpler;
     for (std::size_t at = next; at < sources.size(); ++at) {
       if (auto reduced = with_source_disabled_for_release(scenario, best, sources[at])) {

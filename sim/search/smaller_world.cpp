@@ -12,8 +12,7 @@ namespace snowflk::sim::search {
 namespace {
 
 constexpr u64 kSeedsPerQuickReduction = 3;
-constexpr u64 kEventsPerReduction =
-    60'000;  // event budget per reduction; long runs try fewer seeds
+constexpr u64 kEventsPerReduction = 60'000;  // A budget: long runs try fewer seeds.
 constexpr int kRoundsMax = 3;
 constexpr u64 kShortScheduleSteps = 400;  // short enough for delta debugging to work well
 constexpr u64 kVariantsPerBatch = 16;
@@ -160,11 +159,11 @@ WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOption
   WorldShrinker shrinker{candidate, failure, runs_max, context};
   WorldOptions best = options;
   // Try few seeds first: a frequent failure survives most reductions, which makes later runs cheap.
-  context.pass = "a smaller world";
+  context.pass = "reducing the cluster and workload";
   shrinker.apply_reductions(best, kSeedsPerQuickReduction);
   for (int round = 0; round < kRoundsMax && shrinker.runs_left() != 0; ++round) {
     best = simpler_options(candidate, best, failure, context);
-    context.pass = "a smaller world";
+    context.pass = "reducing the cluster and workload";
     shrinker.drop_connection_probe(best);
     shrinker.reset_limits(best);
     const u64 seeds =

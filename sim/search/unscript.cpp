@@ -15,7 +15,7 @@ void unscript_disk_partly(ShrinkState& best, u32 node) {
   constexpr u64 kFinishStepsMin = 8;
   constexpr std::size_t kPositionsMax = 64;
   if (count_disk_completions(*best, node) < kFinishStepsMin) return;
-  constexpr std::size_t kStepBudget = 32'000;  // step budget: long schedules try fewer positions
+  constexpr std::size_t kStepBudget = 32'000;  // Long schedules try fewer positions.
   const std::size_t position_count =
       std::clamp<std::size_t>(kStepBudget / best.size(), 4, kPositionsMax);
   const std::size_t stride = best.size() / position_count + 1;
@@ -53,14 +53,15 @@ void unscript_streams(ShrinkState& best) {
 
 void unscript_disks(ShrinkState& best) {
   if (!has_scripted_disk_steps(*best)) return;
-  if (best.try_candidates(
-          "disks", {with_automatic_disks(*best, false), with_automatic_disks(*best, true)})) {
+  if (best.try_candidates("unscripted disk operations", {with_automatic_disks(*best, false),
+                                                         with_automatic_disks(*best, true)})) {
     return;
   }
   for (u32 node = 1; node <= best->scenario.nodes && !best.is_budget_exhausted(); ++node) {
     if (count_disk_completions(*best, node) == 0) continue;
-    if (best.try_candidates("disks", {with_automatic_disk(*best, node, false),
-                                      with_automatic_disk(*best, node, true)})) {
+    if (best.try_candidates(
+            "unscripted disk operations",
+            {with_automatic_disk(*best, node, false), with_automatic_disk(*best, node, true)})) {
       continue;
     }
     unscript_disk_partly(best, node);
@@ -76,14 +77,14 @@ void unscript_timers(ShrinkState& best) {
   for (std::size_t from = 1; from < best.size(); from *= 2) {
     candidates.push_back(with_automatic_timers_from(*best, from));
   }
-  best.try_shorter_candidates("timers", std::move(candidates));
+  best.try_shorter_candidates("unscripted timers", std::move(candidates));
 }
 
 // Without scripted elections the seed decides who becomes leader, so try several seeds.
 bool unscript_all(ShrinkState& best) {
   constexpr u64 kSeedsPerCandidate = 8;
   if (!can_unscript(best)) return false;
-  best.begin("only commands and faults");
+  best.begin("keeping only commands and faults");
   const RecordedRun run_with_all_nodes_up = with_only_commands_and_faults(*best);
   const RecordedRun run_with_silent_nodes_down =
       with_only_commands_and_faults(with_silent_nodes_down(*best));
@@ -126,7 +127,7 @@ void unscript_suffix(ShrinkState& best) {
   best.try_shorter_candidates("unscripted last steps", std::move(candidates));
 }
 
-// Try the last few positions: a fault may have to interrupt the compaction.
+// Tries each of the last few positions, because the failure may need a fault during compaction.
 void insert_compaction(ShrinkState& best) {
   constexpr u64 kCompactionPositionsTried = 8;
   const NodeSettings& node = best->options.node;

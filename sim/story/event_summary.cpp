@@ -88,8 +88,9 @@ void EventSummary::flush_fault_counter(FaultCounter& faults, std::string_view si
                                        std::string_view plural, VirtualTime now, bool flush_all,
                                        std::vector<SummaryLine>& lines) {
   if (!faults.span.is_due(now, flush_all)) return;
-  std::string text = faults.count == 1 ? fmt::format("{}:", singular)
-                                       : fmt::format("{}, {} times in all:", plural, faults.count);
+  std::string text = faults.count == 1
+                         ? fmt::format("{}:", singular)
+                         : fmt::format("{}, {} times in total:", plural, faults.count);
   for (u32 bit = 0; bit < kNodesMax; ++bit) {
     if ((faults.nodes >> bit & 1) != 0) text += fmt::format(" n{}", bit + 1);
   }
@@ -106,8 +107,7 @@ std::vector<SummaryLine> EventSummary::take(VirtualTime now, bool flush_all) {
   }
   flush_fault_counter(clock_jumps_, "a wall clock jumps", "wall clocks jump", now, flush_all,
                       lines);
-  flush_fault_counter(failed_reads_, "a disk fails to read", "disks fail to read", now, flush_all,
-                      lines);
+  flush_fault_counter(failed_reads_, "a disk read fails", "disk reads fail", now, flush_all, lines);
   if (!appends_.empty() || !commits_.empty()) {
     lines.push_back({.at = leader_at_, .actor = leader_, .text = describe_leader_activity()});
     appends_ = Range{};

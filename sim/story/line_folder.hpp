@@ -34,8 +34,8 @@ class LineFolder {
 
   std::string* out_;
   std::map<std::string, u64> times_seen_;  // by pattern
-  std::deque<HeldLine> held_;              // the end of the current stretch
-  std::map<std::string, u64> folded_;      // the rest of it, by pattern
+  std::deque<HeldLine> held_;              // the latest lines of the current stretch
+  std::map<std::string, u64> folded_;      // counts of its earlier lines, by pattern
 };
 
 }  // namespace snowflk::sim::story

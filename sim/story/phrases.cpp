@@ -24,7 +24,7 @@ std::string_view why(raft::StepDownReason reason) {
   switch (reason) {
     case raft::StepDownReason::newer_term: return "there is a newer term";
     case raft::StepDownReason::lost_quorum: return "it lost its quorum";
-    case raft::StepDownReason::stopping: return "it is told to stop";
+    case raft::StepDownReason::stopping: return "it is shutting down";
     case raft::StepDownReason::disk_full: return "its disk is full";
     case raft::StepDownReason::disk_stalled: return "its disk stalls";
     case raft::StepDownReason::removed: return "it is no longer a member";
@@ -54,14 +54,15 @@ std::string_view why(node::SnapshotAbortReason reason) {
 }
 
 std::string why(wire::FrameFault fault) {
-  if (fault == wire::FrameFault::kind) return "its kind is unknown";
+  if (fault == wire::FrameFault::kind) return "its message type is unknown";
   if (fault == wire::FrameFault::entry) return "an entry in it needs a newer version";
-  if (fault == wire::FrameFault::version) return "their versions are too far apart";
+  if (fault == wire::FrameFault::version)
+    return "the two nodes' protocol versions are incompatible";
   return fmt::format("bad {}", name_of(fault));
 }
 
-/// A step may adopt two configurations. Members are listed only for the last, which the node still
-/// has.
+/// A step may adopt two configurations. Members are listed only for the later one, because the node
+/// no longer holds the earlier one.
 std::string describe_configuration_change(const Actor& actor, const raft::ConfigurationUsed& used) {
   const std::string configuration_name =
       used.index == LogIndex{} ? "its initial configuration again"
@@ -149,22 +150,22 @@ auto storage_event_formatters() {
         return fmt::format("has a snapshot up to entry {}; its log begins at {}", e.index.value,
                            e.floor.next().value);
       },
-      [](const node::FilesMerged& e) { return fmt::format("has merged {} of its files", e.files); },
+      [](const node::FilesMerged& e) { return fmt::format("has merged {} data files", e.files); },
       [](const node::RepairDataReceived& e) {
         const std::string what =
             e.index == LogIndex{} ? "a damaged value" : fmt::format("entry {}", e.index.value);
         return fmt::format("gets a copy of {} from {}", what, n(e.from));
       },
       [](const node::RebuildSnapshotRequested&) {
-        return "cannot repair the damage in place, and asks the leader for a snapshot";
+        return "cannot repair the corruption in place, and asks the leader for a snapshot";
       },
-      [](const node::Repaired&) { return "has repaired the damage"; },
+      [](const node::Repaired&) { return "has repaired its corrupt data"; },
       [](const node::SnapshotDamaged&) {
         return "finds its snapshot damaged, and takes a new one";
       },
-      [](const node::Removed&) { return "learns that it was removed"; },
+      [](const node::Removed&) { return "learns that it was removed from the cluster"; },
       [](const node::CorruptValueSkipped& e) {
-        return fmt::format("applies entry {} without a value that is corrupt", e.index.value);
+        return fmt::format("applies entry {}, skipping a corrupt value", e.index.value);
       },
       [](const node::DiskFullChanged& e) {
         return e.full ? "has a full disk, and uses its reserved space"
@@ -208,7 +209,9 @@ std::string describe_node_event(const node::NodeEvent& event, const Actor& actor
             return fmt::format("compares replica states after entry {}: {}", e.index.value, found);
           },
           [](const node::RollbackDetected& e) {
-            return fmt::format("learns from {} that its directory is an older copy", n(e.told_by));
+            return fmt::format(
+                "learns from {} that its data directory was rolled back to an older copy",
+                n(e.told_by));
           },
           [](const node::MemberRefused& e) {
             return fmt::format("refuses {}, whose data directory is not the expected one",
@@ -225,7 +228,7 @@ std::string describe_node_event(const node::NodeEvent& event, const Actor& actor
             return fmt::format("starts to use the features of {}", release_text(e.version));
           },
           [](const node::MemberTooOld& e) {
-            return fmt::format("refuses {}, which is too old for the cluster", n(e.member));
+            return fmt::format("refuses {}, whose version is too old for the cluster", n(e.member));
           },
           storage_event_formatters(),
       },
@@ -283,7 +286,8 @@ std::string describe_message_loss(const MessageTypeDropped& lost) {
   if (!lost.from.nobody() && !lost.to.nobody()) {
     links = fmt::format("the link {} -> {}", n(lost.from), n(lost.to));
   }
-  if (lost.over) return fmt::format("{} messages pass again on {}", name_of(lost.message), links);
+  if (lost.over)
+    return fmt::format("{} messages are delivered again on {}", name_of(lost.message), links);
   return fmt::format("every {} message is lost on {}", name_of(lost.message), links);
 }
 
@@ -360,7 +364,7 @@ std::string phrase(const EventPayload& payload) {
                                n(e.second));
           },
           [](const DiskOpFinished& e) { return describe_disk_error(e); },
-          [](const ReadFinished& e) { return e.failed ? "its disk fails to read" : ""; },
+          [](const ReadFinished& e) { return e.failed ? "a read from its disk fails" : ""; },
           [](const DiskStalled& e) {
             return e.over ? "its disk works normally again" : "its disk stalls";
           },
@@ -398,7 +402,7 @@ std::string phrase(const EventPayload& payload) {
           [](const NodeFailedPermanently& e) { return std::string{fault_phrase(e.fault)}; },
           [](const NodeUpgraded& e) { return describe_upgrade(e); },
           [](const ScriptedInputInjected& e) {
-            return e.input == ScriptedInput::stop ? "is told to stop" : "";
+            return e.input == ScriptedInput::stop ? "is asked to shut down" : "";
           },
           [](const ClockJumped& e) {
             return fmt::format("its wall clock jumps by {}", snowflk::print(e.by));

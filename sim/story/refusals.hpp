@@ -1,9 +1,9 @@
 // Describes rejected RequestVote, PreVote and AppendEntries messages, for which the core emits no
 // event.
 //
-// A rejection is reported only when the node sends it, which may be after a disk sync. It comes
-// with a reason only if the node's state at the arrival of the request supports one. So a node that
-// drops a request, or rejects it without cause, does not look correct.
+// A rejection is reported only when the node sends it, which may be after a disk sync. A reason
+// is given only if the node's state justified the rejection when the request arrived, so that the
+// story does not invent an explanation for a buggy node.
 #pragma once
 
 #include <map>

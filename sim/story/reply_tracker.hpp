@@ -21,8 +21,7 @@ class ReplyTracker {
   [[nodiscard]] std::string phrase(const Returned& returned, const History& history) const;
 
  private:
-  std::map<u64, std::vector<OperationId>>
-      operations_by_connection_;  // by connection, in the order of requests
+  std::map<u64, std::vector<OperationId>> operations_by_connection_;  // in request order
   std::map<OperationId, std::string> errors_;
 };
 

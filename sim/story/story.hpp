@@ -60,7 +60,7 @@ class Story {
   void narrate(VirtualTime at, std::string_view text);
   /// Prints all that is held back: summaries, repeat counts and repetitive lines.
   void finish();
-  /// Entries up to `index` were committed in events that the story does not see.
+  /// Suppresses commit lines up to `index`, for a story that starts in the middle of a run.
   void skip_commits(LogIndex index) {
     last_printed_commit_index_ = std::max(last_printed_commit_index_, index.value);
   }

@@ -46,9 +46,8 @@ class Timeline final : public scenario::Watcher {
 
  private:
   struct WorldCheckpoint {
-    u64 event = 0;  // the last event before the copy
-    bool after_script_change =
-        false;  // the copy includes a change that a script made after that event
+    u64 event = 0;                     // the last event before the copy
+    bool after_script_change = false;  // includes a script's change made after that event
     World world;
   };
   void halve_checkpoints();

@@ -14,8 +14,8 @@ struct NodeSummary {
   static constexpr std::string_view kName = "node";
   NodeId node;
   std::string_view standing;  // role or state, such as "leader" or "down"
-  u32 starts = 0;
-  i64 version = 0;  // protocol version, relative to the world's default
+  u32 starts = 0;             // how often the node has started
+  i64 version = 0;            // protocol version, relative to the world's default
   Term term;
   NodeId vote;
   NodeId leader;  // the leader that this node knows
@@ -50,7 +50,7 @@ struct LinkSummary {
   NodeId from;
   NodeId to;
   std::string_view state;
-  u64 held = 0;
+  u64 held = 0;  // messages queued until the link is restored
   SNOWFLK_FIELDS(LinkSummary, from, to, state, held);
 };
 

@@ -39,7 +39,7 @@ void append_nodes(std::string& out, const WorldSummary& summary) {
     if (node.version != 0) {
       out += fmt::format("       version {:+} (releases ahead of node.release)\n", node.version);
     }
-    if (!node.refuses.empty()) out += fmt::format("       refuses: {}\n", node.refuses);
+    if (!node.refuses.empty()) out += fmt::format("       refuses to serve: {}\n", node.refuses);
     if (node.snapshot != LogIndex{}) {
       out += fmt::format("       snapshot up to entry {}\n", node.snapshot.value);
     }
@@ -57,7 +57,7 @@ void append_disks_and_clocks(std::string& out, const WorldSummary& summary) {
     heading_printed = true;
     out += fmt::format(
         "  {:<4} start {}, {} files, {} KiB, {} log and {} background operations pending{}{}; "
-        "wakes {}, drift {:+} ppm, wall clock offset {}\n",
+        "next timer {}, drift {:+} ppm, wall clock offset {}\n",
         name_of(node.node), node.starts, node.files, node.disk_bytes / 1024, node.pending_log_ops,
         node.pending_background_ops, node.disk_faults.empty() ? "" : "; ", node.disk_faults,
         timer_text(node), node.drift_ppm, print(node.wall_offset));
@@ -72,7 +72,7 @@ void append_in_flight(std::string& out, const WorldSummary& summary) {
   out += fmt::format("in flight: {}\n", summary.in_flight.size());
   for (const InFlightItem& what : summary.in_flight | std::views::take(kInFlightShownMax)) {
     const std::string due = what.due == kEndOfTime ? "held" : seconds_text(what.due.value);
-    out += fmt::format("  {:<14}{} (by event {})\n", due, what.what, what.cause.value);
+    out += fmt::format("  {:<14}{} (caused by event {})\n", due, what.what, what.cause.value);
   }
   append_omitted(out, summary.in_flight.size(), kInFlightShownMax);
 }
@@ -92,10 +92,10 @@ void append_clients(std::string& out, const WorldSummary& summary) {
 std::string print(const WorldSummary& summary) {
   std::string out;
   append_nodes(out, summary);
-  if (!summary.links.empty()) out += "links that are cut\n";
+  if (!summary.links.empty()) out += "links that are cut or jammed\n";
   for (const LinkSummary& link : summary.links) {
     out += fmt::format("  n{} -> n{} {}", link.from.value, link.to.value, link.state);
-    out += link.held == 0 ? "\n" : fmt::format(", holds {}\n", link.held);
+    out += link.held == 0 ? "\n" : fmt::format(", messages queued: {}\n", link.held);
   }
   append_in_flight(out, summary);
   append_clients(out, summary);

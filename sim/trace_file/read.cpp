@@ -65,7 +65,7 @@ std::expected<Identity, std::string> parse_header(std::string_view line,
   const auto schema = string_field(object, "schema");
   if (!schema) return std::unexpected("the first line has no \"schema\": this is not a trace");
   if (*schema != expected_schema) {
-    return std::unexpected(fmt::format("the schema is \"{}\", this build reads \"{}\"",
+    return std::unexpected(fmt::format("the schema is \"{}\", but this build reads \"{}\"",
                                        schema->substr(0, 40), expected_schema));
   }
   const auto build = string_field(object, "build");

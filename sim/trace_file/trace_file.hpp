@@ -66,7 +66,8 @@ std::expected<Identity, std::string> parse_header(std::string_view line,
 /// Parses the final verdict line. Returns nullopt if `line` is not one.
 std::optional<TraceFooter> parse_footer(std::string_view line);
 
-/// Describes an event's line: "event 17 at 0.250000s on node 2: frame_delivered".
+/// Describes an event's line: "event 17 at 0.250000s on node 2: frame_delivered". Returns "its end"
+/// for any other line, such as the footer.
 std::string describe_event(std::string_view line);
 
 }  // namespace snowflk::sim::trace_file

@@ -192,7 +192,7 @@ std::expected<RunFile, std::string> parse_run_file(std::string_view text) {
   for (std::size_t at = 0; run_file.is_chain && at < run_file.lines.size(); ++at) {
     const bool is_last = at + 1 == run_file.lines.size() && !run_file.trace_footer;
     if (parse_line(run_file.lines[at])) continue;
-    if (!is_last) return std::unexpected(fmt::format("line {} is not a checkpoint", at + 2));
+    if (!is_last) return std::unexpected(fmt::format("line {} is not a valid checkpoint", at + 2));
     run_file.lines.pop_back();
   }
   return run_file;

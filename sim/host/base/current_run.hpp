@@ -27,7 +27,7 @@ class Current {
 /// The command that reproduces this thread's current run; empty between runs.
 using CurrentReproCommand = Current<std::string>;
 
-/// Prints what is buffered of this thread's story. The assertion handler calls it.
+/// Flushes this thread's buffered event log. The assertion handler calls it before aborting.
 using CurrentEventLogOutput = Current<std::function<void()>>;
 
 }  // namespace snowflk::host

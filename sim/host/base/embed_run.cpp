@@ -14,8 +14,8 @@ std::string deflated(const std::string& bytes) {
   std::string out(size, '\0');
   const int status = ::compress2(reinterpret_cast<Bytef*>(out.data()), &size,
                                  reinterpret_cast<const Bytef*>(bytes.data()), bytes.size(), 6);
-  SNOWFLK_ASSERT(status ==
-                 Z_OK);  // The buffer suffices, and memory errors abort the program anyway.
+  // Cannot fail: compressBound() sized the buffer, and running out of memory aborts anyway.
+  SNOWFLK_ASSERT(status == Z_OK);
   out.resize(size);
   return out;
 }

@@ -17,7 +17,7 @@ enum class Exit : std::uint8_t {
   assertion = 7,
   unfinished = 8,
   diverged = 9,
-  found = 42,  // campaigns use it for 3 to 7 and inconclusive results: do not retry
+  found = 42,  // campaigns return this instead of 3 to 7, or if inconclusive; do not retry
 };
 
 /// The description in `snowflk --help`; empty for an unassigned code.

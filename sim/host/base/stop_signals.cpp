@@ -21,12 +21,12 @@ constexpr int kDuplicateSignalWindowMs = 1000;
 constexpr int kGracePeriodMs = 1500;
 
 struct StopState {
-  volatile std::sig_atomic_t requested_at_ms =
-      0;              // now_ms() at the first signal; 0: none has arrived
+  /// now_ms() at the first signal, or 0 if none has arrived.
+  volatile std::sig_atomic_t requested_at_ms = 0;
   int instances = 0;  // the number of live StopSignals objects
   bool has_time_limit = true;
-  bool exits_on_unhandled_signal =
-      false;  // A signal without any StopSignals exits with Exit::unfinished.
+  /// Whether a signal exits with Exit::unfinished while no StopSignals object exists.
+  bool exits_on_unhandled_signal = false;
 };
 
 StopState& stop_state() {

@@ -55,7 +55,7 @@ std::string_view user_code_name(const Target& target) { return target.user_code-
 constexpr const char* kServerAndSimulatorHelp =
     "A cluster that replicates {}, and the simulator that tests it";
 constexpr const char* kSimulatorOnlyHelp = "A simulator that tests {}";
-constexpr const char* kSingleModeHelp = "This program has only the mode protocol";
+constexpr const char* kSingleModeHelp = "This program supports only --mode protocol";
 
 }  // namespace
 

@@ -24,7 +24,7 @@ struct TargetKind {
   std::string (*id_suffix)(const Target&);  // see program_id()
   std::string_view description;             // the first line of --help; {} is the target's name
   std::string_view mode_help{};             // replaces the help of --mode
-  std::string_view scenario_name{};         // in the testing API; empty: the target's name
+  std::string_view scenario_name{};         // used by the testing API; empty: use name()
 };
 extern const TargetKind kBuiltInStoreTarget, kUserStateMachineTarget, kUserClassTarget,
     kUserProgramTarget;
@@ -48,7 +48,7 @@ struct Target {
   [[nodiscard]] std::string error_if_unsupported(sim::WhiteBoxFeature inspection) const {
     return system().white_box_feature_error(inspection, user_code);
   }
-  /// The mode in which random worlds run if `requested` is asked for.
+  /// The mode for random worlds: `requested`, unless the target supports only one mode.
   [[nodiscard]] sim::Mode swarm_mode(sim::Mode requested) const {
     return system().fixed_mode().value_or(requested);
   }

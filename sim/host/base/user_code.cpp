@@ -84,10 +84,10 @@ void on_crash(int signal) {
     const u64 index = crash_handler_state().running.index;
     if (index != 0 && !crash_handler_state().is_library_call &&
         CurrentReproCommand::value().empty()) {
-      print_error(
-          fmt::format("it is entry {} of the log, so each start applies it again. Make apply() "
-                      "throw for it, and start that program on all nodes",
-                      index));
+      print_error(fmt::format(
+          "that command is log entry {}, so every restart applies it again. Make apply() "
+          "throw for it instead of crashing, and run the fixed program on all nodes",
+          index));
     }
   } else if (const std::string place = running_hook_name(); !place.empty()) {
     crash_handler_state().report_callback_crash(

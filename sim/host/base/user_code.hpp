@@ -23,7 +23,7 @@ class UserCodeGuard {
   [[nodiscard]] const Target& target() const { return target_; }
 
  private:
-  /// Returns the target that was watched before.
+  /// Sets the target that the crash handlers report on, and returns the previous one.
   static const Target* watch(const Target* target);
 
   std::unique_ptr<kv::Service> service_;

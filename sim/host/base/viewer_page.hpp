@@ -1,4 +1,4 @@
-// The HTML report template of tools/viewer, which the program contains.
+// The HTML report template, which is built from tools/viewer and compiled into the program.
 #pragma once
 
 #include <string>
@@ -11,8 +11,8 @@ inline constexpr std::string_view kRunPlaceholder = "<!--run-->";
 /// The template without a run.
 std::string_view viewer_page();
 
-/// The HTML report with `run`, the result of PageData::pack(). The playground takes a scenario
-/// instead.
+/// Returns the template `page` with `run` embedded. `run` is the output of PageData::pack(), or a
+/// scenario if `page` is the playground.
 std::string embed_run_in_html(const std::string& run, std::string_view page = viewer_page());
 
 /// Returns the HTML report `page` with the run of the report `other` added for comparison.

@@ -24,7 +24,7 @@ struct ShardIdentity {
   std::string campaign;  // also the directory name
   std::string build;
   u32 generator = 0;
-  std::string scenario;  // the file as it was named, or "swarm"
+  std::string scenario;  // the scenario path as given, or "swarm"
   std::string mode;      // the swarm mode, or "scenario"
   u64 scenario_hash = 0;
   sim::SeedRange seeds;  // of all shards together
@@ -58,7 +58,7 @@ struct ShardTotals {
   friend bool operator==(const ShardTotals&, const ShardTotals&) = default;
 };
 
-/// Adds the counts of another seed or shard.
+/// Adds the coverage counts of another seed or shard to `fault_coverage`, element by element.
 void add_coverage_counts(std::vector<u64>& fault_coverage, const std::vector<u64>& row);
 /// How many counters are zero.
 u64 count_zero_counters(const std::vector<u64>& fault_coverage);
@@ -101,7 +101,7 @@ struct ShardHeader {
 struct ProgressLine {
   std::optional<CampaignFailure> failure = {};
   ShardTotals cumulative = {};
-  PartlyCheckedSeeds partly_checked = {};  // since the line before
+  PartlyCheckedSeeds partly_checked = {};  // only those since the previous line
 };
 
 // Each returns one line without a newline. Progress is written in the newest format.

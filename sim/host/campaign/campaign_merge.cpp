@@ -180,8 +180,8 @@ std::vector<CampaignTotals> MergedResults::campaigns() const {
         sum.missing.push_back(candidate.shard.index);
       }
     }
-    std::ranges::sort(
-        sum.partly_checked.convergence_exempt);  // shards come in the order of their names
+    // The shards were added in name order, which is not seed order.
+    std::ranges::sort(sum.partly_checked.convergence_exempt);
     std::ranges::sort(sum.partly_checked.undecided);
     sum.partly_checked.truncate_to(kPartlyCheckedPerShard);
     for (std::size_t counter = 0; counter < sum.totals.fault_coverage.size(); ++counter) {

@@ -38,7 +38,7 @@ struct ShardSummary {
   std::map<std::string, FailureKindCount> kinds;  // by signature
 };
 
-/// A kind of failure.
+/// The key by which failures are grouped.
 struct FailureKind {
   std::string build;
   std::string scenario;
@@ -61,7 +61,7 @@ struct IncompleteShard {
   u64 seeds = 0;
 };
 
-/// The sum of one campaign's shards, as far as they are known.
+/// Totals over those shards of one campaign that have results.
 struct CampaignTotals {
   ShardIdentity identity;  // of its first shard
   u64 shards = 0;          // number of shards with results
@@ -101,7 +101,7 @@ class MergedResults {
   };
   [[nodiscard]] const std::map<std::string, Counters>& counters() const { return counters_; }
   [[nodiscard]] bool has_counter_names(const ShardIdentity& identity) const;
-  /// Whether this has each shard of `other`, in the same or a later state.
+  /// Whether every shard in `other` is also here, with at least as many seeds run.
   [[nodiscard]] bool includes(const MergedResults& other) const;
   [[nodiscard]] FailureKindCount count(const FailureKind& kind) const;
   [[nodiscard]] std::vector<CampaignTotals> campaigns() const;

@@ -19,8 +19,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view kMergedSchema = "snowflk.campaign.merged/2";
-constexpr std::string_view kOlderMergedSchema =
-    "snowflk.campaign.merged/1";  // of campaign format 1
+constexpr std::string_view kOlderMergedSchema = "snowflk.campaign.merged/1";
 
 std::string shard_line(const ShardSummary& shard) {
   std::string line;
@@ -39,7 +38,7 @@ std::string shard_line(const ShardSummary& shard) {
   return line;
 }
 
-/// A record with the shard that it belongs to.
+/// Formats a line that holds `json` under `key`, and the header of its shard under "of".
 std::string record_line(std::string_view key, const std::string& json, const ShardHeader& header) {
   return fmt::format(R"({{"{}":{},"of":{}}})", key, json,
                      shard_header_line(header.identity, header.started_unix_s)) +
@@ -135,7 +134,7 @@ bool read_merged_line(const nlohmann::json& object, MergedResults& merged) {
 std::optional<FileError> read_merged(const std::string& path, std::string_view text,
                                      MergedResults& merged) {
   take_line(text);  // the schema, which the caller has read
-  if (text.empty()) return make_line_error(path, 1, "a merged file without a shard");
+  if (text.empty()) return make_line_error(path, 1, "the merged results file contains no shards");
   for (u64 line_number = 2; !text.empty(); ++line_number) {
     if (read_merged_line(parse_json_line(take_line(text)), merged)) continue;
     return make_line_error(path, line_number, "invalid line in merged results");
@@ -198,7 +197,8 @@ std::optional<FileError> merge_results_from(const std::string& path, MergedResul
   }
   if (error) return make_io_error(path, error.value());
   if (files.empty()) {
-    return FileError{Exit::usage, fmt::format("{}: no {} in it", path, kResultsFileName)};
+    return FileError{Exit::usage,
+                     fmt::format("{}: the directory contains no {}", path, kResultsFileName)};
   }
   std::ranges::sort(files);
   for (const std::string& file : files) {

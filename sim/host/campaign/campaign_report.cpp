@@ -10,7 +10,7 @@
 namespace snowflk::host {
 namespace {
 
-// The policy forbids the page to load anything.
+// The Content-Security-Policy stops the report from loading any external resource.
 constexpr std::string_view kReportHeaderHtml = R"(<!DOCTYPE html>
 <html lang="en">
 <head>
@@ -109,7 +109,7 @@ std::string report_heading_html(const CampaignTotals& all) {
                                total.undecided));
   row("run twice", fmt::format("{}, to compare their digests", total.twice));
   row("events", fmt::format("{}", total.events));
-  row("time", fmt::format("{} of all shards together, {} seeds/s per shard",
+  row("time", fmt::format("{} summed over all shards, {} seeds/s per shard",
                           seconds_text(total.wall_ns), per_second(total.ran, total.wall_ns)));
   return html + "</dl>\n";
 }
@@ -155,13 +155,13 @@ std::string seed_list_cell(const CampaignTotals& campaign_totals, u64 count,
                      fmt::join(first, ", "), first.size() < count ? ", ..." : "");
 }
 
-/// The counters that are zero, for each campaign with fault coverage.
+/// Lists, for each campaign, the fault coverage counters that no run hit.
 std::string unhit_counters_html(const std::vector<CampaignTotals>& campaigns) {
   std::string html;
   for (const CampaignTotals& campaign_totals : campaigns) {
     if (campaign_totals.totals.fault_coverage.empty()) continue;
     html += fmt::format(
-        "<h3>{}, build {}: {} of {} were hit, {} never</h3>\n",
+        "<h3>{}, build {}: {} of {} counters hit, {} never hit</h3>\n",
         escape_html(campaign_totals.identity.campaign), escape_html(campaign_totals.identity.build),
         campaign_totals.identity.fault_coverage - campaign_totals.unhit_counters.size(),
         campaign_totals.identity.fault_coverage, campaign_totals.unhit_counters.size());
@@ -192,7 +192,7 @@ std::string campaign_table(const std::vector<CampaignTotals>& campaigns) {
         fmt::format("<td class=\"n\">{} of {}", campaign_totals.shards_done, identity.shard.count);
     if (!campaign_totals.missing.empty()) {
       html += fmt::format(
-          "<br>no results of {}{}", fmt::join(campaign_totals.missing, ", "),
+          "<br>missing shards: {}{}", fmt::join(campaign_totals.missing, ", "),
           campaign_totals.missing.size() + campaign_totals.shards < identity.shard.count ? ", ..."
                                                                                          : "");
     }
@@ -212,7 +212,7 @@ std::string campaign_table(const std::vector<CampaignTotals>& campaigns) {
 
 std::string shard_table(const MergedResults& merged) {
   std::string html =
-      "<h2>Shards</h2>\n<details><summary>Each with its seeds</summary>\n<table><thead><tr>"
+      "<h2>Shards</h2>\n<details><summary>Results by shard</summary>\n<table><thead><tr>"
       "<th>campaign</th><th>shard</th><th>seeds</th><th class=\"n\">run</th>"
       "<th class=\"n\">failed</th><th class=\"n\">time</th><th>digests</th></tr></thead><tbody>\n";
   for (const auto& [key, shard] : merged.shards()) {

@@ -50,15 +50,16 @@ std::string_view validate_seed_lists(const ShardTotals& previous, const Progress
   if (current.convergence_exempt - previous.convergence_exempt !=
           line.partly_checked.convergence_exempt.size() ||
       current.undecided - previous.undecided != line.partly_checked.undecided.size()) {
-    return "the excused or undecided count does not match its seed list";
+    return "the \"excused\" or \"undecided\" count does not match its seed list";
   }
   for (const std::vector<u64>* seeds :
        {&line.partly_checked.convergence_exempt, &line.partly_checked.undecided}) {
     if (!seeds_ascend_within_range(*seeds, first, previous.ran, current.ran)) {
-      return "excused or undecided seeds that were not run here";
+      return "the \"excused\" or \"undecided\" list has seeds that are out of order or out of "
+             "range";
     }
     if (line.failure && std::ranges::find(*seeds, line.failure->seed) != seeds->end()) {
-      return "a seed that failed and passed";
+      return "a seed is recorded as both failed and passed";
     }
   }
   return {};
@@ -83,9 +84,9 @@ bool has_decreasing_count(const ShardTotals& current, const ShardTotals& previou
 std::string_view validate_progress(const ShardTotals& previous, const ProgressLine& line,
                                    const sim::SeedRange& seeds) {
   const ShardTotals& current = line.cumulative;
-  if (current.ran > size_of(seeds)) return "more seeds than the shard has";
+  if (current.ran > size_of(seeds)) return "the line counts more seeds than the shard has";
   if (has_decreasing_count(current, previous)) {
-    return "its counts are lower than those of the line before it";
+    return "the cumulative counts are lower than on the previous line";
   }
   const u64 failed = current.failed - previous.failed;
   if (failed != (line.failure ? 1 : 0)) {
@@ -116,7 +117,7 @@ std::string_view add_results_line(ShardFile& file, std::string_view line) {
   return {};
 }
 
-/// Says how the campaign in the directory, `existing`, differs from the one that is wanted.
+/// Describes how the campaign found in the directory differs from the requested one.
 std::string describe_identity_mismatch(const ShardIdentity& existing,
                                        const ShardIdentity& requested_identity) {
   const auto mismatch_message = [](std::string_view what, const auto& found,
@@ -129,7 +130,7 @@ std::string describe_identity_mismatch(const ShardIdentity& existing,
   if (existing.scenario_hash != requested_identity.scenario_hash ||
       existing.scenario != requested_identity.scenario) {
     return mismatch_message("scenario", existing.scenario,
-                            requested_identity.scenario + " as it is now");
+                            requested_identity.scenario + " with its current contents");
   }
   if (existing.mode != requested_identity.mode) {
     return mismatch_message("mode", existing.mode, requested_identity.mode);
@@ -220,7 +221,7 @@ std::optional<FileError> ShardResults::acquire_lock() {
   file_lock.l_whence = SEEK_SET;
   if (::fcntl(lock_fd_, F_SETLK, &file_lock) == 0) return std::nullopt;
   if (errno == EACCES || errno == EAGAIN) {
-    return FileError{Exit::environment, directory_ + ": another process works on this shard"};
+    return FileError{Exit::environment, directory_ + ": another process is running this shard"};
   }
   return make_io_error(path, errno);
 }

@@ -64,7 +64,7 @@ class ShardResults {
   // The following return an error or nullopt. After an error, nothing more may be added.
 
   /// Creates the directory, or resumes what is there. Rejects the results of another shard or
-  /// campaign. REQUIRES: identity.ledger == counters.size().
+  /// campaign. REQUIRES: identity.fault_coverage == counters.size().
   [[nodiscard]] std::optional<FileError> open(const ShardIdentity& identity,
                                               const std::vector<std::string>& counters,
                                               u64 started_unix_s);

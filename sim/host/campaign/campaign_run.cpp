@@ -105,11 +105,11 @@ Exit run_shard(const LoadedScenario& loaded, const ShardIdentity& identity, cons
   if (problem) return fail_with(*problem);
 
   ShardTotals totals = results.cumulative();
-  // Depends on the kind of node: the fingerprint of a command cannot cover all that it loads.
+  // Depends on the kind of node: the hash of a --node command may miss files that it loads.
   if (totals.ran > 0 && loaded.target.kind == &kUserProgramTarget) {
     print_error(
-        fmt::format("reusing the results of {} seeds, because no change of the node's files was "
-                    "found; a new --name runs them again",
+        fmt::format("reusing the results of {} seeds, because the node's files appear unchanged; "
+                    "use a new --name to run them again",
                     totals.ran));
   }
   if (totals.failed > 0) {

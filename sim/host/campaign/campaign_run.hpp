@@ -1,5 +1,5 @@
-// Runs one shard of a campaign. It resumes where its directory says it stopped, and ends with its
-// last seed or when it is asked to stop.
+// Runs one shard of a campaign, resuming from the checkpoint in its directory, until all of its
+// seeds have run or a stop is requested.
 #pragma once
 
 #include <optional>
@@ -10,7 +10,7 @@
 
 namespace snowflk::host {
 
-/// The default name of a campaign: "swarm-1-1000000-1a2b3c4d". All shards of it have the same.
+/// The default name of a campaign: "swarm-1-1000000-1a2b3c4d". It is the same for all shards.
 std::string campaign_name(const ShardIdentity& identity);
 
 /// Prints each failure when it is found, and a summary. `out` is the directory of all campaigns.

@@ -61,7 +61,7 @@ std::string format_partly_checked(const ShardTotals& totals) {
   return words;
 }
 
-/// A line about the fault coverage, and one if the files are of format 1.
+/// Formats the fault coverage line, if any, and a note if the files have the old format.
 std::string format_campaign_notes(const CampaignTotals& campaign_totals) {
   std::string lines;
   if (!campaign_totals.totals.fault_coverage.empty()) {
@@ -73,8 +73,8 @@ std::string format_campaign_notes(const CampaignTotals& campaign_totals) {
   }
   if (campaign_totals.identity.format < kCampaignFormat) {
     lines += fmt::format(
-        "campaign={} build={}: these files have an older format, without excused and undecided "
-        "seeds\n",
+        "campaign={} build={}: these files have an older format, which lacks the excused= and "
+        "undecided= counts\n",
         campaign_totals.identity.campaign, campaign_totals.identity.build);
   }
   return lines;
@@ -92,8 +92,8 @@ std::string format_campaign(const MergedResults& merged, const CampaignTotals& c
       format_partly_checked(campaign_totals.totals));
   if (const u64 missing = campaign_identity.shard.count - campaign_totals.shards; missing > 0) {
     lines +=
-        fmt::format("  no results of {} of {} shards: {}\n", missing, campaign_identity.shard.count,
-                    format_missing_shards(merged, campaign_totals));
+        fmt::format("  results are missing for {} of {} shards: {}\n", missing,
+                    campaign_identity.shard.count, format_missing_shards(merged, campaign_totals));
   }
   for (const IncompleteShard& shard : campaign_totals.incomplete) {
     lines += fmt::format("  shard {} is not done: {} of {} seeds\n", shard.index, shard.ran,
@@ -119,7 +119,7 @@ std::string multiple_campaigns_warning(const CampaignTotalsList& all_campaigns) 
                                                          all_campaigns[other].identity);
     }
   }
-  std::string line = fmt::format("these are {} campaigns", all_campaigns.size());
+  std::string line = fmt::format("the results come from {} campaigns", all_campaigns.size());
   if (builds.size() > 1) line += fmt::format(" of {} builds", builds.size());
   if (has_overlap) line += "; a seed that several of them ran is counted several times";
   return line + "; the last line is their sum\n";

@@ -1,5 +1,5 @@
-// What `campaign merge` prints: each kind of failure, what is missing of each campaign, and a last
-// line with the totals.
+// The output of `campaign merge`: each kind of failure, each campaign's missing or incomplete
+// shards, and a final line with the totals.
 #pragma once
 
 #include <string>

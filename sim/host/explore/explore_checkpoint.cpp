@@ -31,7 +31,7 @@ u64 CheckpointFields::read_or_write_number(std::string_view key, u64 value, u64 
 
 void CheckpointFields::text(std::string_view key, std::string& value) {
   const Json& member = read_or_write(key, value);
-  expect(member.is_string(), key, "a text");
+  expect(member.is_string(), key, "a string");
   if (member.is_string()) value = member.get<std::string>();
 }
 
@@ -63,7 +63,7 @@ void report_checkpoint_exists(const std::string& path, bool holds_same_search) {
   const char* const content =
       holds_same_search
           ? "this search already: continue it with --resume, or remove the file to begin again"
-          : "another search or something else: choose another --save FILE, or resume that search "
+          : "another search or unrelated data: choose another --save FILE, or resume that search "
             "with --resume";
   print_error(fmt::format("{}: the file holds {}", path, content));
 }
@@ -108,11 +108,11 @@ OrExit<Json> load_saved_search(const Target& target, const std::string& path,
   fields.text("strategy", saved_strategy);
   fields.text("build", build);
   if (saved_strategy != strategy) {
-    return usage_error("{}: this file does not hold a search by --{}", path, strategy);
+    return usage_error("{}: this file is not a checkpoint of a --{} search", path, strategy);
   }
   if (build != program_id(target)) {
-    return usage_error("{}: it was saved by build {:.100}, and this is {}", path, build,
-                       program_id(target));
+    return usage_error("{}: the checkpoint was saved by build {:.100}, but this is build {}", path,
+                       build, program_id(target));
   }
   return state;
 }

@@ -16,8 +16,8 @@ namespace snowflk::host {
 
 struct SearchArguments {
   std::string budget;  // CPU time for this invocation, summed over cores; empty: no limit
-  std::string save;    // the file that saves the search, or "none"
-  std::string resume;  // the file of a search to resume; empty: a new search
+  std::string save;    // the checkpoint file to write, or "none"
+  std::string resume;  // the checkpoint file to resume from; empty: a new search
   unsigned jobs = 1;
   bool json = false;
 
@@ -74,7 +74,7 @@ OrExit<nlohmann::ordered_json> load_saved_search(const Target& target, const std
                                                  std::string_view strategy);
 /// The line with the command that resumes the search in `path`.
 std::string resume_line(const Target& target, std::string_view strategy, const std::string& path);
-/// Removes the file of a search that has ended.
+/// Removes the checkpoint file of a finished search.
 void remove_saved_search(const std::string& path);
 
 /// Prints why the file at `path` must not be replaced.

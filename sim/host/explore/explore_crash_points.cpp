@@ -56,12 +56,12 @@ class CrashPointStrategy final : public Strategy {
     }
     context.clear();
     if (context.stopped()) {
-      print_error("stopped: by a signal, before the first crash");
+      print_error("stopped: by a signal, before any crash point was tested");
       return Exit::unfinished;
     }
     if (!baseline_failure.none()) {
-      print_error(fmt::format("{} fails without any crash: {}", search_state.loaded.name,
-                              baseline_failure.sentence));
+      print_error(fmt::format("{} fails even without an injected crash: {}",
+                              search_state.loaded.name, baseline_failure.sentence));
       return exit_code_for(baseline_failure);
     }
     return std::nullopt;
@@ -100,8 +100,8 @@ class CrashPointStrategy final : public Strategy {
 
   [[nodiscard]] std::string headline(const ExploreState& search_state) const override {
     return fmt::format(
-        "explored {}, seed {}: a crash of the process and of the machine at each effect, with all "
-        "subsets of up to {} unsynced sectors, or {} subsets of more",
+        "explored {}, seed {}: a process crash and a power loss at each effect, trying all "
+        "subsets of up to {} unsynced sectors, or {} sampled subsets if there are more",
         search_state.loaded.name, search_state.seed, limits_.exhaustive_unsynced_items_max,
         limits_.samples);
   }

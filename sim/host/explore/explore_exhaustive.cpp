@@ -126,7 +126,7 @@ class ExhaustiveMonitor {
   bool operator()(const SearchProgress& progress) {
     if (shows_progress_ && Clock::now() - last_shown_at_ > std::chrono::milliseconds(200)) {
       last_shown_at_ = Clock::now();
-      show_status(fmt::format("depth {}: {} states, {} left to explore, {} a second ",
+      show_status(fmt::format("depth {}: {} states, {} left to explore, {} states/s ",
                               progress.depth, progress.states(),
                               progress.current_layer.count() + progress.next.count(),
                               states_per_second(progress)));
@@ -141,7 +141,7 @@ class ExhaustiveMonitor {
   /// Prints the cost on standard error, because standard output is the same on every machine.
   void print_cost(const SearchProgress& progress) const {
     clear_status();
-    const std::string cost = fmt::format("{} states a second, {} bytes a state, {} MiB, {} s\n",
+    const std::string cost = fmt::format("{} states per second, {} bytes per state, {} MiB, {} s\n",
                                          states_per_second(progress),
                                          progress.bytes() / std::max<u64>(progress.states(), 1),
                                          progress.bytes() >> 20U, elapsed_ns() / 1'000'000'000);
@@ -212,8 +212,8 @@ Exit exit_code_for_search(Outcome outcome, const Replay& replay) {
 struct ExhaustiveResult {
   Outcome outcome = Outcome::complete;
   Replay replay;
-  std::string scenario;         // the file; empty: none
-  std::string verdict;          // how the scenario ended when it was run here
+  std::string scenario;         // the counterexample's file; empty: none
+  std::string verdict;          // the verdict of running that scenario
   std::string checkpoint_path;  // the checkpoint file; empty: none
 };
 
@@ -241,7 +241,7 @@ void print_text(const Search& search, const ExhaustiveResult& report,
   out.line("explored " + print(search.progress().bounds));
   if (report.outcome == Outcome::violated) {
     out.line(fmt::format("{}: {}", report.replay.property, report.replay.sentence));
-    out.line(fmt::format("the shortest path to it has {} steps:", report.replay.steps.size()));
+    out.line(fmt::format("the shortest counterexample has {} steps:", report.replay.steps.size()));
     for (std::size_t at = 0; at < report.replay.steps.size(); ++at) {
       out.line(fmt::format("{:4}  {}", at + 1, describe_step(report.replay.steps[at])));
     }
@@ -282,7 +282,7 @@ Exit retry_without_symmetry(const Target& target, ExhaustiveArguments arguments,
                             SearchArguments search_arguments, const Bounds& bounds) {
   SNOWFLK_ASSERT(bounds.symmetry);  // Without symmetry reduction, every path can be replayed.
   print_error(
-      "a violation appears only after renaming nodes, so this core does not treat all nodes alike; "
+      "a violation appears only after renaming nodes, so the Raft code depends on node ids; "
       "the search is repeated with --no-symmetry");
   arguments.bounds = bounds;
   arguments.bounds.symmetry = false;

@@ -43,9 +43,8 @@ class ForkStrategy final : public Strategy {
   [[nodiscard]] u64 runs_per_item() const override { return u64{limits_.forks} + 1; }
   u64 begin_batch(const ExploreState& search_state) override {
     const u64 offset_in_batch = (search_state.next - search_state.seed) % kForkSeedsPerBatch;
-    if (offset_in_batch == 0) {
-      features_before_batch_ = features_seen_;  // else a resumed search is in the middle of a batch
-    }
+    // A search resumed in mid-batch keeps the features that it loaded from its checkpoint.
+    if (offset_in_batch == 0) features_before_batch_ = features_seen_;
     return search_state.next - offset_in_batch + kForkSeedsPerBatch;
   }
 
@@ -73,7 +72,7 @@ class ForkStrategy final : public Strategy {
 
   [[nodiscard]] std::string headline(const ExploreState& search_state) const override {
     return fmt::format(
-        "explored {} from seed {} on, each seed with {} forks from states with rare features",
+        "explored {} from seed {} on, forking each seed's run {} times at rarely seen states",
         search_state.loaded.name, search_state.seed, limits_.forks);
   }
   void summarize(const ExploreState& search_state, const ExploreOutcome& end,
@@ -90,7 +89,7 @@ class ForkStrategy final : public Strategy {
   u64 states_ = 0;
   u64 forks_ = 0;
   u64 events_ = 0;
-  FeatureCounts features_before_batch_;  // seen before the present batch
+  FeatureCounts features_before_batch_;
   FeatureCounts features_seen_;
 };
 

@@ -58,11 +58,12 @@ class PriorityStrategy final : public Strategy {
 
   [[nodiscard]] std::string headline(const ExploreState& search_state) const override {
     return fmt::format(
-        "explored {} from seed {} on, with random priorities of up to {} lanes, which change at {} "
-        "of the first {} steps\nwindow: {}. If an order of {} events within it causes a failure, "
-        "each run finds it with a probability of at least 1/({} * {}^{}) = {:.2g}",
+        "explored {} from seed {} on, scheduling up to {} event queues by random priorities that "
+        "change at {} of the first {} steps\nwindow: {}. If an ordering of {} events within this "
+        "window causes a failure, each run finds it with a probability of at least "
+        "1/({} * {}^{}) = {:.2g}",
         search_state.loaded.name, search_state.seed, lanes(), arguments_.depth - 1,
-        arguments_.steps, arguments_.window.empty() ? "drawn for each seed" : arguments_.window,
+        arguments_.steps, arguments_.window.empty() ? "varies by seed" : arguments_.window,
         arguments_.depth, lanes(), arguments_.steps, arguments_.depth - 1, probability());
   }
   void summarize(const ExploreState& search_state, const ExploreOutcome& end,

@@ -55,7 +55,7 @@ OrExit<LoadedScenario> load_scenario_to_explore(const Target& target,
 // ---- What was found -------------------------------------------------------------------------
 
 struct FoundFailure {
-  std::string file;  // empty: none was wanted, or an error has been printed
+  std::string file;  // empty if no file was requested or writing it failed
   sim::search::Failure failure;
   std::string origin;  // names the run's seed and scenario in messages
   std::string page;
@@ -117,7 +117,7 @@ std::string describe_found_failure(const Target& target, const FoundFailure& fou
       fmt::format("{} does not hold: {}\n", found.failure.property, found.failure.sentence);
   if (!scenario_file_requested) return what + fmt::format("found in {}\n", found.origin);
   if (found.file.empty()) {
-    return what + fmt::format("it could not be written as a scenario: {}\n", found.origin);
+    return what + fmt::format("the failure could not be written as a scenario: {}\n", found.origin);
   }
   return what +
          fmt::format("written as a scenario: {}\nto repeat it: {}\n", found.file,
@@ -237,7 +237,7 @@ class Exploration {
 
   // ---- Trying items ----
 
-  /// The item after the last that --budget-runs allows.
+  /// The exclusive end of the range of items that --budget-runs allows.
   [[nodiscard]] u64 run_budget_end() const {
     const u64 left = items() - state_.next;
     if (sampling_arguments_->runs_max == 0) return items();

@@ -49,7 +49,7 @@ struct ExploreOutcome {
 
 /// What a worker sends back for one item.
 struct ItemResult {
-  std::string found;  // the scenario members that describe the failed run; empty: none failed
+  std::string found;          // JSON members that reproduce the failed run; empty if none failed
   std::vector<u64> counts{};  // The strategy defines their meaning.
   std::map<u64, u64> features{};
 
@@ -96,7 +96,7 @@ class Strategy {
   /// Tries an item, in a worker process. What it returns goes to count().
   [[nodiscard]] virtual ItemResult run_item(const ExploreState& search_state, u64 item,
                                             const BeforeRunCallback& before_run) const = 0;
-  /// Adds up what an item returned, in the order of items.
+  /// Accumulates the result of an item. Called in item order.
   virtual void count(const ItemResult& result) = 0;
 
   // These format the final report.

@@ -32,7 +32,8 @@ std::optional<FileError> parse_corpus(const std::string& name, std::string_view 
   if (!text.empty() && take_corpus_line(text) != kCorpusHeader) {
     return make_line_error(
         name, 1,
-        fmt::format("a corpus is UTF-8 text, and begins with the line \"{}\"", kCorpusHeader));
+        fmt::format("not a corpus file: expected UTF-8 text that begins with the line \"{}\"",
+                    kCorpusHeader));
   }
   for (u64 number = 2; !text.empty(); ++number) {
     const std::string_view line = take_corpus_line(text);
@@ -57,7 +58,7 @@ std::optional<FileError> read_corpora(const std::string& directory, Corpus& corp
   if (error) return FileError{.message = fmt::format("{}: {}", directory, error.message())};
   for (const std::string& path : paths) {
     const auto text = read_file(path);
-    // A running hunt has just replaced its checkpoint.
+    // A concurrent hunt may have removed the file since the directory was listed.
     if (!text && !fs::exists(fs::symlink_status(path, error))) continue;
     if (!text) return text.error();
     if (auto problem = parse_corpus(path, *text, corpus)) return problem;

@@ -29,13 +29,12 @@ std::optional<FileError> read_corpora(const std::string& directory, Corpus& corp
 /// can share a directory.
 class CorpusWriter {
  public:
-  /// Writes nothing if `directory` is empty. `initial_corpus`: the worlds with which the hunt
-  /// begins.
+  /// Writes nothing if `directory` is empty. Entries of `initial_corpus` are never written.
   CorpusWriter(std::string directory, const Corpus& initial_corpus);
 
-  /// Writes the new ones of `worlds`, and then removes the file of the previous call. Prints an
-  /// error and returns false if that fails. REQUIRES: `worlds` begins with those of the previous
-  /// call.
+  /// Writes the entries of `worlds` that are not in the initial corpus, replacing the file from the
+  /// previous call. Prints an error and returns false on failure.
+  /// REQUIRES: the previous call's `worlds` is a prefix of this one's.
   bool save(const Corpus& worlds);
 
  private:

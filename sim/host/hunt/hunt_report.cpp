@@ -32,7 +32,8 @@ void shrink_failure(const Target& target, const std::string& stem, u32 jobs, Fai
   const auto failure = sim::search::first_failure(failed->loaded.scenario, failed->seed, context);
   if (context.stopped()) return;
   if (failure.none()) {
-    return print_error(files.scenario + " passes when rerun, so it is not deterministic");
+    return print_error(files.scenario +
+                       " failed in the hunt but passes when rerun, so it is not deterministic");
   }
   ShrunkFile file{stem + ".min.json", failure, *failed};
   const auto minimal = shrink_to_file(file, *failed, failure, kShrinkRuns, context);
@@ -49,7 +50,8 @@ void shrink_failure(const Target& target, const std::string& stem, u32 jobs, Fai
   }
 }
 
-/// The scenario is printed before it is shrunk, because that may take minutes.
+/// Saves and reports one kind of failure. Prints its reproduction command before shrinking, which
+/// may take minutes.
 FailureFiles save_failure_group(const Target& target, const sim::hunt::HuntTarget& hunt_target,
                                 const FailureGroup& group, bool should_shrink,
                                 SearchDriver& driver) {
@@ -144,8 +146,8 @@ Exit report_hunt(const Target& target, const sim::hunt::HuntTarget& hunt_target,
   const Exit exit = driver.finish(line.words(scope_summary(hunt_target.scope)), false);
   if (driver.interrupted()) {
     print_error(failed == 0
-                    ? "a signal has stopped the hunt"
-                    : "a signal has stopped the hunt; use sim shrink to minimize its failures");
+                    ? "the hunt was stopped by a signal"
+                    : "the hunt was stopped by a signal; use sim shrink to minimize its failures");
   }
   return exit;
 }

@@ -50,7 +50,7 @@ void announce_failure(const sim::hunt::HuntTarget& hunt_target,
                                            scenario_text(hunt_target, group.first));
     if (!saved) print_error(saved.error().message);
   }
-  print_error(fmt::format("run {} breaks {}; its corpus entry is: {}", group.run,
+  print_error(fmt::format("run {} violates {}; its corpus entry is: {}", group.run,
                           group.violation.property, print(group.first)));
 }
 
@@ -83,7 +83,7 @@ sim::hunt::HuntStatistics run_hunt(SearchDriver& driver, const sim::hunt::HuntTa
     const std::string left =
         budget ? time_text(std::chrono::ceil<std::chrono::seconds>(*budget - driver.elapsed()))
                : fmt::format("{} runs", options.runs_max - hunt_stats.runs);
-    return fmt::format("{} runs, {} states, {} found, {} left", hunt_stats.runs,
+    return fmt::format("{} runs, {} states, {} failures, {} left", hunt_stats.runs,
                        hunt_stats.all_states(), hunt_stats.failures.size(), left);
   };
   // Only a hunt without a time limit is repeatable, and needs digests.
@@ -95,7 +95,8 @@ sim::hunt::HuntStatistics run_hunt(SearchDriver& driver, const sim::hunt::HuntTa
 Exit write_minimized_corpus(const std::string& file, const sim::hunt::HuntTarget& hunt_target,
                             const Corpus& worlds, u32 jobs) {
   if (worlds.empty()) {
-    return fail_with("--distil: there is no world for these nodes; run a hunt with --corpus first");
+    return fail_with(
+        "--distil: the corpus has no entry for this kind of node; run a hunt with --corpus first");
   }
   if (!ensure_writable_directory(std::filesystem::absolute(file).parent_path())) {
     return Exit::environment;
@@ -114,7 +115,7 @@ Exit write_minimized_corpus(const std::string& file, const sim::hunt::HuntTarget
   const auto minimized = minimize_corpus(make_executor(driver, hunt_target, false, status), worlds);
   driver.clear_status();
   if (!minimized) {
-    print_error("not all worlds were run, so no corpus was written");
+    print_error("not all corpus entries were run, so the minimized corpus was not written");
     return driver.interrupted() ? Exit::unfinished : Exit::environment;
   }
   Summary line;

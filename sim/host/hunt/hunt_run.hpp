@@ -7,7 +7,7 @@
 
 namespace snowflk::host {
 
-/// Hunts until the driver stops, or the options allow no further run. Saves the scenario of each
+/// Searches until the driver stops or a limit in `options` is reached. Saves the scenario of each
 /// new failure at once, and the corpus periodically, so that even SIGKILL loses little.
 sim::hunt::HuntStatistics run_hunt(SearchDriver& driver, const sim::hunt::HuntTarget& hunt_target,
                                    sim::hunt::HuntOptions options, CorpusWriter& corpus);

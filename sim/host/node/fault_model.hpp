@@ -1,4 +1,4 @@
-// Reads the fault model in the greeting of a node program.
+// Parses the fault model ("survives") in the greeting, the first line that a --node program prints.
 #pragma once
 
 #include "sim/host/node/json_line.hpp"

@@ -23,7 +23,7 @@ constexpr std::size_t kExcerptBytes = 100;
     case Kind::syntax: break;
     case Kind::too_deep:
       throw NodeProtocolError{
-          fmt::format("writes JSON with more than {} levels", sim::kJsonDepthMax)};
+          fmt::format("writes JSON that is nested more than {} levels deep", sim::kJsonDepthMax)};
     case Kind::number_too_large:
       throw NodeProtocolError{
           fmt::format("writes the number {}, which is too large (use a string)", token)};

@@ -22,7 +22,7 @@ struct NodeProtocolError : std::runtime_error {
 };
 
 inline constexpr const char* kOneLinePerInputHint =
-    " (each input gets one line, and stop gets none)";
+    " (answer each input with exactly one line, and do not answer \"stop\")";
 
 /// Throws an error that says that `value`, described as `name`, must be `expected_description`.
 [[noreturn]] void throw_invalid_value(const Json& value, std::string_view name,
@@ -37,8 +37,8 @@ u32 expect_node_id(const Json& value, std::string_view name);
 bool expect_bool(const Json& value, std::string_view name);
 /// Reads a number of microseconds.
 std::chrono::nanoseconds expect_duration(const Json& value, std::string_view name);
-/// Whether `call`, which must be [NAME, ...], has this name. If so, it must have as many arguments
-/// as the comma-separated list `arguments` names.
+/// Returns whether `call`, a JSON array [NAME, ...], is named `name`. If so, throws unless it has
+/// one argument for each item of the comma-separated list `arguments`, such as "TERM, VOTE".
 bool is_call(const Json& call, std::string_view name, std::string_view arguments);
 const std::string& expect_string(const Json& value, std::string_view name);
 /// Accepts null as an empty list, because Go encodes a nil slice that way.

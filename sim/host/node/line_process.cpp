@@ -1,5 +1,5 @@
 // The kernel kills only a direct child when its parent dies, and a command such as `go run` has
-// children of its own. So a supervisor stands between: it kills the whole process group.
+// children of its own. So the command runs under a supervisor process, which kills its whole group.
 #include "sim/host/node/line_process.hpp"
 
 #include <fcntl.h>
@@ -107,7 +107,8 @@ LineProcess::LineProcess(const std::string& command) : parent_(::getpid()) {
   stderr_fd_ = errors[0];
   if (supervisor_ < 0) {
     end();
-    throw std::system_error{error, std::generic_category(), "no process can be started"};
+    throw std::system_error{error, std::generic_category(),
+                            "cannot start a process for the node program"};
   }
   for (const int file : {stdin_fd_, stdout_fd_, stderr_fd_}) ::fcntl(file, F_SETFL, O_NONBLOCK);
 }
@@ -153,7 +154,8 @@ void LineProcess::fail(sim::Violation violation) {
   throw sim::NodeFailure{std::move(violation), stderr_tail_};
 }
 
-/// A process closes its files a moment before its exit code is known.
+/// Describes why the child's output ended. Waits briefly, because a process closes its files just
+/// before its exit code is available.
 std::string LineProcess::describe_exit() {
   constexpr int kExitWaitMs = 2000;
   siginfo_t exit_info{};

@@ -24,7 +24,7 @@ class LineProcess {
   LineProcess(const LineProcess&) = delete;
   LineProcess& operator=(const LineProcess&) = delete;
 
-  /// False once the child was killed, and in a fork of its parent.
+  /// False after the child is killed, and in any process forked from the one that spawned it.
   [[nodiscard]] bool is_usable() const;
   /// The buffer that the next exchange() writes to the child's standard input.
   std::string& input() { return input_; }

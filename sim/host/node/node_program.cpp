@@ -54,7 +54,7 @@ void NodeProgram::parse_greeting(const Json& greeting) {
   }
   if (const Json& version = expect_member(greeting, "protocol"); version != kProtocolVersion) {
     throw_invalid_value(version, "\"protocol\"",
-                        fmt::format("{} for this snowflk", kProtocolVersion));
+                        fmt::format("{} for this version of snowflk", kProtocolVersion));
   }
   if (const Json kind = greeting.value("kind", Json("raft")); kind == "store") {
     store_ = parse_store_greeting(greeting);
@@ -110,8 +110,9 @@ void ProgramNode::send_request(std::string_view members,
     if (const auto echo = answer.find("step"); echo != answer.end() && *echo == step) {
       return on_reply(answer);
     }
-    throw NodeProtocolError{std::string{"writes a line without the \"step\" of its input"} +
-                            kOneLinePerInputHint};
+    throw NodeProtocolError{
+        std::string{"writes a reply that does not echo the \"step\" of its input"} +
+        kOneLinePerInputHint};
   });
 }
 

@@ -29,7 +29,7 @@ class NodeProgram {
   std::shared_ptr<NodeProcess> process();
   /// Nodes that start from now on get a new process.
   void renew() { shared_process_.reset(); }
-  /// The next `count` starts each get their own process.
+  /// The next `count` nodes to start or restart each get their own process.
   void isolate_next_node_starts(u32 count) { isolated_node_starts_left_ = count; }
   /// Sends the input of `process`, and gives the answer to `on_reply`, which may throw
   /// NodeProtocolError.
@@ -38,7 +38,7 @@ class NodeProgram {
   [[nodiscard]] const std::vector<std::string>& messages() const { return messages_; }
   /// The store declared in the greeting; null if the program is a Raft implementation.
   [[nodiscard]] const AnyStore* store() const { return store_ ? &*store_ : nullptr; }
-  /// The fault model of a Raft; null if it declares none.
+  /// The faults that a Raft implementation declares it tolerates; null if it declares none.
   [[nodiscard]] const stores::Survives* survives() const {
     return fault_model_ ? &*fault_model_ : nullptr;
   }

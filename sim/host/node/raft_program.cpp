@@ -56,12 +56,12 @@ std::string parse_log_command(const Json& value) {
   std::vector<std::byte> command;
   if (!kv::encode_command(std::array<std::string_view, 3>{"SET", key, decoded_value}, command) ||
       text_of_command(as_text(command)) != text) {
-    throw_invalid_value(value, "a command", "that of a proposal, or \"\" for a no-op");
+    throw_invalid_value(value, "a command", "an unmodified proposed command, or \"\" for a no-op");
   }
   return std::string{as_text(command)};
 }
 
-// ---- Answers ------------------------------------------------------------------------------------
+// ---- Replies ------------------------------------------------------------------------------------
 
 std::vector<Entry> parse_log_entries(const Json& list) {
   std::vector<Entry> entries;

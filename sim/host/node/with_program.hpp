@@ -16,7 +16,8 @@ struct ProgramOptions {
   bool process_per_start = false;
 };
 
-/// snowflk_runner does not link this folder; its own definition rejects --node.
+/// Starts the --node program and runs `action` against it. The minimal snowflk_runner executable
+/// links a stub instead, which rejects --node.
 Exit run_with_program(const Target& target, ProgramOptions& arguments, const Action& action);
 
 }  // namespace snowflk::host

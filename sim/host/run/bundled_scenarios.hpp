@@ -1,4 +1,4 @@
-// The scenarios that the program contains: all of scenarios/ but its regression tests.
+// The scenarios compiled into the program: everything in scenarios/ except the regression tests.
 #pragma once
 
 #include <expected>

@@ -52,8 +52,8 @@ u64 count_trace_events(const std::string& trace) {
   return lines > 1 ? static_cast<u64>(lines) - 1 : 1;  // Excludes the header line.
 }
 
-/// Runs `seed` in a worker, into the file that `open` creates there. The text of a finished result
-/// is the packed run, or empty if the file could not be written.
+/// Reruns `seed` in a worker process, which calls `open` to create the output file. If the worker
+/// finishes, the result's text is the serialized run, or empty if the file could not be written.
 std::optional<sim::SeedResult> rerun_to_file(const LoadedScenario& loaded, u64 seed,
                                              const std::function<std::unique_ptr<RunFile>()>& open,
                                              sim::scenario::Watcher* extra_watcher = nullptr) {

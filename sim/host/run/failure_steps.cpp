@@ -35,12 +35,13 @@ class LastSteps final : public sim::scenario::Watcher {
     if (is_change || record.stopped) last_change_[record.node] = event;
   }
   [[nodiscard]] bool shows_probes() const override { return true; }
-  // A probe of a single node exposes what the run did. A probe of the cluster is a run of its own.
+  // A probe continues a copy of the world to check it. A cluster-wide probe is a separate run, so
+  // its steps replace those collected so far. A single-node probe (event 0) is ignored.
   void probe_event(const sim::World& copy, const sim::StepRecord& record) override {
     if (record.event.value == 0) return;
     if (!std::exchange(is_in_probe_, true)) steps_.clear();
     event(copy, record);
-    // A probe waits for most of its time, so heartbeats would crowd out the steps that matter.
+    // A probe is idle most of the time, so heartbeats would crowd out the steps that matter.
     if (last_change_[record.node] != record.event.value) steps_.erase(record.event.value);
   }
   [[nodiscard]] bool is_in_probe() const { return is_in_probe_; }
@@ -50,7 +51,7 @@ class LastSteps final : public sim::scenario::Watcher {
     }
   }
 
-  /// Goes back from the replies that are not linearizable, or else from the last step.
+  /// Follows causes backwards from the non-linearizable replies, or else from the last step.
   [[nodiscard]] std::string causal_past() const {
     if (steps_.empty()) return {};
     std::vector<u64> queue = wrong_replies_;

@@ -7,8 +7,8 @@
 
 namespace snowflk::host {
 
-/// Repeats the failed `run` and describes these steps. Returns "" if the run has passed, if it does
-/// not repeat, or if no step is to blame, as for a scenario's own expectation.
+/// Reruns the failed `run` and describes those steps. Returns "" if the run passed, if the rerun
+/// differs, or if no step caused the failure, as when a scenario's own expectation fails.
 std::string steps_to_failure(const LoadedScenario& loaded, const CompletedRun& run);
 
 }  // namespace snowflk::host

@@ -33,7 +33,7 @@ class HtmlReportFile final : public RunFile {
     collector_->probe_event(copy, record);
   }
   void finish(const CompletedRun& run) override {
-    // Equal runs have equal reports, wherever and however fast they ran.
+    // Omit timings and paths, so that identical runs produce identical reports.
     CompletedRun displayed_run = outcome_ == nullptr ? run : *outcome_;
     displayed_run.wall_ns = 0;
     displayed_run.failure_file.clear();

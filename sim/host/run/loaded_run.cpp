@@ -23,8 +23,9 @@ std::optional<sim::trace_file::TraceFooter> parse_trace_footer(std::string_view 
 OrExit<LoadedScenario> load_recorded_scenario(const Target& target, const std::string& file,
                                               const sim::trace_file::Identity& identity) {
   if (identity.generator < 1 || identity.generator > sim::kGeneratorVersion) {
-    return usage_error("{}: recorded by generator {}, this build has 1 to {}", file,
-                       identity.generator, sim::kGeneratorVersion);
+    return usage_error(
+        "{}: recorded with generator version {}, but this build supports only 1 to {}", file,
+        identity.generator, sim::kGeneratorVersion);
   }
   auto loaded = load_scenario_text(target, identity.scenario, identity.scenario_text);
   if (!loaded) return loaded;
@@ -36,7 +37,7 @@ OrExit<LoadedScenario> load_recorded_scenario(const Target& target, const std::s
                        name_of(loaded->scenario.mode));
   }
   if (loaded->scenario.hash != identity.scenario_hash) {
-    return usage_error("{}: the scenario in it does not have the hash that is recorded", file);
+    return usage_error("{}: the embedded scenario does not match the recorded hash", file);
   }
   return loaded;
 }
@@ -47,8 +48,8 @@ OrExit<LoadedRun> load_run(const Target& target, const std::string& file, const 
   const std::string_view first = std::string_view{*text}.substr(0, text->find('\n'));
   auto identity = sim::trace_file::parse_header(first);
   if (!identity) identity = sim::trace_file::parse_header(first, sim::chain::kSchema);
-  const auto plain =
-      sim::scenario::to_strict_json(*text);  // If that fails, load_scenario_text() says why.
+  // If this fails, load_scenario_text() reports the syntax error below.
+  const auto plain = sim::scenario::to_strict_json(*text);
   const std::size_t begin = plain ? plain->find_first_not_of(" \t\r\n") : 0;
   if (!identity && plain && (begin == std::string::npos || (*plain)[begin] != '{')) {
     const auto advice = wrong_command_message(file, *text, InputFileKind::scenario);
@@ -56,7 +57,7 @@ OrExit<LoadedRun> load_run(const Target& target, const std::string& file, const 
     return std::unexpected(fail_with(file + ": neither a scenario, nor a trace, nor a chain file"));
   }
   if (identity && !seed.empty()) {
-    return usage_error("{}: it was recorded with seed {}; --seed is for scenarios only", file,
+    return usage_error("{}: this run was recorded with seed {}; --seed is for scenarios only", file,
                        identity->seed);
   }
   const auto footer = identity ? parse_trace_footer(*text) : std::nullopt;

@@ -12,8 +12,8 @@ namespace snowflk::host {
 struct LoadedRun {
   LoadedScenario loaded;
   u64 seed = 0;
-  std::optional<sim::trace_file::TraceFooter> recorded =
-      {};  // how the run ended, if the file says so
+  /// The recorded verdict, if the file has one.
+  std::optional<sim::trace_file::TraceFooter> recorded = {};
 
   /// "seed 7 of swarm"
   [[nodiscard]] std::string origin() const {

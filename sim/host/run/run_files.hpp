@@ -16,8 +16,8 @@ namespace snowflk::host {
 /// Watches a run and writes one file.
 class RunFile : public sim::scenario::Watcher {
  public:
-  /// A streamed file grows with the run, so a crash leaves the events before it. An atomic one
-  /// appears in close(), and must not call flush_if_full() or flush().
+  /// A streamed file is written during the run, so earlier events survive a crash. An atomic file
+  /// is written only by close(), and must not call flush_if_full() or flush().
   enum class FileWriteMode : u8 { streamed, atomic };
 
   explicit RunFile(const std::string& path, FileWriteMode write_mode = FileWriteMode::streamed);
@@ -47,17 +47,16 @@ class RunFile : public sim::scenario::Watcher {
   std::string buffer_;
 };
 
-/// When the lines of a trace reach the file. `each`: before the next event, so that a run that ends
-/// in an assertion leaves every event before it.
+/// When a trace is flushed. `each` flushes after every event, so that an assertion failure loses
+/// none of the earlier events.
 enum class Flush : u8 { when_full, each };
 
-/// Every event with its cause: what `sim replay` reads.
+/// A trace for `sim replay`: every event, with its cause.
 std::unique_ptr<RunFile> trace_file(const std::string& path, Flush flush = Flush::when_full);
-/// Digests of the run every few thousand events, and each event of `window`: what `sim bisect`
-/// reads.
+/// A chain file for `sim bisect`: a digest every few thousand events, and every event in `window`.
 std::unique_ptr<RunFile> chain_file(const std::string& path,
                                     std::optional<sim::chain::EventWindow> window = {});
-/// The actions of Raft's specification, for TLC.
+/// The run as actions of Raft's TLA+ specification, for checking with TLC.
 std::unique_ptr<RunFile> tla_file(const std::string& path);
 /// An HTML report (tools/viewer). `outcome`, if given, overrides the verdict shown. `lesson` is for
 /// the gallery: a JSON object with the title and links.

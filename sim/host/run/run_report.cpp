@@ -47,7 +47,7 @@ std::string violation_notes(const LoadedScenario& loaded, const CompletedRun& ru
   return violation ? loaded.target.system().violation_notes(*violation) : "";
 }
 
-/// The options with which a later build draws the same world from a seed.
+/// The flags that make a later build generate the same world from the same seed.
 std::string reproducibility_flags(const sim::scenario::Scenario& scenario) {
   const std::string generator =
       scenario.swarm ? fmt::format(" --generator {}", scenario.generator) : "";
@@ -242,7 +242,7 @@ std::string failure_lines(const LoadedScenario& loaded, const CompletedRun& run)
   if (!run.page.empty()) lines += fmt::format("to look at it: open {}\n", shell_quote(run.page));
   if (const std::string command = bisect_command(loaded, run);
       property_of(run) == sim::scenario::kDigestMismatchProperty && !command.empty()) {
-    lines += fmt::format("the first event and field that differ: {}\n", command);
+    lines += fmt::format("to find the first event and field that differ: {}\n", command);
   }
   return lines + fmt::format("to repeat it: {}\n", repro_command(loaded, run));
 }

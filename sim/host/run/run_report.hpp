@@ -40,7 +40,7 @@ std::string property_of(const CompletedRun& run);
 std::string failure_message_of(const CompletedRun& run);
 /// Equal for failures of one kind: the same property and rule, or the same assertion.
 std::string signature_of(const CompletedRun& run);
-/// Whether a call of the user's code did not return.
+/// Whether the run failed because user code hung.
 bool is_hung_run(const CompletedRun& run);
 sim::Outcomes outcomes_of(const LoadedScenario& loaded, const CompletedRun& run);
 
@@ -64,7 +64,7 @@ std::string faults_line(const LoadedScenario& loaded, const CompletedRun& run);
 std::string failure_lines(const LoadedScenario& loaded, const CompletedRun& run);
 /// failure_lines() and the verdict line, or the JSON object, with a final line break.
 std::string result_lines(const LoadedScenario& loaded, const CompletedRun& run, bool json);
-/// `assessment` adds the caveats of a run that is the whole test.
+/// Formats the run as JSON. Single-run commands pass `assessment`, to include its warnings.
 std::string json_object(const LoadedScenario& loaded, const CompletedRun& run,
                         const Assessment* assessment = nullptr);
 

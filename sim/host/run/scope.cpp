@@ -41,7 +41,8 @@ OrExit<LoadedScenario> with_scope(OrExit<LoadedScenario> loaded, const sim::Scop
   if (!problem.empty()) return std::unexpected(fail_with(problem));
   if ((!scenario.swarm || scenario.file.find("nodes") != nullptr) &&
       !scope.allows_cluster_size(scenario.nodes)) {
-    return usage_error("--nodes: {} has {} nodes", loaded->name, scenario.nodes);
+    return usage_error("--nodes: {} has {} nodes, which is outside the requested range",
+                       loaded->name, scenario.nodes);
   }
   std::string added_members;
   for (const auto& [key, value] : sim::scenario::scope_members(scope, scenario.user_code)) {
@@ -51,8 +52,8 @@ OrExit<LoadedScenario> with_scope(OrExit<LoadedScenario> loaded, const sim::Scop
       continue;
     }
     if (existing != nullptr) {
-      return usage_error(R"({} has "{}": {}, so change it there)", loaded->name, key,
-                         json_of(*existing));
+      return usage_error(R"({} already sets "{}": {}; edit the file instead of passing the flag)",
+                         loaded->name, key, json_of(*existing));
     }
     added_members += fmt::format(R"(, "{}": {})", key, value);
   }
@@ -62,8 +63,9 @@ OrExit<LoadedScenario> with_scope(OrExit<LoadedScenario> loaded, const sim::Scop
 OrExit<LoadedScenario> with_generator(OrExit<LoadedScenario> loaded, u32 generator) {
   if (!loaded || generator == 0 || generator == loaded->scenario.generator) return loaded;
   if (loaded->scenario.file.find("generator") != nullptr) {
-    return usage_error(R"({} has "generator": {}, so change it there)", loaded->name,
-                       loaded->scenario.generator);
+    return usage_error(
+        R"({} already sets "generator": {}; edit the file instead of passing the flag)",
+        loaded->name, loaded->scenario.generator);
   }
   return with_json_members(*loaded, fmt::format(R"(, "generator": {})", generator));
 }

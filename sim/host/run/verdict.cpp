@@ -74,10 +74,10 @@ void assess_coverage(const Evidence& evidence, std::vector<std::string>& warning
     if ((kind != "GET" && kind != "CAS") || counts.answered < kMinOperationsForRatios) continue;
     const auto require_outcome = [&](u64 count, std::string_view outcome) {
       if (count * 100 >= counts.answered) return;
-      warnings.push_back(
-          fmt::format("only {} of {} answered {} operations {}; check why the nodes refuse or drop "
-                      "those that would",
-                      count, counts.answered, kind, outcome));
+      warnings.push_back(fmt::format(
+          "only {} of {} answered {} operations {}; check whether the nodes refuse or drop "
+          "such operations",
+          count, counts.answered, kind, outcome));
     };
     require_outcome(counts.answered - counts.null_replies,
                     kind == "GET" ? "found a value" : "changed the value");
@@ -90,7 +90,7 @@ void assess_coverage(const Evidence& evidence, std::vector<std::string>& warning
   if (evidence.all_fault_runs >= kMinRunsForStates && !unreached.empty()) {
     warnings.push_back(
         fmt::format("no run reached these declared states, so their code was not tested: {}. Run "
-                    "more seeds, or lower the thresholds that lead there",
+                    "more seeds, or lower the thresholds that trigger those states",
                     fmt::join(unreached, ", ")));
   }
 }
@@ -98,20 +98,21 @@ void assess_coverage(const Evidence& evidence, std::vector<std::string>& warning
 void assess_checks(const Evidence& evidence, std::vector<std::string>& warnings) {
   if (!is_small_share(evidence.unchecked_runs, evidence.runs)) {
     warnings.push_back(
-        fmt::format("linearizability stayed undecided in {} of {} runs; answer more requests, with "
-                    "\"not done\" if need be, or use fewer clients",
+        fmt::format("the linearizability checker reached its limit in {} of {} runs; leave fewer "
+                    "requests unanswered (reply \"not done\" if necessary), or use fewer clients",
                     evidence.unchecked_runs, evidence.runs));
   }
   if (evidence.runs < kMinRunsForRatios) return;
   if (evidence.waived_runs * 2 > evidence.runs) {
     warnings.push_back(
-        fmt::format("{} of {} runs passed only because of a waiver; remove it to see why",
+        fmt::format("{} of {} runs passed only because a property is waived; remove the waiver to "
+                    "see the violations",
                     evidence.waived_runs, evidence.runs));
   }
   if (evidence.random_runs != 0 && evidence.excused_runs * 2 > evidence.runs) {
     warnings.push_back(
         fmt::format("disk faults left no majority in {} of {} runs, so recovery was hardly tested; "
-                    "inject fewer of them",
+                    "inject fewer disk faults",
                     evidence.excused_runs, evidence.runs));
   }
 }

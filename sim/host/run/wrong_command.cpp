@@ -40,7 +40,7 @@ std::optional<InputFileKind> recognize_input_file(std::string_view text) {
   if (json && (json->find("story") != nullptr || json->find("script") != nullptr)) {
     return InputFileKind::scenario;
   }
-  // A guess, because the history readers are not part of the first build (snowflk_runner).
+  // A heuristic, because the minimal snowflk_runner executable does not link the history parsers.
   if (text.contains(":invoke") || text.contains(R"("invoke")")) return InputFileKind::history;
   return std::nullopt;
 }

@@ -71,7 +71,7 @@ class SearchDriver {
 
   explicit SearchDriver(const SearchPolicy& policy, const SearchOptions& options = {});
 
-  /// Continues the totals of an earlier process.
+  /// Starts from the totals that an earlier process saved, when resuming a search.
   void resume(const SearchSummary& earlier) { summary_ = earlier; }
 
   /// Calls `work` for each item in a worker, and `on_result` here with the results in order, until

@@ -14,7 +14,7 @@ struct SearchPolicy {
   bool is_open_ended = false;
   /// A failed or inconclusive search exits with Exit::found, unless it was interrupted.
   bool uses_scheduler_exit_codes = false;
-  /// Reports a call of the user's code that does not return.
+  /// Runs a watchdog that detects hangs in user code.
   bool uses_watchdog = true;
   /// With --json, the summary is printed too.
   bool prints_summary_with_json = true;
@@ -24,7 +24,7 @@ struct SearchPolicy {
   u64 failure_traces_max = 0;
   /// Applies `failure_traces_max` per kind of failure, and names each trace by its seed alone.
   bool limits_traces_per_signature = false;
-  /// Assertions and crashes leave a trace too.
+  /// Also writes trace files for runs that crash or fail an assertion.
   bool saves_crash_traces = false;
 };
 

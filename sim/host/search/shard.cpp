@@ -32,7 +32,8 @@ std::optional<u64> number_from_environment(const Environment& environment, const
 /// Throws ShardError, naming `source`, if `index` is out of range.
 Shard validated_shard(std::string_view source, u64 index, u64 count) {
   if (index < count) return Shard{.index = index, .count = count};
-  throw ShardError("{}: shard {} is not among {} shards, which count from 0", source, index, count);
+  throw ShardError("{}: shard index {} is out of range for {} shards (indexes start at 0)", source,
+                   index, count);
 }
 
 /// Without --shards, the shard is the position of the task in its array. With --shards it is the
@@ -45,13 +46,14 @@ std::optional<Shard> slurm_shard(const ShardRequest& request, const Environment&
   const auto count = number_from_environment(environment, "SLURM_ARRAY_TASK_COUNT");
   const auto step = number_from_environment(environment, "SLURM_ARRAY_TASK_STEP");
   if (!min_id || !count) {
-    throw ShardError("SLURM_ARRAY_TASK_ID without SLURM_ARRAY_TASK_MIN and _COUNT: say --shards N");
+    throw ShardError(
+        "SLURM_ARRAY_TASK_ID is set, but not SLURM_ARRAY_TASK_MIN and _COUNT: add --shards N");
   }
   const u64 stride = std::max<u64>(1, step.value_or(1));
   if (*id < *min_id || (*id - *min_id) % stride != 0 || (*id - *min_id) / stride >= *count) {
     throw ShardError(
-        "the Slurm array is not a plain range: task {} of {} from {} by {}; use --shards N and "
-        "number the tasks from 0",
+        "the Slurm array is not an evenly spaced range (task {}, count {}, minimum {}, step {}); "
+        "use --shards N and number the tasks from 0",
         *id, *count, *min_id, stride);
   }
   return Shard{.index = (*id - *min_id) / stride, .count = *count};
@@ -63,7 +65,7 @@ std::optional<Shard> kubernetes_shard(const ShardRequest& request, const Environ
   if (!request.shards) {
     throw ShardError(
         "JOB_COMPLETION_INDEX is set, but Kubernetes does not say how many shards there are: add "
-        "--shards N, with the N of spec.completions");
+        "--shards N, where N is the Job's spec.completions");
   }
   return validated_shard("JOB_COMPLETION_INDEX", *index, *request.shards);
 }
@@ -73,7 +75,7 @@ std::optional<Shard> bazel_shard(const ShardRequest& request, const Environment&
   const auto count = number_from_environment(environment, "TEST_TOTAL_SHARDS");
   if (!index) return std::nullopt;
   if (count && request.shards && *request.shards != *count) {
-    throw ShardError("--shards {}, but TEST_TOTAL_SHARDS={}", *request.shards, *count);
+    throw ShardError("--shards {} contradicts TEST_TOTAL_SHARDS={}", *request.shards, *count);
   }
   const auto shards = count ? count : request.shards;
   if (!shards) {
@@ -208,8 +210,7 @@ std::optional<sim::SeedRange> seeds_of(const sim::SeedRange& all_seeds, const Sh
   const u64 seeds = size_of(all_seeds);
   if (seeds < shard.count) return std::nullopt;
   const u64 base_size = seeds / shard.count;
-  const u64 remainder =
-      seeds % shard.count;  // this many shards, the first ones, have one seed more
+  const u64 remainder = seeds % shard.count;  // The first `remainder` shards get one extra seed.
   const u64 offset = shard.index * base_size + std::min(shard.index, remainder);
   const u64 size = base_size + (shard.index < remainder ? 1 : 0);
   return sim::SeedRange{.first = all_seeds.first + offset,

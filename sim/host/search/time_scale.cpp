@@ -36,8 +36,8 @@ sim::Scope with_time_scale(const Target& target, sim::Scope scope, Budget budget
   }
   if (measured.ignored_timer != Duration{0}) {
     warn(
-        fmt::format("a node sets a timer of {}, which will hardly ever fire in these runs; give "
-                    "--time-scale with the longest timeout that you want to test",
+        fmt::format("a node sets a timer of {}, which will hardly ever fire in these runs; set "
+                    "--time-scale to the longest timeout that you want to test",
                     snowflk::print(measured.ignored_timer)));
   }
   return scope;

@@ -29,7 +29,8 @@ std::string step_annotation(const LoadedScenario& loaded, const Failure& failure
   }
   const bool makes_failure_inevitable = without.step == explanation.failure_inevitable_from;
   const std::string& existing_note = loaded.scenario.script[without.step].note;
-  return fmt::format("{}{}: {}{}{}", label, makes_failure_inevitable ? ", decides the run" : "",
+  return fmt::format("{}{}: {}{}{}", label,
+                     makes_failure_inevitable ? ", makes the failure inevitable" : "",
                      truncate_step_text(step_text(loaded, without.step)),
                      existing_note.empty() ? "" : "  ", existing_note);
 }

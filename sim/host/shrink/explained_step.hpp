@@ -1,4 +1,4 @@
-// The steps of a schedule that fails, as `sim explain` reports them.
+// Formats the steps of a failing schedule for `sim explain`.
 #pragma once
 
 #include <string>
@@ -11,7 +11,9 @@ namespace snowflk::host {
 
 /// Whether the run failed because a script step could not be executed, rather than from a bug.
 bool is_script_error(const sim::search::Failure& failure);
-/// How the run ends without a step or a class of faults, in a few words.
+/// How the run ends once a step or a fault class is removed: "passes", "fails alike" (the same
+/// failure), "fails otherwise" (a different one) or "cannot go on" (later steps need it). These
+/// strings are part of the JSON output.
 std::string_view describe_removal_outcome(const sim::search::Failure& failure_after_removal,
                                           const sim::search::Failure& failure);
 /// The step as JSON, without its note. Steps with conditions are copied from the file's text.

@@ -99,8 +99,8 @@ ShrinkResult shrink_world_first(const LoadedRun& failed_run, const Failure& fail
   return sim::search::shrink_script(run, failure, options, context);
 }
 
-/// Finding a smaller world takes hundreds of whole runs, which a slow program cannot afford. So
-/// that is tried only if the schedule of the original run does not become readable.
+/// For slow external programs. Reducing the world takes hundreds of full runs, so this first
+/// shrinks the original run's schedule, and reduces the world only if the result is still too long.
 ShrinkResult shrink_schedule_first(const LoadedRun& failed_run, const Failure& failure,
                                    const sim::search::ShrinkOptions& options,
                                    SearchContext& context) {

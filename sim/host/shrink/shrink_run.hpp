@@ -19,8 +19,8 @@ std::expected<bool, FileError> shrink_to_file(ShrunkFile& file, const LoadedRun&
                                               const sim::search::Failure& failure, u64 runs_max,
                                               sim::search::SearchContext& context);
 
-/// Writes an HTML report of the scenario, with its needed steps marked, and of the run it was made
-/// from. After a signal the report has one run: the smallest so far.
+/// Writes an HTML report that compares the shrunk scenario, with its necessary steps marked, to the
+/// original run. If shrinking was interrupted, the report shows only the smallest run so far.
 bool write_shrunk_report(const std::string& path, const LoadedRun& original, const ShrunkFile& file,
                          const sim::search::Failure& failure, bool minimal,
                          sim::search::SearchContext& context);

@@ -54,7 +54,7 @@ SimResult run_in_child(const TestCall& call, const std::function<SimResult(const
     watch_user_code_for_library(call.options.endless_after);
     return encode(work(code ? code->target() : Target{}));
   });
-  if (!child_result) return result_of("environment", "no process could be started");
+  if (!child_result) return result_of("environment", "cannot start the simulator process");
   if (child_result->status != sim::RunStatus::finished) {
     return result_of("environment", "the simulator process died: " + child_result->text);
   }

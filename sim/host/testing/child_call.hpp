@@ -9,8 +9,8 @@
 
 namespace snowflk::host {
 
-/// Returns what `work` returns in a child process that runs the user's code of `call`. If
-/// that process does not finish, the verdict is "environment".
+/// Runs `work` in a child process, with the user code of `call` as its target, and returns its
+/// result. If the child dies or cannot start, the verdict is "environment".
 SimResult run_in_child(const TestCall& call, const std::function<SimResult(const Target&)>& work);
 
 /// A result with only a verdict and a message.

@@ -21,7 +21,7 @@ std::string report_counterexample(SimResult result, bool of_key_value_store) {
     commands += fmt::format("  xdg-open {}\n", host::shell_quote(result.page_file));
   }
   if (of_key_value_store && !result.scenario_file.empty()) {
-    commands += "This prints the run. It does not check your property, so it may pass:\n";
+    commands += "This command prints the run. It does not check your property, so it may pass:\n";
     commands += fmt::format("  snowflk sim run {}\n", host::shell_quote(result.scenario_file));
   }
   // The commands bypass the framework, because Catch2 wraps long lines. Shrinking keeps the seed,

@@ -13,7 +13,8 @@ void intercept_assertions();
 /// that fails at the same line again, as it does while RapidCheck shrinks, gets no second report.
 void report_assertion(const SimResult& result);
 
-/// Whether the program links a framework that has no adapter, so that a child loses its failures.
+/// Whether the program links a test framework without snowflk's adapter for it. Assertions that
+/// fail in a child process would then go unreported.
 bool has_framework_without_adapter();
 
 }  // namespace snowflk::host

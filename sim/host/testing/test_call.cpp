@@ -101,7 +101,7 @@ std::expected<SimResult, std::string> shrunk_result(const TestCall& call,
   const auto minimal = shrink_to_file(file, failed_run, failure, call.options.shrink_runs, context);
   if (!minimal) return std::unexpected{minimal.error().message};
   const auto shrunk = load_run(failed_run.loaded.target, file.path(), "");
-  if (!shrunk) return std::unexpected{"its file cannot be read"};
+  if (!shrunk) return std::unexpected{"the shrunk scenario file cannot be read"};
   static_cast<void>(rerun_failure(call, *shrunk, result));
   result.scenario = shrunk->loaded.text;
   result.scenario_file = file.path();
@@ -128,7 +128,7 @@ SimResult first_failure(const Target& target, const TestCall& call) {
   const auto failed_run =
       call.seeds ? run_until_failure(call, run->loaded, *call.seeds, kDefaultRerunPpm, driver)
                  : run_until_failure(call, run->loaded, {run->seed, run->seed}, rerun_ppm, driver);
-  if (driver.failed_to_start()) return result_of("environment", "no process could be started");
+  if (driver.failed_to_start()) return result_of("environment", "cannot start a worker process");
   SimResult result = result_of("pass", "");
   result.worlds = driver.summary().passed;
   for (const auto& [answered, without_error] : driver.summary().answers) {
@@ -164,7 +164,7 @@ SimResult add_counterexample(const Target& target, const TestCall& call, SimResu
   if (has_directory && should_shrink) {
     auto shrunk = shrunk_result(call, *failed_run, search_result);
     if (shrunk) return *std::move(shrunk);
-    search_result.remark = "it is not shrunk: " + shrunk.error();
+    search_result.remark = "the failure was not shrunk: " + shrunk.error();
   }
   search_result.scenario = text_with_seed(*failed_run);
   search_result.scenario_file = file_name_of(failed_run->loaded, search_result.seed) + ".json";

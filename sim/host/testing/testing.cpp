@@ -28,7 +28,8 @@ namespace {
 
 std::optional<std::string> validate_test_call(const TestCall& call) {
   const SimOptions& options = call.options;
-  if (real::running_nodes() != 0) return "a snowflk::Node runs in this process: stop it first";
+  if (real::running_nodes() != 0)
+    return "a snowflk::Node is running in this process: stop it before simulating";
   if (options.seeds.first > options.seeds.last) return "seeds: write the smaller seed first";
   if (options.seeds.last > INT64_MAX) return "seeds: a scenario's seed must be below 2^63";
   if (options.jobs < 1 || options.jobs > 1024) return "jobs: expected 1 to 1024";
@@ -100,11 +101,11 @@ SimResult with_counterexample(const TestCall& call, SimResult search_result) {
       call.property == nullptr && options.shrink_runs > 0 && !is_hang(search_result);
   SimResult result = explain(should_shrink);
   if (!has_verdict(result) && should_shrink) {
-    search_result.remark = "it is not shrunk: " + result.sentence;
+    search_result.remark = "the failure was not shrunk: " + result.sentence;
     result = explain(false);
   }
   if (!has_verdict(result)) {
-    search_result.remark = "it has no scenario: " + result.sentence;
+    search_result.remark = "no scenario could be created for the failure: " + result.sentence;
     return search_result;
   }
   if (result.page.empty() && result.remark.empty()) result.remark = "cannot create the HTML report";
@@ -126,7 +127,8 @@ SimResult execute(const TestCall& call) {
   // The in-process rerun comes last, because it mutates state captured by the user's callbacks.
   if (has_verdict(search_result) && has_framework_without_adapter() &&
       !rerun_in_caller(call, search_result) && search_result) {
-    return result_of("environment", "the scenario cannot be loaded again, to check its assertions");
+    return result_of("environment",
+                     "cannot reload the scenario to check the test framework's assertions");
   }
   return result;
 }

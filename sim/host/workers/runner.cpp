@@ -100,7 +100,7 @@ void on_step_watchdog_tick(int) {
 /// Starts a watchdog, so that an infinite loop in a node fails one run instead of hanging the
 /// search.
 void start_step_watchdog() {
-  // Longer than the 10-second watchdog for user code, which gives a better message.
+  // Longer than the 10-second watchdog for user code, so that its more specific report comes first.
   constexpr timeval kStepSecondsMax{.tv_sec = 15, .tv_usec = 0};
   std::signal(SIGPROF, on_step_watchdog_tick);
   const itimerval timer{.it_interval = kStepSecondsMax, .it_value = kStepSecondsMax};
@@ -115,7 +115,8 @@ void keep_freed_memory() {
   // NOLINTEND(concurrency-mt-unsafe)
 }
 
-/// An exception must not leave a worker: it would continue as a second copy of its parent.
+/// Catches all exceptions. One that escaped would unwind into the parent's code, and the worker
+/// would continue as a second copy of its parent.
 void run_and_send_result(const std::function<std::string(u64)>& work, u64 seed) {
   try {
     send_result(RunStatus::finished, work(seed));
@@ -197,7 +198,7 @@ class WorkerProcessPool {
   bool spawn(Worker& worker) {
     int seed_socket[2];
     int result_pipe[2];
-    // Unlike a pipe, a socket can be written without SIGPIPE, whatever the caller does on signals.
+    // A socket rather than a pipe, because MSG_NOSIGNAL avoids SIGPIPE if the worker has died.
     if (::socketpair(AF_UNIX, SOCK_STREAM, 0, seed_socket) != 0) return false;
     if (::pipe(result_pipe) != 0) return false;
     const pid_t parent = ::getpid();
@@ -236,7 +237,7 @@ class WorkerProcessPool {
   }
 
   void assign_next_seed(Worker& worker, u64 next_seed_to_emit) {
-    const u64 window = 64 * workers_.size();  // bounds the results that wait for an earlier one
+    const u64 window = 64 * workers_.size();  // limits buffered out-of-order results
     if (worker.seed || all_seeds_assigned_ || next_seed_ - next_seed_to_emit > window) return;
     assign(worker, next_seed_);
     if (next_seed_ == range_.last) all_seeds_assigned_ = true;

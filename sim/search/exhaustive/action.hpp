@@ -13,7 +13,7 @@ enum class ActionKind : u8 {
   heartbeat,               // the leader `node` sends heartbeats
   propose,                 // the leader `node` receives a client command
   crash_losing_unsynced,   // `node` crashes and loses what it has not synced
-  crash_keeping_unsynced,  // `node` crashes, but keeps all that it has written
+  crash_keeping_unsynced,  // `node` crashes, but its unsynced writes survive
   lose_at_down_node,       // `node` is down: the oldest message from `other` is lost
   deliver,                 // `node` receives the oldest message from `other`
   drop,                    // the network drops the oldest message from `other` to `node`

@@ -40,7 +40,7 @@ std::optional<std::string> validate_bounds(const Bounds& bounds) {
   }
   if (auto error = range_error({"changes", bounds.changes, 0, kChangesMax})) return error;
   if (bounds.changes == 0 && (bounds.joining_nodes != 0 || !bounds.joint_changes)) {
-    return "changes: must be at least 1 with newcomers (joining nodes) or single-server changes";
+    return "changes: must be at least 1 if there are joining nodes or single-server changes";
   }
   return range_error({"newcomers", bounds.joining_nodes, 0, bounds.nodes - 1U});
 }

@@ -33,8 +33,8 @@ struct Bounds {
   u32 overtakes = 0;   // reorderings: messages that arrive before an earlier one on their link
   u32 heartbeats = 0;  // heartbeat rounds, in total over all leaders
   u32 entries_per_message = 1;
-  bool delivers_stale_messages =
-      false;                  // also delivers messages of terms older than the receiver's
+  /// Also deliver messages whose term is older than the receiver's.
+  bool delivers_stale_messages = false;
   bool symmetry = true;       // merge states that differ only by a permutation of node ids
   u32 changes = 0;            // membership changes, in total over all leaders
   u8 joining_nodes = 0;       // this many nodes, with the highest ids, start as non-members

@@ -25,8 +25,8 @@ void distribute_crashes(ModelState model_state, u8 nodes, u32 node, u32 per_node
   if (node == nodes) return;
   const u32 initial_members = u32{nodes} - model_state.joining_nodes;
   if (node < initial_members) {
-    distribute_crashes(model_state, nodes, initial_members, remaining, remaining,
-                       out);  // The joining nodes get the rest.
+    // One option is to give all remaining crashes to the joining nodes.
+    distribute_crashes(model_state, nodes, initial_members, remaining, remaining, out);
   }
   for (u32 share = std::min(per_node_max, remaining); share > 0; --share) {
     model_state.nodes[node].crashes = static_cast<u8>(share);

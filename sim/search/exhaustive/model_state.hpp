@@ -110,16 +110,16 @@ struct PeerProgress {
 };
 
 struct ModelNode {
-  u8 down = 0;          // crashed and inactive since; it may or may not have restarted
+  u8 down = 0;          // crashed, and has taken no step since; its next step restarts it
   u8 crashes = 0;       // remaining crash budget
   u8 has_unsynced = 0;  // its changes since `stored` stay unsynced until it crashes
   u8 commit = 0;
   u8 role = 0;  // raft::Role
   u8 leader = kNobody;
   u8 leader_of_term = kNobody;
-  u8 votes = 0;  // bitmask of votes received
-  PersistentState now;
-  PersistentState stored;
+  u8 votes = 0;                                 // bitmask of votes received
+  PersistentState now;                          // including unsynced writes
+  PersistentState stored;                       // only what has been synced
   std::array<PeerProgress, kNodesMax> peers{};  // used only by a leader
 };
 inline raft::Role role_of(const ModelNode& node) { return static_cast<raft::Role>(node.role); }
@@ -145,8 +145,8 @@ struct ModelState {
   // History variables, used only to check properties.
   std::array<u8, kTermsMax + 1> leader_by_term{};  // the leader of each term
   ModelLog committed;
-  std::array<u8, kModelLogEntriesMax>
-      commit_terms{};  // by index - 1: the leader's term at the first commit
+  /// The term in which each entry was first committed, by log index - 1.
+  std::array<u8, kModelLogEntriesMax> commit_terms{};
 };
 
 /// Returns the configuration in effect at `index` in `log`.

@@ -76,9 +76,10 @@ std::optional<PropertyViolation> check_leader_completeness(const ModelState& mod
     if (commit_term >= leader.now.term || has_entry(leader.now.log, index, entry)) continue;
     return PropertyViolation{
         .property = "leader_completeness",
-        .sentence = fmt::format("node {} leads term {} without entry {} of term {}, which "
-                                "was committed in term {}",
-                                at + 1, leader.now.term, index, term_of_entry(entry), commit_term)};
+        .sentence =
+            fmt::format("node {} is the leader of term {} but lacks entry {} of term {}, which "
+                        "was committed in term {}",
+                        at + 1, leader.now.term, index, term_of_entry(entry), commit_term)};
   }
   return std::nullopt;
 }
@@ -91,8 +92,9 @@ std::optional<PropertyViolation> became_leader(ModelState& model_state, u8 node,
   if (leader != kNobody && leader != node) {
     return PropertyViolation{
         .property = "election_safety",
-        .sentence = fmt::format("node {} became leader of term {}, which node {} has led before",
-                                node + 1, term, leader + 1)};
+        .sentence = fmt::format(
+            "node {} became leader of term {}, but node {} was already elected in that term",
+            node + 1, term, leader + 1)};
   }
   leader = node;
   return std::nullopt;

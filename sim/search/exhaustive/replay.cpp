@@ -86,7 +86,7 @@ std::string describe_action(const ReplayStep& step) {
     case ActionKind::propose: return fmt::format("n{} accepts a client command", node);
     case ActionKind::crash_losing_unsynced: return fmt::format("n{} crashes", node);
     case ActionKind::crash_keeping_unsynced:
-      return fmt::format("n{} crashes, but keeps all that it has written", node);
+      return fmt::format("n{} crashes, but its unsynced writes survive", node);
     case ActionKind::lose_at_down_node:
     case ActionKind::deliver:
     case ActionKind::drop:
@@ -138,7 +138,7 @@ std::string describe_step(const ReplayStep& step) {
   std::string text = describe_action(step);
   const ModelNode& before = step.before.nodes[step.action.node];
   const ModelNode& after = step.after.nodes[step.action.node];
-  if (step.action.stays_unsynced) text += "; the change does not reach its disk";
+  if (step.action.stays_unsynced) text += "; its writes are not synced";
   const auto role = static_cast<raft::Role>(after.role);
   if (step.action.kind == ActionKind::campaign && after.now.term > before.now.term) {
     text += role == raft::Role::candidate

@@ -162,10 +162,11 @@ bool save(const Progress& progress, std::string_view build, const Sink& sink) {
 std::expected<Progress, std::string> load(std::string_view build, const Source& source) {
   const auto make_error = [](const char* message) { return std::unexpected(std::string(message)); };
   SavedSearchReader in{source};
-  if (in.word() != kSavedSearchMagic) return make_error("it is not a saved search");
-  if (in.word() != kVersion) return make_error("another version of this command wrote it");
+  if (in.word() != kSavedSearchMagic) return make_error("the file is not a saved search");
+  if (in.word() != kVersion)
+    return make_error("the saved search has an unsupported format version");
   if (in.word() != hash64(as_bytes(build), kVersion)) {
-    return make_error("another build wrote it, and this one may reach other states");
+    return make_error("the search was saved by another build, whose reachable states may differ");
   }
   Progress progress;
   std::array<u64, kEncodedBoundsWords> words{};
@@ -185,7 +186,7 @@ std::expected<Progress, std::string> load(std::string_view build, const Source& 
   }
   const bool is_complete = read(in, progress.current_layer) && read(in, progress.next) && in.end();
   if (!is_complete || validate_bounds(progress.bounds)) {
-    return make_error("it is truncated or corrupt");
+    return make_error("the saved search is truncated or corrupt");
   }
   return progress;
 }

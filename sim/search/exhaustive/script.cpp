@@ -69,9 +69,8 @@ class ScriptBuilder {
     ModelMessage message;
   };
   struct LinkQueue {
-    std::vector<InFlightMessage> simulated;  // messages on the simulated link, oldest first
-    std::vector<u32>
-        unpruned_message_numbers;  // numbers of the messages that the model has not pruned
+    std::vector<InFlightMessage> simulated;     // messages on the simulated link, oldest first
+    std::vector<u32> unpruned_message_numbers;  // those that are also on the model's link
   };
 
   void begin();
@@ -181,8 +180,10 @@ void ScriptBuilder::check_disk_timeout(const ReplayStep& step) {
   const bool is_campaign = step.action.kind == ActionKind::campaign;
   if (before.down != 0 || before.has_unsynced == 0 || (!is_campaign && !is_leader(before))) return;
   if (disk_held_ms_[node] < kDiskTimeout) return;
-  error_ = fmt::format("n{} {} while its disk has completed nothing for two election timeouts",
-                       node + 1, is_campaign ? "campaigns" : "leads");
+  error_ = fmt::format(
+      "n{} {} although its disk has been stalled for two election timeouts, which a full node "
+      "never does",
+      node + 1, is_campaign ? "campaigns" : "leads");
 }
 
 /// Makes a leader step down: lets more than an election timeout pass without replies, then fires
@@ -289,7 +290,9 @@ void ScriptBuilder::drop_older_messages(LinkQueue& queue, const InFlightMessage&
     }
     if (std::ranges::find(queue.unpruned_message_numbers, older.number) !=
         queue.unpruned_message_numbers.end()) {
-      error_ = "a message is delivered that is neither the oldest nor the newest of its kind";
+      error_ =
+          "the counterexample delivers a message that is neither the oldest nor the newest of its "
+          "type on its link, which a script cannot express";
       return;
     }
     Json json_step{{"drop", message_kind_name(target.message.kind)}};
@@ -351,7 +354,8 @@ std::expected<std::string, std::string> scenario_of(const Bounds& bounds, const 
     return step.action.kind == ActionKind::change;
   };
   if (bounds.joining_nodes > 0 || std::ranges::any_of(replay.steps, is_membership_change)) {
-    return std::unexpected("a path with joining nodes or a membership change cannot be replayed");
+    return std::unexpected(
+        "a counterexample with joining nodes or a membership change cannot be replayed");
   }
   ScriptBuilder script{bounds.nodes};
   for (const ReplayStep& step : replay.steps) {

@@ -22,7 +22,7 @@ namespace snowflk::sim::exhaustive {
 struct Progress {
   Bounds bounds;
   u64 depth = 0;          // how many actions lead from the start to the states in `current_layer`
-  u64 transitions = 0;    // actions done, including those that led to known states
+  u64 transitions = 0;    // actions executed, including those that led to known states
   u64 link_overflow = 0;  // actions skipped because a link was full
   u64 next_state_number = 0;  // the number of the first state in `current_layer`
   Fingerprints visited_states;

@@ -127,7 +127,7 @@ bool Stepper::campaign(ModelState& model_state, const Action& action) {
   const Instant now = kNow + timeout * 2;
   raft.on_deadline(now, output_);
   if (raft.role() == Role::follower) return false;  // The node is not eligible to campaign.
-  std::vector<raft::Outgoing> pre_vote_requests;    // Pre-vote requests; a sole voter sends none.
+  std::vector<raft::Outgoing> pre_vote_requests;    // A sole voter sends none.
   if (raft.role() == Role::pre_candidate) pre_vote_requests.swap(output_.messages);
   for (const raft::Outgoing& pre_vote_request : pre_vote_requests) {
     if ((action.asked >> to_model(pre_vote_request.to) & 1U) == 0) continue;
@@ -271,7 +271,7 @@ void Stepper::check_step(ModelState& model_state, u8 id) {
     if (violation_) return;
     violation_ = PropertyViolation{.property = "contradictions",
                                    .sentence = "node " + std::to_string(id + 1U) +
-                                               " refused a message of node " +
+                                               " refused a message from node " +
                                                std::to_string(event.from.value) + ": " +
                                                std::string(name_of(event.contradiction))};
   };

@@ -34,7 +34,7 @@ class Stepper {
  public:
   explicit Stepper(const Bounds& bounds);
 
-  /// Executes `action`, which must come from enabled_actions(world). Afterwards `model_state` is
+  /// Executes `action`, which must come from enabled_actions(). Afterwards `model_state` is
   /// valid only if the result is `done` or `violated`.
   StepResult apply(ModelState& model_state, const Action& action);
   /// Records all subsequently sent messages in `into`. Null disables recording.
