@@ -1,7 +1,7 @@
 // The classes of random faults, with their frequency, targets and duration.
 //
-// To add a class, add an option with its field and an enumerator with its row here, and a
-// FaultEffect to sim/faults or to a system. Scenarios, reports, fault coverage and the shrinker
+// To add a class, add an option with its field and an enumerator with its FaultClassSpec here, and
+// a FaultEffect to sim/faults or to a system. Scenarios, reports, fault coverage and the shrinker
 // read these lists. Only a new generator version may enable the new class (sim/swarm/table.cpp).
 #pragma once
 
@@ -92,7 +92,7 @@ struct FaultOptions {
   Duration transfer_every;
   // Since version 14.
   Duration damaged_range_every;
-  // NOLINTNEXTLINE(readability-function-size): one row an option.
+  // NOLINTNEXTLINE(readability-function-size): one entry per option.
   static constexpr auto fields() {
     return field_list(
         Field{"process_crash_every_ns", &FaultOptions::process_crash_every,
@@ -132,8 +132,8 @@ struct FaultOptions {
         Field{"rot_nodes_max", &FaultOptions::corruptible_nodes_max,
               "Maximum number of nodes whose disks may be corrupted or lose data"},
         Field{"shape_every_ns", &FaultOptions::partial_partition_every,
-              "Mean time between partial partitions: a bridge, a ring, or a node that reaches only "
-              "one peer"},
+              "Mean time between partial partitions: two halves bridged by one node, a ring, or a "
+              "node that reaches only one peer"},
         Field{"swizzle_every_ns", &FaultOptions::swizzle_every,
               "Mean time between swizzles: nodes are isolated one by one, then reconnected in "
               "random order"},
@@ -169,7 +169,7 @@ struct FaultOptions {
         Field{"left_out_max", &FaultOptions::permanent_faults_max,
               "Maximum number of nodes that stay faulty after all other faults are healed"},
         Field{"bad_sector_meta_ppm", &FaultOptions::bad_sector_meta_ppm,
-              "Share of the bad sectors that lie in the metadata"},
+              "Share of bad sectors that are placed in a node's metadata files"},
         Field{"lost_vote_unreadable_ppm", &FaultOptions::lost_vote_unreadable_ppm,
               "Share of lost-vote faults that make the vote's sectors unreadable until faults are "
               "healed; the rest are silently corrupted"},

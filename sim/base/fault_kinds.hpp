@@ -47,14 +47,14 @@ SNOWFLK_NAMES(PermanentFault, none, down, isolated, deaf, mute, frozen, disk_ful
 /// Describes the fault as a verb phrase that follows a node name.
 constexpr std::string_view fault_phrase(PermanentFault fault) {
   switch (fault) {
-    case PermanentFault::none: return "takes part";
-    case PermanentFault::down: return "is down for good";
-    case PermanentFault::isolated: return "is cut off for good";
-    case PermanentFault::deaf: return "no longer hears its peers";
-    case PermanentFault::mute: return "is no longer heard by its peers";
-    case PermanentFault::frozen: return "is frozen for good";
+    case PermanentFault::none: return "has no permanent fault";
+    case PermanentFault::down: return "is permanently down";
+    case PermanentFault::isolated: return "is permanently isolated";
+    case PermanentFault::deaf: return "no longer receives messages from its peers";
+    case PermanentFault::mute: return "can no longer send messages to its peers";
+    case PermanentFault::frozen: return "is permanently paused";
     case PermanentFault::disk_full: return "has no disk space left";
-    case PermanentFault::disk_stalled: return "has a disk that no longer completes anything";
+    case PermanentFault::disk_stalled: return "has a permanently stalled disk";
   }
   return "?";
 }

@@ -1,5 +1,5 @@
-// Predicates that test whether a world's options enable a feature. Each row of the property table
-// (properties.hpp) uses one to select the worlds to which its property applies.
+// Predicates that test whether a world's options enable a feature. Each property in properties.hpp
+// uses one to select the worlds to which it applies.
 #pragma once
 
 #include "sim/base/options.hpp"

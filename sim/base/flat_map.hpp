@@ -1,5 +1,5 @@
-// A map in a sorted vector. A world has many small maps that are read at each event and copied with
-// it, and their new keys mostly come last. Adding or erasing a key invalidates all references.
+// A map in a sorted vector. It suits the simulator's small maps, which are read at each event, are
+// copied often, and mostly grow at the end. Adding or erasing a key invalidates all references.
 #pragma once
 
 #include <algorithm>

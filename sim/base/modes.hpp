@@ -1,4 +1,4 @@
-// The modes that `--mode` and scenarios can name. A built-in system is registered by a row here.
+// The modes that `--mode` and scenarios can name. Built-in systems are registered here.
 #pragma once
 
 #include <algorithm>
@@ -21,11 +21,12 @@ struct SimModeSpec {
 inline constexpr auto kSimModeSpecs = std::to_array<SimModeSpec>({
     {"lite", full_system, 2, "small worlds, mild faults"},
     {"swarm", full_system, 1, "all faults that a cluster must survive"},
-    {"beyond", full_system, 2, "more faults, checks safety only"},
+    {"beyond", full_system, 2, "faults beyond the fault model; checks safety only"},
     {"protocol", raft_only_system, 11, "Raft alone, without files"},
 });
 
-/// Index into `kSimModeSpecs`. Additional rows need no enumerator and use the `protocol` generator.
+/// Index into `kSimModeSpecs`. Additional modes need no enumerator and use the `protocol`
+/// generator.
 enum class Mode : u8 { lite, swarm, beyond, protocol };
 
 constexpr const SimModeSpec& row_of(Mode mode) {

@@ -20,11 +20,12 @@ std::optional<std::string> validate_network_options(const NetworkOptions& networ
   if (network.tail_ppm > kMillion) return "tail_ppm is more than a million";
   if (network.flip_ppm > kMillion) return "flip_ppm is more than a million";
   if (network.straggler_ppm > kMillion) return "straggler_ppm is more than a million";
-  if (network.straggler_delay < Duration{0}) return "the mean delay of stragglers is negative";
-  if (network.straggler_delay > seconds(60)) return "stragglers take more than 60 seconds";
+  if (network.straggler_delay < Duration{0}) return "straggler_delay must not be negative";
+  if (network.straggler_delay > seconds(60)) return "straggler_delay must be at most 60 seconds";
   if (network.late_answer_ppm > kMillion) return "late_answer_ppm is more than a million";
-  if (network.late_answer_delay < Duration{0}) return "the mean delay of late answers is negative";
-  if (network.late_answer_delay > seconds(60)) return "late answers take more than 60 seconds";
+  if (network.late_answer_delay < Duration{0}) return "late_answer_delay must not be negative";
+  if (network.late_answer_delay > seconds(60))
+    return "late_answer_delay must be at most 60 seconds";
   if (network.forged_message_ppm > kMillion) return "impossible_ppm is more than a million";
   if (network.delay_min < Duration{0}) return "the minimum delay is negative";
   if (network.delay_mean < Duration{0}) return "the mean delay is negative";
@@ -42,7 +43,7 @@ std::optional<std::string> validate_disk_options(const DiskOptions& disk) {
   for (const u32 share :
        {disk.write_error_ppm, disk.sync_error_ppm, disk.read_error_ppm, disk.short_ppm,
         disk.writeback_ppm, disk.garbage_ppm, disk.lying_sync_ppm}) {
-    if (share > kMillion) return "a ppm value of the disk is more than a million";
+    if (share > kMillion) return "a disk probability (a _ppm option) is more than a million";
   }
   return std::nullopt;
 }
@@ -70,7 +71,7 @@ std::optional<std::string> validate_fault_options(const FaultOptions& faults) {
 
 std::optional<std::string> validate_workload_options(const WorkloadOptions& workload) {
   if (workload.clients > 64) return "there are more than 64 clients";
-  if (workload.keys < 1) return "there is no key";
+  if (workload.keys < 1) return "the workload needs at least one key";
   if (workload.keys > 100'000) return "there are more than 100,000 keys";
   if (workload.value_bytes > 60'000) return "values are longer than 60,000 bytes";
   if (workload.think_mean < Duration{0}) return "the mean think time is negative";
@@ -83,7 +84,7 @@ std::optional<std::string> validate_workload_options(const WorkloadOptions& work
   if (workload.any_command_ppm > kMillion) return "any_ppm is more than a million";
   if (workload.long_value_bytes > 1'000'000) return "values are longer than 1,000,000 bytes";
   if (workload.pipeline < 1) return "the client pipeline depth is 0";
-  if (workload.pipeline > 1'000) return "clients send more than 1000 commands at once";
+  if (workload.pipeline > 1'000) return "the client pipeline depth is more than 1000";
   return std::nullopt;
 }
 
@@ -104,12 +105,14 @@ std::optional<std::string> log_conflict(const StartingLog& one, const StartingLo
         return log.members.contains(i + 1) ? log.members.at(i + 1) : std::string{};
       };
       if (members_of(one) == members_of(other)) continue;
-      return "have different members in the same entry, at index " + std::to_string(i + 1);
+      return "have different configurations in the same log entry, at index " +
+             std::to_string(i + 1);
     }
     const bool committed = i < one.commit_index.value && i < other.commit_index.value;
     const std::string index = std::to_string(i + 1);
     if (committed) return "have committed different entries at index " + index;
-    return "have different entries at index " + index + " and the same one after it";
+    return "have different entries at index " + index +
+           " but a matching later entry, which violates Log Matching";
   }
   return std::nullopt;
 }
@@ -133,7 +136,7 @@ std::optional<std::string> validate_starting_logs(const WorldOptions& options) {
 
 std::optional<std::string> validate_version_options(const WorldOptions& options) {
   if (options.node.minor < kOldestProtocolVersion || options.node.minor > wire::kProtocolVersion) {
-    return R"(the protocol version (minor) is not 4 to 6; "release" takes the name of a release)";
+    return R"(the protocol version (minor) must be 4 to 6; use "release" to name a release)";
   }
   if (options.node.founders > options.nodes) {
     return "there are more initial members (founders) than nodes";
@@ -147,10 +150,11 @@ std::optional<std::string> validate_version_options(const WorldOptions& options)
       return "a node that is not an initial member cannot have a starting log";
     }
   }
-  if (options.versions.size() > options.nodes) return "there are more versions than nodes";
+  if (options.versions.size() > options.nodes)
+    return "the list of node versions is longer than the number of nodes";
   for (const i64 version : options.versions) {
     if (version < -kVersionOffsetMax || version > kVersionOffsetMax) {
-      return "a node's version is more than 2 away from that of this build";
+      return "a node's protocol version offset must be from -2 to 2";
     }
   }
   return std::nullopt;
@@ -183,32 +187,33 @@ std::optional<std::string> validate_starting_log(const StartingLog& start, u32 n
   if (start.voted_for.value > nodes) return "its vote names a node that is not in the cluster";
   for (const auto& [index, text] : start.members) {
     if (index < 1 || index > start.entry_terms.size()) {
-      return "its members refer to an index outside its log";
+      return "its \"members\" name an index outside its log";
     }
     if (!parse_configuration(text, nodes)) {
-      return "its members are not like \"voters n1 n2 (joint with n1 n3), learners n4\"";
+      return "its \"members\" must have the format \"voters n1 n2 (joint with n1 n3), learners "
+             "n4\"";
     }
   }
   return std::nullopt;
 }
 
 std::optional<std::string> invalid(const WorldOptions& options) {
-  if (options.nodes < 1) return "there is no node";
+  if (options.nodes < 1) return "the cluster needs at least one node";
   if (options.nodes > kNodesMax) return "there are more than 9 nodes";
   if (options.chaos < Duration{0}) return "the duration of the fault phase is negative";
   if (options.converge_within <= Duration{0}) return "converge_within is 0 or negative";
   if (options.clock.drift_ppm_max > 50'000) return "clocks drift by more than 5 %";
   if (options.clock.tick < Duration{0} || options.clock.tick > milliseconds(10)) {
-    return "the tick is not from 0s to 10ms";
+    return "the clock's tick must be from 0s to 10ms";
   }
   if (options.clock.wake_delay_max > milliseconds(20)) return "wake_delay_max is more than 20ms";
   if (options.faults.corruptible_nodes_max > options.nodes) {
-    return "rot_nodes_max is more than nodes";
+    return "rot_nodes_max exceeds the number of nodes";
   }
   if (options.faults.permanent_faults_max > options.system->permanent_faults_max(options.nodes)) {
     return "left_out_max keeps so many nodes faulty that no majority is left";
   }
-  if (options.disk.weak_nodes > options.nodes) return "weak_nodes is more than nodes";
+  if (options.disk.weak_nodes > options.nodes) return "weak_nodes exceeds the number of nodes";
   if (auto error = options.system->unsupported_option(options)) return error;
   for (const FaultClassSpec& row : kFaultClassSpecs) {
     if (options.faults.*row.every == Duration{0} || options.system->supports(row.kind)) continue;

@@ -58,12 +58,12 @@ struct NetworkOptions {
         Field{"reorder_ppm", &NetworkOptions::reorder_ppm,
               "Share of peer messages that later ones may overtake"},
         Field{"tail_ppm", &NetworkOptions::tail_ppm,
-              "Share of peer messages that take 100 times as long"},
+              "Share of peer messages whose delay is 100 times the usual one (tail latency)"},
         Field{"flip_ppm", &NetworkOptions::flip_ppm,
               "Share of peer messages in which one bit is flipped"},
         Field{"delay_min_ns", &NetworkOptions::delay_min, "Minimum message delay"},
         Field{"delay_mean_ns", &NetworkOptions::delay_mean,
-              "The mean of the random delay on top of delay_min"},
+              "Mean random message delay, added to delay_min"},
         Field{"bytes_per_second", &NetworkOptions::bytes_per_second,
               "Bandwidth of a link; 0: unlimited"},
         Field{"queue_max", &NetworkOptions::queue_max,
@@ -214,7 +214,8 @@ struct WorkloadOptions {
         Field{"any_ppm", &WorkloadOptions::any_command_ppm,
               "Share of operations chosen from all commands of snowflk 0.1, with random arguments"},
         Field{"long_value_bytes", &WorkloadOptions::long_value_bytes,
-              "Maximum size of occasional large values in `any` and `keyspace` commands; 0: none"},
+              "Maximum size of occasional large values in the operations that `any` and `keyspace` "
+              "enable; 0: none"},
         Field{"pipeline", &WorkloadOptions::pipeline,
               "Pipeline depth: maximum number of outstanding commands per client"},
         Field{"readers", &WorkloadOptions::readers, "How many of the clients only read"},
@@ -270,7 +271,7 @@ struct NodeSettings : NodeBounds {
   u32 crash_probe_budget_ppm = 0;
   bool runs_connection_probe = false;
   bool records_log_end = false;  // since generator version 14
-  // NOLINTNEXTLINE(readability-function-size): one row an option.
+  // NOLINTNEXTLINE(readability-function-size): one entry per option.
   static constexpr auto fields_with_bounds(auto... bounds) {
     return field_list(
         Field{"election_timeout_min_ns", &NodeSettings::election_timeout_min,
@@ -280,7 +281,7 @@ struct NodeSettings : NodeBounds {
         Field{"heartbeat_interval_ns", &NodeSettings::heartbeat_interval,
               "Time between heartbeats of a leader"},
         Field{"park_timeout_ns", &NodeSettings::park_timeout,
-              "How long a request waits for a leader"},
+              "How long a node queues a client request while it knows no leader"},
         Field{"request_timeout_ns", &NodeSettings::request_timeout,
               "How long a write may take before its outcome is unknown"},
         Field{"segment_bytes", &NodeSettings::segment_bytes, "Size of a log segment"},

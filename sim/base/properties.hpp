@@ -1,6 +1,5 @@
 // Every property, declared once. Reports, `snowflk help checks` and the reference read this table.
-//
-// A row's family says which systems run its checker. The checker refers to the row by name, which
+// A property's family says which systems run its checker. The checker refers to it by name, which
 // the compiler verifies. Each system orders its checkers, because the first violation is reported.
 #pragma once
 
@@ -41,7 +40,7 @@ enum class PropertyFamily : u8 {
 /// The section of the reference manual that lists a property.
 enum class PropertyGroup : u8 { raft, light_nodes, storage, clients, after_faults, simulator };
 inline constexpr auto kPropertyGroupTitles =
-    std::to_array<std::string_view>({"Raft", "Raft-only nodes", "Storage and state", "Clients",
+    std::to_array<std::string_view>({"Raft", "In-memory nodes", "Storage and state", "Clients",
                                      "After the faults", "Scenarios and the simulator"});
 
 struct PropertySpec {
@@ -62,7 +61,7 @@ struct PropertySpec {
   std::string_view name;
   PropertyGroup group;
   std::string_view kind;  // empty for a sub-check of the property named in `rule`
-  std::string_view rule;
+  std::string_view rule;  // Its first sentence states the whole rule, for failure reports.
   CoverageRequirement counted{PropertyFamily::any, 0};
   WaiverSpec waivable{};
   std::string_view documented_before_property{};  // overrides the position in the reference manual
@@ -85,10 +84,10 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::raft, 90},
      {8, "Leader Append-Only (Figure 3, section 5.3): a leader never changes its own entries"}},
     {"log_matching", PropertyGroup::raft, "safety",
-     "Two logs that have the same entry at an index are equal up to that index.",
+     "If two logs have an entry with the same index and term, they are identical up to that index.",
      {PropertyFamily::raft, 90},
-     {9, "Log Matching (Figure 3, section 5.3): a follower takes entries only if it has the "
-         "one before them"}},
+     {9, "Log Matching (Figure 3, section 5.3): a follower appends entries only if it has the "
+         "preceding entry"}},
     {"leader_completeness", PropertyGroup::raft, "safety",
      "A leader has all entries that were committed in earlier terms.",
      {PropertyFamily::raft, 50},
@@ -100,45 +99,49 @@ inline constexpr auto kProperties = [] {
      {14, "State Machine Safety (Figure 3, section 5.4.3): a committed entry never changes, and "
           "a follower commits only entries that match the leader's"}},
     {"refinement", PropertyGroup::raft, "safety",
-     "Each step of a node maps to an action of the Raft specification. A node computes quorums "
-     "from the latest configuration in its log. A leader makes one membership change at a time, "
-     "and only after committing an entry in its own term.",
+     "Each state change of a node is one that the Raft specification allows. A node computes "
+     "quorums from the latest configuration in its log. A leader makes one membership change at a "
+     "time, and only after committing an entry in its own term.",
      {PropertyFamily::core_raft, 90}},
     {"election_restriction", PropertyGroup::raft, "safety",
      "A node votes only for a candidate whose log is at least as up-to-date as its own.",
      {PropertyFamily::raft, 60},
-     {4, "Figure 2, RequestVote, step 2 (section 5.4.1): a voter refuses a log that is behind "
-         "its own, by the last term and then by the length"}},
+     {4, "Figure 2, RequestVote, step 2 (section 5.4.1): a voter rejects a candidate whose log is "
+         "behind its own, comparing the last term and then the length"}},
     {"commit_restriction", PropertyGroup::raft, "safety",
-     "A leader counts replicas only for entries of its own term.",
+     "A leader commits an entry by counting its replicas only if the entry is from the leader's "
+     "current term.",
      {PropertyFamily::raft, 90},
      {12, "Figure 8 (section 5.4.2): a leader counts replicas only for entries of its own term"}},
     {"committed_is_stored", PropertyGroup::raft, "safety",
-     "An entry is stored on a majority when it is committed. The exhaustive search checks this, "
-     "and so does each run of a user's Raft.",
+     "An entry is committed only after a majority of nodes has stored it. The exhaustive search "
+     "checks this, and so does each run of a user's Raft.",
      {PropertyFamily::user_raft, 90},
      {11, "Figure 2, Leaders (section 5.3): a majority stores an entry before it is committed; "
           "matchIndex starts at 0 in each term, and counts only replies of that term"}},
     {"elected_by_majority", PropertyGroup::raft, "safety",
-     "A user's Raft leads a term only if a majority has voted for it in that term.",
+     "A node becomes leader only if a majority has voted for it in that term. This is checked for "
+     "a user's Raft.",
      {PropertyFamily::user_raft, 90},
      {2, "Figure 2, Candidates (section 5.2): a candidate needs a majority of votes of its own "
          "term"}},
     {"only_conflicts_removed", PropertyGroup::raft, "safety",
-     "A follower of a user's Raft never truncates an entry that matches its leader's log.",
+     "A follower never truncates an entry that matches its leader's log. This is checked for a "
+     "user's Raft.",
      {PropertyFamily::user_raft, 10},
      {10, "Figure 2, AppendEntries, step 3 (section 5.3): a follower removes entries only from "
           "the first conflict on, even for a delayed message"}},
     {"replication_progress", PropertyGroup::raft, "safety",
-     "If a user's Raft reports next and match indexes, they lie within the leader's log, and each "
-     "follower has the entry at its match index."},
+     "A leader's next and match indexes lie within its log, and each follower has the entry at its "
+     "match index. This is checked for a user's Raft that reports them."},
     {"vote_once", PropertyGroup::raft, "safety",
-     "A node votes once in a term, also after a crash. A vote is durable before it is sent.",
+     "A node votes for at most one candidate per term, even across crashes, and makes the vote "
+     "durable before sending it.",
      {PropertyFamily::raft, 60},
      {3, "Figure 2, votedFor (section 5.2): a node votes once in a term, and stores the vote "
          "before it answers"}},
     {"acknowledged_entries", PropertyGroup::raft, "safety",
-     "A node still has the entries that it acknowledged, also after a crash.",
+     "A node keeps the log entries that it has acknowledged, even across crashes.",
      {PropertyFamily::core_raft, 40}},
     {"echoes_own_term", PropertyGroup::raft, "safety",
      "A node confirms leadership only for its current term, so a deposed leader cannot serve "
@@ -177,15 +180,16 @@ inline constexpr auto kProperties = [] {
      "A current member never concludes that it was removed from the cluster.",
      {PropertyFamily::full, 20, with::changes}},
     {"orderly_transfers", PropertyGroup::raft, "liveness",
-     "During a leadership transfer, the leader accepts no writes and sends TimeoutNow only to a "
-     "fully caught-up voter. It aborts the transfer after an election timeout.",
+     "During a leadership transfer, the leader accepts no writes, sends TimeoutNow only to a fully "
+     "caught-up voter, and aborts the transfer after an election timeout.",
      {PropertyFamily::full, 40, with::transfers}},
     {"removed_stays_out", PropertyGroup::raft, "liveness",
-     "A learner asks for no votes, and neither does a node that knows of its removal.",
+     "Neither a learner nor a node that knows it was removed from the cluster requests votes.",
      {PropertyFamily::full, 90}},
     {"stands_at_timeout", PropertyGroup::raft, "liveness",
-     "A voting follower campaigns when its election timer fires, even while its removal is "
-     "uncommitted. It is exempt while it shuts down, honors a lease, or has a full or busy disk.",
+     "A voting follower starts an election when its election timer fires, unless it is shutting "
+     "down, is honoring a lease, or has a full or busy disk. This holds even while its removal is "
+     "uncommitted.",
      {PropertyFamily::core_raft, 90, with::any, skip_reason_mask(busy_node)}},
     {"undisturbed_leader", PropertyGroup::raft, "liveness",
      "A delayed vote request does not depose a leader that is in contact with a majority.",
@@ -201,41 +205,42 @@ inline constexpr auto kProperties = [] {
      "A leader grants no pre-vote.",
      {PropertyFamily::core_raft, 60, with::stickiness}},
     {"promise_changes_nothing", PropertyGroup::raft, "liveness",
-     "A pre-vote does not delay the voter's own election.",
+     "Granting a pre-vote does not postpone the voter's own election timeout.",
      {PropertyFamily::core_raft, 60}},
     {"match_index_rises", PropertyGroup::raft, "liveness",
-     "A leader does not forget what a follower has acknowledged.",
+     "A leader's match index for a follower never decreases.",
      {PropertyFamily::core_raft, 90}},
     {"whole_terms_skipped", PropertyGroup::raft, "liveness",
-     "A leader looks for the last common entry term by term, not entry by entry.",
+     "When a follower's log conflicts, the leader backtracks a whole term at a time, not one entry "
+     "at a time.",
      {PropertyFamily::core_raft, 40}},
     {"clean_stops", PropertyGroup::raft, "liveness",
-     "On graceful shutdown, a node first answers the requests that it has accepted, and a leader "
-     "first commits its entries. In any phase it exits within four times `election_timeout_max`. "
-     "In a rolling restart without other faults, no client gets `outcome unknown` or a rejection "
-     "from a former leader, and a former leader stays up briefly after learning of its successor.",
+     "On graceful shutdown, a node answers the requests that it has accepted, commits its entries "
+     "if it is the leader, and exits within four times `election_timeout_max`. In a rolling "
+     "restart without other faults, no client gets `outcome unknown` or a rejection from a former "
+     "leader, and a former leader stays up briefly after learning of its successor.",
      {PropertyFamily::full, 60, with::graceful_stops}},
     {"leader_has_room", PropertyGroup::raft, "liveness",
      "A leader steps down if it has no disk space for another entry.",
      {PropertyFamily::full, 10, with::full_disks}},
     {"stable_leader", PropertyGroup::light_nodes, "liveness",
-     "After convergence, the leader does not change for four election timeouts. The check is "
-     "skipped if a message or sync from the fault phase is still in flight, or if a node is "
-     "permanently unable to receive messages.",
+     "Once faults have stopped and the cluster has converged, the leader does not change for four "
+     "election timeouts. The check is skipped if a message or sync from the fault phase is still "
+     "in flight, or if a node is permanently unable to receive messages.",
      {PropertyFamily::light_raft, 10, with::any, skip_reason_mask(other_faults)},
      {6, "Figure 2, Followers and Leaders (section 5.2): a leader sends heartbeats, and each "
          "one resets the election timer"}},
     {"message_storm", PropertyGroup::light_nodes, "liveness",
-     "A user's nodes have at most 100,000 messages in flight.",
+     "At most 100,000 messages are in flight at once. This is checked for a user's nodes.",
      {PropertyFamily::user_code, 10}, {22}},
     {"terms_rise", PropertyGroup::light_nodes, "safety",
-     "The current term of a user's Raft never decreases while it runs, and neither do the terms "
-     "along its log.",
+     "A running node's current term never decreases, and neither do the terms of successive "
+     "entries in its log. This is checked for a user's Raft.",
      {PropertyFamily::user_raft, 10},
      {5, "Figure 2, currentTerm (section 5.1): terms never decrease"}},
     {"interface", PropertyGroup::light_nodes, "safety",
-     "A user's node calls the host API with valid arguments. A Raft reports a consistent status. "
-     "Each entry is empty or holds a complete command.",
+     "A user's node calls the simulator's API with valid arguments and, if it is a Raft, reports a "
+     "consistent status and log entries that are empty or hold a complete command.",
      {PropertyFamily::user_code, 10}, {19}},
     {"no_exception", PropertyGroup::light_nodes, "safety",
      "A user's node throws no exception.",
@@ -253,14 +258,14 @@ inline constexpr auto kProperties = [] {
      "sessions and watches.",
      {PropertyFamily::full, 90, with::kv_store, skip_reason_mask(lost_value, tampered)}},
     {"comes_back", PropertyGroup::storage, "safety",
-     "Crash recovery: a copy of a node recovers everything that it has acknowledged after a power "
-     "failure, even if it crashes again during recovery.",
+     "After a power failure, a node recovers everything that it has acknowledged, even if it "
+     "crashes again during recovery. The check runs on a copy of the node.",
      {PropertyFamily::full, 90, with::crash_probes,
       skip_reason_mask(beyond_bounds, damaged_disk, older_release, tampered)}},
     {"damage_is_noticed", PropertyGroup::storage, "safety",
-     "A copy of a node that starts with a corrupt file either refuses to participate or retains "
-     "everything that it has acknowledged. If the file has an intact redundant copy, the node "
-     "starts and repairs it.",
+     "A node that starts with a corrupt file either refuses to participate or retains everything "
+     "that it has acknowledged. If the file has an intact redundant copy, the node starts and "
+     "repairs it. The check runs on a copy of the node.",
      {PropertyFamily::full, 50, with::crash_probes,
       skip_reason_mask(beyond_bounds, damaged_disk, older_release, tampered)}},
     {"log_end_recorded", PropertyGroup::storage, "safety",
@@ -289,27 +294,27 @@ inline constexpr auto kProperties = [] {
      "cluster has to apply an entry that reads a corrupt value.",
      {PropertyFamily::full, 90, with::any, skip_reason_mask(lost_value)}},
     {"true_alarms", PropertyGroup::storage, "liveness",
-     "No false alarms. A node reports state divergence or a rolled-back directory only if the "
-     "simulator injected that fault, or corrupted a value on a sole voter with learners. It "
-     "reports corruption, or falls back to a hint file's copy, only after an injected disk fault, "
-     "so repairs cannot mask a node that corrupts its own files. It halts only in a step in which "
-     "its disk has failed.",
+     "A node halts, or reports corruption, state divergence or a rolled-back directory, only if "
+     "the simulator injected a fault that explains it. A corrupt value on a sole voter with "
+     "learners also explains divergence. A node falls back to a hint file's copy only after an "
+     "injected disk fault, so repairs cannot mask a node that corrupts its own files. It halts "
+     "only in a step in which its disk has failed.",
      {PropertyFamily::full, 90}},
     {"stamps_never_fall", PropertyGroup::storage, "safety",
      "Timestamps in the committed log never decrease, whatever the nodes' clocks do.",
      {PropertyFamily::full, 90}},
     {"no_early_expiry", PropertyGroup::storage, "safety",
-     "From snowflk 0.3 on, no TTL is cut short by more than KEYS.md allows. The check uses the "
-     "true time and the measured clock errors.",
+     "No key expires earlier than its TTL and the tolerance in docs/run/KEYS.md allow. The check "
+     "applies from snowflk 0.3 on, and uses the true time and the measured clock errors.",
      {PropertyFamily::full, 30, with::key_expiry, skip_reason_mask(older_release)}},
     {"stamp_pace", PropertyGroup::storage, "safety",
-     "With `agrees_on_time`, entry timestamps advance with the leader's monotonic clock. They "
-     "jump ahead only to a time that a majority of wall clocks has reached. No command has a "
-     "timestamp earlier than all wall clocks. Scripted advances of one node's clock are allowed "
-     "for.",
+     "Entry timestamps advance with the leader's monotonic clock, jump ahead only to a time that a "
+     "majority of wall clocks has reached, and are never earlier than all wall clocks for a "
+     "command. This applies with `agrees_on_time`. Scripted advances of one node's clock are "
+     "allowed for.",
      {PropertyFamily::full, 90, with::agreed_time, skip_reason_mask(older_release)}},
     {"metadata_in_turn", PropertyGroup::storage, "safety",
-     "A node writes a generation of its metadata only when the previous one is durable.",
+     "A node writes a new version of its metadata only after the previous version is durable.",
      {PropertyFamily::full, 90, with::any, skip_reason_mask(damaged_disk)}},
     {"id_stored_twice", PropertyGroup::storage, "liveness",
      "An upgraded node participates only after it has stored both copies of the directory ids.",
@@ -330,11 +335,11 @@ inline constexpr auto kProperties = [] {
      "A leader does not offer a snapshot to a corrupted node that has a higher term.",
      {PropertyFamily::full, 10, with::rebuilds}},
     {"log_as_listed", PropertyGroup::storage, "liveness",
-     "After a snapshot, the log has no segment that the manifest has compacted.",
+     "After a snapshot, the log contains no segment that the manifest records as compacted.",
      {PropertyFamily::full, 60, with::snapshots}},
     {"log_kept_for_repairs", PropertyGroup::storage, "liveness",
-     "A node that has known no leader since its start keeps three sealed segments, unless its "
-     "disk is full or it is told to merge.",
+     "A node that has seen no leader since it started keeps three sealed log segments for repairs, "
+     "unless its disk is full or a merge is requested.",
      {PropertyFamily::full, 20, with::repairs}},
     {"log_kept_for_followers", PropertyGroup::storage, "liveness",
      "A leader retains the entries that a responsive follower lacks, up to eight segments plus "
@@ -353,7 +358,8 @@ inline constexpr auto kProperties = [] {
      "A node tries the redundant copy of a corrupt hint file before it refuses to participate.",
      {PropertyFamily::full, 5, with::rebuilds}},
     {"acknowledged_survives", PropertyGroup::storage, "safety",
-     "Every applied entry is a command that a client sent.",
+     "Every acknowledged write is in the committed log, and every applied command is one that a "
+     "client sent.",
      {PropertyFamily::raft, 90},
      {16, "section 5.3: a committed entry is durable"}},
     {"refusal_without_rot", PropertyGroup::storage, "liveness",
@@ -362,22 +368,23 @@ inline constexpr auto kProperties = [] {
      "cluster must keep serving despite a corrupt value outside the log.",
      {PropertyFamily::full, 90}},
     {"damaged_frame", PropertyGroup::storage, "safety",
-     "A node refuses a frame in which a bit was flipped.",
+     "A node rejects a message in which a bit was flipped in transit.",
      {PropertyFamily::core_raft, 5, with::bit_flips}},
     {"foreign_frame", PropertyGroup::storage, "safety, liveness",
-     "A node skips frames of unknown kinds, works with versions that differ by one, and refuses "
-     "others.",
+     "A node skips messages of unknown types, accepts peers whose protocol version differs by at "
+     "most one, and rejects all other peers.",
      {PropertyFamily::full, 50, with::upgrades}},
     {"bounded_steps", PropertyGroup::storage, "safety, liveness",
-     "One step does a bounded amount of work, and the node asks to be called again for the rest.",
+     "A node does a bounded amount of work per step, and requests a wake-up for the remaining "
+     "work.",
      {PropertyFamily::full, 90}},
     {"true_deadline", PropertyGroup::storage, "liveness",
-     "No missed wake-ups: a node with pending work requests an immediate wake-up. After about one "
+     "A node with pending work requests an immediate wake-up. After about one "
      "step in 128, a copy of a node that requested none is woken, and must do nothing.",
      {PropertyFamily::full, 90}},
     {"spinning_node", PropertyGroup::storage, "liveness",
-     "No busy loops: a node does not repeatedly set a timer deadline in the past, and does not "
-     "process 100,000 inputs in 10 ms.",
+     "A node does not busy-loop: it neither keeps setting its timer to a time in the past nor "
+     "processes 100,000 inputs in 10 ms.",
      {PropertyFamily::any, 90}, {21}},
     {"linearizability", PropertyGroup::clients, "linearizability",
      "The client history is linearizable: some total order of the operations is consistent with "
@@ -389,9 +396,9 @@ inline constexpr auto kProperties = [] {
      "linearizability",
      {PropertyFamily::raft, 90, with::kv_store, skip_reason_mask(search_limit)}},
     {"exactly_once", PropertyGroup::clients, "linearizability",
-     "All retries of a call in a session get the same reply. `linearizability` treats them as one "
-     "operation, so a call that executes twice violates it. A reference model of sessions "
-     "determines which entries execute.",
+     "A call in a client session executes at most once, and all its retries get the same reply. "
+     "`linearizability` treats them as one operation, so a call that executes twice violates it. A "
+     "reference model of sessions determines which entries execute.",
      {PropertyFamily::full, 50, with::sessions}},
     {"client_order", PropertyGroup::clients, "safety",
      "A client's pipelined writes take effect in the order in which it sent them.",
@@ -410,7 +417,7 @@ inline constexpr auto kProperties = [] {
      "members support it. This catches an `upgrade()` that throws.",
      {PropertyFamily::full, 10, with::type_versions}},
     {"serving", PropertyGroup::after_faults, "liveness",
-     "After the cluster has converged, every healthy node takes a write and answers reads.",
+     "After the cluster has converged, every healthy node accepts a write and answers reads.",
      {PropertyFamily::full, 90, with::any, skip_reason_mask(no_majority)}},
     {"rest", PropertyGroup::after_faults, "liveness",
      "A quiescent cluster stays within the limits in docs/test/CHECKS.md on files, messages, disk "
@@ -421,15 +428,16 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 30, with::snapshots,
       kNotQuiescentReasons | skip_reason_mask(disk_errors)}},
     {"same_knowledge", PropertyGroup::after_faults, "safety",
-     "In a quiescent cluster, all nodes agree on the state machine's state, the digest, the "
-     "number and size of keys, the version, the sessions, the configuration and the directory "
-     "ids. One node is then isolated and loses power. It must recover all of this, as well as its "
-     "vote, log, snapshot and values.",
+     "All nodes of a quiescent cluster agree on the replicated state, and a node recovers that "
+     "state from its own disk after a power failure. The check compares the state machine's state, "
+     "the digest, the number and size of keys, the version, the sessions, the configuration and "
+     "the directory ids. One node is then isolated and loses power. It must recover all of this, "
+     "as well as its vote, log, snapshot and values.",
      {PropertyFamily::full, 50, with::any, kNotQuiescentReasons}},
     {"repair_in_place", PropertyGroup::after_faults, "liveness",
-     "In a quiescent cluster, a bit is flipped in a follower's recent entry or older value. The "
-     "node must restore that byte from a peer. A rebuild from a snapshot does not count, because "
-     "it would mask a broken in-place repair.",
+     "A follower in a quiescent cluster repairs a flipped bit in place, with a peer's copy of the "
+     "data. The check flips a bit in a recent entry or an older value. A rebuild from a snapshot "
+     "does not count, because it would mask a broken in-place repair.",
      {PropertyFamily::full, 20, with::repairs,
       kNotQuiescentReasons | skip_reason_mask(too_few_members)}},
     {"memory", PropertyGroup::after_faults, "liveness",
@@ -437,10 +445,10 @@ inline constexpr auto kProperties = [] {
      "allows.",
      {PropertyFamily::full, 50, with::any, kNotQuiescentReasons}},
     {"little_room", PropertyGroup::after_faults, "liveness",
-     "If the run set `capacity_bytes` or `weak_capacity_bytes`, the disks of the quiescent "
-     "cluster are nearly filled. Each node must still run the merges that fit, and mass deletions "
-     "must not block the cluster. From snowflk 0.2 on, a follower that fell behind with a full "
-     "disk catches up once the keys are deleted.",
+     "With nearly full disks, each node still runs the merges that fit, and mass deletions do not "
+     "block the cluster. The check fills the disks of the quiescent cluster if the run set "
+     "`capacity_bytes` or `weak_capacity_bytes`. From snowflk 0.2 on, a follower that fell behind "
+     "with a full disk catches up once the keys are deleted.",
      {PropertyFamily::full, 50, with::small_disks, kNotQuiescentReasons}},
     {"timely_expiry", PropertyGroup::after_faults, "liveness",
      "In a quiescent cluster, a key's TTL counts down, and the key expires on time without "
@@ -449,8 +457,8 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 50, with::key_expiry,
       kNotQuiescentReasons | skip_reason_mask(no_answer)}},
     {"whole_scan", PropertyGroup::after_faults, "safety",
-     "In a quiescent cluster, a scan that sends each call to the next member returns every key "
-     "exactly once.",
+     "In a quiescent cluster, a full SCAN returns every key exactly once, even if each call goes "
+     "to a different member.",
      {PropertyFamily::full, 50, with::key_expiry,
       kNotQuiescentReasons | skip_reason_mask(no_answer)}},
     {"connection_order", PropertyGroup::after_faults, "safety",
@@ -468,7 +476,7 @@ inline constexpr auto kProperties = [] {
     {"script", PropertyGroup::simulator, "mistake",
      "Each step of the scenario can be executed."},
     {"determinism", PropertyGroup::simulator, "determinism",
-     "A seed that runs twice gives the same digest."},
+     "Two runs of the same seed produce the same events, and so the same digest."},
     {"world_as_value", PropertyGroup::simulator, "determinism",
      "A run resumed from a copy of the simulator's state has the same result as the original."},
     {"journal", PropertyGroup::simulator, "safety",

@@ -95,7 +95,7 @@ struct LinksChanged {
 /// A partition between the nodes in `side` and all other nodes.
 struct ClusterSplit {
   static constexpr std::string_view kName = "cluster_split";
-  u32 side = 0;  // node bitmask (bit id - 1)
+  u32 side = 0;  // node bitmask: bit 0 is node 1
   SNOWFLK_FIELDS(ClusterSplit, side);
 };
 /// A partition between a node and its clients begins, or ends if `over`. Messages are buffered.
@@ -161,7 +161,7 @@ struct DiskFilled {
   bool over = false;
   SNOWFLK_FIELDS(DiskFilled, over);
 };
-/// A bit of durable data has flipped.
+/// One bit of durable data was flipped.
 struct DiskBitFlipped {
   static constexpr std::string_view kName = "disk_rotted";
   bitcask::FileId file;

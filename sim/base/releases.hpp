@@ -12,7 +12,7 @@ namespace snowflk::sim {
 /// The first release with each protocol version, from kOldestProtocolVersion on.
 inline constexpr std::array<std::string_view, 3> kReleases{"0.1", "0.2", "0.3"};
 static_assert(kOldestProtocolVersion + kReleases.size() - 1 == wire::kProtocolVersion,
-              "name the new release");
+              "add the release with the new protocol version to kReleases");
 
 /// Returns, for example, "snowflk 0.2". Simulated nodes may also run unreleased protocol versions.
 inline std::string release_text(u32 minor) {

@@ -99,7 +99,7 @@ class System : public ScriptRules {
       const WorldOptions& /*options*/) const {
     return std::nullopt;
   }
-  /// Whether an option has no effect. Summaries, which use these short names, omit it.
+  /// Whether an option has no effect, so that run summaries omit it. Takes the name shown there.
   [[nodiscard]] virtual bool ignores_option(std::string_view /*name*/) const { return false; }
   /// Adapts a generated world to this system.
   virtual void adapt_generated_options(WorldOptions& /*options*/,
@@ -164,7 +164,7 @@ class System : public ScriptRules {
   /// Chooses the permanently faulty nodes and their faults.
   virtual std::vector<FaultyNode> choose_permanent_faults(World& world) const = 0;
 
-  // ---- Checking. The steps of a run return false on a violation. -----------------------------
+  // ---- Checking. Functions that take a RunState return false on a violation. -----------------
 
   [[nodiscard]] virtual bool has_properties(PropertyFamily family) const = 0;
   [[nodiscard]] virtual std::unique_ptr<Checks> make_checks(const WorldOptions& options) const = 0;

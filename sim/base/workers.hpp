@@ -1,5 +1,5 @@
-// Runs many seeds on many cores, each in a worker process, so that an assertion or a crash ends one
-// run and not all. Results come back in the order of the seeds.
+// Runs many seeds on many cores, each in a worker process, so that a failed assertion or a crash
+// stops only one run. Results come back in the order of the seeds.
 //
 // This is only the interface, for the searches. sim/host/workers implements it.
 #pragma once
@@ -36,9 +36,9 @@ struct SeedRange {
 };
 
 /// Calls `work` for each seed of `range`, in `jobs` worker processes, and `emit` in this process
-/// for each result, in the order of the seeds. Ends early when `emit` returns false, or when
-/// `keep_waiting` does, which is asked a few times a second (it may be empty). Runs in flight are
-/// then abandoned.
+/// for each result, in the order of the seeds. Stops early if `emit` or the optional
+/// `keep_waiting`, which is polled a few times a second, returns false. Runs in flight are then
+/// abandoned.
 ///
 /// Returns false if no process could be started. What `work` changes in memory is lost: it runs in
 /// another process. REQUIRES: range.first <= range.last, jobs >= 1.

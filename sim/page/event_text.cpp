@@ -74,7 +74,8 @@ std::string text_of(const Message& message, NodeId /*from*/) {
 std::string text_of_frame(const FrameDelivered& frame, Bytes bytes) {
   if (frame.damaged) return "a bit was flipped in transit";
   if (frame.impossible == ForgedMessage::none) return frame_text(frame.from, bytes);
-  return fmt::format("replaced by an impossible message ({})", name_of(frame.impossible));
+  return fmt::format("replaced by a forged message that violates the protocol ({})",
+                     name_of(frame.impossible));
 }
 
 /// Describes a simulator event as the story does, but without repeating the event's title.

@@ -1,4 +1,5 @@
-// Message data for the HTML report: message types, and which messages are held or never arrive.
+// Message data for the HTML report: message types, and which messages a script holds back or never
+// arrive.
 #pragma once
 
 #include <map>
@@ -29,7 +30,8 @@ class MessageTracker {
   void end(const World& world, PageData& data);
   void finish(PageData& data);
 
-  // A failed probe continues the report, but its event ids differ from the report's event numbers.
+  // A probe is a check that runs on a copy of the world. If it fails, its events are appended to
+  // the report, where their numbers differ from their event ids.
   void begin_probe(u32 first_event) { first_probe_event_ = first_event; }
   void add_probe_event(EventId id, u32 event) { probe_events_[id.value] = event; }
   /// Marks the probe's messages that are still in flight at `now`.

@@ -56,7 +56,7 @@ struct Event {
 // event in `event` and the 1-based index of the next caption in `note`. For a change made by the
 // event itself, `note` is 0.
 
-// The field list of a row gives the names and the order of its columns in the file.
+// Each row type's SNOWFLK_FIELDS list defines the names and order of its columns in the file.
 
 /// A node's background tasks and disk conditions, one bit each in NodeRow::work. `full`: the node
 /// considers its disk full. `filled`: the simulated disk is full. `lies`: syncs do not persist.

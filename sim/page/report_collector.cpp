@@ -111,7 +111,7 @@ void ReportCollector::narrate(const World& world, std::string_view text) {
 
 void ReportCollector::on_world_modified(const World& world) {
   data_.end_event();
-  if (first_probe_event_ != 0) return;  // The report ends with the state of the copy.
+  if (first_probe_event_ != 0) return;  // Keep showing the failed probe's copy of the world.
   record_world(world);
   messages_.update_held_messages(world, data_);
 }
@@ -134,7 +134,7 @@ void ReportCollector::probe_action(const World& copy, std::string_view text) {
   if (first_probe_event_ != 0) return;
   first_probe_event_ = data_.events();
   messages_.begin_probe(first_probe_event_);
-  // The stages that are left out may have appended entries.
+  // Earlier stages of the probe are not shown, but may have appended log entries.
   for (const NodeId node : copy.nodes()) record_entries(copy, node, {}, LogIndex{UINT32_MAX});
 }
 
@@ -142,7 +142,7 @@ void ReportCollector::probe_event(const World& copy, const StepRecord& record) {
   probe_time_ = record.at;
   messages_.add_probe_event(record.event, data_.events() + 1);
   ReportCollector::event(copy, record);
-  // A probe on one node leaves out most disk events.
+  // A single-node probe omits most disk events, so the file list must be reread.
   if (record.event.value == 0) record_files(copy, record.node);
 }
 

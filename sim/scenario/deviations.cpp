@@ -33,10 +33,11 @@ std::expected<Deviations, ParseError> parse_deviations(const Value& file) {
     deviations.crash_point = crash_point_of(*point);
     const u32 count = number_member(file, "nodes", file.find("swarm") != nullptr ? 9U : 3U);
     if (deviations.crash_point->node.value > count) {
-      return std::unexpected(ParseError{.line = point->line,
-                                        .path = "$.crash_point.node",
-                                        .text = fmt::format("there are {} nodes, found {}", count,
-                                                            deviations.crash_point->node.value)});
+      return std::unexpected(
+          ParseError{.line = point->line,
+                     .path = "$.crash_point.node",
+                     .text = fmt::format("the cluster has {} nodes, so there is no node {}", count,
+                                         deviations.crash_point->node.value)});
     }
   }
   for (const Value* fork : items_of(file.find("forks"))) {
@@ -46,7 +47,7 @@ std::expected<Deviations, ParseError> parse_deviations(const Value& file) {
     if (!deviations.forks.empty() && point.event < deviations.forks.back().event) {
       return std::unexpected(ParseError{fork->line,
                                         fmt::format("$.forks[{}].event", deviations.forks.size()),
-                                        "forks must be in the order of their events"});
+                                        "forks must be sorted by event number"});
     }
     deviations.forks.push_back(point);
   }

@@ -13,7 +13,7 @@
 
 namespace snowflk::sim::scenario {
 
-/// The verbs of a script. Each has a row in verbs_*.cpp: what it does, and which keys it takes.
+/// The verbs of a script. verbs_*.cpp defines the handler and the allowed keys of each.
 enum class Verb : u8 {
   none,  // only a note or a delay
   run,

@@ -1,5 +1,5 @@
-// The arguments of steps, with one type for each family of verbs. A verb's row names its type, and
-// verbs/step_keys.cpp maps the keys of a file to these members and describes them.
+// The arguments of steps, with one type for each family of verbs. A verb's definition names its
+// type, and verbs/step_keys.cpp maps the keys of a file to these members and describes them.
 #pragma once
 
 #include <optional>

@@ -17,8 +17,8 @@
 namespace snowflk::host::cli {
 namespace {
 
-/// Converts Markdown tables to text: per row, a heading from the first two cells and an indented
-/// rest.
+/// Converts Markdown tables to plain text. The first two cells of each row become a heading, and
+/// the remaining cell an indented paragraph.
 std::string as_plain_text(std::string tables) {
   std::erase(tables, '`');
   std::istringstream lines{tables};

@@ -85,8 +85,8 @@ std::string suggest_topic(std::string_view word) {
   std::vector<std::string_view> names{"scenario", "checks"};
   for (const sim::PropertySpec& row : listed_properties()) names.push_back(row.name);
   const auto closest = nearest(word, names);
-  return closest ? fmt::format("The nearest topic of help is \"{}\".", *closest)
-                 : R"(The other topics of help are "scenario" and "checks".)";
+  return closest ? fmt::format("The nearest help topic is \"{}\".", *closest)
+                 : R"(The other help topics are "scenario" and "checks".)";
 }
 
 std::string property_help(std::string_view name) {

@@ -206,7 +206,7 @@ class Schedule {
                 tie_breaker_prng_, sequence_, now_);
 };
 
-/// The event that is happening, and the schedule for the events that it causes.
+/// The event being processed, and the queue into which it schedules follow-up events.
 struct EventContext {
   Schedule& schedule;
   EventId event;

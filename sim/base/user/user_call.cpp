@@ -65,7 +65,8 @@ Violation nondeterministic_output(const UserCall& first, const UserCall& second)
   };
   return {.property = "determinism",
           .kind = ViolationKind::nondeterminism,
-          .sentence = std::string{"gives two answers to one input. "} + kNondeterminismCauses,
+          .sentence = std::string{"produces different outputs for the same input. "} +
+                      kNondeterminismCauses,
           .details =
               fmt::format("  input:  {} (now {})\n  first:  {}\n  second: {}\n", input_line(first),
                           in_microseconds(first.now), excerpt(one), excerpt(other))};

@@ -28,8 +28,8 @@ struct UserCall {
 };
 
 inline constexpr const char* kNondeterminismCauses =
-    "The usual causes are a real clock, an unseeded generator such as rand(), the order of a map, "
-    "and a global variable";
+    "The usual causes are a real clock, an unseeded generator such as rand(), the iteration order "
+    "of a map, and a global variable";
 
 /// Reports that one input produced two different outputs. The caller prefixes "node 2".
 Violation nondeterministic_output(const UserCall& first, const UserCall& second);

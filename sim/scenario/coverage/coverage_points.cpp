@@ -46,7 +46,7 @@ CoveragePointRecorder::CoveragePointRecorder() : outcomes_(all_coverage_points()
   set_coverage_handler(record_point_outcome);
 }
 
-// The handler stays installed, but stops recording.
+// The coverage handler stays installed, but stops recording.
 CoveragePointRecorder::~CoveragePointRecorder() { active_outcomes = nullptr; }
 
 std::vector<std::string> missing_outcomes(const PointOutcomes& outcomes) {

@@ -25,7 +25,7 @@ std::string with_pinned_release(std::string_view text, const Scenario& scenario)
 
 /// Whether the nodes default to an old release because the file sets neither "form" nor "release".
 bool defaults_to_old_release(const Scenario& scenario);
-/// The hint to print when `defaults_to_old_release` holds.
+/// The hint to print if defaults_to_old_release() returns true.
 std::string release_key_hint();
 
 /// Finds the first feature that a file uses but its default, old release lacks. The file is still

@@ -101,15 +101,17 @@ const ObjectSchema& start_schema() {
       .name = "a starting state",
       .keys = {
           {"term", kNumberShape, "The current term; the term of the last entry by default"},
-          {"vote", kVoterShape, "The node that it voted for in that term; 0: none"},
+          {"vote", kVoterShape, "The node that this node voted for in its current term; 0: none"},
           {"log", kTermsShape,
-           "The terms of its entries from index 1 on; each entry sets key x to its own index"},
+           "The terms of the node's log entries from index 1 on; each entry sets key x to its own "
+           "index"},
           {"members", kTextsByNameShape,
            "The log's configuration entries, by index: {\"2\": \"voters n1 n2, learners n3\"}"},
           {"learners", kNodeListShape,
            "Entry 1 is a configuration in which these nodes are learners, and all others voters"},
           {"commit", kNumberShape,
-           "Its commit index; by default that of \"snapshot\", 1 with \"learners\", or 0"},
+           "The node's commit index; by default the \"snapshot\" index, else 1 if \"learners\" is "
+           "set, else 0"},
           {"snapshot", kTermShape,
            "The log is compacted up to this index, and a snapshot covers all committed entries. "
            "This needs node.compacts_on_request"}}};
@@ -119,15 +121,15 @@ const ObjectSchema& start_schema() {
 const ObjectSchema& crash_point_schema() {
   static const ObjectSchema kSchema{
       .name = "a crash point",
-      .keys = {{"event", kTermShape, "The number of the event during which the node crashes", true},
-               {"node", integer_shape(1, 9), "The node that crashes", true},
-               {"at", word_shape(crash_trigger_names()),
-                "The node crashes right before or after this kind of I/O action (effect)", true},
-               {"nth", kTermShape,
-                "Which effect of this kind in the event: 1 is the first; 1 by default"},
-               {"keep", kDigitsShape,
-                "Cuts the power and selects the unsynced data that survives, as in a \"power_cut\" "
-                "step; by default only the process crashes"}}};
+      .keys = {
+          {"event", kTermShape, "The number of the event during which the node crashes", true},
+          {"node", integer_shape(1, 9), "The node that crashes", true},
+          {"at", word_shape(crash_trigger_names()),
+           "The node crashes right before or after this kind of I/O action (effect)", true},
+          {"nth", kTermShape, "Crash at the nth such I/O action within the event; 1 by default"},
+          {"keep", kDigitsShape,
+           "Cuts the power and selects the unsynced data that survives, as in a \"power_cut\" "
+           "step; by default only the process crashes"}}};
   return kSchema;
 }
 
@@ -147,9 +149,11 @@ const ObjectSchema& priorities_schema() {
       .name = "priorities",
       .keys = {
           {"depth", integer_shape(1, kPriorityDepthMax),
-           "The search depth: the number of priority changes plus one", true},
-          {"steps", kTermShape, "How many events, from the first on, are ordered by priorities",
+           "The PCT (probabilistic concurrency testing) depth: the number of priority changes plus "
+           "one",
            true},
+          {"steps", kTermShape,
+           "Number of events, from the start of the run, that are scheduled by priority", true},
           {"window", kDurationShape,
            "An event may overtake the earliest pending event if it is due at most this much later",
            true}}};
@@ -169,7 +173,7 @@ std::vector<Key> with_scope_keys(std::vector<Key> keys) {
       {"waive", ValueShape{.kind = Kind::list, .element = &kTextShape},
        "Ignore violations of these properties in a user's Raft"},
       {"time_scale", kDurationShape,
-       "The longest timeout of a user's nodes. The durations that a swarm draws and the waits of "
+       "The longest timeout of a user's nodes. Randomly generated durations and the timeouts of "
        "liveness checks are scaled to it; durations in this file are not. 150ms by default"},
       {"few_answers", kBooleanShape,
        "The cluster is expected to be unavailable, so unanswered requests cause no warning or "
@@ -198,32 +202,36 @@ const ObjectSchema& scenario_schema() {
           {"form", integer_shape(1, i64{kNewestScenarioFormat}),
            "The format version. Write 2 for the server defaults of snowflk 0.2. In form 1, the "
            "nodes run snowflk 0.1 without snapshots or repair; 1 by default"},
-          {"story", kTextShape, "What happens, in a sentence or two", true},
+          {"story", kTextShape, "A short description of what the scenario tests", true},
           {"nodes", integer_shape(1, 9), "The number of nodes; 3 by default"},
           {"seed", integer_shape(0, INT64_MAX),
            "The seed when the command line gives none; 1 by default"},
-          {"swarm", kBooleanShape, "Draws the options that this file does not set from the seed"},
+          {"swarm", kBooleanShape,
+           "Generate from the seed all options that this file does not set (swarm testing)"},
           {"mode", word_shape(kModeNames),
            "What a swarm generates: mild faults in small clusters (lite); all faults that a "
            "cluster must recover from (swarm, the default); or more, checking only safety "
            "(beyond). With protocol, the nodes run only Raft, even without a swarm"},
           {"generator", integer_shape(1, i64{kGeneratorVersion}),
-           "The version of the generator that draws a swarm; the newest by default"},
-          {"by_hand", kManualKindsShape, "The event kinds that the script schedules manually"},
+           "The version of the generator that derives options from the seed; the newest by "
+           "default"},
+          {"by_hand", kManualKindsShape,
+           "Manual scheduling: events of these kinds happen only when a script step triggers them"},
           {"recorded", kBooleanShape,
            "The script is a recorded schedule. After each step, all unscripted events run at once. "
            "A step that finds nothing to act on is skipped"},
           {"rest_after_steps", kBooleanShape,
-           "After each step, all unscripted events run at once: delays and disks take no "
-           "time unless this file gives them some"},
+           "Run to quiescence after each step. Network and disk latencies are zero unless this "
+           "file sets them"},
           {"under_way", kBooleanShape,
-           "The first disk operation that waits for \"finish\" is in flight: a crash may partly "
-           "apply it"},
+           "Treat the first disk operation that awaits a \"finish\" step as in flight, so that a "
+           "crash may partly apply it"},
           {"duration", kDurationShape,
-           "How long faults and clients last, or longer if the script takes longer. By default: "
-           "as long as the script; 10 s without a script"},
+           "Minimum length of the fault phase, in which faults and clients are active. By default "
+           "it lasts as long as the script, or 10 s without a script"},
           {"heal", kBooleanShape,
-           "In the end all faults stop, and the cluster must converge; true by default"},
+           "Stop all faults at the end of the run, and require the cluster to converge; true by "
+           "default"},
           {"converge_within", kDurationShape, "The time limit for convergence", false,
            snowflk::print(WorldOptions{}.converge_within)},
           {"network", options_shape<NetworkOptions>(), "Delays and faults of the network"},
@@ -246,9 +254,10 @@ const ObjectSchema& scenario_schema() {
            "The point at which a node crashes. Then the script ends, and the cluster must "
            "converge. Written by sim explore"},
           {"forks", ValueShape{.kind = Kind::list, .element = &kForkShape},
-           "Where the run is reseeded, in the order of events. Written by sim explore"},
+           "The points at which the run gets a new random seed, sorted by event number. Written by "
+           "sim explore"},
           {"priorities", object_shape(priorities_schema()),
-           "Events are ordered by random priorities, not by their times. Written by sim explore"},
+           "Schedule events by random priority (PCT) instead of by time. Written by sim explore"},
           {"expect", object_shape(expect_schema()), "Expectations checked at the end of the run"},
           {"verdict", word_shape(kVerdictWords),
            "How every run must end; pass by default. Any other verdict makes a negative test: a "

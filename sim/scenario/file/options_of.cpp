@@ -145,7 +145,7 @@ void reconcile_generated_options(const Scenario& scenario, WorldOptions& options
   reconcile_sizes(scenario.file, options.node);
 }
 
-/// How long faults and clients last if there is no script and no "duration".
+/// The length of the fault phase if the file has neither a script nor a "duration".
 constexpr Duration kDefaultFaultPhase = seconds(10);
 
 bool has_fault_or_workload_keys(const Value& file) {

@@ -29,9 +29,11 @@ std::optional<ParseError> validate_top_level(const Value& file, Names& names) {
   // Check the format version first: a newer one may have keys that this build does not know.
   if (const Value* form = file.find("form");
       form != nullptr && form->integer > kNewestScenarioFormat) {
-    return error_at_key(file, "form",
-                        fmt::format("form {} needs a newer snowflk: this one reads forms 1 to {}",
-                                    form->integer, kNewestScenarioFormat));
+    return error_at_key(
+        file, "form",
+        fmt::format(
+            "format version (\"form\") {} needs a newer snowflk: this one reads versions 1 to {}",
+            form->integer, kNewestScenarioFormat));
   }
   const Value* nodes = file.find("nodes");
   const bool has_node_count = nodes != nullptr && nodes->kind == ValueKind::integer &&
@@ -228,8 +230,9 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   if (auto failure = validate_generator(*file, scenario)) return std::unexpected(*failure);
   if (auto failure = validate_release(*file)) return std::unexpected(*failure);
   if (!scenario.property.empty() && !scenario.verdict) {
-    return std::unexpected(error_at_key(
-        *file, "property", "\"property\" needs \"verdict\": a run that passes breaks no property"));
+    return std::unexpected(
+        error_at_key(*file, "property",
+                     "\"property\" needs \"verdict\": a run that passes violates no property"));
   }
   auto deviations = parse_deviations(*file);
   if (!deviations) return std::unexpected(deviations.error());

@@ -35,8 +35,10 @@ StartingLog starting_log(const Value& state) {
 
 /// Makes entry 1 a configuration with these learners. Returns an error message, or "".
 std::string_view add_learners(const Value& learners, u64 initial_members, StartingLog& log) {
-  if (log.entry_terms.empty()) return "entry 1 names the learners, so \"log\" needs an entry";
-  if (log.members.contains(1)) return "\"members\" has another configuration for entry 1";
+  if (log.entry_terms.empty())
+    return "\"learners\" turns entry 1 into a configuration entry, so \"log\" must not be empty";
+  if (log.members.contains(1))
+    return "\"learners\" and \"members\" both set the configuration in entry 1";
   const auto number = [](const Value& item) { return u64{initial_node_number(item)}; };
   if (std::ranges::any_of(learners.items, [&](u64 id) { return id > initial_members; }, number)) {
     return "only an initial member can be a learner at the start";
@@ -47,7 +49,7 @@ std::string_view add_learners(const Value& learners, u64 initial_members, Starti
     (std::ranges::count(learners.items, id, number) != 0 ? learner_names : voter_names) +=
         fmt::format(" n{}", id);
   }
-  if (voter_names.empty()) return "a cluster needs a voter";
+  if (voter_names.empty()) return "a cluster needs at least one voter";
   log.members[1] =
       "voters" + voter_names + (learner_names.empty() ? "" : ", learners" + learner_names);
   return {};
@@ -105,8 +107,8 @@ std::optional<ParseError> validate_initial_commits(const Scenario& scenario, u32
     if (std::ranges::count_if(std::span{scenario.start}.first(initial_members), lacks_entry) >
         i64{initial_members / 2}) {
       return ParseError{scenario.file.find("start")->line, fmt::format("$.start.{}", at + 1),
-                        fmt::format("entry {} is committed here, but most nodes lack it: give "
-                                    "them this entry too",
+                        fmt::format("entry {} is committed on this node, but a majority of nodes "
+                                    "lacks it: add it to their logs",
                                     index)};
     }
   }

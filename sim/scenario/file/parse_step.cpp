@@ -56,7 +56,8 @@ void read_values(const Value& value, std::span<const StepKey> keys, Step& step) 
 std::optional<ParseError> validate_step_arguments(const StepParseContext& text) {
   const std::string alias = text_member(text.value, "as");
   if (parse_node_number(alias) || alias == kAllNodes || alias == kAnyNode) {
-    return text.error("as", fmt::format("\"{}\" cannot be a name", alias));
+    return text.error(
+        "as", fmt::format("\"{}\" is reserved for selecting nodes, so it cannot be a name", alias));
   }
   if (text.step.verb == Verb::none) return std::nullopt;
   const VerbRow& row = row_of(text.step.verb);

@@ -31,7 +31,7 @@ std::optional<ParseError> read_scope_keys(const Value& file, Scenario& scenario)
   scope.nodes_min = number_member(file, "nodes_min", scope.nodes_min);
   scope.nodes_max = number_member(file, "nodes_max", scope.nodes_max);
   if (scope.nodes_max < scope.nodes_min) {
-    return error_at_key(file, "nodes_max", "it is below nodes_min");
+    return error_at_key(file, "nodes_max", "nodes_max must not be less than nodes_min");
   }
   if (const Value* stage = file.find("stage")) {
     scope.stage =
@@ -48,7 +48,8 @@ std::optional<ParseError> read_scope_keys(const Value& file, Scenario& scenario)
   }
   for (const Value* name : items_of(file.find("waive"))) {
     if (!can_be_waived(name->text)) {
-      return error_at_key(file, "waive", "expected some of " + waivable_properties());
+      return error_at_key(file, "waive",
+                          "expected property names from this list: " + waivable_properties());
     }
     scope.waived.push_back(name->text);
   }

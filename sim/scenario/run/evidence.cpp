@@ -51,8 +51,8 @@ void warn_if_steps_skipped(const RunState& run, Warnings& warnings) {
   if (skipped.empty()) return;
   warnings["stale_schedule"] = fmt::format(
       "{} of the {} recorded steps no longer apply and were skipped, the first in line {}, so this "
-      "schedule may have tested nothing. Search again for its failure; if a fix explains the "
-      "skipped steps, give them \"optional\": true",
+      "schedule may have tested nothing. Reproduce and record the failure again; if a bug fix "
+      "explains the skipped steps, mark them \"optional\": true",
       skipped.size(), script.size(), script[skipped[0]].line);
 }
 

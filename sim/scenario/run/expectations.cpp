@@ -103,7 +103,8 @@ Mismatch raft_state_mismatch(const ScenarioExpectation& expectation, const RaftV
 Mismatch field_mismatch(const ScenarioExpectation& expectation, const SimNode& node,
                         const std::string& node_name) {
   constexpr std::size_t kShownBytes = 200;
-  if (node.raft() == nullptr) return fmt::format("{} has not recovered its directory", node_name);
+  if (node.raft() == nullptr)
+    return fmt::format("{} has not finished recovery from disk", node_name);
   std::vector<std::string> field_texts;  // alternating field names and values
   node.user_state_machine()->show(field_texts);
   for (std::size_t at = 0; at + 1 < field_texts.size(); at += 2) {
@@ -159,7 +160,7 @@ Mismatch node_mismatch(const ScenarioExpectation& expectation, const World& worl
                                expectation.number, world.host(node).node->applied_index().value);
   }
   const auto raft = world.raft(node);
-  if (!raft) return fmt::format("{} has not recovered its directory", node_name);
+  if (!raft) return fmt::format("{} has not finished recovery from disk", node_name);
   return raft_state_mismatch(expectation, *raft, node_name, bindings);
 }
 
@@ -186,13 +187,14 @@ Mismatch members_mismatch(const ScenarioExpectation& expectation, const World& w
   const NodeId id = bindings.node(expectation.node);
   const SimNode& node = *world.host(id).node;
   if (!world.is_up(id) || node.raft() == nullptr) {
-    return fmt::format("{} does not run", bindings.print(id));
+    return fmt::format("{} is not running", bindings.print(id));
   }
   const std::string found =
       node.status().is_removed ? "removed" : sim::text_of(node.raft()->configuration());
   const auto mismatch_unless = [&](bool holds, const std::string& expected) -> Mismatch {
     if (holds) return std::nullopt;
-    return fmt::format("{} has \"{}\", expected {}", bindings.print(id), found, expected);
+    return fmt::format("{} has the configuration \"{}\", expected {}", bindings.print(id), found,
+                       expected);
   };
   if (expectation.subject == ExpectationKind::members) {
     return mismatch_unless(found == expectation.text, '"' + expectation.text + '"');
@@ -233,7 +235,7 @@ Mismatch proposal_mismatch(const ScenarioExpectation& expectation, const World& 
                        name_of(operation.outcome), expectation.text);
   }
   if (operation.outcome != Outcome::ok) {
-    return fmt::format("\"{}\" is {}, expected the reply {}", expectation.word,
+    return fmt::format("the outcome of \"{}\" is {}, expected the reply {}", expectation.word,
                        name_of(operation.outcome), print(expectation.expected));
   }
   const bool is_user_type = kv::service_of(world.options().type).type() != nullptr;
@@ -420,7 +422,7 @@ std::optional<std::string> expectation_failure(const ScenarioExpectation& expect
                          worst_term.leaders, expectation.number);
     }
     case ExpectationKind::elections_max:
-      return expect_count_at_most("nodes stood for election", tally.count("election_started"),
+      return expect_count_at_most("nodes started an election", tally.count("election_started"),
                                   expectation.number);
     case ExpectationKind::leaderships_max:
       return expect_count_at_most("nodes became leader", tally.count("became_leader"),

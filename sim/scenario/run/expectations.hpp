@@ -15,7 +15,7 @@
 namespace snowflk::sim::scenario {
 
 inline constexpr std::string_view kNoLeaderMessage =
-    R"("leader" names no node, because none leads now; {"until": "leader"} waits for one)";
+    R"(there is no leader now, so "leader" names no node; {"until": "leader"} waits for one)";
 
 /// The nodes and proposals that a script has named.
 class Bindings {

@@ -176,7 +176,7 @@ bool RunState::apply_waiver() {
   if (!violation || !checks->waive(*violation)) return false;
   const bool can_continue = !world.violation() && !checks->violation();
   narrate(fmt::format("{} is waived{}: {}", violation->property,
-                      can_continue ? "" : ", but the run cannot go on", violation->sentence));
+                      can_continue ? "" : ", but the run cannot continue", violation->sentence));
   violation.reset();
   return can_continue;
 }
@@ -227,19 +227,19 @@ std::string describe_unreached_deviation(const RunState& run) {
   if (deviations.crash_point && !run.crash_point_reached) {
     const CrashPoint& point = *deviations.crash_point;
     if (events < point.event) {
-      return fmt::format("its crash_point is at event {}, but the run has only {}", point.event,
-                         events);
+      return fmt::format("its crash_point is at event {}, but the run has only {} events",
+                         point.event, events);
     }
     return fmt::format(
         "its crash_point is {} {} of n{} in event {}, but that event had no such effect",
         point.before ? "before" : "after", point.effect, point.node.value, point.event);
   }
   if (run.forks_done == deviations.forks.size()) return {};
-  return fmt::format("it has a fork after event {}, but the run has only {}",
+  return fmt::format("it has a fork after event {}, but the run has only {} events",
                      deviations.forks[run.forks_done].event, events);
 }
 
-/// Tells the reader of a failure if correct nodes can fail in this way too.
+/// Adds a note to the violation if the run left the fault model, where correct nodes may fail too.
 void note_if_outside_model(RunState& run, Violation& violation) {
   if (violation.kind == ViolationKind::mistake) return;
   std::string_view reason = run.outside_model_reason;

@@ -29,8 +29,7 @@ class Watcher : public ProbeObserver {
   /// Called before an event if the script or the healing phase modified the world since the
   /// previous event. Between two such calls, only simulated events modify the world.
   virtual void on_world_modified(const World&) {}
-  /// Whether to repeat a probe that ends the run, for the ProbeObserver calls. They precede
-  /// ended().
+  /// Whether a failed probe should be replayed through the ProbeObserver callbacks, before ended().
   [[nodiscard]] virtual bool shows_probes() const { return false; }
   /// Called after the last event.
   virtual void ended(const World&) {}
@@ -43,7 +42,7 @@ inline constexpr std::string_view kRunStoppedProperty = "stopped";
 
 /// Printed once if a user's Raft fails a write after the faults have stopped.
 inline constexpr std::string_view kWriteRetryMessage =
-    "the write has failed, so new clients try it again";
+    "the write has failed, so new clients retry it";
 
 struct RunState;
 
@@ -70,8 +69,7 @@ struct RunResult {
   std::optional<Violation> violation;  // nullopt if the run passed
   /// Why convergence was provably impossible. Empty if the cluster converged or did not have to.
   std::string convergence_skip_reason;
-  /// Says which crash point or fork of the scenario was never reached, so that the run did not test
-  /// it. Empty: all were reached.
+  /// Describes a crash point or fork of the scenario that the run never reached; empty if none.
   std::string unreached_deviation;
   /// The linearizability search hit its limit, so the history was checked only against the log.
   bool search_hit_limit = false;

@@ -26,10 +26,10 @@ std::optional<Violation> compare_repeated_runs(const RunResult& first, const Run
   }
   if (first.state == second.state) return std::nullopt;
   return Violation{.property = kStateMismatchProperty,
-                   .sentence = fmt::format("seed {}, run twice, had the same events but ended in "
-                                           "two different states: the second run "
-                                           "sometimes continued from a copy of its world",
-                                           first.seed)};
+                   .sentence = fmt::format(
+                       "seed {}, run twice, had the same events but ended in two different states: "
+                       "the second run periodically continued from a copy of the simulator's state",
+                       first.seed)};
 }
 
 std::optional<Violation> check_global_state(RunResult& run, const RunResult& isolated) {
@@ -40,7 +40,7 @@ std::optional<Violation> check_global_state(RunResult& run, const RunResult& iso
       "nodes share and which survives simulated crashes; move it into the node{}",
       run.seed,
       has_processes ? "each start of a node gets its own process"
-                    : "new objects get the same calls again",
+                    : "each node is rebuilt by replaying its inputs",
       has_processes ? ", or use --process-per-start" : "");
   run.evidence.warnings["global_state"] = message;
   if (!has_processes || !isolated.violation) return std::nullopt;

@@ -13,8 +13,9 @@ namespace {
 ObjectSchema event_counts_schema() {
   ObjectSchema form{.name = "a list of events", .keys = {}};
   for (const std::string_view word : countable_event_names()) {
-    form.keys.push_back(
-        Key{.name = word, .shape = kNumberShape, .help_text = "How often it happened"});
+    form.keys.push_back(Key{.name = word,
+                            .shape = kNumberShape,
+                            .help_text = "The number of times that this event occurred"});
   }
   return form;
 }
@@ -47,8 +48,7 @@ std::span<const ExpectationKindRow> expectation_kind_rows() {
        "The configuration of each given node: \"voters n1 n2 n4 (joint with n1 n2 n3), "
        "learners n5\", or \"removed\""},
       {voters, "voters", kNodeListByNodeShape,
-       "The voters in the configuration of each given node; in a joint one, the new "
-       "voters"},
+       "The voters in each given node's configuration; for a joint configuration, the new voters"},
       {joint, "joint", kFlagByNodeShape, "Whether the configuration of each given node is joint"},
       {leases, "leases", kNumberShape, "How many nodes have a lease now"},
       {log, "log", kLogByNodeShape, "The terms of all entries of each given node, from index 1 on"},
@@ -71,7 +71,8 @@ std::span<const ExpectationKindRow> expectation_kind_rows() {
       {reply, "reply", kRepliesShape,
        "The reply to each of these proposals; null: nil; a list or an object: all its elements "
        "or fields"},
-      {outcome, "outcome", kOutcomesShape, "How each of these proposals ended"},
+      {outcome, "outcome", kOutcomesShape,
+       "The outcome of each of these proposals (named client requests)"},
       {leader, "leader", kVoterShape,
        "The leader of the latest term that has one; 0: no node leads"},
       {leaders, "leaders", kNumberShape, "How many nodes are leaders now, in any term"},
@@ -80,7 +81,7 @@ std::span<const ExpectationKindRow> expectation_kind_rows() {
       {term_max, "term_max", kGlobalOrPerNodeNumberShape,
        "The maximum term, for all nodes or for the given ones"},
       {leaders_per_term_max, "leaders_per_term_max", kNumberShape,
-       "No term had more leaders than this"},
+       "The maximum number of leaders in any one term"},
       {elections_max, "elections_max", kNumberShape,
        "The maximum number of elections started so far, across all nodes"},
       {leaderships_max, "leaderships_max", kNumberShape,
@@ -90,9 +91,9 @@ std::span<const ExpectationKindRow> expectation_kind_rows() {
       {events_max, "events_max", kEventCountsShape,
        "The maximum count of each of these events, across all nodes"},
       {events_min_at, "events_min_at", kEventCountsByNodeShape,
-       "These events happened at least this often at each given node"},
+       "The minimum count of each of these events at each given node"},
       {events_max_at, "events_max_at", kEventCountsByNodeShape,
-       "These events happened at most this often at each given node"},
+       "The maximum count of each of these events at each given node"},
   });
   return kRows;
 }

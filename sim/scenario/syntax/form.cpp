@@ -71,16 +71,17 @@ Result check_word(const Value& value, const ValueShape& shape, const std::string
     return unexpected(value, path, fmt::format("\"{}\" in quotes", value.text));
   }
   constexpr std::size_t kListedWordsMax = 12;
-  const std::string expected = shape.words.size() <= kListedWordsMax
-                                   ? fmt::format("one of {}", fmt::join(shape.words, ", "))
-                                   : std::string{"a word that `snowflk help scenario` lists here"};
+  const std::string expected =
+      shape.words.size() <= kListedWordsMax
+          ? fmt::format("one of {}", fmt::join(shape.words, ", "))
+          : std::string{"one of the values that `snowflk help scenario` lists"};
   ParseError failure = unexpected(value, path, expected);
   if (value.kind == ValueKind::text) failure.text += hint(value.text, shape.words);
   return failure;
 }
 
-/// Depends on the kind of node: a user's message names replace ours, because the syntax tables
-/// are constants that all systems and the JSON Schema share.
+/// Like check_word(), but accepts the message types of a user's nodes in place of the built-in
+/// ones. The schema tables cannot list them, because all systems and the JSON Schema share those.
 Result check_word_with_user_messages(std::span<const std::string> messages, const Value& value,
                                      const ValueShape& shape, const std::string& path) {
   const bool is_message = shape.words.data() == kMessageTypeNames.data();
@@ -118,7 +119,7 @@ Result check_link(const Value& value, const std::string& path, const Names& name
     return unexpected(value, path, "a link such as \"1->2\", \"1<->2\" or \"*->2\"");
   }
   if (link->from == link->to && link->from != kAnyNode) {
-    return unexpected(value, path, "a link between two nodes");
+    return unexpected(value, path, "a link between two different nodes");
   }
   for (const std::string& end : {link->from, link->to}) {
     if (end == kAnyNode) continue;
@@ -141,7 +142,7 @@ Result check_list(const Value& value, const ValueShape& shape, const std::string
 std::optional<std::string> validate_field(std::string_view key, const kv::Service& service) {
   const AnyType* const type = service.type();
   if (type == nullptr || type->make()->records() != nullptr) {
-    return fmt::format("{} has keys, and no fields", service.name());
+    return fmt::format("{} stores keys, so it has no fields to check", service.name());
   }
   std::vector<std::string_view> known;
   for (const FieldShape& field : type->fields()) known.push_back(field.name);
@@ -219,8 +220,8 @@ std::optional<std::string> validate_node_ref(std::string_view text, const Names&
   std::vector<std::string_view> known{names.node_names.begin(), names.node_names.end()};
   known.push_back(kLeaderName);
   return fmt::format(
-      "expected a node, n1 to n{}, \"leader\", or a name that an earlier \"as\" gave; "
-      "found \"{}\"{}",
+      "expected a node, n1 to n{}, \"leader\", or a name defined by an earlier \"as\"; found "
+      "\"{}\"{}",
       names.nodes, text.substr(0, kQuotedCharsMax), hint(text, known));
 }
 
@@ -242,7 +243,7 @@ Result check(const Value& value, const ValueShape& shape, const std::string& pat
     case Kind::file:
       return require(
           is_text && bitcask::parse_file_name(value.text), value, path,
-          R"(the name of a file of a node, such as "meta.0" or "seg-0000000000000001.log")");
+          R"(the name of a node's data file, such as "meta.0" or "seg-0000000000000001.log")");
     case Kind::digits:
       return require(is_text && value.text.find_first_not_of("01") == std::string::npos, value,
                      path, "digits 0 and 1, such as \"0110\"");

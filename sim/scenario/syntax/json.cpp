@@ -132,7 +132,7 @@ std::string_view name_of(ValueKind kind) {
     case ValueKind::null: return "null";
     case ValueKind::boolean: return "a boolean";
     case ValueKind::integer: return "an integer";
-    case ValueKind::number: return "a number with a fraction, or beyond 64 bits";
+    case ValueKind::number: return "a number that is not a 64-bit integer";
     case ValueKind::text: return "a string";
     case ValueKind::list: return "a list";
     case ValueKind::object: return "an object";

@@ -24,12 +24,16 @@ std::optional<ParseError> expand_padded_recursively(Value& value, i64& bytes_lef
   if (start->kind != ValueKind::text || size->kind != ValueKind::integer ||
       size->integer < std::ssize(start->text) || std::cmp_greater(size->integer, kFileBytesMax)) {
     return ParseError{
-        value.line, {}, R"("padded_to" needs a string, and a size from its length to 4 MiB)"};
+        value.line,
+        {},
+        R"("text" must be a string, and "padded_to" a size from its length to 4 MiB)"};
   }
   bytes_left -= size->integer;
   if (bytes_left < 0) {
-    return ParseError{
-        value.line, {}, fmt::format("the padded strings have more than {} bytes", kPaddedBytesMax)};
+    return ParseError{value.line,
+                      {},
+                      fmt::format("the strings expanded by \"padded_to\" total more than {} bytes",
+                                  kPaddedBytesMax)};
   }
   Value expanded = *start;
   expanded.text.resize(static_cast<std::size_t>(size->integer), '.');

@@ -1,11 +1,11 @@
-// Words that people try as keys of a scenario, and the keys that they mean.
+// Synonyms of scenario keys, used to suggest the right key when a file has an unknown one.
 #pragma once
 
 #include "sim/scenario/syntax/form.hpp"
 
 namespace snowflk::sim::scenario {
 
-/// The key of `form` that has the meaning of `word`, or null.
+/// Returns the key of `form` for which `word` is a synonym, or null.
 const Key* find_key_by_meaning(const ObjectSchema& form, std::string_view word);
 
 }  // namespace snowflk::sim::scenario

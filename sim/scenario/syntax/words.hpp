@@ -18,7 +18,7 @@ inline constexpr std::array<std::string_view, 9> kRoleWords{
 inline constexpr std::array<std::string_view, 4> kOutcomeWords{"pending", "ok", "failed",
                                                                "unknown"};
 
-/// The types of messages. "any" stands for all; "unknown" for those that only a newer version has.
+/// Message type names. "any" matches all types; "unknown" matches types of a newer version.
 inline constexpr auto kMessageTypeNames = [] {
   std::array<std::string_view, wire::kFrameKinds.size() + 2> words{"any"};
   std::ranges::transform(wire::kFrameKinds, words.begin() + 1,

@@ -86,13 +86,14 @@ bool matches_message_filters(Bytes frame, const MessageArgs& filter) {
 }
 
 std::optional<ParseError> validate_message_filters(const StepParseContext& parse_context) {
-  // Depends on the kind of node: a user's message may share its name with one of ours. Its
-  // system rejects these keys later, in unsupported_step().
+  // A user-defined message may share its name with a built-in one, so skip the check. For such
+  // nodes, unsupported_step() rejects the filter keys later.
   if (!parse_context.names.custom_message_names.empty()) return std::nullopt;
   const auto& filter = parse_context.step.args<MessageArgs>();
   for (const std::string_view key : kMessageFilterKeys) {
     if (!parse_context.has(key) || supports_filter(filter.type, key)) continue;
-    return parse_context.error(key, fmt::format("no {} has \"{}\"", filter.type, key));
+    return parse_context.error(
+        key, fmt::format("{} messages cannot be filtered by \"{}\"", filter.type, key));
   }
   return std::nullopt;
 }
@@ -102,7 +103,8 @@ std::string describe_message_filters(const MessageArgs& filter) {
   if (filter.term) phrase += fmt::format(" of term {}", *filter.term);
   if (filter.last_entry) phrase += fmt::format(" up to entry {}", *filter.last_entry);
   if (filter.entries) phrase += *filter.entries ? " with entries" : " without entries";
-  if (filter.granted) phrase += *filter.granted ? " that says yes" : " that says no";
+  if (filter.granted)
+    phrase += *filter.granted ? " that accepts the request" : " that rejects the request";
   return phrase;
 }
 

@@ -1,4 +1,4 @@
-// Runs the steps of a script, one after the other. verbs_*.cpp has what each verb does.
+// Runs the steps of a script, one after the other. verbs_*.cpp implements the verbs.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -12,7 +12,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-/// Waits as long as the step says, or until the time at which it was recorded.
+/// Waits for the step's "after" delay, and then until its recorded start time, if it has one.
 bool wait_before_step(RunState& run, const Step& step) {
   if (step.after.value > 0 && !run.run_for(step.after)) return false;
   const Duration until = step.not_before - run.world.now();
@@ -27,7 +27,7 @@ bool is_uncounted_fault(Verb verb) {
                             verb) != 0;
 }
 
-/// Fixes the meaning of "leader" for the whole step. Returns false if it is used and nobody leads.
+/// Resolves "leader" once for the whole step. Returns false if the step uses it and there is none.
 bool resolve_leader(RunState& run, const Step& step) {
   bool is_used = false;
   for_each_target_ref(step, [&](const NodeRef& ref) {
@@ -113,8 +113,8 @@ bool check_deferred_faults_fired(RunState& run) {
     if (!is_pending) continue;
     // If the step says "leader", it meant the leader at that time.
     if (fault.step->nodes.size() == 1) run.bindings.set_current_leader(fault.node);
-    const std::string reason =
-        fmt::format("this never happened: {}", step_story_line(run, *fault.step));
+    const std::string reason = fmt::format("this deferred fault was never triggered: {}",
+                                           step_story_line(run, *fault.step));
     if (!run.mistake(*fault.step, reason)) return false;
   }
   return true;
@@ -147,7 +147,8 @@ bool execute_script_step(RunState& run, const Step& step) {
   if (!run.run_scripted_events()) return false;
   if (before && !run.step_skipped && !run.crash_point_reached &&
       before == step_effect_digest(run, step) &&
-      !run.report_no_effect(step, fmt::format("\"{}\" changes nothing here", name_of(step.verb)))) {
+      !run.report_no_effect(step,
+                            fmt::format("this \"{}\" step has no effect", name_of(step.verb)))) {
     return false;
   }
   if (run.step_skipped) run.skipped_step_indexes.push_back(run.steps_done - 1);

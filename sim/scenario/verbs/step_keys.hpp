@@ -1,7 +1,7 @@
 // The keys that a step may have, and the member that stores each.
 //
-// The parser, the writer and the schema read these tables. A new key is a row in step_keys.cpp and
-// a member in step_args.hpp. The keys that are verbs are in their own rows: see verbs.hpp.
+// The parser, the writer and the schema read these tables. To add a key, add a StepKey to
+// step_keys.cpp and a member to step_args.hpp. Verbs are declared separately: see verbs.hpp.
 #pragma once
 
 #include <span>

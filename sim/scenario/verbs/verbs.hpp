@@ -1,7 +1,6 @@
 // The table of script verbs (step types). The parser, the writer, the schema and the runner are all
 // driven by it.
-//
-// A new verb is an enumerator of Verb and a row in the file of its topic, beside its code.
+// To add a verb, add an enumerator to Verb, and a table entry and a handler to a verbs_*.cpp file.
 #pragma once
 
 #include <algorithm>
@@ -100,9 +99,9 @@ constexpr VerbRow verb_row(Verb verb, std::string_view name, const ValueShape& s
           }};
 }
 
-/// A row for each Verb except `none`, by topic.
+/// The definitions of all verbs except `none`, grouped by topic.
 const std::vector<VerbRow>& verb_rows();
-/// Returns the table row that defines `verb`. REQUIRES: verb is not none.
+/// Returns the definition of `verb`. REQUIRES: verb is not none.
 const VerbRow& row_of(Verb verb);
 
 /// Returns the story line to print before `step`, or "" for none.

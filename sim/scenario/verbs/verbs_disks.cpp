@@ -26,10 +26,11 @@ bool do_hold_disk(RunState& run, const Step& step) {
 std::optional<ParseError> validate_finish(const StepParseContext& parse_context) {
   const auto& finish_args = parse_context.step.args<FinishDiskOpArgs>();
   if (finish_args.operation == name_of(DiskActionKind::read)) {
-    return parse_context.error("operation", "reads are finished by \"finish_read\"");
+    return parse_context.error("operation", "use \"finish_read\" to complete a read");
   }
   if (finish_args.all && parse_context.has("error")) {
-    return parse_context.error("error", "only one operation can fail, not \"all\"");
+    return parse_context.error(
+        "error", "\"error\" fails one operation, so it cannot be combined with \"all\"");
   }
   return std::nullopt;
 }
@@ -65,8 +66,9 @@ bool do_finish_disk_op(RunState& run, const Step& step) {
     if (!run.run_scripted_events()) return false;
     if (run.scenario->quiesces_after_steps() && !run_until_quiescent(run)) return false;
   }
-  return count > 0 || run.mistake(step, fmt::format("no {} of {} waits", disk_operation_label(step),
-                                                    format_step_nodes(run, step)));
+  return count > 0 ||
+         run.mistake(step, fmt::format("no {} of {} is pending", disk_operation_label(step),
+                                       format_step_nodes(run, step)));
 }
 
 std::string describe_finish_step(const RunState& run, const Step& step) {
@@ -92,10 +94,11 @@ bool do_finish_read(RunState& run, const Step& step) {
   const u64 older_reads = read.number - 1;
   if (run.controls().finish_read(node_of(run, step), file, read.offset, older_reads)) return true;
   return run.mistake(
-      step, fmt::format("{} of {} {}{}",
-                        older_reads == 0 ? "no read" : fmt::format("no {} reads", read.number),
-                        format_step_nodes(run, step), older_reads == 0 ? "waits" : "wait",
-                        file ? fmt::format(" from byte {} of {}", read.offset, read.file) : ""));
+      step,
+      fmt::format("{} of {} {}{}",
+                  older_reads == 0 ? "no read" : fmt::format("fewer than {} reads", read.number),
+                  format_step_nodes(run, step), older_reads == 0 ? "is pending" : "are pending",
+                  file ? fmt::format(" from byte {} of {}", read.offset, read.file) : ""));
 }
 
 std::string describe_finish_read_step(const RunState& run, const Step& step) {
@@ -167,9 +170,10 @@ bool do_set_lying_sync(RunState& run, const Step& step) {
 }
 
 constexpr std::array kDiskVerbs{
-    verb_row(Verb::hold_disk, "hold_disk", kNodesShape, do_hold_disk,
-             "Holds these nodes' disk operations from now on",
-             {.story = "disk operations wait", .must_change_world = true}),
+    verb_row(
+        Verb::hold_disk, "hold_disk", kNodesShape, do_hold_disk,
+        "Suspends these nodes' disk operations until \"finish\" or \"release_disk\" completes them",
+        {.story = "disk operations wait", .must_change_world = true}),
     verb_row(Verb::release_disk, "release_disk", kNodesShape, do_hold_disk,
              "Releases these nodes' held disk operations",
              {.story = "disk operations resume", .must_change_world = true}),
@@ -186,15 +190,14 @@ constexpr std::array kDiskVerbs{
                              {.optional_keys = {"file", "byte", "number"},
                               .validate = validate_finish_read,
                               .describe_step = describe_finish_read_step}),
-    verb_row<FailDiskOpArgs>(
-        Verb::fail, "fail", kNodeShape, do_fail_disk_op,
-        "The next disk operation of this kind fails; with \"file\", the next read "
-        "that starts at \"byte\"",
-        {.needs = {"operation"},
-         .optional_keys = {"file", "byte", "bytes"},
-         .validate = validate_fail,
-         .is_fault = always,
-         .describe_step = describe_fail_step}),
+    verb_row<FailDiskOpArgs>(Verb::fail, "fail", kNodeShape, do_fail_disk_op,
+                             "Makes this node's next disk operation of the kind \"operation\" "
+                             "fail; with \"file\", the next read that starts at \"byte\"",
+                             {.needs = {"operation"},
+                              .optional_keys = {"file", "byte", "bytes"},
+                              .validate = validate_fail,
+                              .is_fault = always,
+                              .describe_step = describe_fail_step}),
     verb_row(Verb::fill, "fill", kNodesShape, do_set_disk_full,
              "The disks of these nodes are full from now on",
              {.is_fault = always, .story = "disk full", .must_change_world = true}),
@@ -203,10 +206,10 @@ constexpr std::array kDiskVerbs{
              {.story = "disk has space again", .must_change_world = true}),
     verb_row(
         Verb::lie, "lie", kNodesShape, do_set_lying_sync,
-        "Syncs of these nodes report success from now on, but make nothing durable",
+        "From now on, fsync on these nodes reports success but makes nothing durable",
         {.is_fault = always, .story = "syncs do nothing from now on", .must_change_world = true}),
     verb_row(Verb::honest, "honest", kNodesShape, do_set_lying_sync,
-             "Syncs of these nodes make data durable again",
+             "Undoes \"lie\": fsync on these nodes makes data durable again",
              {.story = "syncs work again", .must_change_world = true}),
 };
 

@@ -75,13 +75,15 @@ bool do_ring(RunState& run, const Step& step) {
       run.controls().shape(NetworkShape::ring, to_node_order(nodes))) {
     return true;
   }
-  return run.mistake(step, "a ring needs all nodes, and at least four");
+  return run.mistake(step, "a ring must list all nodes, and needs at least four");
 }
 
 constexpr std::array kLinkVerbs{
     verb_row(Verb::isolate, "isolate", kNodesShape, do_isolate,
              "Cuts each of these nodes off from all others and from clients",
-             {.is_fault = always, .story = "cut off from everybody", .must_change_world = true}),
+             {.is_fault = always,
+              .story = "isolated from peers and clients",
+              .must_change_world = true}),
     verb_row(Verb::cut, "cut", kLinksShape, do_cut, "Drops all messages on these links from now on",
              {.value = field<&Step::links>,
               .is_fault = always,
@@ -89,7 +91,8 @@ constexpr std::array kLinkVerbs{
               .must_change_world = true}),
     verb_row<HealArgs>(
         Verb::heal, "heal", kNodesOrLinksShape, do_heal,
-        "Heals these links, or all links of a node, or all: \"1->2\", a node, \"all\"",
+        "Restores the given links (\"1->2\"), all links of the given nodes, or the whole network "
+        "(\"all\")",
         {.optional_keys = {"order"}, .story = "partition healed", .must_change_world = true}),
     verb_row(Verb::split, "split", kNodesShape, do_split,
              "Splits the network into two sides: these nodes, and all others",
@@ -97,12 +100,12 @@ constexpr std::array kLinkVerbs{
     verb_row(Verb::bridge, "bridge", kNodeShape, do_bridge,
              "Partitions the other nodes into two halves by id; only this node reaches both",
              {.is_fault = always,
-              .story = "two halves, joined by one node alone",
+              .story = "partitioned into two halves, bridged only by",
               .must_change_world = true}),
     verb_row(Verb::ring, "ring", kNodesShape, do_ring,
              "Arranges these nodes in a ring, where each reaches only its two neighbours; \"all\": "
              "in id order",
-             {.is_fault = always, .story = "a ring", .must_change_world = true}),
+             {.is_fault = always, .story = "partitioned into a ring", .must_change_world = true}),
     verb_row(Verb::jam, "jam", kLinksShape, do_cut,
              "Buffers messages on these links until the links are healed",
              {.value = field<&Step::links>,

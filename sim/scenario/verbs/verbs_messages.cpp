@@ -189,7 +189,8 @@ void drop_overtaken_messages(RunState& run, u64 number) {
   for (const u64 lost_number : lost) run.controls().drop(lost_number);
 }
 
-/// A stream never repeats a message, and a leader relies on that to execute a command only once.
+/// Peer connections never duplicate messages, and a leader relies on that to execute a forwarded
+/// command only once.
 bool is_forwarded_command(const RunState& run, u64 number) {
   const auto held = run.world.links().holds().messages();
   const auto message = std::ranges::find(held, number, &HeldMessage::number);
@@ -199,7 +200,8 @@ bool is_forwarded_command(const RunState& run, u64 number) {
 bool do_deliver_or_drop(RunState& run, const Step& step) {
   const std::vector<u64> numbers = selected_messages(run, step);
   if (numbers.empty()) {
-    return run.mistake(step, fmt::format("no such message waits: {}", step_story_line(run, step)));
+    return run.mistake(
+        step, fmt::format("no held message matches this step: {}", step_story_line(run, step)));
   }
   record_selected_message(run, step, numbers.front());
   for (const u64 number : numbers) {
@@ -207,7 +209,7 @@ bool do_deliver_or_drop(RunState& run, const Step& step) {
       run.controls().drop(number);
     } else {
       if (step.verb == Verb::duplicate && is_forwarded_command(run, number)) {
-        run.leave_fault_model("a stream delivered a forwarded command twice");
+        run.leave_fault_model("a peer connection delivered a forwarded command twice");
       }
       drop_overtaken_messages(run, number);
       run.controls().deliver(number, step.verb == Verb::duplicate,
@@ -267,8 +269,8 @@ bool do_intercept(RunState& run, const Step& step) {
     run.change().links().intercept(pending.argument);
     return true;
   }
-  return run.mistake(step,
-                     fmt::format("no such datagram is in flight: {}", step_story_line(run, step)));
+  return run.mistake(
+      step, fmt::format("no in-flight message matches this step: {}", step_story_line(run, step)));
 }
 
 bool do_release(RunState& run, const Step& step) {
@@ -342,12 +344,13 @@ constexpr std::array kMessageVerbs{
         Verb::exchange, "exchange", kNodesShape, do_exchange,
         "Delivers held messages between these nodes, including newly sent ones, until none is left",
         {.story = "exchange of messages"}),
-    verb_row<MessageArgs>(Verb::hold, "hold", kMessageShape, do_hold,
-                          "Holds messages of this type from now on",
-                          {.value = field<&MessageArgs::type>,
-                           .optional_keys = {"link"},
-                           .describe_step = describe_message_step,
-                           .must_change_world = true}),
+    verb_row<MessageArgs>(
+        Verb::hold, "hold", kMessageShape, do_hold,
+        "Holds back messages of this type from now on, until a later step delivers or drops them",
+        {.value = field<&MessageArgs::type>,
+         .optional_keys = {"link"},
+         .describe_step = describe_message_step,
+         .must_change_world = true}),
     verb_row<MessageArgs>(
         Verb::intercept, "intercept", kMessageShape, do_intercept,
         "Holds the in-flight datagram of this type that would arrive next, or else one that waits "
@@ -363,12 +366,12 @@ constexpr std::array kMessageVerbs{
                            .describe_step = describe_message_step,
                            .must_change_world = true}),
     verb_row(Verb::stream_up, "stream_up", kLinksShape, do_notify_stream,
-             "Notifies the second node that its stream to the first is up; if there is no stream, "
-             "it is opened",
+             "Notifies the link's second node that its connection (stream) to the first is up, and "
+             "opens the connection if there is none",
              {.value = field<&Step::links>, .story = "stream up"}),
     verb_row(Verb::stream_down, "stream_down", kLinksShape, do_notify_stream,
-             "Notifies the second node that its stream to the first is down; if the stream is up, "
-             "it breaks",
+             "Notifies the link's second node that its connection (stream) to the first is down, "
+             "and breaks the connection if it is up",
              {.value = field<&Step::links>, .story = "stream down"}),
 };
 

@@ -75,7 +75,8 @@ std::string describe_crash_step(const RunState& run, const Step& step) {
                      format_step_nodes(run, step));
 }
 
-/// Once every node has run a version, the cluster may use it, and no node can go back.
+/// Whether a node is downgraded below a version that all nodes have run. That is unsupported,
+/// because the cluster may have activated the version.
 bool has_late_downgrade(const World& world) {
   const auto hosts = world.supervisor().hosts();
   const i64 common = std::ranges::min_element(hosts, {}, &Host::newest_version)->newest_version;
@@ -87,7 +88,9 @@ bool do_upgrade(RunState& run, const Step& step) {
   const auto& crash = step.args<CrashArgs>();
   // A world's initial version is not recorded in the log, so nodes could not reject an older one.
   if (format_version_of(*run.scenario) > 1 && crash.version < first_version(run.world.options())) {
-    return run.mistake(step, "the cluster never ran this version: begin with it in \"versions\"");
+    return run.mistake(step,
+                       "the cluster never ran this version: to downgrade to it, start a node in it "
+                       "with \"versions\"");
   }
   for (const NodeId node : nodes_of(run, step)) {
     run.controls().upgrade(node, crash.version, in_flight_lanes(crash));
@@ -130,7 +133,8 @@ bool do_process_control(RunState& run, const Step& step) {
     if (step.verb == Verb::restart) {
       const auto& restart = step.args<RestartArgs>();
       if (restart.uses_wrong_member_list && !run.world.host(node).has_stored_member_list()) {
-        run.leave_fault_model("a new directory was started with the wrong members");
+        run.leave_fault_model(
+            "a node with an empty data directory was started with a wrong member list");
       }
       run.controls().restart(node, restart.bootstrap, restart.uses_wrong_member_list);
     }
@@ -191,7 +195,8 @@ bool do_campaign(RunState& run, const Step& step) {
     return true;
   };
   if (!step.args<CampaignArgs>().pre_vote) {
-    if (role == "leader") return run.mistake(step, run.bindings.print(node) + " leads already");
+    if (role == "leader")
+      return run.mistake(step, run.bindings.print(node) + " is already the leader");
     run.controls().inject_input(node, ScriptedInput::campaign);
     return run.run_scripted_events() && report_campaign_outcome();
   }
@@ -264,7 +269,7 @@ std::string describe_clock_step(const RunState& run, const Step& step) {
                        clock.drift_ppm < 0 ? "slow" : "fast");
   }
   if (step.verb == Verb::advance) {
-    return fmt::format("{} passes on {} alone", snowflk::print(clock.advance),
+    return fmt::format("{} passes only on the clocks of {}", snowflk::print(clock.advance),
                        format_step_nodes(run, step));
   }
   return fmt::format("the wall clock of {} jumps by {}", format_step_nodes(run, step),
@@ -273,7 +278,7 @@ std::string describe_clock_step(const RunState& run, const Step& step) {
 
 constexpr std::array kProcessVerbs{
     verb_row<CrashArgs>(Verb::crash, "crash", kNodesShape, do_crash,
-                        "Kills these processes; what is in the page cache survives",
+                        "Kills these processes, as kill -9 does; data in the page cache survives",
                         {.optional_keys = {"at", "under_way"},
                          .is_fault = always,
                          .describe_step = describe_crash_step,
@@ -285,8 +290,7 @@ constexpr std::array kProcessVerbs{
                          .describe_step = describe_crash_step}),
     verb_row(Verb::stop, "stop", kNodesShape, do_process_control,
              "Tells these nodes to shut down gracefully, as SIGTERM does: a leader steps down, and "
-             "a node "
-             "goes down once its clients are answered and its data is durable",
+             "a node exits once its clients are answered and its data is durable",
              {.is_fault = always, .must_change_world = true}),
     verb_row<RestartArgs>(Verb::restart, "restart", kNodesShape, do_process_control,
                           "Starts these nodes again; \"all\": all that are down",
@@ -306,22 +310,24 @@ constexpr std::array kNodeVerbs{
         "These nodes get a permanent fault: it is never healed, and "
         "the others must converge without them",
         {.needs = {"how"}, .is_fault = always, .describe_step = describe_permanent_fault}),
-    verb_row<CrashArgs>(Verb::upgrade, "upgrade", kNodesShape, do_upgrade,
-                        "Kills these processes; they start again in another version",
-                        {.needs = {"version"}, .optional_keys = {"under_way"}, .is_fault = always}),
+    verb_row<CrashArgs>(
+        Verb::upgrade, "upgrade", kNodesShape, do_upgrade,
+        "Kills these processes and restarts them in another version (an upgrade or downgrade)",
+        {.needs = {"version"}, .optional_keys = {"under_way"}, .is_fault = always}),
     verb_row<CampaignArgs>(
         Verb::campaign, "campaign", kNodeShape, do_campaign,
-        "The election timeout of this node passes: it starts an election. A "
-        "leader sends heartbeats instead",
+        "Fires this node's election timer, so that it starts an election. A leader sends "
+        "heartbeats instead",
         {.optional_keys = {"pre_vote"}, .describe_step = describe_campaign_step}),
-    verb_row<CompactArgs>(
-        Verb::compact, "compact", kNodesShape, do_compact,
-        "These nodes take a snapshot now, and merge every file with dead "
-        "records, as snowflk merge does",
-        {.optional_keys = {"up_to"}, .story = "told to merge", .must_change_world = true}),
+    verb_row<CompactArgs>(Verb::compact, "compact", kNodesShape, do_compact,
+                          "These nodes take a snapshot now, and merge every file with dead "
+                          "records, as snowflk merge does",
+                          {.optional_keys = {"up_to"},
+                           .story = "snapshot and merge requested",
+                           .must_change_world = true}),
     verb_row<WakeArgs>(Verb::wake, "wake", kNodeShape, do_wake,
                        "Fires this node's next timer, of whatever kind",
-                       {.story = "next deadline passes", .must_change_world = true}),
+                       {.story = "next timer fires", .must_change_world = true}),
     verb_row<ClockArgs>(Verb::drift, "drift", kNodeShape, do_change_clock,
                         "Sets this node's clock drift",
                         {.needs = {"ppm"},
@@ -329,14 +335,14 @@ constexpr std::array kNodeVerbs{
                          .describe_step = describe_clock_step,
                          .must_change_world = true}),
     verb_row<ClockArgs>(Verb::jump, "jump", kNodeShape, do_change_clock,
-                        "The wall clock of this node jumps",
+                        "Makes this node's wall clock jump forward or back",
                         {.needs = {"ms"},
                          .optional_keys = {"ns"},
                          .is_fault = always,
                          .describe_step = describe_clock_step,
                          .must_change_world = true}),
     verb_row<ClockArgs>(Verb::advance, "advance", kNodeShape, do_change_clock,
-                        "Time passes on this node alone: both of its clocks go forward",
+                        "Advances the monotonic and wall clocks of this node only",
                         {.needs = {"by"},
                          .is_fault = always,
                          .describe_step = describe_clock_step,

@@ -61,7 +61,7 @@ bool do_until(RunState& run, const Step& step) {
   if (!run.run_until(limit, poll_interval, [&] { return is_condition_met(run, until); })) {
     if (!run.violation) {
       run.fail(ViolationKind::liveness, "until",
-               fmt::format("{} (line {}): not within {}: {}", step.path, step.line,
+               fmt::format("{} (line {}): condition not met within {}: {}", step.path, step.line,
                            print(until.timeout), describe_unmet_condition(run, until)));
     }
     return false;
@@ -150,7 +150,8 @@ std::span<const VerbRow> time_verb_rows() {
   static const ValueShape kConditionShape{
       .kind = Kind::condition, .words = kConditionWords, .form = &expect_schema()};
   static const std::array kRows{
-      verb_row<IntervalArgs>(Verb::run, "run", kDurationShape, do_run, "This much time passes",
+      verb_row<IntervalArgs>(Verb::run, "run", kDurationShape, do_run,
+                             "Runs the simulation for this long",
                              {.value = field<&IntervalArgs::interval>}),
       verb_row<ConditionArgs>(Verb::until, "until", kConditionShape, do_until,
                               "Runs until there is a leader with a higher term than any named by "
@@ -167,7 +168,7 @@ std::span<const VerbRow> time_verb_rows() {
           "From now on these event kinds are scheduled manually, and all others automatically",
           {.value = field<&ManualSchedulingArgs::kinds>}),
       verb_row<ReseedArgs>(Verb::redraw, "redraw", kTermShape, do_reseed,
-                           "Reseeds the run with this number, as after a fork",
+                           "Reseeds the run's random number generators with this number",
                            {.value = field<&ReseedArgs::seed>, .describe_step = describe_reseed}),
       verb_row<IntervalArgs>(
           Verb::chaos, "chaos", kDurationShape, do_chaos,

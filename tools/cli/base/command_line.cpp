@@ -33,7 +33,8 @@ bool is_selected_by(const Subcommand& command, std::span<const std::string> word
 
 void add_shared_options(const Subcommand& command, CLI::App& app,
                         std::vector<ActionMiddleware>& wrappers) {
-  // The only group with such options is `campaign`, which begins with `run` and `merge`.
+  // The only command group with shared options is `campaign`. Its first two subcommands, `run` and
+  // `merge`, take them.
   const bool is_group = app.get_require_subcommand_min() != 0;
   if (command.add_options != nullptr) {
     wrappers.push_back(command.add_options(is_group ? *app.get_subcommand(0) : app));

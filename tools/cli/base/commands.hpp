@@ -1,5 +1,5 @@
-// The subcommands of `snowflk`. To add one, write its source file, declare it below, and add rows
-// to tools/cli/program.cpp and, for examples and exit codes, tools/cli/base/help_table.cpp.
+// The subcommands of `snowflk`. To add one, write its source file, declare it below, and add
+// entries to tools/cli/program.cpp and, for examples and exit codes, tools/cli/base/help_table.cpp.
 //
 // Each function registers its subcommand with `parent`, and sets `action` if the command line
 // selects it. The action runs only after all options have been parsed.
@@ -48,7 +48,7 @@ using ActionMiddleware = std::function<Exit(const Target&, const Action&)>;
 using AddOptions = ActionMiddleware(CLI::App& command);
 AddOptions add_node_options;
 
-/// "snowflk 0.2.0+0123456789ab": which build this is.
+/// Identifies this build, as in "snowflk 0.2.0+0123456789ab".
 std::string version_line(const Target& target);
 
 }  // namespace snowflk::host::cli

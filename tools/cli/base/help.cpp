@@ -38,8 +38,8 @@ std::string wrap_to_columns(const std::string& text, std::size_t columns) {
   return result;
 }
 
-/// Help that fits into a terminal: an option has its name and, unless it is a flag, the name of its
-/// value; the description is wrapped, and ends with the default.
+/// Formats help to fit a terminal. Shows each option with its value placeholder, followed by its
+/// wrapped description and its default.
 class HelpFormatter final : public CLI::Formatter {
  public:
   std::string make_option_opts(const CLI::Option* option) const override {
@@ -62,7 +62,7 @@ std::vector<std::string_view> subcommand_names(const CLI::App& command) {
   return names;
 }
 
-/// "sim campaign run"; empty for the program itself.
+/// Returns a path such as "sim campaign run"; empty for the program itself.
 std::string subcommand_path(const CLI::App& command) {
   std::string words;
   for (const CLI::App* at = &command; at->get_parent() != nullptr; at = at->get_parent()) {

@@ -40,7 +40,7 @@ ExitCodeTable exit_codes_of_run_commands(std::string_view pass, const ExitCodeTa
 
 ExitCodeTable membership_exit_codes() {
   return {
-      {Exit::pass, "the change is done"},
+      {Exit::pass, "the change is complete"},
       {Exit::usage, "the command line is wrong, or the change is refused"},
       {Exit::environment, "the change is not finished; run the same command again to continue"}};
 }
@@ -175,9 +175,10 @@ std::vector<CommandHelp> campaign_command_help() {
         {"sim campaign run scenario.json --count 10000 --budget 30m",
          "Runs the seeds of a scenario for at most half an hour."}},
        {{Exit::pass, "every seed of the shard passed"},
-        {Exit::usage, "the command line is wrong, or the directory holds other results"},
+        {Exit::usage,
+         "the command line is wrong, or the directory holds another campaign's results"},
         {Exit::environment},
-        {Exit::unfinished, "--budget or a signal stopped it; the same command resumes the shard"},
+        {Exit::unfinished, "stopped by --budget or a signal; the same command resumes the shard"},
         {Exit::found,
          "failed seeds, an inconclusive result, or a warning with --strict; do not retry"}}},
       {"sim campaign merge",
@@ -193,7 +194,7 @@ std::vector<CommandHelp> campaign_command_help() {
        {{Exit::pass, "the report was written, even if seeds failed"},
         kInvalidInput,
         {Exit::environment, "a file could not be read or written"},
-        {Exit::unfinished, "no shard has results yet, or a signal stopped it"}}},
+        {Exit::unfinished, "no shard has results yet, or interrupted by a signal"}}},
   };
 }
 
@@ -225,14 +226,17 @@ std::vector<CommandHelp> debugging_command_help() {
        {{Exit::pass, "the smaller scenario is written"},
         {Exit::usage, "the command line or the file is wrong, or the run cannot be shrunk"},
         kOutputFailed,
-        {Exit::unfinished, "a signal stopped it; what it has written can be shrunk further"}}},
+        {Exit::unfinished,
+         "stopped by a signal (the output can be shrunk further), or by --budget before any "
+         "result"}}},
       {"sim explain",
-       {{"sim explain failed.trace", "Says which classes of faults the failure needs."},
+       {{"sim explain failed.trace",
+         "Reports which fault classes are needed to reproduce the failure."},
         {"sim explain small.json --page why.html",
-         "Says how the run ends without each step, and writes an HTML report."}},
+         "Reruns the scenario with each step removed in turn, and writes an HTML report."}},
        {{Exit::pass, "the failure is explained"}, kNoFailure, kOutputFailed, kInterrupted}},
       {"sim check",
-       {{"sim check history.ndjson", "Checks a history, such as sim run --history writes."},
+       {{"sim check history.ndjson", "Checks a history, such as one written by sim run --history."},
         {"sim check history.edn --page history.html", "Checks a Jepsen history, and draws it."}},
        {{Exit::pass, "the history is linearizable"},
         {Exit::usage, "the command line is wrong, or the file is missing or holds no history"},
@@ -258,7 +262,7 @@ std::vector<CommandHelp> server_command_help() {
          "Starts a node of a new cluster for the first time."},
         {"serve --config node.yml", "Restarts an existing node."},
         {"serve --join 10.0.0.1:6379 --data-dir data --listen-peers 10.0.0.4:7101",
-         "Starts a new node beside a running cluster; member add then admits it."}},
+         "Starts a node that joins a running cluster; member add then makes it a member."}},
        {{Exit::pass, "a signal has stopped the node cleanly"},
         {Exit::usage, "the configuration or the directory is wrong; a restart does not help"},
         {Exit::environment, "a port is in use, or a system call failed; a restart may help"},
@@ -283,7 +287,8 @@ std::vector<CommandHelp> server_command_help() {
         kNoAnswer,
         {Exit::liveness, "the cluster is not healthy"}}},
       {"merge",
-       {{"merge --at 10.0.0.1:6379", "Merges the files of that node, and prints their size."}},
+       {{"merge --at 10.0.0.1:6379",
+         "Compacts the data files of that node, and prints their size."}},
        {{Exit::pass, "the files are merged"},
         {Exit::usage, "the command line is wrong, or access is denied"},
         {Exit::environment, "the node does not answer, or cannot merge now"}}},
@@ -317,7 +322,7 @@ std::vector<CommandHelp> server_command_help() {
        backup_exit_codes()},
       {"restore",
        {{"restore /backups/monday data --cluster-id 2 --node-id 1",
-         "Makes the data directory of node 1 of the new cluster 2."}},
+         "Creates the data directory of node 1 of a new cluster with id 2."}},
        backup_exit_codes()},
   };
 }
@@ -357,7 +362,7 @@ std::vector<CommandHelp> member_command_help() {
        membership_exit_codes()},
       {"member replace",
        {{"member replace 2 --at 10.0.0.1:6379",
-         "Asks another member to admit the new disk of member 2."}},
+         "Readmits member 2 with a new, empty data directory; --at names another member."}},
        membership_exit_codes()},
       {"member give-up",
        {{"member give-up 3", "Finishes a rolling upgrade without waiting for member 3."}},
@@ -373,7 +378,7 @@ struct ValueName {
   std::string_view command = {};  // empty: each command with this option
 };
 
-// The first matching row wins.
+// The first matching entry wins.
 constexpr ValueName kValueNames[] = {
     {"--add", "N,..."},
     {"--at", "EVENT|TIME", "sim replay"},

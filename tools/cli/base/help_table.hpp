@@ -1,5 +1,5 @@
-// What the help of each command says besides its options: examples, exit codes, and the names of
-// values. A test fails for a command or an option that is missing here.
+// The parts of each command's help besides its options: examples, exit codes, and placeholders for
+// option values. A test fails for a command or an option that is missing here.
 #pragma once
 
 #include <string_view>
@@ -29,7 +29,8 @@ struct CommandHelp {
 /// Null if the table lacks the command.
 const CommandHelp* help_of(std::string_view command);
 
-/// "FILE" for "--page". Empty for a plain number, and where the command names the value itself.
+/// Returns the placeholder for an option's value, such as "FILE" for "--page". Empty for a plain
+/// number, and if the command sets its own placeholder.
 std::string_view value_name(std::string_view command, std::string_view option);
 
 }  // namespace snowflk::host::cli

@@ -34,7 +34,7 @@ std::optional<std::string> find_path_conflict(const std::vector<OutputFile>& out
     }
     for (auto earlier = outputs.begin(); earlier != output; ++earlier) {
       if (!is_file(earlier->path) || !is_same_file(output->path, earlier->path)) continue;
-      return fmt::format("{}: {} is also the file of {}", output->option, output->path,
+      return fmt::format("{}: {} is also the output file of {}", output->option, output->path,
                          earlier->option);
     }
   }

@@ -1,4 +1,4 @@
-// A command must not write over the file that it reads, nor two outputs into one file.
+// Detects a command line that would overwrite its input, or write two outputs to one file.
 #pragma once
 
 #include <optional>

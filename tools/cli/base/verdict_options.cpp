@@ -51,7 +51,8 @@ Exit run_with_verdict_options(const CLI::App& command, const VerdictOptions& opt
                      junit_report(log, suite_name(command), exit, static_cast<u64>(ms)));
   };
   if (const auto conflict = junit_conflict(command, options.junit)) return fail_with(*conflict);
-  // If this process is killed, the report of an earlier pass must not remain.
+  // Write an "unfinished" report first, so that no stale passing report remains if this process is
+  // killed.
   std::error_code ignored;
   if (!std::filesystem::is_other(options.junit, ignored) && !save(Exit::unfinished)) {
     return Exit::environment;

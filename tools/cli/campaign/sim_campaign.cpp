@@ -121,7 +121,7 @@ Exit run(const Target& target, const RunArguments& arguments) {
   return run_shard(*loaded, *identity, out, options);
 }
 
-/// Replaces CLI11's check, whose message names the largest double in 309 digits.
+/// Used instead of CLI11's positive-number check, whose error message prints a 309-digit limit.
 std::string validate_positive(const std::string& text) {
   const auto number = parse_seed(text);
   if (number && *number > 0) return {};
@@ -190,8 +190,8 @@ OrExit<MergedResults> load_and_merge(const std::vector<std::string>& inputs) {
     return std::unexpected(Exit::unfinished);
   }
   if (const u64 dropped = merged.drop_old_builds(); dropped > 0) {
-    print_error(
-        fmt::format("results of {} builds are left out: {} builds are kept", dropped, kBuildsMax));
+    print_error(fmt::format("omitted the results of {} older builds: at most {} builds are kept",
+                            dropped, kBuildsMax));
   }
   return merged;
 }
@@ -223,7 +223,9 @@ std::shared_ptr<MergeArguments> add_merge_options(CLI::App& command, const char*
                                                   const char* output_help) {
   auto arguments = std::make_shared<MergeArguments>();
   arguments->output_path = output_path;
-  command.add_option("DIR", arguments->inputs, "Directories with results, and merged files")
+  command
+      .add_option("DIR", arguments->inputs,
+                  "Directories with shard results, or files written by campaign merge")
       ->required();
   command.add_option("--into", arguments->output_path, output_help);
   return arguments;

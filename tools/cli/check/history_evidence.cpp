@@ -10,7 +10,7 @@
 namespace snowflk::host::cli {
 namespace {
 
-/// Smaller histories are usually written by hand, to show one thing.
+/// Most warnings skip smaller histories, which are usually hand-written examples.
 constexpr u64 kHistoryOperationsMin = 20;
 
 /// Acknowledged writes. A store may lose one unnoticed unless its key is read afterwards.
@@ -50,8 +50,8 @@ void warn_about_early_end(const sim::History& history, std::vector<std::string>&
     return;
   }
   warnings.push_back(
-      fmt::format("none of the last {} operations succeeded, so data lost in that time could not "
-                  "show; let the system recover, then read each key",
+      fmt::format("none of the last {} operations succeeded, so data loss in that period would go "
+                  "undetected; let the system recover, then read each key",
                   since_success));
 }
 
@@ -106,8 +106,8 @@ Assessment assess_history(const sim::History& history) {
   const WriteCounts writes = count_writes(problem, merged ? merged->history : history);
   if (writes.read_afterwards == 0) {
     result.warnings.emplace_back(
-        "no key is read after a write to it has completed, so neither a lost write nor a stale "
-        "read could show; add such reads");
+        "no key is read after a write to it has completed, so lost writes and stale reads would go "
+        "undetected; add such reads");
   } else if (writes.read_afterwards * 10 < writes.all) {
     result.warnings.push_back(
         fmt::format("only {} of {} writes are followed by a read of their key, so most could be "
@@ -120,8 +120,8 @@ Assessment assess_history(const sim::History& history) {
   }
   if (repeats_values(problem)) {
     result.warnings.emplace_back(
-        "almost every write repeats the value that its key has, so losing it could not show; write "
-        "unique values");
+        "almost every write repeats its key's current value, so a lost write would go undetected; "
+        "write unique values");
   }
   return result;
 }

@@ -1,4 +1,5 @@
-// Detects vacuous passes: histories that are linearizable only because they could not show a bug.
+// Detects vacuous passes: histories that are linearizable only because they are too weak to reveal
+// a bug.
 #pragma once
 
 #include "sim/base/history.hpp"

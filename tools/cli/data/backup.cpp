@@ -100,7 +100,7 @@ Exit run(const Target& target, const CopyArguments& arguments) {
   if (!copy_stats) return fail_with(copy_stats.error());
   if (copy_stats->corrupt_values != 0) {
     print_error(fmt::format(
-        "{}: values that are marked as damaged: {}; the inspect command lists their keys",
+        "{}: number of values marked as damaged: {}; the inspect command lists their keys",
         arguments.to, copy_stats->corrupt_values));
   }
   if (!restore_target) warn_if_possibly_stale(*source, copy_stats->last_index);
@@ -110,17 +110,16 @@ Exit run(const Target& target, const CopyArguments& arguments) {
   std::string members;
   if (restore_target) {
     print_error(
-        "counters are back at their values in the backup. Before clients connect, raise each "
-        "fencing token counter above every token ever issued, for example with INCRBY");
+        "the restore has reset all counters to their values in the backup. Before clients connect, "
+        "raise each fencing token counter above every token ever issued, for example with INCRBY");
     const std::string numbers = join_ids(restore_target->members);
     members = arguments.json ? R"(,"members":[)" + numbers + "]" : " members=" + numbers;
     if (arguments.members.empty() && members_have_changed(*source)) {
-      print_error(
-          fmt::format("the original cluster had membership changes. In the restored cluster {} are "
-                      "voters, including "
-                      "any that were learners or were joining or leaving. It starts when all of "
-                      "them run; --members chooses others",
-                      numbers));
+      print_error(fmt::format(
+          "the original cluster had membership changes. In the restored cluster {} are voters, "
+          "including any that were learners or were joining or leaving. The cluster starts once "
+          "all of them are running; use --members to choose other voters",
+          numbers));
     }
   }
   const std::string_view format_string =

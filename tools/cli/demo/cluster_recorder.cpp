@@ -61,7 +61,7 @@ std::string run_metadata(bool is_live, std::string_view story, std::string_view 
 real::Result<std::unique_ptr<ClusterRecorder>> ClusterRecorder::start(bool for_report) {
   int socket_fds[2] = {-1, -1};
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, socket_fds) != 0) {
-    return real::fail_errno("make a socket for the nodes' samples");
+    return real::fail_errno("create the socket on which the nodes report their state");
   }
   const int buffer_bytes = 1 << 20;
   ::setsockopt(socket_fds[1], SOL_SOCKET, SO_SNDBUF, &buffer_bytes, sizeof buffer_bytes);
@@ -142,7 +142,7 @@ void ClusterRecorder::update_banner(const Sample& sample) {
   banner_node_ = sample.node;
 }
 
-// ---- What the demo does -----------------------------------------------------------------------
+// ---- Faults and client requests ---------------------------------------------------------------
 
 void ClusterRecorder::register_node(const real::LocalNode& node) {
   const std::lock_guard lock{mutex_};

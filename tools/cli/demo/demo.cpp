@@ -233,7 +233,7 @@ real::Result<real::Fd> open_signals() {
   for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGCHLD}) ::sigaddset(&set, number);
   ::pthread_sigmask(SIG_BLOCK, &set, nullptr);
   real::Fd fd{::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK)};
-  if (!fd.open()) return real::fail_errno("make a signalfd");
+  if (!fd.open()) return real::fail_errno("create a signalfd");
   return fd;
 }
 
@@ -287,7 +287,7 @@ Exit demo(const Target& target, const DemoOptions& options) {
   if (!signals) return environment_error(signals.error());
   CommandQueue command_queue;
   if (command_queue.event_fd() < 0) {
-    return environment_error(real::system_failure("make an eventfd"));
+    return environment_error(real::system_failure("create an eventfd"));
   }
   const auto recorder = ClusterRecorder::start(options.chaos.has_value());
   if (!recorder) return environment_error(recorder.error());
@@ -319,7 +319,7 @@ Exit demo(const Target& target, const DemoOptions& options) {
                                             .target = target},
                                            options, *seed, *duration);
   // After a failure, keep the logs for diagnosis.
-  if (verdict != Exit::pass) print_error("the demo's data and logs stay in " + demo_dir->path);
+  if (verdict != Exit::pass) print_error("the demo's data and logs are kept in " + demo_dir->path);
   if (!options.keep && verdict == Exit::pass) {
     cluster->remove_files();
     if (demo_dir->was_created) std::filesystem::remove(demo_dir->path, ignored);

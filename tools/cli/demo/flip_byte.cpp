@@ -55,7 +55,7 @@ real::Result<FlippedByte> flip_byte_of_log(const std::string& directory) {
   if (!opened) return real::fail(opened.error().message);
   const bitcask::Recovery recovery = opened->recover();
   if (recovery.step() != bitcask::RecoveryStep::done) {
-    return real::fail("its log is damaged already; restart it");
+    return real::fail("its log is already corrupt; restart the node to repair it");
   }
   const auto byte = choose_byte(recovery);
   if (!byte) {

@@ -110,7 +110,7 @@ HttpResponse LivePage::command(const HttpRequest& request) {
 
 HttpResponse LivePage::handle_key_request(const HttpRequest& request) {
   if (!monitor_.is_key_value_store()) {
-    return bad_request("This cluster replicates no key-value store.");
+    return bad_request("This cluster is not a key-value store.");
   }
   const auto node = requested_node(request);
   const auto key = query_parameter(request, "key");

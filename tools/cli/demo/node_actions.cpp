@@ -133,11 +133,11 @@ void NodeActions::join(LocalNode& node) {
 
 void NodeActions::corrupt_log_byte(LocalNode& node) {
   if (std::ranges::count(cluster_.nodes(), false, &LocalNode::removed) == 1) {
-    return report("refused", node, "is left as it is: no other member has a copy for the repair");
+    return report("refused", node, "was not corrupted: no other member has a copy for the repair");
   }
   const auto flipped_byte = flip_byte_of_log(node.data);
   if (!flipped_byte) {
-    return report("refused", node, "is left as it is: " + flipped_byte.error().text);
+    return report("refused", node, "was not corrupted: " + flipped_byte.error().text);
   }
   const std::string event_description =
       fmt::format("has a flipped byte in entry {}", flipped_byte->index);

@@ -12,7 +12,7 @@ std::optional<HttpResponse> check_access(const HttpRequest& request, std::string
     return HttpResponse{.status = 403, .body = std::move(reason) + "\n"};
   };
   if (request.host != host) {
-    return forbidden_response("This page is only at the address that the demo prints.");
+    return forbidden_response("This page is served only at the address that the demo prints.");
   }
   if (!request.origin.empty() && request.origin != fmt::format("http://{}", host)) {
     return forbidden_response("Other websites may not use this page.");

@@ -17,10 +17,12 @@ struct StrategyFlag {
 };
 constexpr StrategyFlag kStrategyFlags[] = {
     {kExhaustiveStrategy, "--exhaustive", "Model checking: visit every state of a small cluster"},
-    {kPrioritiesStrategy, "--priorities", "Run many seeds, each scheduled by random priorities"},
+    {kPrioritiesStrategy, "--priorities",
+     "Run many seeds with random-priority scheduling (probabilistic concurrency testing, PCT)"},
     {kCrashPointsStrategy, "--crash-points",
      "Run one seed, and try every kind of crash at each I/O action"},
-    {kForksStrategy, "--forks", "Run many seeds, and fork new runs from their rare states"}};
+    {kForksStrategy, "--forks",
+     "Run many seeds, and branch reseeded runs off the rare states that they reach"}};
 constexpr Strategies kSamplingStrategies =
     kPrioritiesStrategy | kCrashPointsStrategy | kForksStrategy;
 
@@ -97,21 +99,22 @@ void add_exhaustive_options(CLI::App& command, ExploreOptions& options) {
     group.add(kExhaustiveStrategy, name, value, help)
         ->default_str(fmt::format("{}", u32{value}));  // print u8 as a number
   };
-  add_bound("--nodes", bounds.nodes, "How many nodes there are");
+  add_bound("--nodes", bounds.nodes, "The number of nodes");
   add_bound("--terms", bounds.terms, "The last term in which a node can start an election");
-  add_bound("--entries", bounds.entries, "How many commands clients propose");
-  add_bound("--crashes", bounds.crashes, "How many crashes there are in total");
-  add_bound("--drops", bounds.drops, "How many messages are lost");
-  add_bound("--duplicates", bounds.duplicates, "How many messages are delivered twice");
+  add_bound("--entries", bounds.entries, "Maximum number of commands that clients propose");
+  add_bound("--crashes", bounds.crashes, "Maximum number of crashes in total");
+  add_bound("--drops", bounds.drops, "Maximum number of lost messages");
+  add_bound("--duplicates", bounds.duplicates, "Maximum number of duplicated messages");
   add_bound("--overtakes", bounds.overtakes,
-            "How many messages overtake an earlier one of their link");
-  add_bound("--heartbeats", bounds.heartbeats, "How many rounds of heartbeats leaders send");
+            "Maximum number of reordered messages, which overtake an earlier one on their link");
+  add_bound("--heartbeats", bounds.heartbeats, "Maximum number of heartbeat rounds");
   add_bound("--entries-per-message", bounds.entries_per_message,
             "How many entries one AppendEntries carries at most");
-  add_bound("--changes", bounds.changes, "How many membership changes leaders propose");
-  add_bound("--newcomers", bounds.joining_nodes, "How many of the nodes are not members at first");
+  add_bound("--changes", bounds.changes, "Maximum number of membership changes");
+  add_bound("--newcomers", bounds.joining_nodes,
+            "The number of joining nodes, which are not initial members");
   group.add_flag(kExhaustiveStrategy, "--single-changes", bounds.joint_changes, false,
-                 "Change one voter without a joint configuration");
+                 "Use single-server membership changes instead of joint consensus");
   group.add_flag(kExhaustiveStrategy, "--old-messages", bounds.delivers_stale_messages, true,
                  "Also deliver messages from stale terms");
   group.add_flag(kExhaustiveStrategy, "--no-symmetry", bounds.symmetry, false,
@@ -152,15 +155,17 @@ void add_sampling_options(CLI::App& command, ExploreOptions& options) {
   group.add_number(kPrioritiesStrategy, "--steps", priorities.steps, {1, kPriorityStepsMax},
                    "With --priorities: how many events are ordered by priority");
   group.add(kPrioritiesStrategy, "--window", priorities.window,
-            "With --priorities: how long an event may be delayed [drawn for each seed]");
+            "With --priorities: how long an event may be delayed [random for each seed]");
   group.add_number(kForksStrategy, "--forks-per-seed", options.forks.forks, {1, kForksPerSeedMax},
-                   "With --forks: how many forks each seed has");
+                   "With --forks: how many runs branch off each seed");
   sim::search::CrashLimits& crashes = options.crash_points;
   group.add_number(kCrashPointsStrategy, "--choices", crashes.exhaustive_unsynced_items_max,
                    {0, kCrashChoicesMax},
-                   "With --crash-points: try all subsets of up to this many unsynced sectors");
+                   "With --crash-points: try every combination of surviving sectors if at most "
+                   "this many are unsynced");
   group.add_number(kCrashPointsStrategy, "--samples", crashes.samples, {2, kCrashSamplesMax},
-                   "With --crash-points: try this many subsets where there are more sectors");
+                   "With --crash-points: how many combinations to sample if more than --choices "
+                   "sectors are unsynced");
 }
 
 }  // namespace

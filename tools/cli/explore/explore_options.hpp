@@ -43,8 +43,8 @@ void add_explore_options(CLI::App& command, ExploreOptions& options);
 
 /// The comma-separated flags of `strategies`: "--priorities, --forks".
 std::string flags_of(Strategies strategies);
-/// Says which option was given although the chosen strategy, or --resume, does not allow it. Empty
-/// if there is none.
+/// Returns an error message for an option that the chosen strategy or --resume does not allow, or
+/// an empty string.
 std::string incompatible_option_error(const ExploreOptions& options);
 
 }  // namespace snowflk::host::cli

@@ -1,4 +1,4 @@
-// The scenarios that `sim list` and `sim gallery` show, in their order: the course comes first.
+// The scenarios that `sim list` and `sim gallery` show. The lessons of the Raft course come first.
 #pragma once
 
 #include <string>
@@ -31,7 +31,7 @@ OrExit<Catalogue> catalogue_of(const Target& target, const std::vector<std::stri
 
 /// The heading of the scenario's group: "The course", "Replication".
 std::string heading_of(const CatalogueEntry& listed);
-/// Says which scenarios are left out, and why. Empty if none is.
+/// Returns a note that lists the omitted scenarios and the reason; empty if none is omitted.
 std::string omitted_scenarios_note(const Target& target, const Catalogue& catalogue);
 
 }  // namespace snowflk::host::cli

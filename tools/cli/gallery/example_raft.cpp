@@ -17,7 +17,7 @@
 
 // The namespace keeps the example's names apart from those of programs that link this library.
 namespace snowflk_example {
-// Static, so that it is not emitted.
+// Declares the example's main() as static, so that the compiler discards it.
 [[maybe_unused]] static int main(int argc, char** argv);
 #include "examples/my_raft.cpp"  // NOLINT(bugprone-suspicious-include)
 }  // namespace snowflk_example
@@ -25,7 +25,7 @@ namespace snowflk_example {
 namespace snowflk::host::cli {
 
 Exit run_with_example_raft(const Target& target, const Action& action) {
-  // Depends on the kind of node: the flag would silently replace the user's compiled-in code.
+  // In a user's own executable, the flag would silently replace the compiled-in code under test.
   if (!target.provides(RequiredTarget::store)) {
     return fail_with(
         fmt::format("{}: this executable was built to test only {}; use snowflk itself (the "

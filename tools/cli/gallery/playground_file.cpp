@@ -12,7 +12,7 @@
 namespace snowflk::host::cli {
 
 std::expected<std::string, std::string> read_playground(const Target& target) {
-  // Depends on the kind of node: the prebuilt WebAssembly module contains only our own store.
+  // The prebuilt WebAssembly module contains only the built-in key-value store.
   if (!target.provides(RequiredTarget::store)) {
     return std::unexpected{fmt::format(
         "the playground runs the key-value store, and this program replicates {}", target.name())};

@@ -86,7 +86,7 @@ Exit write_gallery_page(const LoadedScenario& loaded, const std::filesystem::pat
   return Exit::pass;
 }
 
-/// Tells the playground where the lessons are.
+/// Inserts a link to the gallery's index into the playground's HTML.
 void link_to_index(std::string& playground) {
   playground.insert(std::min(playground.find("<title>"), playground.size()),
                     fmt::format(R"(<link rel="index" href="{}">)", kIndexFile));

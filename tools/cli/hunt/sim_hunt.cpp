@@ -45,7 +45,7 @@ std::vector<std::string> optional_hunt_features() {
 u64 default_hunt_seed(const HuntArguments& arguments) {
   const auto job = gnu_parallel_job_number(arguments.shard, arguments.shards);
   if (!job || !arguments.minimized_corpus_path.empty()) return 1;
-  print_error(fmt::format("job {0} of GNU parallel hunts with --seed {0}", *job));
+  print_error(fmt::format("running as GNU parallel job {0}, so using --seed {0}", *job));
   return *job;
 }
 
@@ -71,14 +71,14 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArgu
                                  .disabled_features = {arguments.disabled_features.begin(),
                                                        arguments.disabled_features.end()}};
   const auto kinds = node_kinds(hunt_target, options.disabled_features);
-  if (kinds.empty()) return usage_error("--without: every kind of node is excluded");
+  if (kinds.empty())
+    return usage_error("--without: every kind of node is excluded, so there is nothing to test");
   const auto scope_error =
       sim::system_of(hunt_target.user_code, kinds[0]->mode).unsupported_scope(hunt_target.scope);
   if (!scope_error.empty()) return std::unexpected(fail_with(scope_error));
   std::optional<FileError> problem;
   if (!arguments.corpus.empty()) problem = read_corpora(arguments.corpus, options.corpus);
-  // Depends on the kind of node: the shipped corpus gives its coverage only with the built-in
-  // store.
+  // The shipped corpus reproduces its coverage only with the built-in store.
   if (!problem && target.provides(RequiredTarget::store) &&
       !options.disabled_features.contains("corpus")) {
     problem = parse_corpus("the shipped corpus", shipped_corpus(), options.corpus);
@@ -150,13 +150,12 @@ void add_sim_hunt(CLI::App& sim, Action& action) {
   command->add_flag("--keep-going", arguments->keep_going,
                     "Continue after a failure, and group the failures by cause");
   command->add_option("--failures", arguments->search.failures,
-                      "The directory for the files of failures, or none [.]");
+                      "The directory in which to save failing runs, or none [.]");
   command->add_flag("--no-shrink", arguments->no_shrink,
                     "Save failing scenarios without shrinking them");
   command
-      ->add_option(
-          "--without", arguments->disabled_features,
-          "Leave out these parts of the search, such as corpus,fork; see docs/test/HUNT.md")
+      ->add_option("--without", arguments->disabled_features,
+                   "Disable these search features, such as corpus,fork; see docs/test/HUNT.md")
       ->delimiter(',')
       ->check(CLI::IsMember(optional_hunt_features()));
   command->add_flag("--json", arguments->search.json, "Print one JSON object instead of text");

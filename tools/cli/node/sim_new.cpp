@@ -41,7 +41,7 @@ std::map<std::filesystem::path, std::string_view> project_template_files(
 Exit write_project(const NewProjectArguments& arguments) {
   if (arguments.directory.empty()) return fail_with("DIR: the value is empty");
   if (arguments.solved && arguments.language != "python") {
-    return fail_with("--solved: only the project for python has a solution");
+    return fail_with("--solved: only the python project has a solution");
   }
   const auto files = project_template_files(arguments);
   std::error_code error;
@@ -68,7 +68,7 @@ void add_sim_new(CLI::App& sim, Action& action) {
   command->add_option("LANGUAGE", arguments->language, "python, go or rust")
       ->required()
       ->check(CLI::IsMember({"python", "go", "rust"}));
-  command->add_option("DIR", arguments->directory, "Where to write it; no file is overwritten")
+  command->add_option("DIR", arguments->directory, "The project directory; no file is overwritten")
       ->required();
   command
       ->add_option(

@@ -90,7 +90,9 @@ OrExit<ParsedRunFile> BisectSide::chain(const std::string& window) const {
   }
   if (std::error_code error; std::filesystem::exists(path, error)) return read_run_file(path);
   return usage_error(
-      "{}: it wrote no chain file, so it is not a build of snowflk that can be compared", build);
+      "{}: it wrote no digest file for --chain, so it is not a build of snowflk that can be "
+      "compared",
+      build);
 }
 
 OrExit<std::string> BisectSide::state(u64 event) const {

@@ -31,7 +31,8 @@ struct BisectSide {
   /// Polled a few times a second. If it returns false, the run ends with Exit::unfinished.
   std::function<bool()> keep_waiting;
 
-  /// The chain file of the run, with each event of `window` in it ("": no window).
+  /// Returns the run's chain file (periodic digests). Events in `window`, if any, are listed in
+  /// full.
   [[nodiscard]] OrExit<ParsedRunFile> chain(const std::string& window) const;
   /// Dumps the state after `event`, one field per line.
   [[nodiscard]] OrExit<std::string> state(u64 event) const;

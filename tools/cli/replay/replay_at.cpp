@@ -130,7 +130,7 @@ bool show_selected_events(const Timeline& timeline, const ReplayArguments& repla
   }
   if (replay_options.walk) walk.read_commands();
   if (stderr_is_terminal()) {
-    print_error(fmt::format("{} events, {} copies of the world; the slowest answer took {} us",
+    print_error(fmt::format("{} events, {} state checkpoints; the slowest seek took {} us",
                             timeline.events(), timeline.copies(), walk.slowest_seek.count()));
   }
   return !walk.diverged;

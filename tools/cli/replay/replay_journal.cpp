@@ -29,7 +29,8 @@ std::expected<OpenedJournal, std::string> open_journal(const Target& target,
   if (!recording) return std::unexpected{file + ": " + recording.error()};
   const sim::journal::JournalHeader& head = (*recording)->head();
   if (head.type != target.service->description()) {
-    return std::unexpected{file + ": it was written by a node that replicated another type" +
+    return std::unexpected{file +
+                           ": it was written by a node that replicated another state machine type" +
                            (head.type.contains(" version ") || target.service->newest_version() > 1
                                 ? ", or had other versions of it"
                                 : "")};
@@ -37,8 +38,8 @@ std::expected<OpenedJournal, std::string> open_journal(const Target& target,
   if (head.build != build_id()) {
     // The layout of a saved state depends on the build.
     if (!head.starts_at_boot) {
-      return std::unexpected{
-          fmt::format("{}: only the build that wrote it can read it, {}", file, head.build)};
+      return std::unexpected{fmt::format(
+          "{}: this journal can be read only by the build that wrote it, {}", file, head.build)};
     }
     print_error(fmt::format("recorded by build {}, replayed by build {}", head.build, build_id()));
   }
@@ -72,9 +73,9 @@ Exit print_replay_verdict(const ReplayArguments& replay_options, const Completed
                           bool is_intact) {
   const bool has_diverged = run.result.violation.has_value();
   const std::string sentence =
-      has_diverged
-          ? run.result.violation->sentence
-          : fmt::format("{}: all inputs gave the recorded effects again", replay_options.file);
+      has_diverged ? run.result.violation->sentence
+                   : fmt::format("{}: the replay reproduced the recorded effects of all inputs",
+                                 replay_options.file);
   const std::string_view verdict_name = has_diverged ? "diverged"
                                         : is_intact  ? "pass"
                                                      : "unfinished";

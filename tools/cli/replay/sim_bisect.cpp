@@ -151,7 +151,7 @@ class Bisection {
       bisect_result.divergence = Divergence{
           .window = {.first = difference->event, .last = difference->event}, .effects = true};
       bisect_result.difference = difference;
-      // The digest covers more than a trace holds, so a digest mismatch is narrowed down.
+      // Field "d" is the digest. It covers more than the trace shows, so narrow that case down.
       if (difference->field != "d") return bisect_result;
     }
     const bool builds_differ = a->recording.identity.build != b->recording.identity.build;
@@ -198,7 +198,8 @@ class Bisection {
       }
     }
     if (!bisect_result.difference) {
-      bisect_result.note = fmt::format("{} more runs did not differ there", kNarrowAttemptsMax);
+      bisect_result.note =
+          fmt::format("{} further reruns did not diverge within these events", kNarrowAttemptsMax);
     }
     return bisect_result;
   }
@@ -265,7 +266,7 @@ std::string describe_bisect_result(const Target& target, const BisectResult& bis
   line.json().member("equal", !bisect_result.divergence).member("events", bisect_result.events);
   if (bisect_result.divergence) {
     const auto [first, last] = bisect_result.divergence->window;
-    text = fmt::format("equal before event {}, not after event {}\n{}", first, last, text);
+    text = fmt::format("the runs diverge between event {} and event {}\n{}", first, last, text);
     line.json().member("window_first", first).member("window_last", last);
     if (!bisect_result.difference) line.text("between", fmt::format("{}..{}", first, last));
   } else {
@@ -289,7 +290,7 @@ Exit run(const Target& target, const BisectArguments& arguments) {
   const auto bisect_result = Bisection{target, arguments, scratch}.find();
   if (!bisect_result) {
     if (bisect_result.error() == Exit::unfinished) {
-      print_error("stopped: by a signal, without a difference");
+      print_error("stopped: by a signal, before a difference was found");
     }
     return bisect_result.error();
   }

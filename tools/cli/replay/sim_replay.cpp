@@ -68,8 +68,8 @@ std::string build_mismatch_note(const Target& target, const RunIdentity& identit
                      program_id(target));
 }
 
-/// Compares the first line with the one that this build writes for the same run. Returns why they
-/// differ, or nothing.
+/// Compares a trace's header line with the one that this build writes for the same run. Returns a
+/// description of the difference, or nullopt.
 std::optional<std::string> header_mismatch(const LoadedScenario& loaded,
                                            const RunIdentity& identity, std::string_view line) {
   std::string expected;
@@ -161,9 +161,9 @@ Exit replay_chain(const Target& target, const std::string& file, std::string_vie
   std::string mismatch;
   if (const auto divergence =
           find_divergence(*recorded, *sim::chain::parse_run_file(replayed_chain), compare_mode)) {
-    mismatch =
-        fmt::format("equal before event {}, not after event {}: {} sim bisect names the event",
-                    divergence->window.first, divergence->window.last, program_name());
+    mismatch = fmt::format(
+        "the runs diverge between event {} and event {}: {} sim bisect finds the exact event",
+        divergence->window.first, divergence->window.last, program_name());
   } else if (recorded->trace_footer &&
              !has_same_outcome(target, identity, *recorded->trace_footer, run)) {
     mismatch = "all digests are equal, but the recorded outcome is verdict=" +
@@ -225,8 +225,9 @@ Exit write_files(const Target& target, const ReplayArguments& replay_options) {
   if (!replay_options.window.empty()) {
     const auto range = parse_seeds(replay_options.window);
     if (!range || range->first == 0) {
-      return fail_with(fmt::format("--window: expected events, as 4097..6144, found \"{}\"",
-                                   replay_options.window.substr(0, 40)));
+      return fail_with(
+          fmt::format("--window: expected an event range such as 4097..6144, found \"{}\"",
+                      replay_options.window.substr(0, 40)));
     }
     events = {.first = range->first, .last = range->last};
   }
@@ -252,7 +253,7 @@ Exit run(const Target& target, const ReplayArguments& replay_options) {
     if (replay_options.seed.empty() && replay_options.chain.empty()) {
       return replay_journal(target, replay_options);
     }
-    return fail_with("--seed and --chain are not for the journal of a real node");
+    return fail_with("--seed and --chain cannot be used with the journal of a real node");
   }
   if (!replay_options.find.empty() || !replay_options.at.empty() || replay_options.walk) {
     const auto loaded_run = load_run(target, replay_options.file, replay_options.seed);
@@ -291,12 +292,12 @@ void add_sim_replay(CLI::App& sim, Action& action) {
   auto* state = command->add_flag("--state", arguments->state,
                                   "With --at or --walk: show every part of the state by name");
   command->add_option("--seed", arguments->seed, "The seed, if FILE is a scenario");
-  auto* chain =
-      command->add_option("--chain", arguments->chain,
-                          "Write digests of the run to this file; see docs/test/BISECT.md");
+  auto* chain = command->add_option(
+      "--chain", arguments->chain,
+      "Write periodic digests of the run (a hash chain) to this file; see docs/test/BISECT.md");
   command
       ->add_option("--window", arguments->window,
-                   "With --chain: write each of these events in full: 4097..6144")
+                   "With --chain: write the events in this range in full, such as 4097..6144")
       ->needs(chain);
   command->add_option("--page", arguments->page,
                       "Write an HTML report of the run to this file; see docs/try/PAGE.md");

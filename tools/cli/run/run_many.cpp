@@ -59,8 +59,8 @@ void add_seeds_options(CLI::App& command, SeedsArguments& arguments) {
   command.add_flag("--quiet", arguments.quiet, "Print nothing for seeds that pass");
   command
       .add_flag("--verbose", arguments.verbose,
-                "Fold nothing in a story. Print every seed and its faults on a terminal too, as in "
-                "piped output")
+                "Do not collapse repeated lines in the event log. On a terminal, print every seed "
+                "and its faults, as in piped output")
       ->excludes("--quiet");
   add_scope_options(command, arguments.scope);
 }
@@ -194,7 +194,7 @@ Exit run_many(const LoadedScenario& loaded, const sim::SeedRange& seeds,
     out.write(coverage_hit_lines(loaded.target, coverage.reached));
     if (arguments.report) {
       out.write(sim::story::wrap_to_columns(
-          "came: " + sim::scenario::format_fault_counts(coverage.injected_faults)));
+          "injected: " + sim::scenario::format_fault_counts(coverage.injected_faults)));
       out.write(coverage.outcomes.table());
     } else if (!arguments.quiet) {
       out.line(coverage.outcomes.summary() + " (see sim swarm --report)");

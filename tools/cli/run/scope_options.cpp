@@ -29,7 +29,8 @@ void add_scope_options(CLI::App& command, sim::Scope& scope) {
   };
   const auto add_waiver = [&scope](const std::string& name) {
     if (!sim::can_be_waived(name)) {
-      throw CLI::ValidationError{"expected some of " + sim::waivable_properties()};
+      throw CLI::ValidationError{"expected property names from this list: " +
+                                 sim::waivable_properties()};
     }
     if (!scope.waives(name)) {
       scope.waived.insert(std::ranges::lower_bound(scope.waived, name), name);

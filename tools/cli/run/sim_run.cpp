@@ -1,4 +1,4 @@
-// `snowflk sim run`: runs a scenario with one seed, told as a story, or with many seeds.
+// `snowflk sim run`: runs a scenario with one seed and prints its event log, or runs many seeds.
 #include <chrono>
 #include <map>
 #include <memory>
@@ -51,7 +51,7 @@ constexpr RunFileOption kRunFileOptions[] = {
      "Write digests of the events and of the whole state to this file, without --trace; see "
      "docs/test/BISECT.md"},
     {"--tla", tla_file,
-     "Write the actions of Raft's specification to this file; see docs/test/TRACES.md"},
+     "Write the run as actions of Raft's TLA+ specification to this file; see docs/test/TRACES.md"},
     {"--history", history_file,
      "Write the client history to this file; see docs/test/HISTORIES.md"},
     {"--page", [](const std::string& path) { return page_file(path); },
@@ -125,7 +125,7 @@ class StoryPrinter final : public sim::scenario::Watcher {
   sim::story::Story story_;
   Output* out_;
   bool is_verbose_;
-  sim::VirtualTime probe_time_;  // how far a failed probe has taken the story
+  sim::VirtualTime probe_time_;  // time of the last printed event of a failed probe
   bool buffers_output_ = false;
   std::chrono::steady_clock::time_point last_flush_ = std::chrono::steady_clock::now();
 };
@@ -147,15 +147,15 @@ void print_title(const LoadedScenario& loaded, u64 seed, Output& out) {
                : fmt::format(" release={}", release_of(options.node)));
   out.write(sim::story::wrap_to_columns(loaded.scenario.story));
   if (loaded.scenario.swarm) {
-    out.write(
-        sim::story::wrap_to_columns("drawn: " + sim::scenario::format_generated_options(options)));
+    out.write(sim::story::wrap_to_columns("generated: " +
+                                          sim::scenario::format_generated_options(options)));
   }
   out.line("");
 }
 
 // ---- One seed, or many ------------------------------------------------------------------------
 
-/// Runs `seed` with all the files that were asked for. A run that fails leaves a trace in any case.
+/// Runs `seed` and writes the requested files. A failing run saves a trace even without --trace.
 /// Returns false, after printing why, if a file could not be written.
 bool run_with_outputs(const LoadedScenario& loaded, u64 seed, const SimRunArguments& arguments,
                       sim::scenario::Watcher* story, CompletedRun& run) {
@@ -218,7 +218,7 @@ Exit run_single_seed(const LoadedScenario& loaded, u64 seed, const SimRunArgumen
   printer.finish(run);
   out.line("");
   if (loaded.scenario.swarm) {
-    out.write(sim::story::wrap_to_columns("came: " +
+    out.write(sim::story::wrap_to_columns("injected: " +
                                           sim::scenario::format_fault_counts(run.result.faults)));
   }
   out.write(steps_to_failure(loaded, run));
@@ -231,10 +231,11 @@ std::string validate_output_files(const SimRunArguments& arguments) {
   for (const auto& [name, make, help] : kRunFileOptions) {
     const std::string& path = arguments.files.at(name);
     if (path.empty()) continue;
-    if (!arguments.seeds.empty()) return fmt::format("{} is for one seed: say --seed N", name);
+    if (!arguments.seeds.empty()) return fmt::format("{} needs a single seed: use --seed N", name);
     if (path == "-") {
       return fmt::format(
-          "{}: expected a file, found -: standard output has the story and the verdict", name);
+          "{}: expected a file, found -: standard output is used for the event log and the verdict",
+          name);
     }
     outputs.push_back({.option = name, .path = path});
   }
@@ -279,7 +280,8 @@ void add_sim_run(CLI::App& sim, Action& action) {
       ->add_option("--generator", arguments->generator,
                    "The generator version for a scenario with \"swarm\" [newest]")
       ->check(CLI::Range(1U, sim::kGeneratorVersion));
-  command->add_flag("--legend", arguments->legend, "Explain the columns of the story first");
+  command->add_flag("--legend", arguments->legend,
+                    "Print an explanation of the event log's columns first");
   add_seeds_options(*command, *arguments);
   set_action(*command, action, arguments, run);
 }

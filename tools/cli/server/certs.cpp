@@ -59,7 +59,8 @@ real::Result<std::vector<CertificateRequest>> certificate_requests(const CertsOp
         fmt::format("--node: expected N=HOST,... such as 4=10.0.0.4, found '{:.60}'", text));
   }
   if (!hosts.empty() && config.options.cluster.value == 0) {
-    return real::permanent_failure("a node's certificate names its cluster: give --cluster-id");
+    return real::permanent_failure(
+        "a node's certificate must contain the cluster id: give --cluster-id");
   }
   std::vector<CertificateRequest> requests;
   for (const auto& [id, node_hosts] : hosts) {

@@ -87,7 +87,7 @@ std::string problem_of_member(const ClusterView& view, NodeId id) {
   }
   const NodeId unreachable_member = find_unconnected_member(view, node);
   if (unreachable_member.nobody()) return {};
-  return fmt::format("it has no link to member {}. If one has moved, run member address",
+  return fmt::format("it is not connected to member {}. If either has moved, run member address",
                      unreachable_member.value);
 }
 
@@ -101,7 +101,8 @@ std::vector<std::string> cluster_warnings(const ClusterView& view) {
       if (!what.empty()) warnings.push_back(fmt::format("member {}: {}", node.number("id"), what));
     };
     warn(real::describe_security_mismatch(node, members));
-    if (node.number("reload_failed") != 0) warn("its last reload has failed: see its log");
+    if (node.number("reload_failed") != 0)
+      warn("its last configuration reload failed: see its log");
     warn(node.text("lease"));
     warn(real::clock_skew_warning(node, members));
   }

@@ -61,8 +61,8 @@ void add_config(CLI::App& root, Action& action) {
   const auto path = std::make_shared<std::string>();
   command.add_option("FILE", *path, "The configuration, a YAML file")->required();
   command.footer(
-      "It reads no environment variable and no data directory, opens no port, and resolves no host "
-      "name.");
+      "The check reads no environment variable and no data directory, opens no port, and resolves "
+      "no host name.");
   set_action(command, action, path, check_config);
 }
 

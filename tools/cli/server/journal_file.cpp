@@ -49,7 +49,7 @@ std::expected<bool, int> looks_like_journal(int fd) {
 real::Result<void> lock_journal(const real::Fd& file, const std::string& path) {
   constexpr Duration kLockTimeout = seconds(1);  // a killed server may still be exiting
   if (real::acquire_flock(file.get(), kLockTimeout) || errno != EWOULDBLOCK) return {};
-  return real::fail("another server writes the journal " + path);
+  return real::fail("another server is writing to the journal " + path);
 }
 
 /// Succeeds only if `path` does not exist, or is the journal of a server that has exited.

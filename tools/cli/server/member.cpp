@@ -133,10 +133,10 @@ Exit replace_member_with_client(AdminClient& client, Duration timeout,
       view && view->most_up_to_date().number("uses") >= raft::kWholeRaftSince;
   if (directory.empty()) {
     return fail_with(
-        fmt::format("the node at {} has seen no new disk of member {}, so there is nothing "
-                    "to replace. An earlier command may have done it: see snowflk status. "
-                    "If that member has lost its disk, start it with --join "
-                    "and --node-id {}, and give --at the address of another member",
+        fmt::format("the node at {} has seen no new disk of member {}, so there is nothing to "
+                    "replace. An earlier command may have replaced it already: see snowflk status. "
+                    "If that member has lost its disk, start it with --join and --node-id {}, and "
+                    "give --at the address of another member",
                     options.node.at, member, member));
   }
   const auto security_error = view ? real::weak_security_error(id, *view) : std::nullopt;
@@ -238,7 +238,8 @@ void add_change_commands(const MemberCommands& commands) {
       "A node that lists the member in its peers setting keeps using the address given there.");
   commands.add_members_option(address_command, 1)->allow_extra_args(false);
   address_command
-      .add_option("ADDRESS", options.address, "HOST:PORT for peers, and @HOST:PORT for clients")
+      .add_option("ADDRESS", options.address,
+                  "The peer address HOST:PORT, followed by @HOST:PORT for clients")
       ->required();
   auto& transfer_command = commands.add_blocking_subcommand(
       "transfer", "Transfer leadership to another voter", transfer_leadership,

@@ -51,14 +51,13 @@ Exit run(const NodeConnectionOptions& node) {
 
 void add_merge_files(CLI::App& root, Action& action) {
   auto& command = *root.add_subcommand(
-      "merge", "Free the space of overwritten and deleted values on a running node");
+      "merge", "Compact a running node's files to free the space of obsolete values");
   const auto node = std::make_shared<NodeConnectionOptions>();
   add_node_options(command, *node, "The client address of the node");
   command.footer(
       "A node merges automatically when its files are twice as large as its live data. This "
-      "command "
-      "merges each file of which at least an eighth is dead. The node keeps serving. The Redis "
-      "command BGREWRITEAOF does the same.");
+      "command merges each file in which at least an eighth of the data is obsolete. The node "
+      "keeps serving. The Redis command BGREWRITEAOF does the same.");
   set_action(command, action, node, run);
 }
 

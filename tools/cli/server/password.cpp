@@ -51,8 +51,8 @@ void add_password(CLI::App& root, Action& action) {
       ->capture_default_str();
   command.footer(
       "The password is prompted for, or is the first line of standard input. The printed line "
-      "holds a "
-      "salted hash of it. Add that line to the file at each node, and send the nodes SIGHUP.");
+      "holds a salted hash of it. Add that line to the users file on each node, and send the nodes "
+      "SIGHUP.");
   set_action(command, action, options, print_user);
 }
 

@@ -45,7 +45,7 @@ real::Result<void> ServerSignals::start() {
   ::pthread_sigmask(SIG_BLOCK, &set, nullptr);
   ::signal(SIGXFSZ, SIG_IGN);  // Exceeding `ulimit -f` then gives an ordinary I/O error.
   event_fd_ = real::Fd{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
-  if (!event_fd_.open()) return real::fail_errno("make an eventfd");
+  if (!event_fd_.open()) return real::fail_errno("create an eventfd");
   return real::start_thread(thread_, [this] { signal_loop(); });
 }
 

@@ -34,8 +34,8 @@ struct Sample {
   using Text = std::array<char, 240>;  // NUL-terminated
 
   Instant at;
-  Instant election_deadline = kNever;  // election deadline
-  Instant lease = kLongAgo;            // when the leader lease expires
+  Instant election_deadline = kNever;
+  Instant lease = kLongAgo;  // when the leader lease expires
   sim::page::NodeDisplayState row;
   u8 node = 0;
   // Copied from sim::page::Event.

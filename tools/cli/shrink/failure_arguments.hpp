@@ -17,7 +17,7 @@ struct FailureArguments {
 
   /// Adds the options that name the failed run.
   void add_input_options(CLI::App& command) {
-    command.add_option("FILE", file, "The trace that a failed run left, or a scenario that fails")
+    command.add_option("FILE", file, "The trace of a failed run, or a scenario that fails")
         ->required();
     command.add_option("--seed", seed, "The seed that fails, if FILE is a scenario");
   }
@@ -27,7 +27,7 @@ struct FailureArguments {
     const auto conflict = find_path_conflict({{"--out", out}, {"--page", page}}, file);
     if (conflict) return std::unexpected(fail_with(*conflict));
     if (page != "-") return load_run(target, file, seed);
-    return usage_error("--page: expected a file, found -: standard output has the result");
+    return usage_error("--page: expected a file, found -: standard output is used for the result");
   }
 };
 

@@ -59,8 +59,8 @@ std::string describe_fault_classes(const Failure& failure, const SeedExplanation
   if (explanation.failure_inevitable_from == Duration{0}) {
     return text + "the failure also occurs without a fault phase\n";
   }
-  return text + "with faults up to " + failure_inevitable_from +
-         " it still fails; if they end a millisecond earlier, it does not\n";
+  return text + "the run still fails if faults stop at " + failure_inevitable_from +
+         ", but not if they stop a millisecond earlier\n";
 }
 
 /// Returns the table of steps, and adds them to `line`.

@@ -59,9 +59,8 @@ std::string advice_on_expectation(const sim::scenario::Scenario& shrunk_scenario
            location;
   }
   return fmt::format(
-      "the expectation also fails without any step before it, so shrinking cannot show a "
-      "cause: correct {}, or read in the story of that run why its steps do "
-      "not make it true",
+      "the expectation also fails without any step before it, so shrinking cannot show a cause: "
+      "correct {}, or read that run's event log to see why its steps do not satisfy it",
       location);
 }
 
@@ -74,7 +73,7 @@ Exit print_shrink_result(const ShrunkFile& file, const LoadedRun& original, cons
   const std::string summary = shrink_summary(file, failure, minimal, context.runs, json);
   if (json) return print_result(summary, code);
   if (!file.last()) {
-    return print_result(stopped + ", before there was a smaller scenario\n", code);
+    return print_result(stopped + ", before a smaller scenario was found\n", code);
   }
   Output out;
   const auto& [scenario, shrink_attempt] = *file.last();
@@ -150,7 +149,8 @@ void add_sim_shrink(CLI::App& sim, Action& action) {
                       "The maximum number of shrink attempts, counted separately for options and "
                       "for steps [20000]");
   command->add_option("--budget", arguments->budget,
-                      "Stop after this time, and keep the smallest scenario so far [5m]");
+                      "Stop after this time, and keep the smallest scenario so far; exit code 8 if "
+                      "there is none yet [5m]");
   add_jobs_option(*command, arguments->jobs, "The number of worker processes");
   command->add_flag("--json", arguments->json, "Print one JSON object instead of text");
   set_action(*command, action, arguments, run);

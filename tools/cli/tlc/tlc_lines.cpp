@@ -70,7 +70,7 @@ template <class... Args>
 
 const json& required_member(const json& object, std::string_view name) {
   const auto found = object.find(name);
-  if (found == object.end()) reject_line("it has no {}", name);
+  if (found == object.end()) reject_line("the field {} is missing", name);
   return *found;
 }
 
@@ -79,13 +79,13 @@ u64 checked_number(const json& value, std::string_view name, u64 max = kNumberMa
     reject_line("{}: expected a whole number, found {}", name, json_text(value));
   }
   const u64 number = value.get<u64>();
-  if (number > max) reject_line("{} is {}, but the highest is {}", name, number, max);
+  if (number > max) reject_line("{} is {}, but the maximum is {}", name, number, max);
   return number;
 }
 
 u64 required_server_id(const json& line, std::string_view name, u64 servers) {
   const u64 id = checked_number(required_member(line, name), name, servers);
-  if (id == 0) reject_line("{} is 0, but the lowest is 1", name);
+  if (id == 0) reject_line("{} is 0, but server ids start at 1", name);
   return id;
 }
 
@@ -128,7 +128,7 @@ std::string tla_message(const json& line, u64 from, u64 to, std::string_view exp
     return found != message.end() && *found == each.name;
   });
   if (type == std::end(kMessageTypes) || (!expected.empty() && type->name != expected)) {
-    reject_line("message: expected {}, found {}", expected.empty() ? "one of Raft's" : expected,
+    reject_line("message: expected {}, found {}", expected.empty() ? "a Raft message" : expected,
                 json_text(message));
   }
   std::string text = fmt::format(", message |-> [mtype |-> \"{}\", msource |-> {}, mdest |-> {}",

@@ -1,4 +1,4 @@
-// The files in tools/tlc, which the build copies into the command.
+// The files in tools/tlc, which the build embeds in the executable.
 #pragma once
 
 #include <string_view>

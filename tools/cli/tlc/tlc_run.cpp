@@ -126,7 +126,7 @@ std::string tlc_error(std::string_view tlc_output) {
     const std::size_t start = tlc_output.rfind('\n', at) + 1;  // npos + 1 is 0.
     return std::string{tlc_output.substr(start, tlc_output.find('\n', at) - start)};
   }
-  return "it gave no reason";
+  return "its output contains no error message";
 }
 
 }  // namespace snowflk::host::cli

@@ -35,12 +35,14 @@ std::string value_type_name(const ValueShape& shape) {
     case Kind::form: return fmt::format("object: {}", shape.form->name);
     case Kind::list: return fmt::format("list of: {}", value_type_name(*shape.element));
     case Kind::one_or_list: return fmt::format("{}, or a list", value_type_name(*shape.element));
-    case Kind::by_node: return fmt::format("node to {}", value_type_name(*shape.element));
+    case Kind::by_node: return fmt::format("map from node to {}", value_type_name(*shape.element));
     case Kind::all_or_by_node:
-      return fmt::format("{0}, or node to {0}", value_type_name(*shape.element));
-    case Kind::by_name: return fmt::format("key to {}", value_type_name(*shape.element));
-    case Kind::by_field: return fmt::format("field to {}", value_type_name(*shape.element));
-    case Kind::by_proposal: return fmt::format("proposal to {}", value_type_name(*shape.element));
+      return fmt::format("{0}, or map from node to {0}", value_type_name(*shape.element));
+    case Kind::by_name: return fmt::format("map from key to {}", value_type_name(*shape.element));
+    case Kind::by_field:
+      return fmt::format("map from field to {}", value_type_name(*shape.element));
+    case Kind::by_proposal:
+      return fmt::format("map from proposal to {}", value_type_name(*shape.element));
     case Kind::condition:
       return fmt::format("`{}`, or {}", fmt::join(shape.words, "`, `"), shape.form->name);
   }

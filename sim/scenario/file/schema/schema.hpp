@@ -5,7 +5,7 @@
 
 namespace snowflk::sim::scenario {
 
-/// What docs/scenario.schema.json holds; ends in a newline.
+/// Returns the contents of docs/scenario.schema.json, with a trailing newline.
 std::string schema();
 
 }  // namespace snowflk::sim::scenario
