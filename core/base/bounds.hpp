@@ -1,9 +1,9 @@
 // Limits on a node's queues, messages, tables, snapshots and merges.
 //
 // A server always uses the production values. The simulator picks small random ones, so that short
-// runs reach the code that handles each limit. A new limit needs a member and a row here;
-// scenarios, the swarm and the shrinker all read the table. Limits imposed by a file or wire format
-// do not belong here: they are constants next to that format.
+// runs reach the code that handles each limit. A new limit needs a member of NodeBounds and an
+// entry in `kBoundRows`, which scenarios, the swarm and the shrinker all read. Limits imposed by a
+// file or wire format do not belong here: they are constants next to that format.
 //
 // `state_bytes_max` and `changed_keys_max` affect the results of commands, so they must be equal on
 // all members of a cluster.
@@ -124,7 +124,7 @@ inline constexpr std::array kBoundRows = [] {
                1,
                1024},
       BoundRow{{"reply_bytes_per_step_max", &B::reply_bytes_per_step_max,
-                "A step ends when its replies have this many bytes"},
+                "Bytes of client replies at which a node stops producing more in the current step"},
                1,
                kMiB},
       BoundRow{{"read_ahead_max", &B::read_ahead_max,
@@ -132,16 +132,16 @@ inline constexpr std::array kBoundRows = [] {
                1,
                64},
       BoundRow{{"many_entries", &B::many_entries,
-                "Apply backlog at which read-ahead grows to this many entries and coalesces "
-                "adjacent reads"},
+                "Number of unapplied entries at which a node reads that many ahead and coalesces "
+                "adjacent disk reads"},
                1,
                1024},
       BoundRow{{"joined_read_bytes_max", &B::joined_read_bytes_max,
-                "Size at which a coalesced read stops growing"},
+                "Size in bytes at which a coalesced disk read stops growing"},
                1,
                256 * kKiB},
       BoundRow{{"read_ahead_bytes_max", &B::read_ahead_bytes_max,
-                "Reading ahead stops at this many bytes"},
+                "Maximum bytes of log entries read from disk ahead of apply"},
                1,
                8 * kMiB},
       BoundRow{{"state_bytes_max", &B::state_bytes_max,
@@ -175,7 +175,7 @@ inline constexpr std::array kBoundRows = [] {
                2,
                16},
       BoundRow{{"spare_hint_rows_max", &B::spare_hint_rows_max,
-                "Number of hint rows, beyond two per key, that triggers a full snapshot"},
+                "A full snapshot is due when the hint files exceed two rows per key by this many"},
                0,
                1024},
       BoundRow{
@@ -190,10 +190,11 @@ inline constexpr std::array kBoundRows = [] {
                 "How many records a merge sorts, or relocates in the keydir, per step"},
                1,
                1024},
-      BoundRow{{"small_files_max", &B::small_files_max,
-                "Number of small files that triggers a merge, even if they are fully live"},
-               2,
-               16},
+      BoundRow{
+          {"small_files_max", &B::small_files_max,
+           "Number of small data files that triggers a merge, even if they hold no dead records"},
+          2,
+          16},
       // Sessions. The leader logs these limits when it opens a session; replicas use the logged
       // values.
       BoundRow{{"sessions_max", &B::sessions_max,
@@ -225,14 +226,16 @@ inline constexpr std::array kBoundRows = [] {
                 "Work budget per wake-up for applying entries and serving reads, roughly in bytes"},
                1,
                4 * kMiB},
-      BoundRow{
-          {"bulk_keys", &B::bulk_keys, "Key count from which a write batches its lookups"}, 1, 256},
+      BoundRow{{"bulk_keys", &B::bulk_keys,
+                "A write with at least this many keys batches its keydir lookups"},
+               1,
+               256},
       BoundRow{{"inline_state_bytes_max", &B::inline_state_bytes_max,
                 "Snapshot state larger than this is written to a separate hint file"},
                1,
                8 * kKiB},
       BoundRow{{"reap_pause_ms", &B::reap_pause_ms,
-                "Pause after removing the expired keys of one keydir hash table"},
+                "Pause in milliseconds after removing the expired keys of one keydir hash table"},
                1,
                3,
                200},
@@ -242,7 +245,8 @@ inline constexpr std::array kBoundRows = [] {
                10},
   };
 }();
-static_assert(sizeof(NodeBounds) == kBoundRows.size() * sizeof(u64), "each bound has a row");
+static_assert(sizeof(NodeBounds) == kBoundRows.size() * sizeof(u64),
+              "every member of NodeBounds needs an entry in kBoundRows");
 
 constexpr NodeBounds::NodeBounds() {
   for (const BoundRow& row : kBoundRows) this->*row.field.member = row.shipped;

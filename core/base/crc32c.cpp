@@ -29,7 +29,7 @@ constexpr CrcTables make_tables() {
 }
 
 constexpr CrcTables kCrcTables = make_tables();
-static_assert(kCrcTables[0][1] == 0xf26b8303);  // the known second row of the reflected table
+static_assert(kCrcTables[0][1] == 0xf26b8303);  // the published CRC32C table value for byte 1
 
 u32 extend_crc_by_byte(u32 state, std::byte byte) {
   return (state >> 8) ^ kCrcTables[0][(state ^ std::to_integer<u32>(byte)) & 0xff];

@@ -76,8 +76,8 @@ CpuFeatures detect_cpu_features() {
   features.has_avx512_clmul = (ebx & bit_AVX512F) != 0 && (ecx & bit_VPCLMULQDQ) != 0;
   return features;
 }
-// All false until detect_cpu_features() has run. An earlier caller gets the same CRC from the
-// tables.
+// All false before static initialisation, so a crc32c() call from another static initialiser falls
+// back to the lookup tables.
 const CpuFeatures kCpuFeatures = detect_cpu_features();
 
 /// Returns the unreduced carry-less product of a CRC state and a power of x. The caller XORs the
@@ -175,7 +175,7 @@ SNOWFLK_VECTORS u64 reduce_lanes(__m512i lanes) {
                                         kFoldBy32.first, kFoldBy48.second, kFoldBy48.first);
   const __m512i last = _mm512_maskz_mov_epi64(0xc0, lanes);  // the last lane needs no shift
   const __m512i folded = fold_lanes(lanes, fold, last);
-  // (The unmasked forms read an undefined vector, and g++ 12 warns about that.)
+  // The maskz intrinsics avoid a g++ 12 warning: the unmasked ones read an undefined vector.
   const __m256i half = _mm256_xor_si256(_mm512_maskz_extracti64x4_epi64(0xf, folded, 0),
                                         _mm512_maskz_extracti64x4_epi64(0xf, folded, 1));
   const __m128i lane =
@@ -253,10 +253,10 @@ bool has_crc32c_avx512() { return false; }
 u32 crc32c(Bytes bytes, u32 seed) { return crc32c_by_table(bytes, seed); }
 
 u32 crc32c_by_instruction(Bytes, u32) {
-  assert_failed("this machine has a CRC32C instruction", __FILE__, __LINE__);
+  assert_failed("crc32c_by_instruction() requires an x86-64 CPU", __FILE__, __LINE__);
 }
 u32 crc32c_by_avx512(Bytes, u32) {
-  assert_failed("this machine has the vector instructions for CRC32C", __FILE__, __LINE__);
+  assert_failed("crc32c_by_avx512() requires an x86-64 CPU", __FILE__, __LINE__);
 }
 
 }  // namespace snowflk

@@ -39,7 +39,7 @@ constexpr auto field_list(Fields... fields) {
   return [fields...](auto&& use) { return use(fields...); };
 }
 
-/// Returns use(field...), with all fields of `T`.
+/// Calls `use` once, with every Field of `T` as an argument, and returns its result.
 template <class T, class Use>
 constexpr auto with_fields(Use&& use) {
   constexpr auto kFields = T::fields();
@@ -111,7 +111,7 @@ Overloaded(Fs...) -> Overloaded<Fs...>;
 
 }  // namespace snowflk
 
-// NOLINTBEGIN(bugprone-macro-parentheses): the arguments are names.
+// NOLINTBEGIN(bugprone-macro-parentheses): the arguments are identifiers, not expressions.
 
 /// Defines `Struct::fields()` from a list of member names.
 #define SNOWFLK_FIELDS(Struct, ...)                                        \

@@ -21,9 +21,9 @@ constexpr u64 mix64(u64 x) {
   return x;
 }
 
-inline u64 load_le64(const std::byte* at) {
+inline u64 load_le64(const std::byte* address) {
   u64 word = 0;
-  std::memcpy(&word, at, sizeof word);
+  std::memcpy(&word, address, sizeof word);
   if constexpr (std::endian::native == std::endian::big) word = __builtin_bswap64(word);
   return word;
 }

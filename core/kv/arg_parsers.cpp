@@ -225,7 +225,7 @@ ParseResult parse_flush_args(Words words, ParsedCommand& /*parsed_command*/) {
 }
 
 ParseResult parse_scan_args(Words words, ParsedCommand& parsed_command) {
-  // Redis reads a cursor with strtoul(), and so takes more forms than for other numbers.
+  // Redis parses a cursor with strtoul(), so a sign and leading zeros are allowed here.
   std::string_view cursor = as_text(words[0]);
   const bool has_sign = cursor.size() > 1 && (cursor[0] == '+' || cursor[0] == '-');
   const bool has_minus = cursor.contains('-');

@@ -8,8 +8,8 @@
 #include "core/bitcask/io/layout.hpp"
 
 namespace snowflk::kv {
-// The log skips a prefix of this size to find a command's records, whose checksums it masks with
-// their file positions.
+// The store skips `kPayloadPrefixBytes` to find the records in a log entry, so the command header
+// must have exactly that size.
 static_assert(kCommandHeaderBytes == bitcask::kPayloadPrefixBytes);
 namespace {
 

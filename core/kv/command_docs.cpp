@@ -87,7 +87,7 @@ class CommandReplyWriter {
   }
   void list() {
     if (!subcommand_args().empty()) {  // Redis accepts FILTERBY here.
-      return wire::append_error(out_, "ERR COMMAND LIST takes no filter yet");
+      return wire::append_error(out_, "ERR COMMAND LIST does not support FILTERBY");
     }
     wire::append_array(out_, table_.rows().size());
     for (const CommandSpec& spec : table_.rows()) wire::append_bulk(out_, spec.name);

@@ -118,8 +118,8 @@ std::expected<Op, CommandError> encode_command(std::span<const Bytes> args,
   if (!checked_spec) return std::unexpected(checked_spec.error());
   const CommandSpec& spec = **checked_spec;
   if (find_op(spec.op) == nullptr) {
-    return std::unexpected(
-        CommandError{"ERR '" + std::string(spec.name) + "' is a command of the connection"});
+    return std::unexpected(CommandError{"ERR '" + std::string(spec.name) +
+                                        "' is a connection command and cannot be replicated"});
   }
   if (is_transaction(spec.op)) {
     if (const auto result = encode_exec(spec.op, args.subspan(1), out); !result) {

@@ -28,8 +28,8 @@ std::expected<void, CommandError> TransactionState::watch(std::span<const Bytes>
   if (words.size() == 1) return {};
   if (bytes > kWatchedBytesMax) {
     return fail_watch("ERR too many watched keys (the limit is " +
-                      std::to_string(kWatchedBytesMax) + " bytes, with " +
-                      std::to_string(kBytesPerWatch) + " for each key)");
+                      std::to_string(kWatchedBytesMax) + " bytes of keys, counting " +
+                      std::to_string(kBytesPerWatch) + " extra bytes per key)");
   }
   if (const auto op = encode_command(words, out); !op) return fail_watch(op.error().text);
   watched_bytes = bytes;
@@ -61,7 +61,7 @@ std::expected<void, CommandError> TransactionState::queue(std::span<const Bytes>
   SNOWFLK_ASSERT(is_open);
   if (is_refused) {
     return std::unexpected{
-        CommandError{"ERR not carried out: MULTI was refused. Send EXEC or DISCARD to go on"}};
+        CommandError{"ERR command ignored because MULTI was rejected: send EXEC or DISCARD first"}};
   }
   auto result = encoder.add(args);
   if (result) commands += 1;

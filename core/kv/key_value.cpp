@@ -39,9 +39,9 @@ void classify_part(const CommandView& part, machine::CommandInfo& info) {
   if (!is_read_only(part) && !part.spec().has(kFreesSpace)) info.frees_space = false;
   if (!part.has(kRelativeExpiry)) return;
   if (part.op() == Op::ttl) info.needs_time = info.access == machine::Access::read;
-  const i64 span = is_read_only(part) ? 0 : part.operand();
-  if (span > 0 && (info.shortest_ttl_ms == 0 || span < info.shortest_ttl_ms)) {
-    info.shortest_ttl_ms = span;
+  const i64 ttl_ms = is_read_only(part) ? 0 : part.operand();
+  if (ttl_ms > 0 && (info.shortest_ttl_ms == 0 || ttl_ms < info.shortest_ttl_ms)) {
+    info.shortest_ttl_ms = ttl_ms;
   }
 }
 

@@ -51,7 +51,7 @@ enum class Op : u8 {
   watch = 34,           // keys
   exec = 35,            // a transaction: the header and the records of each part
   unchanged = 36,       // a key; its watch token. A precondition of a transaction
-  say = 37,             // an empty key, and the text of a constant reply (as for PING); its tag
+  say = 37,             // an empty key, and the text of a fixed reply (as for PING); a ReplyKind
   exec_ro = 38,         // as exec, with parts that only read
 };
 
@@ -68,8 +68,9 @@ inline constexpr u8 kFreesSpace = 8;     // stores no value, so it may run when 
 inline constexpr u8 kNotInTransaction = 16;   // not allowed in a transaction
 inline constexpr u8 kOnlyInTransaction = 32;  // allowed only in a transaction
 
-// The flags of a command. A set has at most one of 1, 2 and 4, and one of 32, 64 and 128.
-inline constexpr u16 kIfAbsent = 1;           // NX; tests the TTL (expire) or target (rename, copy)
+// The flags of a command. A SET has at most one condition (NX, XX or IFEQ), and at most one of
+// KEEPTTL, a relative expiry and an absolute expiry.
+inline constexpr u16 kIfAbsent = 1;           // NX: only if the key, TTL or destination is absent
 inline constexpr u16 kIfPresent = 2;          // XX
 inline constexpr u16 kIfEqual = 4;            // IFEQ old
 inline constexpr u16 kReturnOld = 8;          // GET

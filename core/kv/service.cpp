@@ -17,8 +17,8 @@ using machine::NodeOp;
 using Words = std::span<const Bytes>;
 using EncodeResult = std::expected<void, CommandError>;
 
-constexpr std::size_t kSessionPrefixArgs =
-    3;  // SNOWFLK.CALL, the session id and the sequence number
+/// The arguments before the wrapped command: SNOWFLK.CALL, the session id and the sequence number.
+constexpr std::size_t kSessionPrefixArgs = 3;
 
 /// Parses an integer in [1, max_value]. Fails with the same error message as Redis.
 std::expected<u64, CommandError> parse_positive(Bytes word, i64 max_value = INT64_MAX) {
@@ -57,7 +57,8 @@ EncodeResult encode_member_changes(Words words, std::vector<std::byte>& out) {
     if (!change) return std::unexpected{change.error()};
     if (count == MemberChange::kChangesPerCommandMax ||
         change->address.size() > machine::kKeyBytesMax / 64) {
-      return std::unexpected{CommandError{"ERR the change is too large"}};
+      return std::unexpected{
+          CommandError{"ERR RAFT.CHANGE lists too many changes, or an address is too long"}};
     }
     trace::encode(*change, changes);
   }
@@ -78,7 +79,7 @@ EncodeResult encode_session(Words words, std::vector<std::byte>& out) {
   const bool is_open_request = equals_ignore_case(words[0], "open") && words.size() == 1;
   const bool is_close_request = equals_ignore_case(words[0], "close") && words.size() == 2;
   if (!is_open_request && !is_close_request) {
-    return std::unexpected{CommandError{"ERR SNOWFLK.SESSION takes OPEN, or CLOSE and a session"}};
+    return std::unexpected{CommandError{"ERR usage: SNOWFLK.SESSION OPEN | CLOSE session-id"}};
   }
   return encode_node_op(is_open_request ? NodeOp::open_session : NodeOp::close_session,
                         words.subspan(1), INT64_MAX, out);

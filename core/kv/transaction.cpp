@@ -129,7 +129,7 @@ WatchTable::Changed check_watched_keys(std::span<const CommandView> parts,
     if (part.op() != Op::unchanged) continue;
     const Bytes key = part.first().key;
     const WatchToken token = WatchToken::of(part.operand());
-    if (token.index > applied) return WatchTable::Changed::yes;  // a token from another log
+    if (token.index > applied) return WatchTable::Changed::yes;  // not issued by this cluster
     if (token.existed && !state.has(key)) return WatchTable::Changed::yes;
     combined_result = std::max(combined_result, watches.since(token.index, key));
   }

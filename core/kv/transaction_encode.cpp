@@ -52,8 +52,9 @@ std::expected<void, CommandError> TransactionEncoder::add_parsed(
   }
   constexpr u32 kIncrByFloatCountMax = 1000;  // One INCRBYFLOAT can take 200 microseconds.
   if (parsed_command.op == Op::incrbyfloat && incrbyfloat_count_ == kIncrByFloatCountMax) {
-    return std::unexpected{CommandError{"ERR a transaction takes at most " +
-                                        std::to_string(kIncrByFloatCountMax) + " INCRBYFLOAT"}};
+    return std::unexpected{CommandError{"ERR a transaction may contain at most " +
+                                        std::to_string(kIncrByFloatCountMax) +
+                                        " INCRBYFLOAT commands"}};
   }
   if (parsed_command.op == Op::incrbyfloat) incrbyfloat_count_ += 1;
   bitcask::encode_record({}, Bytes{command}.first(kCommandHeaderBytes), encoded_parts_);
@@ -87,7 +88,7 @@ std::expected<void, CommandError> encode_exec(Op op, std::span<const Bytes> word
     if (!result) return result;
   }
   if (op == Op::exec_ro && encoder.writes()) {
-    return std::unexpected{CommandError{"ERR SNOWFLK.EXEC_RO takes only commands that read"}};
+    return std::unexpected{CommandError{"ERR SNOWFLK.EXEC_RO accepts only read-only commands"}};
   }
   encoder.finish(op, out);
   return {};

@@ -65,7 +65,7 @@ void Change::put_computed(Bytes key, Bytes value, Bytes suffix) {
 
 LoadResult Machine::load(Bytes snapshot) {
   if (snapshot.empty()) return {};
-  return std::unexpected{"it holds the state of another type"};
+  return std::unexpected{"the saved state belongs to a different replicated type"};
 }
 
 }  // namespace snowflk::machine

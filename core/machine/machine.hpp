@@ -128,10 +128,9 @@ struct AdminCommand {
 
 /// Where a command puts its results.
 struct ApplyOutputs {
-  ReplyWriter& reply;  // one reply is appended
-  std::vector<bitcask::DerivedValue>&
-      derived;  // receives computed values that must be written to disk
-  std::optional<AdminCommand>& admin_command;  // set if the entry is an admin command
+  ReplyWriter& reply;                           // one reply is appended
+  std::vector<bitcask::DerivedValue>& derived;  // receives computed values to write to disk
+  std::optional<AdminCommand>& admin_command;   // set if the entry is an admin command
 };
 
 /// The context for applying a committed command. Adds write access to the records.
@@ -194,8 +193,7 @@ struct CommandInfo {
   Access access = Access::malformed;
   u16 since = 0;  // the protocol version that added the command; 0 if it has always existed
   std::optional<AdminCommand> admin_command = std::nullopt;
-  bool frees_space =
-      false;  // stores no value, so it may use the reserved space when the disk is full
+  bool frees_space = false;  // stores no value, so it is accepted even when the disk is full
   // The key whose current value a write reads. Points into the command.
   std::optional<Bytes> needs = std::nullopt;
   std::optional<NodeCommand> node_command = std::nullopt;  // set only by `Replica::classify()`
@@ -209,7 +207,7 @@ enum class ApplyStatus : u8 {
   done,
   malformed,        // nothing has changed
   needs_disk_read,  // nothing has changed; retry after loading values from disk
-  fatal,            // fatal: this binary cannot apply the entry; the error reply says why
+  fatal,            // this binary cannot apply the entry; the error reply says why
 };
 
 /// The size limit of a machine's in-memory state. Larger state belongs in the Bitcask records.
@@ -268,7 +266,7 @@ class Machine {
   [[nodiscard]] virtual LoadResult switch_type(const TypeSwitch& /*wanted*/,
                                                const EntryMetadata& /*head*/) {
     return std::unexpected{
-        "it switches the type version, but this program has no user-defined type"};
+        "the entry upgrades a user-defined type, but this program replicates no such type"};
   }
 
   /// Serializes the state that is not in the records. Once the cluster is on protocol version

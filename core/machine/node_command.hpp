@@ -6,7 +6,7 @@
 //
 //   command = 3 u8 | op u8 | subject u64 | bounds | changes bytes
 //   op      = 0 change_members | 1 transfer | 2 open_session | 3 close_session | 4 switch_type
-//           | 5 begin_type: a switch to a fresh state, by a leader without type version 1
+//           | 5 begin_type: starts from an empty state, if the leader lacks type version 1
 //   subject = the next leader (0: any), the session to close, or the version of the type
 //   bounds  = sessions u64 | bytes u64 | idle_ms u64     for open_session; filled in by the leader
 //   changes = change[1 to 64]                            only for change_members

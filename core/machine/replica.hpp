@@ -3,8 +3,7 @@
 //
 //   1. Call apply(), or read() for a command that changes nothing.
 //   2. On `needs_disk_read`, read and verify the values in `loaded.wanted`. Add each to
-//   `loaded.operands`,
-//      and call records().cache_value(). Then try again.
+//      `loaded.operands`, and call records().cache_value(). Then try again.
 #pragma once
 
 #include <vector>

@@ -54,7 +54,7 @@ constexpr std::size_t min_encoded_size() {
     return sizeof(T::value);
   } else {
     static_assert(std::is_enum_v<T> || std::is_integral_v<T>,
-                  "not a field type of base/describe.hpp");
+                  "unsupported field type: base/describe.hpp lists the supported ones");
     return sizeof(T);
   }
 }

@@ -126,7 +126,7 @@ machine::LoadResult BoundedState::load(std::string_view saved) {
     }
   }
   if (!decoder.ok() || !state_->load_by_name(decoder.rest())) {
-    return std::unexpected{"it holds no valid state of " + std::string{type_->name()}};
+    return std::unexpected{"the saved state cannot be decoded as " + std::string{type_->name()}};
   }
   dry_run_state_.reset();
   std::tie(saves_full_state_, measured_bytes_, bytes_since_measured_, rejections_) =
@@ -141,7 +141,7 @@ machine::LoadResult BoundedState::load_from_positional_format(std::string_view s
   for (const FieldShape& field : type_->fields()) {
     names.append(names.empty() ? "" : ", ").append(field.name);
   }
-  return std::unexpected{"it is from before snowflk 0.2, so it is read by position, and its " +
+  return std::unexpected{"the saved state predates snowflk 0.2 and has no field names, and its " +
                          std::string{type_->name()} + " does not match this program's fields (" +
                          names + "). Upgrade snowflk first, and change fields later"};
 }

@@ -130,10 +130,10 @@ std::optional<std::string> difference(std::string_view own, std::string_view oth
     if (schema_extension == SchemaExtensionPolicy::allowed && extends_command(local, remote)) {
       continue;
     }
-    const std::string error_prefix = "its " + theirs + " differs from that of this program: ";
-    if (remote.empty()) return error_prefix + "it lacks the command " + quoted(local);
-    if (local.empty()) return error_prefix + "it also has the command " + quoted(remote);
-    return error_prefix + "it has " + quoted(remote) + ", and not " + quoted(local);
+    const std::string error_prefix = "the two definitions of " + theirs + " differ: ";
+    if (remote.empty()) return error_prefix + "only this program has the command " + quoted(local);
+    if (local.empty()) return error_prefix + "this program lacks the command " + quoted(remote);
+    return error_prefix + "this program has " + quoted(local) + " instead of " + quoted(remote);
   }
   return std::nullopt;
 }

@@ -55,7 +55,8 @@ std::optional<std::string> SupportedVersions::invalid() const {
     if (changed == previous_commands.end()) continue;
     return "version " + std::to_string(version) + " of " + name + " must keep the command " +
            changed->name +
-           " in its place, with its fields. It may only add commands and fields at the end";
+           " at the same position and with the same fields: a new version may only append commands "
+           "and fields";
   }
   return std::nullopt;
 }

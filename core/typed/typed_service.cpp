@@ -132,9 +132,9 @@ class TypedMachine final : public machine::Machine {
     }
     if (const SupportedVersions& supported_versions = state_.supported_versions();
         !supported_versions.has(state_.version())) {
-      change.reply.error(
-          machine::ErrorKind::command,
-          "it is a command of " + supported_versions.unsupported_version_text(state_.version()));
+      change.reply.error(machine::ErrorKind::command,
+                         "the entry is a command of " +
+                             supported_versions.unsupported_version_text(state_.version()));
       return machine::ApplyStatus::fatal;
     }
     const auto call = decode_call(type_, command);
@@ -426,7 +426,7 @@ class TypedService final : public kv::Service {
     const CommandShape& shape = type_.commands()[number];
     const FieldShape& field = shape.fields[at];
     return {"ERR " + shape.name + ": '" + sanitize_to_one_line(argument.substr(0, 128)) +
-            "' does not fit '" + field.name + "' (" + field.kind + ")"};
+            "' is not a valid value for '" + field.name + "' (" + field.kind + ")"};
   }
 
   SupportedVersions versions_;
@@ -469,8 +469,8 @@ std::string phrase(const AnyType& type, const Call& call) {
       SupportedVersions{type}.type(call.min_type_version).commands();
   if (call.command < sender_commands.size() &&
       arguments.size() > sender_commands[call.command].fields.size()) {
-    arguments.resize(
-        sender_commands[call.command].fields.size());  // Omit fields added by newer versions.
+    // Omit fields added by newer versions.
+    arguments.resize(sender_commands[call.command].fields.size());
   }
   std::string text = type.commands()[call.command].name;
   for (const std::string& argument : arguments) text += " " + argument.substr(0, kArgBytesShown);
@@ -479,7 +479,7 @@ std::string phrase(const AnyType& type, const Call& call) {
 
 bool apply(VersionedState& machine, const Call& call, const Context& context,
            std::vector<std::byte>& reply, RunningCommand* running) {
-  // The leader rejects such commands before an upgrade.
+  // The leader rejects commands of a newer type version until the cluster has upgraded.
   if (call.min_type_version > machine.version()) return false;
   const RunningCommandScope current{{.call = &call, .index = context.index}, running};
   ReplyEncoder answer{reply};

@@ -29,23 +29,25 @@ machine::LoadResult VersionedState::switch_to(const machine::TypeSwitch& type_sw
                                               const Context& context) {
   if (type_switch.version <= version()) return {};
   if (!versions_.has(type_switch.version)) {
-    return std::unexpected{"it switches to " +
+    return std::unexpected{"the entry switches to " +
                            versions_.unsupported_version_text(type_switch.version)};
   }
   if (!type_switch.starts_from_empty_state && !versions_.has(version())) {
-    return std::unexpected{"it upgrades the state of " +
+    return std::unexpected{"the entry upgrades the state of " +
                            versions_.unsupported_version_text(version())};
   }
   const AnyType& type = versions_.type(type_switch.version);
   std::unique_ptr<AnyMachine> new_state =
       type_switch.starts_from_empty_state ? type.make() : nullptr;
-  for (const AnyType* at = new_state ? &type : &versions_.type(version()); at != &type;) {
-    at = &versions_.type(at->version().number + 1);
+  for (const AnyType* step_type = new_state ? &type : &versions_.type(version());
+       step_type != &type;) {
+    step_type = &versions_.type(step_type->version().number + 1);
     std::string error;
-    new_state = at->upgrade(new_state ? *new_state : state(), error);
+    new_state = step_type->upgrade(new_state ? *new_state : state(), error);
     if (new_state != nullptr) continue;
-    return std::unexpected{"upgrade() to version " + std::to_string(at->version().since) + " of " +
-                           std::string{at->name()} + " has thrown: " + sanitize_to_one_line(error)};
+    return std::unexpected{"upgrade() to version " + std::to_string(step_type->version().since) +
+                           " of " + std::string{step_type->name()} +
+                           " has thrown: " + sanitize_to_one_line(error)};
   }
   state_.replace(type, new_state ? std::move(new_state) : state().clone());
   last_context_ = context;
@@ -75,7 +77,7 @@ machine::LoadResult VersionedState::load(std::string_view saved) {
   const auto [version, index, time, upgraded_at] = header;
   const bool is_initial_state = version == 0 && decoder.ok();
   if (!is_initial_state && !versions_.has(version)) {
-    return std::unexpected{"it holds " + versions_.unsupported_version_text(version)};
+    return std::unexpected{"the saved state has " + versions_.unsupported_version_text(version)};
   }
   state_.replace(versions_.type(version), versions_.type(version).make());
   upgraded_at_ = upgraded_at;
@@ -88,7 +90,7 @@ machine::LoadResult VersionedState::load(std::string_view saved) {
 
 machine::LoadResult VersionedState::load_from_positional_format(std::string_view saved) {
   if (!versions_.has(1)) {
-    return std::unexpected{"it holds " + versions_.unsupported_version_text(1)};
+    return std::unexpected{"the saved state has " + versions_.unsupported_version_text(1)};
   }
   return state_.load_from_positional_format(saved);
 }

@@ -21,7 +21,7 @@ static_assert(
     []<class... T>(std::type_identity<std::variant<T...>>) {
       return ((name_of(kFrameKindOf<T>) == T::kName) && ...);
     }(std::type_identity<Body>{}),
-    "two kinds of frames have the same number");
+    "two message types have the same kFrameKind");
 
 [[gnu::always_inline]] inline FrameHeader read_header(Bytes bytes) {
   SNOWFLK_ASSERT(bytes.size() >= kFrameHeaderBytes);

@@ -14,8 +14,8 @@
 //
 //   entries = row[entry_count] | the payload of each entry, one after another
 //   row     = term u64 | size u32 | kind u8 | time_ms u64
-//   kind    = 1 no_op (size 0) | 2 command | 3 configuration | 128 + N: activates version N (size
-//   0)
+//   kind    = 1 no_op (size 0) | 2 command | 3 configuration
+//           | 128 + N: activates protocol version N (size 0)
 //
 // Each body is a struct with SNOWFLK_FIELDS, a type number `kFrameKind`, and a validation method
 // `is_possible()`. The codec and the message names in scenarios are derived from it. To add a
@@ -166,7 +166,7 @@ struct Directories {
   // The sender is corrupt and does not know the current term, so it cannot admit a new directory.
   bool damaged = false;
   bool asks = false;  // requests the receiver's `directories` frame
-  Bytes members{};    // `known` rows, encoded as in the ids files
+  Bytes members{};    // each member's directory id, as encode_known_directories() writes them
   SNOWFLK_FIELDS(Directories, term, as_of, as_of_term, restored, own, begun, early, damaged, asks,
                  members);
   [[nodiscard]] constexpr bool is_possible() const { return own != 0 && !members.empty(); }

@@ -242,7 +242,7 @@ RequestParser::ParseStep RequestParser::parse_bulk(Bytes unread, RequestLimits l
   const auto size = static_cast<std::size_t>(bulk_size_);
   if (unread.size() - position_ < size + 2) return ParseStep::incomplete;
   if (as_text(unread.subspan(position_ + size, 2)) != "\r\n") {
-    return fail("expected a line end after a bulk");
+    return fail("expected CRLF after a bulk string");
   }
   arg_ranges_.push_back(Range{.from = static_cast<u32>(position_), .size = static_cast<u32>(size)});
   position_ += size + 2;

@@ -175,22 +175,22 @@ bool ReplyParser::parse_item(Bytes unread) {
   if (end == std::string_view::npos) {
     // The last byte may be the CR of a CRLF.
     scan_position_ = unread.empty() ? 0 : unread.size() - 1;
-    if (unread.size() - position_ > kBulkBytesMax) return fail("a line that is too long");
+    if (unread.size() - position_ > kBulkBytesMax) return fail("RESP line is too long");
     return false;
   }
   const std::string_view line = input.substr(position_, end - position_);
   position_ = end + 2;
   scan_position_ = position_;
-  if (line.empty()) return fail("an empty line where a value should be");
+  if (line.empty()) return fail("expected a RESP value, got an empty line");
   return begin(line.front(), line.substr(1));
 }
 
 bool ReplyParser::begin(char type, std::string_view line) {
   switch (framing_of(type)) {
-    case Framing::none: return fail("a value of an unknown type");
+    case Framing::none: return fail("unknown RESP type byte");
     case Framing::line: {
       auto value = parse_line_value(type, line);
-      if (!value) return fail("a value that does not match its type");
+      if (!value) return fail("malformed RESP integer, boolean or null");
       complete_value(std::move(*value));
       return true;
     }
@@ -202,7 +202,8 @@ bool ReplyParser::begin(char type, std::string_view line) {
 
 bool ReplyParser::begin_bulk(char type, std::string_view line) {
   const auto size = parse_integer(line);
-  if (!size || *size < -1 || *size > i64{kBulkBytesMax}) return fail("an invalid bulk length");
+  if (!size || *size < -1 || *size > i64{kBulkBytesMax})
+    return fail("invalid RESP bulk string length");
   if (*size < 0) {
     complete_value(RespValue{});
     return true;
@@ -214,7 +215,8 @@ bool ReplyParser::begin_bulk(char type, std::string_view line) {
 
 bool ReplyParser::begin_aggregate(char type, std::string_view line) {
   const auto count = parse_integer(line);
-  if (!count || *count < -1 || *count > i64{kArgumentsMax}) return fail("an invalid count");
+  if (!count || *count < -1 || *count > i64{kArgumentsMax})
+    return fail("invalid RESP array or map length");
   if (*count < 0) {
     complete_value(RespValue{});
     return true;
@@ -228,7 +230,7 @@ bool ReplyParser::begin_aggregate(char type, std::string_view line) {
     complete_value(std::move(value));
     return true;
   }
-  if (open_aggregates_.size() >= kReplyDepthMax) return fail("arrays nested too deep");
+  if (open_aggregates_.size() >= kReplyDepthMax) return fail("RESP arrays are nested too deeply");
   const u64 items_left = static_cast<u64>(*count) * (map ? 2 : 1);
   open_aggregates_.push_back(PartialAggregate{.value = std::move(value), .items_left = items_left});
   return true;
@@ -238,14 +240,15 @@ bool ReplyParser::parse_bulk_payload(Bytes unread) {
   const auto size = static_cast<std::size_t>(bulk_size_);
   if (unread.size() - position_ < size + 2) return false;
   if (as_text(unread.subspan(position_ + size, 2)) != "\r\n") {
-    return fail("no line end after a bulk");
+    return fail("expected CRLF after a RESP bulk string");
   }
   std::string_view text = as_text(unread.subspan(position_, size));
   position_ += size + 2;
   scan_position_ = position_;
   bulk_size_ = -1;
   if (bulk_type_ == '=') {
-    if (text.size() < 4 || text[3] != ':') return fail("verbatim text without its format");
+    if (text.size() < 4 || text[3] != ':')
+      return fail("RESP verbatim string lacks a format prefix such as 'txt:'");
     text.remove_prefix(4);
   }
   complete_value(

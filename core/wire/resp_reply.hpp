@@ -92,8 +92,7 @@ class ReplyParser {
   void complete_value(RespValue value);
   bool fail(std::string_view message);
 
-  std::vector<PartialAggregate>
-      open_aggregates_;  // arrays whose items are not complete, outermost first
+  std::vector<PartialAggregate> open_aggregates_;  // incomplete arrays and maps, outermost first
   RespValue reply_;
   std::string_view fault_;
   std::size_t consumed_ = 0;

@@ -38,17 +38,17 @@ bool install_fork_handler() {
 bool start_thread(const BackgroundTask* task, std::packaged_task<void()>& work) {
   const std::lock_guard lock{task_threads().mutex};
   std::jthread& thread = task_threads().all[task];
-  sigset_t all{};
-  sigset_t before{};
-  ::sigfillset(&all);
-  ::pthread_sigmask(SIG_SETMASK, &all, &before);  // The thread inherits the mask.
+  sigset_t all_signals{};
+  sigset_t old_mask{};
+  ::sigfillset(&all_signals);
+  ::pthread_sigmask(SIG_SETMASK, &all_signals, &old_mask);  // The thread inherits the mask.
   bool started = true;
   try {
     thread = std::jthread{std::ref(work)};
   } catch (const std::exception&) {
     started = false;
   }
-  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  ::pthread_sigmask(SIG_SETMASK, &old_mask, nullptr);
   return started;
 }
 

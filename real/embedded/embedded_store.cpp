@@ -22,7 +22,8 @@ constexpr ClusterId kCluster{1};
 constexpr NodeId kSelf{1};
 constexpr node::ClientId kEmbeddedClientId{1};
 
-/// With this many commands or bytes in flight, the caller waits for all but the last command.
+/// Backpressure: with this many commands or bytes in flight, a write blocks until all but the
+/// newest command have completed.
 constexpr u64 kCommandsInFlightMax = 256;
 constexpr u64 kCommandBytesInFlightMax = real::WriteBuffer::kBytesMax / 2;
 
@@ -46,7 +47,7 @@ node::Options node_options(const Bitcask::Options& store_options) {
   options.segment_bytes =
       store_options.read_only ? bitcask::kSegmentBytesMin : store_options.segment_bytes;
   options.batch_bytes_max = std::min(options.batch_bytes_max, options.segment_bytes / 4);
-  options.value_cache_bytes = 8 * real::WriteBuffer::kBytesMax;    // Gets use the page cache.
+  options.value_cache_bytes = 8 * real::WriteBuffer::kBytesMax;    // get() reads via mmap.
   options.park_timeout = options.request_timeout = seconds(3600);  // The caller waits for the disk.
   return options;
 }
@@ -144,7 +145,8 @@ struct Bitcask::State {
   void flush_and_wait() {
     submit();
     wait_for(submitted_count);
-    driver.record_log_end(real::LogEndWriteMode::cached);  // The next call may be hours away.
+    // No timer runs between calls, so LOG_END must be updated now.
+    driver.record_log_end(real::LogEndWriteMode::cached);
     const std::string error = driver.take_error();
     if (!error.empty()) throw real::store_error(error);
   }
@@ -252,11 +254,11 @@ void Bitcask::write(const Batch& batch) {
     if (value) pairs.push_back(as_bytes(*value));
   }
   if (batch.bytes() > Batch::kBytesMax) {
-    throw BitcaskError{"the batch takes " + std::to_string(batch.bytes()) +
-                       " bytes, and the limit is " + std::to_string(Batch::kBytesMax)};
+    throw BitcaskError{"the write batch is too large: " + std::to_string(batch.bytes()) +
+                       " bytes, but the limit is " + std::to_string(Batch::kBytesMax)};
   }
-  state_->flush_and_wait();  // The batch may depend on earlier puts, so throw now if one was
-                             // rejected.
+  // The batch may depend on earlier puts, so throw now if one was rejected.
+  state_->flush_and_wait();
   if (batch.empty()) return;
   state_->command.clear();
   const auto encoded = kv::encode_del_mset(erased_keys, pairs, state_->command);

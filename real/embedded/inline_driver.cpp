@@ -16,9 +16,9 @@ namespace {
 constexpr u64 kDiskFailuresMax = 40;
 /// The minimum time slice for merges and snapshots in progress.
 constexpr Duration kMaintenanceSliceMin = microseconds(500);
-/// For a smaller batch, a thread costs about as much time as it saves.
+/// Smaller batches are synced inline, because starting a thread costs as much time as it saves.
 constexpr std::size_t kAsyncBatchBytesMin = 64U << 10;
-/// Smaller files are synced and removed quickly.
+/// Smaller files are synced and unlinked inline, because that is fast.
 constexpr off_t kAsyncFileBytesMin = 1 << 20;
 /// While a background task runs, the caller may write tens of megabytes. A store with smaller
 /// segments than this is meant to stay small, so it does that work inline.
@@ -163,8 +163,8 @@ void InlineDriver::end_batch_sync() {
   SNOWFLK_ASSERT(batch_sync_.has_value());
   auto& queued_ops = lane_queue(bitcask::Lane::log);
   const node::DiskDone synced{.lane = bitcask::Lane::log, .up_to = queued_ops.front().sequence};
-  halt_reason_ =
-      machine::kDiskErrorText;  // If an exception skips the wait, the node must stay halted.
+  // Assume failure until the sync completes, so that the node stays halted if step() throws.
+  halt_reason_ = machine::kDiskErrorText;
   node_.step(node_time(), synced, effects_);
   batch_sync_->task.wait();
   halt_reason_ = batch_sync_->failure ? batch_sync_->failure->text : "";
@@ -203,8 +203,8 @@ void InlineDriver::finish_background_task() {
   const std::optional<Failure> failure = background_ops_->failure;
   background_ops_.reset();
   for (std::size_t at = 0; at < done; ++at) {
-    release_unlinked_file(
-        lane_queue(bitcask::Lane::background).front().action);  // A read may have reopened it.
+    // A read may have reopened the file while the task was running.
+    release_unlinked_file(lane_queue(bitcask::Lane::background).front().action);
     report_result(bitcask::Lane::background, std::nullopt);
   }
   if (failure) report_result(bitcask::Lane::background, failure);
@@ -226,7 +226,7 @@ void InlineDriver::begin_write() {
   execute_next(bitcask::Lane::log);
 }
 
-/// The result is short at end of file.
+/// Returns fewer bytes than requested at the end of the file.
 Result<Bytes> InlineDriver::read(const bitcask::DiskRead& read) {
   const auto read_error = [&](int error) {
     return std::unexpected{read_failure(directory_.path(), read.file, read.offset, error)};
@@ -241,15 +241,15 @@ Result<Bytes> InlineDriver::read(const bitcask::DiskRead& read) {
   return Bytes{buffer_}.first(*bytes_read);
 }
 
-void InlineDriver::complete_read(const bitcask::DiskRead& wanted) {
-  const Result<Bytes> bytes = read(wanted);
-  if (bytes) return step(node::ReadDone{.id = wanted.id, .bytes = *bytes});
+void InlineDriver::complete_read(const bitcask::DiskRead& request) {
+  const Result<Bytes> bytes = read(request);
+  if (bytes) return step(node::ReadDone{.id = request.id, .bytes = *bytes});
   if (!is_unreadable(bytes.error().error)) {
     halt_reason_ = bytes.error().text;
     throw BitcaskError{halt_reason_};
   }
   step_after_failure(
-      node::ReadDone{.id = wanted.id, .bytes = std::unexpected{bitcask::DiskError::io}},
+      node::ReadDone{.id = request.id, .bytes = std::unexpected{bitcask::DiskError::io}},
       bytes.error());
 }
 
@@ -322,12 +322,13 @@ void InlineDriver::record_log_end(LogEndWriteMode mode) {
 
 std::optional<Bytes> InlineDriver::value_at(const bitcask::RecordLocation& location) {
   if (location == bitcask::kCorruptValueLocation) return std::nullopt;
-  const bitcask::DiskRead wanted{.id = {},
-                                 .file = bitcask::data_file(location.segment),
-                                 .offset = location.offset,
-                                 .length = location.length};
-  const auto mapped = overlay_.has(wanted.file) ? std::nullopt : mapped_files_.read(wanted, files_);
-  const Result<Bytes> bytes = mapped ? Result<Bytes>{*mapped} : read(wanted);
+  const bitcask::DiskRead request{.id = {},
+                                  .file = bitcask::data_file(location.segment),
+                                  .offset = location.offset,
+                                  .length = location.length};
+  const auto mapped =
+      overlay_.has(request.file) ? std::nullopt : mapped_files_.read(request, files_);
+  const Result<Bytes> bytes = mapped ? Result<Bytes>{*mapped} : read(request);
   if (!bytes) throw BitcaskError{bytes.error().text};
   const auto record = node_.store().check_record(location, *bytes);
   return record ? std::optional{record->value} : std::nullopt;

@@ -79,7 +79,7 @@ class InlineDriver {
   bool advance_background_ops(bool blocking);
   void step_after_failure(const node::Input& input, const Failure& failure);
   Result<Bytes> read(const bitcask::DiskRead& read);
-  void complete_read(const bitcask::DiskRead& wanted);
+  void complete_read(const bitcask::DiskRead& request);
 
   Directory directory_;
   FileTable files_;

@@ -17,7 +17,7 @@ struct ErrorRewording {
 constexpr auto kPrefixRewordings = std::to_array<ErrorRewording>({
     {"another server uses ", "another Bitcask or program uses "},
     {machine::kDiskFullText, "the disk is full: erase keys, or free disk space"},
-    {machine::kDiskErrorText, "the disk has failed: open the store again"},
+    {machine::kDiskErrorText, "a disk write or sync failed: close and reopen the store"},
     {"MISCONF ", ""},
 });
 constexpr auto kSuffixRewordings = std::to_array<ErrorRewording>({

@@ -72,8 +72,7 @@ class HintCopies {
   FileWriter file_;
   bool existing_copies_listed_ = false;  // find_existing_copies() has run
   HintCopyVerifier copy_verifier_;
-  std::vector<ManifestFile>
-      hints_with_bad_copy_;  // hints whose copy was missing or corrupt at startup
+  std::vector<ManifestFile> hints_with_bad_copy_;  // copy was missing or corrupt at startup
   SNOWFLK_STATE(snapshots_at_last_plan_, hints_without_copy_, reader_, decoder_, file_,
                 existing_copies_listed_, copy_verifier_, hints_with_bad_copy_);
 };

@@ -50,8 +50,8 @@ void HintFileWriter::create(const Content& content, Store& store, Output out) {
   file_.create({FileKind::hint, number}, align_up(bytes, kBlockBytes), out);
 }
 
-/// Whether keydir tables remain to be written. Tables created by a split after encoding has
-/// finished hold no rows that this hint needs.
+/// Whether keydir tables remain to be written. A table that splits after encoding has finished is
+/// ignored, because its keys were already written.
 bool HintFileWriter::has_unwritten_tables(const Content& content) const {
   if (all_content_encoded_) return false;
   const Keydir* expiries = expiries_of(content);

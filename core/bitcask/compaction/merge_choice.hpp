@@ -3,7 +3,7 @@
 // An automatic merge selects these data files, emptiest first:
 // - files that are 7/8 dead;
 // - half-dead files, while data files total more than twice the live records;
-// - half-dead files that are old: the files created since outnumber the current files 16 to 1;
+// - half-dead files that are old (followed by 16 times as many new files as exist now);
 // - on an idle node, quarter-dead files, while data and hint files exceed twice the live records;
 // - small files (under 1/16 of a segment), once there are `small_files_max` (16 in production).
 #pragma once
@@ -33,8 +33,8 @@ struct MergePolicy {
   u64 copy_bytes_max = UINT64_MAX;
   u64 small_file_threshold_bytes = 0;  // size below which a file counts as small
   u64 next_number = 0;                 // next file number; a file's age is its distance from this
-  u64 tolerated_excess_bytes =
-      0;  // bytes that a busy node may keep beyond twice the live data; 0 when idle
+  /// Disk space that a busy node may use beyond twice its live data; 0 when the node is idle.
+  u64 tolerated_excess_bytes = 0;
   SNOWFLK_STATE(merge_aggressively, copy_bytes_max, small_file_threshold_bytes, next_number,
                 tolerated_excess_bytes);
 };

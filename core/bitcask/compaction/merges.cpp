@@ -55,8 +55,8 @@ void Merger::begin(const Records& records, const Store& store, bool merge_aggres
     if (!is_merged(number)) file_usages_.push_back({.number = number, .bytes = file.bytes});
   }
   std::ranges::sort(file_usages_, {}, &FileUsage::number);
-  // Space amplification grows from 2 to 3 once a sixth of the bytes on disk has died. Measuring
-  // again after an eighth leaves a margin.
+  // Disk usage grows from two to three times the live data once another sixth of the bytes on disk
+  // is dead. Measure again after an eighth, to stay below that.
   remeasure_at_dead_bytes_ = records.dead_bytes();
   for (const FileUsage& usage : file_usages_) remeasure_at_dead_bytes_ += usage.bytes / 8;
   next_keydir_table_ = 0;
@@ -113,8 +113,8 @@ void Merger::collect_live_records(const Keydir& keys, u64 records_max) {
   next_relocation_ = relocations_.size();
 }
 
-/// Incremental heapsort; the first `next_relocation_` moves form the heap. Returns true when fully
-/// sorted.
+/// Incremental heapsort; the first `next_relocation_` relocations form the heap. Returns true when
+/// fully sorted.
 bool Merger::sort(u64 moves_max) {
   for (std::size_t i = 0; i < moves_max && next_relocation_ > 0; ++i, --next_relocation_) {
     std::ranges::pop_heap(std::span{relocations_}.first(next_relocation_), {}, &Relocation::from);

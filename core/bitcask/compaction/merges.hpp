@@ -108,8 +108,8 @@ class Merger {
 
   MergeStep step_ = MergeStep::idle;
   MergePolicy merge_policy_;
-  u64 remeasure_at_dead_bytes_ =
-      UINT64_MAX;                       // `Records::dead_bytes()` threshold for measuring again
+  /// File usage is measured again once `Records::dead_bytes()` exceeds this.
+  u64 remeasure_at_dead_bytes_ = UINT64_MAX;
   Instant throttled_until_{INT64_MIN};  // earliest time that the rate limit allows
   bool is_throttled_ = false;           // throttled until `throttled_until_`
   bool copying_postponed_ = false;

@@ -26,9 +26,9 @@ bool Snapshotter::has_oversized_hints(const Records& records, const Store& store
   if (!store.is_log_idle() || full_snapshot_lacked_space_) return false;
   u64 bytes = extra_bytes;
   for (const ManifestFile& hint : store.manifest().hints) bytes += hint.bytes;
-  const u64 needed = HintFileWriter::max_file_size(
+  const u64 needed_bytes = HintFileWriter::max_file_size(
       {.keys = records.keydir(), .state = state_, .expiries = &records.expiries().keys()});
-  return bytes > needed + needed / 4 + kHintSlackBytes;
+  return bytes > needed_bytes + needed_bytes / 4 + kHintSlackBytes;
 }
 
 void Snapshotter::begin(const Records& records, const Store& store, u64 free_bytes) {

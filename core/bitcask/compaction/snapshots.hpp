@@ -30,7 +30,7 @@ namespace snowflk::bitcask {
 
 SNOWFLK_ENUM(SnapshotStep, idle,
              writing_all,  // full snapshot only: writes the unmodified keys
-             placing,      // waits until every frozen value is on disk
+             placing,      // waits until the values of all frozen keys are on disk
              writing,      // writes the frozen keys and the remaining state
              listing       // waits until the manifest can be updated
 );
@@ -53,8 +53,8 @@ class Snapshotter {
   /// Called at startup if the last hint file holds only state and no keys.
   void set_has_state_hint() { has_state_hint_ = true; }
   [[nodiscard]] bool has_corrupt_hints() const { return has_corrupt_hints_; }
-  /// Whether the node is idle, and its hints plus `extra_bytes` bytes are a quarter larger than a
-  /// single hint with all keys. The next snapshot then writes such a hint.
+  /// Whether the node is idle and a full snapshot would save space: the hint files, plus
+  /// `extra_bytes`, are over 25% larger than a single hint file with all keys.
   [[nodiscard]] bool has_oversized_hints(const Records& records, const Store& store,
                                          u64 extra_bytes = 0) const;
   /// Starts a snapshot. It is a full one only if that needs fewer than `free_bytes` bytes, or if

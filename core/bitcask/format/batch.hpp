@@ -6,17 +6,21 @@
 //   head  =                                       one unit
 //       0  magic u32           "FBAT"
 //       4  crc u32             CRC32C from `seed` of bytes 8 to 511
-//       8  sequence u64        1, 2, 3 … within the incarnation, over its segments
+//       8  sequence u64        restarts at 1 in each incarnation, but not in each segment
 //      16  durable_upto u64    all batches up to this one were durable when this batch was written
 //      24  first_index u64     index of the first entry; 0 if there is none
 //      32  term u64            the current term
 //      40  commit u64          min(commit index, last durable index on this node)
 //      48  trunc_from u64      removes the entries of earlier batches from this index on; 0: none
 //      56  chain u64           a hash of the batches before it, across segments
-//      64  last_retained_incarnation u64   recovery batch only: the last earlier batch proven
-//      durable; 72  last_retained_sequence u64      0, 0: there is none 80  segment_id_low_bits u32
-//      the low half of the segment's id 84  vote u32            the vote in that term 88  count u32
-//      number of entries 92  derived_count u32 96  payload_bytes u32   with their padding
+//      64  last_retained_incarnation u64
+//      72  last_retained_sequence u64
+//                              recovery batch only: the last earlier batch proven durable, or 0, 0
+//      80  segment_id_low_bits u32
+//      84  vote u32            the vote in `term`
+//      88  count u32           number of entries
+//      92  derived_count u32   number of derived records
+//      96  payload_bytes u32   size of all payloads, padding included
 //     100  derived_bytes u32
 //     104  blocks u32          size of the batch; at most 1612
 //     108  flags u16           1 recovery batch (if and only if sequence is 1) | 2 sync marker
@@ -34,9 +38,9 @@
 //     24  kind u32             not 0
 //     28  reserved u32         0
 //
-//   derived =                  16 bytes: the sub-th value computed by applying entry `index`
+//   derived =                  16 bytes: a value computed by applying entry `index` (as by INCR)
 //      0  index u64
-//      8  sub u32
+//      8  sub u32              which of that entry's computed values this is
 //     12  bytes u32            of the record, padding included
 //
 //   payload = byte[size] zeros to 8

@@ -11,8 +11,7 @@ namespace snowflk::bitcask {
 namespace {
 
 constexpr u32 kIdsMagic = 0x53444946;  // "FIDS"
-// envelope 16 | generation 8 | cluster 8 | node 4 | flags 4 | count 4 | doubt 4 | lost votes 8 |
-// as of 8 | ids, 8 each
+// The fixed fields before the array of ids; directory_ids.hpp shows their layout.
 constexpr u64 kHeaderBytes = 64;
 static_assert(kEnvelopeBytes + 4 * 8 + 4 * 4 == kHeaderBytes);
 constexpr u32 kBootstrappedFlag = 1;
@@ -24,10 +23,10 @@ constexpr u32 kHasExtensionFlag = 16;
 /// Optional fields stored after the array of ids.
 struct DirectoryIdsExtension {
   static constexpr std::string_view kName = "extension";
-  Term as_of_term;
-  LogIndex restored;
-  Duration promise;
-  Bytes founders;  // node ids of the initial members, a u32 each
+  Term as_of_term;    // term of the last membership change
+  LogIndex restored;  // last index of the backup that the cluster was restored from
+  Duration promise;   // longest leader lease that this node may have granted
+  Bytes founders;     // node ids of the initial members, a u32 each
   Bytes members;
   SNOWFLK_FIELDS(DirectoryIdsExtension, as_of_term, restored, promise, founders, members);
 };
@@ -36,7 +35,7 @@ static_assert(kHeaderBytes + kDirectoryIdsMax * (8 + 4) +
                       trace::encoded_size(DirectoryIdsExtension{}) +
                       kKnownDirectoriesMax * kKnownDirectoryBytes <=
                   kDiskSectorBytes,
-              "must fit in one sector to be written atomically");
+              "the directory ids must fit in one sector to be written atomically");
 
 /// Returns no bytes if no extension field is set.
 std::vector<std::byte> encode_extension(const DirectoryIds& ids) {

@@ -15,21 +15,22 @@
 //                            | 4: it had a log before it got its id | 8: its state must be rebuilt
 //                            | 16: an extension follows
 //     40  count u32          of founders, at most 9
-//     44  doubt u32          0, or the keys of a suspected divergence, as the midpoint of a
-//                            range of positions, whose length is twice the lowest bit that is set
-//     48  lost_votes_up_to_term u64     the directory replaces one that may have voted up to this
-//     term 56  as_of u64          index of the last membership change, replacement or restore 64
-//     id[count] u64      by founder, ascending; 0: not known yet. With `founders`: only its own
+//     44  doubt u32          0, or the midpoint of the key hash range in which replicas are
+//                            suspected to differ; its length is twice the lowest set bit
+//     48  lost_votes_up_to_term u64
+//                            the directory replaces one that may have voted up to this term
+//     56  as_of u64          index of the last membership change, replacement or restore
+//     64  id[count] u64      in founder order; 0: unknown. Only this node's if `founders` is set
 //
 //   extension =              since protocol version 5, if one of its fields is set
-//         as_of_term u64     of that entry; 0: the members have never changed
+//         as_of_term u64     term of entry `as_of`; 0: the membership has never changed
 //         restored u64       last index of the backup; configurations up to it are ignored
 //         promise i64        the longest leader lease that the node may have granted, in ns
 //         founders bytes     a u32 each, ascending; only if the node joins or members have changed
 //         members bytes      known*, ascending, at most 18; empty if they have never changed
 //   known = member u32 | id u64 | is_first bool    is_first: not a replacement directory
-//   id    = 63 bits, odd. That of a restored directory is even, and its bits from 32 on are a hash
-//           of the end of the backup's log
+//   id    = 63 bits. Odd, unless the directory was restored from a backup: then it is even, and
+//           bits 32 to 62 are a hash of the end of the backup's log
 #pragma once
 
 #include <optional>
@@ -144,11 +145,10 @@ class DirectoryIdsWriter {
   void write_both_files(Output out);
 
   std::vector<std::byte> bytes_;
-  bool durability_unconfirmed_ =
-      false;                    // `bytes_` was read at startup and is not known to be durable
-  u64 source_file_number_ = 0;  // the file that `bytes_` came from; it is overwritten last
-  unsigned full_size_files_mask_ = 0;  // bitmask of the files that exist with the right size
-  unsigned faulty_files_mask_ = 0;     // bitmask of the files found corrupt, short or missing
+  bool durability_unconfirmed_ = false;  // `bytes_` was read at startup and may not be durable
+  u64 source_file_number_ = 0;           // the file that `bytes_` came from; it is overwritten last
+  unsigned full_size_files_mask_ = 0;    // bitmask of the files that exist with the right size
+  unsigned faulty_files_mask_ = 0;       // bitmask of the files found corrupt, short or missing
   u64 first_operation_ = 0;
   u64 last_operation_ = 0;  // last disk operation of the write in flight; 0 if none
   SNOWFLK_STATE(bytes_, durability_unconfirmed_, source_file_number_, full_size_files_mask_,

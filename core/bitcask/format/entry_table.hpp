@@ -76,8 +76,7 @@ class EntryTable {
 
  private:
   LogIndex last_compacted_entry_;
-  std::vector<EntryLocation>
-      entry_locations_;  // element 0 locates the entry at index last_compacted_entry_ + 1
+  std::vector<EntryLocation> entry_locations_;  // starts at index last_compacted_entry_ + 1
   SNOWFLK_STATE(last_compacted_entry_, entry_locations_);
 };
 

@@ -8,7 +8,7 @@
 //     12  length u32    of the structure, envelope included
 //     16  fields
 //
-// This prefix is the same in every version, so that a newer file is recognised as newer.
+// This prefix never changes, so an old release can tell a newer format from a corrupt file.
 #pragma once
 
 #include <expected>

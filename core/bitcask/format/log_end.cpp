@@ -14,13 +14,13 @@ constexpr u64 kLogEndEncodedBytes = 60;
 std::optional<LogEndRecord> decode_log_end_slot(Bytes slot) {
   const auto envelope = open_envelope(kLogEndMagic, slot);
   if (!envelope || envelope->size() != kLogEndEncodedBytes) return std::nullopt;
-  const std::byte* const at = envelope->data();
+  const std::byte* const cursor = envelope->data();
   const LogEndRecord record{
-      .directory = load_le<u64>(at + 16),
-      .batch = {.incarnation = {load_le<u64>(at + 24)}, .sequence = load_le<u64>(at + 32)},
-      .segment = load_le<u64>(at + 40),
-      .offset = load_le<u64>(at + 48),
-      .seed = load_le<u32>(at + 56)};
+      .directory = load_le<u64>(cursor + 16),
+      .batch = {.incarnation = {load_le<u64>(cursor + 24)}, .sequence = load_le<u64>(cursor + 32)},
+      .segment = load_le<u64>(cursor + 40),
+      .offset = load_le<u64>(cursor + 48),
+      .seed = load_le<u32>(cursor + 56)};
   if (!counters_in_range({record.batch.incarnation.value, record.batch.sequence})) {
     return std::nullopt;
   }
@@ -47,15 +47,18 @@ void encode_log_end(const LogEndRecord& record, MutableBytes slot) {
 }
 
 u64 LogEndSlots::older_slot() const {
-  const auto batch = [&](std::size_t at) { return slots[at].value_or(LogEndRecord{}).batch; };
+  const auto batch = [&](std::size_t slot_index) {
+    return slots[slot_index].value_or(LogEndRecord{}).batch;
+  };
   return batch(0) > batch(1) ? 1 : 0;
 }
 
 LogEndSlots decode_log_end(Bytes file, u64 directory) {
   LogEndSlots decoded;
-  for (std::size_t at = 0; at < kLogEndSlots && at * kLogEndSlotBytes < file.size(); ++at) {
-    const auto record = decode_log_end_slot(file.subspan(at * kLogEndSlotBytes));
-    if (record && record->directory == directory) decoded.slots[at] = record;
+  for (std::size_t slot_index = 0;
+       slot_index < kLogEndSlots && slot_index * kLogEndSlotBytes < file.size(); ++slot_index) {
+    const auto record = decode_log_end_slot(file.subspan(slot_index * kLogEndSlotBytes));
+    if (record && record->directory == directory) decoded.slots[slot_index] = record;
   }
   return decoded;
 }

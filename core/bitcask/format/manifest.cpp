@@ -16,19 +16,17 @@ namespace {
 constexpr u32 kManifestMagic = 0x4e414d46;  // "FMAN"
 /// The newest manifest format version. Version 0 lacks the snapshot fields.
 constexpr u16 kManifestFormat = 1;
-// envelope 16 | generation 8 | cluster 8 | node 4 | count 4 | snapshot 8 | merged files 4 | hints 4
-// | keys 4 | mean key bytes 4 | members 4 | reserved 4
+// The fixed fields before the member ids; manifest.hpp shows their layout.
 constexpr u64 kManifestFieldBytes = 72;
 static_assert(kEnvelopeBytes + 2 * 8 + 2 * 4 + 3 * 8 + 2 * 4 == kManifestFieldBytes);
 // Member ids take 4 bytes each, and the array is padded to a multiple of 8.
 constexpr u64 members_bytes(u64 count) { return align_up(count * sizeof(u32), 8); }
-// segment 8 | incarnation 8 | base index 8 | flags 4 | reserved 4
+// One segment's row: segment number, incarnation, base index (u64 each), flags, reserved (u32).
 constexpr u64 kSegmentRowBytes = 32;
 static_assert(3 * 8 + 2 * 4 == kSegmentRowBytes);
 constexpr u32 kObsoleteSegmentFlag = 1;
 constexpr u32 kCompactedSegmentFlag = 2;
-// In version 1, after the segments: incarnation 8 | sequence 8 | chain 8 | last index 8 | last
-// durable batch (incarnation 8 | sequence 8)
+// Version 1 stores the LogStart (four u64) and the last durable BatchId (two) after the segments.
 constexpr u64 kLogStartBytes = 48;
 // The row of a merged file or hint file: file number (8 bytes), file size (8 bytes).
 constexpr u64 kFileRowBytes = 16;

@@ -6,7 +6,7 @@ namespace snowflk::bitcask {
 namespace {
 
 constexpr u32 kMergedMagic = 0x47524d46;  // "FMRG"
-// envelope 16 | cluster 8 | number 8 | node 4 | reserved 4
+// The used part of the header: the envelope, cluster id, file number, node id and 4 reserved bytes.
 constexpr u64 kMergedFieldBytes = 40;
 static_assert(kEnvelopeBytes + 2 * 8 + 2 * 4 == kMergedFieldBytes);
 

@@ -10,13 +10,12 @@ namespace snowflk::bitcask {
 namespace {
 
 constexpr u32 kMetaMagic = 0x54454d46;  // "FMET"
-// envelope 16 | generation 8 | cluster 8 | term 8 | incarnation 8 | manifest 8 | node 4 | vote 4 |
-// manifest crc 4 | flags 4
+// The used part of a slot; meta.hpp shows its layout.
 constexpr u64 kMetaEncodedBytes = 72;
 constexpr u32 kHasIdsFlag = 1;
 static_assert(kEnvelopeBytes + 5 * 8 + 4 * 4 == kMetaEncodedBytes);
 static_assert(kMetaEncodedBytes <= kDiskSectorBytes,
-              "must fit in one sector to be written atomically");
+              "the metadata must fit in one sector to be written atomically");
 
 bool any_slot_has_error(const MetaSlots& slots, HeaderError fault) {
   for (const auto& file : slots.slots) {

@@ -9,7 +9,7 @@
 //     16  generation u64     1, 2, 3 …
 //     24  cluster u64
 //     32  term u64           currentTerm
-//     40  incarnation u64    how often a node was started on the directory
+//     40  incarnation u64    number of times that the directory has been opened
 //     48  manifest u64       the generation of the valid manifest
 //     56  node u32
 //     60  vote u32           votedFor; 0: none

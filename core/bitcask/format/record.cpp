@@ -10,9 +10,9 @@
 namespace snowflk::bitcask {
 namespace {
 
-// A length of n units of 8 bytes is stored as a mantissa of 4 bits, above an implied 16, and an
-// exponent of 4 bits: n <= (16 + mantissa) << exponent. No record needs the last exponent, so it
-// has another meaning: the mantissa is n itself, and 0 stands for kLengthMax.
+// A record length is packed into 8 bits like a tiny floating-point number, rounding up:
+// length = ((16 + mantissa) << exponent) * 8 bytes, with 4 bits each for mantissa and exponent.
+// Exponent 15 encodes short records: length = mantissa * 8, except that mantissa 0 is kLengthMax.
 constexpr u32 kMantissaBits = 4;
 constexpr u32 kImplicitMantissaBit = 1U << kMantissaBits;
 constexpr u32 kReservedExponent = 15;

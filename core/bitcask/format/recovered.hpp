@@ -35,8 +35,7 @@ struct Recovered {
   LogIndex commit;                      // last index known to be committed and locally durable
   LogIndex floor;                       // last compacted index
   std::vector<RecoveredEntry> entries;  // the entries after `floor`
-  std::vector<DurableDerivedRecord>
-      derived;  // ascending by (`index`, `value_number`), without duplicates
+  std::vector<DurableDerivedRecord> derived;  // sorted and unique by (`index`, `value_number`)
   /// Merged and hint files that are not in the manifest, ascending. The node either discards them
   /// or uses them to resume an interrupted snapshot install.
   std::vector<FoundFile> unlisted;

@@ -12,8 +12,7 @@ namespace snowflk::bitcask {
 namespace {
 
 constexpr u32 kSegmentMagic = 0x47455346;  // "FSEG"
-// envelope 16 | cluster 8 | segment 8 | incarnation 8 | bytes 8 | node 4 | unit 2 | block 2 |
-// salt 8
+// The used part of a header; segment.hpp shows its layout.
 constexpr u64 kSegmentFieldBytes = 64;
 static_assert(kEnvelopeBytes + 4 * 8 + 4 + 2 + 2 + 8 == kSegmentFieldBytes);
 static_assert(kSegmentFieldBytes <= kDiskSectorBytes);
@@ -87,8 +86,8 @@ u32 segment_seed(const SegmentHeader& header) {
   return crc32c(salt);
 }
 
-// A CRC is linear, and 32 adjacent bits of its input can give it any value. This solves for the low
-// half of the salt, by Gaussian elimination.
+// The new identity would change the CRC seed. A CRC is linear, so the low 32 bits of the salt can
+// always be chosen to cancel that change; Gaussian elimination finds them.
 SegmentHeader with_owner(const SegmentHeader& header, const Identity& owner) {
   SegmentHeader new_header = header;
   new_header.identity = owner;

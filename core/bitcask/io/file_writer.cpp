@@ -48,7 +48,8 @@ void FileWriter::on_done(u64 up_to, Output out) {
   if (step_ != FileWriterState::busy || up_to < awaited_disk_operation_) return;
   step_ = state_after_operation_;
   if (!created_with_headroom_) return;
-  out.disk.issue(Lane::background, Unlink{.file = file_});  // Both sizes may not fit at once.
+  // Remove the oversized file first: the disk may not have space for both it and its replacement.
+  out.disk.issue(Lane::background, Unlink{.file = file_});
   create(file_, size_, out);
 }
 

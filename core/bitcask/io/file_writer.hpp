@@ -51,14 +51,13 @@ class FileWriter {
 
  private:
   FileWriterState step_ = FileWriterState::closed;
-  FileWriterState state_after_operation_ =
-      FileWriterState::closed;  // the state after the operation in flight
+  FileWriterState state_after_operation_ = FileWriterState::closed;
   FileId file_;
   u64 size_ = 0;
   u64 position_ = 0;
   u64 create_operation_ = 0;            // sequence number of the Create
   u64 awaited_disk_operation_ = 0;      // sequence number of the last operation issued
-  bool created_with_headroom_ = false;  // created with extra headroom; must be recreated
+  bool created_with_headroom_ = false;  // oversized to test for free space; must be recreated
   std::vector<std::byte> bytes_;        // buffer of the write in flight
   SNOWFLK_STATE(step_, state_after_operation_, file_, size_, position_, create_operation_,
                 awaited_disk_operation_, created_with_headroom_, bytes_);

@@ -38,9 +38,9 @@ u64 Reserve::issue(const DiskAction& action, Output out) {
   return operations_.back();
 }
 
-void Reserve::schedule_attempt(Instant until) {
+void Reserve::schedule_attempt(Instant retry_at) {
   step_ = ReservePhase::waiting;
-  retry_at_ = until;
+  retry_at_ = retry_at;
   attempted_reserve_bytes_ = released_ ? bytes_ : target_reserve_bytes_;
 }
 

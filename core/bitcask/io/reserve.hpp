@@ -38,9 +38,9 @@ class Reserve {
     return step_ == ReservePhase::waiting ? retry_at_ : kNever;
   }
 
-  /// Probes the free space, to notice early that the disk is filling up. It does so only if
-  /// `enabled`, and again whenever `directory_bytes_used`, the directory's bytes, has changed by
-  /// the size of the reserve.
+  /// Probes the free space, to notice early that the disk is filling up. Does nothing unless
+  /// `enabled`. Probes again each time `directory_bytes_used` has changed by the size of the
+  /// reserve.
   void monitor_free_space(Instant now, bool enabled, u64 directory_bytes_used, Output out);
   /// Whether a probe in the last second found less free space than four times the reserve.
   [[nodiscard]] bool is_space_low() const { return last_space_probe_.found_space_low; }
@@ -61,7 +61,7 @@ class Reserve {
   };
   u64 probe_free_space(u64 bytes, Output out);
   u64 issue(const DiskAction& action, Output out);
-  void schedule_attempt(Instant until);
+  void schedule_attempt(Instant retry_at);
   void probe(Output out);
 
   ReservePhase step_ = ReservePhase::idle;

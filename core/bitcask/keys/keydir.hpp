@@ -82,7 +82,7 @@ class Keydir {
   [[nodiscard]] u64 memory() const;
 
   /// Calls visit(Bytes key, u64 value) for each key, in an order that depends only on the calls so
-  /// far. `key` is borrowed for the call; the directory must not change meanwhile.
+  /// far. `key` is borrowed for the call; the keydir must not change meanwhile.
   template <class Visit>
   void for_each(Visit&& visit) const {
     for (const Table& table : tables_) table.keys.for_each(visit);

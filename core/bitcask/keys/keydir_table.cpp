@@ -27,7 +27,7 @@ constexpr u64 with_margin(u64 keys) { return keys + keys / 16; }
 /// Returns a slot count that gives a load factor of at most 2/3.
 constexpr u64 slots_for(u64 keys) { return std::bit_ceil(std::max(kSlotsMin, keys + keys / 2)); }
 
-/// memcmp would also load the bytes after a short key, which were not prefetched.
+/// Compares two keys. Avoids memcmp, whose wide loads past a short key would miss the CPU cache.
 bool is_same_key(Bytes a, Bytes b) {
   if (a.size() != b.size()) return false;
   for (std::size_t pos = 0; pos + 8 <= a.size(); pos += 8) {

@@ -25,7 +25,7 @@ inline constexpr u64 kKeyBytesMax = 1ULL << 20;
 /// In all calls, `hash` is hash64(key, salt).
 class KeydirTable {
  public:
-  static constexpr u64 kArenaMax = 4 * kKeyBytesMax;  // a quarter of what a slot can address
+  static constexpr u64 kArenaMax = 4 * kKeyBytesMax;  // slot offsets can address four times this
 
   KeydirTable(u64 salt, u64 secret) : salt_(salt), slot_hash_(secret) {}
 

@@ -35,8 +35,8 @@ class FetchedValues {
     SNOWFLK_STATE(from, size);
   };
 
-  std::map<u64, ValueRange>
-      ranges_by_location_;  // by packed location; a tree, to rule out hash flooding
+  /// Keyed by packed location. An ordered map, so that clients cannot cause hash collisions.
+  std::map<u64, ValueRange> ranges_by_location_;
   std::vector<std::byte> bytes_;
   std::vector<RecordLocation> damaged_value_locations_;
   SNOWFLK_STATE(ranges_by_location_, bytes_, damaged_value_locations_);

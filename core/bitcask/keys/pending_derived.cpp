@@ -73,7 +73,8 @@ void PendingDerivedRecords::done(u64 handle) {
   SNOWFLK_ASSERT(!entry.done);
   bytes_ -= entry.bytes.size();
   entry.done = true;
-  entry.bytes.clear();  // The state must not depend on the capacity, which a copy does not keep.
+  // Always clear: release_if_large() depends on the capacity, which differs in a copied simulation.
+  entry.bytes.clear();
   release_if_large(entry.bytes, kRetainedSlotCapacityMax);
   while (first_ < next_ && slot(first_).done) ++first_;
 }

@@ -13,8 +13,8 @@
 
 namespace snowflk::bitcask {
 
-/// Longer probe sequences indicate hash flooding: at load 3/4, random keys practically never get
-/// here.
+/// A longer probe sequence indicates hash flooding: at a load factor of 3/4, random keys
+/// practically never need this many probes.
 inline constexpr u64 kProbesMax = 512;
 
 class SlotHash {
@@ -27,7 +27,7 @@ class SlotHash {
     store_le(bytes.data(), word);
     return siphash13(bytes, secret_, 0);
   }
-  /// `hash` is a hash64() of `key`. Keys for which it is equal collide until switch_to_siphash().
+  /// `hash` is hash64(key). Keys with equal hashes collide until switch_to_siphash() is called.
   [[nodiscard]] u64 of(u64 hash, Bytes key) const {
     return uses_siphash_ ? siphash13(key, secret_, 0) : of(hash);
   }

@@ -43,7 +43,7 @@ void MetaWriter::mark_dirty(u64 ticket) {
 
 void MetaWriter::set_hard_state(Term term, NodeId vote, u64 ticket) {
   SNOWFLK_ASSERT(term >= next_meta_.term);
-  // "votedFor: candidateId that received vote in current term" (Figure 2): at most one in a term.
+  // A node votes for at most one candidate per term (Raft paper, Figure 2).
   SNOWFLK_ASSERT(term > next_meta_.term || next_meta_.vote.nobody() || vote == next_meta_.vote);
   next_meta_.term = term;
   next_meta_.vote = vote;

@@ -187,8 +187,8 @@ void SegmentRotator::remove_files(Output out) {
     removals_.push_back({.segment = row.segment, .unlink_operation = in_flight_unlinks_.back()});
   }
   // A segment stays in the manifest until its unlink is durable, because recovery treats an
-  // unlisted segment with data as corruption. If there is no snapshot, the next startup drops the
-  // row.
+  // unlisted segment with data as corruption. If there is no snapshot, the next startup removes
+  // the segment from the manifest.
   const auto awaits_directory_sync = [](const Removal& removal) {
     return removal.directory_sync_operation == 0;
   };

@@ -114,7 +114,7 @@ class SegmentRotator {
   }
   /// Whether a pin is delaying the removal of an obsolete file.
   [[nodiscard]] bool pins_obsolete_files() const { return pin_delays_removal_; }
-  /// Drops the manifest rows of obsolete segments for which is_deleted(segment) is true.
+  /// Drops from the manifest the obsolete segments for which is_deleted(segment) is true.
   template <class IsDeleted>
   void forget_deleted_segments(IsDeleted&& is_deleted) {
     std::erase_if(manifest_.segments, [&](const ManifestSegment& row) {
@@ -160,7 +160,7 @@ class SegmentRotator {
   std::vector<FileId> pinned_file_ids_;  // pinned files, sorted
   bool pin_delays_removal_ = false;
   bool has_pending_removals_ = false;
-  bool created_with_headroom_ = false;  // created with extra headroom; must be recreated
+  bool created_with_headroom_ = false;  // oversized to test for free space; must be recreated
   std::vector<Removal> removals_;       // unlinked segments that are still in the manifest
   std::vector<u64> in_flight_unlinks_;  // in-flight unlinks, whose failure is harmless
   SNOWFLK_STATE(step_, manifest_, next_segment_, header_, is_creating_segment_, spare_segment_,

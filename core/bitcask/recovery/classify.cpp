@@ -47,9 +47,9 @@ constexpr auto kCorruptBody = RegionBody::rotten;
 constexpr auto kEmptyBody = RegionBody::empty;
 constexpr auto kUnknownBody = RegionBody::unknown;
 
-// A new segment is all zero, and its space is never reused. So bytes that an interrupted write did
-// not reach are still zero. Bytes that are neither zero nor what was written do not come from a
-// crash.
+// A new segment is all zero, and its space is never reused, so a torn write leaves each sector
+// either zero or fully written. Any other content is corruption. Each row ends with the rule name
+// that error messages and `snowflk inspect` print; "witnessed" means proven durable.
 constexpr std::array<DecisionRow, 12> kDecisionTable{{
     {{dead},
      {kBothHeadersIntact, kOneHeaderIntact, kBlankHeader, kGarbageHeader},
@@ -118,7 +118,8 @@ constexpr bool each_case_has_one_row() {
   }
   return true;
 }
-static_assert(each_case_has_one_row(), "exactly one row covers each case");
+static_assert(each_case_has_one_row(),
+              "exactly one row of kDecisionTable must match each valid combination");
 
 }  // namespace
 

@@ -31,8 +31,10 @@ struct Corruption {
   FileId file;
   u64 offset = 0;
   std::string_view rule;
-  std::string what;  // for example "batch 7 of incarnation 2 is damaged"
-  u32 bytes = 0;     // read length if a single record is corrupt; otherwise 0
+  /// For example "batch 7 of incarnation 2 is damaged". Error replies include this text, so
+  /// rewording it changes the digests of simulation runs.
+  std::string what;
+  u32 bytes = 0;  // read length if a single record is corrupt; otherwise 0
   SNOWFLK_STATE(file, offset, rule, what, bytes);
 };
 /// The report for a directory whose data was deliberately dropped (data_drop.hpp).

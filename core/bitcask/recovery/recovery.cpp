@@ -162,8 +162,8 @@ void Recovery::record_bad_meta_files(const MetaChoice& choice) {
   const bool is_new = choice.kind == MetaChoice::Kind::blank;
   for (u64 file = 0; file < kMetaFiles; ++file) {
     const auto& slots = slots_.slots[file];
-    const bool whole = listed_file_size({FileKind::meta, file}) == kMetaBytes;
-    if (!slots[0] && !slots[1] && !(is_new && whole)) missing_meta_ |= 1U << file;
+    const bool has_full_size = listed_file_size({FileKind::meta, file}) == kMetaBytes;
+    if (!slots[0] && !slots[1] && !(is_new && has_full_size)) missing_meta_ |= 1U << file;
     if (!is_new && !is_usable_without_mirror(slots_, file, choice.meta.generation)) {
       faulty_meta_files_mask_ |= 1U << file;
     }
@@ -203,8 +203,8 @@ void Recovery::on_metadata_read(Output out) {
           "start under its old identity",
           meta_unreadable_);
     case MetaChoice::Kind::conflict:
-      return fail("the two copies of the metadata's generation " +
-                  std::to_string(choice.meta.generation) + " differ");
+      return fail("meta.0 and meta.1 hold different contents for metadata generation " +
+                  std::to_string(choice.meta.generation));
     case MetaChoice::Kind::blank: return start_without_metadata(out);
     case MetaChoice::Kind::found: break;
   }
@@ -242,7 +242,8 @@ void Recovery::read_manifest(Output out) {
   const auto is_newer_manifest = [&](const FoundFile& other) {
     return other.file.kind == file.kind && other.file.number > file.number;
   };
-  // The only remaining metadata file may be stale, and a repair would keep its stale term and vote.
+  // A newer manifest suggests that the only remaining metadata file is stale. Fail instead of
+  // repairing, because a repair would keep the stale term and vote.
   if (!size && missing_meta_ != 0 && std::ranges::any_of(files_, is_newer_manifest)) {
     return fail_stale_metadata();
   }

@@ -143,8 +143,7 @@ class Recovery {
   DiskRead read_;
   u64 read_end_ = 0;
   bool file_ended_ = false;  // the current file is fully read but not yet processed
-  bool is_reading_slots_separately_ =
-      false;  // after a read error, the metadata slots are read separately
+  bool is_reading_slots_separately_ = false;  // set after a read error in a metadata file
   unsigned failed_read_attempts_ = 0;
   unsigned unreadable_slots_ = 0;       // bitmask for the current metadata file
   std::vector<std::byte> buffer_;       // contents of the current file, unless it is streamed

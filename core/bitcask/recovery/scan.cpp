@@ -86,10 +86,10 @@ bool SegmentScanner::scan_next_batch(SegmentScan& out) {
   if (end() < position_ + bytes) return false;
   const u64 trailer_offset = position_ + bytes - kDiskSectorBytes;
   const Bytes head = sector_at(position_);
-  const bool both =
+  const bool trailer_matches =
       std::memcmp(head.data(), sector_at(trailer_offset).data(), kDiskSectorBytes) == 0;
-  add_batch(position_, *header, position_, both ? BatchHeaderState::both : BatchHeaderState::one,
-            out);
+  add_batch(position_, *header, position_,
+            trailer_matches ? BatchHeaderState::both : BatchHeaderState::one, out);
   return true;
 }
 

@@ -20,10 +20,9 @@ struct SegmentRegion {
   u64 bytes = 0;
   BatchHeaderState head = BatchHeaderState::blank;
   RegionBody body = RegionBody::empty;
-  BatchHeader header{};       // valid if `has_header()`
-  u64 extend_hash_chain = 0;  // hash chain value expected in the next batch's header
-  std::size_t first_entry_row =
-      0;  // first index into `SegmentScan::entries`, if the body is intact
+  BatchHeader header{};             // valid if `has_header()`
+  u64 extend_hash_chain = 0;        // hash chain value expected in the next batch's header
+  std::size_t first_entry_row = 0;  // index into `SegmentScan::entries`, if the body is intact
   std::size_t first_derived_row = 0;
 
   [[nodiscard]] bool has_header() const {

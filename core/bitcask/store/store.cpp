@@ -159,12 +159,12 @@ void Store::on_disk_error(Lane lane, u64 sequence, DiskError error, Output out) 
   }
   if (lane == Lane::log && writer_.owns(sequence)) {
     return fail("batch " + std::to_string(writer_.in_flight_batch().sequence) +
-                    " could not be written or "
-                    "synced to " +
+                    " could not be written or synced to " +
                     file_name({FileKind::segment, writer_.segment().segment}) + message,
                 true);
   }
-  if (damage_scan_result_) return fail("a repair could not be written or synced" + message, true);
+  if (damage_scan_result_)
+    return fail("a file could not be written or synced while repairing corruption" + message, true);
   fail("a segment could not be created or added to the manifest" + message, true);
 }
 
@@ -184,7 +184,8 @@ void Store::begin_incarnation(Output out) {
   const LogAnalysis& analysis = recovery_.analysis();
   ReconstructedLog& log = recovery_.log();
   if (recovery_.next_segment() >= kMergedBit - 1) {
-    return fail("the directory has used up its segment numbers", false);
+    return fail("cannot create a log segment: the data directory has run out of file numbers",
+                false);
   }
 
   const Meta& meta = recovery_.meta();
@@ -310,8 +311,8 @@ void Store::close() {
 
 void Store::maybe_write_batch(LogIndex commit, Output out) {
   const BatchBuffer& batch_buffer = writer_.batch_buffer();
-  // Write derived records alone once they pile up: above their limit they block new entries, so no
-  // batch would come to carry them.
+  // Derived records normally share a batch with log entries. Write them on their own once they pile
+  // up, because above their limit they block new entries and would wait forever.
   const u64 derived_flush_threshold =
       std::min(writer_.body_bytes_max() / 2, bounds().derived_bytes_max);
   const bool must_flush_derived =
@@ -426,7 +427,9 @@ void Store::add_derived_record(LogIndex index, u32 value_number, Bytes key, Byte
 }
 
 u64 Store::durable_ticket() const {
-  // A stage with nothing pending reports ticket 0, so subtracting 1 wraps to UINT64_MAX.
+  // Everything before the oldest pending ticket is durable. A component with nothing pending
+  // reports ticket 0, for which subtracting 1 wraps to UINT64_MAX and so has no effect on the
+  // minimum.
   return std::min(
       std::min(ticket_, writer_.in_flight_batch().first_ticket - 1),
       std::min(writer_.batch_buffer().first_ticket() - 1, meta_.first_waiting_ticket() - 1));

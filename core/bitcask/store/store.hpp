@@ -374,9 +374,8 @@ class Store {
   LogIndex durable_index_;
   std::optional<Instant> sync_marker_due_at_;
   std::vector<DurableDerivedRecord> newly_durable_derived_records_;
-  bool derived_flush_requested_ = false;  // derived records must be written without delay
-  std::vector<SegmentStart>
-      segment_starts_;         // the log state at the start of each uncompacted segment
+  bool derived_flush_requested_ = false;      // derived records must be written without delay
+  std::vector<SegmentStart> segment_starts_;  // one per uncompacted segment
   Manifest durable_manifest_;  // the durable manifest as of the last snapshot or startup
   u64 completed_snapshot_count_ = 0;
   u64 pending_manifest_generation_ = 0;  // manifest generation that edit() is writing; 0 if none

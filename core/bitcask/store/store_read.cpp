@@ -75,8 +75,8 @@ std::expected<void, ReadFault> Store::check_payload(LogIndex index, Bytes read,
   const EntryLocation& entry_location = entries_.at(index);
   SNOWFLK_ASSERT(payload.size() == entry_location.size);
   if (read.size() < entry_location.size) return std::unexpected(ReadFault::too_short);
-  std::copy_n(read.data(), entry_location.size,
-              payload.data());  // GCC 12's ranges::copy goes byte by byte.
+  // Not std::ranges::copy, which GCC 12 compiles to a slow byte-by-byte loop.
+  std::copy_n(read.data(), entry_location.size, payload.data());
   mask_payload(payload, entry_location.segment(), entry_location.offset());
   if (crc32c(payload) != entry_location.crc) return std::unexpected(ReadFault::checksum);
   return {};
