@@ -130,7 +130,8 @@ CertificateRequest CertificateRequest::for_node(PeerName peer) {
 Result<void> CertificateRequest::check() const {
   if (!is_simple_name(name, kCommonNameBytesMax)) {
     return permanent_failure(fmt::format(
-        "'{:.80}' is not a name of up to {} letters, digits and -._", name, kCommonNameBytesMax));
+        "invalid certificate name '{:.80}': use up to {} letters, digits, '-', '.' or '_'", name,
+        kCommonNameBytesMax));
   }
   for (const std::string& host : hosts) {
     if (is_ip_address(host) || is_simple_name(host, kHostBytesMax)) continue;

@@ -112,7 +112,7 @@ Result<UniqueHandle<EVP_PKEY>> read_private_key(const std::string& path) {
   ERR_clear_error();
   if (key) return key;
   return permanent_failure(path + (text->contains("ENCRYPTED")
-                                       ? " has a passphrase: remove it with openssl pkey"
+                                       ? " is encrypted: remove the passphrase with 'openssl pkey'"
                                        : " has no private key in the PEM format"));
 }
 

@@ -74,7 +74,7 @@ bool PasswordHash::accepts(std::string_view password) const {
   return digest && constant_time_equal(*digest, digest_);
 }
 
-// The password is the key of the HMAC, as it is in scrypt.
+// Uses the password as the HMAC key, as scrypt does, so both treat the same passwords as equal.
 PasswordDigest PasswordHash::login_cache_digest(std::string_view password) const {
   PasswordDigest digest{};
   const u8* const result = HMAC(EVP_sha256(), password.data(), static_cast<int>(password.size()),
@@ -89,8 +89,9 @@ Result<std::string> parse_password(std::string_view text, const std::string& ori
   const std::string_view line = plain->substr(0, plain->find_first_of("\r\n"));
   if (line.empty()) return permanent_failure(origin + " has no password in its first line");
   if (!is_valid_password(line)) {
-    return permanent_failure(fmt::format("{}: a password has at most {} bytes, and no zero byte",
-                                         origin, kPasswordBytesMax));
+    return permanent_failure(
+        fmt::format("{}: the password must be at most {} bytes long, with no NUL byte", origin,
+                    kPasswordBytesMax));
   }
   return std::string{line};
 }

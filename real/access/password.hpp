@@ -25,7 +25,7 @@ class PasswordHash {
  public:
   /// Hashes `password` with a fresh random salt.
   static Result<PasswordHash> make(std::string_view password);
-  /// Reads what text() has written: "scrypt:15:SALT:HASH".
+  /// Parses the output of text(): "scrypt:15:SALT:HASH".
   static std::optional<PasswordHash> parse(std::string_view text);
   [[nodiscard]] std::string text() const;
 

@@ -28,11 +28,13 @@ Result<TlsContext> read_own_certificate(const Config& config) {
   if (config.tls_peers == TlsMode::off) return context;
   const PeerName self{config.options.cluster, config.options.self};
   if (context->name() != self) {
-    return permanent_failure(fmt::format("{} names {}, but this is {}, whose URI is {}", path,
-                                         text_of(context->name()), text_of(self), uri_of(self)));
+    return permanent_failure(
+        fmt::format("certificate {} names {}, but this is {} (expected URI {})", path,
+                    text_of(context->name()), text_of(self), uri_of(self)));
   }
   if (const std::string why = context->verification_error(); !why.empty()) {
-    return permanent_failure(fmt::format("{} is not valid under {}: {}", path, config.tls.ca, why));
+    return permanent_failure(fmt::format(
+        "certificate {} fails verification against the CA file {}: {}", path, config.tls.ca, why));
   }
   return context;
 }
@@ -91,7 +93,7 @@ std::vector<std::string> exposure_warnings(ExposedPorts exposed_ports, const Con
     warn("clients", "passwords may reach it unencrypted: set tls_cert, and tls_clients to on");
   }
   if (exposed_ports.peers && !requires_tls(config.tls_peers)) {
-    warn("peers", "anybody can act as a member there: set tls_cert, and tls_peers to on");
+    warn("peers", "anybody who connects can act as a member: set tls_cert, and tls_peers to on");
   }
   if (exposed_ports.metrics) warn("metrics", "it needs no password. It shows no keys or values");
   return warnings;

@@ -14,7 +14,7 @@ namespace snowflk::real {
 struct Secrets {
   Users users;
   std::optional<TlsContext> tls;  // nullopt if neither port uses TLS
-  i64 certificate_expiry = 0;     // expiry, in Unix seconds
+  i64 certificate_expiry = 0;     // in Unix seconds
 
   /// Loads the users and the certificates. If either fails to load, it keeps its previous value.
   Result<void> read(const Config& config);

@@ -139,7 +139,9 @@ std::string TlsContext::verification_error() const {
     if (purpose == X509_PURPOSE_SSL_SERVER && !name()) continue;  // client certificate
     const int error =
         X509_STORE_CTX_get_error(verify_own_certificate(context_.get(), purpose).get());
-    if (error == X509_V_ERR_INVALID_PURPOSE) return "it needs the usages serverAuth and clientAuth";
+    if (error == X509_V_ERR_INVALID_PURPOSE) {
+      return "its extended key usage must include serverAuth and clientAuth";
+    }
     if (error != X509_V_OK) return X509_verify_cert_error_string(error);
   }
   return {};
@@ -234,11 +236,12 @@ void TlsSession::close(Buffer& wire) {
 bool TlsSession::fail() {
   const std::string why = openssl::take_error();
   if (const long verify_result = SSL_get_verify_result(ssl_); verify_result != X509_V_OK) {
-    failure_ =
-        std::string{"its certificate is refused: "} + X509_verify_cert_error_string(verify_result);
+    failure_ = std::string{"the remote certificate was rejected: "} +
+               X509_verify_cert_error_string(verify_result);
   } else {
     failure_ =
-        (why.contains("alert") ? "it has refused the TLS session: " : "TLS has failed: ") + why;
+        (why.contains("alert") ? "the remote side rejected the TLS session: " : "TLS error: ") +
+        why;
   }
   return false;
 }

@@ -22,7 +22,7 @@ std::expected<std::optional<User>, std::string_view> parse_user_line(const std::
   std::istringstream{line.substr(0, line.find('#'))} >> name >> rights >> hash >> extra_field;
   if (name.empty()) return std::nullopt;
   if (hash.empty() || !extra_field.empty()) {
-    return std::unexpected{"expected NAME RIGHTS HASH, as snowflk password prints it"};
+    return std::unexpected{"expected NAME RIGHTS HASH, as printed by 'snowflk password'"};
   }
   if (!is_valid_user_name(name)) return std::unexpected{kUserNameRule};
   const auto parsed_rights = parse_rights(rights);
@@ -67,8 +67,7 @@ Result<Users> Users::parse(std::string_view text, const std::string& path) {
     if (!read) return permanent_failure(fmt::format("{}:{}: {}", path, number, read.error()));
     const std::optional<User>& user = *read;
     if (user && !users.by_name_.emplace(user->name, std::make_shared<User>(*user)).second) {
-      return permanent_failure(
-          fmt::format("{}:{}: an earlier line has the same user", path, number));
+      return permanent_failure(fmt::format("{}:{}: duplicate user name", path, number));
     }
   }
   if (users.size() == 0) {

@@ -16,10 +16,12 @@ namespace snowflk::real {
 SNOWFLK_ENUM(Rights, read, write, admin);
 std::optional<Rights> parse_rights(std::string_view word);
 
-/// The user of `AUTH password`. If it has no password, each connection begins as this user.
+/// The user that `AUTH password` logs in as. If this user has no password, new connections are
+/// logged in as it automatically.
 inline constexpr std::string_view kDefaultUser = "default";
 inline constexpr std::size_t kUserNameBytesMax = 64;
-inline constexpr std::string_view kUserNameRule = "a name has 1 to 64 letters, digits and -._@";
+inline constexpr std::string_view kUserNameRule =
+    "a user name must be 1 to 64 letters, digits or characters from -._@";
 bool is_valid_user_name(std::string_view name);
 
 struct User {

@@ -123,7 +123,7 @@ bitcask::Recovery DataDirectory::recover() {
   options.node = identity.node;
   options.directory = id();
   std::vector<bitcask::FoundFile> found;
-  for (const auto& [file, temporary_fd] : files_) found.push_back({file, temporary_fd.size});
+  for (const auto& [file, open_file] : files_) found.push_back({file, open_file.size});
   bitcask::DiskRequests requests;
   std::vector<bitcask::Event> events;
   bitcask::Recovery recovery;

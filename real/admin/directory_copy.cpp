@@ -361,8 +361,8 @@ std::vector<NodeId> CopySource::members() const {
 }
 
 AdminResult<CopySource> CopySource::open(const std::string& path, const AnyType* type) {
-  constexpr int kSourceOpenAttempts =
-      20;  // The node may change its manifest while the files are opened.
+  // Retry, because a running node may replace its manifest while the files are being opened.
+  constexpr int kSourceOpenAttempts = 20;
   for (int attempt = 1;; ++attempt) {
     auto directory = DataDirectory::open(path, type);
     if (!directory) return std::unexpected{directory.error()};
@@ -377,14 +377,17 @@ AdminResult<CopySource> CopySource::open(const std::string& path, const AnyType*
 
 AdminResult<CopyStats> copy_directory(CopySource& source, const std::string& destination,
                                       const std::optional<RestoreTarget>& restore) {
-  const AdminError not_empty_error{AdminError::bad_argument,
-                                   destination + ": it is not empty; name a new directory"};
-  if (destination.empty()) return admin_error(AdminError::bad_argument, "name a new directory");
+  const AdminError not_empty_error{
+      AdminError::bad_argument,
+      destination + ": the destination is not empty; name a new directory"};
+  if (destination.empty()) {
+    return admin_error(AdminError::bad_argument, "no destination given; name a new directory");
+  }
   if (!contents_of(destination).empty()) return std::unexpected{not_empty_error};
   const auto directory = Directory::open(destination, true);
   if (!directory) return admin_error(AdminError::io, directory.error().text);
   if (!contents_of(destination).empty()) {
-    return std::unexpected{not_empty_error};  // again, now under the lock
+    return std::unexpected{not_empty_error};  // It was filled before we took the lock.
   }
   auto stats = Copier{source, *directory, restore}.run();
   if (stats) return stats;

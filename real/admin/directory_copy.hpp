@@ -18,7 +18,7 @@ struct RestoreTarget {
   std::vector<NodeId> members;  // ascending
 };
 
-/// A directory as of one generation of its metadata.
+/// The directory to copy, with a consistent view of its metadata and manifest.
 struct CopySource {
   DataDirectory directory;
   bitcask::Meta meta;
@@ -39,7 +39,7 @@ struct CopyStats {
 };
 
 /// Writes, syncs and verifies the copy. `destination` must be new or empty, and stays empty after a
-/// failure. Without `restore`, the copy is a backup, on which no node starts.
+/// failure. Without `restore`, the copy is marked as a backup, so a node refuses to start on it.
 AdminResult<CopyStats> copy_directory(CopySource& source, const std::string& destination,
                                       const std::optional<RestoreTarget>& restore);
 

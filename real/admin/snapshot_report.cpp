@@ -31,8 +31,9 @@ class SnapshotChecker {
     const u64 manifest_key_count = manifest.key_count.keys;
     if (report_.hint_error.empty() && manifest_key_count != 0 &&
         manifest_key_count != keys_.size()) {
-      report_.hint_error = fmt::format("the hints have {} keys, but the manifest counts {}",
-                                       keys_.size(), manifest_key_count);
+      report_.hint_error =
+          fmt::format("the hint files contain {} keys, but the manifest records {}", keys_.size(),
+                      manifest_key_count);
     }
     if (!report_.hint_error.empty()) return std::move(report_);  // The live keys are unknown.
     report_.keys = keys_.size();

@@ -25,7 +25,8 @@ struct ClientAccess {
   }
 };
 
-/// Whether `error` means access denied: a missing login, permission or TLS.
+/// Whether `error` denies access because the client is not logged in, lacks a permission, or is
+/// not using TLS.
 inline bool is_access_denied(std::string_view error) {
   return error.starts_with("NOAUTH ") || error.starts_with("NOPERM ") ||
          error.starts_with("DENIED ");

@@ -134,7 +134,7 @@ Result<ClusterView> AdminClient::request_status(std::span<const std::string> wor
   }
   if (reply->items.size() < 3) {
     return failure_with_node_address(
-        "it is not a snowflk node, or it runs an older version: upgrade it first", true);
+        "this server is not a snowflk node, or runs an older version: upgrade it first", true);
   }
   ClusterView view{
       .type = reply->items[0].text, .cluster = StatusReport{reply->items[1].text}, .nodes = {}};
@@ -144,7 +144,7 @@ Result<ClusterView> AdminClient::request_status(std::span<const std::string> wor
   // Check the cluster id: a remote member's loopback address may reach an unrelated local server.
   if (cluster_id_ == 0) cluster_id_ = view.cluster.number("cluster");
   if (cluster_id_ != view.cluster.number("cluster")) {
-    return failure_with_node_address("it belongs to another cluster");
+    return failure_with_node_address("this server belongs to another cluster");
   }
   return view;
 }

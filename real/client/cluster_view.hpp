@@ -24,7 +24,7 @@ struct ClusterView {
   [[nodiscard]] const StatusReport& of(NodeId id) const;
   /// Returns null if no responding node is the leader.
   [[nodiscard]] const StatusReport* leader() const;
-  /// The leader; or else the node with the latest configuration.
+  /// The leader's report or, without a leader, that of the node with the latest configuration.
   [[nodiscard]] const StatusReport& most_up_to_date() const;
   [[nodiscard]] std::vector<NodeId> members() const;
   /// The reports of the members, except that of `id`.

@@ -37,10 +37,10 @@ Result<void> check_own_address(const Config& config) {
   if (!own.is_set()) {
     return permanent_failure("listen_peers is missing: set it to the address where peers connect");
   }
-  return permanent_failure(fmt::format(
-      "the other members cannot connect to {}. Give listen_peers an address at which they reach "
-      "this node, or give node_id, and name that address in peers",
-      text_of(own)));
+  return permanent_failure(
+      fmt::format("the other members cannot connect to {}. Set listen_peers to an address that "
+                  "they can reach, or set node_id and list this node's address in peers",
+                  text_of(own)));
 }
 
 /// `own` is this node's cluster id, or 0 if not yet known.
@@ -54,7 +54,7 @@ Result<void> check_cluster(ClusterId own, const ClusterView& view) {
 Result<std::vector<Member>> members_from_view(const ClusterView& view,
                                               const Address& queried_address) {
   if (view.most_up_to_date().text("members").empty()) {
-    return fail("its cluster has not bootstrapped, or it cannot reach a running member");
+    return fail("the cluster has not bootstrapped, or this server cannot reach a running member");
   }
   std::vector<Member> members;
   for (const NodeId id : view.members()) {
@@ -92,9 +92,9 @@ Result<void> apply_cluster_view(Config& config, const ClusterView& view) {
 Result<void> assign_node_id(Config& config, const ClusterView& view, AdminClient& admin_client) {
   NodeId& self = config.options.self;
   if (view.of(self).number("connected") != 0) {
-    return fail(fmt::format(
-        "node {} is already running: stop it, or {}", self.value,
-        config.tls.cert.empty() ? "leave node_id out" : "issue a certificate for a new node id"));
+    return fail(fmt::format("node {} is already running: stop it, or {}", self.value,
+                            config.tls.cert.empty() ? "omit node_id to get a new id"
+                                                    : "issue a certificate for a new node id"));
   }
   const StatusReport& newest_report = view.most_up_to_date();
   if (newest_report.field_contains("members", self)) return {};
@@ -106,7 +106,7 @@ Result<void> assign_node_id(Config& config, const ClusterView& view, AdminClient
         text_of(own), member.id.value));
   }
   if (newest_report.number("uses") < raft::kWholeRaftSince) {
-    return fail("its cluster accepts new nodes only when all members are upgraded");
+    return fail("the cluster accepts new nodes only when all members are upgraded");
   }
   const NodeId highest = newest_report.id("highest");
   if (!config.is_set("node_id")) {
@@ -143,8 +143,9 @@ Result<void> query_cluster(Config& config, const ClientAccess& access, bool is_n
   AdminClient admin_client{config.join, access};
   const auto view = admin_client.fetch_view();
   if (!view && view.error().text.contains(": NOAUTH ")) {
-    return permanent_failure(text_of(config.join) +
-                             ": it needs a login: set join_user and join_password_file");
+    return permanent_failure(
+        text_of(config.join) +
+        ": this server requires a login: set join_user and join_password_file");
   }
   if (!view) return std::unexpected{view.error()};
   Result<void> query_result = apply_cluster_view(config, *view);

@@ -97,7 +97,7 @@ Result<std::vector<u16>> free_ports(u16 first, std::size_t count) {
     if (!endpoints) return std::unexpected{endpoints.error()};
     if (endpoints->front().listen()) ports.push_back(static_cast<u16>(port));
   }
-  if (ports.size() < count) return fail("too few free ports from " + std::to_string(first) + " on");
+  if (ports.size() < count) return fail("too few free ports at or above " + std::to_string(first));
   return ports;
 }
 
@@ -112,7 +112,7 @@ Result<ReservedPort> reserve_port(u16 first) {
     }
     if (lock_socket.error().error != EADDRINUSE) return std::unexpected{lock_socket.error()};
   }
-  return fail("no port from " + std::to_string(first) + " on is free");
+  return fail("no free port at or above " + std::to_string(first));
 }
 
 Result<LocalCluster> LocalCluster::make(const LocalClusterOptions& options) {

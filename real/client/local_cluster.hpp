@@ -19,7 +19,7 @@ struct LocalClusterOptions {
   std::string program;                       // the path of `snowflk`
   std::string directory;                     // must exist; for configurations, logs and data
   unsigned nodes = 3;                        // 1 to 9
-  u16 first_port = 7001;                     // uses free ports from here on
+  u16 first_port = 7001;                     // the lowest port to try
   std::vector<std::string> extra_lines;      // appended to every node's configuration
   bool records_journals = false;             // whether nodes record their inputs for replay
   bool requires_exact_ports = false;         // require consecutive client ports from first_port
@@ -103,7 +103,7 @@ class LocalCluster {
   std::vector<LocalNode> nodes_;
 };
 
-/// The first `count` ports from `first` on that are free now.
+/// Returns the first `count` ports at or above `first` that are currently free.
 Result<std::vector<u16>> free_ports(u16 first, std::size_t count);
 
 }  // namespace snowflk::real

@@ -45,7 +45,8 @@ PlanStep plan_step(const Result<ClusterView>& view, AdminClient& admin_client, c
                    u64 accepted_step_count) {
   const u64 protocol_version = view ? view->most_up_to_date().number("uses") : 0;
   if (protocol_version != 0 && protocol_version < raft::kWholeRaftSince) {
-    return {StepKind::tentative_refusal, "not all members know this command: upgrade them first"};
+    return {StepKind::tentative_refusal,
+            "not all members support this command: upgrade them first"};
   }
   const StatusReport* leader = view ? view->leader() : nullptr;
   if (leader == nullptr) {
@@ -168,11 +169,9 @@ PlanStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId
     const auto member = view.addresses_of(id);
     if (!member && std::ranges::binary_search(removed, id)) continue;
     if (!member) {
-      return {
-          StepKind::refuse,
-          fmt::format(
-              "the peer address of node {0} is unknown: set it with the command member address {0}",
-              id.value)};
+      return {StepKind::refuse, fmt::format("the peer address of node {0} is unknown: set it with "
+                                            "the command 'member address {0}'",
+                                            id.value)};
     }
     const bool is_new = std::ranges::binary_search(added, id);
     if (is_new) {
@@ -287,7 +286,9 @@ std::optional<PlanStep> wait_for_member(NodeId id, u64 index, const ClusterView&
   std::string text =
       fmt::format("{} is catching up: entry {} of {}, {} MiB", name, node.number("applied"),
                   leader.number("commit"), node.number("bytes") >> 20);
-  if (!node.text("problem").empty()) text = fmt::format("{} says: {}", name, node.text("problem"));
+  if (!node.text("problem").empty()) {
+    text = fmt::format("{} reports: {}", name, node.text("problem"));
+  }
   return PlanStep{StepKind::wait, text, {}, node.number("applied") + node.number("bytes")};
 }
 

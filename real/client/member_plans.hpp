@@ -42,8 +42,8 @@ struct RequestedMembership {
   std::vector<NodeId> promoted{};
   std::vector<NodeId> removed{};  // members to remove, in the same change as the promotions
   std::optional<Member> address_change{};
-  bool allow_weaker_security =
-      false;  // Admit nodes whose security settings are weaker than the members'.
+  /// Admit nodes whose security settings are weaker than the members'.
+  bool allow_weaker_security = false;
 };
 
 /// Returns an error message if the security settings of `id` are weaker than the members'.

@@ -41,7 +41,7 @@ real::Address address_of(const std::string& text) {
   const std::size_t colon = text.rfind(':');
   const u16 port = real::parse_int<u16>(text.substr(colon + 1)).value_or(0);
   if (colon == text.npos || colon == 0 || port == 0) {
-    throw std::invalid_argument{"'" + text + "' is not an address: HOST:PORT is expected"};
+    throw std::invalid_argument{"'" + text + "' is not an address: expected HOST:PORT"};
   }
   const bool has_brackets = text.front() == '[' && text[colon - 1] == ']';
   return {.host = has_brackets ? text.substr(1, colon - 2) : text.substr(0, colon), .port = port};
@@ -81,7 +81,7 @@ class EndpointRotation {
  public:
   explicit EndpointRotation(const std::vector<std::string>& addresses) {
     for (const std::string& text : addresses) addresses_.push_back(address_of(text));
-    if (addresses.empty()) throw std::invalid_argument{"a client needs an address"};
+    if (addresses.empty()) throw std::invalid_argument{"a client needs at least one node address"};
   }
 
   real::Result<real::Endpoint> current() {
@@ -162,7 +162,7 @@ struct AnyClient::State {
   Duration timeout;
   real::ClientAccess access;
   std::optional<real::RespClient> connection;
-  bool reserves_error_prefixes = false;  // the connected node reserves its error prefixes
+  bool reserves_error_prefixes = false;  // the node never lets commands use its error prefixes
   ClientSession session{};
 
   /// The timeout for a request that can be retried on another node.
@@ -170,7 +170,7 @@ struct AnyClient::State {
     return nodes.is_single_endpoint() ? deadline.remaining() : deadline.attempt_timeout();
   }
 
-  /// Connects to the current node, and checks what it replicates.
+  /// Connects to the current node, and checks that it replicates the same type as this client.
   ReplyResult connect(const CallDeadline& deadline) {
     const auto endpoint = nodes.current();
     if (!endpoint) return std::unexpected{endpoint.error()};

@@ -83,7 +83,7 @@ inline node::Options server_options() {
 SNOWFLK_ENUM(TlsMode, off, optional, on, mutual);
 constexpr bool requires_tls(TlsMode mode) { return mode >= TlsMode::on; }
 
-/// Paths of PEM files; empty: not given.
+/// Paths of PEM files. An empty path means that the file is not configured.
 struct TlsFiles {
   std::string cert{};
   std::string key{};
@@ -109,7 +109,7 @@ struct Config {
   Address listen_clients{.host = "127.0.0.1", .port = 6379};  // if unset, there is no client port
   Address listen_peers;    // defaults to this node's address in `peers`
   Address listen_metrics;  // if unset, there is no metrics port
-  std::string users_file;  // empty: everybody has all rights
+  std::string users_file;  // if empty, every client has admin rights
   TlsFiles tls;
   TlsMode tls_clients = TlsMode::off;
   TlsMode tls_peers = TlsMode::off;
@@ -122,8 +122,8 @@ struct Config {
   std::string journal;  // file that records the node's inputs for replay; empty to disable
   u64 journal_bytes = 64ULL << 20;
   std::string sentinel_name = "snowflk";
-  bool close_without_leader = false;
-  bool cut_signals = true;
+  bool close_without_leader = false;  // close client connections while there is no leader
+  bool cut_signals = true;  // SIGUSR1 partitions the node from its peers, and SIGUSR2 heals it
   u64 drift_ppm = options.drift_ppm_max;
   Limits limits;
   /// Where each explicitly set key came from, e.g. "node.yml:3:7" or "--node-id".
@@ -153,7 +153,7 @@ struct Key {
 std::span<const Key> keys();
 
 /// Sets `key` from `text`: 150ms, 64MiB, 127.0.0.1:7001, 1=10.0.0.1:7001,2=10.0.0.2:7001. A peer's
-/// address for clients may follow behind an @: 1=10.0.0.1:7001@10.0.0.1:6379.
+/// client address may follow an @: 1=10.0.0.1:7001@10.0.0.1:6379.
 Result<void> set(Config& config, const Key& key, std::string_view text);
 /// Like set(), but records `origin` and includes it in error messages.
 Result<void> set_with_origin(Config& config, const Key& key, std::string_view text,
@@ -168,7 +168,7 @@ std::string show(const Config& config, const Key& key);
 std::string flag_of(const Key& key);
 std::string env_variable_of(const Key& key);
 
-/// Sets the keys that the YAML `text` gives. The failure says "NAME:LINE:COLUMN: what is wrong".
+/// Sets the keys that the YAML `text` gives. Errors have the form "NAME:LINE:COLUMN: message".
 Result<void> read_yaml(Config& config, const std::string& text, std::string_view name);
 /// Like read_yaml(), for the file at `path`.
 Result<void> read_config_file(Config& config, const std::string& path);

@@ -54,7 +54,7 @@ RuleError validate_peers(const Config& config) {
   }
   const auto duplicate = std::ranges::adjacent_find(config.peers, {}, &Member::id);
   if (duplicate != config.peers.end()) {
-    return fmt::format("member {} is named twice", duplicate->id.value);
+    return fmt::format("member {} is listed twice", duplicate->id.value);
   }
   std::map<std::string, u64> id_by_address;
   for (const Member& member : config.peers) {
@@ -85,7 +85,7 @@ RuleError validate_node_id(const Config& config) {
     if (member.id == config.options.self) return std::nullopt;
     ids += (ids.empty() ? "" : ", ") + std::to_string(member.id.value);
   }
-  return "expected one of those in peers (" + ids + ")";
+  return "expected one of the ids in peers (" + ids + ")";
 }
 
 RuleError validate_log_level(const Config& config) {
@@ -101,7 +101,7 @@ RuleError validate_batch_size(const Config& config) {
   const u64 max_bytes = std::min<u64>(bitcask::kBatchBytesMax, config.options.segment_bytes / 4);
   const u64 bytes = config.options.batch_bytes_max;
   return expect(bytes >= 1 && bytes <= max_bytes,
-                "a size from 1B to 4MiB, and to a quarter of segment_size (" +
+                "a size from 1B to 4MiB, and at most a quarter of segment_size (" +
                     value_text(config, "segment_size") + ")");
 }
 
@@ -184,8 +184,8 @@ Result<void> check_required_keys(const Config& config) {
   if (config.options.cluster.value == 0 && !config.is_set("cluster_id")) {
     return fail("cluster_id is missing: set it to the same positive integer on all nodes");
   }
-  const bool self = !config.options.self.nobody() || config.is_set("node_id");
-  if (!self) return fail("node_id is missing: set it to this node's id in peers");
+  const bool has_node_id = !config.options.self.nobody() || config.is_set("node_id");
+  if (!has_node_id) return fail("node_id is missing: set it to this node's id in peers");
   if (config.peers.empty() && config.founders.empty()) {
     return fail("peers is missing: set it to the cluster's initial members");
   }

@@ -42,7 +42,9 @@ template <class PairVisitor>
 Result<void> for_each_pair(const YAML::Node& map, std::string_view name, PairVisitor&& each) {
   std::set<std::string> seen;
   for (const auto& pair : map) {
-    if (!pair.first.IsScalar()) return yaml_error(name, pair.first.Mark(), "a key must be a word");
+    if (!pair.first.IsScalar()) {
+      return yaml_error(name, pair.first.Mark(), "a key must be a plain string");
+    }
     const auto& key = pair.first.Scalar();
     if (!seen.insert(key).second) {
       return yaml_error(name, pair.first.Mark(), "'" + key + "' is given twice");
@@ -57,7 +59,7 @@ Result<void> for_each_pair(const YAML::Node& map, std::string_view name, PairVis
 Result<std::string> member_text(const YAML::Node& node, std::string_view name) {
   static constexpr std::array<std::string_view, 3> kPeerFields{"id", "address", "clients"};
   if (!node.IsMap()) {
-    return yaml_error(name, node.Mark(), "a peer is { id: 1, address: host:port }");
+    return yaml_error(name, node.Mark(), "a peer must have the form { id: 1, address: host:port }");
   }
   std::array<std::string, 3> values;
   const auto read_field = [&](const std::string& key, const YAML::Node& key_node,
@@ -169,7 +171,7 @@ void require_one_document(const std::string& text) {
   StructureChecker second;
   if (!parser.HandleNextDocument(first) || !parser.HandleNextDocument(second)) return;
   throw YAML::ParserException{second.first().value_or(YAML::Mark{}),
-                              "a second document; the file must hold one"};
+                              "found a second document; the file must hold only one"};
 }
 
 Result<void> read_document(Config& config, const std::string& text, std::string_view name) {

@@ -31,7 +31,7 @@ struct ReadResult {
 };
 
 struct FailedOperation {
-  node::DiskOpFailed refused;
+  node::DiskOpFailed refused;  // the input that reports this failure to the core
   Failure failure;
   bool is_free_space_probe = false;  // the operation only probed for free space
 };

@@ -227,7 +227,8 @@ std::optional<FileTable> FileTable::share_open_file(bitcask::FileId file) {
 
 bool FileTable::create(const bitcask::Create& create) {
   forget(create);
-  // An empty reserve file records that the disk is full, so keep the file if refilling it fails.
+  // The reserve (ballast) file is emptied to record that the disk is full, so keep the file if
+  // refilling it fails.
   const bool is_refilling_reserve =
       create.file.kind == bitcask::FileKind::reserve &&
       ::faccessat(directory_.fd(), bitcask::file_name(create.file).c_str(), F_OK, 0) == 0;

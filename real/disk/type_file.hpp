@@ -46,7 +46,7 @@ class TypeFileUpdater {
   std::string take_log_message() { return std::exchange(log_message_, {}); }
 
  private:
-  u32 version_ = 0;  // 0: TYPE is not read yet
+  u32 version_ = 0;  // 0 until the TYPE file has been read
   bool is_up_to_date_ = false;
   std::string log_message_;
 };

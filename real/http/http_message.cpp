@@ -9,7 +9,7 @@
 namespace snowflk::real {
 namespace {
 
-/// Returns the text before the delimiter `delimiter`, and removes both from `rest`.
+/// Returns the text before `delimiter`, and removes both from `rest`.
 std::string_view take_until(std::string_view& rest, std::string_view delimiter) {
   const std::size_t at = rest.find(delimiter);
   const std::string_view prefix = rest.substr(0, at);

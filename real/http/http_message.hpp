@@ -13,7 +13,7 @@ struct HttpRequest {
   std::string path;                          // "/run"
   std::map<std::string, std::string> query;  // with %XX and + decoded
   std::string host;
-  std::string origin;  // empty: the browser sent none
+  std::string origin;  // the Origin header; empty if absent
 };
 struct HttpResponse {
   int status = 200;

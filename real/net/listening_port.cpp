@@ -16,7 +16,8 @@ Result<ListeningPort> ListeningPort::start(const Address& address, Source source
   }
   if (!endpoints) {
     // The name may resolve later, on this machine or on others, so listen at all addresses.
-    log(LogLevel::warn, "{}; listens at all addresses of this machine", endpoints.error().text);
+    log(LogLevel::warn, "{}; listening on all addresses of this machine instead",
+        endpoints.error().text);
   }
   const auto listen_result =
       port.listen(endpoints ? *endpoints : std::vector{Endpoint::wildcard(address.port)});
@@ -71,7 +72,7 @@ std::optional<Fd> ListeningPort::accept(Instant now) {
     }
     if (error == 0) continue;
     if (!failure_logged_) {
-      log(LogLevel::warn, "{}; it will be tried again every second",
+      log(LogLevel::warn, "{}; retrying every second",
           system_failure("accept connections at " + text(), error).text);
     }
     failure_logged_ = true;

@@ -153,7 +153,7 @@ Result<void> wait_for(int fd, short events, Instant end) {
     pollfd state{.fd = fd, .events = events, .revents = 0};
     const int ready = ::poll(&state, 1, static_cast<int>(remaining.value / 1'000'000) + 1);
     if (ready > 0) return {};
-    if (ready < 0 && errno != EINTR) return fail_errno("wait");
+    if (ready < 0 && errno != EINTR) return fail_errno("wait for the socket");
   }
 }
 

@@ -52,11 +52,11 @@ void enable_tcp_keepalive(int fd);
 /// The result of a non-blocking connect: 0, or an errno.
 int connect_error(int fd);
 
-/// Blocks until `fd` has one of poll's `events`, at most until `end`.
+/// Blocks until `fd` has one of the poll() `events`. Fails at the deadline `end`.
 Result<void> wait_for(int fd, short events, Instant end);
-/// Blocks until all is sent, at most until `end`.
+/// Blocks until all bytes are sent. Fails at the deadline `end`.
 Result<void> send_all(int fd, Bytes bytes, Instant end);
-/// Blocks until some bytes arrive, at most until `end`. An empty result means EOF.
+/// Blocks until some bytes arrive. Fails at the deadline `end`. An empty result means EOF.
 Result<Bytes> receive_some(int fd, std::span<std::byte> buffer, Instant end);
 
 /// The remote or local address of a socket, e.g. "127.0.0.1:7001".

@@ -137,8 +137,12 @@ Stream::StreamState Stream::fail() {
 
 std::string Stream::close_error() const {
   if (tls_ && !tls_->failure().empty()) return tls_->failure();
-  if (tls_ && !tls_->is_established()) return "it closed the connection in the TLS handshake";
-  if (error_ == 0 || error_ == ECONNRESET || error_ == EPIPE) return "it closed the connection";
+  if (tls_ && !tls_->is_established()) {
+    return "the remote side closed the connection in the TLS handshake";
+  }
+  if (error_ == 0 || error_ == ECONNRESET || error_ == EPIPE) {
+    return "the remote side closed the connection";
+  }
   return system_failure("use the connection", error_).text;
 }
 

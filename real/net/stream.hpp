@@ -34,7 +34,8 @@ class ByteQueue {
   std::size_t read_offset_ = 0;
 };
 
-inline constexpr std::string_view kUntrustedCaText = "its certificate's CA is no longer in tls_ca";
+inline constexpr std::string_view kUntrustedCaText =
+    "the remote certificate's CA is no longer in tls_ca";
 
 class Stream {
  public:

@@ -93,8 +93,8 @@ class LocalCallTracker {
   std::size_t sessions_max_;
   Duration min_attempt_time_;      // minimum time left to start another attempt
   std::size_t active_writes_ = 0;  // writes in unsent_calls_ and in_flight_
-  std::vector<machine::SessionTag>
-      idle_sessions_;                       // unused sessions, with their last sequence numbers
+  /// Unused sessions, with their last sequence numbers.
+  std::vector<machine::SessionTag> idle_sessions_;
   std::deque<LocalCall> awaiting_session_;  // writes that wait for a session
   std::deque<ActiveCall> unsent_calls_;     // calls waiting for a leader or for a retry delay
   std::map<u64, ActiveCall> in_flight_;     // calls in flight, keyed by the attempt's client id

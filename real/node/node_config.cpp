@@ -67,7 +67,7 @@ NodeConfig local_node(const std::string& data_dir) {
 
 std::vector<NodeConfig> local_cluster(std::size_t count, const std::string& directory) {
   require(count >= 1 && count <= raft::kVotersMax, "a cluster needs 1 to 9 initial members");
-  require(!directory.empty(), "the directory of the cluster is missing");
+  require(!directory.empty(), "local_cluster() needs a directory, but the path is empty");
   std::vector<NodeConfig> configs;
   std::map<u32, std::string> peers;
   for (u32 id = 1; id <= count; ++id) {

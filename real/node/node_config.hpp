@@ -9,8 +9,8 @@ namespace snowflk::real {
 /// Merges the configuration file, the settings map and the fields of `user_config`; later sources
 /// win. Throws std::invalid_argument for an invalid value.
 Config read_node_config(const NodeConfig& user_config, const kv::Service& service);
-/// Completes `config` from the directory and the cluster, and checks it. Throws as the constructor
-/// of a Node does.
+/// Completes `config` from the data directory and the cluster, and validates it. Throws
+/// std::runtime_error if discovery fails, and std::invalid_argument for an invalid setting.
 void complete_node_config(Config& config);
 
 }  // namespace snowflk::real

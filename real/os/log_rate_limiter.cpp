@@ -25,7 +25,7 @@ std::optional<std::string> LogRateLimiter::next_line(Instant now, std::string_vi
   }
   std::string text{description};
   if (suppressed_ > 0) {
-    text += " (and " + std::to_string(suppressed_) + " times since it was last logged)";
+    text += " (repeated " + std::to_string(suppressed_) + " times since it was last logged)";
   }
   suppressed_ = 0;
   backoff_ = std::clamp(backoff_ * 2, kLogBackoffMin, kLogBackoffMax);

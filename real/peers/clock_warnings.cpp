@@ -8,8 +8,8 @@ namespace snowflk::real {
 namespace {
 
 constexpr i64 kLogTimeAheadWarnMs = 1000;
-constexpr i64 kClockSkewWarnMs =
-    400;  // With default timeouts, a skew of 500 ms can get writes rejected.
+/// With default timeouts, a skew of 500 ms can get writes rejected.
+constexpr i64 kClockSkewWarnMs = 400;
 
 WallTime time_field(const StatusReport& node, std::string_view field) {
   return {static_cast<i64>(std::min<u64>(node.number(field), INT64_MAX / 4))};
@@ -45,8 +45,8 @@ std::string clock_skew_warning(const StatusReport& node, std::span<const StatusR
   }
   const i64 skew_ms = std::abs(estimated_wall_ms(*disagreeing_member) - estimated_wall_ms(node));
   return fmt::format(
-      "its clock differs from that of member {} by {}.{} s. While a voter is down, EX and PX may "
-      "be refused",
+      "the node's clock differs from that of member {} by {}.{} s. While a voter is down, writes "
+      "with EX or PX may be refused",
       disagreeing_member->number("id"), skew_ms / 1000, skew_ms % 1000 / 100);
 }
 

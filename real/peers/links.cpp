@@ -58,7 +58,7 @@ void Links::end(Link& link, std::string_view why) {
 }
 
 std::string Links::fault_text(wire::FrameFault fault) {
-  return "it sent a malformed frame (" + std::string{name_of(fault)} + ")";
+  return "the peer sent a malformed frame (" + std::string{name_of(fault)} + ")";
 }
 
 Link* Links::adopt(Fd fd, bool connecting, Instant now) {
@@ -71,7 +71,7 @@ Link* Links::adopt(Fd fd, bool connecting, Instant now) {
       Stream::adopt(std::move(fd), poller_, {.source = Source::peer, .number = number}, connecting);
   if (!stream) {
     rate_limited_log_.log(LogLevel::warn, now, "adopt",
-                          "the connection of a peer was dropped: " + stream.error().text);
+                          "dropped a peer connection: " + stream.error().text);
     return nullptr;
   }
   return &links_.try_emplace(number, number, std::move(*stream), now).first->second;
@@ -82,7 +82,7 @@ Link* Links::adopt(Fd fd, bool connecting, Instant now) {
 void Links::check_liveness(Link& link, Instant now) {
   const Duration idle_time = now - link.last_received;
   if (idle_time >= config_.limits.peer_timeout) {
-    return end(link, "it has sent nothing for too long (peer_timeout)");
+    return end(link, "the peer has sent nothing for too long (peer_timeout)");
   }
   const Duration ping_after = config_.limits.peer_timeout / 4;
   if (link.state != LinkState::up || idle_time < ping_after || now - link.last_ping < ping_after) {
@@ -152,7 +152,7 @@ bool Links::close(u64 number, Instant now) {
   if (peer == nullptr) {
     rate_limited_log_.log(
         LogLevel::warn, now, why,
-        fmt::format("a connection to the peer port, from {}, is closed: {}", from, why));
+        fmt::format("closed a connection from {} to the peer port: {}", from, why));
     return false;
   }
   if (peer->link == number || peer->outgoing == number) {

@@ -10,8 +10,8 @@ namespace {
 
 constexpr Duration kBackoffMin = milliseconds(20);
 constexpr Duration kBackoffMax = seconds(1);
-constexpr Duration kLowerIdDialDelay =
-    milliseconds(250);  // head start for the node with the higher id
+/// The node with the lower id waits this long, so that the other node normally dials first.
+constexpr Duration kLowerIdDialDelay = milliseconds(250);
 
 }  // namespace
 
@@ -123,8 +123,8 @@ void Links::rebind_to_wildcard(const Peer& peer, const Endpoint& endpoint) {
   }
   rebound_to_wildcard_ = true;
   log(LogLevel::warn,
-      "this node's name {} resolves only to a loopback address ({}), but peer {} is at {}: listens "
-      "at all addresses instead ({}). See /etc/hosts, or set listen_peers",
+      "this node's name {} resolves only to a loopback address ({}), but peer {} is at {}: "
+      "listening on all addresses instead ({}). See /etc/hosts, or set listen_peers",
       config_.listen_peers.host, old_addresses, peer.id.value, endpoint.numeric_text(),
       port_.text());
 }

@@ -63,8 +63,10 @@ void Links::on_frame(Link& link, Bytes frame, Instant now) {
       kind == wire::kFrameKindOf<wire::ReplicatedTypeInfo>) {
     return on_type_announcement(link, frame);
   }
-  if (link.state != LinkState::up) return end(link, "it sent a frame before its hello");
-  if (header->from != link.peer) return end(link, "it sent a frame with the id of another node");
+  if (link.state != LinkState::up) return end(link, "the peer sent a frame before its hello");
+  if (header->from != link.peer) {
+    return end(link, "the peer sent a frame with the id of another node");
+  }
   if (kind == wire::kFrameKindOf<wire::Ping>) return on_ping(link, frame);
   if (kind == wire::kFrameKindOf<wire::Report>) return on_report(link, frame);
   target_.step(node::FrameReceived{.from = link.peer, .frame = frame});
@@ -120,7 +122,9 @@ void Links::send(const node::Send& send) {
     if (send.epoch != link->epoch) return;
     // Datagrams never use more than `backlog_max`, so the excess is stream frames that the peer is
     // not reading.
-    if (unsent_bytes > 2 * backlog_max) return end(*link, "it does not read what we send");
+    if (unsent_bytes > 2 * backlog_max) {
+      return end(*link, "the peer is not reading, and its send queue is full");
+    }
   }
   if (is_urgent(send)) {
     link->send_urgent(send.frame);
@@ -132,7 +136,8 @@ void Links::send(const node::Send& send) {
 // Logs only the first skipped frame of a link: a newer version may send many.
 void Links::on_frame_rejected(NodeId peer, wire::FrameFault fault) {
   if (wire::must_close_stream(fault)) {
-    return reject_peer(peer, "it sent an invalid frame (" + std::string{name_of(fault)} + ")");
+    return reject_peer(peer,
+                       "the peer sent an invalid frame (" + std::string{name_of(fault)} + ")");
   }
   frames_skipped_ += 1;
   Link* link = find_link(peer);

@@ -43,8 +43,12 @@ void Links::check_tls(Link& link) {
   const Bytes unread = link.stream.input.unread();
   if (tls != nullptr && !tls->failure().empty()) return reject_tls_handshake(link, tls->failure());
   if (!link.stream.is_plaintext() || unread.empty()) return;
-  if (requires_tls(config_.tls_peers)) return reject_tls_handshake(link, "it does not use TLS");
-  if (unread.front() == kTlsFirstByte) end(link, "it uses TLS, but tls_peers is off at this node");
+  if (requires_tls(config_.tls_peers)) {
+    return reject_tls_handshake(link, "the peer does not use TLS");
+  }
+  if (unread.front() == kTlsFirstByte) {
+    end(link, "the peer uses TLS, but tls_peers is off at this node");
+  }
 }
 
 void Links::check_certificate(Link& link, NodeId from) {
@@ -53,7 +57,7 @@ void Links::check_certificate(Link& link, NodeId from) {
   const PeerName hello_identity{sender_.cluster, from};
   const auto certificate_identity = link.stream.tls()->peer();
   if (certificate_identity == hello_identity) return;
-  reject_tls_handshake(link, fmt::format("it says that it is {}, but its certificate names {}",
+  reject_tls_handshake(link, fmt::format("the peer claims to be {}, but its certificate names {}",
                                          text_of(hello_identity), text_of(certificate_identity)));
 }
 
@@ -87,18 +91,22 @@ void Links::on_hello(Link& link, Bytes bytes) {
   const auto frame = wire::decode(sender_.cluster, bytes);
   if (!frame) return end(link, fault_text(frame.error()));
   if (link.state == LinkState::up || link.state == LinkState::awaiting_type) {
-    return end(link, "it sent a second hello");
+    return end(link, "the peer sent a second hello");
   }
   const NodeId from = frame->from;
   check_certificate(link, from);
   if (!link.close_reason.empty()) return;
-  if (from.nobody() || from == self_) return end(link, "it has no node id, or the id of this node");
-  const auto& hello = std::get<wire::Hello>(frame->body);
-  if (hello.to != self_) return end(link, "its hello is for another node");
-  if (hello.members != wire::members_hash(config_.options.voters)) {
-    return end(link, "it is configured with different initial members");
+  if (from.nobody() || from == self_) {
+    return end(link, "the peer has no node id, or the same id as this node");
   }
-  if (link.outgoing && link.peer != from) return end(link, "another node answers at its address");
+  const auto& hello = std::get<wire::Hello>(frame->body);
+  if (hello.to != self_) return end(link, "the peer's hello is for another node");
+  if (hello.members != wire::members_hash(config_.options.voters)) {
+    return end(link, "the peer is configured with different initial members");
+  }
+  if (link.outgoing && link.peer != from) {
+    return end(link, "another node answers at the peer's address");
+  }
   link.peer = from;
   link.minor = frame->minor;
   if (const auto why = rejection_reason(link, from); !why.empty()) return end(link, why);
@@ -120,7 +128,7 @@ void Links::on_type_announcement(Link& link, Bytes bytes) {
     return end(link, *mismatch);
   }
   if (link.state != LinkState::awaiting_type) {
-    return end(link, "it announced its replicated type twice");
+    return end(link, "the peer announced its replicated type twice");
   }
   if (const auto why = rejection_reason(link, link.peer); !why.empty()) return end(link, why);
   establish_link(link);
@@ -136,7 +144,7 @@ std::string_view Links::rejection_reason(const Link& link, NodeId from) const {
         dialled_by_higher_id(link)) {
       return {};
     }
-    return "the node with the higher id has opened a connection too";
+    return "duplicate connection; keeping the one opened by the node with the higher id";
   }
   const auto peer = std::ranges::find(peers_, from, &Peer::id);
   if (peer != peers_.end() && peer->listed) return {};

@@ -49,7 +49,7 @@ class Client {
   /// reply.
   node::RequestId enqueue_request(bool suppress_reply, RequestMemory request_memory,
                                   u64* reply_size, Instant now);
-  /// When `request` entered the queue. REQUIRES: awaits(request).
+  /// When `request` entered the queue. REQUIRES: is_pending(request).
   [[nodiscard]] Instant started_at(node::RequestId request) const {
     return queue_[front_ + (request.value - first_request_)].started_at;
   }
@@ -105,7 +105,7 @@ class Client {
   Instant unauthenticated_since = kNever;
   Instant stalled_since = kNever;  // when sending replies last made progress; kNever if none wait
   Instant last_progress;           // time of the last request or successful send
-  MemoryUse accounted_memory;      // this client's share of `Clients::memory_`
+  MemoryUse accounted_memory;      // this client's share of the total in `Clients`
   std::string close_reason;        // why the connection will be closed; empty otherwise
 
  private:

@@ -162,7 +162,7 @@ std::optional<bool> parse_skipme(std::span<const Bytes> filters) {
 
 void kill_session(Call& call, u64 id) {
   if (id == call.session.id) {
-    call.close_after_reply = true;  // after sending the reply
+    call.close_after_reply = true;
   } else {
     call.killed_sessions.push_back(id);
   }

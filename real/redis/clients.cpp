@@ -68,7 +68,7 @@ void Clients::rebind_to_wildcard() {
                rebind_result.error().text);
   }
   log(LogLevel::warn,
-      "clients are served at all addresses too ({}). Set listen_clients to change it",
+      "the client port now also listens on all addresses ({}). Set listen_clients to change this",
       port_.text());
 }
 
@@ -109,7 +109,8 @@ void Clients::on_listener_ready(Instant now) {
     auto fd = port_.accept(now);
     if (!fd) return;
     if (clients_.size() >= config_.limits.connections_max && !unauthenticated_.empty()) {
-      evict_oldest_unauthenticated("it has not logged in, and all connections are in use", now);
+      evict_oldest_unauthenticated("the client has not logged in, and all connections are in use",
+                                   now);
     }
     if (clients_.size() >= config_.limits.connections_max) {
       reject_connection(std::move(*fd));
@@ -135,7 +136,7 @@ void Clients::adopt(Fd fd, Instant now) {
       Stream::adopt(std::move(fd), poller_, {.source = Source::client, .number = id}, false);
   if (!stream) {
     rate_limited_log_.log(LogLevel::warn, now, "adopt",
-                          "a client was refused: " + stream.error().text);
+                          "dropped a client connection: " + stream.error().text);
     return;
   }
   counters_.connections += 1;
@@ -319,9 +320,8 @@ bool Clients::process_pending(node::Now now) {
     time_slice_end_ =
         std::min(end, started_at + kClientRoundBudget / std::ssize(clients_being_served_));
     if (next != clients_being_served_.begin() && started_at >= end) {
-      scheduled_clients_.insert(
-          scheduled_clients_.begin(), next,
-          clients_being_served_.end());  // Unserved clients go first in the next call.
+      // Unserved clients go first in the next call.
+      scheduled_clients_.insert(scheduled_clients_.begin(), next, clients_being_served_.end());
       break;
     }
     const u64 id = *next;
@@ -386,17 +386,17 @@ void Clients::on_timer(Instant now) {
       // A large backlog alone is fine. Disconnect only clients that have stopped reading.
       if (client.unsent_reply_bytes() > config_.limits.backlog_bytes_max &&
           now - client.last_progress >= kBacklogGracePeriod) {
-        client.end("too many of its replies wait to be read (reply_backlog_max)");
+        client.end("the client has too many unread replies (reply_backlog_max)");
       }
       if (now - client.stalled_since >= config_.limits.slow_client_timeout) {
-        client.end("it does not read its replies (slow_client_timeout)");
+        client.end("the client does not read its replies (slow_client_timeout)");
       }
     }
     const bool idle = client.unanswered_count() == 0 && client.session.subscriptions() == 0 &&
                       !client.session.awaited_replicas &&
                       now - client.session.last_active >= idle_max;
     if (idle_max > Duration{0} && idle) {
-      client.end("it has sent nothing for too long (client_idle_timeout)");
+      client.end("the client has sent nothing for too long (client_idle_timeout)");
     }
     if (!client.close_reason.empty()) schedule(client);
   }

@@ -108,8 +108,8 @@ class Clients {
   // ---- Global client memory limit -----------------------------------------------------------
   struct ReplySizePrediction {
     u64 reply_bytes = 0;
-    u64* last_reply_size =
-        nullptr;  // points into last_reply_sizes_ if the prediction came from there
+    /// Points into last_reply_sizes_ if the prediction came from there.
+    u64* last_reply_size = nullptr;
   };
   ReplySizePrediction predict_reply_size(std::string_view name, Bytes command);
   ReplySizePrediction maybe_predict_reply_size(std::string_view name, Bytes command);
@@ -150,8 +150,8 @@ class Clients {
   Sessions sessions_;
   std::map<u64, Client> clients_;
   Sentinel sentinel_{config_};
-  Instant last_leaderless_disconnect_{
-      0};  // when clients were last disconnected for lack of a leader
+  /// When clients were last disconnected for lack of a leader.
+  Instant last_leaderless_disconnect_{0};
   Logins logins_{secrets_.users};
   std::set<std::pair<Instant, u64>> unauthenticated_;  // unauthenticated clients: (since, id)
   std::set<u64> handshakes_;  // clients with TLS handshake input to process
@@ -166,8 +166,8 @@ class Clients {
   // Every reply's size is predicted until `submitted_count_` reaches this count.
   u64 predict_every_reply_until_request_ = 0;
   std::map<std::string_view, u64> last_reply_sizes_;  // last reply size, by command name
-  std::set<u64>
-      wait_command_clients_;  // the clients whose WAIT is tried again at wait_command_poll_at_
+  /// Clients blocked in WAIT. Their commands are polled again at wait_command_poll_at_.
+  std::set<u64> wait_command_clients_;
   Instant wait_command_poll_at_ = kNever;
   Instant next_eviction_at_{0};
   Instant next_client_check_at_ = kNever;

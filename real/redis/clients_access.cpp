@@ -34,7 +34,7 @@ void Clients::evict_oldest_unauthenticated(std::string_view why, Instant now) {
     // LOADING is the only error after which redis-py tries the next Sentinel.
     fail(client, "LOADING too many logins are pending");
     send(client, now);
-    client.end("its login timed out in the queue");
+    client.end("the client's login timed out in the queue");
   }
   client.end(why);
   close(id, now);
@@ -47,15 +47,15 @@ void Clients::poll_authentication(Instant now) {
     if (found == clients_.end()) continue;
     Client& client = found->second;
     // The name is not logged: people type their password there by mistake.
-    if (!login_result.user) log_refusal(client, "its name or its password is wrong", now);
+    if (!login_result.user) log_refusal(client, "the user name or password is wrong", now);
     client.awaits_login = false;
     client.login_result = std::move(login_result.user);
     schedule(client);
   }
   while (!unauthenticated_.empty() &&
          now - unauthenticated_.begin()->first >= config_.limits.login_timeout) {
-    evict_oldest_unauthenticated("it has not finished its handshake and login (login_timeout)",
-                                 now);
+    evict_oldest_unauthenticated(
+        "the client did not finish its handshake and login in time (login_timeout)", now);
   }
   if (handshakes_.empty()) return;
   const Instant end = monotonic_now() + kHandshakeTimeBudget;
@@ -71,7 +71,7 @@ void Clients::run_handshake(Client& client, Instant now) {
   client.session.has_tls = tls != nullptr && tls->is_established();
   std::string why = tls != nullptr ? tls->failure() : "";
   if (client.stream.is_plaintext() && requires_tls(config_.tls_clients)) {
-    why = "it does not use TLS";
+    why = "the client does not use TLS";
     fail(client, kTlsRequiredText);
   }
   if (client.stream.has_untrusted_ca()) why = kUntrustedCaText;

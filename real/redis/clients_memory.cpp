@@ -154,7 +154,7 @@ bool Clients::exceeds_hard_memory_limit() const {
 /// dropped and its client is disconnected.
 bool Clients::may_keep_reply(Client& client, u64 bytes) {
   if (exceeds_hard_memory_limit() && bytes > Client::kReplyEstimateMin) {
-    client.end("all clients together use too much memory for its reply (client_memory_max)");
+    client.end("total client memory is too high to buffer this client's reply (client_memory_max)");
     schedule(client);
   }
   return client.close_reason.empty();
@@ -222,7 +222,7 @@ void Clients::evict_largest(Instant now, Duration timeout, u64 (*bytes_of)(const
     if (sum <= target_bytes) return;
     sum -= bytes_of(*client);
     client->end(
-        "all clients together use too much memory, and it uses the most (client_memory_max)");
+        "total client memory is too high, and this client uses the most (client_memory_max)");
     schedule(*client);
   }
 }

@@ -16,8 +16,8 @@ namespace {
 constexpr u32 kRequestsPerClockCheck = 16;
 constexpr std::size_t kSmallRequestBytes = 1024;
 constexpr Duration kPollInterval = milliseconds(5);
-constexpr std::size_t kParserRetainedArgsMax =
-    1024;  // A parser's memory is freed after more arguments.
+/// After a request with more arguments than this, the parser's memory is freed.
+constexpr std::size_t kParserRetainedArgsMax = 1024;
 
 /// Detects HTTP, to block cross-protocol scripting: a web page can make a browser send a request
 /// here, whose body would otherwise be executed as commands.
@@ -45,7 +45,7 @@ bool should_send_reply(Session& session) {
 
 }  // namespace
 
-/// Whether the next request of `client` must wait: for those before it, or for memory.
+/// Whether the next request of `client` must wait for earlier requests or for memory.
 bool Clients::must_wait(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args) {
   const bool is_read = client.in_flight_kind == RequestKind::read;
   if (client.in_flight > 0 && !kv::can_pipeline(client.session.last, is_read, spec)) return true;
@@ -61,7 +61,7 @@ void Clients::process_requests(Client& client, node::Now now) {
     if (!client.blocked && !next_request(client)) return;
     const auto args = client.parser.args(client.stream.input.unread());
     if (looks_like_http(args[0])) {
-      client.end("it speaks HTTP: a page in a browser may have sent it (cross-protocol scripting)");
+      client.end("the client speaks HTTP: possible cross-protocol scripting from a web page");
       return;
     }
     handle_request(client, args, now);
@@ -182,7 +182,7 @@ void Clients::execute_locally(Client& client, const kv::CommandSpec& spec,
   if (call.merge_requested) target_.step(node::Compact{});
   for (const u64 id : call.killed_sessions) {
     Client& other = clients_.find(id)->second;  // Each session has a client.
-    other.end("a client asked to close it (CLIENT KILL)");
+    other.end("closed by another client's CLIENT KILL");
     schedule(other);
   }
 }

@@ -58,8 +58,7 @@ void execute_config(Call& call) {
     return reply_ok(call);
   }
   if (kv::equals_ignore_case(subcommand, "set")) {
-    return reply_with_error(call,
-                            "ERR CONFIG SET is not supported: a node is configured at its start");
+    return reply_with_error(call, "ERR CONFIG SET is not supported: settings are fixed at startup");
   }
   if (kv::equals_ignore_case(subcommand, "help")) return reply_with_lines(call, kConfigHelp);
   reply_with_error(call, kv::unknown_subcommand("config", subcommand).text);

@@ -321,7 +321,7 @@ void execute(const kv::CommandSpec& spec, Call& call) {
   SNOWFLK_ASSERT(handler != kHandlers.end());
   if (is_too_long(spec, call.args)) {
     return reply_with_error(call, "ERR this command accepts at most " +
-                                      std::to_string(kLocalCommandArgsMax) + " words and " +
+                                      std::to_string(kLocalCommandArgsMax) + " arguments and " +
                                       std::to_string(kLocalCommandBytesMax) + " bytes");
   }
   handler->execute(call);

@@ -31,7 +31,7 @@ struct Call {
   const ServerView& server;
   std::vector<std::byte>& out;       // the reply is appended here
   bool close_after_reply = false;    // close the connection after the reply
-  bool merge_requested = false;      // tell the node to merge its files
+  bool merge_requested = false;      // ask the node to merge (compact) its data files
   std::vector<u64> killed_sessions;  // other sessions to close (CLIENT KILL)
   /// Set to "[user] password" to request an asynchronous password check. The command is then run
   /// again with the result.

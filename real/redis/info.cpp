@@ -84,8 +84,8 @@ void server_section(const ServerView& server, std::string& text) {
   append_info_field(text, "hz", u64{10});  // how often the server looks for slow clients
   append_info_field(text, "executable", executable());
   append_info_field(text, "config_file", server.config.file);
-  append_info_field(text, "error_codes",
-                    "reserved");  // User commands never use the node's error prefixes.
+  // Tells clients that user-defined commands never use the node's error prefixes.
+  append_info_field(text, "error_codes", "reserved");
   append_type_fields(server, text);
 }
 

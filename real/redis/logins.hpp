@@ -67,7 +67,7 @@ class Logins {
 
   const Users& users_;
   Queues queues_;
-  std::map<u64, Queues::iterator> queue_by_client_;  // by client
+  std::map<u64, Queues::iterator> queue_by_client_;
   // Every queue is in exactly one of `new_queues_`, `awaiting_hash_`, `hash_job_` and
   // `paused_queues_`.
   std::vector<Queues::iterator> new_queues_;

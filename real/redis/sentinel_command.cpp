@@ -1,4 +1,4 @@
-// SENTINEL: names the leader as the master, and the other members as further Sentinels.
+// The SENTINEL command: reports the leader as the master, and the other members as Sentinels.
 #include <algorithm>
 #include <array>
 
@@ -67,8 +67,8 @@ constexpr auto kSentinelSubcommands = std::to_array<SentinelSubcommand>({
 
 constexpr std::array<std::string_view, 5> kSentinelHelp{
     "SENTINEL <subcommand> [<name>]. Subcommands are:",
-    "GET-MASTER-ADDR-BY-NAME <name> | MASTER <name> | MASTERS", "    Name the leader.",
-    "SENTINELS <name> | REPLICAS <name> | SLAVES <name>",
+    "GET-MASTER-ADDR-BY-NAME <name> | MASTER <name> | MASTERS",
+    "    Return the leader as the master.", "SENTINELS <name> | REPLICAS <name> | SLAVES <name>",
     "    List the other members as Sentinels. The list of replicas is empty."};
 
 }  // namespace
@@ -96,7 +96,7 @@ void execute_sentinel(Call& call) {
   const Address leader = sentinel.address_of(sentinel.leader());
   if (leader.is_set()) return subcommand->answer(call, leader);
   reply_with_error(call,
-                   "ERR the leader's address for clients is unknown: add it to the setting peers");
+                   "ERR the leader's client address is unknown: add it to the 'peers' setting");
 }
 
 }  // namespace snowflk::real

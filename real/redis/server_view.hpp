@@ -29,8 +29,8 @@ struct FilesStatus {
   LogIndex snapshot;  // last index in the snapshot, or 0 if there is none
   LogIndex first;     // first index in the log
   u64 segments = 0;
-  u64 merged = 0;
-  u64 hints = 0;
+  u64 merged = 0;           // number of data files written by merges
+  u64 hints = 0;            // number of hint files
   u64 bytes = 0;            // size of all files, including those not in the manifest
   bool compacting = false;  // a snapshot or a merge is in progress
 };
@@ -47,16 +47,16 @@ struct EventCounts {
 
 /// The state of the node between two steps.
 struct NodeStatus {
-  std::string_view phase;  // booting, waiting, running, refusing (corrupt data) or stopped
-  bool loading = false;    // recovery is in progress
-  bool running = false;    // if not, most fields below have no meaning
-  bool admitted = true;    // false if the cluster expects a different data directory
-  bool removed = false;    // the node knows that it was removed from the cluster
-  bool cut_off = false;    // isolated from its peers by SIGUSR1
-  std::string refusing_reason;
-  std::string membership_warning;               // warning about excluded members, or empty
-  std::string divergence_warning;               // warning about diverged state, or empty
-  LogIndex state_confirmed_index;               // last index where a majority confirmed our state
+  std::string_view phase;          // booting, waiting, running, refusing (corrupt data) or stopped
+  bool loading = false;            // recovery is in progress
+  bool running = false;            // if not, most fields below have no meaning
+  bool admitted = true;            // false if the cluster expects a different data directory
+  bool removed = false;            // the node knows that it was removed from the cluster
+  bool cut_off = false;            // isolated from its peers by SIGUSR1
+  std::string refusing_reason;     // the corruption that keeps the node out of Raft, or empty
+  std::string membership_warning;  // warning about excluded members, or empty
+  std::string divergence_warning;  // warning about diverged state, or empty
+  LogIndex state_confirmed_index;  // last index where a majority confirmed our state
   std::vector<std::pair<NodeId, u64>> refused;  // (member, its unexpected directory id)
   std::span<const Member> members;              // borrowed; an address may be unknown
   LogIndex configuration_index;

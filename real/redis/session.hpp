@@ -25,7 +25,7 @@ enum class ReplyMode : u8 {
   skip_this,  // set while the skipped request executes
 };
 
-/// A WAIT that has no reply yet.
+/// A WAIT command that is blocked until enough replicas have the entry at `index`.
 struct AwaitedReplicas {
   LogIndex index;
   Instant since;

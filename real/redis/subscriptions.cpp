@@ -35,10 +35,9 @@ bool fits_limits(Call& call, std::set<std::string> names) {
     if (fits) names.emplace(as_text(name));
   }
   if (fits && names.size() <= kSubscriptionsMax) return true;
-  reply_with_error(
-      call,
-      fmt::format("ERR a connection has at most {0} channels and {0} patterns, of up to {1} bytes",
-                  kSubscriptionsMax, kChannelBytesMax));
+  reply_with_error(call, fmt::format("ERR a connection may subscribe to at most {0} channels and "
+                                     "{0} patterns, of up to {1} bytes",
+                                     kSubscriptionsMax, kChannelBytesMax));
   return false;
 }
 

@@ -43,7 +43,7 @@ void execute_exec(Call& call) {
   const bool may_write = session.user->rights >= Rights::write;
   if (transaction.encoder.writes() && !may_write) {  // A reload revoked the permission.
     return reply_with_error(
-        call, abort_transaction(session, "NOPERM a transaction needs the right to write"));
+        call, abort_transaction(session, "NOPERM this transaction needs write permission"));
   }
   if (transaction.watch_failed) return wire::append_null_array(call.out, session.protocol);
   // Clusters that predate read-only transactions can evaluate TTL in a transaction only through a

@@ -18,8 +18,8 @@ constexpr u64 kNonMemberConnectionsMin = 4;
 
 Result<DescriptorBudget> reserve_descriptors(const Config& config) {
   const Limits& limits = config.limits;
-  constexpr u64 kFixedDescriptors =
-      24;  // standard streams, the directory, the journal, listeners, links
+  // For the standard streams, the data directory, the journal, listeners and peer links.
+  constexpr u64 kFixedDescriptors = 24;
   const u64 fixed_descriptors =
       limits.connections_max + kFixedDescriptors +
       (config.listen_metrics.is_set() ? HttpServer::kFileDescriptorsNeeded : 0);

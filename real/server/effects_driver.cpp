@@ -11,7 +11,7 @@ void EffectsDriver::record(std::span<const node::Event> events) {
       [&](const node::FrameRejected& e) { links.on_frame_rejected(e.from, e.fault); },
       // The peer violated the protocol, or has lost state that it had acknowledged as durable.
       [&](const raft::MessageRefused& e) {
-        links.reject_peer(e.from, "its message violates the protocol (" +
+        links.reject_peer(e.from, "the peer's message violates the protocol (" +
                                       std::string{name_of(e.contradiction)} + ")");
       },
       [&](const node::SnapshotTaken&) { event_counts.snapshots += 1; },

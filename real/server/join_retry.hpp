@@ -16,7 +16,8 @@ class JoinRetry {
   /// If `query` is null, poll() does nothing.
   explicit JoinRetry(JoinQuery query) : query_(std::move(query)) {}
 
-  /// Returns an answer that has arrived, or starts an attempt if one `is_query_needed` and due.
+  /// Returns the response if one has arrived. Otherwise starts a new attempt, if `is_query_needed`
+  /// and the backoff has elapsed.
   std::optional<JoinResponse> poll(bool is_query_needed, Instant now);
 
  private:

@@ -93,8 +93,8 @@ std::vector<Member> MemberAddressBook::with_addresses(std::span<const NodeId> id
     if (const auto addresses_from_log = parse_addresses(id, row != nullptr ? row->address : "")) {
       fill_missing_addresses(member, std::span{&*addresses_from_log, 1});
     } else {
-      fill_missing_addresses(member,
-                             peer_list_);  // Keep the known address of a member being removed.
+      // Keep the known address of a member that is being removed.
+      fill_missing_addresses(member, peer_list_);
       fill_missing_addresses(member, discovered_members_);
     }
   }

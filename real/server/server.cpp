@@ -16,8 +16,8 @@ namespace snowflk::real {
 namespace {
 
 constexpr Duration kIterationBudget = milliseconds(5);
-constexpr Duration kDirectoryLockTimeout =
-    seconds(3);  // wait for a killed server to release its lock
+/// How long to wait for a killed server to release its lock on the data directory.
+constexpr Duration kDirectoryLockTimeout = seconds(3);
 constexpr Duration kBootstrapClientPauseMax = seconds(3600);
 constexpr Duration kHousekeepingInterval = milliseconds(500);
 
@@ -360,7 +360,8 @@ Result<void> Server::reload() {
   const std::string secrets_summary = secrets_.summary(config_);
   if (read) {
     log(LogLevel::info, "has reloaded {}",
-        secrets_summary.empty() ? "nothing: it has no users and no TLS" : secrets_summary);
+        secrets_summary.empty() ? "nothing: neither users_file nor TLS is configured"
+                                : secrets_summary);
   } else {
     log(LogLevel::error, "cannot reload: {}. Continuing with {}", read.error().text,
         secrets_summary);

@@ -119,12 +119,12 @@ class Server final : private NodeInputSink, public StatusSource {
   std::vector<DiskResult> disk_results_;
   bool has_pending_work_ = false;  // the last iteration left work undone
   u64 peak_keydir_entries_ = 0;    // peak keydir entries and pending changes since malloc_trim()
-  bool more_requests_follow_ =
-      false;                 // the last input was a request with `more_requests_follow` set
-  bool links_open_ = false;  // the directory was checked, and links are open
+  /// The last input was a client request with `more_requests_follow` set.
+  bool more_requests_follow_ = false;
+  bool links_open_ = false;             // the directory was checked, and links are open
   Instant next_housekeeping_ = kNever;  // time of the next periodic housekeeping
-  std::map<int, LogRateLimiter>
-      disk_error_limiters_;  // by errno, so that one cause does not hide another
+  /// Keyed by errno, so that one cause does not hide another.
+  std::map<int, LogRateLimiter> disk_error_limiters_;
   TypeFileUpdater type_file_updater_;
   NodeId reserved_node_id_;  // the last node id offered to a joining node
   Instant reserved_until_ = kLongAgo;

@@ -169,6 +169,7 @@ StatusReport Server::report() const {
   report.add("problem", local_problem(node));
   report.append(security_settings_of(config_, secrets_.users));
   report.add("reload_failed", reload_failed_ ? 1U : 0U);
+  // Connected peers, and node ids that two nodes appear to be using at once.
   report.add("linked", links_->connected());
   report.add("contested", links_->duplicate_ids(now_.monotonic));
   if (node_.raft() == nullptr) return report;
@@ -182,7 +183,7 @@ StatusReport Server::report() const {
   report.add("commit", node.commit_index.value);
   report.add("applied", node.applied_index.value);
   report.add("digest", node.digest);
-  report.add("uses", node.version);
+  report.add("uses", node.version);  // the protocol version that the cluster uses
   add_configuration(*node_.raft(), report);
   std::vector<NodeId> lagging_followers;
   for (const FollowerStatus& follower : node.followers) {
@@ -230,13 +231,13 @@ std::vector<StatusReport> Server::cluster_reports(bool reserve_node_id) {
   for (const Member& member : address_book_.members()) ids.insert(member.id);
   std::vector<StatusReport> reports(1);
   reports[0].add("cluster", config_.options.cluster.value);
-  reports[0].add("asked", config_.options.self.value);
-  reports[0].add("founders", config_.options.voters);
+  reports[0].add("asked", config_.options.self.value);  // the node that answers this request
+  reports[0].add("founders", config_.options.voters);   // the initial members
   if (reserve_node_id) {
     if (now_.monotonic >= reserved_until_) reserved_node_id_ = NodeId{};
     const NodeId highest = std::max({reserved_node_id_, *ids.rbegin(), node_.members().highest()});
-    reserved_node_id_ =
-        NodeId{highest.value + 1};  // Wraps to 0 (no node) if the ids are exhausted.
+    // Wraps to 0 (no node) if the ids are exhausted.
+    reserved_node_id_ = NodeId{highest.value + 1};
     reserved_until_ = now_.monotonic + kNodeIdReservationTime;
     reports[0].add("offered", reserved_node_id_.value);
   }

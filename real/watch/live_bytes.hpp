@@ -22,9 +22,9 @@ class LiveBytesScanner {
  private:
   void finish(const bitcask::Manifest& manifest);
 
-  std::pair<LogIndex, u64>
-      scan_start_position_{};  // applied index and manifest generation at scan start
-  u64 next_file_ = 0;          // files numbered from here were created during the scan
+  /// The applied index and the manifest generation when the scan started.
+  std::pair<LogIndex, u64> scan_start_position_{};
+  u64 next_file_ = 0;  // files numbered from here were created during the scan
   std::size_t next_keydir_table_ = 0;
   std::map<u64, u64> live_bytes_by_file_;  // live bytes by file number
   DiskSpaceUsage usage_;

@@ -80,12 +80,14 @@ void add_node_metrics(MetricsWriter& writer, const Config& config, const Metrics
 void add_raft_metrics(MetricsWriter& writer, const MetricsSnapshot& snapshot) {
   const NodeStatus& node = snapshot.node;
   writer.add("snowflk_raft_has_leader", "Whether the node knows a leader.", !node.leader.nobody());
-  writer.add("snowflk_raft_is_leader", "Whether the node leads.", node.role == raft::Role::leader);
+  writer.add("snowflk_raft_is_leader", "Whether the node is the leader.",
+             node.role == raft::Role::leader);
   writer.add("snowflk_raft_leader_changes_total", "Leader changes seen by this node.",
              node.event_counts.leader_changes);
   writer.add("snowflk_raft_term", "The current term.", node.term.value);
   writer.add("snowflk_raft_voters", "Members that vote.", node.voters);
-  writer.add("snowflk_raft_commit_index", "The last committed entry.", node.commit_index.value);
+  writer.add("snowflk_raft_commit_index", "The index of the last committed entry.",
+             node.commit_index.value);
   writer.add("snowflk_raft_apply_lag_entries", "Committed entries that the node has not applied.",
              entries_between(node.applied_index, node.commit_index));
   writer.begin("snowflk_raft_follower_lag_entries",
@@ -111,7 +113,7 @@ void add_client_metrics(MetricsWriter& writer, const Config& config,
                         const MetricsSnapshot& snapshot) {
   const Counters& counters = snapshot.counters;
   writer.add("snowflk_resp_connections", "Open client connections.", snapshot.clients);
-  writer.add("snowflk_resp_connections_max", "The setting connections_max.",
+  writer.add("snowflk_resp_connections_max", "The client connection limit (connections_max).",
              config.limits.connections_max);
   writer.add("snowflk_resp_commands_total", "Client commands processed.", counters.commands);
   writer.begin("snowflk_resp_command_duration_seconds", "Command latency, by kind: read or write.",

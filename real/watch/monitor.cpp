@@ -37,7 +37,7 @@ HttpResponse Monitor::handle_request(const HttpRequest& request) {
   if (request.path == "/health") return health_response(snapshot.unhealthy_reason(now));
   if (request.path == "/ready") return health_response(snapshot.not_ready_reason(now));
   if (request.path != "/metrics") {
-    return {.status = 404, .body = "This port has /metrics, /health and /ready.\n"};
+    return {.status = 404, .body = "Not found. This port serves /metrics, /health and /ready.\n"};
   }
   return {.type = "text/plain; version=0.0.4; charset=utf-8",
           .body = metrics_text(config_, snapshot, now)};

@@ -152,9 +152,9 @@ std::string edn_text(const std::optional<std::string_view>& text) {
   return out + '"';
 }
 
-/// An operation as Knossos' register model or Porcupine's key-value model names it.
+/// An operation in the terms of Knossos' register model or Porcupine's key-value model.
 struct EdnOperation {
-  std::string_view f;
+  std::string_view f;  // the EDN :f field, e.g. read, write or cas
   std::string_view key;
   std::optional<std::string_view> value;      // the value to write
   std::optional<std::string_view> old_value;  // the expected value of a cas

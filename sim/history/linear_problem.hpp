@@ -63,8 +63,8 @@ struct LinearOperation {
   u64 invoked = 0;   // event number of the invocation
   u64 returned = 0;  // event number of the return; kNoEvent if the outcome is unknown
   std::string_view reply;
-  u32 first_key_offset =
-      0;  // index of the first of its keys in LinearProblem::operation_key_indexes
+  /// The index of this operation's first key in LinearProblem::operation_key_indexes.
+  u32 first_key_offset = 0;
   Participation participation = Participation::excluded;
   bool accepts_any_reply = false;  // the reply was not recorded
   bool is_plain_set = false;       // SET key value, the reply was OK or is unknown
@@ -80,8 +80,8 @@ struct LinearProblem {
   std::vector<LinearOperation> operations;  // in the order of invocation
   std::vector<std::string_view> words;      // the words of all commands
   std::vector<u32> operation_key_indexes;   // the interned keys of all commands
-  std::vector<ValueId>
-      mset_value_ids;  // parallel to `operation_key_indexes`: the value that an MSET writes
+  /// Parallel to `operation_key_indexes`: the value that an MSET writes to each key.
+  std::vector<ValueId> mset_value_ids;
   u32 key_count = 0;
   ValueTable keys;  // a key's id in this table is its key index + 1
   std::list<std::array<std::string_view, 2>> expiry_words;
@@ -90,7 +90,7 @@ struct LinearProblem {
   ValueTable values;
   std::vector<u32> op_indexes;      // indexes into `operations`, grouped by partition
   std::vector<u32> partition_ends;  // end offset of each partition in `op_indexes`
-  u64 skipped = 0;                  // operations that the model does not know
+  u64 skipped = 0;                  // number of operations that the model does not support
 
   [[nodiscard]] std::size_t partition_count() const { return partition_ends.size(); }
   /// Returns one partition as indexes into `operations`, in invocation order.

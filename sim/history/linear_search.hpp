@@ -68,10 +68,11 @@ class LinearSearch {
  private:
   static constexpr u32 kNone = UINT32_MAX;
   static constexpr u32 kHead = 0;
+  // Candidate operations are tried in these rounds, in this order.
   static constexpr u32 kRoundReads = 0;  // operations that never write
-  static constexpr u32 kRoundWritesWithReadyReads =
-      1;                                       // mostly writes whose reads can all follow at once
-  static constexpr u32 kRoundUrgentWrite = 2;  // the most urgent write
+  /// Mostly writes for which all reads of the written value have already been invoked.
+  static constexpr u32 kRoundWritesWithReadyReads = 1;
+  static constexpr u32 kRoundUrgentWrite = 2;  // the write that most_urgent_call() picks
   static constexpr u32 kRoundOthers = 3;       // all other candidates
 
   /// A call or a return of a required operation, in a doubly linked list in the order of events.
@@ -98,8 +99,8 @@ class LinearSearch {
     u32 optional = kNone;                // index into `optional_ops_`, or kNone
     u32 round = 0;                       // for a required operation, the round that chose it
     u64 previous_latest_invocation = 0;  // previous value of `latest_invocation_`
-    u32 no_effect_streak =
-        0;                 // consecutive optional operations, ending here, that affect no candidate
+    /// The number of consecutive optional operations, ending here, that affect no candidate.
+    u32 no_effect_streak = 0;
     Configuration before;  // the configuration before this operation
   };
   /// A cursor over the candidates for the next operation. They are tried in rounds: first
@@ -197,20 +198,20 @@ class LinearSearch {
   std::vector<u32> calls_;         // index in `entries_` of each operation's call
   std::vector<u32> returns_;       // index in `entries_` of each operation's return
   std::vector<u32> optional_ops_;  // operations that may be omitted, in invocation order
-  std::vector<u32>
-      previous_identical_;  // parallel to `optional_ops_`: the previous identical command
+  /// Parallel to `optional_ops_`: the previous operation with an identical command.
+  std::vector<u32> previous_identical_;
   std::vector<bool> optional_linearized_;
   std::vector<u64> repeatable_returns_;  // return events of the repeatable operations, ascending
   std::vector<u64> latest_return_;  // parallel to `optional_ops_`: running maximum of return events
-  std::vector<CandidateEffect>
-      candidates_;  // the candidates' effects before taking an optional operation
+  /// The effect that each candidate would have before an optional operation is linearized.
+  std::vector<CandidateEffect> candidates_;
   std::vector<StackFrame> stack_;
   std::vector<KeyValueChange> undo_log_;
   std::vector<ValueId> key_values_;  // the value of each key
   std::vector<bool> marked_keys_;    // scratch for `drop_unread_writes()`; all false between runs
   std::vector<bool> marked_values_;  // scratch, like `marked_keys_`
-  std::vector<u64>
-      candidate_key_epochs_;  // per key: equals `candidate_epoch_` if a candidate uses the key
+  /// Per key: equals `candidate_epoch_` if a candidate uses the key.
+  std::vector<u64> candidate_key_epochs_;
   u64 candidate_epoch_ = 0;
   bool candidate_uses_all_keys_ = false;  // some candidate uses all keys
   RegisterHints hints_;
@@ -219,17 +220,17 @@ class LinearSearch {
   u64 memoized_count_ = 0;  // configurations that this search has put into memo_
   std::vector<Fingerprint> memo_;
   std::vector<Effect> effects_;  // direct-mapped cache, keyed by operation and value
-  std::vector<MultiKeyEffect>
-      multi_key_effects_;  // direct-mapped cache, allocated only in long searches
+  /// A direct-mapped cache, allocated only in long searches.
+  std::vector<MultiKeyEffect> multi_key_effects_;
   std::string reply_;
   Configuration configuration_;
   u64 live_keys_ = 0;          // number of keys that exist
   u64 latest_invocation_ = 0;  // latest invocation among the linearized required operations
   u64 pass_number_ = 0;
   u64 steps_ = 0;
-  u32 no_effect_streak_max_ = kUnboundedPass;  // limit on `StackFrame::no_effect_streak`;
-                                               // `kUnboundedPass` in the unbounded pass
-  u32 required_ops_left_ = 0;                  // required operations not yet linearized
+  /// The limit on `StackFrame::no_effect_streak`, or `kUnboundedPass` in the unbounded pass.
+  u32 no_effect_streak_max_ = kUnboundedPass;
+  u32 required_ops_left_ = 0;  // required operations not yet linearized
 };
 
 }  // namespace snowflk::sim

@@ -17,7 +17,7 @@ struct RegisterAccess {
 constexpr i64 kBeforeAllEvents = -1;
 constexpr i64 kAfterAllEvents = INT64_MAX;
 
-/// What the history says about the time in which a key held a value.
+/// A value's zone: the interval in which the history shows that a key held that value.
 struct Zone {
   std::size_t begin = 0;  // [begin, end) is the value's range in `accesses_`
   std::size_t end = 0;

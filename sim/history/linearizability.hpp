@@ -36,7 +36,7 @@ struct LinearVerdict {
   u64 steps = 0;                        // search steps spent on the verdict
   u64 explain_steps = 0;                // search steps spent minimizing the counterexample
   u64 partitions = 0;
-  u64 skipped = 0;  // operations whose command the model does not know
+  u64 skipped = 0;  // number of operations that the model does not support
 };
 
 /// Checks `history`, and minimizes a counterexample if it is not linearizable.
@@ -65,7 +65,7 @@ std::vector<KeyLinearization> longest_linearizations(const History& history,
 /// Formats a time for error messages: "0.104 s".
 std::string instant_text(Instant at);
 
-/// A RESP2 reply for humans: `OK`, `nil`, `7`, `"x"`; arrays as they are in RESP2.
+/// Formats a RESP2 reply for messages: `OK`, `nil`, `7`, `"x"`. Arrays stay in RESP2 notation.
 std::string reply_text(std::string_view reply);
 
 /// Formats an operation for error messages: `process 3: GET x -> "1" (0.104 s to 0.120 s)`.

@@ -9,7 +9,8 @@
 namespace snowflk::sim {
 namespace {
 
-// Which arguments are keys. `pairs`: key, value, ...; `steps`: "r" or "w", key, value, ...
+// Which of a command's arguments are keys. With `pairs`, the arguments repeat (key, value). With
+// `steps`, they repeat ("r" or "w", key, value).
 enum class KeyArgumentLayout : u8 { none, one, all, pairs, steps };
 
 struct CommandSignature {

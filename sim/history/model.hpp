@@ -40,9 +40,9 @@ enum class Verb : u8 {
   dbsize,
   getrange,
   type,
-  replace_member,
+  replace_member,  // RAFT.REPLACE
   msetnx,
-  give_up,
+  give_up,           // RAFT.GIVEUP
   txn,               // a Jepsen-style transaction of reads and writes, from imported histories
   keyspace_command,  // implemented in keyspace_model.hpp, as is `refused` (invalid arguments)
   refused,
@@ -60,7 +60,7 @@ struct Command {
   static constexpr u8 kWatchesKeys = 16;
 
   Verb verb = Verb::get;
-  u8 traits = 0;
+  u8 traits = 0;            // a bit mask of the constants above
   u8 row = 0;               // for Verb::keyspace_command: index into its command table
   bool keeps_ttl = false;   // SET ... KEEPTTL
   u32 expiry_argument = 0;  // SET ... EX: index of the expiry argument in `words`
@@ -85,13 +85,15 @@ struct Command {
   [[nodiscard]] bool reads_only() const { return has(kReads); }
 };
 
-/// Parses a command, whose name is case-insensitive. On error, returns a phrase for the problem.
+/// Parses a command, whose name is case-insensitive. An error is a noun phrase, for use after
+/// "found".
 std::expected<Command, std::string> parse_command(Words words);
 
 /// Parses a number as Redis does: no plus sign, no leading zero, no space, 64 bits.
 std::optional<i64> parse_integer(std::string_view text);
 
-/// What GETRANGE returns of `value`. Both ends are included; negative ones count from the end.
+/// Returns the substring that GETRANGE selects. Both offsets are inclusive, and negative ones count
+/// from the end.
 std::string getrange_substring(std::string_view value, i64 start, i64 end);
 
 namespace reply {

@@ -23,6 +23,7 @@ class RegisterHints {
   /// require this.
   [[nodiscard]] bool enabled() const { return enabled_; }
 
+  /// Call when the search linearizes `operation`, and on_undo() when it backtracks over it.
   void taken(const LinearOperation& operation) { count(operation, -1); }
   void on_undo(const LinearOperation& operation) { count(operation, 1); }
 
@@ -52,8 +53,8 @@ class RegisterHints {
   };
   void count(const LinearOperation& operation, int delta);
 
-  std::vector<ValueAccesses> accesses_by_value_;  // by value
-  std::vector<ValueId> used_values_;              // values whose blocks the next set_up() clears
+  std::vector<ValueAccesses> accesses_by_value_;
+  std::vector<ValueId> used_values_;  // values whose entries the next set_up() clears
   bool enabled_ = false;
 };
 

@@ -1,4 +1,5 @@
-// Writes mutants into the sources of core/ and sim/.
+// Applies mutants (deliberately injected bugs) to the sources in core/ and sim/. TOP is the
+// repository root.
 //
 // usage: snowflk_plant where TOP MUTANT...     prints each mutant with the sources that it changes
 //        snowflk_plant copy TOP MUTANT OUTPUT  writes the changed sources into one file

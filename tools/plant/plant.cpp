@@ -35,7 +35,7 @@ StrippedCode code_of(std::string_view text) {
 
 std::expected<std::vector<Edit>, std::string> parse_mutant_edits(std::string_view mutant) {
   const std::unexpected<std::string> unpaired_block_error{
-      "it needs pairs of lines 'find:' and 'replace:'"};
+      "a mutant needs one or more pairs of 'find:' and 'replace:' blocks"};
   std::vector<Edit> edits;
   bool is_in_find_block = false;
   std::istringstream lines{std::string{mutant}};
@@ -81,7 +81,7 @@ std::expected<std::vector<File>, std::string> Tree::with(std::string_view mutant
   std::vector<File> changed;
   for (const Edit& edit : *edits) {
     const std::string wanted = code_of(edit.find).text;
-    if (wanted.empty()) return std::unexpected{"a text to find is empty"};
+    if (wanted.empty()) return std::unexpected{"a 'find:' block is empty"};
     std::vector<const File*> found;
     for (std::size_t file = 0; file < files_.size(); ++file) {
       for (std::size_t at = 0; (at = code_[file].find(wanted, at)) != std::string::npos; ++at) {
@@ -89,8 +89,8 @@ std::expected<std::vector<File>, std::string> Tree::with(std::string_view mutant
       }
     }
     if (found.size() != 1) {
-      return std::unexpected{"the sources have this text " + std::to_string(found.size()) +
-                             " times, not once:\n" + edit.find};
+      return std::unexpected{"this 'find:' block matches the sources " +
+                             std::to_string(found.size()) + " times, not once:\n" + edit.find};
     }
     auto file = std::ranges::find(changed, found[0]->path, &File::path);
     if (file == changed.end()) file = changed.insert(file, *found[0]);

@@ -1,5 +1,5 @@
-// The -fsanitize-coverage callbacks of snowflk_traced. They report to the hunt which control-flow
-// edges ran, and which comparisons were at their boundary.
+// The -fsanitize-coverage callbacks of snowflk_traced. They tell the coverage-guided fuzzer (the
+// hunt) which control-flow edges ran, and which comparisons were at their boundary.
 #include <cstdint>
 #include <utility>
 

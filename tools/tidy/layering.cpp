@@ -99,7 +99,7 @@ std::string_view included_header_name(std::string_view line, char open, char clo
 
 std::string forbidden_include_message(std::string_view folder, std::string_view header) {
   return std::string{folder} + " must not include \"" + std::string{header} +
-         "\": docs/change/ARCHITECTURE.md shows which folder may";
+         "\": see the layering in docs/change/ARCHITECTURE.md";
 }
 
 std::string sublayer_error(std::string_view path, std::string_view header) {

@@ -33,13 +33,14 @@ std::vector<Finding> check_layout(const Source& source) {
     ++number;
     const int columns = columns_of(line);
     if (columns > kColumnsMax && has_column_limit(source.path)) {
-      findings.push_back({source.path, number, std::to_string(columns) + " columns, 100 at most"});
+      findings.push_back({source.path, number,
+                          "line has " + std::to_string(columns) + " columns; the limit is 100"});
     }
     if (line.ends_with(' ') || line.ends_with('\t') || line.ends_with('\r')) {
       findings.push_back({source.path, number, "trailing whitespace"});
     }
     if (code && line.find('\t') != std::string_view::npos) {
-      findings.push_back({source.path, number, "a tab: indent with spaces"});
+      findings.push_back({source.path, number, "tab character: indent with spaces"});
     }
   }
   if (!source.text.empty() && !source.text.ends_with('\n')) {

@@ -101,7 +101,7 @@ int check_archive(const std::string& archive) {
   }
   const auto nm = output_of("nm -P -g '" + archive + "'");
   if (!nm) {
-    std::cerr << "snowflk_tidy: nm did not run\n";
+    std::cerr << "snowflk_tidy: cannot run nm\n";
     return 2;
   }
   return report(snowflk::tidy::check_symbols(archive, *nm));

@@ -68,7 +68,8 @@ std::vector<Finding> check_symbols(std::string_view archive, std::string_view nm
   if (defined.empty()) findings.push_back({path, 0, "no symbols at all: is it an archive?"});
   for (const std::string_view symbol : undefined_symbols) {
     if (defined.contains(symbol) || allowed(symbol)) continue;
-    findings.push_back({path, 0, "needs " + std::string{symbol} + " from outside"});
+    findings.push_back(
+        {path, 0, "imports " + std::string{symbol} + ", which is not on the core's allowlist"});
   }
   return findings;
 }

@@ -19,13 +19,13 @@ struct BannedWord {
 
 constexpr std::string_view kRandomAdvice = "use base/prng.hpp, which is portable and deterministic";
 constexpr std::string_view kOrderAdvice =
-    "its order differs between libraries: use a sorted vector, or the keydir";
+    "iteration order differs between libraries: use a sorted vector, or the keydir";
 constexpr std::string_view kTimeAdvice = "pass the time as an argument (Instant)";
 constexpr std::string_view kThreadAdvice = "this code must be single-threaded";
 constexpr std::string_view kFloatAdvice =
-    "floats round differently: use Ratio, or integer nanoseconds";
+    "floating-point rounding differs between platforms: use Ratio, or integer nanoseconds";
 constexpr std::string_view kCallbackAdvice =
-    "core must not call out: return the request in Effects";
+    "core must not use callbacks: return the request in Effects";
 constexpr std::string_view kPrintAdvice = "core prints nothing: emit an event (trace)";
 constexpr std::string_view kMemoryAdvice = "use a container, and reserve its memory";
 
@@ -81,7 +81,7 @@ constexpr std::array<std::string_view, 3> kStateMachineFolders{"core/machine/", 
 constexpr std::array kBannedEverywhere{
     BannedWord{"TO"
                "DO",
-               WordBoundary::both, "do it, or write down what is missing where users read it"},
+               WordBoundary::both, "finish the work, or document the limitation for users"},
     BannedWord{"FIX"
                "ME",
                WordBoundary::both, "fix it before merging"},

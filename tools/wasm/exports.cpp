@@ -75,7 +75,7 @@ extern "C" {
 
 // WASI's C++ library has no exceptions. A throw aborts the instance, and the UI reports it.
 void* __cxa_allocate_exception(std::size_t /*size*/) noexcept {
-  std::fputs("the code throws an exception", stderr);
+  std::fputs("an exception was thrown, which this WebAssembly build cannot handle", stderr);
   std::abort();
 }
 void __cxa_throw(void*, void*, void (*)(void*)) { std::abort(); }

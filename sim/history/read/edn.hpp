@@ -22,7 +22,7 @@ struct Edn {
   std::vector<Edn> items = {};
   u64 line = 0;
 
-  /// The value under the keyword `name`; null: no such key, or this is not a map.
+  /// Returns the value for the keyword `name`, or null if it is absent or this is not a map.
   [[nodiscard]] const Edn* find(std::string_view name) const;
 };
 

@@ -138,7 +138,9 @@ ParseStatus add_edn_event(const Edn& edn, HistoryEvents& events) {
   const auto parsed = type != nullptr ? parse_event_type(type->text) : std::nullopt;
   if (!parsed) return std::unexpected("expected :invoke, :ok, :fail or :info as :type");
   const Edn* f = edn.find("f");
-  if (f == nullptr || !is_scalar(*f)) return std::unexpected("expected :read, :write ... as :f");
+  if (f == nullptr || !is_scalar(*f)) {
+    return std::unexpected("expected an operation such as :read or :write as :f");
+  }
 
   event.line = edn.line;
   event.process = static_cast<u64>(*number);

@@ -104,7 +104,7 @@ ParseStatus HistoryEvents::invoke(const ParsedEvent& event, const std::vector<st
   }
   if (pending_operation(process)) {
     return std::unexpected("expected process " + std::to_string(process) +
-                           " to end its operation before it begins another");
+                           " to complete its pending operation before it invokes another");
   }
   warn_if_key_missing(event);
   record_time(event);
@@ -118,9 +118,9 @@ ParseStatus HistoryEvents::check_matches_invocation(u64 process, std::string_vie
   if (pending == nullptr) return {};
   const auto expected = [&](std::string_view what, std::string_view invoked_text,
                             std::string_view found) {
-    return std::unexpected("expected the end of " + std::string{what} + " " +
+    return std::unexpected("expected the completion of " + std::string{what} + " " +
                            std::string{invoked_text.substr(0, 40)} + ", which process " +
-                           std::to_string(process) + " began, found " +
+                           std::to_string(process) + " invoked, found " +
                            std::string{found.substr(0, 40)});
   };
   if (to_ascii_uppercase(pending->f) != to_ascii_uppercase(f)) {
@@ -257,8 +257,8 @@ ParseStatus check_completion(const ParsedEvent& call, const ParsedEvent& end,
   }
   if (changed) {
     diagnostics.warn(InputWarning::Kind::changed_value, end.line,
-                     fmt::format("this {} ends with a different value than it began with; only the "
-                                 "value in line {} is used",
+                     fmt::format("this {} completes with a different value than it was invoked "
+                                 "with; only the value in line {} is used",
                                  end.f, call.line));
   }
   return {};

@@ -34,7 +34,7 @@ struct ParsedEvent {
   u64 process = 0;
   Instant at;
   EventType type = EventType::invoke;
-  std::string f;  // read, write, cas, txn; acquire, release; get, put, append
+  std::string f;  // Jepsen's :f: read, write, cas, txn; acquire, release; get, put, append
   std::string key;
   std::optional<std::string> value;
   std::optional<std::string> old_value;  // the expected value of a cas

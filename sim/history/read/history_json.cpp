@@ -174,9 +174,8 @@ ParseStatus add_command(const Json& json, const ParsedEvent& event, HistoryEvent
   std::string reply;
   if (json.contains("reply") && !write_reply(json["reply"], reply)) {
     return std::unexpected(
-        "expected as \"reply\" null, a 64-bit integer, a string, {\"status\": ...}, {\"error\": "
-        "...}, "
-        "{\"hex\": ...} or an array of these");
+        "expected \"reply\" to be null, a 64-bit integer, a string, {\"status\": ...}, "
+        "{\"error\": ...}, {\"hex\": ...} or an array of these");
   }
   if (const auto pending_id = events.pending_operation(event.process)) {
     std::vector<std::string_view> words;

@@ -123,7 +123,9 @@ class LineReader {
     if (!is_process_number(process)) return std::unexpected("expected a process number");
     if (!is_type_keyword(type)) return std::unexpected("expected :invoke, :ok, :fail or :info");
     const std::string_view f = take_word(text);
-    if (f.empty()) return std::unexpected("expected :read, :write ... after the type of the event");
+    if (f.empty()) {
+      return std::unexpected("expected an operation such as :read or :write after the event type");
+    }
 
     Edn event{.kind = Edn::Kind::map, .text = {}, .items = {}, .line = number};
     const auto put = [&event](std::string_view name, Edn value) {
@@ -167,8 +169,8 @@ class LineReader {
   }
 
   bool is_log_;
-  bool in_error_text_ =
-      false;  // the last event has error text, which may continue on the next line
+  /// The last event has error text, which may continue on the next line.
+  bool in_error_text_ = false;
   HistoryEvents events_;
 };
 
