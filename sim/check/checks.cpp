@@ -10,8 +10,8 @@ bool Checks::waive(const Violation& violation) {
   if (waived().empty()) first_waived_ = violation;
   if (violation.kind == ViolationKind::linearizability) {
     warn("waived_history",
-         "a waiver hides wrong answers to clients, such as a lost write or a stale read; remove it "
-         "to see them");
+         "a waived property hides wrong answers to clients, such as a lost write or a stale read; "
+         "remove the waiver to see them");
   }
   return true;
 }

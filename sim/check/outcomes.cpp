@@ -13,7 +13,7 @@ constexpr auto kSkipReasonRows = std::to_array<SkipReasonRow>({
      "The run did not enable the feature or fault that the property covers."},
     {SkipReason::ended_early, "Another violation ended the run."},
     {SkipReason::damaged_disk,
-     "The simulator had damaged the disk, so the node may lack data or be in a repair."},
+     "The simulator had damaged the disk, so the node may lack data or be repairing it."},
     {SkipReason::disk_errors,
      "An I/O error may have aborted a merge or a file removal. It is retried at the next snapshot "
      "or restart."},
@@ -23,7 +23,8 @@ constexpr auto kSkipReasonRows = std::to_array<SkipReasonRow>({
      "The simulator had silently altered a node's state or rolled back its data directory."},
     {SkipReason::lost_value, "The only voter lost a value to corruption."},
     {SkipReason::older_release, "A node ran a release that does not give this guarantee."},
-    {SkipReason::beyond_bounds, "The faults exceeded what the guarantee assumes."},
+    {SkipReason::beyond_bounds,
+     "The injected faults exceeded the fault model that the property assumes."},
     {SkipReason::no_majority, "Disk damage provably left the cluster without a majority."},
     {SkipReason::members_missing,
      "The check needs a fully healthy cluster, but a member was permanently faulty or not "
@@ -37,7 +38,8 @@ constexpr auto kSkipReasonRows = std::to_array<SkipReasonRow>({
     {SkipReason::no_answer, "The probe's own request was refused or not answered."},
     {SkipReason::waived, "The user has waived the property."},
     {SkipReason::search_limit,
-     "The search reached its limit, so the history can only be checked against a log."},
+     "The linearizability search reached its limit, so the history can only be checked against the "
+     "committed log."},
 });
 static_assert(kSkipReasonRows.size() == static_cast<std::size_t>(SkipReason::search_limit) + 1);
 

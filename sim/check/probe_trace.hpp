@@ -16,8 +16,8 @@ struct StepRecord;
 /// Receives the failed stage of a probe. Arguments are valid only for the call.
 class ProbeObserver : public Polymorphic {
  public:
-  /// Says what the probe has done to `copy`, or seen in it. This is always the first call, at which
-  /// `copy` is already ahead of the run by the stages that passed.
+  /// Reports an action or observation of the probe. Always called before any probe_event(). `copy`
+  /// is the probe's copy of the world, and already reflects the stages that passed.
   virtual void probe_action(const World& /*copy*/, std::string_view /*text*/) {}
   /// Called after an event in `copy`. Its id is zero if only one node was copied.
   virtual void probe_event(const World& /*copy*/, const StepRecord& /*record*/) {}
@@ -32,7 +32,7 @@ class ProbeTrace {
 
   /// Begins the next stage. `action` completes the sentence "the probe ...".
   void begin_stage(const World& copy, std::string_view action);
-  /// Ignores the rest. For a probe that keeps running after it has failed.
+  /// Stops tracing. For a probe that keeps running after it has failed.
   void end() { has_ended_ = true; }
   [[nodiscard]] u32 stages() const { return stages_; }
   /// Null unless the current stage is shown.

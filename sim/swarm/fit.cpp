@@ -51,7 +51,8 @@ void constrain_client_options(WorldOptions& options) {
 void fit_to_fault_model(const WorldOptions& unmutated, WorldOptions& options) {
   NodeSettings& node = options.node;
   FaultOptions& faults = options.faults;
-  // Only a stable leader detects a directory rollback, so discard the mutation.
+  // A rolled-back data directory is detected only if the leader stays the same. The mutation might
+  // add faults that depose the leader, so discard it.
   if (unmutated.faults.roll_back_every != Duration{0} || faults.roll_back_every != Duration{0}) {
     options = unmutated;
     return;

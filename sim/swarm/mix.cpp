@@ -80,7 +80,7 @@ void draw_short_run(GeneratorState& state) {
   state.options.workload.operations /= 2;
 }
 
-/// Some bugs show only without faults, such as nodes that do everything at the same time.
+/// Some bugs show only without faults, e.g. when all nodes' timers stay in lockstep.
 void draw_fault_free(GeneratorState& state) {
   state.is_fault_free = state.sample_enabled();
   if (state.is_fault_free) state.options = with_faults_disabled(state.options);
@@ -115,8 +115,8 @@ void apply_exclusive_profile(GeneratorState& state) {
   apply_random_profile(prng, state);
   if (first_version(state.options) < 0 && prng.chance({1, 2})) {
     state.options.node.minor = kOldestProtocolVersion;
-    state.options.node.introductions =
-        false;  // Protocol version 3 lacks the handshake that bootstrap would need.
+    // Protocol version 3 cannot exchange data directory ids at bootstrap.
+    state.options.node.introductions = false;
   }
 }
 
@@ -130,7 +130,8 @@ void apply_mixed_profiles(GeneratorState& state) {
     const GeneratorState before = state;
     apply_random_profile(state.prng, state);
     if (state.options.faults.roll_back_every == Duration{0}) continue;
-    // Only a stable leader detects a rollback, so reapply this profile without other faults.
+    // A rolled-back data directory is detected only if the leader stays the same, so reapply this
+    // profile without other faults.
     state = before;
     state.has_exclusive_profile = true;
     apply_exclusive_profile(state);

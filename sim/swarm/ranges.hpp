@@ -2,7 +2,7 @@
 // these ranges, so that any combination can occur.
 //
 // Booleans, probabilities, node limits and fault intervals have default ranges. Any other new
-// option needs a row in ranges.cpp, which a test enforces.
+// option needs an entry in ranges.cpp, which a test enforces.
 #pragma once
 
 #include <string_view>

@@ -1,13 +1,12 @@
 // All steps of the world generator by topic, with their probabilities and generator versions.
 //
-// The current generator consists of the rows whose `last_generator_version` is
-// `kLatest`. Steps run in order of `first_generator_version` and
-// `order_in_version`, and may overwrite earlier results. Rows with the same
-// `first_generator_version` share a random stream.
+// The current generator consists of the steps whose `last_generator_version` is `kLatest`. Steps
+// run in order of `first_generator_version` and `order_in_version`, and may overwrite earlier
+// results. Steps with the same `first_generator_version` share a random stream.
 //
 // The output of an existing version must never change. A new version therefore adds a stream and
-// rows, and no step may read a constant that a release could raise. To change a probability, retire
-// its row and add another. Retired and ineligible rows still consume their random numbers.
+// steps, and no step may read a constant that a release could raise. To change a probability, set
+// the step's last version and add a new step. Skipped steps still consume their random numbers.
 #include "sim/swarm/table.hpp"
 
 #include <algorithm>

@@ -22,8 +22,8 @@ struct GeneratorStep {
 /// A stress profile: a combination of options that exposes one class of bug.
 struct StressProfileSpec {
   void (*profile)(Prng prng, WorldOptions& options) = nullptr;
-  /// Profiles are picked uniformly. Since generator version 10, a pick is accepted with this
-  /// probability, and otherwise repeated once.
+  /// Profiles are picked uniformly. Since generator version 10, a picked profile is kept with this
+  /// probability; otherwise a second, final pick is made.
   Ratio acceptance_probability;
   u32 first_generator_version = 0;
   u32 order_in_version = 0;

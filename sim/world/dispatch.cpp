@@ -101,7 +101,8 @@ bool on_crash(World& world, const ScheduledEvent& pending, StepRecord& record) {
     return true;
   }
   host.disk.set_in_flight_lanes(scheduled.in_flight_lane_mask);
-  world.supervisor().end(host, scheduled.kind, scheduled.unsynced, world.lifecycle_context());
+  world.supervisor().kill_process(host, scheduled.kind, scheduled.unsynced,
+                                  world.lifecycle_context());
   record.kept = surviving_data(host, scheduled.unsynced);
   record.stopped = true;
   if (scheduled.auto_restart) world.supervisor().schedule_restart(host, world.lifecycle_context());
@@ -344,7 +345,8 @@ bool dispatch(World& world, const ScheduledEvent& pending, StepRecord& record) {
       if (pending.kind == EventKind::read_done) host.disk.drop_read(pending.argument);
       return false;
     }
-    // A pause backlog must not let this message overtake earlier ones delayed by a partition.
+    // If a partition still holds earlier messages of this stream, queue this one behind them and
+    // not in the paused node's backlog, where it would overtake them.
     const bool joins_held_queue =
         pending.kind == EventKind::stream_message &&
         world.links().streams().has_earlier_held_messages(pending.argument);

@@ -52,7 +52,7 @@ Host& target_of(World& world, const Fault& fault, StepRecord& record) {
 
 void crash_and_restart(World& world, Host& host, CrashKind kind, StepRecord& record) {
   record.stopped = true;
-  world.supervisor().end(host, kind, Unsynced::drawn, world.lifecycle_context());
+  world.supervisor().kill_process(host, kind, Unsynced::drawn, world.lifecycle_context());
   world.supervisor().schedule_restart(host, world.lifecycle_context());
 }
 

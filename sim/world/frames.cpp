@@ -7,8 +7,9 @@
 namespace snowflk::sim {
 namespace {
 
-/// Whether this is a dummy frame type that the node's simulated future version knows. This build
-/// cannot parse such a frame, so the simulator drops it on the node's behalf.
+/// To test upgrades, a node can pretend to run a future version that has extra dummy frame types.
+/// Returns true if `message` has such a type and the host's pretended version knows it. This build
+/// cannot parse the frame, so the simulator drops it on the node's behalf.
 bool is_known_future_frame(const Host& host, const Message& message) {
   if (host.version <= 0 || message.damaged) return false;
   const i64 version = version_introducing_frame(wire::kProtocolVersion, message.bytes);

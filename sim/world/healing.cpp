@@ -92,8 +92,8 @@ void fail_permanently(World& world, const FaultyNode& faulty) {
     case PermanentFault::none: break;
     case PermanentFault::down:
       if (host.running) {
-        world.supervisor().end(host, CrashKind::process, Unsynced::drawn,
-                               world.lifecycle_context());
+        world.supervisor().kill_process(host, CrashKind::process, Unsynced::drawn,
+                                        world.lifecycle_context());
       }
       break;
     case PermanentFault::isolated:

@@ -177,8 +177,8 @@ void World::report(const Violation& violation) {
 
 StepView World::view(const StepRecord& record) const {
   SNOWFLK_ASSERT(record.stepped);
-  const Host& at = host(record.node);
-  const SimNode& node = *at.node;
+  const Host& node_host = host(record.node);
+  const SimNode& node = *node_host.node;
   StepView view;
   view.node = record.node;
   view.at = Instant{record.at.value};
@@ -190,8 +190,8 @@ StepView World::view(const StepRecord& record) const {
   view.halt = buffers_.effects.halt;
   view.undisturbed =
       counters_.crashes == counters_.halts && !links_.any_cut() && !schedule_.has_priorities();
-  view.clock = at.clock.monotonic(record.at);
-  view.wall = at.clock.wall(record.at);
+  view.clock = node_host.clock.monotonic(record.at);
+  view.wall = node_host.clock.wall(record.at);
   view.deadline = buffers_.effects.deadline;
   view.client_events = clients_.history().events();
   view.raft = node.raft();
@@ -203,13 +203,13 @@ StepView World::view(const StepRecord& record) const {
     view.log = raft->log;
   }
   view.applied = node.applied_index();
-  view.started_on_new_directory = at.started_on_new_directory;
-  view.rolled_back = at.rolled_back;
-  view.lost_directory = at.wiped || at.lost_directory_id;
+  view.started_on_new_directory = node_host.started_on_new_directory;
+  view.rolled_back = node_host.rolled_back;
+  view.lost_directory = node_host.wiped || node_host.lost_directory_id;
   view.any_diverged =
       !view.events.empty() && std::ranges::any_of(supervisor_.hosts(), &Host::diverged);
-  view.disk_faulted = at.disk.has_had_data_fault();
-  view.disk_read_in_flight = at.disk.is_reading();
+  view.disk_faulted = node_host.disk.has_had_data_fault();
+  view.disk_read_in_flight = node_host.disk.is_reading();
   view.reads = buffers_.effects.reads;
   view.deadline_still_due =
       std::holds_alternative<DeadlineReached>(record.what) && view.deadline <= view.clock;

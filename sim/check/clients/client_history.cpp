@@ -48,7 +48,9 @@ HistoryVerdict check_client_history(const History& history, const CommittedLog& 
   } else if (verdict.linearizability == Linearizability::not_linearizable) {
     combined.finding = violation_of(
         "linearizability",
-        verdict.sentence + (was_waived ? "" : ". The log disagrees: it explains every operation"),
+        verdict.sentence + (was_waived ? ""
+                                       : ". The log-based check disagrees: the committed log is "
+                                         "consistent with every operation"),
         std::string{kFoundOnlyBySearchRule});
   }
   return combined;

@@ -82,8 +82,8 @@ class LogOrderChecker {
                                   std::span<const u64> entries) {
     std::vector<OperationId> unmatched_ops;
     std::size_t next = 0;
-    u64 indeterminate_op_count =
-        0;  // operations of unknown outcome that may have led to this entry
+    // Operations of unknown outcome that may have produced the current entry.
+    u64 indeterminate_op_count = 0;
     std::optional<u64> preloaded_entry;  // entry that a script preloaded into the log
     for (const u64 entry : entries) {
       for (; next < payload_class.operations.size(); ++next) {
@@ -144,12 +144,14 @@ class LogOrderChecker {
 
   Finding unrequested_entry_violation(const typename Replay::PayloadClass& payload_class,
                                       u64 entry) const {
-    return violation_of("linearizability",
-                        "entry " + std::to_string(entry + 1) + " of term " +
-                            std::to_string(log_.entries()[entry].term.value) + " (" +
-                            join_words(payload_class.words) +
-                            ") matches no request of a client: a command was executed twice or "
-                            "despite a refusal, or its reply differs");
+    return violation_of(
+        "linearizability",
+        "entry " + std::to_string(entry + 1) + " of term " +
+            std::to_string(log_.entries()[entry].term.value) + " (" +
+            join_words(payload_class.words) +
+            ") matches no client request: the command was executed twice, was executed although it "
+            "was rejected, or its client got a reply other than " +
+            reply_text(replay_.reply(entry)));
   }
 
   Finding unmatched_write_violation(OperationId id, std::span<const u64> entries) const {
@@ -205,8 +207,8 @@ class LogOrderChecker {
     }
     std::ranges::sort(completed_ops, {},
                       [&](OperationId id) { return operation(id).returned_event; });
-    std::vector<u64> newest_seen_before_event(history_.events() + 1,
-                                              0);  // newest log index observed before each event
+    // For each history event, the highest log index that any client had observed before it.
+    std::vector<u64> newest_seen_before_event(history_.events() + 1, 0);
     u64 newest = 0;
     u64 event = 0;
     std::vector<std::string_view> words;
@@ -247,11 +249,14 @@ class LogOrderChecker {
       linearization_indexes_[id.value] = entries;
       return std::nullopt;
     }
+    // `reply_` now holds the model's reply in the newest of the candidate states.
     return violation_of("linearizability",
                         describe(history_, id) + " matches no state between entry " +
                             std::to_string(earliest_index) +
                             ", the newest one already observed, and entry " +
-                            std::to_string(newest) + ", the last one applied by then");
+                            std::to_string(newest) +
+                            ", the last one applied by then (at which the reply would be " +
+                            reply_text(reply_) + ")");
   }
 
   const History& history_;
@@ -292,8 +297,8 @@ Finding check_against_user_type(const History& history, const CommittedLog& log,
             " by replicas, and "
             "with " +
             reply_text(with_reloads.reply(entry)) +
-            " by a state that was rebuilt from its encoding. Does apply() depend on "
-            "the order in a hash table, on an address or on something that is not a field?");
+            " by a state that was serialized and reloaded. Does apply() depend on "
+            "hash table iteration order, on a memory address or on data that is not serialized?");
   }
   return std::nullopt;
 }

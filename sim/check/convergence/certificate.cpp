@@ -40,11 +40,14 @@ bool any_participant_has_entry(const World& world, LogIndex entry, Term term) {
 
 std::optional<std::string> why_invalid(const Certificate::Refusal& refusal, const World& world) {
   if (!convergence_rules_of(world).refuses(world, refusal.node)) {
-    return fmt::format("n{} takes part", refusal.node.value);
+    return fmt::format("n{} is listed as refusing to participate, but it participates",
+                       refusal.node.value);
   }
   const RefusalCause cause = convergence_rules_of(world).refusal(world, refusal.node);
   if (refusal.reason != cause.reason) {
-    return fmt::format("n{} reports a reason other than: {}", refusal.node.value, refusal.reason);
+    return fmt::format(
+        "n{} refuses to participate because of \"{}\", but the certificate says \"{}\"",
+        refusal.node.value, cause.reason, refusal.reason);
   }
   if (refusal.damages.empty() && !cause.is_divergence) {
     return fmt::format("n{} reported corruption at a place where the simulator injected none: {}",
@@ -78,8 +81,9 @@ std::optional<std::string> why_entries_invalid(const Certificate& certificate, c
         some_node_must_have_entry) {
       continue;
     }
-    return fmt::format("entry {} is held by {}", entry.value,
-                       some_node_must_have_entry ? "nobody" : "somebody");
+    return fmt::format(
+        "committed entry {} is in the log of {} participating node, contrary to the certificate",
+        entry.value, some_node_must_have_entry ? "no" : "a");
   }
   return std::nullopt;
 }
@@ -135,12 +139,14 @@ Certificate certify_quorum_loss(const World& world, const CommittedLog& committe
 std::optional<std::string> why_invalid(const Certificate& certificate, const World& world,
                                        const CommittedLog& committed) {
   if (certificate.nodes != world.size()) {
-    return "the certificate is for a cluster of a different size";
+    return fmt::format(
+        "the certificate is for a cluster of a different size: {} nodes, expected {}",
+        certificate.nodes, world.size());
   }
   NodeId previous_refusing_node;
   for (const Certificate::Refusal& refusal : certificate.refusals) {
     if (refusal.node <= previous_refusing_node) {
-      return fmt::format("n{} is counted twice", refusal.node.value);
+      return fmt::format("n{} is counted twice in the quorum-loss certificate", refusal.node.value);
     }
     previous_refusing_node = refusal.node;
     if (auto why = why_invalid(refusal, world)) return why;
@@ -148,7 +154,9 @@ std::optional<std::string> why_invalid(const Certificate& certificate, const Wor
   NodeId previous_faulty_node;
   for (const FaultyNode& permanently_faulty : certificate.permanently_faulty) {
     const NodeId node = permanently_faulty.node;
-    if (node <= previous_faulty_node) return fmt::format("n{} is counted twice", node.value);
+    if (node <= previous_faulty_node) {
+      return fmt::format("n{} is counted twice in the quorum-loss certificate", node.value);
+    }
     previous_faulty_node = node;
     if (convergence_rules_of(world).refuses(world, node)) {
       return fmt::format(
@@ -179,8 +187,8 @@ std::optional<std::string> why_invalid(const Certificate& certificate, const Wor
         std::ranges::find(certificate.holders, NodeId{id}) != certificate.holders.end();
     if (is_listed_holder !=
         participant_has_entry(world, NodeId{id}, certificate.entry, certificate.term)) {
-      return fmt::format("n{} {} entry {}", id, is_listed_holder ? "does not hold" : "holds",
-                         certificate.entry.value);
+      return fmt::format("n{} {} entry {}, contrary to the certificate", id,
+                         is_listed_holder ? "does not hold" : "holds", certificate.entry.value);
     }
   }
   return std::nullopt;

@@ -33,7 +33,7 @@ std::string why_lagging(const World& world, NodeId node, const RaftView& leader)
                        raft->commit.value, raft->log->last_index().value);
   }
   if (world.host(node).node->applied_index() != raft->commit) {
-    return fmt::format("n{} has applied up to {} of {}", node.value,
+    return fmt::format("n{} has applied up to index {}, but its commit index is {}", node.value,
                        world.host(node).node->applied_index().value, raft->commit.value);
   }
   return {};
@@ -76,7 +76,9 @@ std::string why_nodes_not_quiescent(const World& world) {
     if (!is_participant(world, NodeId{id})) continue;
     if (auto why = why_lagging(world, NodeId{id}, leader_view); !why.empty()) return why;
     if (auto why = rules.state_difference(world, NodeId{id}, leader); !why.empty()) return why;
-    if (has_backlog(world, NodeId{id}, leader)) return fmt::format("the link of n{} is full", id);
+    if (has_backlog(world, NodeId{id}, leader)) {
+      return fmt::format("the link from n{} to the leader still has a backlog", id);
+    }
   }
   return {};
 }

@@ -18,6 +18,7 @@ struct RefusalCause {
 
 class ConvergenceRules : public Polymorphic {
  public:
+  /// Returns true if the node refuses to participate, e.g. because it has detected corruption.
   [[nodiscard]] virtual bool refuses(const World& /*world*/, NodeId /*node*/) const {
     return false;
   }
@@ -46,6 +47,7 @@ class ConvergenceRules : public Polymorphic {
   }
   /// A counter that changes whenever a node restarts after a repair.
   [[nodiscard]] virtual u64 repair_count(const World& /*world*/) const { return 0; }
+  /// Returns true if the read asked for a value whose only copy was lost to corruption.
   [[nodiscard]] virtual bool reads_lost_value(const World& /*world*/,
                                               const Clients::FinalRead& /*read*/) const {
     return false;

@@ -21,7 +21,7 @@ std::optional<Violation> check_frame_verdict(NodeId node, const FrameDelivered& 
   if (frame.damaged) {
     if (fault) return std::nullopt;
     return violation_of("damaged_frame", receiver + " accepted a frame from " + sender +
-                                             " in which a bit was flipped on the way");
+                                             " in which a bit was flipped in transit");
   }
   const auto make_violation = [&](ViolatedProperty property, const std::string& what,
                                   const char* suffix = "") {
@@ -31,10 +31,10 @@ std::optional<Violation> check_frame_verdict(NodeId node, const FrameDelivered& 
   if (!versions_compatible(frame.ahead, 0)) {
     if (fault == wire::FrameFault::version) return std::nullopt;
     return make_violation({"foreign_frame", ViolationKind::safety},
-                          "whose version differs from the reader's by more than one");
+                          "whose protocol version differs from the receiver's by more than one");
   }
   if (frame.is_incompatible) {
-    const std::string unknown_kind = "of a kind that the reader does not know";
+    const std::string unknown_kind = "of a kind that the receiver does not know";
     if (fault != wire::FrameFault::kind) {
       return make_violation({"foreign_frame", ViolationKind::safety}, unknown_kind);
     }
@@ -46,7 +46,7 @@ std::optional<Violation> check_frame_verdict(NodeId node, const FrameDelivered& 
   }
   if (fault != wire::FrameFault::version && fault != wire::FrameFault::kind) return std::nullopt;
   return make_violation({"foreign_frame", ViolationKind::liveness},
-                        "whose version differs from the reader's by one at most");
+                        "whose protocol version differs from the receiver's by at most one");
 }
 
 }  // namespace

@@ -21,8 +21,9 @@ Finding SpinningNode::observe(const StepView& view) {
   }
   activity.inputs += 1;
   if (activity.inputs > kInputsPerWindowMax) {
-    return spinning_violation(view,
-                              "took in " + std::to_string(activity.inputs) + " inputs in 10 ms");
+    return spinning_violation(view, "received " + std::to_string(activity.inputs) +
+                                        " inputs in 10 ms, more than the limit of " +
+                                        std::to_string(kInputsPerWindowMax));
   }
 
   // A finished merge counts as progress: merges can run back to back, and each scans all keys.

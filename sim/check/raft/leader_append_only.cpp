@@ -24,9 +24,8 @@ Finding LeaderAppendOnly::observe(const StepView& view) {
       [&](const raft::LogTruncated& truncated) {
         const auto leader_entry = leader_log_ends_.find(view.node);
         if (leader_entry == leader_log_ends_.end() || finding) return;
-        finding = violation(
-            view, leader_entry->second.term,
-            "dropped its entries from index " + std::to_string(truncated.from.value) + " on");
+        finding = violation(view, leader_entry->second.term,
+                            "truncated its log from index " + std::to_string(truncated.from.value));
       },
       [&](const raft::SteppedDown&) { leader_log_ends_.erase(view.node); },
       [&](const node::Started&) { leader_log_ends_.erase(view.node); });
@@ -42,14 +41,18 @@ Finding LeaderAppendOnly::observe(const StepView& view) {
 Finding LeaderAppendOnly::check_log(const StepView& view, const LeaderLogEnd& previous_end) const {
   if (view.log->last_index() < previous_end.last_index) {
     return violation(view, previous_end.term,
-                     "lost entry " + std::to_string(previous_end.last_index.value) + " of its log");
+                     "lost entry " + std::to_string(previous_end.last_index.value) +
+                         " of its log (which now ends at index " +
+                         std::to_string(view.log->last_index().value) + ")");
   }
-  const bool has_last_term =
-      previous_end.last_term != Term{};  // not yet recorded in the election step
+  // The last term is not yet recorded in the step in which the node is elected.
+  const bool has_last_term = previous_end.last_term != Term{};
   if (has_last_term && view.log->term_at(previous_end.last_index) != previous_end.last_term) {
     return violation(view, previous_end.term,
                      "overwrote entry " + std::to_string(previous_end.last_index.value) +
-                         " of term " + std::to_string(previous_end.last_term.value));
+                         " of term " + std::to_string(previous_end.last_term.value) +
+                         " with an entry of term " +
+                         std::to_string(view.log->term_at(previous_end.last_index).value));
   }
   return std::nullopt;
 }

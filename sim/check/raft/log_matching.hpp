@@ -26,15 +26,15 @@ class LogMatching {
     u32 size = 0;
     raft::EntryKind kind = raft::EntryKind::none;
     bool applied = false;
-    u32 next = 0;  // next row with the same index and another term, or 0
+    u32 next = 0;  // next record with the same index and another term, or 0
   };
   Finding check_appended_range(const StepView& view, LogIndex first, LogIndex last);
   Finding check_entry(const StepView& view, LogIndex index);
   Finding check_applied(const StepView& view, const node::Applied& applied);
-  /// Returns the row for (index, term), adding one with `node` unset if there is none.
+  /// Returns the record for (index, term), adding one with `node` unset if there is none.
   EntryRecord& find_or_add_record(LogIndex index, Term term);
 
-  std::vector<u32> first_record_by_index_;  // first row for each log index, or 0
+  std::vector<u32> first_record_by_index_;  // position in `entry_records_`, or 0 if none
   std::vector<EntryRecord> entry_records_{EntryRecord{}};
 };
 

@@ -48,8 +48,8 @@ TrustedEvents trusted_events_of(const StepView& view) {
   return events;
 }
 
-/// Returns true if `log` contains the run. Comparing both ends is enough, because terms never
-/// decrease along a log.
+/// Returns true if `log` contains `run`, a range of entries with the same term. Comparing both ends
+/// is enough, because terms never decrease along a log.
 inline bool log_has_term_run(const raft::Log& log, const TermRuns::Run& run) {
   return log.contains(run.first, run.term) && log.contains(run.last, run.term);
 }
@@ -279,7 +279,9 @@ void StepMapper::map_spontaneous_actions() {
     const bool starts_election =
         view_.term == server_.current_term().next() && view_.voted_for == view_.node;
     if (!starts_election) {
-      return reject("took term " + decimal_text(view_.term) + " without receiving it");
+      return reject("moved from term " + decimal_text(server_.current_term()) + " to term " +
+                    decimal_text(view_.term) +
+                    " without an election timeout or a message of that term");
     }
     record_action(Action::timeout, NodeId{}, server_.timeout());
   }
@@ -351,8 +353,8 @@ void StepMapper::compare_with_spec(bool log_changed) {
   }
   if (!configs_.empty() && view_.state != nullptr &&
       config_of(view_.state->raft()->configuration()) != server_.config()) {
-    return reject("uses the " + text_of(view_.state->raft()->configuration()) +
-                  ", which are not those of the latest configuration in its log");
+    return reject("uses a configuration (" + text_of(view_.state->raft()->configuration()) +
+                  ") that is not the latest configuration in its log");
   }
   if (view_.commit != server_.commit_index()) {
     reject("lowered its commitIndex from " + decimal_text(server_.commit_index()) + " to " +

@@ -45,7 +45,7 @@ Finding StateMachineSafety::on_restored(const StepView& view, LogIndex index) {
   Progress& progress = progress_[view.node];
   progress.applied_index = index;
   if (index <= progress.commit_index) return std::nullopt;
-  return violation(view, "continued from a snapshot up to entry " + std::to_string(index.value) +
+  return violation(view, "restored a snapshot up to entry " + std::to_string(index.value) +
                              ", but its commit index is only " +
                              std::to_string(progress.commit_index.value));
 }
@@ -60,7 +60,8 @@ Finding StateMachineSafety::on_committed(const StepView& view, LogIndex commit_i
   if (view.log == nullptr) return std::nullopt;
   if (commit_index > view.log->last_index()) {
     return violation(view, "committed index " + std::to_string(commit_index.value) +
-                               ", which its log does not have");
+                               ", but its log ends at index " +
+                               std::to_string(view.log->last_index().value));
   }
   for (LogIndex index = progress.commit_index.next(); index <= commit_index; index = index.next()) {
     const Term term = view.log->term_at(index);
@@ -81,7 +82,9 @@ Finding StateMachineSafety::on_applied(const StepView& view, const node::Applied
   Progress& progress = progress_[view.node];
   if (applied.index != progress.applied_index.next()) {
     return violation(view, "applied entry " + std::to_string(applied.index.value) +
-                               " after entry " + std::to_string(progress.applied_index.value));
+                               " after entry " + std::to_string(progress.applied_index.value) +
+                               ", expected entry " +
+                               std::to_string(progress.applied_index.next().value));
   }
   progress.applied_index = applied.index;
   if (applied.index > progress.commit_index) {
@@ -90,8 +93,8 @@ Finding StateMachineSafety::on_applied(const StepView& view, const node::Applied
                                std::to_string(progress.commit_index.value));
   }
   Entry& known_entry = entry_at(applied.index);
-  if (known_entry.term == Term{} &&
-      view.log == nullptr) {  // on_committed() did not see the entry's term
+  // Without the node's log, on_committed() could not record the entry's term.
+  if (known_entry.term == Term{} && view.log == nullptr) {
     known_entry.term = applied.term;
     known_entry.committed_by = view.node;
   }
@@ -113,8 +116,8 @@ Finding StateMachineSafety::on_applied(const StepView& view, const node::Applied
 Finding StateMachineSafety::on_truncated(const StepView& view, LogIndex from) const {
   const auto progress = progress_.find(view.node);
   if (progress == progress_.end() || from > progress->second.commit_index) return std::nullopt;
-  return violation(view, "dropped its entries from index " + std::to_string(from.value) +
-                             " on, though its commit index is " +
+  return violation(view, "truncated its log from index " + std::to_string(from.value) +
+                             ", though its commit index is " +
                              std::to_string(progress->second.commit_index.value));
 }
 

@@ -73,8 +73,8 @@ void Server::use_latest_config(const Configs& configs) {
 GuardFailure Server::reconfigure(Term term, const Config& next, bool single_server_change) {
   if (auto why = client_request(term)) return why;
   if (config_index_ > commit_index_) {
-    return "appended a configuration before that of entry " + decimal_text(config_index_) +
-           " was committed";
+    return "appended a configuration before the previous one, at index " +
+           decimal_text(config_index_) + ", was committed";
   }
   if (term_at(commit_index_) != current_term_) {
     return "appended a configuration before it had committed an entry of term " +
@@ -155,7 +155,7 @@ void Server::start_as_follower(const PersistedState& persisted) {
 GuardFailure Server::check_recovered_hard_state(const PersistedState& persisted) const {
   if (persisted.current_term > current_term_) {
     return "restarted in term " + decimal_text(persisted.current_term) +
-           ", which it had never seen";
+           ", but the highest term it had seen is " + decimal_text(current_term_);
   }
   if (persisted.current_term < reported_term_) {
     return "restarted in term " + decimal_text(persisted.current_term) +
@@ -194,13 +194,13 @@ GuardFailure Server::check_recovered_log(const PersistedState& persisted) const 
     if (is_prefix(persisted.log, earlier_log)) return std::nullopt;
   }
   return "restarted with a log of " + std::to_string(persisted.log.size()) +
-         " entries that it had never had";
+         " entries that is not a prefix of any log it had before the crash";
 }
 
 // "Any RPC with a newer term causes the recipient to advance its term first."
 GuardFailure Server::update_term(Term term) {
   if (term <= current_term_) {
-    return "took the older term " + decimal_text(term) + " while in term " +
+    return "moved to the older term " + decimal_text(term) + " while in term " +
            decimal_text(current_term_);
   }
   end_leadership();
@@ -420,8 +420,8 @@ GuardFailure Server::check_sent_vote(Term term, NodeId candidate) {
   return check_sent_term(term);
 }
 
-// A message of an earlier leadership may have waited for its entries to be read from disk. The
-// current log may differ by now, so the message is compared with the log of that time.
+// A former leader may send a message late, because its entries first had to be read from disk. Its
+// log may have changed since, so the message is compared with the log it had as leader.
 GuardFailure Server::check_sent_entries(Term term, const AppendRequest& append) {
   const auto leadership = leaderships_.find(term);
   if (leadership == leaderships_.end()) {
@@ -452,7 +452,7 @@ GuardFailure Server::check_sent_match_index(Term term, LogIndex match) {
   const auto known_index = match_index_by_term_.find(term);
   if (known_index == match_index_by_term_.end() || known_index->second < match) {
     return "acknowledged entry " + decimal_text(match) + " to the leader of term " +
-           decimal_text(term) + " without having verified it";
+           decimal_text(term) + " without having verified that its log matches up to that entry";
   }
   if (auto why = check_sent_term(term)) return why;
   if (term == current_term_) mark_log_durable(match);

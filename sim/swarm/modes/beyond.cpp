@@ -13,8 +13,8 @@ void draw_beyond_fault_model(u32 generator, WorldOptions& options) {
   options.faults.bit_rot_every = log_uniform(prng, milliseconds(250), seconds(8));
   options.faults.machine_crash_every = log_uniform(prng, milliseconds(500), seconds(20));
   avoid_indeterminate_keys(options);
-  options.faults.wrong_bootstrap_ppm =
-      0;  // Bootstrapping all wiped nodes would start a new cluster.
+  // Bootstrapping all wiped nodes would start a new cluster.
+  options.faults.wrong_bootstrap_ppm = 0;
   // Crashes could hide a rollback, and an undetected rollback breaks safety.
   if (generator >= 10) options.faults.roll_back_every = Duration{0};
   options.disk.garbage_ppm = random_ppm_or_zero(prng, 1'000, 500'000);

@@ -29,8 +29,7 @@ void draw_workload(GeneratorState& state) {
   const bool uses_large_values = prng.chance({1, 6});
   const u64 small_value = log_uniform(prng, 4, 200);
   const u64 large_value = log_uniform(prng, 500, 4'000);
-  const u64 link_saturating_value =
-      log_uniform(prng, 2'000, 12'000);  // saturates bandwidth-limited links
+  const u64 link_saturating_value = log_uniform(prng, 2'000, 12'000);
   workload.value_bytes = static_cast<u32>(uses_large_values ? large_value : small_value);
   if (state.options.network.bytes_per_second != 0) {
     workload.value_bytes = static_cast<u32>(link_saturating_value);
@@ -54,7 +53,7 @@ void draw_long_values(GeneratorState& state) {
   state.options.workload.long_value_bytes = state.sample_or_zero(4 << 10, 256 << 10);
 }
 
-/// Clients write so much that a node which was away is thousands of entries behind.
+/// Clients write so much that a node that was down falls thousands of entries behind.
 void draw_long_logs(GeneratorState& state) {
   Prng& prng = state.prng;
   WorkloadOptions& workload = state.options.workload;

@@ -52,7 +52,8 @@ void draw_reliable_disks(GeneratorState& state) {
   faults.stall_every = faults.disk_full_every = faults.bit_rot_every = Duration{0};
 }
 
-/// The leader's disk stalls after the clients' last write, and nodes that lack entries come back.
+/// The leader's disk stalls permanently after the last client write. Lagging nodes then restart and
+/// need entries that the leader can no longer read.
 void stall_after_last_write(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   faults.permanent_faults_max = minority_of(options.nodes);

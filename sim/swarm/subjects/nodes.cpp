@@ -27,7 +27,8 @@ void draw_timeouts_and_sizes(GeneratorState& state) {
   node.value_cache_bytes = log_uniform(prng, 1 << 10, 256 << 10);
 }
 
-/// With a short timeout, only some of the requests that wait for a leader are rejected.
+/// Shortens the time for which a node queues a request while it knows no leader, so that some
+/// queued requests time out during an election and others do not.
 void draw_short_park_timeout(GeneratorState& state) {
   Prng private_prng = state.private_random_stream(1);
   if (!private_prng.chance(state.probability)) return;
@@ -102,7 +103,7 @@ void draw_request_batching(GeneratorState& state) {
 }
 
 /// Disables check-quorum and leader stickiness, which safety must not depend on. A leader that
-/// receives nothing then never steps down, so no node may stay faulty.
+/// receives nothing then never steps down, so permanent faults are disabled too.
 void draw_no_check_quorum(GeneratorState& state) {
   FaultOptions& faults = state.options.faults;
   const bool enabled = state.sample_enabled();

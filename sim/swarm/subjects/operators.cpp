@@ -126,7 +126,7 @@ void do_rolling_restarts(Prng prng, WorldOptions& options) {
   options.workload.pipeline = static_cast<u32>(log_uniform(prng, 1, 4));
 }
 
-/// Clients use the newest command while some nodes run the version before it.
+/// Clients send a newly added command while some nodes run a version that does not know it.
 void mix_versions(Prng prng, WorldOptions& options) {
   options.versions.assign(options.nodes, 0);
   options.versions[prng.below(options.nodes)] = -1;

@@ -101,7 +101,7 @@ void draw_readers(GeneratorState& state);
 void draw_pinned_clients(GeneratorState& state);
 void draw_sessions(GeneratorState& state);
 void draw_workload_bias(GeneratorState& state);
-/// One client writes few keys, and many read them, so that each value is read before the next.
+/// One client writes a few keys and many read them, so each value is read before it is overwritten.
 void use_read_heavy_workload(Prng& prng, WorkloadOptions& workload);
 /// Delays are short and the load is steady, so that the leader stays unless a fault deposes it.
 void use_steady_write_workload(Prng& prng, WorldOptions& options);

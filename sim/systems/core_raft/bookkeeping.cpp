@@ -41,7 +41,10 @@ Finding check_recorded_peer_versions(const World& world, const StepView& view) {
     }
     return bookkeeping_violation(
         view, "version",
-        fmt::format("node {} has run version {}", peer.id.value, recorded_version));
+        fmt::format("node {} has run version {} of the protocol; the newest version that node has "
+                    "run is {}",
+                    peer.id.value, recorded_version,
+                    protocol_version_at(world.options().node.minor, peer.newest_version)));
   }
   return std::nullopt;
 }
@@ -51,7 +54,10 @@ Finding check_recorded_peer_versions(const World& world, const StepView& view) {
 Finding check_file_listing(const StepView& view, const Disk& disk) {
   if (!view.state->disk_is_idle() || disk.counters().scripted_errors != 0) return std::nullopt;
   for (const auto& [file, size] : view.state->files()) {
-    if (!disk.has(file)) return bookkeeping_violation(view, "files", "it has " + file_name(file));
+    if (!disk.has(file)) {
+      return bookkeeping_violation(view, "files",
+                                   "it has " + file_name(file) + ", which is not on its disk");
+    }
   }
   return std::nullopt;
 }

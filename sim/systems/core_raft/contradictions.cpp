@@ -19,11 +19,11 @@ std::string_view describe_contradiction(raft::Contradiction contradiction) {
   switch (contradiction) {
     case raft::Contradiction::second_leader_of_a_term: return "that term has another leader";
     case raft::Contradiction::lacks_a_committed_entry:
-      return "the sender leads, but lacks a committed entry";
+      return "the sender claims to be the leader, but lacks a committed entry";
     case raft::Contradiction::answers_what_was_not_asked:
-      return "it answers a request that was never made";
+      return "the message answers a request that was never made";
     case raft::Contradiction::leaps_in_terms:
-      return "its term is further ahead than elections can explain";
+      return "the message's term is further ahead than elections can explain";
   }
   return "?";
 }

@@ -111,10 +111,10 @@ Finding MonotonicMatchIndex::observe(const StepView& view) {
     const LogIndex match = raft->progress(member).match_index;
     const LogIndex previous = std::exchange(element_for_node(leadership.match, member), match);
     if (match >= previous) continue;
-    return efficiency_violation(
-        view, "match_index_rises",
-        "knew that node " + text_of(member) + " has entry " + std::to_string(previous.value) +
-            ", but forgot it (its match index fell to " + std::to_string(match.value) + ")");
+    return efficiency_violation(view, "match_index_rises",
+                                "lowered its match index for node " + text_of(member) + " from " +
+                                    std::to_string(previous.value) + " to " +
+                                    std::to_string(match.value));
   }
   return std::nullopt;
 }

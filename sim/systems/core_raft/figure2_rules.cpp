@@ -71,11 +71,13 @@ Finding CommitRestriction::observe(const StepView& view) {
             is_replicated_on_majority(view, advanced.commit_index)) {
           return;
         }
-        finding =
-            violation_of("commit_restriction",
-                         "node " + text_of(view.node) + ", the leader of term " +
-                             std::to_string(leader_entry->second.value) + ", wrongly committed " +
-                             entry_text(advanced.commit_index, term) + " at " + text_of(view.at));
+        finding = violation_of(
+            "commit_restriction",
+            "node " + text_of(view.node) + ", the leader of term " +
+                std::to_string(leader_entry->second.value) + ", wrongly committed " +
+                entry_text(advanced.commit_index, term) + " at " + text_of(view.at) +
+                (term == leader_entry->second ? ": the entry is not replicated on a majority"
+                                              : ": the entry is not of the leader's term"));
       });
   return finding;
 }

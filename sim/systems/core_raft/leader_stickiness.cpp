@@ -43,8 +43,8 @@ Finding LeaderStickinessChecker::check(const StepView& view, const Server& previ
           "node {} left term {} for term {} because node {} asked for its vote, though {} (at {})",
           text_of(view.node), previous.term.value, view.term.value, text_of(view.received_from),
           previous.is_leader
-              ? std::string{"it led"}
-              : fmt::format("it had heard its leader {} us before, by its own clock",
+              ? std::string{"it was the leader"}
+              : fmt::format("it had heard from its leader {} us before, by its own clock",
                             (view.clock - previous.last_leader_contact).value / 1'000),
           text_of(view.at)));
 }

@@ -33,7 +33,7 @@ Finding NoEarlyElection::check_pre_vote_start(const StepView& view) const {
   if (!last_reset || view.clock - last_reset->clock >= timeout_min_) return std::nullopt;
   const auto reason_text = [&] {
     switch (last_reset->reason) {
-      case Reason::heard_from_leader: return "it heard its leader";
+      case Reason::heard_from_leader: return "it heard from its leader";
       case Reason::vote_granted: return "it voted for another node";
       case Reason::votes_requested: return "it last asked for votes";
     }
@@ -42,7 +42,7 @@ Finding NoEarlyElection::check_pre_vote_start(const StepView& view) const {
   return violation_of(
       "election_patience",
       fmt::format("node {} asks for votes {} us after {}, by its own clock; its "
-                  "election timeout is {} us at least (seen at {})",
+                  "minimum election timeout is {} us (seen at {})",
                   text_of(view.node), (view.clock - last_reset->clock).value / 1'000, reason_text,
                   timeout_min_.value / 1'000, text_of(view.at)));
 }

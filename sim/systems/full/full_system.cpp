@@ -18,6 +18,7 @@
 namespace snowflk::sim {
 namespace {
 
+/// Returns true while faults that lose data must wait, because the cluster is still forming.
 bool is_bootstrap_protected(const World& world) {
   if (!world.options().faults.waits_for_bootstrap) return false;
   const u16 initial_version =
@@ -129,8 +130,7 @@ class FullSystem final : public System {
     std::string why = System::unsupported_scope(scope);
     if (!why.empty() || !scope.limits_cluster_size()) return why;
     return "--nodes needs your own Raft or Raft-only nodes (--mode protocol); for full nodes, "
-           "write a scenario "
-           "with \"swarm\": true and \"nodes\"";
+           "write a scenario with \"swarm\": true and \"nodes\"";
   }
   [[nodiscard]] std::string unsupported_key(std::string_view key) const override {
     if (key == "snapshot") return {};

@@ -1,6 +1,6 @@
-// A light node replaces Bitcask and the key-value store with in-memory stable storage and a minimal
-// state machine, which makes runs much cheaper. It has the same inputs and effects as a full node.
-// A derived class adds the protocol.
+// An in-memory node replaces Bitcask and the key-value store with modeled stable storage and a
+// minimal state machine, which makes runs much cheaper. It has the same inputs and effects as a
+// full node. A derived class adds the protocol.
 #pragma once
 
 #include <array>

@@ -1,4 +1,4 @@
-// The context passed to a light node's components. Valid for one step.
+// The context passed to an in-memory node's components. Valid for one step.
 #pragma once
 
 #include <string>

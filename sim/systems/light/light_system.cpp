@@ -106,12 +106,12 @@ bool LightSystem::can_crash_at_effect(std::string_view effect) const {
          effect.starts_with("append_entries");
 }
 
-// Excludes full and stalled disks, which light nodes cannot detect.
+// Excludes full and stalled disks, which in-memory nodes cannot detect.
 std::vector<FaultyNode> LightSystem::choose_permanent_faults(World& world) const {
   return choose_faulty_minority(world, {PermanentFault::disk_full, PermanentFault::disk_stalled});
 }
 
-// Light nodes run much faster than full nodes, so searches can afford more runs.
+// In-memory nodes run much faster than full nodes, so searches can afford more runs.
 SearchTuning LightSystem::tuning() const {
   return {.has_option_profiles = false,
           .steps_per_work_unit = 3,

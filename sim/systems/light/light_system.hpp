@@ -1,4 +1,4 @@
-// The base class of systems with light nodes, which have no files, operator actions or upgrades.
+// Base class of systems with in-memory nodes, which have no files, operator actions or upgrades.
 #pragma once
 
 #include "core/kv/service.hpp"

@@ -60,7 +60,7 @@ bool await_stable_leader(RunState& run, VirtualTime limit) {
     }
   }
   run.checks->checked().note("convergence");
-  run.narrate("all follow n" + text_of(world.leader()));
+  run.narrate("all nodes follow n" + text_of(world.leader()));
   return true;
 }
 

@@ -1,4 +1,4 @@
-// The liveness check for Raft clusters of light nodes (nodes without a storage engine).
+// The liveness check for Raft clusters of in-memory nodes (nodes without a storage engine).
 #pragma once
 
 #include "sim/scenario/run/run_state.hpp"

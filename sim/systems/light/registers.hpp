@@ -1,5 +1,5 @@
-// The state machine of a light node, with the requests that wait for it. It has only GET and a
-// plain SET, which is enough to decide whether a history is linearizable.
+// The state machine of an in-memory node, and its pending client requests. It supports only GET
+// and a plain SET, which is enough to decide whether a history is linearizable.
 #pragma once
 
 #include <map>

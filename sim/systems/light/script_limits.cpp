@@ -1,4 +1,4 @@
-// Rejects the scenario features that light nodes do not support.
+// Rejects the scenario features that in-memory nodes do not support.
 #include <algorithm>
 #include <array>
 

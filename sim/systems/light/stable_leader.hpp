@@ -1,5 +1,5 @@
 // Checks that a leader is not deposed while there are no faults. Runs on the world itself, not a
-// copy, because light nodes may not be copyable. Does not verify stability during faults.
+// copy, because user code may not be copyable. Does not verify stability during faults.
 #pragma once
 
 #include "sim/world/world.hpp"

@@ -1,4 +1,4 @@
-// In-memory model of a light node's stable storage. Holds Raft's term, vote and log (or, for a
+// Models the stable storage of an in-memory node. Holds Raft's term, vote and log (or, for a
 // user's store, named values), plus the writes that are not yet durable. There are no files; the
 // simulated disk only determines sync latency.
 #pragma once
@@ -59,7 +59,7 @@ class StableStorage {
   [[nodiscard]] u64 synced_ticket() const { return last_synced_ticket_; }
   /// The last log index, including writes that are not yet durable.
   [[nodiscard]] LogIndex last_written() const { return last_written_log_index_; }
-  /// The last entry that is durable, and that no write will replace.
+  /// The last durable entry that no pending write will overwrite.
   [[nodiscard]] LogIndex durable_index() const;
 
   // The durable state, which a restart recovers.
@@ -78,8 +78,8 @@ class StableStorage {
   std::vector<StoredEntry> log_;
   std::map<std::string, std::string> values_;
   LogIndex commit_index_;
-  Ring<Write>
-      unsynced_write_queue_;  // oldest first; the newest has sequence number `last_write_ticket_`
+  // Oldest first. The newest write has the sequence number `last_write_ticket_`.
+  Ring<Write> unsynced_write_queue_;
   LogIndex last_written_log_index_;
   u64 last_write_ticket_ = 0;
   u64 sync_target_ticket_ = 0;  // the last write that the latest sync covers

@@ -12,7 +12,9 @@ namespace snowflk::sim::scenario {
 
 std::string why_not_converged(const RunState& run) {
   std::string why = why_not_quiescent(run.world);
-  if (why.empty() && !all_answered(run)) why = "a proposal of the script has no answer";
+  if (why.empty() && !all_answered(run)) {
+    why = "a command proposed by the scenario has no answer yet";
+  }
   return why;
 }
 
@@ -48,7 +50,9 @@ bool check_quorum_loss_is_justified(RunState& run) {
                     *why));
   } else {
     run.fail(ViolationKind::liveness, "convergence",
-             fmt::format("no majority participates, and the damage does not explain it: {}", *why));
+             fmt::format(
+                 "no majority participates, and the injected disk damage does not explain it: {}",
+                 *why));
     run.violation->rule = "no-majority";
   }
   return !run.violation;

@@ -1,6 +1,6 @@
-// Drives core/raft inside a LightNode (a node without a storage engine), from one boot to the next
-// crash. Uses the real server's wire format and its durability gate, which holds messages back
-// until the state they depend on is synced.
+// Drives core/raft inside an in-memory node (one without a storage engine), from one boot to the
+// next crash. Uses the real server's wire format and, like it, holds messages back until the state
+// they depend on is synced.
 #pragma once
 
 #include <vector>
@@ -38,8 +38,8 @@ class CoreRaft {
   raft::Raft raft_;
   raft::HardState last_written_hard_state_;
   node::DurabilityGate gate_;
-  raft::ReadId
-      last_issued_read_id_;  // node id (8 bits), restart count (24 bits), sequence (32 bits)
+  // Node id (8 bits), restart count (24 bits), sequence number (32 bits).
+  raft::ReadId last_issued_read_id_;
   // Scratch buffers, reused across steps.
   raft::Output raft_output_;
   std::vector<raft::ReadOutcome> read_outcomes_;

@@ -6,7 +6,7 @@
 
 namespace snowflk::sim {
 
-/// A Raft without a declared fault model gets every fault that light nodes support.
+/// A Raft without a declared fault model gets every fault that in-memory nodes support.
 inline bool has_fault_model(const AnyProtocol& code) {
   return code.store != nullptr || code.survives != nullptr;
 }

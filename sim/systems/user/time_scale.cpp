@@ -106,8 +106,8 @@ class Calibration final : private scenario::Watcher {
   scenario::RunState run_;
   VirtualTime phase_start_;  // start of the current calibration phase
   std::vector<std::pair<NodeId, OperationId>> writes_;
-  std::set<std::pair<NodeId, std::string>>
-      seen_actions_;  // the kinds of messages that each node has sent
+  // The kinds of messages that each node has sent.
+  std::set<std::pair<NodeId, std::string>> seen_actions_;
   std::set<Duration> timers_;
   Duration last_new_action_at_;  // when `seen_actions_` last grew
   bool has_reply_ = false;

@@ -60,7 +60,8 @@ bool UserHost::admit_host_call() {
 
 u64 UserHost::random(u64 bound) {
   if (bound != 0) return state_.random.below(bound);
-  report_violation("asks for a random number below 0");
+  report_violation(
+      "asks for a random number below 0, but the bound of random() must be at least 1");
   return 0;
 }
 
@@ -93,7 +94,8 @@ void UserHost::send(u32 to, std::string_view name, std::string_view bytes) {
   const auto type_index = admit_host_call() ? message_index(name) : std::nullopt;
   if (!type_index) return;
   if (to == settings_.id) {
-    const char* const hint = " (a node in global variables needs --process-per-start)";
+    const char* const hint =
+        " (if the program keeps a node's state in global variables, use --process-per-start)";
     return report_violation(
         fmt::format("sends {} to itself{}", name, user_code_->command.empty() ? "" : hint));
   }

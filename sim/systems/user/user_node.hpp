@@ -1,4 +1,4 @@
-// A light node that runs user-supplied code. It translates simulator inputs into callbacks.
+// An in-memory node that runs user-supplied code. It translates simulator inputs into callbacks.
 #pragma once
 
 #include "sim/systems/light/light_node.hpp"

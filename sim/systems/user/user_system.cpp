@@ -57,8 +57,7 @@ std::optional<std::string> UserSystem::user_code_error(const AnyProtocol& code) 
           kUserNameBytesMax);
     }
     if (name == "any" || name == "sync" || name == "reply" || name == kUnknownMessageType) {
-      return fmt::format("{} has \"{}\", which means something else in a scenario", list_name,
-                         name);
+      return fmt::format("{} has \"{}\", which is a reserved word in scenarios", list_name, name);
     }
     if (std::ranges::count(names, name) > 1) {
       return fmt::format("{} has \"{}\" twice", list_name, name);

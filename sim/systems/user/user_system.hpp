@@ -46,8 +46,8 @@ class UserSystem : public LightSystem {
     return std::string{". "} + kNondeterminismCauses;
   }
   [[nodiscard]] std::string_view bisect_caveat() const override {
-    return "each run had a new process, so rand() or a global variable may show only with sim "
-           "swarm --twice 100%";
+    return "each run had a new process, so nondeterminism from rand() or a global variable may "
+           "show only with sim swarm --twice 100%";
   }
 
   [[nodiscard]] std::string unsupported_step(const scenario::Step& step,

@@ -31,7 +31,7 @@ Finding RaftMirror::validate_status(const LightStep& step, const protocol::Statu
   const std::size_t nodes = step.options.voters.size();
   if (const u32 highest_named_id = std::max(status.vote, status.leader); highest_named_id > nodes) {
     return status_violation(fmt::format(
-        "that names node {}, but the ids are 1 to {}, and 0 is nobody", highest_named_id, nodes));
+        "that names node {}, but the ids are 1 to {}, and 0 means none", highest_named_id, nodes));
   }
   if (status.last_index > kMirroredEntriesMax) {
     return status_violation(fmt::format("with the last index {}, but a log has at most {} entries",
@@ -39,7 +39,7 @@ Finding RaftMirror::validate_status(const LightStep& step, const protocol::Statu
   }
   if (status.term == 0 && status.role == protocol::Role::leader) {
     return status_violation(std::string{"in which it leads term 0, but terms begin at 1"} +
-                            (nodes == 1 ? "; --nodes 2..9 leaves out single nodes" : ""));
+                            (nodes == 1 ? "; to skip single-node clusters, use --nodes 2..9" : ""));
   }
   if (status.term < term_.value) {
     return violation_of("terms_rise",
@@ -96,7 +96,8 @@ Finding RaftMirror::update(const LightStep& step, const AnyServer& server, NodeI
     }
   }
   reported_commit_ = status.commit_index;
-  // By the letter of Figure 2, a late AppendEntries can lower the commit index. That is harmless.
+  // Taken literally, Figure 2 lets a delayed AppendEntries lower the commit index. That is
+  // harmless, so ignore it.
   if (status.commit_index > commit_.value) {
     commit_ = LogIndex{status.commit_index};
     step.emit(raft::CommitAdvanced{.commit_index = commit_, .term = log_.term_at(commit_)});

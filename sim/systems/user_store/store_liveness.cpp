@@ -74,7 +74,8 @@ class FinalOperation {
   std::vector<OperationId> attempts_;
 };
 
-/// Traces of older generators lack this request, and must still replay.
+/// Checks that the store serves a compare-and-set. Skipped for older generator versions, whose
+/// saved traces lack this request and must still replay.
 bool serves_cas(RunState& run, const std::string& key) {
   constexpr u32 kFirstGeneratorWithFinalCas = 14;
   const WorldOptions& options = run.world.options();

@@ -76,9 +76,10 @@ Finding StoreRules::observe(const StepView& view, const StoreObservedState& obse
                                  describe_call(first->second), describe_call(current_call)));
   }
   if (state_counts_.size() <= kStatesMax) return std::nullopt;
-  return interface_violation(fmt::format(
-      "the nodes reach more than {} different states; a state's name should hold no counter",
-      kStatesMax));
+  return interface_violation(
+      fmt::format("the nodes reach more than {} different states; a name passed to reached() "
+                  "should not contain a counter",
+                  kStatesMax));
 }
 
 LinearVerdict check_store_history(const History& history) {

@@ -214,8 +214,9 @@ void StoreServer::reply(u64 request, const stores::Result& result) {
 
 void StoreServer::not_done(u64 request, u32 suggested_node) {
   if (suggested_node > host_.settings().nodes) {
-    host_.report_violation(fmt::format("names node {}, but the ids are 1 to {}", suggested_node,
-                                       host_.settings().nodes));
+    host_.report_violation(
+        fmt::format("answers \"not done\" and names node {}, but the ids are 1 to {}",
+                    suggested_node, host_.settings().nodes));
   }
   if (close_request(request, "\"not done\"") &&
       record_action(StoreActionKind::not_done, std::to_string(request))) {

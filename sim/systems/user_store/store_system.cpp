@@ -102,7 +102,7 @@ class StoreSystem final : public UserSystem {
   }
   [[nodiscard]] std::string unsupported_scope(const Scope& scope) const override {
     if (scope.stage != Stage::elections) return {};
-    return "--stage: the first stage of a store is replication";
+    return "--stage: a store has no elections stage; the first stage of a store is replication";
   }
   [[nodiscard]] std::string white_box_feature_error(WhiteBoxFeature inspection,
                                                     const AnyProtocol* user_code) const override {
@@ -147,7 +147,9 @@ class StoreSystem final : public UserSystem {
     const Duration wait =
         world.host(node).clock.when(world.host(node).deadline, world.now()) - world.now();
     if (wait > kWaitMax) {
-      return run.mistake(step, run.bindings.print(node) + " has no timer within an hour");
+      return run.mistake(
+          step, run.bindings.print(node) +
+                    " has no timer within an hour of now, so \"wake\" has nothing to fire");
     }
     if (wait > Duration{0} && !run.run_for(wait)) return false;
     return !world.host(node).is_due(world.now()) || UserSystem::wake(run, step, node);

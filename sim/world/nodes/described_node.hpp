@@ -65,8 +65,9 @@ class DescribedNode : public Polymorphic {
   [[nodiscard]] virtual NodeStatus status() const { return {}; }
   /// Refines the role and the label of a running node.
   virtual void describe_role(story::Actor& /*actor*/) const {}
-  /// Returns the node's keys and values, or an empty list if it has more than `most` keys.
-  [[nodiscard]] virtual std::vector<PrintableKey> keys(const Disk& /*disk*/, u32 /*most*/) const {
+  /// Returns the node's keys and values, or an empty list if it has more than `max_keys` keys.
+  [[nodiscard]] virtual std::vector<PrintableKey> keys(const Disk& /*disk*/,
+                                                       u32 /*max_keys*/) const {
     return {};
   }
   /// Returns the value of `key`. The inner optional is empty if the key does not exist, the outer

@@ -26,7 +26,7 @@ void Host::schedule_crash(const ScheduledCrash& crash, Schedule& schedule) const
 void Host::set_deadline(Instant next, Schedule& schedule) {
   deadline = next;
   if (deadline == kNever || is_deadline_held()) return;
-  constexpr Duration kMinTimerDelay = microseconds(1);  // minimum timer delay
+  constexpr Duration kMinTimerDelay = microseconds(1);
   const VirtualTime earliest_wake_time = schedule.now() + kMinTimerDelay;
   if (wake_at != kEndOfTime) {
     // Fast path: most deadlines are not before the scheduled wake-up. Testing that takes one clock
@@ -46,9 +46,9 @@ void Host::set_deadline(Instant next, Schedule& schedule) {
                                .kind = EventKind::wake});
 }
 
-// A new drift changes the virtual time of the deadline, so the wake-up is rescheduled.
 void Host::skip_time(VirtualTime now, Duration span) {
-  // An earlier skip may already have carried the clock past a promise that is still in force.
+  // Ignore earlier skips: they may have moved the clock past the end of a lease promise (not to
+  // vote) that the leader still relies on.
   const Instant unskipped{clock.monotonic(now).value - skipped_promise_time.value};
   if (running && node->raft() != nullptr && node->raft()->is_promised(unskipped)) {
     skipped_promise_time = skipped_promise_time + span;
@@ -56,6 +56,7 @@ void Host::skip_time(VirtualTime now, Duration span) {
   clock.advance(now, span);
 }
 
+// A new drift changes the virtual time of the deadline, so the wake-up is rescheduled.
 void Host::set_drift(i64 ppm, Schedule& schedule) {
   clock.set_drift(schedule.now(), ppm);
   if (!running || timers_held) return;

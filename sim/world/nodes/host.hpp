@@ -35,41 +35,37 @@ struct Host {
   u32 starts = 0;          // number of starts; identifies the current process
   i64 version = 0;         // version offset of this process (sim/base/versions.hpp)
   i64 next_version = 0;    // version offset for the next start
-  i64 newest_version = 0;  // This is the highest version so far, including next_version.
+  i64 newest_version = 0;  // highest version offset so far, including `next_version`
   u64 frames_sent = 0;     // counted only while `version` is positive
   bool running = false;
   bool paused = false;
   VirtualTime awake_since;          // when its process last started or was resumed
   bool auto_restart = false;        // Restart after a graceful stop or a misconfigured start.
   bool rejected_directory = false;  // The node rejected its data directory; do not restart it.
-  bool may_have_seen_healed_faults =
-      false;                 // The disk was repaired, but the node may have seen its faults.
+  // The simulator has undone the disk's faults, but this process may already have observed them.
+  bool may_have_seen_healed_faults = false;
   bool has_started = false;  // The node has run before, so an empty directory means lost data.
   bool wiped = false;        // The data directory was erased and replaced by a new one.
-  bool lost_directory_id = false;  // Both files that store the directory id were destroyed.
-  bool starts_with_bootstrap =
-      false;  // The node is started with --bootstrap although it has run before.
-  bool starts_with_trust_state = false;  // The node's next start uses --trust-state.
-  bool has_wrong_member_list = false;    // The node was started with a wrong list of members.
-  bool lost_state_before_rejoin =
-      false;  // The node lost its state and has not rejoined the cluster since.
-  bool started_on_new_directory =
-      false;                 // The latest start was the first with a new data directory.
+  bool lost_directory_id = false;         // Both files that store the directory id were destroyed.
+  bool starts_with_bootstrap = false;     // Started with --bootstrap although it has run before.
+  bool starts_with_trust_state = false;   // The node's next start uses --trust-state.
+  bool has_wrong_member_list = false;     // The node was started with a wrong list of members.
+  bool lost_state_before_rejoin = false;  // The node lost its state and has not yet rejoined.
+  bool started_on_new_directory = false;  // The latest start was the first in a new directory.
   bool rolled_back = false;  // The directory was restored from an older copy at least once.
   bool diverged = false;     // diverge() has corrupted the node's state at least once.
   std::optional<DirectoryCopy> copy = std::nullopt;
   PermanentFault permanent_fault = PermanentFault::none;
   bool disk_full = false;
   bool clients_partitioned = false;
-  bool timers_held = false;             // A script has suspended the node's timers.
-  bool immediate_wakes_held = false;    // A script has also suspended immediate wake-ups.
-  Instant deadline = kNever;            // The node asked to be woken at this time.
-  EventId deadline_cause;               // the event that set `deadline`
-  VirtualTime wake_at = kEndOfTime;     // The current wake-up event is due at this time.
-  u64 wake_generation = 0;              // A wake-up event with another number is stale.
-  std::vector<ScheduledEvent> backlog;  // events deferred by a pause, in order
-  std::vector<ScheduledEvent>
-      client_backlog;  // These events wait while clients_partitioned is set.
+  bool timers_held = false;                    // A script has suspended the node's timers.
+  bool immediate_wakes_held = false;           // A script has also suspended immediate wake-ups.
+  Instant deadline = kNever;                   // The node asked to be woken at this time.
+  EventId deadline_cause;                      // the event that set `deadline`
+  VirtualTime wake_at = kEndOfTime;            // The current wake-up event is due at this time.
+  u64 wake_generation = 0;                     // A wake-up event with another number is stale.
+  std::vector<ScheduledEvent> backlog;         // events deferred by a pause, in order
+  std::vector<ScheduledEvent> client_backlog;  // events deferred by a client partition
   /// How far a script has advanced the clock while the node had promised not to vote.
   Duration skipped_promise_time = {};
 
@@ -108,7 +104,7 @@ struct Host {
     return timers_held && (immediate_wakes_held || deadline != Instant{0});
   }
   void jump_clock(Duration by, Schedule& schedule) { node->jump_clock(*this, by, schedule); }
-  /// Lets time pass on this host alone. Only a script can do that.
+  /// Advances this host's clock by `span` without advancing simulator time. Used only by scripts.
   void skip_time(VirtualTime now, Duration span);
   void set_deadline(Instant next, Schedule& schedule);
   void set_drift(i64 ppm, Schedule& schedule);

@@ -45,9 +45,9 @@ class SimNode : public DescribedNode {
   /// Writes the files that the node has when the world begins.
   virtual void prepare_disk(Disk& /*disk*/, const WorldOptions& /*options*/) const {}
   /// Prepares a new process and collects the data for its first input, node::Booted.
-  virtual void boot(Host& /*host*/, const LifecycleContext& /*world*/, BootBuffers& /*found*/) {}
+  virtual void boot(Host& /*host*/, const LifecycleContext& /*world*/, BootBuffers& /*buffers*/) {}
   /// Called after the disk has crashed.
-  virtual void crash(const Host& /*host*/, Unsynced /*unsynced*/, CrashTriggers& /*traps*/) {}
+  virtual void crash(const Host& /*host*/, Unsynced /*unsynced*/, CrashTriggers& /*triggers*/) {}
   [[nodiscard]] virtual bool may_restart() const { return true; }
 
   // ---- Stepping ------------------------------------------------------------------------------
@@ -105,7 +105,7 @@ class SimNode : public DescribedNode {
   /// Downcast for system-specific code. REQUIRES: the dynamic type is exactly `T`.
   template <class T>
   [[nodiscard]] const T& as() const {
-#ifdef __cpp_rtti  // A mutated source is compiled without RTTI, as the core is.
+#ifdef __cpp_rtti  // Mutants are compiled without RTTI, like the core.
     SNOWFLK_ASSERT(typeid(*this) == typeid(T));
 #endif
     return static_cast<const T&>(*this);

@@ -30,8 +30,8 @@ node::Booted NodeSupervisor::boot(Host& host, const LifecycleContext& context) {
 }
 
 // A paused node loses its backlog with its process.
-void NodeSupervisor::end(Host& host, CrashKind kind, Unsynced unsynced,
-                         const LifecycleContext& context) {
+void NodeSupervisor::kill_process(Host& host, CrashKind kind, Unsynced unsynced,
+                                  const LifecycleContext& context) {
   SNOWFLK_ASSERT(host.running);
   host.running = false;
   host.has_wrong_member_list = false;
@@ -54,7 +54,7 @@ void NodeSupervisor::halt(Host& host, node::HaltKind kind, const LifecycleContex
       kind == node::HaltKind::refused && host.runs_older_state_machine(context.options);
   const bool has_wrong_member_list = host.has_wrong_member_list || is_version_too_old;
   host.auto_restart = host.auto_restart || is_version_too_old;
-  end(host, CrashKind::process, Unsynced::drawn, context);
+  kill_process(host, CrashKind::process, Unsynced::drawn, context);
   host.rejected_directory = kind == node::HaltKind::refused && !has_wrong_member_list;
   const bool should_restart = (kind == node::HaltKind::stopped || has_wrong_member_list) &&
                               (context.healed || host.auto_restart);
@@ -90,7 +90,7 @@ CrashTrigger NodeSupervisor::execute_triggered_crash(const LifecycleContext& con
   fired_trigger_.reset();
   Host& host = hosts_[trigger.node.value - 1];
   if (trigger.unsynced == Unsynced::chosen) host.disk.set_crash_outcome(trigger.kept);
-  end(host, trigger.crash, trigger.unsynced, context);
+  kill_process(host, trigger.crash, trigger.unsynced, context);
   return trigger;
 }
 

@@ -52,11 +52,11 @@ class NodeSupervisor {
   /// Starts the node's process and returns its first input, which is valid until the next boot.
   node::Booted boot(Host& host, const LifecycleContext& context);
   /// Kills the node's process without scheduling a restart.
-  void end(Host& host, CrashKind kind, Unsynced unsynced, const LifecycleContext& context);
+  void kill_process(Host& host, CrashKind kind, Unsynced unsynced, const LifecycleContext& context);
   /// Handles a voluntary exit, and schedules a restart if one can succeed.
   void halt(Host& host, node::HaltKind kind, const LifecycleContext& context);
 
-  // ---- The supervisor ------------------------------------------------------------------------
+  // ---- Automatic restarts --------------------------------------------------------------------
 
   /// Schedules a restart after `downtime` or a random delay, unless the node rejected its data
   /// directory.

@@ -38,7 +38,7 @@ struct ScheduledCrash {
   }
 
  private:
-  static constexpr i64 kVersionShift = 8;  // so that 0 means: no upgrade
+  static constexpr i64 kVersionShift = 8;  // added to the version, so 0 can mean "no upgrade"
 };
 
 /// The number of effects at which a random fault may crash a node: disk actions, frames and client

@@ -1,8 +1,8 @@
 // Targeted fault injection: places faults right after rare node behaviour.
 //
-// The longer a trigger (sim/base/fault_triggers.hpp) has not occurred, the more likely it is to
-// fire a fault. If a fault interrupts a sequence of steps, the next fault thus tends to hit later
-// in it.
+// A trigger is a kind of node activity (sim/base/fault_triggers.hpp). The longer since it last
+// occurred, the more likely it is to fire a fault. So if a fault interrupts a multi-step operation,
+// the next fault tends to hit a later step of the retry.
 #pragma once
 
 #include <vector>

@@ -29,7 +29,7 @@ struct Fault {
   NodeOrder reconnect_order;      // the order in which isolated nodes are reconnected
   bool buffers_messages = false;  // messages of a cut link are held, not dropped
   u32 effect = 0;                 // crash_at_io: index for effect_name()
-  // crash_at_io: which occurrence of the effect; relapse: remaining crashes; upgrade: version
+  // crash_at_io: which occurrence of the effect; crash_loop: remaining crashes; upgrade: version
   // increment
   u32 nth = 1;
   u32 part = 0;         // forced leader change: the phase; lost vote: which copy
@@ -46,7 +46,7 @@ class Faults {
   Faults() = default;
   Faults(u64 seed, u32 nodes, const FaultOptions& options, const System& system = full_system());
 
-  /// Schedules the first fault of each class that is on.
+  /// Schedules the first fault of each enabled class.
   void begin(Schedule& schedule);
   /// Reseeds all streams (`Prng::fork`). The set of corruptible disks does not change.
   void fork(u64 number);

@@ -21,9 +21,9 @@ bitcask::FileId file_of(const bitcask::RecordLocation& place) {
 
 }  // namespace
 
-void ScriptControls::order(ScheduledEvent pending) {
-  pending.at = world_.now();
-  world_.schedule().push_immediate(pending);
+void ScriptControls::schedule_now(ScheduledEvent event) {
+  event.at = world_.now();
+  world_.schedule().push_immediate(event);
 }
 
 // ---- Nodes ----------------------------------------------------------------------------------
@@ -53,13 +53,13 @@ void ScriptControls::restart(NodeId id, bool bootstrap, bool uses_wrong_member_l
   if (host.running) return;
   host.starts_with_bootstrap = bootstrap;
   host.has_wrong_member_list = uses_wrong_member_list;
-  order({.node = id.value, .incarnation = host.starts, .kind = EventKind::boot});
+  schedule_now({.node = id.value, .incarnation = host.starts, .kind = EventKind::boot});
 }
 
 void ScriptControls::upgrade(NodeId id, i64 version, u8 in_flight_lane_mask) {
   const ScheduledCrash crash{
       .auto_restart = false, .in_flight_lane_mask = in_flight_lane_mask, .version = version};
-  order({.argument = crash.packed(), .node = id.value, .kind = EventKind::crash});
+  schedule_now({.argument = crash.packed(), .node = id.value, .kind = EventKind::crash});
 }
 
 void ScriptControls::pause(NodeId id) {
@@ -72,7 +72,7 @@ void ScriptControls::resume(NodeId id) {
 
 void ScriptControls::fail_permanently(NodeId id, PermanentFault fault) {
   SNOWFLK_ASSERT(fault != PermanentFault::none);
-  order(
+  schedule_now(
       {.argument = static_cast<u64>(fault), .node = id.value, .kind = EventKind::fail_permanently});
 }
 
@@ -106,10 +106,10 @@ void ScriptControls::advance_clock(NodeId id, Duration delta) {
 void ScriptControls::inject_input(NodeId id, ScriptedInput input, LogIndex up_to) {
   const Host& host = world_.host(id);
   if (!host.running) return;
-  order({.argument = up_to.value << 8 | static_cast<u64>(input),
-         .node = id.value,
-         .incarnation = host.starts,
-         .kind = EventKind::scripted_input});
+  schedule_now({.argument = up_to.value << 8 | static_cast<u64>(input),
+                .node = id.value,
+                .incarnation = host.starts,
+                .kind = EventKind::scripted_input});
 }
 
 // ---- Links ----------------------------------------------------------------------------------
@@ -184,7 +184,7 @@ void ScriptControls::deliver_released_messages() {
 
 bool ScriptControls::give_up(OperationId operation) {
   if (world_.history().operation(operation).outcome != Outcome::pending) return false;
-  order({.argument = operation.value, .kind = EventKind::client_timeout});
+  schedule_now({.argument = operation.value, .kind = EventKind::client_timeout});
   return true;
 }
 

@@ -19,7 +19,7 @@ class ScriptControls {
   /// in flight.
   void crash(NodeId id, CrashKind kind, Unsynced unsynced = Unsynced::drawn,
              bool auto_restart = false, u8 in_flight_lane_mask = kAllLanes);
-  /// Cuts the power of the machine; `kept` says what is left of unsynced data
+  /// Cuts the power of the machine. `kept` selects the unsynced data that survives
   /// (Disk::set_crash_outcome).
   void power_cut(NodeId id, std::string_view kept);
   /// Cuts the power of all machines.
@@ -158,8 +158,8 @@ class ScriptControls {
 
  private:
   [[nodiscard]] Disk& disk(NodeId id) { return world_.host(id).disk; }
-  /// Schedules `pending` to run immediately, after earlier scripted events.
-  void order(ScheduledEvent pending);
+  /// Schedules `event` to run immediately, after earlier scripted events.
+  void schedule_now(ScheduledEvent event);
 
   World& world_;
 };

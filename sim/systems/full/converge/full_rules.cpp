@@ -83,10 +83,10 @@ class FullRules final : public ConvergenceRules {
   [[nodiscard]] std::string pending_work(const World& world, NodeId node,
                                          NodeId leader) const override {
     if (is_unaware_of_removal(world, node)) {
-      return fmt::format("n{} does not know of its removal", node.value);
+      return fmt::format("n{} has not learned that it was removed from the cluster", node.value);
     }
     if (!is_due_for_repair(world, node, leader)) return {};
-    return fmt::format("n{} is not repaired", node.value);
+    return fmt::format("n{} is still waiting for its corrupt data to be repaired", node.value);
   }
 
   [[nodiscard]] std::string state_difference(const World& world, NodeId node,
@@ -99,7 +99,8 @@ class FullRules final : public ConvergenceRules {
         return {};
       }
       return fmt::format(
-          "no state has a majority, but n{} does not report that the replicas have diverged",
+          "no majority of replicas has the same state, but n{} does not report that the replicas "
+          "have diverged",
           node.value);
     }
     if (canary_key_state(world.host(node)) == canary_key_state(world.host(leader))) return {};
@@ -109,7 +110,8 @@ class FullRules final : public ConvergenceRules {
         abstains_from_comparison(world, has_minority_state(world, leader) ? leader : node)) {
       return {};
     }
-    return fmt::format("n{} and the leader have different states", node.value);
+    return fmt::format("n{} and the leader have different states for key \"{}\"", node.value,
+                       kCanaryKey);
   }
 
   [[nodiscard]] bool simulate_operator_actions(scenario::RunState& run) const override {

@@ -1,5 +1,5 @@
-// A lost vote: power fails right after a node has sent its vote, and the vote is lost from both
-// copies of the metadata.
+// The lost-vote fault: cuts a node's power right after it has sent its vote, then corrupts that
+// vote in both of its metadata files.
 #pragma once
 
 #include "sim/world/world.hpp"

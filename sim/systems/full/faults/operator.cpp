@@ -127,8 +127,9 @@ void Operator::issue_random_command(NodeId member) {
   };
   draw_command_from_syntax(prng, 3, argument_for, words, CommandSet::admin);
   if (words.front() == "raft.giveup") {
-    // Abandoned members are later restarted on the newer version, even in mid-boot. Versions
-    // without directory ids cannot handle that: they mark the directory only after the first boot.
+    // After RAFT.GIVEUP, the simulator restarts outdated members on the newer version, even in
+    // mid-boot. That is unsafe for versions without directory ids: if their first boot is
+    // interrupted, the newer version mistakes the directory for a new one.
     const auto lacks_directory_ids = [](const Host& node_host) {
       return !supports_directory_ids(node_host.node->options());
     };

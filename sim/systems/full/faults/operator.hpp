@@ -9,10 +9,10 @@ namespace snowflk::sim {
 class Operator {
  public:
   explicit Operator(World& world) : world_(world) {}
-  /// Issues a random admin command, usually about `member` and usually with valid arguments.
+  /// Issues a random admin command. Its arguments are usually valid and usually name `member`.
   void issue_random_command(NodeId member);
-  /// Requests a random, usually valid, membership change. `preferred_node` is the preferred node to
-  /// remove.
+  /// Requests a random, usually valid, membership change. If it removes nodes, `preferred_node` is
+  /// usually one of them.
   void change_members(NodeId preferred_node);
   /// Requests a leadership transfer to `member`, or to any voter if `member` is the leader.
   void transfer(NodeId member);

@@ -100,8 +100,8 @@ bool wipe_directory(World& world, const Fault& fault, StepRecord& record) {
   const bool was_running = node_host.running;
   record.stopped = was_running;
   if (was_running) {
-    world.supervisor().end(node_host, CrashKind::process, Unsynced::drawn,
-                           world.lifecycle_context());
+    world.supervisor().kill_process(node_host, CrashKind::process, Unsynced::drawn,
+                                    world.lifecycle_context());
   }
   static_cast<void>(node_host.disk.wipe());
   node_host.wiped = true;

@@ -1,5 +1,6 @@
-// Coverage signal of a full node for the coverage-guided hunt. Pairs each input, and each state
-// flag that becomes set, with each flag that was set beforehand (see node_flags.hpp).
+// Coverage signal of a full node for the coverage-guided hunt. The node's state is abstracted to a
+// set of flags (see node_flags.hpp). A coverage point is a pair (input, flag set before the step)
+// or (flag that the step sets, flag set before the step).
 #pragma once
 
 #include "sim/hunt/coverage_run.hpp"

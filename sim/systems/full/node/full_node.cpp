@@ -11,8 +11,8 @@ void FullNode::walk(state::Visitor& visitor) const { state::walk_node(visitor, n
 
 void FullNode::on_events(World& /*world*/, Host& host, std::span<const node::Event> events) {
   for (const node::Event& event : events) {
-    // Treat a node that waits with a reused directory as new, because it will start in a term that
-    // it never received in a message.
+    // A node that awaits admission with an old log will start in a term that it never received in
+    // a message. Mark it as having lost its state, so that the checkers treat it as a new node.
     const bool waits = get_event_if<node::AwaitingAdmission>(event) != nullptr;
     if (waits && node_.directories().had_log_before_directory_id()) {
       host.lost_state_before_rejoin = true;

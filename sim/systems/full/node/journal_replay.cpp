@@ -137,12 +137,16 @@ class JournalReplay {
 std::expected<World, std::string> replay_world(
     std::shared_ptr<const journal::ParsedJournal> journal) {
   const node::Options& options = journal->head().options;
-  if (auto why = node::invalid(options)) return std::unexpected{"its node's options: " + *why};
+  if (auto why = node::invalid(options)) {
+    return std::unexpected{"the recorded node options are invalid: " + *why};
+  }
   std::vector<NodeId> nodes = nodes_in(*journal);
   const bool all_ids_fit = nodes.back().value <= kNodesMax;
   const WorldOptions world_options =
       world_options_for(options, all_ids_fit ? nodes.back().value : 1);
-  if (auto why = invalid(world_options)) return std::unexpected{"its node's options: " + *why};
+  if (auto why = invalid(world_options)) {
+    return std::unexpected{"the recorded node options are invalid: " + *why};
+  }
   World world{world_options};
   if (!all_ids_fit) {
     world.host(NodeId{1}).id = options.self;
@@ -150,7 +154,7 @@ std::expected<World, std::string> replay_world(
   }
   JournalReplay replay;
   if (!replay.begin(world, std::move(journal))) {
-    return std::unexpected{"its state is damaged"};
+    return std::unexpected{"the recorded node state is damaged"};
   }
   world.replay().step = std::move(replay);
   return world;
@@ -160,16 +164,16 @@ bool JournalReplay::begin(World& world, std::shared_ptr<const journal::ParsedJou
   const node::Options& options = journal->head().options;
   world.schedule() = Schedule{world.options().seed};
   journal_ = std::move(journal);
-  Host& at = world.host(options.self);
-  full_node(at) = node::Node{options};
+  Host& node_host = world.host(options.self);
+  full_node(node_host) = node::Node{options};
   if (const Bytes state = journal_->state(); !state.empty()) {
-    if (!journal::load(state, full_node(at))) return false;
-    at.running = at.has_started = true;
-    at.starts = 1;
+    if (!journal::load(state, full_node(node_host))) return false;
+    node_host.running = node_host.has_started = true;
+    node_host.starts = 1;
   }
   if (journal_->steps() == 0) return true;
   const journal::JournalInput first = journal_->step(0, files_);
-  at.clock = Clock{first.now.monotonic, 0, Duration{0}};
+  node_host.clock = Clock{first.now.monotonic, 0, Duration{0}};
   schedule_step(world, 0);
   return true;
 }
@@ -192,24 +196,24 @@ bool JournalReplay::operator()(World& world, const ScheduledEvent& pending, Step
   node::Effects& effects = world.buffers().effects;
   if (pending.node == 0) return on_recorded_reply(world, pending, record);
   const journal::JournalInput step = journal_->step(pending.argument, files_);
-  Host& at = world.host(record.node);
-  if (at.node->phase() == node::Phase::stopped) return false;
+  Host& node_host = world.host(record.node);
+  if (node_host.node->phase() == node::Phase::stopped) return false;
   if (step.before != journal::short_digest(effects_digest_)) {
     world.report(violation_of(
         "journal",
         fmt::format("at or before input {}, the effects of node {} differ from the recorded ones",
-                    pending.argument, at.id.value)));
+                    pending.argument, node_host.id.value)));
   }
   record.what = event_payload_of(step.input);
   if (std::holds_alternative<node::Booted>(step.input)) {
-    at.starts += 1;
-    at.running = at.has_started = record.booted = true;
-    record.what = NodeBooted{.start = at.starts};
+    node_host.starts += 1;
+    node_host.running = node_host.has_started = record.booted = true;
+    record.what = NodeBooted{.start = node_host.starts};
   } else if (const auto* frame = std::get_if<node::FrameReceived>(&step.input)) {
     record.bytes = frame->frame;
     std::get<FrameDelivered>(record.what).sender_accepted =
-        at.node->phase() == node::Phase::running &&
-        at.node->accepts_frame(frame->from, frame->frame);
+        node_host.node->phase() == node::Phase::running &&
+        node_host.node->accepts_frame(frame->from, frame->frame);
   } else if (const auto* read = std::get_if<node::ReadDone>(&step.input)) {
     if (read->bytes) record.bytes_returned = read->bytes->size();
   } else if (const auto* request = std::get_if<node::ClientRequest>(&step.input)) {
@@ -221,11 +225,11 @@ bool JournalReplay::operator()(World& world, const ScheduledEvent& pending, Step
         .client = static_cast<u32>(client), .operation = operation, .connection = client};
   }
   record.stepped = true;
-  at.node->step(step.now, step.input, effects);
+  node_host.node->step(step.now, step.input, effects);
   add_effects(effects_digest_, effects);
-  at.deadline = effects.deadline;
+  node_host.deadline = effects.deadline;
   if (!effects.halt.empty()) {
-    at.running = false;
+    node_host.running = false;
     record.stopped = true;
   }
   for (const node::Reply& reply : effects.replies) {

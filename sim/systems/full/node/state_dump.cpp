@@ -49,8 +49,8 @@ std::string dump_persistent_state(const node::Node& node) {
   const auto dump_field = [&](std::string_view name, const auto& part) {
     walk_member<true>(visitor, name, part);
   };
-  if (!node.members().is_only_voter(
-          node.options().self)) {  // A sole voter elects itself right after restart.
+  // A sole voter elects itself right after a restart, which changes these fields.
+  if (!node.members().is_only_voter(node.options().self)) {
     dump_field("hard_state", node.raft()->hard_state());
     dump_field("last_index", node.raft()->log().last_index());
     dump_field("last_term", node.raft()->log().last_term());

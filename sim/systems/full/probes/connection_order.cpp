@@ -153,7 +153,9 @@ class CountingConnection {
     } else if (reply.ends_with("-1\r\n")) {
       constexpr u64 kSpuriousAbortsMax = 2;  // Another key may hash to the same watch slot.
       if (++aborts_ > --shared_.possible_commits + kSpuriousAbortsMax) {
-        fail("runs a transaction that is aborted though nobody else writes the watched key");
+        fail(fmt::format(
+            "runs a transaction that is aborted though no other client writes the watched key {}",
+            kProbeCounterKey));
       }
     }
   }

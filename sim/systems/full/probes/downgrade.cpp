@@ -17,8 +17,8 @@ void check_downgrade_rejected(QuiescentProbe& probe) {
     if (version == 0 || !host.disk.damages().empty()) continue;
     probe.expect(is_too_new_for(host, static_cast<u16>(version - 1)),
                  fmt::format("an earlier version would open the directory of n{}, though it must "
-                             "reject the newer format",
-                             node.value));
+                             "reject the newer format (the cluster uses protocol version {})",
+                             node.value, version));
   }
 }
 

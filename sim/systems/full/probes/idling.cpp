@@ -60,9 +60,11 @@ bool observe_idle_period(QuiescentProbe& probe, bool may_retry) {
   // Even a single-node cluster may receive delayed messages from former members.
   const u64 peers = std::max<u64>(world.member_ids().size(), std::min(world.size(), 2U)) - 1;
   const u64 heartbeat_messages = static_cast<u64>(kIdleHeartbeats) * messages_per_heartbeat * peers;
-  probe.expect(messages <= heartbeat_messages * 2,
-               fmt::format("the nodes sent {} messages, and heartbeats need only {}", messages,
-                           heartbeat_messages));
+  probe.expect(
+      messages <= heartbeat_messages * 2,
+      fmt::format(
+          "the nodes sent {} messages while idle, expected at most {} (twice what heartbeats need)",
+          messages, heartbeat_messages * 2));
   return true;
 }
 

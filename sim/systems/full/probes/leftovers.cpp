@@ -13,8 +13,8 @@ namespace {
 
 /// Files other than data and hints: two each of metadata, ids and manifests.
 constexpr u64 kMetadataFilesMax = 6;
-constexpr u64 kHintFileAllowanceBytes = 144
-                                        << 10;  // fixed allowance for hint files and their copies
+/// Fixed allowance for hint files and their copies.
+constexpr u64 kHintFileAllowanceBytes = 144 << 10;
 
 /// The on-disk size of the record in keydir `slot`, or 0 if there is no valid record.
 u64 record_size_on_disk(const QuiescentProbe& probe, NodeId id, u64 slot) {
@@ -60,10 +60,12 @@ void check_space_amplification(QuiescentProbe& probe, NodeId id) {
   node.replica().sessions().save(state);
   live_bytes += key_bytes + state.size();
   bytes_max = 3 * live_bytes + probe.options().segment_bytes + kHintFileAllowanceBytes;
-  probe.expect(retained_bytes <= bytes_max,
-               fmt::format("n{} keeps {} bytes with its hints and their copies for {} live bytes, "
-                           "expected at most {}",
-                           id.value, retained_bytes, live_bytes, bytes_max));
+  probe.expect(
+      retained_bytes <= bytes_max,
+      fmt::format(
+          "n{} keeps {} bytes of data files, hint files and hint file copies for {} live bytes, "
+          "expected at most {}",
+          id.value, retained_bytes, live_bytes, bytes_max));
 }
 
 void check_hint_copies(QuiescentProbe& probe, NodeId id,
@@ -80,7 +82,9 @@ void check_hint_copies(QuiescentProbe& probe, NodeId id,
   }
   probe.expect(
       std::ranges::is_permutation(copies, full_node(world, id).store().durable_manifest().hints),
-      fmt::format("n{} does not keep exactly one copy of each hint file", id.value));
+      fmt::format(
+          "n{} does not keep exactly one copy of each hint file: it has {} copies of {} hint files",
+          id.value, copies.size(), full_node(world, id).store().durable_manifest().hints.size()));
 }
 
 }  // namespace
@@ -102,8 +106,9 @@ void check_no_resource_leaks(QuiescentProbe& probe) {
     // A failed unlink is retried only at the next restart.
     probe.expect(
         other_files <= kMetadataFilesMax + probe.disk(node).scripted_errors,
-        fmt::format("the directory of n{} has {} files besides data and hints, expected at most {}",
-                    node.value, other_files, kMetadataFilesMax + probe.disk(node).scripted_errors));
+        fmt::format(
+            "the directory of n{} has {} files besides data and hint files, expected at most {}",
+            node.value, other_files, kMetadataFilesMax + probe.disk(node).scripted_errors));
   }
 }
 
@@ -131,8 +136,8 @@ void check_disk_usage(QuiescentProbe& probe, NodeId id) {
       }));
   const std::size_t listed_count = manifest.merged.size() + manifest.hints.size();
   probe.expect(found == listed_count,
-               fmt::format("n{} has {} merged files and hints, but its manifest lists {}", id.value,
-                           found, listed_count));
+               fmt::format("n{} has {} merged files and hint files, but its manifest lists {}",
+                           id.value, found, listed_count));
   if (probe.options().copies_hints && !node.is_full()) check_hint_copies(probe, id, files);
   check_space_amplification(probe, id);
 }

@@ -140,7 +140,8 @@ class FullDiskProbe {
     for (int attempt = 0; attempt < 10; ++attempt) {
       if (send_command({"DEL", "rest"}, seconds(1))) return probe_.violation();
     }
-    return make_violation("deletions have blocked the cluster");
+    return make_violation(
+        "the cluster accepts no more DEL commands after a flood of them, so no space can be freed");
   }
 
  private:

@@ -74,7 +74,7 @@ Size memory_limit_for(std::string_view path, const Size& actual, const World& wo
     size.numbers += kAllowancePerQueuedItem * operations;
     size.buffers += slots * kAllowancePerQueuedItem;
   }
-  // Each file has a row in the listing, in two manifests and in the tables of a merge.
+  // Each file has an entry in the directory listing, in two manifests and in a merge's tables.
   size.numbers += kAllowancePerFile * node.store().next_number();
   return size;
 }
@@ -90,8 +90,9 @@ Finding check_memory(const World& world) {
       if (!exceeds_scalar_limit && size.buffers <= limit.buffers) continue;
       return violation_of(
           "memory",
-          fmt::format("while idle, {} of n{} keeps {} bytes of {}, and may keep {}", path, id.value,
-                      exceeds_scalar_limit ? size.numbers : size.buffers,
+          fmt::format("while idle, the data member {} of n{} keeps {} bytes of {}, more than the "
+                      "limit of {}",
+                      path, id.value, exceeds_scalar_limit ? size.numbers : size.buffers,
                       exceeds_scalar_limit ? "numbers" : "buffers",
                       exceeds_scalar_limit ? limit.numbers : limit.buffers),
           path);

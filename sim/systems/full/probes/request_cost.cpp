@@ -45,9 +45,8 @@ void check_one_write(QuiescentProbe& probe, NodeId recipient) {
   probe.expect(probe.request_succeeds(recipient, kProbeWrite),
                fmt::format("n{} did not answer a write within {}", recipient.value,
                            print(kReplyLatencyMax)));
-  check_one_read(probe,
-                 // This member may not have applied the write yet.
-                 world.membership().after(recipient));
+  // Read from the next member, which may not have applied the write yet.
+  check_one_read(probe, world.membership().after(recipient));
   const Duration timeout = probe.heartbeat() * 2 + kReplyLatencyMax;
   probe.expect(probe.wait(timeout, [&] { return all_have_applied(probe); }),
                fmt::format("not all nodes applied a write within {}", print(timeout)));
@@ -70,9 +69,13 @@ void check_one_write(QuiescentProbe& probe, NodeId recipient) {
         probe.options().compacts
             ? syncs <= syncs_allowed + log_end_writes
             : std::max(writes, syncs) <= kOperationsPerWriteMax + log_end_writes;
-    probe.expect(within_limit,
-                 fmt::format("n{} needed {} writes and {} syncs of its disk for one SET",
-                             node.value, writes, syncs));
+    probe.expect(
+        within_limit,
+        fmt::format(
+            "n{} needed {} writes and {} syncs of its disk for one SET, expected at most {} {}",
+            node.value, writes, syncs,
+            (probe.options().compacts ? syncs_allowed : kOperationsPerWriteMax) + log_end_writes,
+            probe.options().compacts ? "syncs" : "of each"));
   }
 }
 

@@ -55,8 +55,8 @@ Finding check_restart(const ProbeWorld& probe) {
   isolated_probe.wait(seconds(1), [&] { return !isolated_probe.world().is_up(id); });
   isolated_probe.controls().restart(id);
   isolated_probe.narrate(id, "the probe starts it");
-  std::optional<LogIndex>
-      restored_snapshot;  // The node may take another snapshot while it applies.
+  // Recorded at startup, because the node may take another snapshot while it applies its log.
+  std::optional<LogIndex> restored_snapshot;
   const bool has_recovered = isolated_probe.wait(seconds(1), [&] {
     const node::Node& node = full_node(isolated_probe.world(), id);
     if (!isolated_probe.world().is_up(id) || node.raft() == nullptr) return false;
@@ -73,7 +73,8 @@ Finding check_restart(const ProbeWorld& probe) {
       restored_snapshot != snapshot) {
     return violation_of(
         "same_knowledge",
-        fmt::format("n{} had a snapshot up to entry {} while idle, but starts from entry {}",
+        fmt::format("n{} had a snapshot up to entry {} while idle, but after a power cut it starts "
+                    "from entry {}",
                     id.value, snapshot.value, restored_snapshot.value_or(LogIndex{}).value));
   }
   const node::Node& node = full_node(isolated_probe.world(), id);

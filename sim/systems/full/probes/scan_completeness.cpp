@@ -1,13 +1,17 @@
 #include "sim/systems/full/probes/scan_completeness.hpp"
 
+#include <algorithm>
+#include <iterator>
 #include <set>
 #include <string>
+#include <vector>
 
 #include <fmt/format.h>
 
 #include "core/wire/resp_reply.hpp"
 #include "sim/systems/full/faults/tampering.hpp"
 #include "sim/systems/full/node/full_node.hpp"
+#include "sim/world/nodes/described_node.hpp"
 
 namespace snowflk::sim {
 
@@ -37,9 +41,16 @@ Finding check_scan(ProbeWorld& probe) {
   } while (cursor != "0");
   probe.checked().note("whole_scan");
   if (scanned_keys == keys) return std::nullopt;
-  return violation_of("whole_scan", fmt::format("in a quiescent cluster, a scan has listed {} "
-                                                "keys, which differ from the {} in the store",
-                                                scanned_keys.size(), keys.size()));
+  std::vector<std::string> differing_keys;
+  std::ranges::set_symmetric_difference(scanned_keys, keys, std::back_inserter(differing_keys));
+  const std::string& differing_key = differing_keys.front();
+  return violation_of(
+      "whole_scan",
+      fmt::format(
+          "in a quiescent cluster, a scan has listed {} keys, which differ from the {} in the "
+          "store: key {} was listed {} times, expected {}",
+          scanned_keys.size(), keys.size(), quote_if_needed(differing_key),
+          scanned_keys.count(differing_key), keys.count(differing_key)));
 }
 
 }  // namespace snowflk::sim

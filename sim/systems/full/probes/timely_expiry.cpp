@@ -55,7 +55,8 @@ std::string ttl_failure_after_restart(ProbeWorld probe) {
       parse_integer(reply_text_from(probe, node, {"PTTL", "lasting"})).value_or(0);
   if (const i64 gained_ms = remaining_ttl_ms + min_elapsed_ms - kLongProbeTtlMs;
       remaining_ttl_ms > 0 && gained_ms > kRestartTtlGainMsMax) {
-    return fmt::format("a restart extended a key's TTL by {} ms", gained_ms);
+    return fmt::format("a restart extended a key's TTL by {} ms, expected at most {} ms", gained_ms,
+                       kRestartTtlGainMsMax);
   }
   const WallTime majority_wall_time = world.members().majority_reached(
       [&](NodeId id) { return world.host(id).clock.wall(world.now()); });
@@ -65,10 +66,11 @@ std::string ttl_failure_after_restart(ProbeWorld probe) {
   }
   const i64 lag_ms =
       majority_wall_time.value - full_node(world, node).replica().records().expiries().time().value;
-  return lag_ms > kLogClockLagMsMax
-             ? fmt::format("after a restart, log timestamps stayed {} ms behind the wall clocks",
-                           lag_ms)
-             : "";
+  return lag_ms > kLogClockLagMsMax ? fmt::format(
+                                          "after a restart, log timestamps stayed {} ms behind the "
+                                          "wall clocks, expected at most {} ms",
+                                          lag_ms, kLogClockLagMsMax)
+                                    : "";
 }
 
 std::string expiry_failure(ProbeWorld& probe) {
@@ -98,17 +100,20 @@ std::string expiry_failure(ProbeWorld& probe) {
     return "";
   }
   if (remaining_ttl_ms && *remaining_ttl_ms > kHalfShortTtlMs + kTtlCountdownSlackMs) {
-    return fmt::format("a key had {} of 400 ms left after 200 ms", *remaining_ttl_ms);
+    return fmt::format("a key had {} of 400 ms left after 200 ms, expected a PTTL of at most {}",
+                       *remaining_ttl_ms, kHalfShortTtlMs + kTtlCountdownSlackMs);
   }
   probe.run_for(milliseconds(kHalfShortTtlMs + kExpiryLatenessMsMax));
   if (reply_text_from(probe, node, {"EXISTS", "brief"}) == "1") {
-    return "a key outlived its expiry time";
+    return fmt::format(
+        "a key outlived its expiry time: \"brief\" still exists on n{} {} ms after its TTL ran out",
+        node.value, kExpiryLatenessMsMax);
   }
   const bool is_expired_key_deleted = probe.wait(kExpiredKeyReclaimTimeout, [&] {
     return std::ranges::all_of(world.member_ids(),
                                [&](NodeId id) { return expiring_keys_of(id).size() == 0; });
   });
-  if (!is_expired_key_deleted) return "a node keeps expired keys";
+  if (!is_expired_key_deleted) return "a node keeps expired keys in memory 10 s after they expired";
   probe.checked().note("timely_expiry");
   const u16 version =
       full_node(world, node).versions().in_use(full_node(world, node).applied_index());

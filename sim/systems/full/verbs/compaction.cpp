@@ -8,12 +8,15 @@ namespace snowflk::sim::scenario {
 std::string_view why_no_compaction(const RunState& run, const CompactArgs& compact, NodeId id) {
   const node::Node& node = full_node(run.world, id);
   if (!node.options().compacts) {
-    return "takes no snapshots: that needs node.compacts, the default of \"form\": 2";
+    return "takes no snapshots: enable node.compacts, which is on by default in scenarios with "
+           "\"form\": 2";
   }
-  if (!run.world.is_up(id) || node.phase() != node::Phase::running) return "does not run";
+  if (!run.world.is_up(id) || node.phase() != node::Phase::running) return "is not running";
   if (!node.can_compact()) return "takes no snapshot until the cluster uses snowflk 0.2";
   if (node.applied_index() == LogIndex{}) return "has applied no entry";
-  if (compact.up_to > node.applied_index().value) return "has not applied that entry";
+  if (compact.up_to > node.applied_index().value) {
+    return "has not applied that entry yet, so it cannot compact up to it";
+  }
   const bool is_already_compacted =
       compact.up_to != 0 && compact.up_to <= node.store().floor().value;
   return is_already_compacted ? "no longer has that entry in its log" : "";

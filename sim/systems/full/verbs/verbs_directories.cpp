@@ -33,7 +33,7 @@ bool do_roll_back(RunState& run, const Step& step) {
                             run.bindings.print(node)));
     }
     if (!would_detect_rollback(run.world, run.world.host(node))) {
-      run.leave_fault_model("a directory was rolled back, and no leader can detect that");
+      run.leave_fault_model("a data directory was rolled back, and no leader can detect that");
     }
     run.controls().crash(node, CrashKind::process);
     if (!run.run_scripted_events()) return false;
@@ -67,13 +67,14 @@ bool do_replace(RunState& run, const Step& step) {
 
 constexpr std::array kDirectoryVerbRows{
     verb_row(Verb::wipe, "wipe", kNodesShape, do_wipe,
-             "Kills these processes and empties their directories",
+             "Kills these processes and empties their data directories",
              {.is_fault = always, .story = "wipe"}),
     verb_row(Verb::copy, "copy", kNodesShape, do_copy,
-             "Copies the directories of these nodes, as a snapshot of a virtual machine does",
+             "Saves a copy of these nodes' data directories, like a VM snapshot, for a later "
+             "\"roll_back\"",
              {.story = "directory is copied"}),
     verb_row(Verb::roll_back, "roll_back", kNodesShape, do_roll_back,
-             "Kills these processes and rolls their directories back to the last copy",
+             "Kills these processes and rolls their data directories back to the last copy",
              {.is_fault = always, .story = "set back to an older copy"}),
     verb_row(Verb::diverge, "diverge", kNodesShape, do_diverge,
              "Silently corrupts one key on these nodes. An earlier step must write that key with "

@@ -61,7 +61,9 @@ bool do_change(RunState& run, const Step& step) {
     if (node.nobody()) return run.mistake(step, kNoLeaderMessage);
     if (node.value > run.world.size()) return run.mistake(step, "the cluster has no such node");
     if (verb == "add" && !full_node(run.world, node).directories().has_stored_id()) {
-      return run.mistake(step, fmt::format("{} has no directory yet", run.bindings.print(node)));
+      return run.mistake(step, fmt::format("{} has no directory yet: let it start and create its "
+                                           "data directory before adding it",
+                                           run.bindings.print(node)));
     }
     append_member_change_clause(run.world, verb, node, words);
   }
@@ -102,7 +104,9 @@ bool do_call(RunState& run, const Step& step) {
                           ? wire::parse_integer(reply.substr(1, reply.size() - 3)).value_or(0)
                           : 0;
   if (session < 1) {
-    return run.mistake(step, fmt::format("\"{}\" has opened no session", request.command.front()));
+    return run.mistake(
+        step, fmt::format("\"{}\" has opened no session: that proposal did not return a session id",
+                          request.command.front()));
   }
   return propose_for_step(run, step, session_call_words(request, std::to_string(session)));
 }

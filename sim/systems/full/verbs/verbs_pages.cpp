@@ -23,7 +23,9 @@ std::optional<ParseError> validate_file_target(const StepParseContext& parse_con
                                                     name_of(parse_context.step.verb)));
   }
   if (parse_context.has("other")) {
-    return parse_context.error("other", "with \"file\", \"other_file\" names the other page");
+    return parse_context.error(
+        "other",
+        "\"other\" cannot be used with \"file\"; name the second page with \"other_file\"");
   }
   if (!has_misdirected_page(parse_context.step.verb) || parse_context.has("other_file")) {
     return std::nullopt;
@@ -160,7 +162,8 @@ bool do_lose_file(RunState& run, const Step& step) {
 }
 
 std::string describe_lost_file(const RunState& run, const Step& step) {
-  return fmt::format("lost: {} of {}", step.args<DamageArgs>().file, format_step_nodes(run, step));
+  return fmt::format("the file {} of {} is lost", step.args<DamageArgs>().file,
+                     format_step_nodes(run, step));
 }
 
 RangeDamaged range_of(const Step& step) {
@@ -234,17 +237,17 @@ constexpr std::array kDiskPageVerbRows{
          .describe_step = describe_page_step}),
     verb_row<DamageArgs>(
         Verb::lose_file, "lose_file", kNodeShape, do_lose_file,
-        "Cuts the power of this machine if it runs, and removes one of its files",
+        "Cuts this node's power if it is up, and removes one of its files",
         {.needs = {"file"}, .is_fault = always, .describe_step = describe_lost_file}),
     verb_row<DamageArgs>(
         Verb::zero_range, "zero_range", kNodeShape, do_damage_range,
-        "Cuts the power of this machine if it runs, and fills a range of a file with zeros",
+        "Cuts this node's power if it is up, and fills a range of a file with zeros",
         {.needs = {"file"},
          .optional_keys = {"byte", "bytes"},
          .is_fault = always,
          .describe_step = describe_range_step}),
     verb_row<DamageArgs>(Verb::stale_range, "stale_range", kNodeShape, do_damage_range,
-                         "Cuts the power of this machine if it runs, and reverts a range of a file "
+                         "Cuts this node's power if it is up, and reverts a range of a file "
                          "to the previous contents of its blocks",
                          {.needs = {"file"},
                           .optional_keys = {"byte", "bytes"},
@@ -252,7 +255,7 @@ constexpr std::array kDiskPageVerbRows{
                           .describe_step = describe_range_step}),
     verb_row<DamageArgs>(
         Verb::truncate_file, "truncate_file", kNodeShape, do_damage_range,
-        "Cuts the power of this machine if it runs, and truncates a file at a byte offset",
+        "Cuts this node's power if it is up, and truncates a file at a byte offset",
         {.needs = {"file"},
          .optional_keys = {"byte"},
          .is_fault = always,
@@ -260,7 +263,7 @@ constexpr std::array kDiskPageVerbRows{
     verb_row(Verb::heal_disk, "mend", kNodesShape, do_clear_disk_faults,
              "Clears bad sectors and stale or misdirected pages on these nodes, and restores lost "
              "files; bit flips, damaged ranges and wipes are permanent",
-             {.story = "disk mended", .must_change_world = true}),
+             {.story = "disk faults cleared", .must_change_world = true}),
 };
 
 }  // namespace

@@ -46,16 +46,17 @@ Finding BoundedSteps::observe(const StepView& view) const {
   if (replies.bytes_before_last_reply >= reply_bytes_max_) {
     return make_step_violation(
         view, "bounded_steps",
-        fmt::format("wrote {} bytes of replies in one step, though the first {} had "
-                    "already reached its bound of {}",
-                    replies.bytes, replies.bytes_before_last_reply, reply_bytes_max_));
+        fmt::format(
+            "wrote {} bytes of replies in one step, though the {} bytes before the last reply had "
+            "already reached its limit of {}",
+            replies.bytes, replies.bytes_before_last_reply, reply_bytes_max_));
   }
   const bool limit_reached = applied_count == applies_max_ || replies.bytes >= reply_bytes_max_;
   const bool is_running = view.state != nullptr && view.state->phase() == node::Phase::running;
   if (!limit_reached || !is_running || view.deadline <= view.clock) return std::nullopt;
-  return make_step_violation(
-      view, {"bounded_steps", ViolationKind::liveness},
-      "reached a bound in one step, but did not request an immediate wake-up");
+  return make_step_violation(view, {"bounded_steps", ViolationKind::liveness},
+                             "reached its per-step limit on applied entries or reply bytes, but "
+                             "did not request an immediate wake-up");
 }
 
 Finding BoundedSteps::check_work_budgets(const StepView& view) {
@@ -65,8 +66,10 @@ Finding BoundedSteps::check_work_budgets(const StepView& view) {
   if (view.log == nullptr || options.version < 6) return std::nullopt;
   const char* limit_reached = nullptr;
   const auto account_applied_entry = [&](const node::Applied& applied) {
-    if (usage.applied_bytes >= options.bounds.work_per_wake_max) limit_reached = "work";
-    if (usage.derived_bytes > options.bounds.derived_bytes_max) limit_reached = "computed values";
+    if (usage.applied_bytes >= options.bounds.work_per_wake_max) {
+      limit_reached = "work_per_wake_max";
+    }
+    if (usage.derived_bytes > options.bounds.derived_bytes_max) limit_reached = "derived_bytes_max";
     if (applied.index < view.log->first_index()) return;
     const raft::EntryInfo& entry = view.log->entry(applied.index);
     if (entry.kind == raft::EntryKind::command) usage.applied_bytes += entry.size;
@@ -76,7 +79,7 @@ Finding BoundedSteps::check_work_budgets(const StepView& view) {
   if (limit_reached == nullptr) return std::nullopt;
   return make_step_violation(
       view, "bounded_steps",
-      fmt::format("applied an entry after it had reached its bound on {}", limit_reached));
+      fmt::format("applied another entry after it had reached the limit {}", limit_reached));
 }
 
 }  // namespace snowflk::sim

@@ -24,7 +24,7 @@ class BoundedSteps {
  private:
   struct BudgetUsage {
     u64 applied_bytes = 0;  // bytes applied since the last non-message input
-    u64 derived_bytes = 0;
+    u64 derived_bytes = 0;  // bytes of computed values (e.g. APPEND results) buffered in memory
   };
   std::array<BudgetUsage, kNodesMax> budget_usage_{};
   u64 applies_max_;

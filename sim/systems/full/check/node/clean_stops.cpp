@@ -85,7 +85,7 @@ Finding GracefulShutdownChecker::check_step_down(const StepView& view) {
     return std::nullopt;
   }
   return shutdown_violation(fmt::format(
-      "node {} was told to stop, and gave up its leadership at {} before it had committed {} "
+      "node {} was asked to shut down, and gave up its leadership at {} before it had committed {} "
       "accepted commands",
       view.node.value, text_of(view.at), view.state->proposed_request_count()));
 }
@@ -95,7 +95,7 @@ Finding GracefulShutdownChecker::check_stop_deadline(const StepView& view) const
     return std::nullopt;
   }
   return shutdown_violation(fmt::format(
-      "node {} was told to stop, but at {} it would keep running past its shutdown deadline",
+      "node {} was asked to shut down, but at {} it would keep running past its shutdown deadline",
       view.node.value, text_of(view.at)));
 }
 
@@ -107,11 +107,10 @@ Finding GracefulShutdownChecker::check_exit(const StepView& view) const {
       !within_grace_period) {
     return std::nullopt;
   }
-  return shutdown_violation(
-      fmt::format("node {} was told to stop, and exited at {} without an answer to {} accepted "
-                  "requests, though "
-                  "it had more time",
-                  view.node.value, text_of(view.at), halt.failed_request_count));
+  return shutdown_violation(fmt::format(
+      "node {} was asked to shut down, and exited at {} without an answer to {} accepted "
+      "requests, though its grace period had not expired",
+      view.node.value, text_of(view.at), halt.failed_request_count));
 }
 
 /// The old leader must not exit as soon as it learns of its successor: other nodes may still be
@@ -122,10 +121,10 @@ Finding GracefulShutdownChecker::check_lingers_after_transfer(const StepView& vi
     return std::nullopt;
   }
   if (!has_event<raft::LeaderFollowed>(view.events)) return std::nullopt;
-  return shutdown_violation(
-      fmt::format("node {} gave up its leadership at {} by its clock, and exited as soon as it "
-                  "heard of the next leader",
-                  view.node.value, text_of(*stepped_down_at_[at])));
+  return shutdown_violation(fmt::format(
+      "node {} gave up its leadership at {} by its clock, and exited as soon as it "
+      "heard of the next leader, instead of waiting for requests still being forwarded to it",
+      view.node.value, text_of(*stepped_down_at_[at])));
 }
 
 Finding GracefulShutdownChecker::check_client_errors(const StepView& view) const {
@@ -139,16 +138,16 @@ Finding GracefulShutdownChecker::check_client_errors(const StepView& view) const
         as_text(view.received_frame).contains(machine::kNoLeaderText) &&
         !stop_requested_at_[view.node.value - 1];
     if (relays_error && as_text(decoded->head().bytes) == machine::kNoLeaderText) {
-      return shutdown_violation(
-          fmt::format("node {} passed the refusal of a former leader on to a client at {}, and did "
-                      "not wait for the next leader",
-                      view.node.value, text_of(view.at)));
+      return shutdown_violation(fmt::format(
+          "node {} relayed a former leader's \"no leader\" error to a client at {}, instead of "
+          "retrying with the next leader",
+          view.node.value, text_of(view.at)));
     }
     if (decoded->head().error != machine::ErrorKind::unknown) continue;
-    return shutdown_violation(
-        fmt::format("node {} could not tell a client the outcome of a command at {}, though nodes "
-                    "were only stopped and started one by one",
-                    view.node.value, text_of(view.at)));
+    return shutdown_violation(fmt::format(
+        "node {} told a client at {} that the outcome of its command is unknown, though the "
+        "only fault was a rolling restart",
+        view.node.value, text_of(view.at)));
   }
   return std::nullopt;
 }

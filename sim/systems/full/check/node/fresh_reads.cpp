@@ -62,10 +62,10 @@ Finding probe_stale_read(const World& world, NodeId id, node::Now now, LogIndex 
       if (view) view->narrate("it answers the read");
       return violation_of(
           "fresh_reads",
-          fmt::format(
-              "node {} would answer a read at {} from entry {}, but entry {} was applied before",
-              id.value, text_of(Instant{world.now().value}), copy.applied_index().value,
-              applied.value));
+          fmt::format("node {} would answer a read at {} from entry {}, but entry {} was applied "
+                      "before the read was sent, so the read is stale",
+                      id.value, text_of(Instant{world.now().value}), copy.applied_index().value,
+                      applied.value));
     }
     // Delay the messages long enough for the node to retry its ReadIndex request.
     now.monotonic = start + copy.options().heartbeat_interval * 2;

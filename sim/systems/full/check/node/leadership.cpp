@@ -45,8 +45,10 @@ Finding LeadershipTransferChecker::observe(const StepView& view) {
         started_at = view.clock;
       });
   if (view.deadline > started_at + raft.options().election_timeout_max) {
-    return make_step_violation(view, "orderly_transfers",
-                               "does not abort its leadership transfer in time");
+    return make_step_violation(
+        view, "orderly_transfers",
+        fmt::format("does not abort its leadership transfer to node {} within one election timeout",
+                    target.value));
   }
   if (!appends_command) return std::nullopt;
   return make_step_violation(view, "orderly_transfers",
@@ -58,8 +60,9 @@ Finding check_only_voters_campaign(const StepView& view) {
   if (!has_event<raft::PreVoteStarted>(view.events)) return std::nullopt;
   view.mark_property_checked("removed_stays_out");
   if (view.state->directories().is_removed()) {
-    return make_step_violation(view, "removed_stays_out",
-                               "asks for votes, though it knows of its removal");
+    return make_step_violation(
+        view, "removed_stays_out",
+        "asks for votes, though it knows that it was removed from the cluster");
   }
   const raft::Raft& raft = *view.raft;
   const raft::Configuration& members = raft.configuration();

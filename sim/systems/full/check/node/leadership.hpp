@@ -15,8 +15,8 @@ class LeadershipTransferChecker {
   Finding observe(const StepView& view);
 
  private:
-  std::array<Instant, kNodesMax>
-      transfer_started_at_{};  // start of each node's last transfer, on its own clock
+  // The start of each node's last transfer, on its own clock.
+  std::array<Instant, kNodesMax> transfer_started_at_{};
 };
 
 /// Checks that neither a learner nor a node that knows it was removed requests votes.

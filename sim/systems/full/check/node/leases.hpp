@@ -13,7 +13,7 @@ struct Host;
 /// Returns true if `voter`, in Raft state `voter_raft`, could vote before its lease grant expires.
 bool breaks_a_lease(const World& world, const Host& voter, const raft::Raft& voter_raft);
 
-/// Returns true if a clock left the bounds that leases assume, and `found` can follow from that.
+/// Returns true if a clock jumped or drifted more than leases assume, and that can explain `found`.
 bool clocks_explain(const World& world, const Violation& found);
 
 class Leases {

@@ -1,5 +1,6 @@
-// Shows a stage of a probe that steps a copy of one node outside any world. Observers need a world,
-// so this class places the copy in one, in which time and all other nodes stand still.
+// Reports the steps of a single-node probe to a ProbeObserver. The probe steps a copy of one node
+// outside any World, but observers need one, so this class places the node in a frozen copy of the
+// original world.
 #pragma once
 
 #include <memory>
@@ -20,7 +21,7 @@ class NodeProbeView {
   NodeProbeView(ProbeObserver& observer, const World& world, NodeId id)
       : observer_(&observer), world_(world), id_(id) {}
 
-  // In all of these, `disk` is the copy's disk, or null if it has none of its own.
+  // In the methods below, `disk` is the probe's copy of the node's disk, or null if it made none.
   void narrate(std::string_view text, const Disk* disk = nullptr);
   void crashed(CrashKind kind, Unsynced unsynced, const Disk& disk);
   /// Leaves out wake-ups and disk completions at which the node reports nothing.

@@ -77,10 +77,11 @@ Finding probe_timeouts(const World& world, NodeId id, bool requests_shutdown,
   const char* failure =
       run_on_timers_only(host, host.clock.now(at), requests_shutdown, checked, view.get());
   if (failure == nullptr) return std::nullopt;
-  return violation_of("ends_in_time",
-                      fmt::format("node {} would {}, if its peers and its disk fell silent at {}",
-                                  host.id.value, failure, text_of(Instant{at.value})),
-                      failure);
+  return violation_of(
+      "ends_in_time",
+      fmt::format("node {} would {}, if its peers and its disk stopped responding at {}",
+                  host.id.value, failure, text_of(Instant{at.value})),
+      failure);
 }
 
 }  // namespace snowflk::sim

@@ -63,7 +63,7 @@ Finding TimestampRateChecker::observe(const StepView& view) {
   if (std::max(lag_ms, excess_ms) <= kRoundingMs) return std::nullopt;
   return violation_of(
       "stamp_pace",
-      fmt::format("node {} has timestamped {} {} ms {}", view.node.value,
+      fmt::format("node {} gave {} a timestamp that is {} ms {}", view.node.value,
                   entry_text(last, view.term), std::max(lag_ms, excess_ms),
                   excess_ms > lag_ms ? "ahead of the clocks of a majority" : "behind the clocks"));
 }

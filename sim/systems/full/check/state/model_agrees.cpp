@@ -154,6 +154,7 @@ Finding ReferenceModelChecker::check(const SessionlessRun& run, u64 preloaded_en
     checked.note("model_agrees");
     const char* part = differing_state_part(sample, checksums, replay.model(), run);
     if (part == nullptr) continue;
+    // Samples hold only checksums, so the differing key cannot be named.
     return violation_of(
         "model_agrees",
         fmt::format("after entry {}, node {} has {} that differ from a replay of the log ({} {})",

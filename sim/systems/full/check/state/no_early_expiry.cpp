@@ -77,7 +77,8 @@ Finding NoEarlyExpiry::check(const SessionlessRun& run, const NodeSettings& opti
         lead_ms > lead_max_ms) {
       return violation_of(
           "no_early_expiry",
-          fmt::format("entry {} set a TTL, and by entry {} the log's clock has run {} ms too far",
+          fmt::format("entry {} set a TTL, and by entry {} the entry timestamps have advanced {} "
+                      "ms more than allowed, so the key can expire early",
                       ttl_entry_index, index, lead_ms - lead_max_ms));
     }
     const auto ttl = ttls.find(entry.payload_hash);

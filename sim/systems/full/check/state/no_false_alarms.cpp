@@ -40,11 +40,11 @@ Finding NoFalseAlarms::observe(const StepView& view) {
       view,
       [&](const node::StatesCompared& event) {
         if (view.any_diverged || learner_may_have_diverged_) return;
-        alarm = "that states differ after entry " + std::to_string(event.index.value);
+        alarm = "that replica states differ after entry " + std::to_string(event.index.value);
       },
       [&](const node::RollbackDetected&) {
         if (view.rolled_back || directory_may_be_replaced(view)) return;
-        alarm = "that its directory is an older copy";
+        alarm = "that its data directory was rolled back to an older copy";
       },
       [&](const bitcask::CorruptionFound& event) {
         learner_may_have_diverged_ |= is_sole_voter_with_learners(view);
@@ -62,9 +62,9 @@ Finding NoFalseAlarms::observe(const StepView& view) {
     }
   }
   if (alarm.empty()) return std::nullopt;
-  return violation_of("true_alarms", "node " + text_of(view.node) + " reported at " +
-                                         text_of(view.at) + " " + alarm +
-                                         ", but no fault can have caused that");
+  return violation_of("true_alarms",
+                      "node " + text_of(view.node) + " reported at " + text_of(view.at) + " " +
+                          alarm + ", but the simulator injected no fault that could cause this");
 }
 
 Finding check_halt_justified(const Host& host, const StepRecord& record) {

@@ -13,8 +13,8 @@ class NoFalseAlarms {
   [[nodiscard]] bool learner_may_have_diverged() const { return learner_may_have_diverged_; }
 
  private:
-  bool learner_may_have_diverged_ =
-      false;  // The sole voter lost a value that a learner may still have.
+  // Set once the sole voter has lost a value that a learner may still have.
+  bool learner_may_have_diverged_ = false;
 };
 
 struct Host;

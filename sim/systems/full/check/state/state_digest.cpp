@@ -47,16 +47,18 @@ Finding StateDigest::compare(const StepView& view, LogIndex index, u64 digest) {
       states_[index.value - 1].digest == digest) {
     return violation_of("state_digest", "entry " + std::to_string(index.value) +
                                             " has not changed the digest of node " +
-                                            text_of(view.node));
+                                            text_of(view.node) +
+                                            ", though every applied entry must change it");
   }
   if (recorded.digest == digest) return std::nullopt;
   const std::string subject_text = recorded.node == view.node
                                        ? "two starts of node "
                                        : "nodes " + text_of(recorded.node) + " and ";
-  return violation_of("state_digest", subject_text + text_of(view.node) +
-                                          " have different states after entry " +
-                                          std::to_string(index.value) + term_text(view, index) +
-                                          " (seen at " + text_of(view.at) + ")");
+  return violation_of("state_digest",
+                      subject_text + text_of(view.node) + " have different states after entry " +
+                          std::to_string(index.value) + term_text(view, index) + " (seen at " +
+                          text_of(view.at) + "): expected digest " +
+                          std::to_string(recorded.digest) + ", got " + std::to_string(digest));
 }
 
 }  // namespace snowflk::sim

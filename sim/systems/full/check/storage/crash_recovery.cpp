@@ -57,13 +57,17 @@ std::string recovery_failure(const IsolatedNode& isolated_node, bool was_damaged
   const bitcask::Corruption* corruption = node.store().corruption();
   if (!isolated_node.halt().empty()) return "it halts: " + isolated_node.halt();
   if (corruption != nullptr && corruption->rule == bitcask::rules::kDataDropped) return "";
-  if (corruption != nullptr) return fmt::format("it refuses: {}", node.refusing_reason());
+  if (corruption != nullptr) {
+    return fmt::format("it refuses to participate: {}", node.refusing_reason());
+  }
   if (node.raft() == nullptr) return "it does not start";
   if (has_event<node::SnapshotDamaged>(isolated_node.events()) && !was_damaged &&
       isolated_node.disk().damages().empty()) {
     return "it needs the backup copy of a hint file";
   }
-  return node.applied_index() < node.raft()->commit_index() ? "it does not apply its log" : "";
+  if (node.applied_index() >= node.raft()->commit_index()) return "";
+  return fmt::format("it does not apply its log: its applied index is {}, expected {}",
+                     node.applied_index().value, node.raft()->commit_index().value);
 }
 
 std::string lost_durable_state(const World& world, const Host& host,
@@ -123,8 +127,8 @@ Finding unnoticed_damage_violation(const World& world, const Host& host, const s
   if (failure.empty()) return std::nullopt;
   return violation_of(
       "damage_is_noticed",
-      fmt::format("if node {} crashes at {} and starts with damage, {} ({})", host.id.value,
-                  text_of(Instant{world.now().value}), failure, damage));
+      fmt::format("if node {} crashes at {} and restarts with a damaged file, {} ({})",
+                  host.id.value, text_of(Instant{world.now().value}), failure, damage));
 }
 
 // Corrupts one file. If it has a redundant copy, the node must start and repair it, so that it also
@@ -157,7 +161,7 @@ Finding probe_damaged_file(const World& world, const Host& host, u64 probe_seed,
     isolated_node.crash(CrashKind::machine, Unsynced::drawn);
     const std::string second_damage = damage_file(*redundant_copy, prng, disk);
     isolated_node.narrate(second_damage);
-    damage += ", it starts, " + second_damage;
+    damage += ", the node restarts, then " + second_damage;
     failure = failure_after_restart();
   }
   expectations.checked.add_work(isolated_node.work());
@@ -211,11 +215,10 @@ Finding probe_crash_recovery(const World& world, NodeId id, u64 probe_seed,
                               !world.supervisor().crash_is_triggered();
   if (compacts_first) isolated_node.narrate("the probe first lets it compact");
   if (compacts_first && !isolated_node.run_until_compacted(world.schedule(), probe_seed % 2 == 0)) {
-    return violation_of(
-        {"comes_back", ViolationKind::liveness},
-        fmt::format(
-            "node {} would never finish a snapshot or a merge, with a healthy disk from {} on",
-            id.value, text_of(Instant{world.now().value})));
+    return violation_of({"comes_back", ViolationKind::liveness},
+                        fmt::format("node {} would never finish a snapshot or a merge, even if its "
+                                    "disk had no faults after {}",
+                                    id.value, text_of(Instant{world.now().value})));
   }
   const u64 extra_crashes = crash_and_start(Prng{probe_seed, 1, 0}, isolated_node);
   expectations.checked.add_work(isolated_node.work());

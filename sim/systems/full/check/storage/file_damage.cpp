@@ -71,7 +71,7 @@ std::string damage_file(FileId file, Prng& prng, Disk& disk) {
     description = fmt::format("is truncated to {} bytes", bytes.size());
   } else if (damage_choice == 2 && other != file) {
     bytes = read_entire_file(disk, other);
-    description = "gets the bytes of " + bitcask::file_name(other);
+    description = "is overwritten with the contents of " + bitcask::file_name(other);
   } else if (damage_choice == 3 && file.kind != FileKind::segment) {
     // Excludes segments: a zeroed log tail looks as if it was never written
     // (docs/build-on/FORMAT.md).
@@ -79,7 +79,7 @@ std::string damage_file(FileId file, Prng& prng, Disk& disk) {
     description = fmt::format("is zeroed from byte {} on", offset);
   } else {
     bytes[offset] ^= std::byte{1} << prng.below(8);
-    description = fmt::format("has a wrong bit in byte {}", offset);
+    description = fmt::format("has a flipped bit in byte {}", offset);
   }
   disk.lose_file(file);
   disk.put(file, bytes);

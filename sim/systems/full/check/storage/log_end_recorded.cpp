@@ -78,13 +78,13 @@ Finding LogEndRecorded::observe(const Host& host, const StepView& view) {
   if (const auto why = log_end_skip_reason(host.disk)) {
     return view.skip("log_end_recorded", *why);
   }
-  return violation_of(
-      "log_end_recorded",
-      fmt::format("node {} has not recorded at {} that its batch {} is durable, although {}",
-                  host.id.value, text_of(view.at), required_batch.sequence,
-                  shuts_down        ? "it has shut down"
-                  : must_be_current ? "it is idle"
-                                    : "a second has passed"));
+  return violation_of("log_end_recorded",
+                      fmt::format("node {} has not recorded in its LOG_END file at {} that its "
+                                  "batch {} is durable, although {}",
+                                  host.id.value, text_of(view.at), required_batch.sequence,
+                                  shuts_down        ? "it has shut down"
+                                  : must_be_current ? "it is idle"
+                                                    : "a second has passed"));
 }
 
 }  // namespace snowflk::sim

@@ -59,10 +59,11 @@ Finding check_metadata_write_order(const Host& host, const bitcask::DiskOp& op,
   if (!new_meta || !previous_meta || previous_meta->generation + 1 != new_meta->generation) {
     return std::nullopt;
   }
-  return violation_of("metadata_in_turn", "node " + text_of(host.id) + " wrote generation " +
-                                              std::to_string(new_meta->generation) + " to " +
-                                              bitcask::file_name(write->file) +
-                                              " before the previous one was durable");
+  return violation_of("metadata_in_turn",
+                      "node " + text_of(host.id) + " wrote generation " +
+                          std::to_string(new_meta->generation) + " to " +
+                          bitcask::file_name(write->file) + " before generation " +
+                          std::to_string(previous_meta->generation) + " was durable");
 }
 
 Finding check_id_stored_twice(const Host& host, const bitcask::DiskOp& op,
@@ -87,7 +88,8 @@ Finding check_id_stored_twice(const Host& host, const bitcask::DiskOp& op,
   }
   return violation_of(
       "id_stored_twice",
-      "node " + text_of(host.id) + " participates with its directory id stored in only one file");
+      "node " + text_of(host.id) +
+          " participates with its directory id stored in only one file, expected two copies");
 }
 
 bool is_too_new_for(const Host& host, u16 version) {

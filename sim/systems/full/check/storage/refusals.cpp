@@ -38,8 +38,9 @@ bool is_next_segment(bitcask::FileId file, bitcask::FileId previous, const Disk&
       files, [&](const auto& listed) { return previous < listed.file && listed.file < file; });
 }
 
-/// A power cut in the first start can leave one valid metadata file. If its manifest is `lost` and
-/// a later one exists, that file looks like an old copy (docs/build-on/FORMAT.md).
+/// A power loss during the first start can leave only one valid metadata file. If the manifest that
+/// it names is the file `lost`, and a newer manifest exists, recovery mistakes the metadata file
+/// for a stale copy (docs/build-on/FORMAT.md).
 bool loss_makes_metadata_appear_stale(bitcask::FileId lost, const Disk& disk) {
   if (lost.kind != FileKind::manifest || !disk.has({lost.kind, lost.number + 1})) return false;
   bitcask::MetaSlots slots;
@@ -73,7 +74,8 @@ bool damage_explains(const DiskDamage& damage, const bitcask::Corruption* corrup
            (damage.kind == DamageKind::lost_file &&
             loss_makes_metadata_appear_stale(damage.file, disk));
   }
-  // A single stale read is no justification for a running node, which must retry the read.
+  // A running node must retry a failed read, so one transient stale read does not justify a
+  // refusal.
   const bool found_on_read = corruption->rule == bitcask::rules::kReadBackMismatch;
   if (found_on_read && damage.kind == DamageKind::stale_once &&
       !has_two_stale_read_faults(*corruption, disk)) {

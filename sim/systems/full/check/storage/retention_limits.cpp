@@ -64,8 +64,8 @@ Finding RetentionLimits::observe(const StepView& view) {
   member.highest_commit_index = std::max(member.highest_commit_index, view.commit);
 
   const bitcask::Store& store = node.store();
-  const LogIndex sends = node.snapshot_sender().index();
-  if (sends != member.sends && sends != LogIndex{}) {
+  const LogIndex sending_index = node.snapshot_sender().index();
+  if (sending_index != member.sending_snapshot_index && sending_index != LogIndex{}) {
     u64 non_log_bytes = 0;
     u64 log = 0;
     for (const auto& row : store.durable_manifest().segments) {
@@ -77,7 +77,7 @@ Finding RetentionLimits::observe(const StepView& view) {
         .segments = std::max(member.sent_snapshot.segments, non_log_bytes / store.segment_bytes()),
         .bytes = std::max(member.sent_snapshot.bytes, non_log_bytes + log)};
   }
-  member.sends = sends;
+  member.sending_snapshot_index = sending_index;
   // Skip while a snapshot or merge is in progress, since it is about to free space.
   if (!node.can_compact() || node.is_compacting() || !store.can_edit_manifest()) {
     return std::nullopt;
@@ -100,14 +100,15 @@ Finding RetentionLimits::check_log(const StepView& view, const Member& member) {
   // Each restart seals a segment, and no snapshot is possible before an entry is applied.
   if (applied <= bound || view.applied == LogIndex{}) return std::nullopt;
   return retention_violation(
-      view,
-      fmt::format("{} segments of applied entries in its log, and may keep {}", applied, bound));
+      view, fmt::format("{} segments of applied entries in its log, more than the limit of {}",
+                        applied, bound));
 }
 
 Finding RetentionLimits::check_files(const StepView& view, Member& member) {
   const node::Node& node = *view.state;
   const bitcask::Manifest& manifest = node.store().durable_manifest();
-  if (member.sends == LogIndex{} || !node.disk_is_idle() || node.files().size() == member.files) {
+  if (member.sending_snapshot_index == LogIndex{} || !node.disk_is_idle() ||
+      node.files().size() == member.files) {
     return std::nullopt;
   }
   member.files = node.files().size();
@@ -143,11 +144,12 @@ Finding RetentionLimits::check_data_drop_permissions(const StepView& view) const
              members_[id.value - 1].highest_durable_index >= data_drop_permission->held_index;
     };
     if (view.state->members().holds_for_majority(has_entry)) continue;
-    return violation_of("drop_leaves_majority",
-                        fmt::format("node {} lets node {} drop its data at {}, but no "
-                                    "majority of others answers and has entry {}",
-                                    view.node.value, send.to.value, text_of(view.at),
-                                    data_drop_permission->held_index.value));
+    return violation_of(
+        "drop_leaves_majority",
+        fmt::format("node {} lets node {} drop its data at {}, but the other members that are "
+                    "responsive and have entry {} are not a majority",
+                    view.node.value, send.to.value, text_of(view.at),
+                    data_drop_permission->held_index.value));
   }
   return std::nullopt;
 }
@@ -167,7 +169,8 @@ Finding RetentionLimits::check_data_drop(const StepView& view) const {
   }
   return violation_of(
       "drop_leaves_majority",
-      fmt::format("node {} drops its data, and only {} others have entry {} (seen at {})",
+      fmt::format("node {} drops its data, and only {} others have entry {}, which is not a "
+                  "majority (seen at {})",
                   view.node.value, holders, highest_commit_index.value, text_of(view.at)));
 }
 

@@ -23,11 +23,11 @@ class RetentionLimits {
   };
   struct Member {
     SnapshotSize sent_snapshot;
-    LogIndex sends;                  // index of the snapshot being sent, or 0
-    std::size_t files = 0;           // file count at the last check
-    LogIndex highest_commit_index;   // highest commit index so far
-    LogIndex highest_durable_index;  // highest durable index so far
-    bool has_dropped_data = false;   // has dropped its data and not yet restarted
+    LogIndex sending_snapshot_index;  // index of the snapshot being sent, or 0
+    std::size_t files = 0;            // file count at the last check
+    LogIndex highest_commit_index;    // highest commit index so far
+    LogIndex highest_durable_index;   // highest durable index so far
+    bool has_dropped_data = false;    // has dropped its data and not yet restarted
   };
   static Finding check_log(const StepView& view, const Member& member);
   static Finding check_files(const StepView& view, Member& member);

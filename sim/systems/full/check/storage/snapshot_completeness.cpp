@@ -20,8 +20,8 @@ bool manifest_lists_file(const bitcask::Manifest& manifest, bitcask::FileId file
   });
 }
 
-/// Only large records are checked for duplicate hint rows. A small record's row is legitimately
-/// written again once the node has learned its size.
+/// Only large records are checked for duplicate hint entries. A small record's entry is
+/// legitimately written again once the node has learned its size.
 bool is_large_record(u64 slot) {
   const auto location = bitcask::RecordLocation::unpack(slot);
   return location != bitcask::kCorruptValueLocation &&
@@ -39,7 +39,7 @@ std::string snapshot_defect(const bitcask::Manifest& manifest, const Disk& disk)
     const auto apply_hint_row = [&](Bytes key, u64 location) {
       const auto previous_location =
           location == bitcask::HintEncoder::kErased ? keys.erase(key) : keys.put(key, location);
-      // The first hint file may repeat a row if a keydir table was split while it was written.
+      // The first hint file may repeat an entry if a keydir table was split during the write.
       if (previous_location == location && is_large_record(location) &&
           hint != manifest.hints.front()) {
         file_with_duplicate = file;
@@ -51,10 +51,12 @@ std::string snapshot_defect(const bitcask::Manifest& manifest, const Disk& disk)
     }
   }
   if (manifest.key_count.keys != 0 && keys.size() != manifest.key_count.keys) {
-    return fmt::format("its hints have {} of {} keys", keys.size(), manifest.key_count.keys);
+    return fmt::format("its hint files have {} keys, expected {}", keys.size(),
+                       manifest.key_count.keys);
   }
   if (file_with_duplicate) {
-    return file_name(*file_with_duplicate) + " repeats a row, so an install sends it twice";
+    return file_name(*file_with_duplicate) +
+           " has a duplicate entry for a key, so a snapshot transfer would send that record twice";
   }
   std::string defect;
   keys.for_each([&](Bytes, u64 slot) {
@@ -62,7 +64,7 @@ std::string snapshot_defect(const bitcask::Manifest& manifest, const Disk& disk)
     const bitcask::FileId file = bitcask::data_file(location.segment);
     if (location == bitcask::kCorruptValueLocation) return;
     if (!manifest_lists_file(manifest, file)) {
-      defect = "a key points into " + file_name(file) + ", which it does not list";
+      defect = "a key points into " + file_name(file) + ", which the manifest does not list";
     }
     if (disk.is_unsynced(file, location.offset)) {
       defect = "a value in " + file_name(file) + " is not durable";

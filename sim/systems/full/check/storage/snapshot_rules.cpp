@@ -132,8 +132,11 @@ Finding SnapshotRules::check_snapshot_events(const StepView& view, RetentionStat
   if (must_keep_log) view.mark_property_checked("log_kept_for_repairs");
   if (must_keep_log && store.floor() > retention.floor &&
       store.sealed_segments() < kSegmentsKeptForRepairs) {
-    return snapshot_rule_violation(view, "log_kept_for_repairs",
-                                   "compacted its log before it knew a leader");
+    return snapshot_rule_violation(
+        view, "log_kept_for_repairs",
+        fmt::format("compacted its log before it knew a leader: it has {} sealed segments left for "
+                    "repairs, expected at least {}",
+                    store.sealed_segments(), kSegmentsKeptForRepairs));
   }
   return std::nullopt;
 }

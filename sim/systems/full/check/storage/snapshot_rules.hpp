@@ -17,12 +17,12 @@ class SnapshotRules {
 
  private:
   struct RetentionState {
-    LogIndex floor;
+    LogIndex floor;  // last index compacted out of the log when the node started
     // Set once the node has seen a leader, a manual compaction or a full disk. Until then it must
     // keep its log for repairs.
     bool may_drop_log = false;
     LogIndex pending_log_floor{};  // log floor in the manifest being written
-    // fewest sealed segments since the last snapshot chunk was sent
+    // The lowest count of sealed segments since the last snapshot chunk was sent.
     std::size_t segments_kept_for_install = 0;
     std::map<NodeId, Instant> disk_full_at{};  // when each follower last reported a full disk
   };
