@@ -45,7 +45,7 @@ bool crash_loop(World& world, const Fault& fault, StepRecord& record) {
   if (!host.running || !world.system().may_crash(world, host.id)) return false;
   record.what = NodeCrashed{.kind = kind};
   record.stopped = true;
-  world.supervisor().end(host, kind, Unsynced::drawn, world.lifecycle_context());
+  world.supervisor().kill_process(host, kind, Unsynced::drawn, world.lifecycle_context());
   world.supervisor().schedule_restart(host, world.lifecycle_context(), downtime);
   return true;
 }

@@ -156,7 +156,7 @@ TEST_CASE("a backup of a busy node is restored as a new cluster") {
   CHECK(testing::snowflk(scratch, "backup " + source.data + " d")
             .err.contains("is not running, so it may be behind"));
 
-  testing::check_refused(scratch, "backup " + source.data + " a", "it is not empty");
+  testing::check_refused(scratch, "backup " + source.data + " a", "the destination is not empty");
   testing::check_refused(scratch, "restore c new", "a --cluster-id other than");
   testing::check_refused(scratch, "restore c new --cluster-id 77 --node-id 4",
                          "not among the members");

@@ -101,7 +101,7 @@ TEST_CASE("a hundred probes of each port give a few lines of the log") {
     }
   }
   const auto lines = testing::lines_of(testing::read_whole_file(node.log));
-  for (const char* part : {"to the peer port", "it speaks HTTP"}) {
+  for (const char* part : {"to the peer port", "the client speaks HTTP"}) {
     const auto count =
         std::ranges::count_if(lines, [&](const std::string& it) { return it.contains(part); });
     CHECK((count >= 1 && count <= 10));

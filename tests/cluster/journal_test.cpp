@@ -77,7 +77,8 @@ TEST_CASE("the journal of a killed server is replayed with identical effects") {
   const Ran ran = testing::snowflk(scratch, "sim replay " + server.journal());
   INFO(ran.out << ran.err);
   CHECK(ran.exit == 0);
-  CHECK(testing::contains(ran.out, "all inputs gave the recorded effects again\nverdict=pass"));
+  CHECK(testing::contains(
+      ran.out, "the replay reproduced the recorded effects of all inputs\nverdict=pass"));
   const Ran last =
       testing::snowflk(scratch, "sim replay --find \"SET key:299\" " + server.journal());
   CHECK(testing::contains(last.out, "n1 request arrived: SET key:299"));
@@ -189,7 +190,7 @@ TEST_CASE("a damaged journal is read up to the damage, or refused") {
   scratch.file("cut", whole.substr(0, 20));
   const Ran cut = testing::snowflk(scratch, "sim replay cut");
   CHECK(cut.exit == 1);
-  CHECK(testing::contains(cut.err, "its first record is damaged"));
+  CHECK(testing::contains(cut.err, "the journal's header is corrupt or truncated"));
   CHECK(testing::snowflk(scratch, "sim replay --seed 3 damaged").exit == 1);
 }
 

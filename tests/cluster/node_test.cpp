@@ -63,8 +63,9 @@ TEST_CASE("a node with an invalid configuration does not start, and says why") {
   const Nodes nodes{1};
   const NodeConfig& good = nodes.configs[0];
   CHECK_THAT(refusal_of({}), Contains("invalid_argument: cluster_id is missing"));
-  CHECK_THAT(refusal_of(good, [](auto& it) { it.node_id = 4; }),
-             Contains("invalid_argument: NodeConfig: node_id: expected one of those in peers (1)"));
+  CHECK_THAT(
+      refusal_of(good, [](auto& it) { it.node_id = 4; }),
+      Contains("invalid_argument: NodeConfig: node_id: expected one of the ids in peers (1)"));
   CHECK_THAT(refusal_of(good, [](auto& it) { it.peers[1] = "nowhere"; }),
              Contains("peers: expected host:port"));
   CHECK_THAT(refusal_of(good, [](auto& it) { it.settings["segment_sise"] = "1MiB"; }),

@@ -107,7 +107,7 @@ soon ^OK as write set k v
 echo "== Who is refused"
 says DENIED redis-cli -h "$host" -p 6301 del k
 says 'certificate required.* exit=1' "$snowflk" status --at "$host:6301" --tls-ca certs/ca.crt
-says 'certificate is refused.* exit=1' "$snowflk" status --at "$host:6301" --tls
+says 'certificate was rejected.* exit=1' "$snowflk" status --at "$host:6301" --tls
 says NOAUTH cli del k
 says WRONGPASS cli auth write secret-read
 says 'WRONGPASS.* exit=1' run secret-as-a-name status

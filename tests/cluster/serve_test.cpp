@@ -186,7 +186,7 @@ TEST_CASE("a directory, a port or a journal that is in use gives exit code 2") {
   CHECK(end_of(second) == "with exit code 2");
   CHECK(contents(bench.log).find("another server uses the directory") != std::string::npos);
   CHECK(end_of(same_journal) == "with exit code 2");
-  CHECK(contents(other.log).contains("another server writes the journal"));
+  CHECK(contents(other.log).contains("another server is writing to the journal"));
   CHECK(std::filesystem::exists(journal));
   CHECK(!std::filesystem::exists(journal + ".1"));
   auto words = bench.words();
@@ -259,7 +259,7 @@ TEST_CASE("a demo whose nodes end at once says why, and does not wait for a lead
   CHECK(text.find("has ended with exit code 1: ") != std::string::npos);
   CHECK(text.find("bootstrap") != std::string::npos);
   CHECK(text.find("elected no leader") == std::string::npos);
-  CHECK(text.find("data and logs stay in " + place) != std::string::npos);
+  CHECK(text.find("data and logs are kept in " + place) != std::string::npos);
 }
 
 TEST_CASE("a demo that cannot print, or has no place for its data, ends with exit code 2") {

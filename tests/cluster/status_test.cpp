@@ -41,7 +41,7 @@ TEST_CASE("a joining node without the cluster's users is not admitted by default
 
   std::ofstream{cluster.path("users")} << "nonsense";
   cluster.node(1).process->signal(SIGHUP);
-  CHECK(status_says(cluster, 4, "warning: member 1: its last reload has failed"));
+  CHECK(status_says(cluster, 4, "warning: member 1: its last configuration reload failed"));
 }
 
 TEST_CASE("a cluster is not healthy while two followers have no link") {
@@ -53,7 +53,7 @@ TEST_CASE("a cluster is not healthy while two followers have no link") {
     cluster.node(id).peer_port = cluster.node(id + 2).peer_port;
     cluster.start(id, {});
   }
-  CHECK(status_says(cluster, 4, "member 3: it has no link to member 2"));
+  CHECK(status_says(cluster, 4, "member 3: it is not connected to member 2"));
 }
 
 TEST_CASE("two nodes with the same id are reported") {

@@ -170,7 +170,7 @@ TEST_CASE("a command that crashes every node can be skipped by a build that thro
   for (LocalNode& watched : nodes) {
     CHECK(wait_until(seconds(60), [&] {
       const bool ended = !watched.running();
-      const bool named = ended && Tills::ends_with(watched, "so each start applies it again");
+      const bool named = ended && Tills::ends_with(watched, "so every restart applies it again");
       for (LocalNode& node : nodes) {
         if (!node.running() && (&node != &watched || ended)) tills.start(node);
       }

@@ -30,7 +30,7 @@ ends 7 'assert 1 == 2, "never"' "AssertionError('never')"
 ends 7 'time.sleep(60)' 'writes no complete line for 3s' --node-timeout 3s
 ends 3 'raw("debug \x1b[2J")' 'debug \x1b[2J'
 ends 3 'raw("{}\n{}")' 'as a second line'
-ends 3 'raw("{\"step\": 1}")' 'without the "step" of its input'
+ends 3 'raw("{\"step\": 1}")' 'does not echo the "step" of its input'
 ends 3 'raw("{STEP}")' 'without "role"'
 ends 3 'raw("{STEP, \"rolle\": 1}")' 'writes "rolle" as a key'
 ends 3 'raw("{\"do\":" + "[" * 100000 + "]" * 100000 + "}")' 'more than 64 levels'
@@ -47,7 +47,7 @@ ends 3 'self.log.append((self.term, "mine"))' 'writes "mine" as a command'
 for number in 'time.time_ns()' 'random.getrandbits(30)' 'hash(self.role)'; do
   PYTHONHASHSEED=random exits 6 snowflk sim run calm.json --seeds 1 --twice 100% \
     --node "python3 odd_node.py 'self.wake_in($number % 49999)'"
-  says 'two answers to one input. The usual causes are a real clock'
+  says 'different outputs for the same input. The usual causes are a real clock'
   says 'input: proposal'
   [ "$(grep -cE '^  (first|second): .* timer at' out)" = 2 ] || fail "it lacks an answer"
   never_says bisect

@@ -29,7 +29,7 @@ ODD=none
 green odd_class sim explore --crash-points one.json --seed 1
 ODD=rand
 exits 6 odd_class sim explore --crash-points one.json --seed 1
-says 'two answers to one input'
+says 'different outputs for the same input'
 exits 6 odd_class sim run one.json --seeds 1 --twice 100%
 says 'rand()'
 says 'second: entries from 1 on: 1; timer at'

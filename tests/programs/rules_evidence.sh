@@ -200,7 +200,7 @@ warns 8 'a majority can elect'             run calm.json --node "$variant MyRaft
 warns 8 'replication was not tested'       swarm --seeds 1..5 --nodes 3 "${store[@]}"
 prints 4 'no node has served a CAS'        run calm.json --node "$flawed CasNeverMatches"
 warns 8 'true and later with "not done"'   run clients.json --node "$flawed AnswersTwice"
-warns 8 'only because of a waiver'         run calm.json --seeds 1..20 "${refusing[@]}"
+warns 8 'only because a property is waived' run calm.json --seeds 1..20 "${refusing[@]}"
 warns 8 'the scenario no longer applies'   run missed.json
 warns 8 'recorded steps no longer apply'   run stale.json
 warns 8 'recorded steps no longer apply'   run stale.json --seeds 1..2 "${raft[@]}"
@@ -217,7 +217,7 @@ warns 8 'none of the last 38'              check ends_early.log
 warns 8 'let clients share keys'           check one_client.log
 warns 8 'write unique values'              check same.log
 warns 8 'without ever calling write'       run restart.json --node "$flawed Global"
-warns 8 'a waiver hides wrong answers'     run restart.json "${forgetful[@]}"
+warns 8 'a waived property hides wrong answers'     run restart.json "${forgetful[@]}"
 warns 8 'this write has no value'          check no_value.log
 in_campaigns 'warns 42 "steps no longer apply"'  stale.json
 never_warns  run calm.json --seeds 1..20

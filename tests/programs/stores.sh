@@ -60,7 +60,7 @@ odd 3 'more than 200 different states' 'for n in range(201): self.reached(str(n)
 odd 3 'a name of more than 200 bytes' 'self.write("x" * 201, 0)'
 odd 3 'more than 10 fields' 'self.show("x", **dict.fromkeys("abcdefghijk"))'
 odd 3 'a time' 'self.set_timer("x", -1)'
-odd 6 'gives two answers to one input' 'import time; self.write("x", time.time())'
+odd 6 'produces different outputs for the same input' 'import time; self.write("x", time.time())'
 odd 4 'spinning_node' 'self.on_timer("x")' 'Odd.on_timer = lambda n, name: n.set_timer(name, 0)'
 odd 3 'sends itself more than' 'self.on_message()' \
   'Odd.on_message = lambda n, *_: n.send(n.id, "ping", 0)'

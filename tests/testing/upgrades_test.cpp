@@ -66,7 +66,8 @@ TEST_CASE("simulate() does not start a process while a node runs") {
     Node<till::V2> node{local_cluster(1, directory).front()};
     CHECK(node.read(till::Last{}).get().front() == 2);  // A new cluster has the newest version.
     CHECK(node.status().type_version == 2);
-    CHECK(simulate<till::V2>().sentence == "a snowflk::Node runs in this process: stop it first");
+    CHECK(simulate<till::V2>().sentence ==
+          "a snowflk::Node is running in this process: stop it before simulating");
   }
   CHECK(simulate<till::V2>({.seeds = {1, 1}}));
   std::filesystem::remove_all(directory);

@@ -97,9 +97,9 @@ TEST_CASE("help, --help and the program alone print the same help") {
 TEST_CASE("help suggests the nearest match") {
   const Scratch scratch;
   const std::pair<std::string, std::string> advice[] = {
-      {"senario", R"(The nearest topic of help is "scenario".)"},
-      {"vote_onc", R"(The nearest topic of help is "vote_once".)"},
-      {"settings", R"(The other topics of help are "scenario" and "checks".)"},
+      {"senario", R"(The nearest help topic is "scenario".)"},
+      {"vote_onc", R"(The nearest help topic is "vote_once".)"},
+      {"settings", R"(The other help topics are "scenario" and "checks".)"},
       {"scenario propos", R"(The nearest is "propose".)"},
       {"scenario everything", R"(The tables are "scenario", "network", )"},
       {"scenario node release", "It takes only one name."}};
@@ -115,13 +115,14 @@ TEST_CASE("help explains the keys of scenarios, the checks, and one property") {
   CHECK((contains(table, "crash_every") && !contains(table, "think_mean")));
   CHECK(contains(snowflk(scratch, "help scenario nothing").err, "one of its tables or rows"));
   CHECK(contains(snowflk(scratch, "help checks --markdown").out, "| `vote_once` | safety |"));
-  CHECK(contains(snowflk(scratch, "help checks").out, "\nvote_once: safety\n  A node votes once"));
+  CHECK(contains(snowflk(scratch, "help checks").out,
+                 "\nvote_once: safety\n  A node votes for at most one candidate"));
   const auto lines = lines_of(snowflk(scratch, "help scenario").out);
   REQUIRE_FALSE(lines.empty());
   for (const auto& line : lines) CHECK(line.size() <= 100);
   const Ran one = snowflk(scratch, "help vote_once");
   CHECK(one.exit == 0);
-  CHECK(one.out.starts_with("vote_once (safety): A node votes once"));
+  CHECK(one.out.starts_with("vote_once (safety): A node votes for at most one candidate"));
   check_refused(scratch, "help vote_twice", R"(no command "vote_twice")");
 }
 

@@ -21,7 +21,7 @@ TEST_CASE("an include that the order of folders forbids is found, with its line"
   REQUIRE(findings.size() == 1);
   CHECK(to_text(findings[0]) ==
         "core/raft/log.cpp:2: core/raft must not include \"core/bitcask/io/disk.hpp\": "
-        "docs/change/ARCHITECTURE.md shows which folder may");
+        "see the layering in docs/change/ARCHITECTURE.md");
 }
 
 TEST_CASE("a topic can have layers of its own") {
@@ -163,7 +163,7 @@ TEST_CASE("a symbol from outside is found, unless it is for memory or defined in
       "write U         \n";
   const auto findings = check_symbols("lib.a", nm);
   REQUIRE(findings.size() == 1);
-  CHECK(findings[0].message == "needs write from outside");
+  CHECK(findings[0].message == "imports write, which is not on the core's allowlist");
 }
 
 TEST_CASE("an archive without symbols is reported, because it proves nothing") {

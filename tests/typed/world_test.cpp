@@ -175,7 +175,7 @@ TEST_CASE("a state that its encoding does not fully capture is detected") {
   const std::string said = violation_of<Forgetful>(3, 9);  // These worlds take no snapshot before.
   INFO(said);
   CHECK(said.starts_with("rebuilt_state: entry "));
-  CHECK(said.find(" by a state that was rebuilt from its encoding") != std::string::npos);
+  CHECK(said.find(" by a state that was serialized and reloaded") != std::string::npos);
 }
 
 struct Stale {

@@ -22,7 +22,8 @@ class ConfigurationBuilder {
     const std::string name = text_of(std::vector{change.member});
     const auto found = std::ranges::find(members_, change.member, &raft::Member::id);
     const bool is_member = found != members_.end();
-    if (!is_valid_address(change.address)) return "ERR that is no address";
+    if (!is_valid_address(change.address))
+      return "ERR invalid address: expected printable ASCII without spaces";
     if (change.verb == MemberVerb::add) {
       return is_member ? check_repeated_add(change, *found) : add(change);
     }
@@ -54,7 +55,7 @@ class ConfigurationBuilder {
   /// Adds a joining node, which must name its data directory id. Node ids are never reused, because
   /// a removed node may still be running.
   std::optional<std::string> add(const MemberChange& change) {
-    if (change.directory == 0) return "ERR a newcomer needs a directory";
+    if (change.directory == 0) return "ERR a joining node must give its data directory id";
     if (change.member <= highest_member_id_) {
       return "ERR the number of a newcomer must be higher than " +
              std::to_string(highest_member_id_.value);

@@ -201,7 +201,7 @@ std::string verdict_line(const CompletedRun& run) {
 }
 
 std::string faults_line(const LoadedScenario& loaded, const CompletedRun& run) {
-  return fmt::format("faults seed={}: mode={} {}; came: {}", run.result.seed,
+  return fmt::format("faults seed={}: mode={} {}; injected: {}", run.result.seed,
                      name_of(loaded.scenario.mode),
                      sim::scenario::format_generated_options(
                          sim::scenario::run_options(loaded.scenario, run.result.seed)),

@@ -58,7 +58,7 @@ std::string shrink_hint_line(const Target& target, std::string_view property,
                              std::string_view file);
 /// "verdict=pass seed=7 events=61234 virtual_s=60.0 digest=..."
 std::string verdict_line(const CompletedRun& run);
-/// The random faults of a run: "faults seed=7: nodes=5 loss=1.20% ...; came: loss=12 ...".
+/// The random faults of a run: "faults seed=7: nodes=5 loss=1.20% ...; injected: loss=12 ...".
 std::string faults_line(const LoadedScenario& loaded, const CompletedRun& run);
 /// The newline-terminated lines that describe a failure, printed before the verdict line.
 std::string failure_lines(const LoadedScenario& loaded, const CompletedRun& run);

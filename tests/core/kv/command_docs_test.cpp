@@ -212,7 +212,8 @@ TEST_CASE("COMMAND GETKEYS finds the keys of a call") {
         "ERR Invalid number of arguments specified for command");
   CHECK(answer({"COMMAND", "COUNT", "x"}).text ==
         "ERR wrong number of arguments for 'command|count' command");
-  CHECK(answer({"COMMAND", "LIST", "FILTERBY"}).text == "ERR COMMAND LIST takes no filter yet");
+  CHECK(answer({"COMMAND", "LIST", "FILTERBY"}).text ==
+        "ERR COMMAND LIST does not support FILTERBY");
   CHECK(answer({"COMMAND", "nope"}).text == "ERR unknown subcommand 'nope'. Try COMMAND HELP.");
   CHECK(answer({"COMMAND", "HELP"}).items.size() == 15);
 }

@@ -47,7 +47,7 @@ TEST_CASE("an invalid command gets the error message of Redis") {
       {{"SET", "k", "v", "KEEPTTL"}, ""},
       {{"SET", "k", "v", "nx", "get"}, ""},
       {{"SET", "k", "v", "IFEQ", "NX"}, ""},  // NX is the value to compare with.
-      {{"PING"}, "ERR 'ping' is a command of the connection"},
+      {{"PING"}, "ERR 'ping' is a connection command and cannot be replicated"},
       {{"GeT", "k"}, ""},
   };
   for (const Case& c : cases) {
@@ -88,7 +88,8 @@ TEST_CASE("every command of the table can be encoded, except those of the connec
     INFO(std::string(spec.name));
     if ((spec.flags & kNodeCommand) != 0) continue;  // covered by node_commands_test.cpp
     if ((spec.flags & kHandledByServer) != 0) {
-      CHECK(refusal_of(words).find("is a command of the connection") != std::string::npos);
+      CHECK(refusal_of(words).find("is a connection command and cannot be replicated") !=
+            std::string::npos);
       continue;
     }
     const auto payload = command_of(words);

@@ -326,7 +326,7 @@ TEST_CASE("a sum of floats has the digits of 64 significant bits") {
 
 TEST_CASE("a read-only transaction rejects writes, and any transaction limits float additions") {
   CHECK(refusal_of({"SNOWFLK.EXEC_RO", "2", "INCR", "k"}) ==
-        "ERR SNOWFLK.EXEC_RO takes only commands that read");
+        "ERR SNOWFLK.EXEC_RO accepts only read-only commands");
   auto forged = command_of({"SNOWFLK.EXEC", "2", "INCR", "k"});
   forged.at(1) = static_cast<std::byte>(Op::exec_ro);
   CHECK(!decode_command(forged));
@@ -334,7 +334,7 @@ TEST_CASE("a read-only transaction rejects writes, and any transaction limits fl
   for (int count = 0; count < 1000; ++count) line += " 3 INCRBYFLOAT k 1";
   CHECK(Store{}(line).ends_with(" 999 1000"));
   CHECK(refusal_of(split(line + " 3 INCRBYFLOAT k 1", ' ')) ==
-        "ERR a transaction takes at most 1000 INCRBYFLOAT");
+        "ERR a transaction may contain at most 1000 INCRBYFLOAT commands");
 }
 
 }  // namespace

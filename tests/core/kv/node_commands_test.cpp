@@ -70,21 +70,22 @@ TEST_CASE("invalid membership arguments are refused with a reason") {
   CHECK(error_for({"RAFT.CHANGE", "remove"}).starts_with("ERR wrong number of arguments"));
   CHECK(error_for({"RAFT.TRANSFER", "1", "2"}).starts_with("ERR wrong number of arguments"));
   const std::string long_address(5000, 'a');
-  CHECK(error_for({"RAFT.CHANGE", "address", "1", long_address}) == "ERR the change is too large");
+  CHECK(error_for({"RAFT.CHANGE", "address", "1", long_address}) ==
+        "ERR RAFT.CHANGE lists too many changes, or an address is too long");
   Call many{"RAFT.CHANGE"};
   for (std::size_t i = 0; i < machine::MemberChange::kChangesPerCommandMax; ++i) {
     many.insert(many.end(), {"remove", "1"});
   }
   CHECK(machine::decode_node_command(of_service(many).value()).has_value());
   many.insert(many.end(), {"remove", "1"});
-  CHECK(error_for(many) == "ERR the change is too large");
+  CHECK(error_for(many) == "ERR RAFT.CHANGE lists too many changes, or an address is too long");
 }
 
 TEST_CASE("invalid session arguments are refused with a reason") {
   const std::string no_integer{kNotAnIntegerText};
   for (const Call& words : {Call{"SNOWFLK.SESSION", "open", "1"}, Call{"SNOWFLK.SESSION", "close"},
                             Call{"SNOWFLK.SESSION", "list"}}) {
-    CHECK(error_for(words) == "ERR SNOWFLK.SESSION takes OPEN, or CLOSE and a session");
+    CHECK(error_for(words) == "ERR usage: SNOWFLK.SESSION OPEN | CLOSE session-id");
   }
   CHECK(error_for({"SNOWFLK.CALL", "0", "1", "INCR", "n"}) == no_integer);
   CHECK(error_for({"SNOWFLK.CALL", "1", "0", "INCR", "n"}) == no_integer);

@@ -111,7 +111,7 @@ TEST_CASE("a struct is a state machine, and its commands are parsed from text") 
   CHECK(desk.call({"set", "a", "b"}).starts_with("refused: ERR unknown command 'set'"));
   CHECK(desk.call({"add"}) == "refused: ERR wrong number of arguments for 'add' command");
   CHECK(desk.call({"add", "x\n"}) ==
-        "refused: ERR add: 'x ' does not fit 'by' (whole number of 64 bits)");
+        "refused: ERR add: 'x ' is not a valid value for 'by' (whole number of 64 bits)");
 }
 
 TEST_CASE("a command that throws is answered with its text") {
@@ -185,7 +185,7 @@ TEST_CASE("a map keeps its values in the log") {
   CHECK(desk.call({"del", "ann"}) == "(integer) 1");
   CHECK(desk.call({"del", "ann"}) == "(integer) 0");
   CHECK(desk.call({"put", "ann", "a@b", "x"}) ==
-        "refused: ERR put: 'x' does not fit 'age' (positive whole number of 32 bits)");
+        "refused: ERR put: 'x' is not a valid value for 'age' (positive whole number of 32 bits)");
   CHECK(desk.call({"put", std::string(70'000, 'k'), "a", "1"}) == "refused: ERR key is too large");
 }
 
@@ -249,12 +249,12 @@ TEST_CASE("types that differ are told apart by name, command and field") {
   CHECK(why("Counter\nadd\n", SchemaExtensionPolicy::allowed).empty());
   CHECK(why("Counter\nadd by=whole number of 64 bits\n", SchemaExtensionPolicy::allowed).empty());
   CHECK(why("Counter\nadd by=whole number of 64 bits\n", SchemaExtensionPolicy::refused) ==
-        "its Counter differs from that of this program: it lacks the command 'get'");
+        "the two definitions of Counter differ: only this program has the command 'get'");
   CHECK(why("Counter\nadd by=text\nget\n", SchemaExtensionPolicy::allowed) ==
-        "its Counter differs from that of this program: it has 'add by=text', and not 'add "
-        "by=whole number of 64 bits'");
+        "the two definitions of Counter differ: this program has 'add by=whole number of 64 bits' "
+        "instead of 'add by=text'");
   CHECK(why(counter + "more\n", SchemaExtensionPolicy::allowed) ==
-        "its Counter differs from that of this program: it also has the command 'more'");
+        "the two definitions of Counter differ: this program lacks the command 'more'");
 }
 
 }  // namespace

@@ -90,12 +90,12 @@ TEST_CASE("a program names the version of an entry or a snapshot that it lacks")
   Running5<till::V2> newer;
   older.call({"sell", "tea", "3"});
   const std::string lacks = "version 2 of Till, and this program has only version 1";
-  CHECK(older.switch_to(2) == "it switches to " + lacks);
+  CHECK(older.switch_to(2) == "the entry switches to " + lacks);
   CHECK(newer.switch_to(2).empty());
   CHECK(older.load(newer.saved()) == "it holds " + lacks);
   CHECK(older.call({"total"}) == ":3");
   CHECK(Running5<till::only2::Till>{}.load(older.saved()) ==
-        "it holds version 1 of Till, and this program has only version 2");
+        "the saved state has version 1 of Till, and this program has only version 2");
 }
 
 TEST_CASE("an upgrade that throws changes nothing") {
@@ -183,7 +183,7 @@ TEST_CASE("a program without version 1 continues only from a fresh state") {
   Running5<till::only2::Till> without;
   Running5<till::V2> with;
   CHECK(with.load(without.saved()).empty());
-  CHECK(without.switch_to(2).starts_with("it upgrades the state of version 1 of Till"));
+  CHECK(without.switch_to(2).starts_with("the entry upgrades the state of version 1 of Till"));
   with.index = without.index;
   CHECK(without.switch_to(2, true).empty());
   CHECK(with.switch_to(2, true).empty());
@@ -193,7 +193,7 @@ TEST_CASE("a program without version 1 continues only from a fresh state") {
 TEST_CASE("a version must keep the commands of the one before it") {
   CHECK(invalid(type_of<Reordered>())
             .value_or("")
-            .starts_with("version 2 of Till must keep the command sell in its place"));
+            .starts_with("version 2 of Till must keep the command sell at the same position"));
   CHECK(type_of<OwnVersion>().version().number == 1);
 }
 

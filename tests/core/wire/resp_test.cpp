@@ -100,7 +100,7 @@ TEST_CASE("a malformed request gets the error message of Redis") {
       {"*1\r\n$x\r\n", "invalid bulk length"},
       {"*1\r\n$-1\r\n", "invalid bulk length"},
       {"*1\r\n$8388609\r\n", "invalid bulk length"},
-      {"*1\r\n$1\r\nabc", "expected a line end after a bulk"},
+      {"*1\r\n$1\r\nabc", "expected CRLF after a bulk string"},
       {"SET k \"abc\r\n", "unbalanced quotes in request"},
       {"SET k 'abc\r\n", "unbalanced quotes in request"},
       {"SET k \"a\"b\r\n", "unbalanced quotes in request"},

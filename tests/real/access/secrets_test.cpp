@@ -53,7 +53,7 @@ TEST_CASE("a node refuses a certificate that its peers would refuse, and keeps t
   const TlsFiles good = config.tls;
   const TlsFiles other = make_test_tls_files(foreign.path(), 7, 1);
   CHECK(refuses({good.cert, other.key, good.ca}, "is not the key of"));
-  CHECK(refuses({good.cert, good.key, other.ca}, "is not valid under"));
+  CHECK(refuses({good.cert, good.key, other.ca}, "fails verification against the CA file"));
   CHECK(refuses({good.key, good.key, good.ca}, "has no certificate"));
   CHECK(refuses({good.cert, good.cert, good.ca}, "has no private key"));
   CHECK(refuses(make_test_tls_files(own.path(), 7, 2), "names node 2 of cluster 7"));

@@ -67,9 +67,9 @@ TEST_CASE("the error for an unknown key has its line, its column and the nearest
 
 TEST_CASE("a file with a second document or with deep nesting is refused") {
   CHECK(complaint("node_id: 1\n---\nnode_id: 2\n") ==
-        "node.yml:3:1: a second document; the file must hold one");
+        "node.yml:3:1: found a second document; the file must hold only one");
   // Found by fuzzing: yaml-cpp parsed this as an endless stream of empty documents.
-  CHECK(complaint("#\n,") == "node.yml:2:1: a second document; the file must hold one");
+  CHECK(complaint("#\n,") == "node.yml:2:1: found a second document; the file must hold only one");
   CHECK(complaint("a: " + std::string(20, '[')).ends_with(": nested too deeply"));
   CHECK(complaint("").empty());
   CHECK(complaint("# nothing\n").empty());
@@ -108,8 +108,8 @@ TEST_CASE("missing or contradictory values are refused before a node starts") {
   CHECK(unsettled("cluster_id: 1\nnode_id: 1\n").starts_with("peers is missing"));
   const std::string base = "cluster_id: 1\nnode_id: 4\ndata_dir: d\npeers: '";
   CHECK(unsettled(base + "1=h:1'\n") ==
-        "node.yml:2:10: node_id: expected one of those in peers (1), found '4'");
-  CHECK(unsettled(base + "4=h:1,4=h:2'\n") == "node.yml:4:8: peers: member 4 is named twice");
+        "node.yml:2:10: node_id: expected one of the ids in peers (1), found '4'");
+  CHECK(unsettled(base + "4=h:1,4=h:2'\n") == "node.yml:4:8: peers: member 4 is listed twice");
   CHECK(unsettled(base + "4=h:1,5=h:1'\n") ==
         "node.yml:4:8: peers: members 4 and 5 have the same address, h:1");
   CHECK(unsettled(base + "4=h:1,5=h:2@h:1'\n") ==
@@ -139,7 +139,7 @@ TEST_CASE("the error for a value out of range has its place and the range") {
   CHECK(unsettled(base + "segment_size: 1B\n") ==
         "node.yml:5:15: segment_size: expected a multiple of 4KiB from 64KiB to 1GiB, found '1B'");
   CHECK(unsettled(base + "segment_size: 4MiB\nbatch_size: 2MiB\n") ==
-        "node.yml:6:13: batch_size: expected a size from 1B to 4MiB, and to a quarter of "
+        "node.yml:6:13: batch_size: expected a size from 1B to 4MiB, and at most a quarter of "
         "segment_size (4MiB), found '2MiB'");
   CHECK(unsettled(base + "log_level: inof\n") ==
         "node.yml:5:12: log_level: expected trace, debug, info, warn, error or off (did you mean "
@@ -151,7 +151,7 @@ TEST_CASE("the error for a value out of range has its place and the range") {
         "node.yml:1:13: cluster_id: expected a positive integer, found '0'");
   CHECK(unsettled("cluster_id: 1\nnode_id: 1\ndata_dir: d\npeers:\n  - { id: 1, address: h:1 }\n"
                   "  - { id: 1, address: h:2 }\n") ==
-        "node.yml:4:1: peers: member 1 is named twice");
+        "node.yml:4:1: peers: member 1 is listed twice");
   CHECK(complaint("cluster_id: 1\nrequest_timeout:\nnode_id: 1\n") ==
         "node.yml:2:1: request_timeout has no value");
 }

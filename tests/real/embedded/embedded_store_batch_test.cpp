@@ -230,7 +230,8 @@ TEST_CASE("a batch at the limit is written, and a larger one changes nothing") {
   for (const char* key : {"a", "b", "c", "d"}) batch.put(key, std::string(990'000, 'v'));
   const u64 left = Bitcask::Batch::kBytesMax - batch.bytes();
   batch.put("d", std::string(990'000 + left + 1, 'v'));
-  CHECK_THROWS_WITH(store.write(batch), "the batch takes 4000001 bytes, and the limit is 4000000");
+  CHECK_THROWS_WITH(store.write(batch),
+                    "the write batch is too large: 4000001 bytes, but the limit is 4000000");
   CHECK(content_of(store) == Content{{"e", "1"}});
   batch.put("d", std::string(990'000 + left, 'v'));
   store.write(batch);

@@ -20,7 +20,7 @@ TEST_CASE("refusals every 100 ms for an hour are logged about once a minute, the
   }
   CHECK(lines >= 60);
   CHECK(lines <= 66);
-  CHECK(last == "full (and 599 times since it was last logged)");
+  CHECK(last == "full (repeated 599 times since it was last logged)");
 }
 
 TEST_CASE("a refusal after a while without any is logged at once") {

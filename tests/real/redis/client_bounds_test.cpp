@@ -264,7 +264,7 @@ TEST_CASE("long replies that come in one turn are kept only up to twice the comm
   const std::string value(1 << 20, 'v');
   for (std::size_t i = 0; i < 200; ++i) counter.set_report_provider(i, value);
   REQUIRE(counter.closes(client));
-  CHECK(logged.contains("too much memory for its reply"));
+  CHECK(logged.contains("too high to buffer this client's reply"));
   CHECK(counter.core.told == std::vector<std::string>{"gone 1"});  // Some requests had no reply.
 }
 
@@ -341,7 +341,8 @@ TEST_CASE("a command about the server is refused with too many words") {
     Plain client{counter.port()};
     for (int i = 0; i < 1024; ++i) line += " 1";
     client.send(line + "\r\n");
-    CHECK(counter.gets(client, "-ERR this command accepts at most 1024 words and 65536 bytes\r\n"));
+    CHECK(counter.gets(client,
+                       "-ERR this command accepts at most 1024 arguments and 65536 bytes\r\n"));
   }
 }
 

@@ -67,7 +67,7 @@ TEST_CASE("subscribers hear of a new leader once") {
               "\nRESET\nHELLO 3\nPUNSUBSCRIBE\nQUIT\n");
   REQUIRE(node.closes(client));
   CHECK(client.got.contains("-ERR Can't execute 'get'"));
-  CHECK(client.got.contains("-ERR a connection has at most 32 channels"));
+  CHECK(client.got.contains("-ERR a connection may subscribe to at most 32 channels"));
   CHECK(client.got.ends_with(bulks(">3", {"punsubscribe"}) + "_\r\n:0\r\n+OK\r\n"));
 }
 

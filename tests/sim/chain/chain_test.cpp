@@ -185,7 +185,7 @@ TEST_CASE("a file that is not a recording is refused with a reason") {
   CHECK(parse_run_file("").error() == "the file is empty");
   CHECK(parse_run_file("hello\n").error().starts_with("neither a chain file nor a trace: "));
   const std::string bad = header() + "{}\n{}\n";
-  CHECK(parse_run_file(bad).error() == "line 2 is not a checkpoint");
+  CHECK(parse_run_file(bad).error() == "line 2 is not a valid checkpoint");
   // A run that was cut short may leave part of a line.
   const std::string cut = run_of(3, 3000) + R"({"i":40)";
   CHECK(recording_of(cut).lines.size() == 2);

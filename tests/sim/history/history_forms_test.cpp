@@ -147,7 +147,7 @@ TEST_CASE("a line that may be a damaged event is refused") {
        "3: expected a colon before the type of the event"},
       {log + "INFO jepsen.util: 0\t:o", "2: expected :invoke, :ok, :fail or :info"},
       {log + "INFO jepsen.print - 0\t:ok",
-       "2: expected :read, :write ... after the type of the event"},
+       "2: expected an operation such as :read or :write after the event type"},
       {R"({"process":0,"type":"invoke","f":"read"})"
        "\n"
        R"({"Input":{"Op":0,"Key":"x"},"Call":0,"Output":"","Return":1})",

@@ -55,13 +55,13 @@ TEST_CASE("a completion must match the command and key of its invocation") {
   REQUIRE(!other);
   CHECK(other.error().line == 2);
   CHECK(other.error().what ==
-        "expected the end of the command GET, which process 0 began, found SET");
+        "expected the completion of the command GET, which process 0 invoked, found SET");
   const auto key = read_history(
       "{:process 0, :type :invoke, :f :get, :key \"x\", :value nil}\n"
       "{:process 0, :type :ok, :f :get, :key \"y\", :value \"1\"}\n");
   REQUIRE(!key);
   CHECK(key.error().what ==
-        "expected the end of an operation on key x, which process 0 began, found y");
+        "expected the completion of an operation on key x, which process 0 invoked, found y");
   CHECK(
       read_history("{\"process\":0,\"type\":\"invoke\",\"f\":\"get\",\"args\":[\"x\"]}\n"
                    "{\"process\":0,\"type\":\"ok\",\"f\":\"GET\",\"reply\":null}\n"));
@@ -188,7 +188,7 @@ TEST_CASE("a history.txt and the lines of today's jepsen.log are checked") {
 
 TEST_CASE("an incomplete line or list is refused, and not skipped") {
   CHECK(verdict_of("0\t:invoke\t:write\t1\n0\t:ok\n") ==
-        "2: expected :read, :write ... after the type of the event");
+        "2: expected an operation such as :read or :write after the event type");
   CHECK(verdict_of("0 :invoke :read nil\n0 ok :read 2\n") ==
         "2: expected a colon before the type of the event");
   CHECK(verdict_of("()") == "1: expected client events, found none");
@@ -298,7 +298,7 @@ TEST_CASE("a text that is not a history is refused with its line and with what w
   CHECK(verdict_of(invoke + R"({"process":0,"type":"ok","f":"G)") ==
         "2: expected a JSON object, one event per line");
   CHECK(verdict_of(invoke + invoke) ==
-        "2: expected process 0 to end its operation before it begins another");
+        "2: expected process 0 to complete its pending operation before it invokes another");
   CHECK(verdict_of("\n{\"process\":0,\"type\":\"ok\",\"f\":\"GET\"}") ==
         "2: expected an invoke of process 0 before this event");
   CHECK(verdict_of(R"({"process":-1,"type":"ok","f":"GET"})") ==
@@ -306,7 +306,7 @@ TEST_CASE("a text that is not a history is refused with its line and with what w
   CHECK(verdict_of(R"({"process":0,"type":"invoke","f":"LPUSH","args":["x"]})") ==
         "1: expected a supported command, found the unknown command 'LPUSH'");
   CHECK(verdict_of(invoke + R"({"process":0,"type":"ok","f":"GET","reply":{"status":"A\nB"}})")
-            .starts_with("2: expected as \"reply\""));
+            .starts_with("2: expected \"reply\" to be"));
   CHECK(verdict_of("{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0") ==
         "2: expected '}' before the end of the file");
   CHECK(verdict_of("{:process 0, :type :jump}") ==

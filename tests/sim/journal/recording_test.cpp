@@ -71,7 +71,7 @@ TEST_CASE("an effect that differs from the recorded one is a violation") {
 
 TEST_CASE("any bytes are read as a journal or refused") {
   const std::string whole = recorded();
-  CHECK(ParsedJournal::read("{}", kv::key_value_type()).error() == "it is not a journal file");
+  CHECK(ParsedJournal::read("{}", kv::key_value_type()).error() == "not a snowflk journal file");
   for (std::size_t size = 0; size < whole.size(); ++size) {
     const auto cut = ParsedJournal::read(whole.substr(0, size), kv::key_value_type());
     if (cut) CHECK((*cut)->steps() <= 5);

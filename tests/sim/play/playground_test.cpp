@@ -137,7 +137,8 @@ TEST_CASE("the playground says why it refuses, and can continue") {
     return answer ? "" : answer.error();
   };
   CHECK(refusal(R"([{"propose": ["SET", "x"]}])").starts_with("the store refuses this command"));
-  CHECK(refusal(R"([{"intercept": "pre_vote"}])").starts_with("no such datagram is in flight"));
+  CHECK(refusal(R"([{"intercept": "pre_vote"}])")
+            .starts_with("no in-flight message matches this step"));
   CHECK(refusal(R"([{"chaos": "1us"}])").starts_with("expected 0s, or"));
   CHECK(refusal(R"([{"crash": 1}])").empty());
   CHECK(playground.open("{").error().starts_with("scenario:1"));

@@ -101,7 +101,7 @@ TEST_CASE("an expectation that is not met says what was found") {
   CHECK(ends(failure_message_of(R"({"expect": {"leaders_per_term_max": 0}})"),
              "term 1 had 1 leaders, expected 0 at most"));
   CHECK(ends(failure_message_of(R"({"expect": {"elections_max": 0}})"),
-             "nodes stood for election 1 times, expected 0 at most"));
+             "nodes started an election 1 times, expected 0 at most"));
   CHECK(ends(failure_message_of(R"({"expect": {"events_min": {"rot_found": 1}}})"),
              "rot_found 0 times, expected 1 at least"));
   CHECK(ends(failure_message_of(R"({"expect": {"events_max": {"became_leader": 0}}})"),
@@ -136,7 +136,7 @@ TEST_CASE("a held message is delivered, doubled or dropped by type and link") {
     {"expect": {"last_index": {"2": 2}}})")
             .empty());
   CHECK(ends(failure_message_of(hold + R"({"deliver": "request_vote", "link": "1->2"})"),
-             "no such message waits: deliver request_vote on 1 -> 2"));
+             "no held message matches this step: deliver request_vote on 1 -> 2"));
 }
 
 TEST_CASE("a held disk operation is finished manually, and a failed one stops the node") {
@@ -145,7 +145,7 @@ TEST_CASE("a held disk operation is finished manually, and a failed one stops th
     {"finish": 2, "operation": "sync"}, {"until": "idle"}, {"release_disk": 2})")
             .empty());
   CHECK(ends(failure_message_of(R"({"hold_disk": 2}, {"finish": 2})"),
-             "no disk operation of n2 waits"));
+             "no disk operation of n2 is pending"));
   CHECK(ends(failure_message_of(R"({"rot": 2, "entry": 50})"),
              "n2 has no durable entry 50 with a payload"));
   CHECK(

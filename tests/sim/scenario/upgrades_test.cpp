@@ -73,10 +73,10 @@ TEST_CASE("the story reports upgrades, and that versions refuse each other's mes
       1);
   CHECK(story::has(text, "is killed; it will start 1 version ahead of this build"));
   CHECK(story::has(text, "is killed; it will start with this build's version"));
-  CHECK(story::has(text, "refuses a message from n1: its kind is unknown"));
+  CHECK(story::has(text, "refuses a message from n1: its message type is unknown"));
   const std::string apart = story::told(
       R"({"story": "s", "heal": false, "versions": {"1": -2}, "script": [{"run": "1s"}]})", 1);
-  CHECK(story::has(apart, "their versions are too far apart"));
+  CHECK(story::has(apart, "the two nodes' protocol versions are incompatible"));
 }
 
 TEST_CASE("a world summary shows a node's version only if it is not that of this build") {

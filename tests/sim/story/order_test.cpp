@@ -67,8 +67,9 @@ TEST_CASE("aggregated events keep their time if no line about another node came 
   OrderFixture of;
   for (i64 ms = 1; ms <= 4; ++ms) of.happen(ms, 1, kFailed);
   of.happen(9, 1, DiskStalled{});
-  CHECK(has(of.text,
-            "   0.004000  n1    down                 (3 times more: its disk fails to read)\n"));
+  CHECK(
+      has(of.text,
+          "   0.004000  n1    down                 (3 times more: a read from its disk fails)\n"));
 }
 
 TEST_CASE("aggregated events that are printed late show when they happened") {
@@ -81,10 +82,10 @@ TEST_CASE("aggregated events that are printed late show when they happened") {
   of.happen(10, 2, DiskStalled{});
   CHECK(has(of.text,
             "   0.007000  n1    down                 "
-            "(3 times more, until 0.004000: its disk fails to read)\n"));
+            "(3 times more, until 0.004000: a read from its disk fails)\n"));
   CHECK(has(of.text,
             "   0.009000  n2    down                 "
-            "(once more, at 0.008000: its disk fails to read)\n"));
+            "(once more, at 0.008000: a read from its disk fails)\n"));
   CHECK(first_fall(of.text).empty());
 }
 

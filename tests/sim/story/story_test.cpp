@@ -60,10 +60,10 @@ TEST_CASE("frequent events of clients, clocks and disks are summed up in a line 
   REQUIRE(lines.size() == 2);
   CHECK(lines[0].text == "clients: 1 sent, 1 answered");
   CHECK(lines[0].at == VirtualTime{6});
-  CHECK(lines[1].text == "wall clocks jump, 2 times in all: n1 n3");
+  CHECK(lines[1].text == "wall clocks jump, 2 times in total: n1 n3");
   CHECK(gathered.take(VirtualTime{10}, true).empty());
   gathered.failed_read(VirtualTime{10}, NodeId{2});
-  CHECK(gathered.take(VirtualTime{10}, true).front().text == "a disk fails to read: n2");
+  CHECK(gathered.take(VirtualTime{10}, true).front().text == "a disk read fails: n2");
   gathered.outcome(VirtualTime{11}, Outcome::failed);
   CHECK(gathered.take(VirtualTime{11} + seconds(1), false).size() == 1);
 }

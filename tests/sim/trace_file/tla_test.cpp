@@ -159,7 +159,7 @@ TEST_CASE("the lines for TLC end at a step that the specification does not allow
   CHECK(lines[1]
             .at("violation")
             .get<std::string>()
-            .starts_with("node 2 took term 4 without receiving it"));
+            .starts_with("node 2 moved from term 0 to term 4 without an election timeout"));
 }
 
 }  // namespace

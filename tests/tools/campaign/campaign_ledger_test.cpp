@@ -226,8 +226,9 @@ TEST_CASE("a line that contradicts what it counts is refused") {
   const auto why = [&](const std::string& from, const std::string& to) {
     return refused(changed(good, from, to));
   };
-  const std::string unnamed = "the excused or undecided count does not match its seed list";
-  const std::string elsewhere = "excused or undecided seeds that were not run here";
+  const std::string unnamed = R"(the "excused" or "undecided" count does not match its seed list)";
+  const std::string elsewhere =
+      R"(the "excused" or "undecided" list has seeds that are out of order or out of range)";
   CHECK(contains(why(R"("excused":[1,2])", R"("excused":[1])"), "r:3: " + unnamed));
   CHECK(contains(why(R"("undecided":[2])", R"("undecided":[])"), "r:3: " + unnamed));
   CHECK(contains(why(R"(,"weak":)", R"(,"weaker":)"), "r:3: " + unnamed));
@@ -242,7 +243,7 @@ TEST_CASE("a line that contradicts what it counts is refused") {
   CHECK(contains(why("[5,0,2]", "[5,0,2,1]"), no_line));
   CHECK(contains(why("[5,0,2]", "[5,-1,2]"), no_line));
   CHECK(contains(why("[5,0,2]", "[5,1,2]"),
-                 "r:4: its counts are lower than those of the line before it"));
+                 "r:4: the cumulative counts are lower than on the previous line"));
   CHECK(contains(why(R"("wipe x rest",)", ""), "r:2: expected the fault coverage counter names"));
   CHECK(contains(why(R"("ledger":3)", R"("ledger":2)"),
                  "r:2: expected the fault coverage counter names"));
@@ -267,7 +268,7 @@ TEST_CASE("a line that contradicts what it counts is refused") {
                    "\n");
   };
   CHECK(with(2).empty());
-  CHECK(contains(with(3), "r:2: a seed that failed and passed"));
+  CHECK(contains(with(3), "r:2: a seed is recorded as both failed and passed"));
   const std::string twice = good +
                             progress_line({.cumulative = {.ran = 91,
                                                           .passed = 91,
@@ -313,7 +314,7 @@ TEST_CASE("merged fault coverage is a union, and lists its counters once per cam
   CHECK(contains(summary, " passed=190 failed=0 not_run=210 excused=4 undecided=2\n"));
   CHECK(summary.ends_with(" kinds=0 not_run=510 excused=6 undecided=3\n"));
   const std::string html = html_report(merged);
-  CHECK(contains(html, "2 of 3 were hit, 1 never"));
+  CHECK(contains(html, "2 of 3 counters hit, 1 never hit"));
   CHECK(contains(html, "<li><code>wipe x rest</code></li>"));
   CHECK(!contains(html, "<rest>"));
   CHECK(contains(html, "4<br>seeds 1, 2, 101, 102<"));
@@ -371,8 +372,8 @@ TEST_CASE("results of format 1 are merged, and the summary says what they lack")
   CHECK(to_text(merged_of({scratch.file("o", older)})) == text);
   const std::string summary = summary_of(merged);
   CHECK(contains(summary,
-                 "campaign=c build=0.1.0: these files have an older format, without "
-                 "excused and undecided seeds\n"));
+                 "campaign=c build=0.1.0: these files have an older format, which lacks "
+                 "the excused= and undecided= counts\n"));
   CHECK(contains(html_report(merged), "unknown"));
   CHECK(!contains(
       summary_of(merged_of({scratch.file("n", ledger_results(ledger_identity(0), 9, {1, 1, 1}))})),

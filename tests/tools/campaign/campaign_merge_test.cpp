@@ -172,7 +172,7 @@ TEST_CASE("a merged file that is damaged or empty is refused") {
   CHECK(merge_results_from(scratch.path("nowhere"), merged)->exit == Exit::usage);
   std::filesystem::create_directory(scratch.path("empty"));
   CHECK(merge_results_from(scratch.path("empty"), merged)
-            ->message.ends_with("no results.ndjson in it"));
+            ->message.ends_with("the directory contains no results.ndjson"));
   CHECK(!merge_results_from(scratch.file("begun", good.substr(0, 0)), merged));  // killed at once
   const auto changed = [&](const std::string& from, const std::string& to) {
     std::string text = good;
@@ -190,7 +190,7 @@ TEST_CASE("a merged file that is damaged or empty is refused") {
   CHECK(changed(R"("kept":{"seed":5)", R"("kept":{"seed":500)") ==
         "changed:3: invalid line in merged results");
   const std::string schema = good.substr(0, good.find('\n') + 1);
-  CHECK(changed(good, schema) == "changed:1: a merged file without a shard");
+  CHECK(changed(good, schema) == "changed:1: the merged results file contains no shards");
 }
 
 TEST_CASE("the summary names missing shards, and warns if it adds up several campaigns") {
@@ -202,18 +202,20 @@ TEST_CASE("the summary names missing shards, and warns if it adds up several cam
         std::vector<std::string>{
             "campaign=c build=1 scenario=swarm mode=lite seeds=1..400 shards=4 done=1 passed=190 "
             "failed=0 not_run=210",
-            "  no results of 2 of 4 shards: 0, 2", "  shard 1 is not done: 90 of 100 seeds",
+            "  results are missing for 2 of 4 shards: 0, 2",
+            "  shard 1 is not done: 90 of 100 seeds",
             "shards=4 done=1 seeds=190 passed=190 failed=0 kinds=0 not_run=210"});
   CHECK(exit_code_for(one) == Exit::unfinished);
 
   const std::string other = scratch.file("d", results_of(identity_of(2, "2"), 100, {}));
   const auto lines = lines_of(summary_of(merged_of({half, done, other})));
   REQUIRE(lines.size() == 7);
-  CHECK(lines[1] == "  no results of 2 of 4 shards: 0, 2 (found for build 2)");
+  CHECK(lines[1] == "  results are missing for 2 of 4 shards: 0, 2 (found for build 2)");
   CHECK(lines[4] ==
-        "  no results of 3 of 4 shards: 0, 1 (found for build 1), 3 (found for build 1)");
+        "  results are missing for 3 of 4 shards: 0, 1 (found for build 1), 3 (found for build 1)");
   CHECK(lines[5] ==
-        "these are 2 campaigns of 2 builds; a seed that several of them ran is counted several "
+        "the results come from 2 campaigns of 2 builds; a seed that several of them ran is counted "
+        "several "
         "times; "
         "the last line is their sum");
 
@@ -249,7 +251,7 @@ TEST_CASE("the report is one page that loads nothing, and escapes all text") {
   CHECK(contains(html, "default-src 'none'"));
   CHECK(contains(html, "2 of 100 seeds failed"));
   CHECK(contains(html, "300 not run yet"));
-  CHECK(contains(html, "no results of 1, 2, 3<"));
+  CHECK(contains(html, "missing shards: 1, 2, 3<"));
   CHECK(contains(html, "<code>snowflk sim swarm --seeds 5</code>"));
   CHECK(contains(html, "n1 &lt;b&gt; &amp; &quot;n2&quot;"));
   CHECK(!contains(html, "<b>"));

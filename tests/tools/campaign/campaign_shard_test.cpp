@@ -49,11 +49,13 @@ TEST_CASE("a task of a Slurm array runs the shard with its position in the array
   CHECK(found(slurm("0", "0", "100")) == "0/100");
   CHECK(found(slurm("10", "1", "10")) == "9/10");
   CHECK(found(slurm("15", "5", "3", "5")) == "2/3");
-  CHECK(found(slurm("9", "1", "3")).starts_with("refused: the Slurm array is not a plain range"));
+  CHECK(found(slurm("9", "1", "3"))
+            .starts_with("refused: the Slurm array is not an evenly spaced range"));
   CHECK(found(slurm("6", "5", "3", "5"))
-            .starts_with("refused: the Slurm array is not a plain range"));
+            .starts_with("refused: the Slurm array is not an evenly spaced range"));
   CHECK(found(slurm("x", "1", "3")) == "refused: SLURM_ARRAY_TASK_ID=x is not a number");
-  CHECK(found({{"SLURM_ARRAY_TASK_ID", "3"}}).starts_with("refused: SLURM_ARRAY_TASK_ID without"));
+  CHECK(found({{"SLURM_ARRAY_TASK_ID", "3"}})
+            .starts_with("refused: SLURM_ARRAY_TASK_ID is set, but not"));
   // One task is run again alone: --array=7.
   const ShardRequest of_100{.shard = {}, .shards = 100, .has_seeds = true};
   CHECK(found(of_100, slurm("7", "7", "1")) == "7/100");
@@ -72,7 +74,7 @@ TEST_CASE("a test shard of Bazel runs the shard with its number") {
   const Variables test{{"TEST_SHARD_INDEX", "2"}, {"TEST_TOTAL_SHARDS", "3"}};
   CHECK(found(test) == "2/3");
   CHECK(found({.shard = {}, .shards = 4, .has_seeds = false}, test) ==
-        "refused: --shards 4, but TEST_TOTAL_SHARDS=3");
+        "refused: --shards 4 contradicts TEST_TOTAL_SHARDS=3");
   CHECK(found({{"TEST_TOTAL_SHARDS", "3"}}) == "0/1");
   const Variables lone{{"TEST_SHARD_INDEX", "2"}};
   CHECK(found(lone) ==
@@ -189,7 +191,7 @@ TEST_CASE("a run that differs after its world was copied is reported with its se
   CHECK(driver.summary().first_failure == Exit::nondeterminism);
   CHECK(found ==
         "seed 19, run twice, had the same events but ended in two different states: the second run "
-        "sometimes continued from a copy of its world");
+        "periodically continued from a copy of the simulator's state");
 }
 
 TEST_CASE("the progress line has the rate, the failures, and the time that is left") {

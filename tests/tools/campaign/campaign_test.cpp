@@ -240,7 +240,7 @@ TEST_CASE("two processes do not work on one shard") {
   while (read_whole_file(path).empty()) std::this_thread::sleep_for(std::chrono::milliseconds{10});
   const Ran second = snowflk(scratch, "sim campaign run --seeds 1..100000 --name l");
   CHECK(second.exit == 2);
-  CHECK(contains(second.err, "another process works on this shard"));
+  CHECK(contains(second.err, "another process is running this shard"));
   first.kill(SIGTERM);
   CHECK(first.wait() == 8);
 }

@@ -19,7 +19,7 @@ TEST_CASE("an exhaustive search prints the same counts for any number of jobs") 
   const Ran one = snowflk(scratch, kSmall);
   CHECK(one.exit == 0);
   CHECK(lines_of(one.out).back() == kOfSmall);
-  CHECK(contains(one.err, "states a second"));
+  CHECK(contains(one.err, "states per second"));
   const Ran two = snowflk(scratch, kSmall + " --jobs 2");
   CHECK(two.exit == 0);
   CHECK(two.out == one.out);
@@ -58,7 +58,7 @@ TEST_CASE("sim explore refuses invalid options in one line") {
   refused("--exhaustive --resume nowhere --terms 3", "cannot be given");
   refused("--exhaustive --budget soon", "--budget: expected a duration such as 60s");
   refused("--exhaustive --resume " + scratch.file("text", "this is no search"),
-          "it is not a saved search");
+          "the file is not a saved search");
 }
 
 TEST_CASE("an option of another strategy is refused, and so is one that a saved search has") {
@@ -116,7 +116,7 @@ TEST_CASE("an exhaustive search that is killed can be resumed") {
 TEST_CASE("a new search never replaces a saved one, nor any other file") {
   const Scratch scratch;
   const auto stays = [&](const std::string& arguments, const std::string& file,
-                         const std::string& why = "another search or something else") {
+                         const std::string& why = "another search or unrelated data") {
     CAPTURE(arguments);
     const std::string before = read_whole_file(scratch.path(file));
     REQUIRE_FALSE(before.empty());

@@ -101,7 +101,7 @@ TEST_CASE("priorities print their depth bound and its probability") {
                           "sim explore --priorities plain.json --budget-runs 5 --depth 2 "
                           "--steps 100 --save none");
   CHECK(ran.exit == 0);
-  CHECK(contains(ran.out, "window: drawn for each seed. If an order of 2 events within it"));
+  CHECK(contains(ran.out, "window: varies by seed. If an ordering of 2 events within this window"));
   CHECK(contains(ran.out, "at least 1/(31 * 100^1) = 0.00032\n"));
   CHECK(contains(lines_of(ran.out).back(), "runs=5 failed=0"));
   CHECK(contains(lines_of(ran.out).back(), "d=2 k=100 n=31 p=0.00032"));
@@ -193,7 +193,7 @@ TEST_CASE("a failure whose file cannot be written is still printed, with its own
   CHECK(contains(ran.err, "taken/snowflk-calm-seed1.priorities.json: cannot be written"));
   CHECK(contains(ran.out, "expectation does not hold: "));
   CHECK(contains(ran.out,
-                 "it could not be written as a scenario: seed 1 of calm.json, with "
+                 "the failure could not be written as a scenario: seed 1 of calm.json, with "
                  "\"priorities\": {"));
   CHECK(contains(counts_of(ran), "failed=1"));
   const Ran made =
@@ -267,7 +267,7 @@ TEST_CASE("the strategies that try runs refuse invalid options in one line") {
   refused("--crash-points nowhere.json", "nowhere.json");
   refused("--crash-points --choices 21", "--choices");
   refused("--forks --resume " + scratch.file("text", "{}") + " --budget-runs 1",
-          "this file does not hold a search by --forks");
+          "this file is not a checkpoint of a --forks search");
 }
 
 }  // namespace

@@ -160,9 +160,9 @@ TEST_CASE("a core that does not treat nodes alike is searched again without symm
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B43";
   const Ran found = run_program(scratch, mutant, "sim explore --exhaustive --nodes 3 --terms 2");
   CHECK(found.exit == 3);
-  CHECK(contains(found.err, "this core does not treat all nodes alike"));
+  CHECK(contains(found.err, "the Raft code depends on node ids"));
   CHECK(contains(found.out, "symmetry=no"));
-  CHECK(contains(found.out, "the shortest path to it has "));
+  CHECK(contains(found.out, "the shortest counterexample has "));
   CHECK(run_program(scratch, mutant, "sim run snowflk-explore.json").exit == 3);
   CHECK(snowflk(scratch, "sim run snowflk-explore.json").exit == 0);
 }

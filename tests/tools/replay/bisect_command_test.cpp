@@ -46,16 +46,18 @@ TEST_CASE("files that cannot be compared are refused, and the message says why")
   refused("sim bisect a --with missing", "missing");
   refused("sim bisect missing.trace", "snowflk: missing.trace: No such file or directory\n");
   refused("sim bisect text", "snowflk: text: neither a scenario, nor a trace, nor a chain file\n");
-  refused("sim bisect " + kScenario + " --with /bin/true",
-          "snowflk: /bin/true: it wrote no chain file, so it is not a build of snowflk");
-  refused("sim bisect t --seed 4", "t: it was recorded with seed 3; --seed is for scenarios only");
+  refused(
+      "sim bisect " + kScenario + " --with /bin/true",
+      "snowflk: /bin/true: it wrote no digest file for --chain, so it is not a build of snowflk");
+  refused("sim bisect t --seed 4",
+          "t: this run was recorded with seed 3; --seed is for scenarios only");
   refused("sim replay t --seed 4 --at 10",
-          "t: it was recorded with seed 3; --seed is for scenarios only");
+          "t: this run was recorded with seed 3; --seed is for scenarios only");
   refused("sim replay a --seed 4 --at 10",
-          "a: it was recorded with seed 3; --seed is for scenarios only");
+          "a: this run was recorded with seed 3; --seed is for scenarios only");
   refused("sim replay " + kScenario, "a scenario, not a trace: snowflk sim run ");
-  refused("sim run " + kScenario + " --seeds 1..2 --chain a", "--chain is for one seed");
-  refused("sim replay a --chain c --window 7..3", "--window: expected events");
+  refused("sim run " + kScenario + " --seeds 1..2 --chain a", "--chain needs a single seed");
+  refused("sim replay a --chain c --window 7..3", "--window: expected an event range");
   refused("sim replay t --at 99999999", "there is no event 99999999: the run has events 1 to ");
   refused("sim replay t --at soon", "expected an event (4711), a time (1.203s), or steps");
 }
@@ -69,7 +71,7 @@ TEST_CASE("for two chain files, the event between the checkpoints that differ is
   scratch.file("b", other);
   const Ran ran = snowflk(scratch, "sim bisect a b");
   CHECK(ran.exit == 6);
-  CHECK(contains(ran.out, "32 more runs did not differ there"));
+  CHECK(contains(ran.out, "32 further reruns did not diverge within these events"));
   CHECK(lines_of(ran.out).back().starts_with("verdict=different between=1.."));
   CHECK(snowflk(scratch, "sim replay b").exit == 9);
 }

@@ -106,9 +106,10 @@ TEST_CASE("a campaign or search from another build is rejected and left unchange
           "campaigns/kept/shard-00000-of-00001/results.ndjson",
           "holds results of build 0.1.0+38bd20e61ff5, not ");
   refused("sim explore --priorities --resume priorities.search --budget-runs 1",
-          "priorities.search", "it was saved by build 0.1.0+38bd20e61ff5, and this is ");
+          "priorities.search",
+          "the checkpoint was saved by build 0.1.0+38bd20e61ff5, but this is build ");
   refused("sim explore --exhaustive --resume exhaustive.search", "exhaustive.search",
-          "another build wrote it");
+          "the search was saved by another build");
 }
 
 TEST_CASE("disk format 0: inspect reads the data directories, and their nodes would start") {

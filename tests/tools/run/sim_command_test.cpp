@@ -100,8 +100,9 @@ TEST_CASE("an event that does not come in time is a violation of liveness") {
     {"cut": ["1<->2", "1<->3", "2<->3"]}, {"until": "leader", "within": "2s"}]})");
   const Ran ran = snowflk(scratch, "sim run never.json --failures none");
   CHECK(ran.exit == 4);
-  CHECK(
-      contains(ran.out, "until does not hold: $.script[1] (line 2): not within 2s: no node leads"));
+  CHECK(contains(
+      ran.out,
+      "until does not hold: $.script[1] (line 2): condition not met within 2s: no node leads"));
 }
 
 TEST_CASE("a scenario with comments is explained, and its page marks the steps") {
@@ -319,7 +320,7 @@ TEST_CASE("a command never writes over its input, nor two outputs into one file"
   refused("sim run s.json --seed 1 --trace ./s.json",
           "--trace: ./s.json is the input, and would be overwritten");
   refused("sim run s.json --seed 1 --trace t --history ./t",
-          "--history: ./t is also the file of --trace");
+          "--history: ./t is also the output file of --trace");
   refused("sim replay s.json --chain s.json",
           "--chain: s.json is the input, and would be overwritten");
   refused("sim shrink s.json --out s.json", "--out: s.json is the input, and would be overwritten");
@@ -448,7 +449,8 @@ TEST_CASE("an error in a script is reported with file and place, and gives exit 
   scratch.file("s.json", R"({"story": "s", "script": [{"deliver": "request_vote"}]})");
   const Ran ran = snowflk(scratch, "sim run s.json");
   CHECK(ran.exit == 1);
-  CHECK(ran.out.find("s.json: $.script[0] (line 1): no such message waits") != std::string::npos);
+  CHECK(ran.out.find("s.json: $.script[0] (line 1): no held message matches this step") !=
+        std::string::npos);
   CHECK(ran.out.find("verdict=mistake") != std::string::npos);
   CHECK(!std::filesystem::exists(scratch.path("snowflk-s-seed1.trace")));
 }
@@ -460,7 +462,7 @@ TEST_CASE("for each seed, the swarm prints which faults were drawn and how often
   for (const std::string seed : {"1", "2", "3", "4"}) {
     CHECK(text.out.find("faults seed=" + seed + ": mode=swarm nodes=") != std::string::npos);
   }
-  CHECK(text.out.find("; came: ") != std::string::npos);
+  CHECK(text.out.find("; injected: ") != std::string::npos);
   const Ran quiet = snowflk(scratch, "sim swarm --seeds 1..4 --failures none --quiet");
   CHECK(quiet.exit == 0);
   CHECK(quiet.out.starts_with("seeds=4 passed=4 failed=0 "));
@@ -473,8 +475,8 @@ TEST_CASE("for each seed, the swarm prints which faults were drawn and how often
   }
   scratch.file("s.json", R"({"story": "s", "swarm": true})");
   const Ran one = snowflk(scratch, "sim run s.json --seed 2");
-  CHECK(one.out.find("drawn: nodes=") != std::string::npos);
-  CHECK(one.out.find("came: ") != std::string::npos);
+  CHECK(one.out.find("generated: nodes=") != std::string::npos);
+  CHECK(one.out.find("injected: ") != std::string::npos);
 }
 
 TEST_CASE("the command that reproduces a swarm's seed has its mode and generator") {

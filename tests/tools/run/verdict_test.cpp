@@ -33,8 +33,8 @@ TEST_CASE("each warning about thin evidence begins at its threshold") {
   check(evidence.operations["GET"].answered_in_faults, 100, 99, "only 99 of 1000 GET operations");
   check(evidence.crash_runs, 10, 9, "a node crashed in only 9 of the 100 runs");
   check(evidence.elections_won, 101, 100, "100 runs elected only 100 leaders");
-  check(evidence.unchecked_runs, 9, 10, "undecided in 10 of 100 runs");
-  check(evidence.waived_runs, 50, 51, "51 of 100 runs passed only because of a waiver");
+  check(evidence.unchecked_runs, 9, 10, "reached its limit in 10 of 100 runs");
+  check(evidence.waived_runs, 50, 51, "51 of 100 runs passed only because a property is waived");
   check(evidence.excused_runs, 50, 51, "no majority in 51 of 100 runs");
   check(evidence.operations["GET"].null_replies, 891, 892, "only 8 of 900 answered GET");
   evidence.operations["CAS"] = {900, 1000, 800};

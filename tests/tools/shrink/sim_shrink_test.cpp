@@ -63,7 +63,7 @@ TEST_CASE("shrinking an until step that times out keeps the step that blocks it"
   const Scratch scratch;
   scratch.file("s.json", R"({"story": "Nobody leads.", "script": [{"run": "1ms"},
     {"cut": ["1<->2", "1<->3", "2<->3"]}, {"run": "1s"}, {"until": "leader", "within": "2s"}]})");
-  const std::string less = shrunk_claim(scratch, "not within 2s: no node leads", 4);
+  const std::string less = shrunk_claim(scratch, "not met within 2s: no node leads", 4);
   CHECK(contains(less, R"({"cut": )"));
   CHECK(!contains(less, R"({"run": )"));
 }

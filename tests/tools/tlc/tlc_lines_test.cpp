@@ -99,12 +99,13 @@ TEST_CASE("an invalid TLC trace is rejected with its line number") {
   CHECK(parse_error_of("\n") == "2: expected a JSON object, found an empty line");
   CHECK(parse_error_of(kAsks.substr(0, 30)).starts_with("2: expected a JSON object, found "));
   CHECK(parse_error_of(R"({"server":4,"action":"Init"})") ==
-        "2: server is 4, but the highest is 3");
-  CHECK(parse_error_of(R"({"server":0,"action":"Init"})") == "2: server is 0, but the lowest is 1");
-  CHECK(parse_error_of(R"({"server":1})") == "2: it has no action");
+        "2: server is 4, but the maximum is 3");
+  CHECK(parse_error_of(R"({"server":0,"action":"Init"})") ==
+        "2: server is 0, but server ids start at 1");
+  CHECK(parse_error_of(R"({"server":1})") == "2: the field action is missing");
   CHECK(parse_error_of(R"({"server":1,"action":"\"]"})") == R"(2: the action "\"]" is unknown)");
   CHECK(parse_error_of(R"({"server":1,"action":"Timeout","currentTerm":4000000000})") ==
-        "2: currentTerm is 4000000000, but the highest is 2147483647");
+        "2: currentTerm is 4000000000, but the maximum is 2147483647");
   CHECK(parse_error_of(R"({"server":1,"action":"Timeout","currentTerm":-1})") ==
         "2: currentTerm: expected a whole number, found -1");
   CHECK(parse_error_of(R"({"server":1,"action":"HandleRequestVoteResponse","from":2,)" + kRequest +
@@ -128,7 +129,7 @@ TEST_CASE("the report of TLC's module is found in what TLC prints") {
   CHECK(!tlc_report("Error: x\n"));
   CHECK(!tlc_report("\"snowflk: "));
   CHECK(tlc_error("a\nError: b\nc\n") == "Error: b");
-  CHECK(tlc_error("") == "it gave no reason");
+  CHECK(tlc_error("") == "its output contains no error message");
 }
 
 TEST_CASE("the command has the files of tools/tlc") {

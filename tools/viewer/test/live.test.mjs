@@ -218,7 +218,7 @@ test('commands transfer leadership, corrupt a log and change membership', { skip
   assert.match((await demo.type(`flip ${victim}`, 'refused')).text, /kill it first/);
   await demo.type(`kill ${victim}`, 'ended');
   await demo.type(`flip ${victim}`, 'flipped');
-  assert.match((await demo.type(`flip ${victim}`, 'refused')).text, /damaged already/);
+  assert.match((await demo.type(`flip ${victim}`, 'refused')).text, /already corrupt/);
   await demo.type(`restart ${victim}`, 'restarted');
   await until('the repair', async () => (await demo.ask('GET', '/run')).body.includes('repaired'));
 

@@ -76,7 +76,8 @@ TEST_CASE("an invalid change is refused with its reason, and a repeated one does
   CHECK(at.change({"add", "5", "1", "host:1"}) ==
         "-ERR member 5 exists, with another data directory");
   CHECK(at.change({"promote", "7"}) == "-ERR there is no member 7");
-  CHECK(at.change({"address", "5", "two words"}) == "-ERR that is no address");
+  CHECK(at.change({"address", "5", "two words"}) ==
+        "-ERR invalid address: expected printable ASCII without spaces");
   CHECK(at.change({"remove", "1", "remove", "2", "remove", "3"}) == "-ERR a cluster needs a voter");
   CHECK(at.cluster.ask(at.leader, {"RAFT.TRANSFER", "5"}) == "-ERR member 5 is no voter");
   CHECK(at.cluster.node(at.leader).members() == members);

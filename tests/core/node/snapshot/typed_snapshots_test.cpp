@@ -229,8 +229,9 @@ TEST_CASE("startup matches reordered fields by name, and safely rejects other ch
   shops.stock(2, 500);
   shops.take_snapshot(1);
   shops.restart_as<shop_narrowed::Shop>(1);
-  CHECK(shops.halt_of(1).starts_with(
-      "the snapshot is refused: its Shop has the field 'deliveries' as 'whole number of 64 bits'"));
+  CHECK(
+      shops.halt_of(1).starts_with("cannot load the snapshot: its Shop has the field 'deliveries' "
+                                   "as 'whole number of 64 bits'"));
   shops.restart_as<shop_first::Shop>(1);
   CHECK(shops.ask(1, "tally") == ":2");
   shops.restart_as<shop_swapped::Shop>(1);

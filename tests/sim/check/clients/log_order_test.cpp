@@ -115,7 +115,7 @@ TEST_CASE("a command that was executed twice, or despite a refusal, is detected"
   twice.done(1, "INCR n", ":1");
   twice.applies("INCR n");
   CHECK(twice.sentence().starts_with(
-      "linearizability: entry 2 of term 1 (INCR n) matches no request of a client"));
+      "linearizability: entry 2 of term 1 (INCR n) matches no client request"));
   Run refused;
   const OperationId id = refused.h.invoke(1, "SET x 1");
   refused.applies("SET x 1");
@@ -161,7 +161,8 @@ TEST_CASE("a stale read is detected, and a read during a write may see either st
   run.h.done(2, "GET x", "1");
   CHECK(run.sentence() ==
         "linearizability: process 2: GET x -> \"1\" (0.008 s to 0.009 s) matches no state between "
-        "entry 2, the newest one already observed, and entry 2, the last one applied by then");
+        "entry 2, the newest one already observed, and entry 2, the last one applied by then "
+        "(at which the reply would be \"2\")");
 }
 
 TEST_CASE("two reads that see states in the wrong order are detected") {
@@ -207,7 +208,7 @@ TEST_CASE("a violation lists a few non-linearizable operations and the checker t
         "to 0.019 s); process 1: SET x 2 -> OK (0.020 s to 0.021 s); process 2: GET x -> \"1\" "
         "(0.024 s to 0.025 s). The log agrees: process 2: GET x -> \"1\" (0.024 s to 0.025 s) "
         "matches no state between entry 11, the newest one already observed, and entry 11, the "
-        "last one applied by then");
+        "last one applied by then (at which the reply would be \"2\")");
   // Another operation may write this key, so only the full search can decide.
   run.h.unknown(run.h.invoke(3, "DEL x"));
   CHECK(run.both({.steps_max = 2})

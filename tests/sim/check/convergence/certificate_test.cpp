@@ -105,13 +105,16 @@ TEST_CASE("every claim of a certificate is checked against the world") {
   };
   CHECK(why([](Certificate&) {}) == "valid");
   CHECK(why([](Certificate& c) { c.nodes = 4; }) ==
-        "the certificate is for a cluster of a different size");
+        "the certificate is for a cluster of a different size: 4 nodes, expected 3");
   CHECK(why([](Certificate& c) { c.refusals.pop_back(); }) ==
         "the other 2 of 3 nodes are a majority");
-  CHECK(why([](Certificate& c) { c.refusals[1] = c.refusals[0]; }) == "n1 is counted twice");
-  CHECK(why([](Certificate& c) { c.refusals[1].node = NodeId{3}; }) == "n3 takes part");
+  CHECK(why([](Certificate& c) { c.refusals[1] = c.refusals[0]; }) ==
+        "n1 is counted twice in the quorum-loss certificate");
+  CHECK(why([](Certificate& c) { c.refusals[1].node = NodeId{3}; }) ==
+        "n3 is listed as refusing to participate, but it participates");
   CHECK(why([](Certificate& c) { c.refusals[1].reason = "no"; }) ==
-        "n2 reports a reason other than: no");
+        "n2 refuses to participate because of \"" + certificate.refusals[1].reason +
+            "\", but the certificate says \"no\"");
   CHECK(
       why([](Certificate& c) {
         c.refusals[1].damages.clear();
@@ -129,7 +132,8 @@ TEST_CASE("every claim of a certificate is checked against the world") {
   CHECK(why([](Certificate& c) {
           c.term = Term{2};
         }).ends_with(" of term 1, not " + std::to_string(certificate.entry.value) + " of term 2"));
-  CHECK(why([](Certificate& c) { c.missing = LogIndex{1}; }) == "entry 1 is held by somebody");
+  CHECK(why([](Certificate& c) { c.missing = LogIndex{1}; }) ==
+        "committed entry 1 is in the log of a participating node, contrary to the certificate");
   CHECK(why([](Certificate& c) { c.missing = c.entry.next(); }).ends_with(" was never committed"));
 }
 
@@ -149,11 +153,11 @@ TEST_CASE("a certificate also claims which nodes are left out, and that is check
   CHECK(certificate.holders.empty());
   CHECK(why([](Certificate&) {}) == "valid");
   CHECK(why([](Certificate& c) { c.permanently_faulty[0].fault = PermanentFault::mute; }) ==
-        "it is not true that n3 is no longer heard by its peers");
+        "it is not true that n3 can no longer send messages to its peers");
   CHECK(why([](Certificate& c) { c.permanently_faulty[0].node = NodeId{1}; }) ==
         "n1 refuses to participate, so it must not also count as permanently faulty");
   CHECK(why([](Certificate& c) { c.permanently_faulty.push_back(c.permanently_faulty[0]); }) ==
-        "n3 is counted twice");
+        "n3 is counted twice in the quorum-loss certificate");
   CHECK(print(certificate)
             .starts_with("no majority is possible: 3 of 3 nodes refuse to participate or are "
                          "permanently faulty; entry "));
@@ -179,9 +183,13 @@ TEST_CASE("a certificate names the first committed entry that no participating n
   const std::string number = std::to_string(held.value + 1);
   CHECK(print(certificate).find(", and entry " + number + " by nobody. ") != std::string::npos);
   certificate.missing = LogIndex{};
-  CHECK(why_invalid(certificate, run.world, committed) == "entry " + number + " is held by nobody");
+  CHECK(why_invalid(certificate, run.world, committed) ==
+        "committed entry " + number +
+            " is in the log of no participating node, contrary to the certificate");
   certificate.missing = held.next().next();
-  CHECK(why_invalid(certificate, run.world, committed) == "entry " + number + " is held by nobody");
+  CHECK(why_invalid(certificate, run.world, committed) ==
+        "committed entry " + number +
+            " is in the log of no participating node, contrary to the certificate");
 }
 
 TEST_CASE("a cluster counts as stuck only when all nodes have started") {

@@ -89,7 +89,7 @@ TEST_CASE("A step that goes over a bound is detected") {
   const Finding replies = StepFixture{}.replies(60).replies(40).replies(9).goes_on().found();
   REQUIRE(replies);
   CHECK(replies->sentence.starts_with(
-      "node 1 wrote 109 bytes of replies in one step, though the first 100 had"));
+      "node 1 wrote 109 bytes of replies in one step, though the 100 bytes before the last reply"));
 }
 
 }  // namespace snowflk::sim

@@ -30,7 +30,7 @@ class ShutdownFixture {
   }
   std::string ends(Duration later, u64 failed_request_count) {
     const std::vector<node::Halt> halt{{.kind = node::HaltKind::stopped,
-                                        .reason = "stopped as asked",
+                                        .reason = "shutdown requested",
                                         .failed_request_count = failed_request_count}};
     view_.halt = halt;
     view_.clock = view_.clock + later;
@@ -58,8 +58,8 @@ TEST_CASE("a stopping node may abandon requests only after its shutdown timeout"
   CHECK(ShutdownFixture{}.is_told_to_stop().ends(milliseconds(1199), 0).empty());
   CHECK(ShutdownFixture{}.is_told_to_stop().ends(milliseconds(1200), 3).empty());
   CHECK(ShutdownFixture{}.is_told_to_stop().ends(milliseconds(1199), 3) ==
-        "node 2 was told to stop, and exited at 0.000000 s without an answer to 3 accepted "
-        "requests, though it had more time");
+        "node 2 was asked to shut down, and exited at 0.000000 s without an answer to 3 accepted "
+        "requests, though its grace period had not expired");
   CHECK(ShutdownFixture{}.ends(milliseconds(1), 3).empty());  // Nobody told it to stop.
 }
 

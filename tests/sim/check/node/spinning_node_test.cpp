@@ -54,7 +54,7 @@ TEST_CASE("Endless inputs while no time passes count as spinning") {
   Node node;
   for (u64 i = 0; i <= SpinningNode::kInputsPerWindowMax; ++i) node.step(Duration{}, false);
   REQUIRE(node.found);
-  CHECK(node.found->sentence.starts_with("node 2 took in 100001 inputs in 10 ms"));
+  CHECK(node.found->sentence.starts_with("node 2 received 100001 inputs in 10 ms"));
 }
 
 }  // namespace snowflk::sim

@@ -35,18 +35,20 @@ TEST_CASE("leader append-only: a leader that drops entries is a violation, a fol
   StepScript<LeaderAppendOnly> bad;
   bad.starts(1, {1, 1}).leads(1, 3).truncates(1, 2);
   CHECK(bad.sentence() ==
-        "node 1, the leader of term 3, dropped its entries from index 2 on at 0.003000 s");
+        "node 1, the leader of term 3, truncated its log from index 2 at 0.003000 s");
 }
 
 TEST_CASE("leader append-only: a log that changes without an event is detected too") {
   StepScript<LeaderAppendOnly> shorter;
   shorter.starts(1, {1, 1}).leads(1, 3).set_log(1, {1});
   CHECK(shorter.silent(1).sentence() ==
-        "node 1, the leader of term 3, lost entry 2 of its log at 0.003000 s");
+        "node 1, the leader of term 3, lost entry 2 of its log (which now ends at index 1) at "
+        "0.003000 s");
   StepScript<LeaderAppendOnly> other;
   other.starts(1, {1, 1}).leads(1, 3).set_log(1, {1, 2});
   CHECK(other.silent(1).sentence() ==
-        "node 1, the leader of term 3, overwrote entry 2 of term 1 at 0.003000 s");
+        "node 1, the leader of term 3, overwrote entry 2 of term 1 with an entry of term 2 at "
+        "0.003000 s");
 }
 
 TEST_CASE("log matching: one index and term, two predecessors") {
@@ -145,7 +147,8 @@ TEST_CASE("state digest: equal indexes, different states") {
   CHECK(check.sentence().empty());
   check.applies(2, 2, 1, 8, 201);
   CHECK(check.sentence() ==
-        "nodes 1 and 2 have different states after entry 2 (seen at 0.005000 s)");
+        "nodes 1 and 2 have different states after entry 2 (seen at 0.005000 s): expected digest "
+        "200, got 201");
 }
 
 TEST_CASE("vote once: a second candidate in a term is a violation, even after a restart") {
@@ -206,7 +209,8 @@ TEST_CASE("commit restriction: a leader must not commit an entry of an earlier t
   StepScript<CommitRestriction> bad;
   bad.starts(1, {1, 2}).leads(1, 3).appends(1, {3}).commits(1, 2);
   CHECK(bad.sentence() ==
-        "node 1, the leader of term 3, wrongly committed entry 2 of term 2 at 0.004000 s");
+        "node 1, the leader of term 3, wrongly committed entry 2 of term 2 at 0.004000 s: the "
+        "entry is not of the leader's term");
 }
 
 namespace {

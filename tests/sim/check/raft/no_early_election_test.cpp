@@ -62,7 +62,7 @@ TEST_CASE("a node that asks for votes too early is detected, with the reason why
   CHECK(found->property == "election_patience");
   Follower follower;
   follower.hears({}, Term{3});
-  CHECK(sentence_of(follower.step(milliseconds(9), {kAsks})).find("it heard its leader") !=
+  CHECK(sentence_of(follower.step(milliseconds(9), {kAsks})).find("it heard from its leader") !=
         std::string::npos);
   CHECK(sentence_of(follower.step(milliseconds(9), {kAsks})).find("it last asked") !=
         std::string::npos);

@@ -194,10 +194,12 @@ TEST_CASE("refinement: UpdateTerm needs a message of the term") {
   CHECK(script.found().empty());
   Script asked = script;
   asked.hears(2, 1, raft::Message{question(9)}, {.term = 9});
-  CHECK(asked.found() == "node 2 took term 9 without receiving it");
+  CHECK(asked.found() ==
+        "node 2 moved from term 4 to term 9 without an election timeout or a message of that term");
   Script refused = script;
   refused.refuses(2, 1, raft::Message{vote(7, false)}, {.term = 7});
-  CHECK(refused.found() == "node 2 took term 7 without receiving it");
+  CHECK(refused.found() ==
+        "node 2 moved from term 4 to term 7 without an election timeout or a message of that term");
   Script back = script;
   CHECK(back.becomes(2, {.term = 3}).found() == "node 2 went back to term 3 from term 4");
 }
@@ -205,10 +207,12 @@ TEST_CASE("refinement: UpdateTerm needs a message of the term") {
 TEST_CASE("refinement: Timeout takes the next term and votes for itself, but not in a leader") {
   Script leaps;
   leaps.starts(1).becomes(1, {.term = 2, .vote = 1, .role = Role::candidate});
-  CHECK(leaps.found() == "node 1 took term 2 without receiving it");
+  CHECK(leaps.found() ==
+        "node 1 moved from term 0 to term 2 without an election timeout or a message of that term");
   Script for_nobody;
   for_nobody.starts(1).becomes(1, {.term = 1, .role = Role::candidate});
-  CHECK(for_nobody.found() == "node 1 took term 1 without receiving it");
+  CHECK(for_nobody.found() ==
+        "node 1 moved from term 0 to term 1 without an election timeout or a message of that term");
   Script leader;
   leader.with_leader().becomes(1, {.term = 2, .vote = 1, .role = Role::candidate, .log = {1}});
   CHECK(leader.found() == "node 1 started an election while it led term 1");
@@ -383,11 +387,12 @@ TEST_CASE("refinement: Restart brings back all reported state, and no state that
   CHECK(Script{script}.starts(2, {.term = 1, .log = {1, 1}}).found().empty());
   CHECK(Script{script}.starts(2, {.term = 2, .vote = 2, .log = {1, 1}}).found().empty());
   CHECK(Script{script}.starts(2, {.term = 3, .log = {1, 1}}).found() ==
-        "node 2 restarted in term 3, which it had never seen");
+        "node 2 restarted in term 3, but the highest term it had seen is 2");
   CHECK(Script{script}.starts(2, {.term = 2, .vote = 3, .log = {1, 1}}).found() ==
         "node 2 restarted with a vote for node 3 in term 2 that it had never given");
   CHECK(Script{script}.starts(2, {.term = 2, .vote = 1, .log = {1, 2}}).found() ==
-        "node 2 restarted with a log of 2 entries that it had never had");
+        "node 2 restarted with a log of 2 entries that is not a prefix of any log it had before "
+        "the crash");
   CHECK(Script{script}.starts(2, {.term = 2, .vote = 1, .log = {1, 1}, .commit = 1}).found() ==
         "node 2 restarted with commitIndex 1, but had only known commitIndex 0");
   Script given;  // a vote from its initial state
@@ -412,7 +417,8 @@ TEST_CASE("refinement: a crash may undo a truncation that was not reported yet")
   CHECK(Script{script}.starts(2, {.term = 2, .log = {1}}).found().empty());
   script.sends(2, 3, raft::Message{equal_up_to(2, 2)});
   CHECK(Script{script}.starts(2, {.term = 2, .log = {1, 1, 1}}).found() ==
-        "node 2 restarted with a log of 3 entries that it had never had");
+        "node 2 restarted with a log of 3 entries that is not a prefix of any log it had before "
+        "the crash");
 }
 
 TEST_CASE("refinement: a server's messages were true when it made them") {
@@ -434,7 +440,8 @@ TEST_CASE("refinement: a server's messages were true when it made them") {
   CHECK(Script{script}.sends(1, 3, Entries{.term = 1, .commit = 1}).found() ==
         "node 1 sent leaderCommit 1, but its commitIndex was 0");
   CHECK(Script{script}.sends(2, 1, raft::Message{equal_up_to(0, 1)}).found() ==
-        "node 2 acknowledged entry 1 to the leader of term 0 without having verified it");
+        "node 2 acknowledged entry 1 to the leader of term 0 without having verified that its log "
+        "matches up to that entry");
 }
 
 TEST_CASE("refinement: a late message of an earlier leadership says only what was known in it") {

@@ -67,10 +67,10 @@ class Watched {
 TEST_CASE("a leader, or a node that has just heard from one, ignores requests of a newer term") {
   CHECK(Watched{}.received_leader_append().is_asked(milliseconds(149), Term{4}, Term{4}) ==
         "undisturbed_leader: node 2 left term 3 for term 4 because node 1 asked for its vote, "
-        "though it had heard its leader 149000 us before, by its own clock (at 0.000000 s)");
+        "though it had heard from its leader 149000 us before, by its own clock (at 0.000000 s)");
   CHECK(Watched{}.leads().is_asked(seconds(9), Term{4}, Term{4}) ==
         "undisturbed_leader: node 2 left term 3 for term 4 because node 1 asked for its vote, "
-        "though it led (at 0.000000 s)");
+        "though it was the leader (at 0.000000 s)");
 }
 
 TEST_CASE("a node that has not heard its leader for an election timeout may follow a request") {

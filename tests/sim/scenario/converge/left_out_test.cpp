@@ -145,8 +145,8 @@ TEST_CASE("a node that is left out cannot be restored, nor left out again") {
     CHECK(result.violation->kind == ViolationKind::mistake);
     return result.violation->sentence;
   };
-  CHECK(mistake("down", R"(, {"restart": "old"})").ends_with(" is down for good"));
-  CHECK(mistake("frozen", R"(, {"resume": "old"})").ends_with(" is frozen for good"));
+  CHECK(mistake("down", R"(, {"restart": "old"})").ends_with(" is permanently down"));
+  CHECK(mistake("frozen", R"(, {"resume": "old"})").ends_with(" is permanently paused"));
   CHECK(mistake("deaf", R"(, {"leave_out": "old", "how": "mute"})")
             .ends_with(" already has a permanent fault"));
   const auto refusal = [](const std::string& step) {
@@ -169,7 +169,8 @@ TEST_CASE("if no majority is left, a certificate says so, and only safety is che
   CHECK(result.convergence_skip_reason.starts_with(
       "no majority is possible: 2 of 3 nodes refuse to participate or "
       "are permanently faulty; entry "));
-  CHECK(result.convergence_skip_reason.ends_with("n1 is frozen for good. n3 is frozen for good"));
+  CHECK(result.convergence_skip_reason.ends_with(
+      "n1 is permanently paused. n3 is permanently paused"));
 }
 
 TEST_CASE("the leader is left out more often than any other node") {

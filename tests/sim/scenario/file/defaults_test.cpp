@@ -86,7 +86,8 @@ TEST_CASE("no world of a swarm in format 2 begins in an older release") {
 
 TEST_CASE("an unknown format version is rejected before the other keys") {
   CHECK(remark_on(R"("later": 1, "form": 3)") ==
-        "refused:1: $.form: form 3 needs a newer snowflk: this one reads forms 1 to 2");
+        "refused:1: $.form: format version (\"form\") 3 needs a newer snowflk: this one reads "
+        "versions 1 to 2");
   CHECK(remark_on(R"("form": 0)") == "refused:1: $.form: expected an integer from 1 to 2, found 0");
   CHECK(remark_on(R"("form": "2")").starts_with("refused:1: $.form: expected an integer"));
 }

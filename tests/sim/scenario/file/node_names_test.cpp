@@ -26,10 +26,10 @@ TEST_CASE("n1 means node 1") {
 TEST_CASE("leader means the node that leads at that step") {
   CHECK(naming_error(R"("script": [{"until": "leader", "as": "old"}, {"crash": "leader"},
     {"until": {"role": {"leader": "leader", "old": "down"}}}, {"cut": "leader->*"}])") == "");
-  CHECK(naming_error(R"("script": [{"crash": "leader"}])").contains("none leads now"));
+  CHECK(naming_error(R"("script": [{"crash": "leader"}])").contains("there is no leader now"));
   CHECK(naming_error(R"("script": [{"crash": "leader", "optional": true}])") == "");
   CHECK(naming_error(R"("release": "current", "script": [{"change": "remove leader"}])")
-            .contains("none leads now"));
+            .contains("there is no leader now"));
   CHECK(naming_error(R"("script": [{"expect": {"term": {"leader": 1}}}])").contains("none leads"));
   CHECK(naming_error(R"("start": {"leader": {}})").contains("before the run starts"));
 }

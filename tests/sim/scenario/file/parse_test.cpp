@@ -68,14 +68,15 @@ TEST_CASE("a step that causes a fault must say where, how much, or in which file
   CHECK(step(R"({"misdirected_write": 2, "entry": 1})") ==
         "x.json:1: $.script[0].misdirected_write: \"misdirected_write\" needs \"other\" (the entry "
         "whose disk page a misdirected read or write hits instead)");
-  CHECK(step(R"({"lose_file": 2, "file": "passwd"})") ==
-        "x.json:1: $.script[0].file: expected the name of a file of a node, such as \"meta.0\" or "
-        "\"seg-0000000000000001.log\", found \"passwd\"");
+  CHECK(
+      step(R"({"lose_file": 2, "file": "passwd"})") ==
+      "x.json:1: $.script[0].file: expected the name of a node's data file, such as \"meta.0\" or "
+      "\"seg-0000000000000001.log\", found \"passwd\"");
   CHECK(step(R"({"drift": 2, "ppm": 60000})").starts_with("x.json:1: $.script[0].ppm: "));
   CHECK(step(R"({"stale_read": 2, "entry": 1, "other": 2})") ==
         "x.json:1: $.script[0].other: \"other\" cannot be combined with \"stale_read\"");
   CHECK(line_for(R"({"story": "s", "property": "election_safety"})") ==
-        "x.json:1: $.property: \"property\" needs \"verdict\": a run that passes breaks no "
+        "x.json:1: $.property: \"property\" needs \"verdict\": a run that passes violates no "
         "property");
 }
 
@@ -144,8 +145,8 @@ TEST_CASE("a node that does not exist is refused, with its place in the file") {
 TEST_CASE("a name can be used only after the step that gives it") {
   CHECK(line_for(
             R"({"story": "s", "script": [{"until": "leader", "as": "olf"}, {"pause": "old"}]})") ==
-        "x.json:1: $.script[1].pause: expected a node, n1 to n3, \"leader\", or a name that an "
-        "earlier \"as\" gave; found \"old\"; the nearest is \"olf\"");
+        "x.json:1: $.script[1].pause: expected a node, n1 to n3, \"leader\", or a name defined by "
+        "an earlier \"as\"; found \"old\"; the nearest is \"olf\"");
   CHECK(line_for(R"({"story": "s", "script": [{"expect": {"reply": {"w": "OK"}}}]})") ==
         "x.json:1: $.script[0].expect.reply.w: no earlier \"propose\" is named \"w\"");
   CHECK(parse(R"({"story": "s", "expect": {"role": {"a": "leader"}},
@@ -176,8 +177,9 @@ TEST_CASE("invalid JSON is refused with its line") {
         "x.json:1: $.nodes: expected an integer from 1 to 9, found 3.5");
   CHECK(line_for(R"({"story": "s", "nodes": 1e400})") ==
         "x.json:1: $.nodes: the number is too large");
-  CHECK(line_for(R"({"story": "s", "script": [{"cut": ["1->1"]}]})") ==
-        "x.json:1: $.script[0].cut[0]: expected a link between two nodes, found \"1->1\"");
+  CHECK(
+      line_for(R"({"story": "s", "script": [{"cut": ["1->1"]}]})") ==
+      "x.json:1: $.script[0].cut[0]: expected a link between two different nodes, found \"1->1\"");
   CHECK(line_for("{\n\"story\": \"s\",\n,}").starts_with("x.json:3: $: syntax error"));
   CHECK(line_for("{\"story\": \"s\"} x").starts_with("x.json:1: $: syntax error"));
   CHECK(line_for("{\"story\": \"a\nb\"}").starts_with("x.json:"));
@@ -241,7 +243,8 @@ TEST_CASE("invalid options are refused with a reason") {
                  "\"2\": {\"log\": [1, 3], \"commit\": 2}}}") ==
         "x.json:2: $.start: n1 and n2 have committed different entries at index 2");
   CHECK(line_for(R"({"story": "s", "start": {"1": {"log": [1, 3]}, "3": {"log": [2, 3]}}})") ==
-        "x.json:1: $.start: n1 and n3 have different entries at index 1 and the same one after it");
+        "x.json:1: $.start: n1 and n3 have different entries at index 1 but a matching later "
+        "entry, which violates Log Matching");
   CHECK(line_for("{\"story\": \"s\",\n\"node\": {\"heartbeat_interval\": \"5s\"}}") ==
         "x.json:2: $.node: the election timeout is not longer than the heartbeat interval");
   CHECK(line_for(R"({"story": "s", "node": {"segment_bytes": 5}})")

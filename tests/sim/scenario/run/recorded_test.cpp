@@ -145,11 +145,11 @@ TEST_CASE("a manually scheduled disk read waits until the script finishes it") {
   CHECK(after(starts).empty());
   CHECK(after(R"({"run": "1s"}, {"finish_read": 1, "file": "meta.0"}, )" + starts).empty());
   CHECK(after(R"({"run": "1s"}, {"finish_read": 1}, {"finish_read": 1, "file": "meta.0"})")
-            .ends_with("no read of n1 waits from byte 0 of meta.0"));
+            .ends_with("no read of n1 is pending from byte 0 of meta.0"));
   CHECK(after(R"({"run": "1s"}, {"finish_read": 1, "number": 3})")
-            .ends_with("no 3 reads of n1 wait"));
-  CHECK(
-      after(R"({"run": "1s"}, {"crash": 1}, {"finish_read": 1})").ends_with("no read of n1 waits"));
+            .ends_with("fewer than 3 reads of n1 are pending"));
+  CHECK(after(R"({"run": "1s"}, {"crash": 1}, {"finish_read": 1})")
+            .ends_with("no read of n1 is pending"));
   CHECK(after(R"({"run": "1s"}, {"by_hand": []}, {"until": "leader"})").empty());
 }
 
@@ -172,11 +172,11 @@ TEST_CASE("a recorded step that makes no sense is refused with a reason") {
   CHECK(refusal_of(R"({"deliver": "ping", "number": 2, "newest": true})") ==
         "only one of \"number\", \"newest\" and \"all\" may select the message");
   CHECK(refusal_of(R"({"finish": 1, "operation": "read"})") ==
-        "reads are finished by \"finish_read\"");
+        "use \"finish_read\" to complete a read");
   CHECK(refusal_of(R"({"finish_read": "all"})").starts_with("expected"));
   CHECK(refusal_of(R"({"finish": "all"})").starts_with("expected"));
   CHECK(refusal_of(R"({"finish": 1, "all": true, "error": "io"})") ==
-        "only one operation can fail, not \"all\"");
+        "\"error\" fails one operation, so it cannot be combined with \"all\"");
   CHECK(refusal_of(R"({"finish_read": 1, "number": 0})").starts_with("expected"));
   CHECK(refusal_of(R"({"finish_read": 1, "error": "io"})") ==
         "\"error\" cannot be combined with \"finish_read\"");
@@ -186,7 +186,7 @@ TEST_CASE("a recorded step that makes no sense is refused with a reason") {
   CHECK(refusal_of(R"({"finish_read": 1, "byte": 7})") ==
         "with \"finish_read\", \"byte\" needs \"file\"");
   CHECK(refusal_of(R"({"finish_read": 1, "file": "notes"})")
-            .starts_with("expected the name of a file"));
+            .starts_with("expected the name of a node's data file"));
   CHECK(refusal_of(R"({"fail": 1, "operation": "sync", "file": "meta.0"})") ==
         "with \"fail\", \"file\" needs \"operation\": \"read\"");
   CHECK(refusal_of(R"({"fail": 1, "operation": "read", "byte": 7})") ==
@@ -196,12 +196,12 @@ TEST_CASE("a recorded step that makes no sense is refused with a reason") {
   CHECK(refusal_of(R"({"drop": "ping", "flip": 7})") ==
         "\"flip\" cannot be combined with \"drop\"");
   CHECK(refusal_of(R"({"fail": 1, "operation": "read", "file": "x"})")
-            .starts_with("expected the name of a file"));
+            .starts_with("expected the name of a node's data file"));
   CHECK(refusal_of(R"({"give_up": "w"})") == "no earlier proposal is named \"w\"");
   CHECK(refusal_of(R"({"rot": 1, "entry": 2, "file": "meta.0"})") ==
         "\"rot\" takes \"entry\" or \"file\", not both");
-  CHECK(
-      refusal_of(R"({"rot": 1, "file": "notes.txt"})").starts_with("expected the name of a file"));
+  CHECK(refusal_of(R"({"rot": 1, "file": "notes.txt"})")
+            .starts_with("expected the name of a node's data file"));
   CHECK(refusal_of(R"({"bad_sector": 1, "file": "meta.0", "entry": 2})") ==
         "\"bad_sector\" takes \"entry\" or \"file\", not both");
   CHECK(refusal_of(R"({"stale_read": 1, "entry": 2, "byte": 7})") ==
@@ -210,9 +210,9 @@ TEST_CASE("a recorded step that makes no sense is refused with a reason") {
         "\"misdirected_read\" needs \"other_file\" (the file that a misdirected read or write hits "
         "instead)");
   CHECK(refusal_of(R"({"misdirected_read": 1, "file": "meta.0", "other": 3})") ==
-        "with \"file\", \"other_file\" names the other page");
+        "\"other\" cannot be used with \"file\"; name the second page with \"other_file\"");
   CHECK(refusal_of(R"({"misdirected_write": 1, "file": "meta.0", "other_file": "x"})")
-            .starts_with("expected the name of a file"));
+            .starts_with("expected the name of a node's data file"));
   CHECK(refusal_of(R"({"misdirected_write": 1, "entry": 1, "other": 2, "other_byte": 2})") ==
         "with \"misdirected_write\", \"other_byte\" needs \"file\"");
   CHECK(refusal_of(R"({"bad_sector": 1, "file": "meta.0", "once": true})") ==

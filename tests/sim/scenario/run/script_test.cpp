@@ -53,9 +53,9 @@ class Counter final : public Watcher {
 
 TEST_CASE("an impossible step is an error, not a violation by the core") {
   CHECK(is_scenario_error(with_leader(R"({"deliver": "request_vote"})"),
-                          "no such message waits: deliver request_vote"));
+                          "no held message matches this step: deliver request_vote"));
   CHECK(is_scenario_error(with_leader(R"({"hold_disk": 2}, {"finish": 2})"),
-                          "no disk operation of n2 waits"));
+                          "no disk operation of n2 is pending"));
   CHECK(is_scenario_error(with_leader(R"({"rot": 2, "entry": 9})"),
                           "n2 has no durable entry 9 with a payload"));
   CHECK(is_scenario_error(with_leader(R"({"crash": 2}, {"campaign": 2})"),
@@ -88,14 +88,16 @@ TEST_CASE("a script can start an election without a pre-vote") {
                 "events_max": {"pre_vote_started": 1}}},
     {"until": {"role": {"2": "leader"}}})")));
   CHECK(is_scenario_error(with_leader(R"({"campaign": 1, "pre_vote": false})"),
-                          "n1 (first) leads already"));
+                          "n1 (first) is already the leader"));
 }
 
 TEST_CASE("a crash or a failure that a script expects and that never comes is an error") {
-  CHECK(is_scenario_error(R"("script": [{"crash": 2, "at": "before forward"}])",
-                          "this never happened: will be killed before its next forward: n2"));
-  CHECK(is_scenario_error(R"("script": [{"run": "1s"}, {"fail": 1, "operation": "unlink"}])",
-                          "this never happened: the next unlink of n1 will fail"));
+  CHECK(is_scenario_error(
+      R"("script": [{"crash": 2, "at": "before forward"}])",
+      "this deferred fault was never triggered: will be killed before its next forward: n2"));
+  CHECK(is_scenario_error(
+      R"("script": [{"run": "1s"}, {"fail": 1, "operation": "unlink"}])",
+      "this deferred fault was never triggered: the next unlink of n1 will fail"));
 }
 
 TEST_CASE("all nodes are started before the first step") {
@@ -114,7 +116,7 @@ TEST_CASE("consecutive steps can finish one disk operation each") {
 TEST_CASE("a disk operation that has begun before the hold does not wait") {
   CHECK(is_scenario_error(with_leader(R"({"propose": ["SET", "x", 1], "to": 1},
     {"until": {"last_index": {"1": 2}}}, {"hold_disk": 1}, {"finish": 1})"),
-                          "no disk operation of n1 (first) waits"));
+                          "no disk operation of n1 (first) is pending"));
 }
 
 TEST_CASE("a power cut takes what a dead process has left in the page cache") {
@@ -216,7 +218,7 @@ TEST_CASE("a vote that is requested twice is counted once") {
 
 TEST_CASE("manual network and disk faults report what they cannot do") {
   CHECK(is_scenario_error(with_leader(R"({"ring": "all"})"),
-                          "a ring needs all nodes, and at least four"));
+                          "a ring must list all nodes, and needs at least four"));
   CHECK(is_scenario_error(R"("nodes": 4, "script": [{"ring": [1, 2, 3, 3]}])",
                           "n3 is in the ring twice"));
   CHECK(is_scenario_error(R"("nodes": 2, "script": [{"bridge": 1}])",

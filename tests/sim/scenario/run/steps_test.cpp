@@ -35,7 +35,7 @@ TEST_CASE("an optional step that finds nothing to act on is skipped") {
   const std::string never = R"({"fail": 1, "operation": "unlink", "optional": true}, )";
   CHECK(fault_of(rested_leader(never + R"({"by_hand": []})")).empty());
   CHECK(fault_of(rested_leader(never + R"({"fail": 2, "operation": "unlink"}, {"by_hand": []})"))
-            .find("this never happened") != std::string::npos);
+            .find("this deferred fault was never triggered") != std::string::npos);
   CHECK(refused_step(R"({"run": "1s", "optional": true})") ==
         "x.json:1: $.script[0].optional: \"optional\" cannot be combined with \"run\"");
 }
@@ -61,8 +61,8 @@ TEST_CASE("time can pass on one node alone") {
     {"expect": {"role": {"1": "follower", "2": "pre_candidate", "3": "follower"}}}])")
             .empty());
   CHECK(refused_step(R"({"advance": 2})") ==
-        "x.json:1: $.script[0].advance: \"advance\" needs \"by\" (how much time passes on the "
-        "node)");
+        "x.json:1: $.script[0].advance: \"advance\" needs \"by\" (how far the node's clocks "
+        "advance)");
 }
 
 TEST_CASE("a script can expect a role of several, another role, and bounds of a node") {

@@ -54,7 +54,8 @@ TEST_CASE("append_entries is chosen by its entries, its last entry and its term"
             .empty());
   CHECK(fault_after(elected + R"({"deliver": "append_entries", "term": 2, "last_entry": 7,
                                "entries": true, "link": "1->3"})")
-            .ends_with("no such message waits: deliver append_entries of term 2 up to entry 7 with "
+            .ends_with("no held message matches this step: deliver append_entries of term 2 up to "
+                       "entry 7 with "
                        "entries on 1 -> 3"));
 }
 
@@ -65,11 +66,11 @@ TEST_CASE("a filter that does not apply to the message type is rejected") {
     return describe("x.json", scenario.error());
   };
   CHECK(line_for(R"({"deliver": "append_entries", "granted": true})") ==
-        "x.json:1: $.script[0].granted: no append_entries has \"granted\"");
+        "x.json:1: $.script[0].granted: append_entries messages cannot be filtered by \"granted\"");
   CHECK(line_for(R"({"drop": "request_vote", "entries": true})") ==
-        "x.json:1: $.script[0].entries: no request_vote has \"entries\"");
+        "x.json:1: $.script[0].entries: request_vote messages cannot be filtered by \"entries\"");
   CHECK(line_for(R"({"drop": "forward", "term": 1})") ==
-        "x.json:1: $.script[0].term: no forward has \"term\"");
+        "x.json:1: $.script[0].term: forward messages cannot be filtered by \"term\"");
   CHECK(line_for(R"({"hold": "any", "term": 1})") ==
         "x.json:1: $.script[0].term: \"term\" cannot be combined with \"hold\"");
 }

@@ -27,7 +27,7 @@ TEST_CASE("a step that changes nothing is an error, unless it is optional or of 
         R"("release": "any")", R"("release_disk": 1)", R"("free": 1)", R"("honest": 1)",
         R"("mend": 1)", R"("split": "all")", R"("jump": 1, "ms": 0)"}) {
     CAPTURE(step);
-    CHECK(after_a_write(kNewForm, "{" + step + "}").ends_with("changes nothing here"));
+    CHECK(after_a_write(kNewForm, "{" + step + "}").ends_with("step has no effect"));
     CHECK(after_a_write(kNewForm, "{" + step + R"(, "optional": true})").empty());
     CHECK(after_a_write("", "{" + step + "}").empty());
   }
@@ -41,7 +41,7 @@ TEST_CASE("a step that changes nothing is an error, unless it is optional or of 
 
 TEST_CASE("compact says why a node takes no snapshot") {
   CHECK(after_a_write("", R"({"compact": 1})").contains("n1 takes no snapshots"));
-  CHECK(after_a_write(kNewForm, R"({"crash": 2}, {"compact": 2})").ends_with("n2 does not run"));
+  CHECK(after_a_write(kNewForm, R"({"crash": 2}, {"compact": 2})").ends_with("n2 is not running"));
   CHECK(after_a_write(kNewForm, R"({"compact": 1, "up_to": 1})").contains("compacts_on_request"));
   CHECK(after_a_write(kOnRequest, R"({"compact": 1, "up_to": 9})").contains("has not applied"));
   CHECK(after_a_write(kOnRequest, R"({"compact": 1}, {"compact": 1, "up_to": 1})")
@@ -71,8 +71,9 @@ TEST_CASE("an initial state with impossible learners or an impossible snapshot i
   const auto starting = [](const std::string& head, const std::string& state) {
     return complaint_of(head + R"("start": {"1": {)" + state + "}}");
   };
-  CHECK(starting(kNewForm, R"("learners": [3])").contains("needs an entry"));
-  CHECK(starting(kNewForm, R"("log": [1], "learners": [1, 2, 3])").contains("needs a voter"));
+  CHECK(starting(kNewForm, R"("learners": [3])").contains("\"log\" must not be empty"));
+  CHECK(starting(kNewForm, R"("log": [1], "learners": [1, 2, 3])")
+            .contains("needs at least one voter"));
   CHECK(starting(kNewForm, R"("log": [1], "snapshot": 1)").contains("compacts_on_request"));
   CHECK(starting(kOnRequest, R"("log": [1], "snapshot": 2)").contains("a committed entry"));
   CHECK(starting(kOnRequest, R"("log": [1, 1], "commit": 1, "snapshot": 2)")
@@ -82,7 +83,7 @@ TEST_CASE("an initial state with impossible learners or an impossible snapshot i
 TEST_CASE(
     "an initial state is refused if the nodes that lack a committed entry can elect a leader") {
   const std::string start = R"("start": {"1": {"log": [1], "learners": [3]})";
-  CHECK(complaint_of(kNewForm + start + "}").contains("most nodes lack it"));
+  CHECK(complaint_of(kNewForm + start + "}").contains("a majority of nodes lacks it"));
   CHECK(complaint_of(kNewForm + start + R"(, "2": {"log": [1], "learners": [3]}})").empty());
   CHECK(complaint_of(kNewForm + start + R"(}, "by_hand": ["timers"], "heal": false)").empty());
 }
@@ -145,7 +146,7 @@ TEST_CASE("a long argument has a short form") {
   }
   std::string many = "5";
   for (int word = 0; word < 64; ++word) many += R"(}, {"text": "", "padded_to": 4194304)";
-  CHECK(with_size(many).contains("the padded strings have more than"));
+  CHECK(with_size(many).contains("the strings expanded by \"padded_to\" total more than"));
 }
 
 }  // namespace
