@@ -195,6 +195,7 @@ class Raft {
   void keep_promise(Instant until) { promised_until_ = std::max(promised_until_, until); }
   /// Whether a lease that this server granted still prevents it from voting or campaigning.
   [[nodiscard]] bool is_promised(Instant now) const { return now < promised_until_; }
+  [[nodiscard]] Instant promised_until() const { return promised_until_; }
 
   // ---- State ---------------------------------------------------------------------------------
 

@@ -46,12 +46,22 @@ void Host::set_deadline(Instant next, Schedule& schedule) {
                                .kind = EventKind::wake});
 }
 
+bool Host::keeps_promise(const raft::Raft& raft, Instant at) const {
+  const Instant unskipped{at.value - skipped_promise_time.value};
+  return raft.is_promised(at) ||
+         (skipped_promise_end && unskipped < *skipped_promise_end && raft.is_promised(unskipped));
+}
+
 void Host::skip_time(VirtualTime now, Duration span) {
-  // Ignore earlier skips: they may have moved the clock past the end of a lease promise (not to
-  // vote) that the leader still relies on.
-  const Instant unskipped{clock.monotonic(now).value - skipped_promise_time.value};
-  if (running && node->raft() != nullptr && node->raft()->is_promised(unskipped)) {
+  const Instant reading = clock.monotonic(now);
+  if (const raft::Raft* raft = running ? node->raft() : nullptr;
+      raft != nullptr && keeps_promise(*raft, reading)) {
+    // Earlier skips count only as long as the promise that they cut short would have lasted.
+    if (skipped_promise_end && *skipped_promise_end + skipped_promise_time <= reading) {
+      skipped_promise_time = {};
+    }
     skipped_promise_time = skipped_promise_time + span;
+    skipped_promise_end = raft->promised_until();
   }
   clock.advance(now, span);
 }

@@ -68,6 +68,8 @@ struct Host {
   std::vector<ScheduledEvent> client_backlog;  // events deferred by a client partition
   /// How far a script has advanced the clock while the node had promised not to vote.
   Duration skipped_promise_time = {};
+  /// The expiry of that promise. Later promises get no credit for the skipped time.
+  std::optional<Instant> skipped_promise_end = {};
 
   /// Called when the node emits node::Started.
   void on_started() {
@@ -106,6 +108,8 @@ struct Host {
   void jump_clock(Duration by, Schedule& schedule) { node->jump_clock(*this, by, schedule); }
   /// Advances this host's clock by `span` without advancing simulator time. Used only by scripts.
   void skip_time(VirtualTime now, Duration span);
+  /// Whether `raft` withholds its vote at the clock reading `at`, or would without skip_time().
+  [[nodiscard]] bool keeps_promise(const raft::Raft& raft, Instant at) const;
   void set_deadline(Instant next, Schedule& schedule);
   void set_drift(i64 ppm, Schedule& schedule);
 
@@ -124,7 +128,7 @@ struct Host {
                 lost_state_before_rejoin, started_on_new_directory, rolled_back, diverged, copy,
                 permanent_fault, disk_full, clients_partitioned, timers_held, immediate_wakes_held,
                 deadline, deadline_cause, wake_at, wake_generation, backlog, client_backlog,
-                SNOWFLK_NOT_STATE(skipped_promise_time));
+                SNOWFLK_NOT_STATE(skipped_promise_time, skipped_promise_end));
 };
 
 /// Schedules the deferred events to run next, and clears `backlog`.

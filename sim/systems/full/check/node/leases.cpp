@@ -24,9 +24,7 @@ bool honors_lease_grant(const Host& voter, const raft::Raft& voter_raft, const H
   }
   const VirtualTime end = leader.clock.when(raft.progress(voter.id).promised_until, now);
   if (end == now) return true;
-  // If a script jumped the voter's clock forward, the jump counts as time waited.
-  const Instant reading = voter.clock.monotonic({end.value - 1});
-  return voter_raft.is_promised(Instant{reading.value - voter.skipped_promise_time.value});
+  return voter.keeps_promise(voter_raft, voter.clock.monotonic({end.value - 1}));
 }
 
 i64 larger_drift(const Host& first_host, const Host& other) {
