@@ -3,10 +3,13 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/describe.hpp"
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
+#include "sim/base/history.hpp"
+#include "sim/base/virtual_time.hpp"
 
 namespace snowflk::sim {
 
@@ -21,6 +24,13 @@ enum class ViolationKind : u8 {
 };
 SNOWFLK_NAMES(ViolationKind, mistake, safety, liveness, linearizability, nondeterminism, assertion);
 
+/// Where a violation happened, if a checker detects it only later. The failure report starts there.
+struct ViolationSite {
+  std::vector<OperationId> operations = {};  // the operations with wrong replies, or else:
+  NodeId node = {};                          // a node whose state was wrong ...
+  EventId event = {};                        // ... after this event
+};
+
 struct Violation {
   std::string property;  // the property that does not hold: "election_safety"
   ViolationKind kind = ViolationKind::safety;
@@ -29,7 +39,8 @@ struct Violation {
   /// property but of different rules count as different failures.
   std::string rule = {};
   std::string details = {};  // extra lines after the message; may differ between runs
-  SNOWFLK_STATE(property, kind, sentence, rule, details);
+  ViolationSite site = {};
+  SNOWFLK_STATE(property, kind, sentence, rule, details, SNOWFLK_NOT_STATE(site));
 };
 
 }  // namespace snowflk::sim

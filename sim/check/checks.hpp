@@ -85,6 +85,7 @@ class Checks : public Polymorphic {
     Probe probe;
     u64 event = 0;  // the number of events before the probe
     std::string sentence;
+    u32 stage = 0;  // the stage that failed, counted from 1; 0 stands for the last one
   };
   [[nodiscard]] const FailedProbe& failed_probe() const { return failed_probe_; }
   void set_failed_probe(FailedProbe failed) { failed_probe_ = std::move(failed); }

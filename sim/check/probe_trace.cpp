@@ -24,7 +24,8 @@ void show_failed_probe(const World& world, const Checks& checks, std::string_vie
     failed.probe(world, *copy, &trace);
     return trace.stages();
   };
-  if (const u32 last_stage = repeat({}); last_stage != 0) repeat({observer, last_stage});
+  const u32 stage = failed.stage != 0 ? failed.stage : repeat({});
+  if (stage != 0) repeat({observer, stage});
 }
 
 }  // namespace snowflk::sim

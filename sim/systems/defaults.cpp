@@ -47,7 +47,11 @@ std::string System::violation_notes(const Violation& violation) const {
   const PropertySpec* row = find_property(violation.property);
   // A scenario's own checks state their rule themselves, and user code may name other properties.
   if (row == nullptr || row->group == PropertyGroup::simulator) return violation.details;
-  return violation.details + "the rule: " + std::string{row->rule} + '\n';
+  // The first sentence states the rule. The others give details, for the reference.
+  const std::size_t period = row->rule.find(". ");
+  const std::string_view rule =
+      period == std::string_view::npos ? row->rule : row->rule.substr(0, period + 1);
+  return violation.details + "the rule: " + std::string{rule} + '\n';
 }
 
 }  // namespace snowflk::sim

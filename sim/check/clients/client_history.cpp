@@ -53,6 +53,10 @@ HistoryVerdict check_client_history(const History& history, const CommittedLog& 
                                          "consistent with every operation"),
         std::string{kFoundOnlyBySearchRule});
   }
+  if (combined.finding) {
+    std::vector<OperationId>& operations = combined.finding->site.operations;
+    operations.insert(operations.end(), verdict.operations.begin(), verdict.operations.end());
+  }
   return combined;
 }
 

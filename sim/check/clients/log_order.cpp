@@ -114,7 +114,10 @@ class LogOrderChecker {
     for (const OperationId id : payload_class.operations) {
       const bool is_acknowledged = operation(id).outcome == Outcome::ok;
       if (!is_acknowledged || linearization_indexes_[id.value] != kUnmatched) continue;
-      if (Finding finding = unless_waived(unmatched_write_violation(id, entries))) return finding;
+      if (Finding finding = unless_waived(unmatched_write_violation(id, entries))) {
+        finding->site.operations = {id};
+        return finding;
+      }
     }
     return std::nullopt;
   }
@@ -223,7 +226,10 @@ class LogOrderChecker {
       }
       if (read && !history_.reply(operation(id)).empty()) {
         const u64 earliest_index = newest_seen_before_event[operation(id).invoked_event];
-        if (Finding finding = linearize_read(id, *read, earliest_index)) return finding;
+        if (Finding finding = linearize_read(id, *read, earliest_index)) {
+          finding->site.operations = {id};
+          return finding;
+        }
       }
       if (linearization_indexes_[id.value] != kUnmatched) {
         newest = std::max(newest, linearization_indexes_[id.value]);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <map>
 #include <ranges>
+#include <set>
 #include "sim/host/run/run_report.hpp"
 #include "sim/page/step_details.hpp"
 #include "sim/story/phrases.hpp"
@@ -15,24 +16,24 @@ constexpr std::size_t kFailureStepsShown = 8;
 
 class LastSteps final : public sim::scenario::Watcher {
  public:
-  explicit LastSteps(u64 all_events) : all_events_(all_events) {}
+  LastSteps(u64 all_events, sim::ViolationSite site)
+      : site_(std::move(site)),
+        last_event_(site_.event.value != 0 ? site_.event.value : all_events),
+        awaited_replies_(site_.operations.begin(), site_.operations.end()) {}
 
   void event(const sim::World& world, const sim::StepRecord& record) override {
     const u64 event = record.event.value;
-    if (event + kLastEventsExamined < all_events_) return;
+    if (event > last_event_) return;
     if (const auto* returned = std::get_if<sim::Returned>(&record.what);
-        returned != nullptr && returned->outcome == sim::Outcome::ok) {
-      replied_in_[returned->operation] = record.cause.value;
+        returned != nullptr && awaited_replies_.erase(returned->operation) != 0) {
+      if (steps_.contains(record.cause.value)) replying_steps_.push_back(record.cause.value);
+      if (awaited_replies_.empty() && !replying_steps_.empty()) last_event_ = event;
     }
-    if (!record.stepped && !record.stopped) return;
-    steps_[event] = {.at = record.at,
-                     .node = record.node,
-                     .cause = record.cause.value,
-                     .previous_change = last_change_[record.node],
-                     .text = sim::page::step_details(world, record)};
-    const bool is_change = !record.effects->events.empty() || !record.effects->disk.empty() ||
-                           world.host(record.node).node->notes(record).is_notable.value_or(false);
-    if (is_change || record.stopped) last_change_[record.node] = event;
+    if (awaited_replies_.empty() && event + kLastEventsExamined < last_event_) return;
+    record_step(world, record);
+    // Keep only the recent steps, and those that were recent when a wrong reply arrived.
+    const auto oldest = steps_.upper_bound(replying_steps_.empty() ? 0 : replying_steps_.back());
+    if (oldest != steps_.end() && oldest->first + kLastEventsExamined < event) steps_.erase(oldest);
   }
   [[nodiscard]] bool shows_probes() const override { return true; }
   // A probe continues a copy of the world to check it. A cluster-wide probe is a separate run, so
@@ -40,22 +41,15 @@ class LastSteps final : public sim::scenario::Watcher {
   void probe_event(const sim::World& copy, const sim::StepRecord& record) override {
     if (record.event.value == 0) return;
     if (!std::exchange(is_in_probe_, true)) steps_.clear();
-    event(copy, record);
+    record_step(copy, record);
     // A probe is idle most of the time, so heartbeats would crowd out the steps that matter.
     if (last_change_[record.node] != record.event.value) steps_.erase(record.event.value);
   }
   [[nodiscard]] bool is_in_probe() const { return is_in_probe_; }
-  void ended(const sim::World& world) override {
-    for (const sim::OperationId id : world.system().highlighted_operations(world.history())) {
-      if (replied_in_.contains(id)) wrong_replies_.push_back(replied_in_[id]);
-    }
-  }
 
-  /// Follows causes backwards from the non-linearizable replies, or else from the last step.
+  /// Follows causes backwards from where the violation happened, usually the last step.
   [[nodiscard]] std::string causal_past() const {
-    if (steps_.empty()) return {};
-    std::vector<u64> queue = wrong_replies_;
-    if (queue.empty()) queue.push_back(steps_.rbegin()->first);
+    std::vector<u64> queue = failed_steps();
     std::map<u64, u64> shown;
     for (std::size_t at = 0; at < queue.size() && shown.size() < kFailureStepsShown; ++at) {
       const auto step = steps_.find(queue[at]);
@@ -63,8 +57,10 @@ class LastSteps final : public sim::scenario::Watcher {
       queue.push_back(step->second.cause);
       queue.push_back(step->second.previous_change);
     }
-    return listing(wrong_replies_.empty() ? "the last step and its causes"
-                                          : "the conflicting replies and their causes",
+    if (!replying_steps_.empty()) return listing("the conflicting replies and their causes", shown);
+    if (site_.node.nobody()) return listing("the last step and its causes", shown);
+    return listing(fmt::format("the last step of {} before its state was compared, and its causes",
+                               sim::story::n(site_.node)),
                    shown);
   }
 
@@ -75,10 +71,11 @@ class LastSteps final : public sim::scenario::Watcher {
     for (const auto& [event, step] : steps_ | std::views::reverse) {
       std::string pattern = step.text;
       std::erase_if(pattern, [](char c) { return c >= '0' && c <= '9'; });
+      pattern += sim::story::n(step.node);
       if (shown.size() < kFailureStepsShown) last_by_pattern.emplace(pattern, event);
       if (last_by_pattern.contains(pattern)) shown[last_by_pattern[pattern]] += 1;
     }
-    return listing("the last steps, one of each kind", shown);
+    return listing("the last steps, one of each kind for each node", shown);
   }
 
  private:
@@ -89,6 +86,28 @@ class LastSteps final : public sim::scenario::Watcher {
     u64 previous_change = 0;  // the node's last earlier step that changed its state
     std::string text;
   };
+
+  void record_step(const sim::World& world, const sim::StepRecord& record) {
+    if (!record.stepped && !record.stopped) return;
+    const u64 event = record.event.value;
+    steps_[event] = {.at = record.at,
+                     .node = record.node,
+                     .cause = record.cause.value,
+                     .previous_change = last_change_[record.node],
+                     .text = sim::page::step_details(world, record)};
+    const bool is_change = !record.effects->events.empty() || !record.effects->disk.empty() ||
+                           world.host(record.node).node->notes(record).is_notable.value_or(false);
+    if (is_change || record.stopped) last_change_[record.node] = event;
+  }
+
+  /// The steps whose causes explain the failure, the most important one first.
+  [[nodiscard]] std::vector<u64> failed_steps() const {
+    if (!replying_steps_.empty()) return {replying_steps_.rbegin(), replying_steps_.rend()};
+    for (const auto& [event, step] : steps_ | std::views::reverse) {
+      if (site_.node.nobody() || step.node == site_.node) return {event};
+    }
+    return {};
+  }
 
   /// `shown` maps events to the number of similar steps that each stands for.
   [[nodiscard]] std::string listing(std::string_view title, const std::map<u64, u64>& shown) const {
@@ -103,12 +122,13 @@ class LastSteps final : public sim::scenario::Watcher {
     return text + '\n';
   }
 
-  u64 all_events_;
+  sim::ViolationSite site_;
+  u64 last_event_;  // later events cannot have caused the violation
+  std::set<sim::OperationId> awaited_replies_;
+  std::vector<u64> replying_steps_;  // the steps that sent the wrong replies
   bool is_in_probe_ = false;
   std::map<u64, DescribedStep> steps_;  // by event
   std::map<NodeId, u64> last_change_;
-  std::map<sim::OperationId, u64> replied_in_;
-  std::vector<u64> wrong_replies_;
 };
 
 }  // namespace
@@ -119,7 +139,7 @@ std::string steps_to_failure(const LoadedScenario& loaded, const CompletedRun& r
   using enum sim::ViolationKind;
   const sim::ViolationKind kind = violation->kind;
   if (kind != safety && kind != liveness && kind != linearizability) return {};
-  LastSteps steps{run.result.events};
+  LastSteps steps{run.result.events, violation->site};
   const CompletedRun again = run_with_crash_guard(loaded, run.result.seed, &steps);
   if (again.result.digest != run.result.digest) return {};
   return kind == liveness || steps.is_in_probe() ? steps.last_of_each_kind() : steps.causal_past();

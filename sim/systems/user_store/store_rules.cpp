@@ -112,7 +112,9 @@ Finding check_store_linearizability(const History& history, CheckedProperties& c
     checked.note("linearizability");
   }
   if (verdict.linearizability != Linearizability::not_linearizable) return std::nullopt;
-  return violation_of("linearizability", verdict.sentence);
+  Violation violation = violation_of("linearizability", verdict.sentence);
+  violation.site.operations = verdict.operations;
+  return violation;
 }
 
 }  // namespace snowflk::sim

@@ -75,6 +75,8 @@ class FullChecks final : public CoreRaftChecks {
     record_finding(std::move(finding));
   }
   void probe_step(const World& world, const StepView& view);
+  [[nodiscard]] Probe crash_recovery_probe(NodeId id, u64 probe_seed) const;
+  void compare_samples(const World& world, const SessionlessRun& sessionless_run);
   void probe_power_cut(const World& world, NodeId id, u64 variant);
   void compare_states(const World& world, const SessionlessRun& sessionless_run);
   Finding compare_keydirs(const World& world, const SessionlessRun& sessionless_run);
@@ -173,21 +175,25 @@ void FullChecks::probe_step(const World& world, const StepView& view) {
   }
 }
 
+Checks::Probe FullChecks::crash_recovery_probe(NodeId id, u64 probe_seed) const {
+  const LogIndex applied{committed_log_.entries().size()};
+  return [=](const World& original, Checks& checks, ProbeTrace* trace) {
+    auto& full = static_cast<FullChecks&>(checks);
+    return probe_crash_recovery(original, id, probe_seed,
+                                {full.vote_once_, full.acknowledged_entries_, full.state_digest_,
+                                 full.reference_model_checker_, applied, full.checked()},
+                                trace);
+  };
+}
+
 void FullChecks::probe_power_cut(const World& world, NodeId id, u64 variant) {
   if (violation()) return;
-  const LogIndex applied{committed_log_.entries().size()};
   if (variant % 3 == 2) {
     run_probe(world, [=](const World& original, Checks& checks, ProbeTrace* trace) {
       return probe_timeouts(original, id, variant % 2 == 0, checks.checked(), trace);
     });
   }
-  run_probe(world, [=](const World& original, Checks& checks, ProbeTrace* trace) {
-    auto& full = static_cast<FullChecks&>(checks);
-    return probe_crash_recovery(original, id, original.options().seed * kPowerCutVariants + variant,
-                                {full.vote_once_, full.acknowledged_entries_, full.state_digest_,
-                                 full.reference_model_checker_, applied, full.checked()},
-                                trace);
-  });
+  run_probe(world, crash_recovery_probe(id, world.options().seed * kPowerCutVariants + variant));
 }
 
 void FullChecks::run_crash_recovery_probes(const World& world) {
@@ -199,6 +205,20 @@ void FullChecks::run_crash_recovery_probes(const World& world) {
   }
 }
 
+/// A probe only takes samples, so it is known to have failed only when they are compared.
+void FullChecks::compare_samples(const World& world, const SessionlessRun& sessionless_run) {
+  Finding finding =
+      reference_model_checker_.check(sessionless_run, preloaded_entry_count_, checked());
+  if (const auto stage = reference_model_checker_.failed_probe();
+      finding && stage && !violation()) {
+    set_failed_probe({.probe = crash_recovery_probe(finding->site.node, stage->probe_seed),
+                      .event = finding->site.event.value,
+                      .sentence = finding->sentence,
+                      .stage = stage->number});
+  }
+  record_finding(std::move(finding));
+}
+
 void FullChecks::compare_states(const World& world, const SessionlessRun& sessionless_run) {
   checked().note("refusal_without_rot");
   record_finding(find_unexplained_refusal(
@@ -207,8 +227,7 @@ void FullChecks::compare_states(const World& world, const SessionlessRun& sessio
   const kv::Service& service = kv::service_of(world.options().type);
   if (service.type() == nullptr) {
     record_finding(compare_keydirs(world, sessionless_run));
-    return record_finding(
-        reference_model_checker_.check(sessionless_run, preloaded_entry_count_, checked()));
+    return compare_samples(world, sessionless_run);
   }
   checked().note("equal_states");
   record_finding(compare_typed_states(world, sessionless_run));

@@ -128,11 +128,15 @@ void ReferenceModelChecker::observe(const StepView& view, const Disk& disk) {
   samples_.push_back(
       sample_of(*view.state, disk, view.at,
                 has_restored_snapshot || sample_hash / sample_period % kSamplesPerFullSample == 0));
+  samples_.back().event = EventId{view.event};
 }
 
-void ReferenceModelChecker::observe_probe(const node::Node& node, const Disk& disk, Instant at) {
+void ReferenceModelChecker::observe_probe(const node::Node& node, const Disk& disk, Instant at,
+                                          EventId event, RecoveryStage stage) {
   if (skip_reason_ || node.options().type != &kv::key_value_type()) return;
-  samples_.emplace_back(sample_of(node, disk, at, true)).from_probe = true;
+  Sample& sample = samples_.emplace_back(sample_of(node, disk, at, true));
+  sample.event = event;
+  sample.probe = stage;
 }
 
 Finding ReferenceModelChecker::check(const SessionlessRun& run, u64 preloaded_entry_count,
@@ -142,7 +146,7 @@ Finding ReferenceModelChecker::check(const SessionlessRun& run, u64 preloaded_en
   if (samples.empty()) return std::nullopt;
   std::ranges::sort(samples, {}, [](const Sample& sorted_sample) {
     return std::tuple{sorted_sample.index, sorted_sample.at, sorted_sample.node,
-                      sorted_sample.from_probe};
+                      sorted_sample.probe.has_value()};
   });
   LogReplay replay{run.history(), preloaded_entry_count};
   ModelChecksums checksums;
@@ -154,13 +158,16 @@ Finding ReferenceModelChecker::check(const SessionlessRun& run, u64 preloaded_en
     checked.note("model_agrees");
     const char* part = differing_state_part(sample, checksums, replay.model(), run);
     if (part == nullptr) continue;
+    failed_probe_ = sample.probe;
     // Samples hold only checksums, so the differing key cannot be named.
-    return violation_of(
+    Violation violation = violation_of(
         "model_agrees",
         fmt::format("after entry {}, node {} has {} that differ from a replay of the log ({} {})",
                     sample.index, sample.node.value, part,
-                    sample.from_probe ? "if its power fails at" : "seen at", text_of(sample.at)),
+                    sample.probe ? "if its power fails at" : "seen at", text_of(sample.at)),
         part);
+    violation.site = {.node = sample.node, .event = sample.event};
+    return violation;
   }
   return std::nullopt;
 }

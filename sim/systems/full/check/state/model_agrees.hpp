@@ -15,20 +15,30 @@ namespace snowflk::sim {
 
 class Disk;
 
+/// Identifies one stage of one crash-recovery probe, so that it can be repeated.
+struct RecoveryStage {
+  u64 probe_seed = 0;
+  u32 number = 0;  // as counted by ProbeTrace
+};
+
 class ReferenceModelChecker {
  public:
   /// Samples the state after each snapshot restore and after some applies (fewer as it grows).
   void observe(const StepView& view, const Disk& disk);
   /// Samples the state, including values, that `node` recovered in a power-loss probe.
-  void observe_probe(const node::Node& node, const Disk& disk, Instant at);
+  void observe_probe(const node::Node& node, const Disk& disk, Instant at, EventId event,
+                     RecoveryStage stage);
   /// Checks and discards the collected samples.
   Finding check(const SessionlessRun& run, u64 preloaded_entry_count, CheckedProperties& checked);
+  /// The probe that took the sample for which check() last failed. Empty if no probe did.
+  [[nodiscard]] std::optional<RecoveryStage> failed_probe() const { return failed_probe_; }
 
   struct Sample {
     NodeId node;
     Instant at;
     u64 index = 0;
-    bool from_probe = false;
+    EventId event{};
+    std::optional<RecoveryStage> probe{};
     u64 keys = 0;  // checksum of the keys and their expiry times
     std::optional<u64> values{};
     SessionlessRun::SessionCount sessions{};
@@ -38,6 +48,7 @@ class ReferenceModelChecker {
  private:
   std::vector<Sample> samples_;
   std::optional<SkipReason> skip_reason_;
+  std::optional<RecoveryStage> failed_probe_;
 };
 
 }  // namespace snowflk::sim

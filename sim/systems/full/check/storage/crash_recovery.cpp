@@ -15,6 +15,10 @@
 namespace snowflk::sim {
 namespace {
 
+// The stages of a probe: a plain recovery, and then sometimes one with a corrupt file.
+constexpr u32 kPlainRecoveryStage = 1;
+constexpr u32 kCorruptFileStage = 2;
+
 std::optional<SkipReason> reason_to_skip_host(const World& world, const Host& host) {
   const node::Phase phase = host.node->phase();
   const bool participates = phase == node::Phase::running || phase == node::Phase::booting;
@@ -72,7 +76,7 @@ std::string recovery_failure(const IsolatedNode& isolated_node, bool was_damaged
 
 std::string lost_durable_state(const World& world, const Host& host,
                                const IsolatedNode& isolated_node,
-                               const RecoveryExpectations& expectations) {
+                               const RecoveryExpectations& expectations, RecoveryStage stage) {
   const node::Node& node = isolated_node.node();
   if (node.raft() == nullptr) return "";
   StepView view;
@@ -101,7 +105,8 @@ std::string lost_durable_state(const World& world, const Host& host,
   // A sole voter can commit more entries in the probe than in the run; the model lacks those.
   if (node.applied_index() <= expectations.applied &&
       !has_event<node::CorruptValueSkipped>(isolated_node.events())) {
-    expectations.model.observe_probe(node, isolated_node.disk(), view.at);
+    expectations.model.observe_probe(node, isolated_node.disk(), view.at,
+                                     EventId{world.counters().events}, stage);
   }
   return "";
 }
@@ -152,8 +157,10 @@ Finding probe_damaged_file(const World& world, const Host& host, u64 probe_seed,
   isolated_node.narrate(damage);
   const auto failure_after_restart = [&] {
     isolated_node.start();
-    const std::string failure = redundant_copy ? recovery_failure(isolated_node) : "";
-    return failure.empty() ? lost_durable_state(world, host, isolated_node, expectations) : failure;
+    std::string failure = redundant_copy ? recovery_failure(isolated_node) : "";
+    if (!failure.empty()) return failure;
+    return lost_durable_state(world, host, isolated_node, expectations,
+                              {probe_seed, kCorruptFileStage});
   };
   std::string failure = failure_after_restart();
   if (failure.empty() && redundant_copy && supports_consistency_checks(host.node->options()) &&
@@ -192,7 +199,10 @@ Finding probe_damaged_range(const World& world, const Host& host, u64 probe_seed
   isolated_node.start();
   expectations.checked.add_work(isolated_node.work());
   std::string failure = must_start_despite_damage ? recovery_failure(isolated_node, true) : "";
-  if (failure.empty()) failure = lost_durable_state(world, host, isolated_node, expectations);
+  if (failure.empty()) {
+    failure = lost_durable_state(world, host, isolated_node, expectations,
+                                 {probe_seed, kCorruptFileStage});
+  }
   return unnoticed_damage_violation(world, host, failure, damage);
 }
 
@@ -223,7 +233,10 @@ Finding probe_crash_recovery(const World& world, NodeId id, u64 probe_seed,
   const u64 extra_crashes = crash_and_start(Prng{probe_seed, 1, 0}, isolated_node);
   expectations.checked.add_work(isolated_node.work());
   std::string failure = recovery_failure(isolated_node);
-  if (failure.empty()) failure = lost_durable_state(world, host, isolated_node, expectations);
+  if (failure.empty()) {
+    failure = lost_durable_state(world, host, isolated_node, expectations,
+                                 {probe_seed, kPlainRecoveryStage});
+  }
   if (failure.empty() && !compacts_first) {
     failure = changed_node_state(full_node(host), isolated_node.node());
   }
